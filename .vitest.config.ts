@@ -103,7 +103,7 @@ export default defineConfig({
     // Many tests wait for processes and timers, so it takes four workers to keep two cores busy.
     maxWorkers: 4,
     // `vi.mock` replaces only the imports of a module that Vitest loads.
-    server: { deps: { external: [productCode], inline: [/\/labs\/cli\/lab-run\.ts$/] } },
+    server: { deps: { external: [productCode], inline: [/\/labs\/cli\/(?:lab|exercise)-run\.ts$/] } },
     setupFiles: ['core/test/save-compile-cache.ts', 'core/test/seed-properties.ts'],
     sequence: { sequencer: LongestFirst },
     ...(process.env.MQLAB_NO_SKIPS === '1' ? { reporters: ['default', new NoSkips()] } : {}),

@@ -4,17 +4,19 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { EXERCISES, LANGUAGES } from '../exercises/catalog.ts';
+import { EXERCISES, isOnRabbitmq, LANGUAGES } from '../exercises/catalog.ts';
 import { feedbackOf } from '../exercises/feedback.ts';
 import { grade } from '../exercises/grade.ts';
 import { fields, paragraph } from '../exercises/layout.ts';
 import { progressText } from '../exercises/observation.ts';
 import { OBSERVATION_WORDS } from '../exercises/observation-words.ts';
 import { PROJECTS } from '../exercises/projects.ts';
+import { RABBITMQ_WORDS } from '../exercises/rabbitmq-words.ts';
 import { LANGS, type Lang, textOf } from '../exercises/text.ts';
 import { install, TOOLCHAINS } from '../exercises/toolchains.ts';
 import { WORDS } from '../exercises/words.ts';
@@ -30,6 +32,7 @@ import {
 export interface ExerciseFlags {
   readonly language?: string;
   readonly lang?: string;
+  readonly broker?: string;
   readonly json?: boolean;
 }
 
@@ -70,6 +73,7 @@ export function start(name: string, directory: string, flags: ExerciseFlags): vo
       [words.check, commandFor('check', workspace)],
       [words.hint, commandFor('hint', workspace)],
     ]),
+    ...(isOnRabbitmq(exercise) ? [whyNoServer(workspace, lang) ?? paragraph(RABBITMQ_WORDS[lang].hasServer)] : []),
   );
 }
 
@@ -78,6 +82,7 @@ export async function check(directory: string, given: readonly string[], flags: 
   const { exercise, language } = workspace;
   const lang = langOf(flags, workspace.lang);
   const words = WORDS[lang];
+  const broker = brokerOf(workspace, flags, lang);
   const site = { directory: resolve(directory), words };
   const command = async (scratch: string): Promise<readonly string[]> => {
     if (given.length > 0) return given;
@@ -95,6 +100,7 @@ export async function check(directory: string, given: readonly string[], flags: 
       exercise,
       directory: site.directory,
       lang,
+      broker,
       command,
       onProgress(step) {
         if (!process.stderr.isTTY && performance.now() < nextLineAtMs) return;
@@ -107,7 +113,7 @@ export async function check(directory: string, given: readonly string[], flags: 
   if (flags.json) return sayJson({ exercise: exercise.name, ...result });
   const next =
     result.verdict === 'pass' ? studyField(workspace, lang) : ([words.hint, commandFor('hint', workspace)] as const);
-  print(...feedbackOf(result, textOf(exercise, lang), lang), fields([next]));
+  print(...feedbackOf(result, exercise, lang), fields([next]));
 }
 
 export function hint(directory: string, flags: ExerciseFlags): void {
@@ -141,6 +147,27 @@ function langOf({ lang }: ExerciseFlags, fallback: Lang): Lang {
   if (LANGUAGES.some((each) => each === lang))
     throw new UsageError(`--lang is one of ${LANGS.join(', ')}. For the program, use --language ${lang}`);
   return oneOf('--lang', lang ?? fallback, LANGS);
+}
+
+/** The URL of the learner's RabbitMQ, or undefined if the check starts the broker. */
+function brokerOf(workspace: Workspace, { broker }: ExerciseFlags, lang: Lang): string | undefined {
+  const { exercise } = workspace;
+  const words = RABBITMQ_WORDS[lang];
+  if (!isOnRabbitmq(exercise)) {
+    if (broker !== undefined) throw new UsageError(words.onlyRabbitmq(exercise.name));
+    return undefined;
+  }
+  if (broker !== undefined && broker !== 'rabbitmq') {
+    if (!/^amqps?:/i.test(broker)) throw new UsageError(words.notUrl);
+    return broker;
+  }
+  const problem = whyNoServer(workspace, lang);
+  if (problem !== undefined) throw new UsageError(problem);
+  return undefined;
+}
+
+function whyNoServer(workspace: Workspace, lang: Lang): string | undefined {
+  return findRabbitmq().isThere ? undefined : RABBITMQ_WORDS[lang].noServer(commandFor('check', workspace));
 }
 
 function serviceOf({ directory, language }: Workspace): string {

@@ -3,10 +3,16 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { EXERCISES } from '../exercises/catalog.ts';
+import { EXERCISES, LANGUAGES } from '../exercises/catalog.ts';
 import { sourcesOf } from '../exercises/projects.ts';
 import { textOf } from '../exercises/text.ts';
 import * as run from './exercise-run.ts';
+
+// Debian's rabbitmq-server is found whatever the PATH is.
+vi.mock('@mqlab/bench/peers/rabbitmq/server.ts', async (original) => ({
+  ...(await original<object>()),
+  findRabbitmq: () => ({ isThere: false, why: '' }),
+}));
 
 const top = mkdtempSync(join(tmpdir(), 'mqlab-exercise-test-'));
 afterAll(() => rmSync(top, { recursive: true, force: true }));
@@ -47,7 +53,7 @@ function mqlab(
 
 test('list --json prints the name, title, question and languages of each exercise', async () => {
   const rows = JSON.parse((await mqlab(['list', '--json', '--lang', 'zh'])).stdout);
-  expect(rows).toHaveLength(8);
+  expect(rows).toHaveLength(10);
   expect(rows).toContainEqual({
     name: 'copier',
     title: '转发程序写出了重复消息',
@@ -125,6 +131,44 @@ test.each([
   const { code, stderr } = await mqlab(['check', directory], { PATH: path, MQLAB_PYTHON: undefined });
   expect({ code, lines: stderr.trim().split('\n') }).toEqual({ code: 2, lines: [expect.stringMatching(message)] });
 });
+
+test.each([
+  ['en', 'needs RabbitMQ'],
+  ['zh', '需要 RabbitMQ'],
+])('start in %s says that an exercise needs RabbitMQ, and writes nothing about Kafka', (lang, need) => {
+  for (const language of LANGUAGES) {
+    const directory = mkdtempSync(join(top, 'queue-'));
+    const output = printed(() => run.start('rabbitmq-consumer', directory, { language, lang }));
+    const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
+    const text = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8')).join();
+    expect(output).toContain(need);
+    expect(text).toContain('AMQP_URL');
+    expect(output + text).not.toMatch(/kafka|offset|topic/i);
+  }
+});
+
+test.each([
+  ['en', /apt-get install rabbitmq-server.*exercise check .* --broker amqp:/s],
+  ['zh', /没有找到 rabbitmq-server.*apt-get install.*--broker amqp:/s],
+])('without rabbitmq-server, start and check say in %s how to install it or give a URL', async (lang, message) => {
+  const directory = mkdtempSync(join(top, 'queue-'));
+  expect(printed(() => run.start('rabbitmq-publisher', directory, { language: 'node', lang }))).toMatch(message);
+  await expect(run.check(directory, [], {})).rejects.toThrow(message);
+});
+
+test.each([
+  ['copier', 'amqp://127.0.0.1', /only for the exercises on RabbitMQ/],
+  ['rabbitmq-consumer', 'kafka', /expected rabbitmq or amqp:/],
+  ['rabbitmq-consumer', 'amqps://127.0.0.1', /was not graded\.\n.*does not support TLS/],
+])(
+  'check of %s rejects --broker %s',
+  async (name, broker, message) => {
+    const directory = mkdtempSync(join(top, 'queue-'));
+    printed(() => run.start(name, directory, { language: 'node' }));
+    await expect(run.check(directory, ['service'], { broker })).rejects.toThrow(message);
+  },
+  90_000,
+);
 
 test('a command after -- replaces the starter, and its output is shown if it does not start', async () => {
   const program = 'console.log("from", require("node:fs").existsSync("pom.xml") ? "the directory" : "elsewhere")';

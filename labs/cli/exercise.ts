@@ -29,7 +29,14 @@ export function exerciseCommand(): Command {
   const check = command({
     name: 'check',
     about: 'Run your service under faults, and show what happened',
-    flags: [lang(asStarted), flag('--json', 'Print the grade as one line of JSON')],
+    flags: [
+      lang(asStarted),
+      flag(
+        '--broker <url>',
+        'For an exercise on RabbitMQ: a test server, as amqp://USER:PASSWORD@HOST:PORT/VHOST (default: start rabbitmq-server)',
+      ),
+      flag('--json', 'Print the grade as one line of JSON'),
+    ],
   })
     .usage('[options] [dir] [-- COMMAND…]')
     .argument(...DIRECTORY)

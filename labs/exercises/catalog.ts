@@ -5,7 +5,7 @@
  * - A ticket states the worst case of each fault, and its checks produce exactly that. `exercises.test.ts` compares them.
  * - An exercise has no fault that its ticket does not mention.
  * - Every decisive step is a request through a proxy, or a write that is stalled. No verdict depends on a timed kill.
- * - A consumer has one fault at its offset commit, which shows that it commits at all.
+ * - A consumer has one fault at its offset commit or acknowledgement, which shows that it sends any.
  */
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
@@ -46,6 +46,10 @@ export const TICKET_FAULTS = [
   'kill-in-transaction',
   'failing-call',
   'rejected-write',
+  'bad-message',
+  'published-twice',
+  'not-stored',
+  'no-binding',
 ] as const;
 export type TicketFault = (typeof TICKET_FAULTS)[number];
 
@@ -73,9 +77,15 @@ export interface Exercise {
   readonly table?: string;
   /** The topic in which bad records must be kept. A valid order never belongs in a dead-letter topic. */
   readonly deadLetterTopic?: string;
+  /** The same on RabbitMQ. The service must declare the route to it. */
+  readonly deadLetterQueue?: string;
   /** All must pass. */
   readonly checks: readonly Check[];
   unmet?(result: ServiceResult): Unmet | null;
+}
+
+export function isOnRabbitmq({ checks }: Exercise): boolean {
+  return checks.some(({ broker }) => broker === 'rabbitmq');
 }
 
 /** The path of a file in this directory. */
@@ -96,6 +106,12 @@ function api(path: string, delay = 0): ServiceCheck {
     stubs: { [`POST ${path}`]: { delay }, '/*': { status: 404 } },
   };
 }
+
+/** A service that gets its orders over HTTP. */
+const CHECKOUT: ServiceCheck = {
+  send: `${[process.execPath, exerciseFile('dual-write/place-order.mjs')].map(shellWord).join(' ')} {port} {id}`,
+  env: { PORT: '{port}' },
+};
 
 /** A consumer that must get every order to the API. */
 const NO_LOSS = {
@@ -164,8 +180,7 @@ export const EXERCISES: readonly Exercise[] = [
       {
         topic: 'orders',
         effectsTopic: 'orders',
-        send: `${[process.execPath, exerciseFile('dual-write/place-order.mjs')].map(shellWord).join(' ')} {port} {id}`,
-        env: { PORT: '{port}' },
+        ...CHECKOUT,
         expect: { 'topic orders': 'at-least-once' },
         lateTimeout: WORST_CASE.publishSeconds,
         faults: ['deadline', 'concurrent', 'kill-pending', 'kill-after', 'kill-in-transaction', 'rejected-write'],
@@ -210,6 +225,56 @@ export const EXERCISES: readonly Exercise[] = [
           'rejected-write',
         ],
         overlapping: ['backlog', 'evict'],
+      },
+    ],
+  },
+  {
+    name: 'rabbitmq-consumer',
+    question: 'rabbitmq',
+    deadLetterQueue: 'orders-dlq',
+    checks: [
+      {
+        broker: 'rabbitmq',
+        queue: 'orders',
+        message: ORDERS.message,
+        ...api('/charges'),
+        faults: [
+          'published-twice',
+          'lost-response',
+          'lost-ack',
+          'cancel',
+          'connection-close',
+          'channel-close',
+          'bad-message',
+          'kill-pending',
+          'kill-after',
+          'failing-call',
+        ],
+      },
+    ],
+    unmet: ({ deadLetters }) => (deadLetters > 0 ? null : { kind: 'dead-letters', actual: 0, expected: 1 }),
+  },
+  {
+    name: 'rabbitmq-publisher',
+    question: 'rabbitmq',
+    checks: [
+      {
+        broker: 'rabbitmq',
+        effectsQueue: 'orders',
+        ...CHECKOUT,
+        expect: { 'queue orders': 'at-least-once' },
+        faults: [
+          'nack',
+          'lost-confirm',
+          'connection-close',
+          'channel-close',
+          'concurrent',
+          'kill-pending',
+          'kill-after',
+          'not-stored',
+          'no-binding',
+          'broker-restart',
+        ],
       },
     ],
   },

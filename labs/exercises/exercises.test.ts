@@ -35,7 +35,22 @@ const PROMISES: Readonly<Record<string, readonly [string, string]>> = {
   'lost-response': ['may have charged', '可能已经扣了'],
   'closed-connection': ['close before the response', '响应之前断开'],
   concurrent: ['can be concurrent', '请求可能并发'],
-  'bad-record': ['is not JSON', '不是 JSON'],
+  'bad-record': ['record that is not JSON', '不是 JSON 或者'],
+  'bad-message': ['message that is not JSON', '不是 JSON 的消息不能'],
+  'connection-close': ['can close the connection', '关闭连接'],
+  'channel-close': ['close the channel', '关闭信道'],
+  cancel: ['cancel the consumer', '取消消费者'],
+  'lost-ack': ['acknowledgement can be lost', 'ack 也可能丢失'],
+  'lost-confirm': ['just after it has stored', '刚刚存下'],
+  'not-stored': [
+    `For ${WORST_CASE.rejectionSeconds} seconds, RabbitMQ can fail to store`,
+    `连续 ${WORST_CASE.rejectionSeconds} 秒存不下`,
+  ],
+  'no-binding': [
+    `For ${WORST_CASE.rejectionSeconds} seconds, an order can match no binding`,
+    `连续 ${WORST_CASE.rejectionSeconds} 秒匹配不到`,
+  ],
+  'broker-restart': ['RabbitMQ can restart', '停机后重启'],
 };
 
 addTicketFaults();
@@ -58,12 +73,20 @@ describe.each(EXERCISES)('$name', (exercise) => {
     }
   });
 
-  test('the requirements name every topic, route and table that is graded', () => {
+  test('the requirements name every topic, queue, route and table that is graded', () => {
     const requirements = textOf(exercise, 'en').requirements.join();
     for (const { overlapping, ...check } of exercise.checks) {
       expect(() => settingsOf({ ...check, command: ['service'] })).not.toThrow();
       const route = Object.keys(check.stubs ?? {})[0]?.replace(' ', () => ' $API_URL');
-      for (const name of [check.topic, check.effectsTopic, exercise.table, route])
+      for (const name of [
+        check.topic,
+        check.effectsTopic,
+        check.queue,
+        check.effectsQueue,
+        exercise.deadLetterQueue,
+        exercise.table,
+        route,
+      ])
         if (name !== undefined) expect(requirements).toContain(`\`${name}\``);
     }
   });
@@ -73,6 +96,7 @@ describe.each(EXERCISES)('$name', (exercise) => {
     const kinds = exercise.checks.flatMap(({ faults, overlapping = [] }) => [...faults, ...overlapping]);
     // The dead letter of a bad record is rejected too.
     if (kinds.includes('bad-record')) kinds.push('rejected-write');
+    if (kinds.includes('published-twice')) kinds.push('duplicate');
     const promised = Object.keys(PROMISES).filter((kind) =>
       requirements.includes(PROMISES[kind]![LANGS.indexOf(lang)]!),
     );

@@ -1,18 +1,26 @@
 /** Words a grade for the terminal. */
 import { lanesOf } from '../check/service/report/lanes.ts';
+import type { Exercise } from './catalog.ts';
 import { diagramLines } from './diagram.ts';
 import type { Grade } from './grade.ts';
 import { paragraph, terminalWidth } from './layout.ts';
-import type { ExerciseText, Lang } from './text.ts';
-import { WORDS } from './words.ts';
+import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
+import { type Lang, textOf } from './text.ts';
+import { type Words, wordsOf } from './words.ts';
 
 /** Returns blocks of lines. */
-export function feedbackOf(grade: Grade, text: ExerciseText, lang: Lang): string[] {
-  const words = WORDS[lang];
+export function feedbackOf(grade: Grade, exercise: Exercise, lang: Lang): string[] {
+  const text = textOf(exercise, lang);
+  const words = wordsOf(exercise, lang);
   switch (grade.verdict) {
     case 'pass':
       return [
-        paragraph(words.passed(grade.faults), 'PASS  '),
+        ...(grade.untested === undefined
+          ? [paragraph(words.passed(grade.faults), 'PASS  ')]
+          : [
+              paragraph(RABBITMQ_WORDS[lang].passedInPart(grade.faults), 'PASS  '),
+              paragraph(RABBITMQ_WORDS[lang].noRestart, 'NOT TESTED  '),
+            ]),
         ...text.untested.map((each) => paragraph(each)),
         `${words.interview}\n${numbered(text.interview)}`,
       ];
@@ -21,14 +29,13 @@ export function feedbackOf(grade: Grade, text: ExerciseText, lang: Lang): string
     case 'inconclusive':
       return [paragraph(words.inconclusive, 'INCONCLUSIVE  '), reasonOf(grade.reason)];
     case 'fail': {
-      const [headline, ...details] = failureOf(grade, lang);
+      const [headline, ...details] = failureOf(grade, words, lang);
       return [paragraph(headline!, 'FAIL  '), ...details];
     }
   }
 }
 
-function failureOf(grade: Grade & { verdict: 'fail' }, lang: Lang): string[] {
-  const words = WORDS[lang];
+function failureOf(grade: Grade & { verdict: 'fail' }, words: Words, lang: Lang): string[] {
   switch (grade.kind) {
     case 'no-commit':
       return [words.noCommit];

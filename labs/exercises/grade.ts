@@ -7,15 +7,23 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { ACK } from '../check/service/broker-terms.ts';
 import type { CheckProgress } from '../check/service/options.ts';
 import { CheckSetupError, type ServiceResult, type StoryLine, type ViolationKind } from '../check/service/result.ts';
-import { type Exercise, TICKET_FAULTS, type Unmet, UnmetError } from './catalog.ts';
+import { type Exercise, isOnRabbitmq, TICKET_FAULTS, type Unmet, UnmetError } from './catalog.ts';
 import { errorReasonOf, inconclusiveReasonOf, storyNamesOf } from './observation.ts';
 import { OBSERVATION_WORDS } from './observation-words.ts';
+import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
 import type { Lang } from './text.ts';
 
 export type Grade =
-  | { readonly verdict: 'pass'; readonly faults: number }
+  | {
+      readonly verdict: 'pass';
+      readonly faults: number;
+      /** The faults of the ticket that the learner's own server does not allow. */
+      readonly untested?: readonly string[];
+    }
   | {
       readonly verdict: 'fail';
       readonly kind: ViolationKind;
@@ -34,6 +42,8 @@ export interface Submission {
   readonly directory: string;
   /** The language of the story and of the reasons. Default: English. */
   readonly lang?: Lang;
+  /** The URL of a RabbitMQ to use in place of the installed one. */
+  readonly broker?: string | undefined;
   /** Builds the service and returns its command line. `scratch` is deleted after the check. */
   command(scratch: string): Promise<readonly string[]>;
   onProgress?(progress: CheckProgress): void;
@@ -41,7 +51,11 @@ export interface Submission {
 
 /** Spring Boot prints these, so that the checker can tell a slow start from a service that hangs. */
 const STARTUP = /^INFO Application: (Start|No active profile)/;
+/** A setup error that is about RabbitMQ or its virtual host, and not about the service. */
+const ABOUT_SERVER = /^--broker|^.*an empty virtual host/;
+const RESTART = 'broker-restart';
 
+/** @throws UsageError if RabbitMQ cannot be used. */
 export async function grade(submission: Submission): Promise<Grade> {
   const scratch = mkdtempSync(join(tmpdir(), 'mqlab-exercise-'));
   const remove = (): void => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
@@ -51,7 +65,9 @@ export async function grade(submission: Submission): Promise<Grade> {
   } catch (error) {
     if (error instanceof UnmetError) return { verdict: 'fail', ...error.unmet };
     if (!(error instanceof CheckSetupError)) throw error;
-    return { verdict: 'error', reason: errorReasonOf(error, submission.exercise, submission.lang ?? 'en') };
+    const { exercise, lang = 'en' } = submission;
+    if (ABOUT_SERVER.test(error.message)) throw new UsageError(`${RABBITMQ_WORDS[lang].unusable}\n${error.message}`);
+    return { verdict: 'error', reason: errorReasonOf(error, exercise, lang) };
   } finally {
     process.off('exit', remove);
     remove();
@@ -59,9 +75,9 @@ export async function grade(submission: Submission): Promise<Grade> {
 }
 
 async function runChecks(submission: Submission, command: readonly string[], scratch: string): Promise<Grade> {
-  const { exercise, directory: cwd, lang = 'en', onProgress } = submission;
+  const { exercise, directory: cwd, lang = 'en', broker, onProgress } = submission;
   const { runCheck } = await import('./run-check.ts');
-  const given = { command, cwd, lang, storyNames: storyNamesOf(exercise, lang), onProgress };
+  const given = { command, cwd, lang, storyNames: storyNamesOf(exercise, lang), onProgress, ...(broker && { broker }) };
   const results: ServiceResult[] = [];
   for (const [at, check] of exercise.checks.entries()) {
     const result = await runCheck(exercise, check, join(scratch, `shop-${at}.db`), given);
@@ -72,9 +88,12 @@ async function runChecks(submission: Submission, command: readonly string[], scr
   const tried = results.flatMap(({ runs }) => runs).filter(({ outcome }) => outcome === 'pass');
   // A consumer that never commits loses nothing, because it starts from the beginning every time.
   const isConsumer = exercise.checks.every(({ send }) => send === undefined);
-  if (isConsumer && !tried.some(({ fault }) => fault.includes('OffsetCommit#')))
+  const commit = isOnRabbitmq(exercise) ? ACK : 'OffsetCommit';
+  if (isConsumer && !tried.some(({ fault }) => fault.includes(`${commit}#`)))
     return { verdict: 'fail', kind: 'no-commit' };
-  return { verdict: 'pass', faults: tried.length };
+  const isRestartLeftOut =
+    exercise.checks.some(({ faults }) => faults.includes(RESTART)) && !tried.some(({ kind }) => kind === RESTART);
+  return { verdict: 'pass', faults: tried.length, ...(isRestartLeftOut && { untested: [RESTART] }) };
 }
 
 export function failureOf(result: ServiceResult, exercise: Exercise, lang: Lang): Grade | null {
@@ -94,7 +113,7 @@ export function failureOf(result: ServiceResult, exercise: Exercise, lang: Lang)
     const own = result.runs.filter((each) => each.kind === kind);
     return own.length > 0 && own.every(({ outcome }) => outcome === 'untried');
   };
-  if (TICKET_FAULTS.some(isMissed))
+  if ([...TICKET_FAULTS, RESTART].some(isMissed))
     return { verdict: 'inconclusive', reason: inconclusiveReasonOf({ ...result, reasonId: 'coverage' }, lang) };
   const hasStalled = result.warnings.some(({ kind }) => kind === 'stall');
   return hasStalled ? { verdict: 'inconclusive', reason: OBSERVATION_WORDS[lang].stalledOnce } : null;

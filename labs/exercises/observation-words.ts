@@ -95,6 +95,10 @@ const FAULTS_ZH: Readonly<Record<FaultKind | TicketFault, string>> = {
   'kill-in-transaction': '两次写库之间杀掉进程',
   'failing-call': '调用先卡住，再持续报错',
   'rejected-write': 'Kafka 持续拒绝写入',
+  'bad-message': '坏消息',
+  'published-twice': '重复消息',
+  'not-stored': 'RabbitMQ 持续无法保存消息',
+  'no-binding': '消息持续无法路由',
   aborted: '事务中止',
   'add-partition': '新增分区',
   backlog: '消息积压',
@@ -171,6 +175,8 @@ const zh: ObservationWords = {
     switch (activity.type) {
       case 'starting':
         return '正在启动服务';
+      case 'starting-broker':
+        return '正在启动 RabbitMQ';
       case 'baseline':
         return '先在没有故障时运行一遍';
       case 'examining':

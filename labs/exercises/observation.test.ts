@@ -3,8 +3,10 @@ import { resultWith } from '../check/service/report/test/results.ts';
 import { CheckSetupError } from '../check/service/result.ts';
 import type { Symptom } from '../check/service/symptom.ts';
 import { EXERCISES } from './catalog.ts';
+import { feedbackOf } from './feedback.ts';
 import { grade } from './grade.ts';
 import { errorReasonOf, inconclusiveReasonOf, progressText } from './observation.ts';
+import { LANGS } from './text.ts';
 
 const exercise = EXERCISES.find(({ name }) => name === 'double-charge')!;
 
@@ -41,6 +43,31 @@ test('an inconclusive grade says in Chinese which faults could not be tried, and
     '计划注入 3 个故障，只成功注入了 1 个。',
     '被踢出消费者组（evict@OffsetCommit#1）：服务处理完消息后，6 秒内没有提交 offset。',
   ]);
+});
+
+test.each(LANGS)("feedback in %s has none of Kafka's terms on RabbitMQ", (lang) => {
+  const consumer = EXERCISES.find(({ name }) => name === 'rabbitmq-consumer')!;
+  const symptoms: Symptom[] = [
+    { type: 'exited', code: 1, signal: null, hasConnected: false },
+    { type: 'not-connected' },
+    { type: 'not-subscribed', topic: 'orders', others: [] },
+    { type: 'dead-letters', topics: ['queue orders-dlq'] },
+    { type: 'unpublished', seconds: 10 },
+    { type: 'no-commit' },
+  ];
+  const texts = [
+    ...symptoms.map((symptom) => errorReasonOf(new CheckSetupError('', { symptom }), consumer, lang)),
+    ...feedbackOf({ verdict: 'fail', kind: 'no-commit' }, consumer, lang),
+    ...feedbackOf({ verdict: 'fail', kind: 'dead-letters', actual: 0, expected: 1 }, consumer, lang),
+  ];
+  expect(texts.filter((text) => text === '' || /kafka|offset|topic|commit|record/i.test(text))).toEqual([]);
+});
+
+test.each(LANGS)('a pass in %s without the restart of RabbitMQ says that it was not tested', (lang) => {
+  const publisher = EXERCISES.find(({ name }) => name === 'rabbitmq-publisher')!;
+  const blocks = feedbackOf({ verdict: 'pass', faults: 9, untested: ['broker-restart'] }, publisher, lang);
+  expect(blocks[1]).toMatch(/^NOT TESTED .*RabbitMQ/);
+  expect(feedbackOf({ verdict: 'pass', faults: 10 }, publisher, lang).join()).not.toContain('NOT TESTED');
 });
 
 test('a service that exits at once gets its progress and its reason in Chinese', async () => {

@@ -3,10 +3,13 @@
  *
  * Invariant: no text names an option of `mqlab check`, which the learner cannot set.
  */
+
+import { queueNamed } from '../check/service/broker-terms.ts';
 import type { CheckProgress } from '../check/service/options.ts';
 import type { CheckSetupError, ServiceResult } from '../check/service/result.ts';
-import type { Exercise } from './catalog.ts';
+import { type Exercise, isOnRabbitmq } from './catalog.ts';
 import { OBSERVATION_WORDS } from './observation-words.ts';
+import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
 import type { Lang } from './text.ts';
 
 /** A sentence about an option, in a rare reason that exists only as the checker's English text. */
@@ -16,11 +19,13 @@ const ABOUT_OPTION = /(?<=^|\. )(?:(?!\. )[^\n])*(?: --[a-z-]*| --\.)(?:(?!\. )[
 export function storyNamesOf({ table, checks }: Exercise, lang: Lang): Record<string, string> {
   const words = OBSERVATION_WORDS[lang];
   const topics = checks.flatMap(({ effectsTopic }) => effectsTopic ?? []);
+  const queues = checks.flatMap(({ effectsQueue }) => effectsQueue ?? []);
   return {
     downstream: words.api,
     http: words.apiCalls,
     ...(table !== undefined && { effects: words.table(table) }),
     ...Object.fromEntries(topics.map((topic) => [`topic ${topic}`, words.topic(topic)])),
+    ...Object.fromEntries(queues.map((queue) => [queueNamed(queue), RABBITMQ_WORDS[lang].queue(queue)])),
   };
 }
 
@@ -31,19 +36,21 @@ export function errorReasonOf({ message, symptom, output }: CheckSetupError, exe
   const problem =
     symptom === undefined
       ? withoutOptions(message.split('\n')[0]!)
-      : words.symptom(symptom, (name) => names.get(name) ?? name).trim();
+      : ((isOnRabbitmq(exercise) ? RABBITMQ_WORDS[lang].symptom(symptom) : undefined) ??
+        words.symptom(symptom, (name) => names.get(name) ?? name).trim());
   if (output === undefined) return [problem, ...message.split('\n').slice(1)].join('\n');
   const shown = output.length === 0 ? [words.noOutput] : [words.lastOutput, ...output.map((line) => `  | ${line}`)];
   return [problem, ...shown].join('\n');
 }
 
 /** The reason, and then one line for each fault that could not be tried. */
-export function inconclusiveReasonOf({ reason, reasonId, faults, runs }: ServiceResult, lang: Lang): string {
+export function inconclusiveReasonOf({ reason, reasonId, faults, runs, broker }: ServiceResult, lang: Lang): string {
   const words = OBSERVATION_WORDS[lang];
   const known = { coverage: words.coverage(faults.tried, faults.total), 'time-limit': words.timeLimit };
+  const obstacles = { ...words.obstacles, ...(broker !== undefined && RABBITMQ_WORDS[lang].obstacles) };
   const untried = runs.flatMap((each) => {
     if (each.reason === undefined) return [];
-    const why = each.reasonId === undefined ? withoutOptions(each.reason) : words.obstacles[each.reasonId];
+    const why = each.reasonId === undefined ? withoutOptions(each.reason) : obstacles[each.reasonId];
     return words.untried(words.fault(each.fault), why);
   });
   return [reasonId === undefined ? withoutOptions(reason!) : known[reasonId], ...untried].join('\n');

@@ -1,16 +1,18 @@
 /** The files of an exercise in each programming language. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { type Exercise, exerciseFile, type Language } from './catalog.ts';
+import { type Exercise, exerciseFile, isOnRabbitmq, type Language } from './catalog.ts';
 
 interface Project {
   /** The file with the bug. */
   readonly service: string;
-  /** Files that are the same in every exercise. */
-  readonly support: readonly string[];
+  /** The file with the helpers. */
+  readonly support: string;
+  /** What an exercise on Kafka adds: a whole file, or helpers that follow the imports of `support`. */
+  readonly kafka: { readonly file: string } | { readonly helpers: string; readonly gap: string };
   /** The file that lists the dependencies. */
   readonly manifest: string;
-  manifestText(hasDatabase: boolean): string;
+  manifestText(exercise: Exercise): string;
   /** What a check creates in the directory. */
   readonly generated: readonly string[];
 }
@@ -20,13 +22,16 @@ const SPRING_BOOT = '4.1.2';
 export const PROJECTS: Readonly<Record<Language, Project>> = {
   java: {
     service: 'src/main/java/shop/Application.java',
-    support: ['src/main/java/shop/Support.java', 'src/main/resources/application.properties'],
+    support: 'src/main/java/shop/Support.java',
+    kafka: { file: 'src/main/resources/application.properties' },
     manifest: 'pom.xml',
-    manifestText: (hasDatabase) =>
+    manifestText: (exercise) =>
       pomOf([
-        `org.springframework.boot:spring-boot-starter-kafka:${SPRING_BOOT}`,
+        ...(isOnRabbitmq(exercise)
+          ? ['com.rabbitmq:amqp-client:5.29.0', 'org.slf4j:slf4j-simple:1.7.36']
+          : [`org.springframework.boot:spring-boot-starter-kafka:${SPRING_BOOT}`]),
         'tools.jackson.core:jackson-databind:3.1.7',
-        ...(hasDatabase
+        ...(exercise.table !== undefined
           ? [`org.springframework.boot:spring-boot-starter-jdbc:${SPRING_BOOT}`, 'org.xerial:sqlite-jdbc:3.50.3.0']
           : []),
       ]),
@@ -34,18 +39,21 @@ export const PROJECTS: Readonly<Record<Language, Project>> = {
   },
   python: {
     service: 'service.py',
-    support: ['support.py'],
+    support: 'support.py',
+    kafka: { helpers: 'kafka.py', gap: '\n\n' },
     manifest: 'requirements.txt',
-    manifestText: () => 'confluent-kafka==2.16.2\n',
+    manifestText: (exercise) => (isOnRabbitmq(exercise) ? 'pika==1.5.2\n' : 'confluent-kafka==2.16.2\n'),
     generated: ['.venv/', '__pycache__/'],
   },
   node: {
     service: 'service.js',
-    support: ['support.js'],
+    support: 'support.js',
+    kafka: { helpers: 'kafka.js', gap: '\n' },
     manifest: 'package.json',
-    manifestText(hasDatabase) {
+    manifestText(exercise) {
+      const client = isOnRabbitmq(exercise) ? { amqplib: '2.3.1' } : { kafkajs: '2.2.4' };
       // libsql is SQLite with prebuilt binaries on npm. Node.js 20 has no node:sqlite.
-      const dependencies = { kafkajs: '2.2.4', ...(hasDatabase && { libsql: '0.5.29' }) };
+      const dependencies = { ...client, ...(exercise.table !== undefined && { libsql: '0.5.29' }) };
       return `${JSON.stringify({ private: true, type: 'module', dependencies }, null, 2)}\n`;
     },
     generated: ['node_modules/'],
@@ -54,16 +62,23 @@ export const PROJECTS: Readonly<Record<Language, Project>> = {
 
 /** The program's files, by relative path. */
 export function sourcesOf(exercise: Exercise, language: Language, side: 'starter' | 'solution'): Map<string, string> {
-  const { service, support, manifest, manifestText } = PROJECTS[language];
+  const { service, support, kafka, manifest, manifestText } = PROJECTS[language];
   const read = (directory: string, path: string): [string, string] => [
     path,
     readFileSync(exerciseFile(`${directory}/${basename(path)}`), 'utf8'),
   ];
-  return new Map([
+  const files = new Map([
     read(`${exercise.name}/${side}`, service),
-    ...support.map((path) => read('support', path)),
-    [manifest, manifestText(exercise.table !== undefined)],
+    read('support', support),
+    [manifest, manifestText(exercise)],
   ]);
+  if (isOnRabbitmq(exercise)) return files;
+  if ('file' in kafka) return files.set(...read('support', kafka.file));
+  const [, helpers] = read('support', kafka.helpers);
+  return files.set(
+    support,
+    files.get(support)!.replace(/(?:\r?\n){2}/, (blank) => `${kafka.gap}${helpers.trimEnd()}${blank}`),
+  );
 }
 
 function pomOf(coordinates: readonly string[]): string {

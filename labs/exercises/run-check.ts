@@ -1,5 +1,6 @@
 /** Runs one check of an exercise with the engine of `mqlab check`. */
 import { DatabaseSync } from 'node:sqlite';
+import { queueNamed } from '../check/service/broker-terms.ts';
 import { checkAndCollect } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import type { ServiceResult } from '../check/service/result.ts';
@@ -14,10 +15,10 @@ const PLAN_SECONDS = 4;
 
 /**
  * @param file The service's database, which must not exist yet.
- * @param given The command, and how to report.
+ * @param given The command, the broker, and how to report.
  */
 export async function runCheck(
-  { table, deadLetterTopic }: Exercise,
+  { table, deadLetterTopic, deadLetterQueue }: Exercise,
   { overlapping, ...check }: Check,
   file: string,
   given: ServiceCheck,
@@ -28,6 +29,7 @@ export async function runCheck(
     ...check,
     ...given,
     ...(overlapping && { faults: [...check.faults, 'random'], outage: PLAN_SECONDS }),
+    // The option `deadLetterQueue` would stand for a policy, and excuse a queue without a dead-letter exchange.
     deadLetterTopic,
     env: { ...ENV, ...check.env, DATABASE_FILE: file },
     effects: table === undefined ? undefined : () => idsIn(copy, table),
@@ -40,13 +42,16 @@ export async function runCheck(
     return await checkAndCollect(options, undefined, {
       isBrief: true,
       plansMax: 1,
+      // RabbitMQ would refuse the learner's next attempt, if it declares a queue with other arguments.
+      deletesDeclared: true,
       // The rule for early acknowledgements needs a kill, which a check without crashes must not have.
       combined: [...(overlapping ?? []), ...(check.faults.includes('kill-pending') ? ['hold-then-kill'] : [])],
       // Only a bad record has a value that is not a string.
       isDeadLetter: ({ topic, key, value, original }) =>
-        topic === deadLetterTopic &&
+        (deadLetterQueue === undefined
+          ? topic === deadLetterTopic && key === original.key
+          : topic === queueNamed(deadLetterQueue)) &&
         typeof original.value !== 'string' &&
-        key === original.key &&
         value === String(original.value ?? ''),
     });
   } finally {

@@ -1,5 +1,7 @@
 /** What `mqlab exercise` prints around the text of an exercise. The English table determines the type. */
 import type { ViolationKind } from '../check/service/result.ts';
+import { type Exercise, isOnRabbitmq } from './catalog.ts';
+import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
 import type { Lang } from './text.ts';
 
 const en = {
@@ -47,7 +49,11 @@ const en = {
   lastHint: 'That was the last hint.',
   wrote: (path: string) => `The solution is in ${path}.`,
   kept: (path: string) => `Your version is in ${path}.`,
-  readme: (service: string) => `## How to work
+  rules: `The check starts the service, and restarts it whenever it exits. The broker's address is in \`KAFKA_BOOTSTRAP_SERVERS\`.
+
+- A consumer must commit its offsets in a consumer group, and start a new group at the earliest offset.
+- The check removes a killed instance from its group at once, so the service never waits for a session timeout.`,
+  readme: (service: string, rules: string) => `## How to work
 
 The bug is in \`${service}\`. Fix it, and run these commands where mqlab is installed:
 
@@ -57,10 +63,7 @@ npx mqlab exercise hint DIR       # one more hint each time
 npx mqlab exercise solution DIR   # writes the solution, and keeps your file
 \`\`\`
 
-The check starts the service, and restarts it whenever it exits. The broker's address is in \`KAFKA_BOOTSTRAP_SERVERS\`.
-
-- A consumer must commit its offsets in a consumer group, and start a new group at the earliest offset.
-- The check removes a killed instance from its group at once, so the service never waits for a session timeout.
+${rules}
 - Keep any state in the file \`$DATABASE_FILE\`, which is new in each check and survives restarts.
 - When a fault has ended, the service must make progress within 10 seconds. After the ticket's worst case, it has 30.
 
@@ -94,7 +97,7 @@ const zh: Words = {
     lost: '有消息丢失了。经过如下：',
     duplicated: '有消息被重复处理了。经过如下：',
     reordered: '同一个 key 的两条消息乱序了。经过如下：',
-    stuck: '服务卡住了，消费没有进展。经过如下：',
+    stuck: '服务卡住了，没有任何进展。经过如下：',
     slow: '消费太慢，并发请求数没有达标。',
     aborted: '服务处理了已中止事务里的消息。经过如下：',
   },
@@ -113,7 +116,11 @@ const zh: Words = {
   lastHint: '提示已经用完了。',
   wrote: (path) => `参考答案已写入 ${path}。`,
   kept: (path) => `你的版本保存在 ${path}。`,
-  readme: (service) => `## 怎么做
+  rules: `服务由检查程序启动，退出后会被自动拉起。broker 的地址在环境变量 \`KAFKA_BOOTSTRAP_SERVERS\` 里。
+
+- 消费者必须在消费者组里提交 offset，新的消费者组要从最早的 offset 开始消费。
+- 被杀掉的实例会立即被移出消费者组，所以服务不用等会话超时。`,
+  readme: (service, rules) => `## 怎么做
 
 bug 在 \`${service}\` 里。改好之后，在安装了 mqlab 的目录下运行：
 
@@ -123,10 +130,7 @@ npx mqlab exercise hint DIR       # 每运行一次多给一条提示
 npx mqlab exercise solution DIR   # 写入参考答案，你的文件会保留
 \`\`\`
 
-服务由检查程序启动，退出后会被自动拉起。broker 的地址在环境变量 \`KAFKA_BOOTSTRAP_SERVERS\` 里。
-
-- 消费者必须在消费者组里提交 offset，新的消费者组要从最早的 offset 开始消费。
-- 被杀掉的实例会立即被移出消费者组，所以服务不用等会话超时。
+${rules}
 - 需要保存状态的话，请放在文件 \`$DATABASE_FILE\` 里：每次检查都是新文件，服务重启后内容还在。
 - 故障结束后，服务要在 10 秒内恢复；如果是工单里说的最坏情况，放宽到 30 秒。
 
@@ -134,3 +138,9 @@ npx mqlab exercise solution DIR   # 写入参考答案，你的文件会保留
 };
 
 export const WORDS: Readonly<Record<Lang, Words>> = { en, zh };
+
+/** With the terms of the exercise's broker. */
+export function wordsOf(exercise: Exercise, lang: Lang): Words {
+  const { noCommit, deadLetters, rules } = RABBITMQ_WORDS[lang];
+  return isOnRabbitmq(exercise) ? { ...WORDS[lang], noCommit, deadLetters, rules } : WORDS[lang];
+}

@@ -9,7 +9,7 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { EXERCISES, type Exercise, LANGUAGES, type Language } from './catalog.ts';
 import { PROJECTS, sourcesOf } from './projects.ts';
 import { LANGS, type Lang, textOf } from './text.ts';
-import { WORDS } from './words.ts';
+import { WORDS, wordsOf } from './words.ts';
 
 export interface Workspace {
   /** As the learner typed it. */
@@ -95,9 +95,15 @@ function stateOf({ exercise, language, lang, hints }: Workspace): string {
 
 function readmeOf({ exercise, language }: Workspace, lang: Lang): string {
   const { title, ticket, requirements } = textOf(exercise, lang);
-  const words = WORDS[lang];
+  const words = wordsOf(exercise, lang);
   const list = requirements.map((each) => `- ${each}`).join('\n');
-  const blocks = [`# ${title}`, ticket, `## ${words.requirements}`, list, words.readme(PROJECTS[language].service)];
+  const blocks = [
+    `# ${title}`,
+    ticket,
+    `## ${words.requirements}`,
+    list,
+    words.readme(PROJECTS[language].service, words.rules),
+  ];
   return `${blocks.join('\n\n')}\n`;
 }
 

@@ -1,6 +1,8 @@
 /** What candidates type into the search, by the section that they are looking for. */
 export const searches: Readonly<Record<string, readonly string[]>> = {
   exercises: ['练习', '刷题', '实战', 'exercise', 'practice'],
+  'exercise-rabbitmq-consumer': ['rabbitmq-consumer'],
+  'exercise-rabbitmq-publisher': ['rabbitmq-publisher'],
   'exercise-double-charge': ['double-charge', '幂等 练习', 'idempotency exercise'],
   'piled-up': ['消息堆积', '消息积压怎么办', 'consumer lag', 'backlog'],
   'consume-once': ['重复消费', '幂等性', '防重', 'duplicates', 'idempotency'],

@@ -30,7 +30,7 @@ export type Symptom =
 
 /** What a check is doing. `fault` is a name such as `kill-after@REDIS_ADDR#1`, or `none`. */
 export type Activity =
-  | { readonly type: 'starting' | 'baseline' }
+  | { readonly type: 'starting-broker' | 'starting' | 'baseline' }
   | { readonly type: 'injecting'; readonly fault: string }
   | { readonly type: 'examining'; readonly kind: ViolationKind }
   | { readonly type: 'repeating'; readonly kind: ViolationKind; readonly fault: string }

@@ -2,14 +2,17 @@
 import { ADDED_FAULTS } from '../../check/service/faults/list.ts';
 import type { FaultPlugin } from '../../check/service/faults/plugin.ts';
 import type { TicketFault } from '../catalog.ts';
+import { badMessage } from './bad-message.ts';
 import { badRecord } from './bad-record.ts';
 import { closedConnection } from './closed-connection.ts';
 import { concurrency } from './concurrency.ts';
 import { deadline } from './deadline.ts';
 import { failingCall } from './failing-call.ts';
+import { noBinding, notStored } from './failing-publish.ts';
 import { firstBatch } from './first-batch.ts';
 import { killInTransaction } from './kill-in-transaction.ts';
 import { killPending } from './kill-pending.ts';
+import { publishedTwice } from './published-twice.ts';
 import { rebalance } from './rebalance.ts';
 import { rejectedWrite } from './rejected-write.ts';
 import { slowBacklog } from './slow-backlog.ts';
@@ -24,9 +27,13 @@ const TICKET_FAULTS: Readonly<Record<TicketFault, FaultPlugin>> = {
   'bad-record': badRecord,
   'first-batch': firstBatch,
   'kill-pending': killPending,
+  'bad-message': badMessage,
+  'published-twice': publishedTwice,
   'kill-in-transaction': killInTransaction,
   'failing-call': failingCall,
   'rejected-write': rejectedWrite,
+  'not-stored': notStored,
+  'no-binding': noBinding,
 };
 
 export function addTicketFaults(): void {

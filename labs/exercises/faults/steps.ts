@@ -26,9 +26,13 @@ export function attemptsOf(first: Call, message: Message | null): Selector {
 }
 
 /** Lets the time pass, and restarts a service that exits. */
-export async function endure(scene: Scene, ms: number): Promise<void> {
+export async function endure(scene: Scene, ms: number, isOver = (): boolean => false): Promise<void> {
   const { rig } = scene;
-  for (const endMs = rig.now() + ms; rig.now() < endMs && !isCutShort(scene); await rig.wait(READ_INTERVAL_MS_MAX))
+  for (
+    const endMs = rig.now() + ms;
+    rig.now() < endMs && !isCutShort(scene) && !isOver();
+    await rig.wait(READ_INTERVAL_MS_MAX)
+  )
     await rig.supervise();
 }
 

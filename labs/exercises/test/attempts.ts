@@ -1,8 +1,9 @@
 // What the tests submit for each exercise, and the grade that each submission must get.
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import { EXERCISES, type Exercise, LANGUAGES, type Language } from '../catalog.ts';
+import { EXERCISES, type Exercise, isOnRabbitmq, LANGUAGES, type Language } from '../catalog.ts';
 import { PROJECTS, sourcesOf } from '../projects.ts';
+import { RABBITMQ_VARIANTS } from './rabbitmq-variants.ts';
 import { VARIANTS } from './variants.ts';
 
 export interface Attempt {
@@ -15,6 +16,8 @@ export interface Attempt {
   /** `pass`, `no effect`, or the kinds of failure that are right. */
   readonly expected: readonly string[];
   readonly isInCi: boolean;
+  /** Its grade depends on a restart of RabbitMQ, which a shared server does not allow. */
+  readonly needsRestart: boolean;
 }
 
 const BUGS: Readonly<Record<string, readonly string[]>> = {
@@ -27,6 +30,8 @@ const BUGS: Readonly<Record<string, readonly string[]>> = {
   // Which of the two symptoms shows first depends on the client.
   'rebalance-loop': ['stuck', 'duplicated'],
   copier: ['duplicated'],
+  'rabbitmq-consumer': ['lost'],
+  'rabbitmq-publisher': ['lost'],
 };
 const FAILURES = ['lost', 'duplicated', 'reordered', 'stuck', 'slow', 'dead-letters', 'timeout', 'late', 'no-commit'];
 /** Whole services, as `EXERCISE/correct-WHAT.EXT` or `EXERCISE/wrong-WHAT.EXT`. */
@@ -50,21 +55,30 @@ function attemptsOf(exercise: Exercise, language: Language): Attempt[] {
   const isInCi = language === 'node' || IN_CI[language] === exercise.name;
   const attempt = (what: string, source: string, expected: readonly string[], isExtra = false): Attempt => {
     const title = `${exercise.name} ${language} ${what}`;
-    return { title, exercise, language, source, expected, isInCi: isInCi && !isExtra };
+    const needsRestart =
+      expected.includes('pass') && exercise.checks.some(({ faults }) => faults.includes('broker-restart'));
+    return { title, exercise, language, source, expected, isInCi: isInCi && !isExtra, needsRestart };
   };
-  const variants = VARIANTS.filter((each) => each.exercise === exercise.name && (each.language ?? 'node') === language);
+  const variants = [...VARIANTS, ...RABBITMQ_VARIANTS].filter(
+    (each) => each.exercise === exercise.name && (each.language ?? 'node') === language,
+  );
   return [
     attempt('starter', sourceOf('starter'), BUGS[exercise.name]!),
     attempt('solution', sourceOf('solution'), ['pass'], language === 'java'),
-    attempt(
-      'does nothing',
-      readFileSync(join(import.meta.dirname, 'idle', basename(service)), 'utf8'),
-      ['no effect'],
-      language !== 'node' || !IDLE_IN_CI.includes(exercise.name),
-    ),
-    ...variants.map(({ what, from, edits, expected, isExtra }) =>
-      attempt(what, edits.reduce(edited, sourceOf(from)), [expected].flat(), isExtra),
-    ),
+    ...(isOnRabbitmq(exercise)
+      ? []
+      : [
+          attempt(
+            'does nothing',
+            readFileSync(join(import.meta.dirname, 'idle', basename(service)), 'utf8'),
+            ['no effect'],
+            language !== 'node' || !IDLE_IN_CI.includes(exercise.name),
+          ),
+        ]),
+    ...variants.map(({ what, from, edits, expected, isExtra, needsRestart }) => ({
+      ...attempt(what, edits.reduce(edited, sourceOf(from)), [expected].flat(), isExtra),
+      ...(needsRestart && { needsRestart }),
+    })),
     ...SUBMITTED.filter((path) => dirname(path) === exercise.name && extname(path) === extname(service)).map((path) => {
       const what = basename(path, extname(path));
       const source = readFileSync(join(import.meta.dirname, 'submitted', path), 'utf8');

@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
-import { beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { skipped } from '../../../core/test/foreign/harness.ts';
+import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../check/harness/rabbitmq.ts';
+import { isOnRabbitmq } from '../catalog.ts';
 import { ATTEMPTS, type Attempt } from './attempts.ts';
 import { CHECK_MS_MAX, dependenciesOf, type Outcome, submit } from './submit.ts';
 
@@ -16,12 +18,25 @@ const cost = ({ language, expected: [grade] }: Attempt): number =>
 const attempts = ATTEMPTS.filter(({ isInCi }) => isInCi).toSorted((a, b) => cost(b) - cost(a));
 
 let nextStartAtMs = 0;
+let rabbitmq: Promise<SharedRabbitmq> | undefined;
+/** A second try finds its virtual host as the first one has left it. */
+const urls = new Map<Attempt, string>();
+
+async function urlFor(attempt: Attempt): Promise<string | undefined> {
+  if (!isOnRabbitmq(attempt.exercise)) return undefined;
+  rabbitmq ??= startSharedRabbitmq(attempts.filter(({ exercise }) => isOnRabbitmq(exercise)).length);
+  if (!urls.has(attempt)) urls.set(attempt, (await rabbitmq).nextUrl());
+  return urls.get(attempt);
+}
 
 /** Starting is the busiest part of a check, so two never start at once. A wrong verdict is not tried again. */
 async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> {
+  const missing = isOnRabbitmq(attempt.exercise) ? whyNoRabbitmq() : null;
+  if (missing !== null) return { missing };
+  const url = await urlFor(attempt);
   nextStartAtMs = Math.max(performance.now(), nextStartAtMs + START_INTERVAL_MS);
   await sleep(Math.max(0, nextStartAtMs - performance.now()));
-  const outcome = await submit(attempt);
+  const outcome = await submit(attempt, url);
   const isUnjudged = 'grade' in outcome && NO_VERDICT.includes(outcome.grade);
   return isUnjudged && tries > 1 ? gradeOf(attempt, tries - 1) : outcome;
 }
@@ -29,6 +44,7 @@ async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> 
 beforeAll(async () => {
   for (const { exercise, language } of attempts) await dependenciesOf(exercise, language);
 }, CHECK_MS_MAX);
+afterAll(async () => (await rabbitmq)?.stop());
 
 test.concurrent.for(attempts.map((each) => [each.title, each.expected.join(' or '), each] as const))(
   '%s: %s',
@@ -36,9 +52,11 @@ test.concurrent.for(attempts.map((each) => [each.title, each.expected.join(' or 
   async ([title, , attempt], { skip }) => {
     const outcome = await gradeOf(attempt);
     if ('missing' in outcome) return skip(skipped(title, outcome.missing) && outcome.missing);
-    const { grade, exitCode, output } = outcome;
+    const { grade, untested, exitCode, output } = outcome;
     expect(attempt.expected, output).toContain(grade);
     expect(exitCode).toBe(EXIT_CODES[grade] ?? 1);
+    expect(untested).toEqual(attempt.needsRestart ? ['broker-restart'] : []);
+    if (isOnRabbitmq(attempt.exercise)) expect(output).not.toMatch(/Kafka|offset|partition|topic/);
     // Feedback names no option of the checker, and no fix.
     expect(output).not.toMatch(/ --[a-z]|downstream[^#]|"(fix|cause)"/);
   },

@@ -1,7 +1,9 @@
 // `npm run exercises -- [PATTERN...] [--parallel N] [--verbose]`: grades every attempt whose title matches a pattern.
 // Exits with 1 if a grade is not the expected one.
 import { parseArgs } from 'node:util';
+import { startSharedRabbitmq, whyNoRabbitmq } from '../../check/harness/rabbitmq.ts';
 import { inParallel } from '../../check/harness/run-check.ts';
+import { isOnRabbitmq } from '../catalog.ts';
 import { ATTEMPTS } from './attempts.ts';
 import { dependenciesOf, submit } from './submit.ts';
 
@@ -15,8 +17,10 @@ const selected = ATTEMPTS.filter(
 const width = Math.max(...selected.map(({ title }) => title.length));
 
 for (const { exercise, language } of selected) await dependenciesOf(exercise, language);
+const sharing = selected.filter(({ exercise, needsRestart }) => isOnRabbitmq(exercise) && !needsRestart);
+const rabbitmq = sharing.length > 0 && whyNoRabbitmq() === null ? await startSharedRabbitmq(sharing.length) : undefined;
 const results = await inParallel(selected, Number(values.parallel), async (attempt) => {
-  const outcome = await submit(attempt);
+  const outcome = await submit(attempt, sharing.includes(attempt) ? rabbitmq?.nextUrl() : undefined);
   const title = attempt.title.padEnd(width);
   if ('missing' in outcome) {
     console.log(`${title}  ${outcome.missing}`);
@@ -27,7 +31,7 @@ const results = await inParallel(selected, Number(values.parallel), async (attem
   console.log(`${title}  ${outcome.grade.padEnd(12)} ${outcome.seconds.toFixed(0).padStart(4)} s  ${remark}`);
   if (!isRight || values.verbose) console.log(outcome.output);
   return isRight;
-});
+}).finally(() => rabbitmq?.stop());
 const count = results.filter(Boolean).length;
 console.log(`${count} of ${selected.length} grades as expected`);
 process.exitCode = count > 0 && count === selected.length ? 0 : 1;

@@ -14,6 +14,7 @@ import type { Attempt } from './attempts.ts';
 export interface Outcome {
   /** The kind of failure, or else the verdict. */
   readonly grade: string;
+  readonly untested: readonly string[];
   readonly exitCode: number | null | undefined;
   readonly output: string;
   readonly seconds: number;
@@ -23,9 +24,9 @@ const CLI = join(import.meta.dirname, '../../../core/cli/mqlab.js');
 export const CHECK_MS_MAX = 600_000;
 
 /** Installs the dependencies of an exercise once for all tests, and returns their directory. */
-export async function dependenciesOf({ table }: Exercise, language: Language): Promise<string | Missing> {
+export async function dependenciesOf(exercise: Exercise, language: Language): Promise<string | Missing> {
   const { manifest, manifestText } = PROJECTS[language];
-  const text = manifestText(table !== undefined);
+  const text = manifestText(exercise);
   const cache = cachePath('exercise', [text]);
   const missing = await buildOnce(cache, async (directory) => {
     mkdirSync(directory);
@@ -38,7 +39,8 @@ export async function dependenciesOf({ table }: Exercise, language: Language): P
   return missing ?? join(cache, TOOLCHAINS[language].installed);
 }
 
-export async function submit({ exercise, language, source }: Attempt): Promise<Outcome | Missing> {
+/** @param broker The URL of a RabbitMQ. */
+export async function submit({ exercise, language, source }: Attempt, broker?: string): Promise<Outcome | Missing> {
   const dependencies = await dependenciesOf(exercise, language);
   if (typeof dependencies !== 'string') return dependencies;
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-attempt-'));
@@ -50,13 +52,14 @@ export async function submit({ exercise, language, source }: Attempt): Promise<O
     if (language === 'java') cpSync(dependencies, installed, { recursive: true });
     else symlinkSync(dependencies, installed);
     const beganMs = performance.now();
-    const args = [CLI, 'exercise', 'check', directory, '--json'];
+    const args = [CLI, 'exercise', 'check', directory, '--json', ...(broker === undefined ? [] : ['--broker', broker])];
     const { code, text } = await runTool(process.execPath, args, CHECK_MS_MAX);
-    const { kind, verdict = 'no grade' } = JSON.parse(/^\{"exercise".*/m.exec(text)?.[0] ?? '{}');
+    const { kind, verdict = 'no grade', untested = [] } = JSON.parse(/^\{"exercise".*/m.exec(text)?.[0] ?? '{}');
     // A service that did not start must not count as one that did nothing.
     const isIdle = verdict === 'error' && /none of them (appeared|reached)/.test(text);
     return {
       grade: isIdle ? 'no effect' : (kind ?? verdict),
+      untested,
       exitCode: code,
       output: text,
       seconds: (performance.now() - beganMs) / 1000,

@@ -10,7 +10,9 @@ export interface Variant {
   readonly edits: readonly (readonly [before: string | RegExp, after: string])[];
   readonly expected: string | readonly string[];
   /** Only `npm run exercises` tries it. */
-  readonly isExtra?: true;
+  readonly isExtra?: true | undefined;
+  /** Only a restart of RabbitMQ shows its bug. */
+  readonly needsRestart?: true;
 }
 
 const CHARGE = '    const headers =';

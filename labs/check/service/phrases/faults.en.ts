@@ -291,8 +291,10 @@ export const FAULTS_EN = {
     `The record before ${before} was a tombstone, which has no value.`,
     'tombstone',
   ],
-  'bad-record': ({ id, isTombstone }: { id: string; isTombstone: boolean }, _c: Cast): Phrase =>
-    isTombstone ? [`The record ${id} had no value.`, 'tombstone'] : [`The record ${id} was not JSON.`, 'poison'],
+  'bad-record': ({ id, isTombstone }: { id: string; isTombstone: boolean }, c: Cast): Phrase =>
+    isTombstone
+      ? [`The record ${id} had no value.`, 'tombstone']
+      : [`The ${c.hasQueues ? 'message' : 'record'} ${id} was not JSON.`, 'poison'],
   'new-partition': ({ partition, count }: { partition: string; count: number }, _c: Cast): Phrase => [
     `${partition} was added, and got ${count} messages.`,
     'new partition',

@@ -2,6 +2,7 @@
  * RabbitMQ as the broker of a check: mqlab's own server, or a virtual host of the user's. Loaded only if it is used.
  *
  * Invariant: on the user's server, the check leaves behind only what the service has declared, without its messages.
+ * An exercise leaves nothing.
  */
 
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
@@ -57,7 +58,8 @@ export class RabbitMq implements Broker {
   static async open(settings: Settings, conversation: Conversation): Promise<RabbitMq> {
     const beganMs = conversation.clock.real();
     const isOwn = settings.rabbitmq!.address === undefined;
-    if (isOwn) settings.onProgress?.({ tried: 0, total: 0, text: 'starting RabbitMQ' });
+    if (isOwn)
+      settings.onProgress?.({ tried: 0, total: 0, text: 'starting RabbitMQ', activity: { type: 'starting-broker' } });
     const server = isOwn ? await startOwnServer() : undefined;
     const broker = new RabbitMq(settings, conversation, server, server ? conversation.clock.real() - beganMs : 0);
     const { admin, address } = broker.host;
@@ -221,6 +223,7 @@ export class RabbitMq implements Broker {
       const idle = (await host.provisioner.idleQueues()).filter((each) => used.has(queueNamed(each)));
       for (const queue of idle.sort((a, b) => isRetry(b) - isRetry(a))) await host.clear(queue);
       await host.provisioner.removeAll();
+      if (this.#settings.deletesDeclared) await host.removeDeclared();
     } finally {
       await host.admin.close();
       await this.#server?.stop();

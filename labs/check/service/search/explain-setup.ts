@@ -134,7 +134,10 @@ function startProblem(rig: Rig, instance: Instance): Problem {
     const others = [...rig.rabbitmq.host.queues.consumed];
     const { queue } = settings;
     if (queue === undefined || others.length === 0)
-      return { text: `${service} connected to RabbitMQ, but consumed no queue. For a publisher, use --send.` };
+      return {
+        text: `${service} connected to RabbitMQ, but consumed no queue. For a publisher, use --send.`,
+        ...(queue !== undefined && { symptom: { type: 'not-subscribed', topic: queue, others } }),
+      };
     return {
       text: `${service} never consumed the queue ${queue}. It consumes ${others.slice(0, 5).join(', ')}. Is --queue right?`,
       symptom: { type: 'not-subscribed', topic: queue, others },

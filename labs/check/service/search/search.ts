@@ -370,6 +370,8 @@ export class FaultSearch implements Search {
 
 function textOf(activity: Activity): string {
   switch (activity.type) {
+    case 'starting-broker':
+      return 'starting RabbitMQ';
     case 'starting':
       return 'starting the service';
     case 'baseline':

@@ -20,6 +20,8 @@ export class Provisioner {
   readonly notes = new Set<string>();
   /** The queues that it has created under the service's names. */
   readonly createdQueues = new Set<string>();
+  /** What the user's server did not have when the service first named it. */
+  readonly absent = { queues: new Set<string>(), exchanges: new Set<string>() };
   readonly #createdExchanges = new Set<string>();
   readonly #admin: Admin;
   readonly #topology: Topology;
@@ -51,12 +53,19 @@ export class Provisioner {
       // The queue for direct replies is not a real one.
       const isReal = queue !== '' && !queue.startsWith('amq.rabbitmq.');
       const state = this.#isShared && isReal ? await this.#admin.stateOf(queue) : 'missing';
+      if (state === 'missing' && isReal) this.absent.queues.add(queue);
       if (typeof state === 'string') return null;
       const { messageCount, consumerCount } = state;
       const uses = [counted(messageCount, 'message'), counted(consumerCount, 'other consumer')];
       return uses.filter((each) => !each.startsWith('0')).join(' and ') || null;
     };
     return this.#uses.get(queue) ?? this.#uses.set(queue, look()).get(queue)!;
+  }
+
+  /** Looks at an exchange before the service declares it. */
+  async meetExchange(name: string): Promise<void> {
+    if (!this.#isShared || name === '' || this.#topology.exchanges.has(name)) return;
+    if (!(await this.#admin.hasExchange(name))) this.absent.exchanges.add(name);
   }
 
   /** The queues that were not in use. */

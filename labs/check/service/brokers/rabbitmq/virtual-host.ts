@@ -89,7 +89,10 @@ export class VirtualHost {
         else if (this.#mayCreate(`queue ${method.queue}`)) await attempt(provisioner.ensureQueue(method.queue));
         return;
       case 'exchange.declare':
-        if (!method.passive) await attempt(provisioner.yieldTo('exchange', method.exchange));
+        if (!method.passive)
+          await attempt(
+            provisioner.yieldTo('exchange', method.exchange).then(() => provisioner.meetExchange(method.exchange)),
+          );
         else if (this.#mayCreate(`exchange ${method.exchange}`))
           await attempt(provisioner.ensureExchange(method.exchange));
         return;
@@ -164,6 +167,21 @@ export class VirtualHost {
     await this.admin.browse(queue, ({ content, properties }) =>
       this.isOwn(this.#textOf(content, properties), content) ? 'remove' : 'stop',
     );
+  }
+
+  /** Deletes the queues and exchanges that the service has added, unless they have anyone else's messages or bindings. */
+  async removeDeclared(): Promise<void> {
+    const { admin } = this;
+    const { queues, exchanges } = this.provisioner.absent;
+    for (const queue of queues) {
+      await attempt(this.clear(queue));
+      // A quorum queue does not support `ifEmpty`.
+      const state = await admin.stateOf(queue);
+      if (typeof state !== 'string' && state.messageCount === 0)
+        await attempt(admin.run((channel) => channel.deleteQueue(queue)));
+    }
+    for (const exchange of exchanges)
+      await attempt(admin.run((channel) => channel.deleteExchange(exchange, { ifUnused: true })));
   }
 
   /** The messages that a queue of mqlab's own server has. */
