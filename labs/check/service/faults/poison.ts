@@ -11,7 +11,9 @@ function giveAround(scene: Scene, type: 'poison' | 'tombstone', valueFor: (id: s
   const record = bad.records.find(({ step }) => !step.isSetup)!;
   bad.isPoison = true;
   bad.records = [{ ...record, value: valueFor(bad.id) }];
-  rig.conversation.noteFault(rig.conversation.broker, type, { type, before: messages[2]!.id });
+  // A story about a queue follows the bad message itself.
+  const fact = { type, before: messages[2]!.id, ...(rig.rabbitmq && { id: bad.id }) };
+  rig.conversation.noteFault(rig.conversation.broker, type, fact);
   scene.give(messages);
 }
 

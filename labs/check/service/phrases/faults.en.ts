@@ -283,8 +283,8 @@ export const FAULTS_EN = {
     `${id} was written in a transaction that was aborted.`,
     'aborted',
   ],
-  poison: ({ before }: { before: string }, c: Cast): Phrase => [
-    `The ${c.hasQueues ? 'message' : 'record'} before ${before} was text that cannot be parsed.`,
+  poison: ({ before, id }: { before: string; id?: string }, c: Cast): Phrase => [
+    `The ${c.hasQueues ? 'message' : 'record'} ${id ?? `before ${before}`} was text that cannot be parsed.`,
     'poison',
   ],
   tombstone: ({ before }: { before: string }, _c: Cast): Phrase => [

@@ -182,7 +182,10 @@ export const FAULTS_ZH: FaultPhrases = {
   'broker-restarted': () => ['RabbitMQ 完成了重启。', '重启'],
 
   aborted: ({ id }) => [t`${id}是在一个事务里写入的，该事务随后被中止。`, '事务中止'],
-  poison: ({ before }) => [t`${before}的前一条消息是无法解析的文本。`, '坏消息'],
+  poison: ({ before, id }) => [
+    id === undefined ? t`${before}的前一条消息是无法解析的文本。` : t`消息${id}是无法解析的文本。`,
+    '坏消息',
+  ],
   tombstone: ({ before }) => [t`${before}的前一条是墓碑消息（tombstone），没有 value。`, '墓碑消息'],
   'bad-record': ({ id, isTombstone }) =>
     isTombstone ? [t`消息${id}没有 value。`, '墓碑消息'] : [t`消息${id}不是 JSON。`, '坏消息'],

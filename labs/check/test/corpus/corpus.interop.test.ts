@@ -11,9 +11,9 @@ const CHECK_MS_MAX = 20 * 60_000;
 const enabled = process.env.MQLAB_CHECK_CORPUS !== '0';
 if (!enabled) console.warn('skipped: the corpus: MQLAB_CHECK_CORPUS is 0');
 
-/** A check with every fault takes longest, and a JVM restarts slowly. Those checks start first. */
-const cost = ({ quick, faults, language }: Service): number =>
-  ((quick ?? faults) === undefined ? 3 : 0) + ({ spring: 2, java: 1 }[language as string] ?? 0);
+/** A check with every fault takes longest, and a JVM or a RabbitMQ restarts slowly. Those checks start first. */
+const cost = ({ quick, faults, language, rabbitmq }: Service): number =>
+  ((quick ?? faults) === undefined || rabbitmq === 'own' ? 3 : 0) + ({ spring: 2, java: 1 }[language as string] ?? 0);
 const services = SERVICES.filter(({ isInCi }) => isInCi).toSorted((a, b) => cost(b) - cost(a));
 
 // A check mostly waits for the service's timers, so several run at once.
@@ -22,7 +22,7 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
   let corpus: Corpus;
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'mqlab-corpus-'));
-    corpus = new Corpus(directory);
+    corpus = new Corpus(directory, services);
     // Build first, so that no compiler competes with a check.
     for (const service of services) await corpus.command(service);
   }, CHECK_MS_MAX);

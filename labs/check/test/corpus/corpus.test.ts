@@ -22,7 +22,7 @@ test('every sample service is listed in SERVICES, with an expected verdict that 
     expect(sourcesOf(service).map(read).join(), service.name).toContain(label);
   }
   const programs = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' }).filter(
-    (path) => /\.(py|mjs|go|java)$/.test(path) && !/Clients\.java|\/lib\b/.test(path),
+    (path) => /\.(py|mjs|go|java)$/.test(path) && !/Clients\.java|[/_]lib\b/.test(path),
   );
   expect(new Set(own.flatMap(sourcesOf))).toEqual(new Set(programs));
 });

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
 import { buildPrograms, type Launcher } from '../../harness/programs.ts';
+import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../harness/rabbitmq.ts';
 import { type CheckOutcome, runCheck } from '../../harness/run-check.ts';
 import { ADVICE } from '../../service/report/advice.ts';
 import { parseHistory } from '../../service/saved/format.ts';
@@ -26,6 +27,8 @@ export interface CheckOptions {
   readonly quick?: boolean;
   /** Leaves out `--effects` and `--reset`, where mqlab can read the store itself. */
   readonly state?: boolean;
+  /** Gives a service on RabbitMQ its own server, even if its row can share one. */
+  readonly ownServer?: boolean;
   readonly flags?: readonly string[];
   readonly onOutput?: (text: string) => void;
   /** The `mqlab.js` of another checkout. */
@@ -40,15 +43,24 @@ export class Corpus {
   readonly stores = new Stores();
   readonly #directory: string;
   readonly #launchers = new Map<string, Promise<Launcher | Missing>>();
+  readonly #virtualHosts: number;
+  #rabbitmq: Promise<SharedRabbitmq> | undefined;
 
-  /** @param directory Receives one subdirectory per check. */
-  constructor(directory: string) {
+  /**
+   * @param directory Receives one subdirectory per check.
+   * @param planned A row for each call of `check` on RabbitMQ. The shared server creates their virtual hosts at its start.
+   */
+  constructor(directory: string, planned: readonly Service[] = []) {
     this.#directory = directory;
+    this.#virtualHosts = planned.filter(({ rabbitmq }) => rabbitmq === 'shared').length;
   }
 
   /** Builds the service and returns its command line. */
-  async command({ language, command, store, flags, isFromDefaults }: Service): Promise<string[] | Missing> {
-    const missing = (store && whyNoStore(store)) ?? (flags.includes('--send') ? whyNoProgram('curl') : null);
+  async command({ language, command, store, flags, isFromDefaults, rabbitmq }: Service): Promise<string[] | Missing> {
+    const missing =
+      (rabbitmq && whyNoRabbitmq()) ??
+      (store && whyNoStore(store)) ??
+      (flags.includes('--send') ? whyNoProgram('curl') : null);
     if (missing !== null) return { missing };
     const [program, ...args] = command;
     if (program === undefined) return [];
@@ -64,11 +76,12 @@ export class Corpus {
     if ('missing' in command) return command;
     const { name, expected, checks = 1 } = service;
     const directory = mkdtempSync(join(this.#directory, `${name}-`));
+    const broker = await this.#brokerFlags(service, options);
     const store = service.store && (await this.stores.open(service.store, directory, !service.isListed));
     try {
       if (store !== undefined) await options.prepare?.(store);
       for (let left = checks; ; left--) {
-        const flags = flagsOf(service, store, options);
+        const flags = [...broker, ...flagsOf(service, store, options)];
         const outcome = await runCheck(flags, command, directory, options.onOutput, options.launcher);
         // An earlier release saves no history.
         const mismatch =
@@ -82,8 +95,15 @@ export class Corpus {
     }
   }
 
-  close(): Promise<void> {
-    return this.stores.close();
+  async close(): Promise<void> {
+    await Promise.allSettled([this.stores.close(), this.#rabbitmq?.then((server) => server.stop())]);
+  }
+
+  async #brokerFlags({ rabbitmq }: Service, { ownServer }: CheckOptions): Promise<string[]> {
+    if (rabbitmq === undefined) return [];
+    if (rabbitmq === 'own' || ownServer) return ['--broker', 'rabbitmq'];
+    this.#rabbitmq ??= startSharedRabbitmq(this.#virtualHosts);
+    return ['--broker', (await this.#rabbitmq).nextUrl()];
   }
 }
 

@@ -9,7 +9,7 @@ import { SERVICES } from './services.ts';
 import { yieldTable } from './yield.ts';
 
 const USAGE = `Usage: run.ts [NAME-PATTERN...] [--only bugs|correct|ci] [--quick] [--state] [--repeat N] [--parallel N]
-              [--verbose] [--summary FILE] [-- CHECK FLAGS]`;
+              [--own-server] [--verbose] [--summary FILE] [-- CHECK FLAGS]`;
 
 const NAME_WIDTH = Math.max(...SERVICES.map(({ name }) => name.length));
 
@@ -28,6 +28,7 @@ function readArguments(argv: readonly string[]) {
         only: { type: 'string' },
         quick: { type: 'boolean' },
         state: { type: 'boolean' },
+        'own-server': { type: 'boolean' },
         repeat: { type: 'string', default: '1' },
         parallel: { type: 'string', default: '1' },
         verbose: { type: 'boolean' },
@@ -71,7 +72,8 @@ selected.sort((a, b) => rankOf(a.name) - rankOf(b.name));
 if (selected.length === 0) usageError(`No service matches. Services: ${SERVICES.map(({ name }) => name).join(', ')}`);
 
 const directory = mkdtempSync(join(tmpdir(), 'mqlab-corpus-'));
-const corpus = new Corpus(directory);
+const checks = Array.from({ length: Number(options.repeat) }, () => selected).flat();
+const corpus = new Corpus(directory, checks);
 const results: CorpusResult[] = [];
 // Ctrl-C also reaches the running checks. Wait for them, so that the stores are stopped.
 let interrupted = false;
@@ -79,12 +81,11 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void (inter
 try {
   // Build first, so that no compiler competes with a timed check.
   for (const service of selected) await corpus.command(service);
-  const checks = Array.from({ length: Number(options.repeat) }, () => selected).flat();
   const onOutput = options.verbose ? (text: string) => void process.stderr.write(text) : undefined;
-  const { quick, state, checkFlags } = options;
+  const { quick, state, checkFlags, 'own-server': ownServer } = options;
   await inParallel(checks, Number(options.parallel), async (service) => {
     if (interrupted) return;
-    const result = await corpus.check(service, { quick, state, flags: checkFlags, onOutput });
+    const result = await corpus.check(service, { quick, state, ownServer, flags: checkFlags, onOutput });
     if ('missing' in result) return console.log(`${service.name.padEnd(NAME_WIDTH)} skipped: ${result.missing}`);
     results.push(result);
     console.log(describe(result));

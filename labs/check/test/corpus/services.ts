@@ -2,8 +2,16 @@
 import { CLIENT_DEFAULTS } from './rows/client-defaults.ts';
 import { INCIDENTS } from './rows/incidents.ts';
 import { LISTED } from './rows/listed.ts';
+import { RABBITMQ } from './rows/rabbitmq.ts';
 import type { Service } from './rows/row.ts';
 import { STATE } from './rows/state.ts';
 import { SYSTEMS } from './rows/systems.ts';
 
-export const SERVICES: readonly Service[] = [...LISTED, ...STATE, ...INCIDENTS, ...CLIENT_DEFAULTS, ...SYSTEMS];
+export const SERVICES: readonly Service[] = [
+  ...LISTED,
+  ...STATE,
+  ...INCIDENTS,
+  ...CLIENT_DEFAULTS,
+  ...SYSTEMS,
+  ...RABBITMQ,
+];

@@ -4,7 +4,7 @@ import os
 import time
 import urllib.request
 
-SERVERS = os.environ["KAFKA_BOOTSTRAP_SERVERS"]
+SERVERS = os.environ.get("KAFKA_BOOTSTRAP_SERVERS")
 SAFE = os.environ.get("SAFE") == "1"
 
 

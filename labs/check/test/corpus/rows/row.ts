@@ -5,6 +5,8 @@ import type { Cause } from '../../../service/judge/cause.ts';
 import type { Store } from '../stores.ts';
 
 interface Details {
+  /** The service runs on RabbitMQ: in a virtual host of a shared server, or on its own, which mqlab can restart. */
+  readonly rabbitmq?: 'shared' | 'own';
   readonly store?: Store;
   /** The store has the tables of `stores.ts`, and supplies `--effects` and `--reset`. Otherwise it starts empty. */
   readonly isListed?: boolean;

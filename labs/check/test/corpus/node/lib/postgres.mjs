@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { exit } from './service.mjs';
+import { exit } from './common.mjs';
 
 /** Connects to PostgreSQL and runs the migration. The process exits if the connection fails. */
 export async function connect(migration = '') {

@@ -1,14 +1,10 @@
 // The KafkaJS setup that the Node.js services share.
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import { exit } from './common.mjs';
 
-export const safe = process.env.SAFE === '1';
+export { charge, exit, safe } from './common.mjs';
+
 export const kafka = new Kafka({ brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(','), logLevel: logLevel.ERROR });
-
-/** Ends the process, which rolls back open transactions and leaves the current message uncommitted. */
-export function exit(error) {
-  console.error(error);
-  process.exit(1);
-}
 
 /** Returns a subscribed consumer that leaves its group on SIGTERM. The process exits if the consumer stops. */
 export async function subscribe(groupId, topics = ['orders'], settings = {}) {
@@ -31,12 +27,4 @@ export async function publisher() {
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await producer.connect();
   return (topic, key, value) => producer.send({ topic, messages: [{ key, value: JSON.stringify(value) }] });
-}
-
-/** @param key The idempotency key. */
-export async function charge(order, key = order.id) {
-  const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': key };
-  const response = await fetch(process.env.PAYMENTS_URL, { method: 'POST', headers, body: JSON.stringify(order) });
-  await response.arrayBuffer();
-  if (!response.ok) throw new Error(`HTTP ${response.status}`);
 }

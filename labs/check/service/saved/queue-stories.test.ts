@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { judgeAgain } from './judge-again.ts';
+import { kept } from './test/kept.ts';
+
+const KAFKA_WORDS = /Kafka|offset|partition|topic|commit|the record|rebalance|group/i;
+
+/** By history, the step that explains the violation. Ids are shortened to `M`. */
+const STEPS: Readonly<Record<string, string>> = {
+  'auto-ack': 'It uses automatic acknowledgement, so RabbitMQ deleted M at once.',
+  'early-ack': 'It acknowledged M.',
+  'multiple-ack': 'Instance 1 acknowledged a later message with multiple=true, which covered M.',
+  'skipped-redelivery': 'Instance 2 got M from queue orders, marked as redelivered.',
+  rejected: 'RabbitMQ dropped M, because queue orders has no dead-letter exchange.',
+  'unbound-dlx': 'RabbitMQ dropped M, because the dead-letter exchange of queue orders routes it to no queue.',
+  'delivery-limit': 'M reached the delivery limit of queue orders, and was removed.',
+  exclusive: 'M was published while queue orders did not exist.',
+  purged: 'The service purged or deleted queue orders, with M in it.',
+  'transient-queue': 'The restart deleted queue orders, with M in it.',
+  'no-confirms': 'Instance 1 published M to queue orders (without publisher confirms).',
+  'ignored-nack': 'The basic.publish for M got a basic.nack.',
+  'no-recovery': 'RabbitMQ requeued M, whose channel had closed.',
+  'stale-ack': 'RabbitMQ closed a channel of Instance 1 (PRECONDITION_FAILED - unknown delivery tag 2).',
+  'ignored-cancel': 'RabbitMQ cancelled the consumer of Instance 1 (basic.cancel).',
+  'never-settled': 'M was still unacknowledged after 8 s.',
+};
+
+test.for(Object.entries(STEPS))('the story of amqp-%s names its decisive step, and no Kafka term', ([name, step]) => {
+  const { story, cause, fix } = judgeAgain(kept(`amqp-${name}`)).violations[0]!;
+  const lines = story.map(({ text }) => text.replace(/order-\d+/g, 'M'));
+  expect(lines).toContain(step);
+  expect([...lines, cause, fix].join('\n')).not.toMatch(KAFKA_WORDS);
+});
