@@ -55,6 +55,7 @@ const LISTS: readonly (readonly Step[])[] = [
     ...['kafka', 'rocketmq', 'artemis', 'trogdor'].map(peer),
     ...['connect', 'questions', 'spring', 'streams'].map((name) => jars(`core/test/frameworks/${name}`)),
     jars('core/testing/examples/spring'),
+    jars('labs/check/defaults/rabbitmq/spring'),
     corpus('java'),
     corpus('spring'),
     registryClient('java'),

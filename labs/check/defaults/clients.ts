@@ -21,14 +21,15 @@ export interface Client extends Readonly<Record<Role, Usage>> {
   readonly version: string;
 }
 
-function pinned(file: string, before: string): string {
+/** @param file Relative to this directory. */
+export function pinned(file: string, before: string): string {
   const text = readFileSync(new URL(file, import.meta.url), 'utf8');
   const version = text.includes(before) ? /\d+(\.\d+)+/.exec(text.slice(text.indexOf(before)))?.[0] : undefined;
   if (version === undefined) throw new Error(`${file} has no version of ${before}`);
   return version;
 }
 
-const installed = (name: string): string => pinned('../../package.json', `"${name}"`);
+export const installed = (name: string): string => pinned('../../package.json', `"${name}"`);
 
 export const CLIENTS: readonly Client[] = [
   {

@@ -2,12 +2,15 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { CLIENTS } from './clients.ts';
 import { PAGE, renderPage } from './page.ts';
+import { COLUMNS, RABBITMQ_CLIENTS } from './rabbitmq/clients.ts';
+import { readRabbitmqRows } from './rabbitmq/recorded.ts';
 import { type RecordedRow, readRecorded } from './recorded.ts';
 
 const rows = readRecorded();
+const onRabbitmq = readRabbitmqRows();
 
 test('client-defaults.md matches the page generated from the recorded results', async () => {
-  await expect(renderPage(rows)).toMatchFileSnapshot(fileURLToPath(PAGE));
+  await expect(renderPage(rows, onRabbitmq)).toMatchFileSnapshot(fileURLToPath(PAGE));
 });
 
 test('the recording has every client as consumer and producer, with its current version, code and recommended change', () => {
@@ -29,5 +32,18 @@ test('the generated table shows "Inconclusive" for an unfinished check, and "No"
       { expect: 'at-most-once', verdict: 'pass', violations: [], faults },
     ],
   };
-  expect(renderPage([row])).toContain('| Inconclusive | No (3 faults) |');
+  expect(renderPage([row], [])).toContain('| Inconclusive | No (3 faults) |');
+});
+
+test('every RabbitMQ client is recorded with its current version and the faults of each column, and passes with its change', () => {
+  const expected = RABBITMQ_CLIENTS.flatMap(({ name, version }) =>
+    (['consumer', 'producer'] as const).map((role) => ({
+      client: name,
+      version,
+      role,
+      defaults: COLUMNS[role].map(({ faults }) => ({ kinds: faults, verdict: expect.stringMatching(/pass|fail/) })),
+      withChange: { kinds: COLUMNS[role].flatMap(({ faults }) => faults), verdict: 'pass' },
+    })),
+  );
+  expect(onRabbitmq, 'Run: npm run client-defaults -- RabbitMQ').toMatchObject(expected);
 });

@@ -1,5 +1,5 @@
 // `npm run client-defaults [-- PATTERN... --parallel N]` checks the clients, and updates `recorded.json` and the manual
-// page. Patterns are regular expressions for "CLIENT ROLE". The rows that they do not match are kept.
+// page. Patterns are regular expressions for "CLIENT ROLE" or "RabbitMQ CLIENT ROLE". The other rows are kept.
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,8 @@ import { buildPrograms, type Language, type Launcher } from '../harness/programs
 import { inParallel, POST_ORDER, runCheck } from '../harness/run-check.ts';
 import { CLIENTS, type Client, type Role } from './clients.ts';
 import { PAGE, renderPage } from './page.ts';
+import { RABBITMQ_ROWS, recordRabbitmq } from './rabbitmq/record.ts';
+import { readRabbitmqRows } from './rabbitmq/recorded.ts';
 import { type Guarantee, RECORDED, type RecordedCheck, type RecordedRow, readRecorded } from './recorded.ts';
 
 /** The table has no column for the faults that only give warnings. */
@@ -24,9 +26,13 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { parallel: { type: 'string', default: '1' } },
 });
-const selected = ALL.filter(({ name }) => positionals.length === 0 || positionals.some((text) => name.match(text)));
+const isSelected = ({ name }: { name: string }): boolean =>
+  positionals.length === 0 || positionals.some((text) => name.match(text));
+const selected = ALL.filter(isSelected);
+const onRabbitmq = RABBITMQ_ROWS.filter(isSelected);
 if (!/^[1-9]\d*$/.test(values.parallel)) usageError(`--parallel must be a positive integer, got ${values.parallel}`);
-if (selected.length === 0) usageError(`No row matches. Rows: ${ALL.map(({ name }) => name).join(', ')}`);
+if (selected.length + onRabbitmq.length === 0)
+  usageError(`No row matches. Rows: ${[...ALL, ...RABBITMQ_ROWS].map(({ name }) => name).join(', ')}`);
 
 const logs = mkdtempSync(join(tmpdir(), 'mqlab-client-defaults-'));
 const launchers = new Map<Language, Launcher>();
@@ -43,6 +49,8 @@ await inParallel(selected, Number(values.parallel), async ({ client, role, name 
     process.exitCode = 1;
   }
 });
+if (onRabbitmq.length > 0) await recordRabbitmq(onRabbitmq, Number(values.parallel), logs);
+writePage();
 console.log(`Logs and reports: ${logs}`);
 
 function usageError(message: string): never {
@@ -106,5 +114,9 @@ function save(row: RecordedRow): void {
   const known = [row, ...readRecorded()];
   const rows = ALL.flatMap(({ name }) => known.find(({ client, role }) => `${client} ${role}` === name) ?? []);
   writeFileSync(RECORDED, `${JSON.stringify({ rows }, null, 2)}\n`);
-  writeFileSync(PAGE, renderPage(rows));
+  writePage();
+}
+
+function writePage(): void {
+  writeFileSync(PAGE, renderPage(readRecorded(), readRabbitmqRows()));
 }

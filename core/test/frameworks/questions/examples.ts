@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { questionsFolder } from '@mqlab/reports/study/load-questions.ts';
 import { type JavaApplication, type JavaProcess, javaApplication, runJava } from '../java-application.ts';
 
-const sources = readdirSync(questionsFolder, { withFileTypes: true, recursive: true }).filter(({ name }) =>
-  name.endsWith('.java'),
+/** RabbitMQ's example has another class path. `labs/check/defaults/rabbitmq/` runs it under `mqlab check`. */
+const sources = readdirSync(questionsFolder, { withFileTypes: true, recursive: true }).filter(
+  ({ name, parentPath }) => name.endsWith('.java') && !parentPath.endsWith('-rabbitmq'),
 );
 
 /** The packages below `questions`, sorted. */

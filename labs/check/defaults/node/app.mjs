@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 
-export const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(',');
+export const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS?.split(',');
 export const isConsumer = process.env.ROLE === 'consumer';
 export const safe = process.env.SAFE === '1';
 

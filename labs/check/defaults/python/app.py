@@ -3,7 +3,7 @@ import os
 import urllib.request
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
-SERVERS = os.environ["KAFKA_BOOTSTRAP_SERVERS"]
+SERVERS = os.environ.get("KAFKA_BOOTSTRAP_SERVERS")
 IS_CONSUMER = os.environ["ROLE"] == "consumer"
 SAFE = os.environ.get("SAFE") == "1"
 

@@ -4,6 +4,7 @@ package app
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"log"
 	"net/http"
@@ -24,13 +25,21 @@ func Must(err error) {
 	}
 }
 
-func Handle(value []byte) {
+// Call makes the HTTP call for a message.
+func Call(value []byte) error {
 	response, err := http.Post(os.Getenv("PAYMENTS_URL"), "application/json", bytes.NewReader(value))
-	Must(err)
+	if err != nil {
+		return err
+	}
 	response.Body.Close()
 	if response.StatusCode >= 300 {
-		log.Fatal(response.Status)
+		return errors.New(response.Status)
 	}
+	return nil
+}
+
+func Handle(value []byte) {
+	Must(Call(value))
 }
 
 // Serve acknowledges a request only if publish succeeds.
