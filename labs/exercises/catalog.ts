@@ -263,6 +263,7 @@ export const EXERCISES: readonly Exercise[] = [
         effectsQueue: 'orders',
         ...CHECKOUT,
         expect: { 'queue orders': 'at-least-once' },
+        lateTimeout: WORST_CASE.backoffSeconds,
         faults: [
           'nack',
           'lost-confirm',

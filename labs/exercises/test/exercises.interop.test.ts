@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
+import amqp from 'amqplib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { skipped } from '../../../core/test/foreign/harness.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../check/harness/rabbitmq.ts';
@@ -29,6 +30,12 @@ async function urlFor(attempt: Attempt): Promise<string | undefined> {
   return urls.get(attempt);
 }
 
+async function checkQueue(url: string, queue: string): Promise<void> {
+  const connection = await amqp.connect(url);
+  const channel = (await connection.createChannel()).on('error', () => {});
+  await channel.checkQueue(queue).finally(() => connection.close());
+}
+
 /** Starting is the busiest part of a check, so two never start at once. A wrong verdict is not tried again. */
 async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> {
   const missing = isOnRabbitmq(attempt.exercise) ? whyNoRabbitmq() : null;
@@ -56,7 +63,11 @@ test.concurrent.for(attempts.map((each) => [each.title, each.expected.join(' or 
     expect(attempt.expected, output).toContain(grade);
     expect(exitCode).toBe(EXIT_CODES[grade] ?? 1);
     expect(untested).toEqual(attempt.needsRestart ? ['broker-restart'] : []);
-    if (isOnRabbitmq(attempt.exercise)) expect(output).not.toMatch(/Kafka|offset|partition|topic/);
+    if (isOnRabbitmq(attempt.exercise)) {
+      expect(output).not.toMatch(/Kafka|offset|partition|topic/);
+      // The learner's next attempt may declare it with other arguments.
+      await expect(checkQueue(urls.get(attempt)!, 'orders')).rejects.toThrow('NOT_FOUND');
+    }
     // Feedback names no option of the checker, and no fix.
     expect(output).not.toMatch(/ --[a-z]|downstream[^#]|"(fix|cause)"/);
   },

@@ -137,6 +137,7 @@ export const EN = {
     deadLetter: (id: string, topic: string): string =>
       `${id} is in the dead-letter ${titleOf(topic)}, and had no effect.`,
     notKept: (id: string): string => `${id} is not in the dead-letter topic with its key and value.`,
+    notKeptInQueue: (id: string): string => `${id} is not in the dead-letter queue with its body unchanged.`,
     partial: (id: string, present: string, absent: string): string => `${id} is in ${present}, but not in ${absent}.`,
     missing: (id: string, place: string): string => `${id} never appeared in ${place}.`,
     crashLoop: (id: string, exits: number): string => `The service exited ${exits} times and never got past ${id}.`,

@@ -140,6 +140,7 @@ export const ZH: Phrases = {
       place === undefined ? t`${id}生效了${count}次。` : t`${id}在${place}中出现了${count}次。`,
     deadLetter: (id, topic) => t`${id}进了死信${placeOf(titleOf(topic))}，没有生效。`,
     notKept: (id) => t`${id}没有连同原来的 key 和 value 保存到死信 topic。`,
+    notKeptInQueue: (id) => t`${id}没有原样保存到死信队列。`,
     partial: (id, present, absent) => t`${present}中有${id}，${absent}中却没有。`,
     missing: (id, place) => t`${id}始终没有出现在${place}中。`,
     crashLoop: (id, exits) => t`服务退出了${exits}次，始终卡在${id}。`,

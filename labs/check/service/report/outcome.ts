@@ -42,7 +42,7 @@ export function outcomeOf(sighting: Sighting, voice: Voice): string {
   const { deadLetter } = messages.find((each) => each.id === id) ?? {};
   if (deadLetter !== undefined) return outcomes.deadLetter(id, deadLetter);
   if (eventsOf(history, 'fault').some(({ fact }) => fact?.type === 'bad-record' && fact.id === id))
-    return outcomes.notKept(id);
+    return brokerIn(history) === RABBITMQ ? outcomes.notKeptInQueue(id) : outcomes.notKept(id);
   const present = effects.find((each) => each.kind !== 'total' && (each.byId[id]?.times ?? 0) > 0);
   if (present !== undefined) return outcomes.partial(id, placeOf(present.name, voice), placeOf(effect, voice));
   return outcomes.missing(id, given ?? (FLAGS.has(effect) ? outcomes.effects : effect));

@@ -22,8 +22,9 @@ def connect():
 def open_channel():
     """Connects again if RabbitMQ has closed the connection or the channel. pika notices that only when it is called."""
     global channel
-    with suppress(AMQPError):
-        channel.connection.process_data_events()
+    if channel.is_open:
+        with suppress(AMQPError):
+            channel.connection.process_data_events()
     if not channel.is_open:
         with suppress(AMQPError):
             channel.connection.close()
