@@ -84,8 +84,8 @@ export const RABBITMQ_VARIANTS: readonly Variant[] = [
 
   publisher('does nothing', 'no effect', [PUBLISHING, '']),
   publisher('confirms that are not awaited', 'lost', ['await new Promise', 'void new Promise']),
-  publisher('confirms that are not checked', 'lost', ['if (error) throw error;', '']),
-  { ...publisher('no mandatory flag', 'lost', [', mandatory: true', '']), isExtra: undefined },
+  { ...publisher('confirms that are not checked', 'lost', ['if (error) throw error;', '']), isExtra: undefined },
+  publisher('no mandatory flag', 'lost', [', mandatory: true', '']),
   publisher('a return that is only logged', 'lost', [
     IS_RETURNED,
     "if (returned.delete(order.id)) console.error('returned');",
