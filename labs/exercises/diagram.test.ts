@@ -30,9 +30,10 @@ test('a step is an arrow or a note, and a label that is wider than its arrow is 
 });
 
 test.for(LANGS)('the diagram of every kept history fits in 80 columns, with straight lifelines (%s)', (lang) => {
-  const stories = readdirSync(DIRECTORY).flatMap((file) =>
-    judgeAgain(kept(file.replace('.json', '')), lang).violations.map(({ story }) => story),
-  );
+  // A story with one participant has no diagram.
+  const stories = readdirSync(DIRECTORY)
+    .flatMap((file) => judgeAgain(kept(file.replace('.json', '')), lang).violations.map(({ story }) => story))
+    .filter((story) => lanesOf(story, lang).length > 1);
   expect(stories.length).toBeGreaterThan(20);
   for (const story of stories) {
     const lanes = lanesOf(story, lang);
