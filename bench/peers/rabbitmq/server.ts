@@ -2,7 +2,7 @@
 // directory, so it does not affect an installed service. A restart on the same directory is the same node on other
 // ports.
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { type ServerCommand, startServers } from '../../start-server.ts';
 import type { Found, RunningPeer } from '../peer.ts';
@@ -18,7 +18,7 @@ export function findRabbitmq(): Found {
   if (server === null)
     return { isThere: false, why: 'RabbitMQ is not installed. Run: apt-get install rabbitmq-server' };
   // The scripts are symbolic links into a versioned directory.
-  const version = /rabbitmq_server-([\w.-]+)/.exec(server)?.[1];
+  const version = /rabbitmq_server-([\w.-]+)/.exec(realpathSync(server))?.[1];
   return { isThere: true, version: version ?? 'unknown' };
 }
 
@@ -91,11 +91,11 @@ export function nodeCommand(node: RabbitmqNode): ServerCommand {
   };
 }
 
+/** A symbolic link is not resolved, because conda-forge's wrapper looks at the name under which it runs. */
 function serverScript(): string | null {
-  const onPath = (process.env.PATH ?? '').split(delimiter).map((dir) => join(dir, 'rabbitmq-server'));
-  const isWrapper = (path: string): boolean =>
-    existsSync(debianScript) && realpathSync(path) === realpathSync(debianWrapper);
+  const onPath = (process.env.PATH ?? '').split(delimiter).map((dir) => resolve(dir, 'rabbitmq-server'));
   const first = [...onPath, debianScript].find((path) => existsSync(path));
-  const found = first !== undefined && existsSync(debianWrapper) && isWrapper(first) ? debianScript : first;
-  return found === undefined ? null : realpathSync(found);
+  if (first === undefined) return null;
+  const isDebian = [debianScript, debianWrapper].every((path) => existsSync(path));
+  return isDebian && realpathSync(first) === realpathSync(debianWrapper) ? debianScript : first;
 }

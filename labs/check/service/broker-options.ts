@@ -1,5 +1,5 @@
 /** Validates `--broker` and the options that belong to one broker. */
-import { queueNamed } from './broker-terms.ts';
+import { namesRabbitmq, queueNamed } from './broker-terms.ts';
 import { parseAmqpUrl } from './brokers/rabbitmq/address.ts';
 import { fail } from './option-types.ts';
 import type { ServiceCheck } from './options.ts';
@@ -39,7 +39,7 @@ export function rabbitmqSettingsOf(options: ServiceCheck): Partial<Settings> | u
       given ?? (steps.some(({ routingKey }) => routingKey !== undefined) ? '"routingKey" in a step' : undefined);
     return flag === undefined ? undefined : fail(`${flag} needs --broker rabbitmq or --broker URL`);
   }
-  if (name !== 'rabbitmq' && !/^amqps?:/.test(name)) fail(`--broker: ${unsupported(name)}`);
+  if (!namesRabbitmq(name)) fail(`--broker: ${unsupported(name)}`);
   const [, flag, other] = OF_KAFKA.find(([key]) => options[key] !== undefined) ?? [];
   if (flag !== undefined)
     fail(`${flag} applies only to Kafka.${other === undefined ? '' : ` For RabbitMQ, use ${other}.`}`);

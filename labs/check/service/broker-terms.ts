@@ -18,6 +18,11 @@ export function isBroker(name: string): name is BrokerName {
   return name === KAFKA || name === RABBITMQ;
 }
 
+/** Whether the value of `--broker` selects RabbitMQ. */
+export function namesRabbitmq(broker = ''): boolean {
+  return /^(rabbitmq$|amqps?:)/i.test(broker.trim());
+}
+
 /** Whether a call goes to the broker, and not to a dependency. */
 export function isToBroker({ protocol }: { readonly protocol: string }): boolean {
   return protocol === 'kafka' || protocol === 'amqp';

@@ -7,7 +7,7 @@
 import { relative, resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
-import { rabbitmqSettingsOf } from '../../broker-options.ts';
+import { namesRabbitmq } from '../../broker-terms.ts';
 import { parseDependency } from '../../dependency-address.ts';
 import type { ServiceCheck } from '../../options.ts';
 import { CheckSetupError } from '../../result.ts';
@@ -71,7 +71,7 @@ export async function fromCompose(
   const given = { ...options.env, ...options.dependencies };
   const { env: own, notes, problems } = variablesOf(service, given, exported);
   failWith(title, problems);
-  const hasQueues = rabbitmqSettingsOf(options) !== undefined;
+  const hasQueues = namesRabbitmq(options.broker);
   if (hasQueues) pointAtProxy(own);
 
   // The service's own files can name containers too, as Spring's application-docker.yml does.
