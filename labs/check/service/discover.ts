@@ -84,6 +84,7 @@ async function fromConfiguration(
       command,
       cwd,
       env: { ...process.env, ...own, ...named },
+      named: Object.keys(named),
       hasQueues: settings.rabbitmq !== undefined,
     });
     const fresh = all.dependencies.filter(({ name }) => !Object.hasOwn(named, name));

@@ -198,3 +198,14 @@ test('a JSON list of brokers in KAFKA_BOOTSTRAP_SERVERS replaces the bare addres
   const { added } = await discoverOptions({ command: 'app', topic: 'orders', cwd, dependencies: {} });
   expect(added.env).toEqual({ KAFKA_BOOTSTRAP_SERVERS: '["{bootstrap}"]' });
 });
+
+test.for([
+  ['POSTGRES_HOST=db', 'POSTGRES'],
+  ['POSTGRES_HOST=db\nPOSTGRES=true', 'POSTGRES_SERVER'],
+])('the flag that the error for %j asks for replaces the host and the port', async ([dotenv, name]) => {
+  const { cwd } = await discover('app', { '.env': dotenv });
+  const options = { command: 'app', topic: 'orders', cwd };
+  await expect(discoverOptions(options)).rejects.toThrow(`--dependency ${name}=ADDRESS`);
+  const { added } = await discoverOptions({ ...options, dependencies: { [name]: 'postgres://127.0.0.1:5432/test' } });
+  expect(added.env).toEqual({ POSTGRES_HOST: `{${name}.host}`, POSTGRES_PORT: `{${name}.port}` });
+});

@@ -37,6 +37,8 @@ export interface Launch {
   readonly command: string | readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** The variables in `env` that the user has named as dependencies. */
+  readonly named?: readonly string[];
   /** The broker of the check is RabbitMQ. */
   readonly hasQueues?: boolean;
 }
@@ -48,7 +50,8 @@ const CREDENTIAL = /(USER|USERNAME|PASSWORD|PASS|PWD|DATABASE|DB|NAME)$/;
 const SPRING_REDIS = ['SPRING_DATA_REDIS', 'SPRING_REDIS'];
 const SPRING_MONGODB = ['SPRING_DATA_MONGODB', 'SPRING_MONGODB'];
 
-export async function discoverDependencies({ command, cwd, env, hasQueues }: Launch): Promise<Discovered> {
+export async function discoverDependencies(launch: Launch): Promise<Discovered> {
+  const { command, cwd, env, named = [], hasQueues } = launch;
   const words = wordsOf(command, cwd);
   const variables = variablesOf(words, cwd, env);
   const application = readApplication(words, cwd, variables);
@@ -67,7 +70,7 @@ export async function discoverDependencies({ command, cwd, env, hasQueues }: Lau
     const isAddress =
       addBroker(found, setting, settings) ||
       addAddress(found, setting, cwd) ||
-      addHostAndPort(found, setting, settings);
+      addHostAndPort(found, setting, settings, named);
     if (isAddress) for (const each of references) covered.add(each);
   }
   for (const name of variablesReadBy(words, cwd).filter((each) => !settings.has(each))) {
@@ -160,7 +163,12 @@ function addAddress(found: Discovered, setting: Setting, cwd: string): boolean {
   return true;
 }
 
-function addHostAndPort(found: Discovered, setting: Setting, settings: ReadonlyMap<string, Setting>): boolean {
+function addHostAndPort(
+  found: Discovered,
+  setting: Setting,
+  settings: ReadonlyMap<string, Setting>,
+  named: readonly string[],
+): boolean {
   const { name: variable, value: host, origin } = setting;
   const [, prefix, separator] = /^(.+?)(_?)HOST(?:NAME)?$/.exec(variable) ?? [];
   if (prefix === undefined || !isDatabaseName(variable) || !/^[\w.:[\]-]+$/.test(host)) return false;
@@ -186,7 +194,10 @@ function addHostAndPort(found: Discovered, setting: Setting, settings: ReadonlyM
       ? address
       : `${product.scheme}://${address}${database ? `/${encodeURIComponent(database)}` : ''}`;
   const wanted = spring === undefined ? prefix : prefix.replace(/.*_/, '');
-  const name = settings.has(wanted) ? `${wanted}_SERVER` : wanted;
+  const fallback = `${wanted}_SERVER`;
+  // The name must not replace another setting. The user's own address for this database is not another setting.
+  const isTaken = settings.has(wanted) && (!named.includes(wanted) || named.includes(fallback));
+  const name = isTaken ? fallback : wanted;
   if (found.dependencies.some((each) => each.name === name)) return true;
   found.dependencies.push({ name, text, origin, isLoopback });
   found.env[variable] = `{${name}.host}`;

@@ -75,7 +75,13 @@ export async function fromCompose(
   if (hasQueues) pointAtProxy(own);
 
   // The service's own files can name containers too, as Spring's application-docker.yml does.
-  const discovered = await discoverDependencies({ command, cwd, env: { ...exported, ...own, ...given }, hasQueues });
+  const discovered = await discoverDependencies({
+    command,
+    cwd,
+    env: { ...exported, ...own, ...given },
+    named: Object.keys(options.dependencies ?? {}),
+    hasQueues,
+  });
   const network = new Network(project, service);
   const translation = new Translation(network, own);
   const { env, dependencies, needed } = translation;
