@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { expect, test } from 'vitest';
-import { type Event, eventsOf } from '../judge/history.ts';
+import { brokerIn, type Event, eventsOf } from '../judge/history.ts';
 import { sightingsIn } from '../judge/sightings.ts';
 import { FAULTS_EN, type Fact, namedError } from '../phrases/faults.en.ts';
 import { englishOf, PHRASES, phraseOf } from '../phrases/phrases.ts';
@@ -21,9 +21,9 @@ const HAN = /\p{Script=Han}/u;
 /** Two words in a row, or one that only a sentence has. */
 const ENGLISH = /\b[A-Za-z][a-z]+ (?!offset|topic)[a-z]{2,}\b|\b(Instance|Caller|It|[Tt]he|was|and|rows?|records?)\b/;
 
-/** Without the service's requests and the names of its topics. */
+/** Without the service's requests, RabbitMQ's error texts, and the names of topics, queues and exchanges. */
 function proseOf(text: string): string {
-  return text.replace(/“.*”|topic \S+/g, '');
+  return text.replace(/“.*”|(topic|queue|exchange) \S+|（[A-Z_]+ - .*?）/g, '');
 }
 
 function withFaults(name: string, edit: (event: Event & { type: 'fault' }) => Event): SavedHistory {
@@ -87,10 +87,15 @@ test('retries are collapsed, and instances get pronouns and new numbers, in Chin
 });
 
 test('the English sentence of a saved fact is the one that was saved with it', () => {
-  const faults = FAILING.flatMap((name) => kept(name).runs.flatMap(({ events }) => eventsOf(events, 'fault')));
+  const runs = FAILING.flatMap((name) => kept(name).runs);
+  const faults = runs.flatMap(({ events }) =>
+    eventsOf(events, 'fault').map((each) => ({ ...each, broker: brokerIn(events) })),
+  );
   const told = faults.filter(({ fact }) => fact !== undefined);
   expect(told.length).toBeGreaterThan(50);
-  expect(told.map(({ fact, process }) => englishOf(fact!, process))).toEqual(told.map(({ text }) => text));
+  expect(told.map(({ fact, process, broker }) => englishOf(fact!, process, broker))).toEqual(
+    told.map(({ text }) => text),
+  );
 });
 
 test.for([
