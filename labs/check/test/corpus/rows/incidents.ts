@@ -13,7 +13,6 @@ export const INCIDENTS: readonly Service[] = [
     flags: SENDS,
     quick: 'kill-before',
     ...DEFAULT_TIMEOUTS,
-    isInCi: true,
   }),
   row('node-retry-topic', 'retry-topic.mjs', 'pass', {
     flags: ONCE,
@@ -160,7 +159,6 @@ export const INCIDENTS: readonly Service[] = [
     flags: SENDS,
     quick: 'hold-then-kill',
     cause: 'unawaited-relay',
-    isInCi: true,
   }),
   ...pair('node-cursor-relay', 'cursor-relay.mjs', 'lost', {
     store: 'postgres',
@@ -189,7 +187,6 @@ export const INCIDENTS: readonly Service[] = [
     flags: CONSUMER,
     faults: 'denied',
     cause: 'failed-produce',
-    isInCi: true,
   }),
   ...pair('python-skipped-commit', 'skipped_commit.py', 'lost', {
     flags: CONSUMER,

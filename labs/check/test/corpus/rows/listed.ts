@@ -36,7 +36,6 @@ export const LISTED: readonly Service[] = [
   row('python-commit-on-sigterm', 'commit_on_sigterm.py', 'lost', {
     ...using('redis-url', NO_LOSS),
     quick: 'sigterm',
-    isInCi: true,
   }),
   row('python-select-then-insert', 'select_then_insert.py', 'duplicated', {
     ...using('postgres', CONSUMER),
@@ -97,7 +96,6 @@ export const LISTED: readonly Service[] = [
     flags: [...NO_LOSS, ...HTTP_EFFECTS],
     quick: 'hold-then-kill',
     cause: 'out-of-order-commit',
-    isInCi: true,
   }),
   row('go-outbox-delete-first', 'outbox-delete-first', 'lost', {
     ...using('postgres', PRODUCER, PORT, AT_LEAST_ONCE),

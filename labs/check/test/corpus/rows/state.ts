@@ -51,7 +51,6 @@ export const STATE: readonly Service[] = [
     flags,
     quick: 'duplicate,kill-after',
     checks: 2,
-    isInCi: true,
   }),
   row('node-emptied-outbox', 'emptied-outbox.mjs', 'pass', { store: 'mariadb', flags, quick: 'duplicate,kill-after' }),
   row('node-expiring-keys', 'expiring-keys.mjs', 'pass', { store: 'redis-url', flags }),

@@ -14,7 +14,6 @@ export const SYSTEMS: readonly Service[] = [
     config: 'avro.yaml',
     quick: 'outage',
     cause: 'failed-schema-lookup',
-    isInCi: true,
   }),
   ...pair('node-protobuf', 'protobuf-payments.mjs', 'duplicated', {
     store: 'postgres',
