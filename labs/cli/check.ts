@@ -14,7 +14,7 @@ export function checkCommand(): Command {
     ),
     flag(
       '--topic <name>',
-      'The topic that the service consumes (default: its subscription), or with --send the one that it writes to',
+      'On Kafka: the topic that the service consumes (default: its subscription), or with --send the one that it writes to',
     ),
     flag(
       '--dependency <name=address>',
@@ -24,7 +24,10 @@ export function checkCommand(): Command {
       '--dependency-port <name=port>',
       'Also serve the proxy of a dependency on this port of localhost, for a hard-coded address. Repeatable',
     ).many(),
-    flag('--create-topic <name[:partitions]>', 'A topic that the service expects to exist. Repeatable').many(),
+    flag(
+      '--create-topic <name[:partitions]>',
+      'On Kafka: a topic that the service expects to exist. Repeatable',
+    ).many(),
     flag('--sqlite <file>', 'An SQLite database that the service writes to. Repeatable').many(),
     flag(
       '--env <name=value>',
@@ -61,7 +64,10 @@ export function checkCommand(): Command {
     flag('--ordered', 'Also check the order of the messages of each key'),
     flag('--keys <n>', 'With --ordered: the number of keys per partition (default: 1)'),
     flag('--min-concurrency <n>', 'The number of requests to {http} that must be in flight at once during a backlog'),
-    flag('--dead-letter-topic <name>', 'A dead-letter topic that mqlab does not recognize. Repeatable').many(),
+    flag(
+      '--dead-letter-topic <name>',
+      'On Kafka: a dead-letter topic that mqlab does not recognize. Repeatable',
+    ).many(),
     flag(
       '--reader <name=address>',
       'The address at which mqlab reads a dependency, such as one with a read-only user. Repeatable',
@@ -70,15 +76,15 @@ export function checkCommand(): Command {
       '--effects <command>',
       'For other stores: a shell command that prints one line per effect, with the id of its message',
     ),
-    flag('--effects-topic <name>', 'Each record in this topic is an effect (read_committed)'),
+    flag('--effects-topic <name>', 'On Kafka: each record in this topic is an effect (read_committed)'),
     flag('--effects-http', 'Each request to the URL {http} is an effect'),
     flag('--effects-stdout <regex>', 'Each matching line of the output is an effect'),
     flag('--reset <command>', 'A shell command that clears the effects and the state of the service'),
     flag('--port <n>', 'Also serve the broker on this port of localhost, for a hard-coded address'),
-    flag('--partitions <n>', 'The number of partitions of --topic (default: 2)'),
+    flag('--partitions <n>', 'On Kafka: the number of partitions of --topic (default: 2)'),
     flag(
       '--existing-group',
-      'Start at the first message even with auto.offset.reset=latest, like a group that has committed before',
+      'On Kafka: start at the first message even with auto.offset.reset=latest, like a group that has committed before',
     ).not('--send'),
     flag(
       '--faults <kinds>',
@@ -92,7 +98,7 @@ export function checkCommand(): Command {
       'Run part I of a default check that is divided among N jobs, each with its own databases',
     ).not('--replay'),
     flag('--all', 'Continue after a violation, and report each distinct cause'),
-    flag('--strict', 'Fail on warnings, such as a poison record or auto.offset.reset=latest'),
+    flag('--strict', 'Fail on warnings, such as a poison message'),
     flag('--outage <duration>', 'How long a dependency or the broker is down (default: 10s)'),
     flag('--soak <duration>', 'After a pass, continue with new random faults and longer outages, such as for 1h').not(
       '--replay',

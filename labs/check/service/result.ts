@@ -188,6 +188,8 @@ export interface ServiceResult {
     readonly server?: number;
   };
   readonly starts: number;
+  /** How often the service exited without a signal from mqlab. Absent only in a saved result of an earlier release. */
+  readonly exits?: number;
 }
 
 /** The options are invalid, or the service does not work without faults. `mqlab check` exits with 2. */

@@ -202,7 +202,7 @@ test('a JSON list of brokers in KAFKA_BOOTSTRAP_SERVERS replaces the bare addres
 test.for([
   ['POSTGRES_HOST=db', 'POSTGRES'],
   ['POSTGRES_HOST=db\nPOSTGRES=true', 'POSTGRES_SERVER'],
-])('the flag that the error for %j asks for replaces the host and the port', async ([dotenv, name]) => {
+] as const)('the flag that the error for %j asks for replaces the host and the port', async ([dotenv, name]) => {
   const { cwd } = await discover('app', { '.env': dotenv });
   const options = { command: 'app', topic: 'orders', cwd };
   await expect(discoverOptions(options)).rejects.toThrow(`--dependency ${name}=ADDRESS`);

@@ -8,6 +8,7 @@ import { awaitExit, during, withTraffic } from './steps.ts';
 function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultPlugin {
   return {
     description: `${signal} in the middle of a batch.`,
+    queueDescription: `${signal} while messages are being processed.`,
     phase: 'restart',
     points: ({ midBatch, acknowledged }) => (signal === 'SIGTERM' ? [...midBatch, ...acknowledged] : midBatch),
     whyImpossible: () => platformLacks('sigterm'),

@@ -108,7 +108,7 @@ export const FAULTS_EN = {
     isSpare ? 'removed' : 'SIGKILL',
   ],
   'killed-acknowledged': ({ id, to, isTopic }: To & { id: string; isTopic: boolean }, c: Cast): Phrase => [
-    `${c.who} was killed (SIGKILL). It had acknowledged ${id}, whose request to ${isTopic ? titleOf(to) : c.name(to)} had not arrived.`,
+    `${c.who} was killed (SIGKILL). ${c.hasQueues ? 'The queue no longer had' : 'It had acknowledged'} ${id}, whose request to ${isTopic ? titleOf(to) : c.name(to)} had not arrived.`,
     'SIGKILL',
   ],
   'killed-overdue': ({ seconds }: Seconds, c: Cast): Phrase => [

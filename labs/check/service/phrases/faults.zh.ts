@@ -96,7 +96,7 @@ const KILLED = '被强制杀掉（SIGKILL）';
 export const FAULTS_ZH: FaultPhrases = {
   killed: ({ when }, c) => [timed(KILLED, when, c), 'SIGKILL'],
   'killed-acknowledged': ({ id, to, isTopic }, c) => [
-    t`${c.who}${KILLED}。它已经把${id}标记为处理完，但这条消息发往${isTopic ? placeOf(titleOf(to)) : c.name(to)}的请求还没送达。`,
+    t`${c.who}${KILLED}。${c.hasQueues ? t`队列里已经没有${id}了` : t`它已经把${id}标记为处理完`}，但这条消息发往${isTopic ? placeOf(titleOf(to)) : c.name(to)}的请求还没送达。`,
     'SIGKILL',
   ],
   'killed-overdue': ({ seconds }, c) => [t`${c.who}过了${seconds}秒还没退出，被强制杀掉。`, 'SIGKILL'],

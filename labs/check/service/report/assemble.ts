@@ -170,6 +170,7 @@ export function resultOf(
       ...(rig.rabbitmq?.serverMs && { server: secondsOf(rig.rabbitmq.serverMs) }),
     },
     starts: rig.starts,
+    exits: rig.exits,
   };
 }
 

@@ -30,13 +30,14 @@ export function condensed(steps: readonly Step[], voice: Voice): StoryLine[] {
     return times === 1 ? line : { ...line, text: grammar.repeated(line.text, times, isContinued), times };
   });
   return lines.map((line, at) => {
-    const { text, from, to, label, isFault, times } = line;
+    const { text, from, label, isFault, times } = line;
+    const lanes = line.lanes ?? line;
     const before = lines[at - 1];
     const canShorten = before?.from === from && hasSubject(before) && hasSubject(line);
     return {
       text: canShorten ? grammar.withPronoun(text.slice(from.length)) : grammar.sentence(text),
-      from: grammar.lane(from),
-      ...(to === undefined ? {} : { to: grammar.lane(to) }),
+      from: grammar.lane(lanes.from),
+      ...(lanes.to === undefined ? {} : { to: grammar.lane(lanes.to) }),
       label,
       isFault,
       ...(times === undefined ? {} : { times }),

@@ -76,6 +76,13 @@ test.for(FAILING)('the Chinese labels of %s fit in the diagram, and its lines in
   expect(Math.max(...lines.split('\n').map(widthOf))).toBeLessThanOrEqual(110);
 });
 
+test.for(['en', 'zh'] as const)('a delivery comes from RabbitMQ, and an automatic ack has no arrow (%s)', (lang) => {
+  const [delivery, ack] = storyIn(kept('amqp-auto-ack'), lang);
+  expect(delivery).toMatchObject({ from: 'RabbitMQ', to: expect.stringMatching(/ 1$/) });
+  expect(ack).toMatchObject({ from: 'RabbitMQ', text: expect.stringMatching(/^(It uses automatic|它)/) });
+  expect(ack).not.toHaveProperty('to');
+});
+
 test('retries are collapsed, and instances get pronouns and new numbers, in Chinese too', () => {
   expect(storyIn(kept('kept-buffer'), 'zh').map(({ text }) => text)).toEqual([
     '实例 1 加入了消费者组。',

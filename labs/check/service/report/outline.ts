@@ -9,6 +9,7 @@ import { type Block, type Field, folded, section, type Tone, withoutEmpty } from
 import {
   effectColumns,
   effectRows,
+  exitLines,
   headline,
   limitsLine,
   retryLines,
@@ -174,6 +175,7 @@ function factsOf(result: ServiceResult): Field[] {
   return [
     ['Limits', limitsLine(result)],
     ...labeled('Retries', retryLines(result)),
+    ...labeled('Exits', exitLines(result)),
     ...labeled('Guarantee', effects.length === 0 ? [expect] : []),
     ...labeled('Order', ordered ? ['Checked for each key'] : []),
     ...commands.map((code): Field => ['Command', { code }]),

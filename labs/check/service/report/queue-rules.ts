@@ -37,7 +37,7 @@ export const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
   rejected: [
     'rabbitmq',
     'The service rejected the message without requeue, and the queue has no dead-letter exchange, so RabbitMQ dropped it.',
-    `${DEAD_LETTERS} Or requeue a message whose failure is transient.`,
+    `After a transient error, such as a closed connection, retry or requeue the message. Reject only a message that can never succeed, and keep it in a dead-letter queue. ${DEAD_LETTERS}`,
   ],
   'no-dead-letter-route': [
     'rabbitmq',

@@ -77,3 +77,11 @@ test('the headline counts every warning, and a strict check that fails on them i
 test("the limits do not present the broker's outage as one of a dependency", () => {
   expect(limitsLine(WARNED)).toContain('Longest outage 10 s (of the broker only)');
 });
+
+test('a pass says that it depends on restarts, and a failure does not', () => {
+  const sentence = 'The service exited 3 times under faults, and mqlab restarted it.';
+  const [terminal, , markdown] = outputsOf({ ...RELEASED, verdict: 'pass', violations: [], exits: 3 });
+  for (const text of [terminal, markdown]) expect(text).toContain(sentence);
+  for (const more of [{ exits: 3 }, { verdict: 'pass' as const, violations: [], exits: 0 }])
+    expect(outputsOf({ ...RELEASED, ...more }).join()).not.toContain('mqlab restarted it');
+});

@@ -31,6 +31,8 @@ export interface Step {
 export interface Line extends StoryLine {
   /** It is in English, although the story is not. */
   readonly isForeign?: boolean;
+  /** Where a diagram draws it, if that does not start at its subject, `from`. */
+  readonly lanes?: Pick<StoryLine, 'from' | 'to'>;
 }
 
 export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice: Voice): Line {
@@ -59,7 +61,11 @@ export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice:
     case 'moved':
     case 'resumed': {
       const records = event.records.filter(({ id }) => ids.includes(id));
-      return line(stepOf({ ...event, records }), event.process === broker ? undefined : broker);
+      const step = line(stepOf({ ...event, records }), event.process === broker ? undefined : broker);
+      if (!hasQueues) return step;
+      // RabbitMQ pushes its deliveries, and an automatic acknowledgement is not a frame.
+      if (event.type === 'delivered') return { ...step, lanes: { from: broker, to: who } };
+      return event.type === 'acknowledged' && event.by === 'auto' ? { ...step, lanes: { from: broker } } : step;
     }
     case 'request': {
       const { label, outcome } = event;

@@ -130,6 +130,14 @@ export function retryLines({ retries = [], broker }: ServiceResult): string[] {
   );
 }
 
+/** What a pass depends on, if the service left its recovery to mqlab. */
+export function exitLines({ exits = 0, violations }: ServiceResult): string[] {
+  if (exits === 0 || violations.length > 0) return [];
+  return [
+    `The service exited ${counted(exits, 'time')} under faults, and mqlab restarted it. In production, a supervisor must do that.`,
+  ];
+}
+
 export function effectColumns({ sequenceLength }: ServiceResult): string[] {
   return ['Effect', sequenceLength === undefined ? 'Per message' : 'Per sequence', 'Expected', 'Under faults'];
 }
@@ -171,7 +179,7 @@ export function triedLines({ runs }: ServiceResult): [kind: string, points: stri
 
 export function timeLine({ seconds, time, starts }: ServiceResult): string {
   const count = starts === 1 ? '1 start' : `${starts} starts`;
-  const server = time.server === undefined ? '' : `. RabbitMQ's starts took ${time.server} s of that`;
+  const server = time.server === undefined ? '' : `. The total includes ${time.server} s for RabbitMQ's starts`;
   return `${seconds} s: ${time.startup} s for ${count} of the service, ${time.faults} s for delays and outages, ${time.other} s for processing and for reading the effects${server}`;
 }
 

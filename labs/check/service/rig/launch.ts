@@ -51,6 +51,8 @@ export interface Surroundings {
   readonly registryUrl?: string | undefined;
   readonly running: readonly Instance[];
   onOutput(line: string): void;
+  /** An instance exited without a signal from mqlab. */
+  onExit?(): void;
 }
 
 interface Proxies {
@@ -174,6 +176,7 @@ function watch(instance: Instance, around: Surroundings): Promise<void> {
     // After SIGTERM, a wrapper such as npm can exit before the service has shut down.
     if (instance.isSignaled) return;
     instance.exit = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
+    around.onExit?.();
     around.conversation.noteFault(name, 'exit', { type: 'exited', code, signal });
     around.processes.kill(child);
   });

@@ -77,6 +77,7 @@ export class Rig implements Surroundings {
   latest: Instance | undefined;
   previous: Instance | undefined;
   starts = 0;
+  exits = 0;
   commandsRunning = 0;
   /** The longest time that an instance took to become ready. */
   startMs = 0;
@@ -164,6 +165,10 @@ export class Rig implements Surroundings {
     this.instances.push(instance);
     void instance.ended.then(() => this.instances.splice(this.instances.indexOf(instance), 1));
     return instance;
+  }
+
+  onExit(): void {
+    this.exits++;
   }
 
   onOutput(text: string): void {

@@ -39,9 +39,9 @@ const START_HINTS = [
 
 const KAFKA_ADDRESS = {
   given:
-    "It gets the broker's address in KAFKA_BOOTSTRAP_SERVERS. For another variable, add --env NAME={bootstrap}. For a config file, use --template. If it uses RabbitMQ, add --broker rabbitmq.",
+    "If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it gets the broker's address in KAFKA_BOOTSTRAP_SERVERS. For another variable, add --env NAME={bootstrap}. For a config file, use --template.",
   needed:
-    'It must use the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. Pass {bootstrap} in an argument, with --env NAME={bootstrap} or in a --template. If the address is hard-coded, add --port 9092. If it uses RabbitMQ, add --broker rabbitmq.',
+    'If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it must use the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. Pass {bootstrap} in an argument, with --env NAME={bootstrap} or in a --template. If the address is hard-coded, add --port 9092.',
 };
 const AMQP_HINT =
   'It gets the URL in AMQP_URL, RABBITMQ_URL and SPRING_RABBITMQ_ADDRESSES. For other variables, add --env NAME={amqp}, or use {amqp.host} and {amqp.port}. If the address is hard-coded, add --port 5672.';

@@ -76,7 +76,7 @@ export class Link {
     this.#cut();
   }
 
-  /** Closes the connection as a node does that shuts down. */
+  /** Closes the connection as RabbitMQ does when a node shuts down. */
   force(): void {
     if (!this.#hasOpened || this.#isCut) return this.reset();
     this.#toClient([methodFrame(0, closeOf(REPLY.connectionForced, FORCED))]);

@@ -25,7 +25,7 @@ async function outlastRecovery(moment: Moment): Promise<void> {
 }
 
 export const connectionClose: FaultPlugin = {
-  description: 'RabbitMQ closes the connection, as a node does that shuts down.',
+  description: 'RabbitMQ closes the connection, as it does when a node shuts down.',
   broker: RABBITMQ,
   phase: 'no restart',
   points: ({ midBatch, produces, isConsumer }) =>
