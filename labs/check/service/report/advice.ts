@@ -141,7 +141,7 @@ const ROWS: readonly Row[] = [
     'amqplib-confirms',
     'amqplib',
     ['no-confirms'],
-    'Use createConfirmChannel(), and wait for the callback of publish() or sendToQueue(). If it gets an error, publish again or report the failure. The return value only says whether the write buffer has room.',
+    'Use createConfirmChannel(), and wait for the callback of publish() or sendToQueue(). If it gets an error, publish again or report the failure. The return value only says whether the write buffer is full.',
   ],
   ['amqplib-persistent', 'amqplib', ['transient-message'], 'Pass persistent: true to publish() or sendToQueue().'],
   [
