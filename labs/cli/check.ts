@@ -3,7 +3,7 @@ import { TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { command, flag } from '@mqlab/core/cli/kit/flags.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Command } from 'commander';
-import { FAULT_KINDS } from '../check/service/search/fault.ts';
+import { FAULTS } from '../check/service/faults/list.ts';
 import type { CheckFlags } from './check-options.ts';
 
 export function checkCommand(): Command {
@@ -88,7 +88,7 @@ export function checkCommand(): Command {
     ).not('--send'),
     flag(
       '--faults <kinds>',
-      `Try only these kinds, or all but those that start with "-": ${Object.keys(FAULT_KINDS).join(', ')}`,
+      `Try only these kinds, or all but those that start with "-": ${Object.keys(FAULTS).join(', ')}`,
     ).not('--replay'),
     flag('--profile <name>', 'quick: the faults that find the most bugs, in about a minute. default: all faults').not(
       '--replay',

@@ -18,8 +18,8 @@ export function writeTypes(face: string, top: string, made: string): void {
     ]),
   );
   const output = { noEmit: false, emitDeclarationOnly: true, declaration: true, outDir: types, rootDir: top };
-  // `npm run types` checks the sources.
-  const compilerOptions = { ...output, paths, noCheck: true };
+  // `npm run types` checks the sources. An internal member may refer to a bundled library, whose types users lack.
+  const compilerOptions = { ...output, paths, noCheck: true, stripInternal: true };
   writeFileSync(
     config,
     JSON.stringify({ extends: join(top, 'tsconfig.json'), compilerOptions, include: [], files: [face] }),

@@ -7,6 +7,7 @@ import { fromCompose } from './discovery/compose/compose.ts';
 import { FAULTS, kindsOn } from './faults/list.ts';
 import { type Cause, ON_QUEUES } from './judge/cause.ts';
 import { RULES, ruleOf } from './report/rules.ts';
+import { FAULT_KINDS } from './search/fault.ts';
 import { extractSecrets } from './secrets/extract.ts';
 import { settingsOf } from './settings.ts';
 import { directoryFor } from './test/checks.ts';
@@ -32,6 +33,12 @@ test.for([
   const run = () => settingsOf({ ...valid, ...change } as never);
   expect(run).toThrow(message);
   expect(run).not.toThrow(/ter2/);
+});
+
+test('the keys of FAULT_KINDS are valid on Kafka, and a kind of the other broker can be left out', () => {
+  const kinds = Object.keys(FAULT_KINDS);
+  expect(settingsOf({ command: 'app', topic: 'a', faults: kinds }).faults.selected).toEqual(kinds);
+  expect(settingsOf({ ...valid, faults: '-leader-change' }).faults).toEqual(settingsOf(valid).faults);
 });
 
 test.for([

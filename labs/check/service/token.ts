@@ -5,13 +5,13 @@
  * key under which the command line keeps the options on the machine that found the violation.
  */
 import { createHash } from 'node:crypto';
-import { pluginOf } from './faults/list.ts';
+import { FAULTS, pluginOf } from './faults/list.ts';
 import { SECOND_FAULTS } from './faults/pair.ts';
 import { isWorkload } from './faults/plugin.ts';
 import { decodePlan, encodePlan } from './faults/random/plan.ts';
 import type { ServiceCheck } from './options.ts';
 import { CheckSetupError } from './result.ts';
-import { FAULT_KINDS, type Fault } from './search/fault.ts';
+import type { Fault } from './search/fault.ts';
 
 const TOKEN = /^mqc1\.([\da-f]{8})\.([\w-]+)$/;
 const POINT = /^[\w.#+:-]*$/;
@@ -63,7 +63,7 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
   if (
     hash === undefined ||
     (kind === 'random') !== (plan !== undefined) ||
-    !(kind === 'none' || Object.hasOwn(FAULT_KINDS, kind)) ||
+    !(kind === 'none' || Object.hasOwn(FAULTS, kind)) ||
     !POINT.test(point + service + watches) ||
     !isPlayable(kind, point, variant)
   ) {

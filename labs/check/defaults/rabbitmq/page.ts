@@ -1,5 +1,5 @@
 // Renders the RabbitMQ part of the manual page from the recorded checks.
-import { FAULT_KINDS } from '../../service/search/fault.ts';
+import { FAULTS } from '../../service/faults/list.ts';
 import type { Role } from '../clients.ts';
 import { table } from '../table.ts';
 import { LIMITS } from './check.ts';
@@ -52,7 +52,7 @@ function faultTable(): string {
   const titles = new Map(columns.flatMap(({ title, faults }) => faults.map((kind) => [kind, title] as const)));
   return table(
     ['Column', '`--faults`', 'What happens'],
-    [...titles].map(([kind, title]) => [title, `\`${kind}\``, FAULT_KINDS[kind]]),
+    [...titles].map(([kind, title]) => [title, `\`${kind}\``, FAULTS[kind].description]),
   );
 }
 

@@ -17,7 +17,10 @@ const WEAKER_FORMS: Partial<Record<FaultKind, readonly FaultKind[]>> = {
 export function selectionOf(given: string | readonly string[], broker: BrokerName = KAFKA): Settings['faults'] {
   const names = [given].flat().flatMap((each) => each.split(/[\s,]+/).filter((name) => name !== ''));
   const named = names.filter((name) => !name.startsWith('-')).flatMap((name) => kindsOf(name, broker));
-  const excluded = names.filter((name) => name.startsWith('-')).flatMap((name) => kindsOf(name.slice(1), broker));
+  // Leaving out a kind of the other broker changes nothing.
+  const excluded = names
+    .flatMap((name) => (name.startsWith('-') ? name.slice(1) : []))
+    .flatMap((name) => (Object.hasOwn(FAULTS, name) ? name : kindsOf(name, broker)));
   const allowed = kindsOn(broker).filter(
     (kind) => ![kind, ...(WEAKER_FORMS[kind] ?? [])].some((each) => excluded.includes(each)),
   );

@@ -67,6 +67,7 @@ export class Rig implements Surroundings {
   broker!: Broker;
   /** One of these two is set, for the code that is specific to that broker. */
   cluster!: Cluster;
+  /** @internal */
   rabbitmq: RabbitMq | undefined;
   encoding!: Encoding;
   /** Set if mqlab finds the effects by itself. */

@@ -1,5 +1,6 @@
 /** The scenarios of the search, and their names. `../faults/plugin.ts` explains the points. */
-import { FAULTS, type FaultKind } from '../faults/list.ts';
+import { KAFKA } from '../broker-terms.ts';
+import { FAULTS, type FaultKind, kindsOn } from '../faults/list.ts';
 import type { Scenario } from '../faults/plugin.ts';
 
 export type { FaultKind } from '../faults/list.ts';
@@ -9,9 +10,9 @@ export { ACKNOWLEDGED } from '../sources/source.ts';
 
 export type Fault = Scenario;
 
-/** The description of each kind. */
+/** The description of each kind on Kafka. Programs pass its keys as `faults`, so it has none of RabbitMQ's. */
 export const FAULT_KINDS = Object.fromEntries(
-  Object.entries(FAULTS).map(([kind, { description }]) => [kind, description]),
+  kindsOn(KAFKA).map((kind) => [kind, FAULTS[kind].description]),
 ) as Readonly<Record<FaultKind, string>>;
 
 export const NO_FAULT: Fault = { kind: 'none', point: '' };
