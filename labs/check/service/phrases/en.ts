@@ -54,6 +54,8 @@ export const EN = {
     /** @param isContinued An earlier step has the same sentence. */
     repeated: (sentence: string, count: number, isContinued: boolean): string =>
       sentence.replace(/\.$/, `, ${isContinued ? `${count} more times` : times(count)}.`),
+    cycle: (steps: number, rounds: number): string =>
+      `The last ${steps} steps were repeated ${rounds === 1 ? 'once more' : `${rounds} more times`}.`,
     omitted: (count: number): string => `${count} more steps followed.`,
     /** The label of the last step. */
     gist: (outcome: string): string => outcome,

@@ -67,6 +67,7 @@ export const ZH: Phrases = {
     withPronoun: (rest) => t`它${rest.trimStart()}`,
     repeated: (sentence, count, isContinued) =>
       sentence.replace(/。$/, `，${isContinued ? '又重复了' : '共'} ${count} 次。`),
+    cycle: (steps, rounds) => `以上 ${steps} 步又重复了 ${rounds} 次。`,
     omitted: (count) => `中间省略 ${count} 步。`,
     gist: (outcome) => outcome.split('。')[0]!,
   },

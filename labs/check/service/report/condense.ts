@@ -1,5 +1,6 @@
 /**
- * Makes a story short: retries become one step, the middle is left out, and a repeated subject becomes a pronoun.
+ * Makes a story short: retries and cycles become one step, the middle is left out, and a repeated subject becomes a
+ * pronoun.
  *
  * Invariant: a story has the same steps in every language, because they are compared in one.
  */
@@ -9,6 +10,8 @@ import { Voice } from './voice.ts';
 
 const STEPS_MAX = 20;
 const LAST_STEPS = 5;
+/** The lengths of a cycle, such as a delivery, a failed call and a requeue. Two steps that alternate are runs. */
+const CYCLE_LENGTHS = [3, 4, 5];
 
 /** Equal steps in a row. */
 interface Run {
@@ -18,12 +21,21 @@ interface Run {
   count: number;
 }
 
+/** Stands for further rounds of the `length` runs before it. */
+interface Cycle {
+  readonly length: number;
+  readonly rounds: number;
+}
+
+type Item = Run | Cycle;
+
 export function condensed(steps: readonly Step[], voice: Voice): StoryLine[] {
   const { grammar } = voice.phrases;
   const runs = collapsed(steps);
-  const lines = shortened(runs).map((each): Line => {
-    if (typeof each === 'number')
-      return { text: grammar.omitted(each), from: '', label: grammar.omitted(each), isFault: false };
+  const note = (text: string): Line => ({ text, from: '', label: text, isFault: false });
+  const lines = shortened(folded(runs)).map((each): Line => {
+    if (typeof each === 'number') return note(grammar.omitted(each));
+    if (isCycle(each)) return note(grammar.cycle(each.length, each.rounds));
     const line = lineOf(each.step, voice);
     const isContinued = runs.find((run) => run.line.text === each.line.text) !== each;
     const times = each.count;
@@ -66,20 +78,46 @@ function collapsed(steps: readonly Step[]): Run[] {
   return runs;
 }
 
+function isCycle(item: Item | undefined): item is Cycle {
+  return item !== undefined && 'rounds' in item;
+}
+
+function folded(runs: readonly Run[]): Item[] {
+  const items: Item[] = [];
+  let at = 0;
+  while (at < runs.length) {
+    const cycle = CYCLE_LENGTHS.map((length) => cycleAt(runs, at, length)).find(({ rounds }) => rounds > 0);
+    items.push(...(cycle === undefined ? [runs[at]!] : [...runs.slice(at, at + cycle.length), cycle]));
+    at += cycle === undefined ? 1 : cycle.length * (1 + cycle.rounds);
+  }
+  return items;
+}
+
+function cycleAt(runs: readonly Run[], start: number, length: number): Cycle {
+  const repeats = ({ line, count }: Run, earlier: Run): boolean =>
+    !line.isFault && line.text === earlier.line.text && count === earlier.count;
+  let end = start + length;
+  while (end < runs.length && repeats(runs[end]!, runs[end - length]!)) end++;
+  return { length, rounds: Math.floor((end - start) / length) - 1 };
+}
+
 /**
- * Keeps the first steps, the last ones, and the first fault of each kind with the step before it. A number stands for
- * that many steps.
+ * Keeps the first steps, the last ones, and the first fault of each kind with the step before it. A cycle is kept only
+ * together with the steps that it repeats. A number stands for that many steps.
  */
-function shortened(runs: readonly Run[]): readonly (Run | number)[] {
-  if (runs.length <= STEPS_MAX) return runs;
-  const isFirstFault = (at: number): boolean =>
-    runs[at]?.line.isFault === true && at === runs.findIndex(({ line }) => line.label === runs[at]!.line.label);
-  const kept = [...runs.keys()].filter(
-    (at) =>
-      at < STEPS_MAX - LAST_STEPS - 1 || at >= runs.length - LAST_STEPS || isFirstFault(at) || isFirstFault(at + 1),
+function shortened(items: readonly Item[]): readonly (Item | number)[] {
+  if (items.length <= STEPS_MAX) return items;
+  const faults = items.map((each) => (!isCycle(each) && each.line.isFault ? each.line.label : undefined));
+  const isFirstFault = (at: number): boolean => faults[at] !== undefined && at === faults.indexOf(faults[at]);
+  const isWanted = (at: number): boolean =>
+    at < STEPS_MAX - LAST_STEPS - 1 || at >= items.length - LAST_STEPS || isFirstFault(at) || isFirstFault(at + 1);
+  const repeated = items.flatMap((each, at) =>
+    isCycle(each) && isWanted(at) ? Array.from({ length: each.length }, (_, back) => at - 1 - back) : [],
   );
-  return kept.flatMap((at, index): (Run | number)[] => {
-    const omitted = at - (kept[index - 1] ?? -1) - 1;
-    return omitted < 2 ? runs.slice(at - omitted, at + 1) : [omitted, runs[at]!];
+  const kept = [...items.keys()].filter((at) => isWanted(at) || repeated.includes(at));
+  return kept.flatMap((at, index): (Item | number)[] => {
+    const omitted = items.slice((kept[index - 1] ?? -1) + 1, at);
+    const count = omitted.reduce((sum, each) => sum + (isCycle(each) ? each.length * each.rounds : 1), 0);
+    return [...(omitted.length < 2 ? omitted : [count]), items[at]!];
   });
 }

@@ -35,3 +35,13 @@ test.for(Object.entries(STEPS))('the story of amqp-%s names its decisive step, a
   expect(lines).toContain(step);
   expect([...lines, cause, fix].join('\n')).not.toMatch(KAFKA_WORDS);
 });
+
+test('the rounds of a requeue loop are one step of its story', () => {
+  const { story } = judgeAgain(kept('amqp-delivery-limit')).violations[0]!;
+  expect(story.slice(3, 7).map(({ text }) => text.replace(/order-\d+/g, 'M'))).toEqual([
+    'Instance 1 rejected M with requeue.',
+    'It got M from queue orders, marked as redelivered.',
+    'It sent "POST /" to downstream (result: 503).',
+    'The last 3 steps were repeated 2 more times.',
+  ]);
+});
