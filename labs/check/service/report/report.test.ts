@@ -85,3 +85,18 @@ test('a pass says that it depends on restarts, and a failure does not', () => {
   for (const more of [{ exits: 3 }, { verdict: 'pass' as const, violations: [], exits: 0 }])
     expect(outputsOf({ ...RELEASED, ...more }).join()).not.toContain('mqlab restarted it');
 });
+
+test('the result explains the risk of a service that dead-letters a message without a retry', () => {
+  const warns = (attempts: number, outcome: string) => {
+    const retries = [{ target: 'DB', attempts, seconds: 1, outcome }];
+    const [terminal, , markdown] = outputsOf({
+      ...RELEASED,
+      verdict: 'pass',
+      violations: [],
+      retries,
+    } as ServiceResult);
+    return [terminal!, markdown!].map((text) => /One\s+transient\s+error\s+can/.test(text));
+  };
+  expect(warns(1, 'dead-lettered')).toEqual([true, true]);
+  expect([...warns(3, 'dead-lettered'), ...warns(1, 'exits')]).not.toContain(true);
+});

@@ -125,9 +125,13 @@ export function policyText({ attempts, seconds, outcome }: RetryPolicy, done = '
 }
 
 export function retryLines({ retries = [], broker }: ServiceResult): string[] {
-  return retries.map(
-    (policy) => `When ${policy.target} keeps failing: ${policyText(policy, broker && 'acknowledged')}.`,
-  );
+  return retries.map((policy) => {
+    const risk =
+      policy.outcome === 'dead-lettered' && policy.attempts === 1
+        ? ' One transient error can therefore dead-letter a valid message, which has no effect until you replay it.'
+        : '';
+    return `When ${policy.target} keeps failing: ${policyText(policy, broker && 'acknowledged')}.${risk}`;
+  });
 }
 
 /** What a pass depends on, if the service left its recovery to mqlab. */
