@@ -135,6 +135,8 @@ export interface ServiceResult {
   readonly leftOut?: readonly string[];
   /** The number of messages that the service committed to a dead-letter topic. */
   readonly deadLetters: number;
+  /** How many of them mqlab had made invalid on purpose. Absent only in a saved result of an earlier release. */
+  readonly badDeadLetters?: number;
   readonly effects: readonly EffectResult[];
   /** Everything else that the service writes. Absent only in a saved result of an earlier release. */
   readonly unjudged?: readonly UnjudgedWrite[];

@@ -33,8 +33,10 @@ function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue:
       return [`The service purged or deleted ${queue}, with ${ids} in it.`, 'purged'];
     case 'transient-queue':
       return [`The restart deleted ${queue}, with ${ids} in it.`, 'queue gone'];
-    case 'transient-message':
-      return [`After the restart, ${ids} was no longer in ${queue}.`, 'message gone'];
+    case 'transient-message': {
+      const place = queue.startsWith('exchange ') ? `the durable queue bound to ${queue}` : queue;
+      return [`After the restart, ${ids} was no longer in ${place}.`, 'message gone'];
+    }
   }
 }
 

@@ -34,8 +34,10 @@ function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue:
       return [t`服务清空或删除了${queue}，${ids}还在里面。`, '队列被清空'];
     case 'transient-queue':
       return [t`重启后，${queue}连同其中的${ids}一起消失了。`, '队列消失'];
-    case 'transient-message':
-      return [t`重启后，${queue}里已经没有${ids}了。`, '消息消失'];
+    case 'transient-message': {
+      const place = queue.startsWith('交换机 ') ? t`绑定到${queue}的持久化队列` : queue;
+      return [t`重启后，${place}里已经没有${ids}了。`, '消息消失'];
+    }
   }
 }
 

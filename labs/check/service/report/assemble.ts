@@ -104,6 +104,7 @@ export function resultOf(
   );
   const failsOnWarning = settings.strict === true && profile.warnings.some(isNew);
   const warnings = [...profile.warnings, ...warned];
+  const deadLetters = feed.sent.filter(({ deadLetter }) => deadLetter !== undefined);
   return {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
@@ -114,7 +115,8 @@ export function resultOf(
     ...(settings.part && { shard: `${settings.part.index}/${settings.part.count}` }),
     ...(settings.lang && { lang: settings.lang }),
     leftOut: search.leftOut.map(faultName),
-    deadLetters: feed.sent.filter(({ deadLetter }) => deadLetter !== undefined).length,
+    deadLetters: deadLetters.length,
+    badDeadLetters: deadLetters.filter(({ isPoison, isAborted }) => isPoison && !isAborted).length,
     effects: guaranteesOf(
       effects,
       [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],

@@ -86,17 +86,26 @@ test('a pass says that it depends on restarts, and a failure does not', () => {
     expect(outputsOf({ ...RELEASED, ...more }).join()).not.toContain('mqlab restarted it');
 });
 
-test('the result explains the risk of a service that dead-letters a message without a retry', () => {
-  const warns = (attempts: number, outcome: string) => {
-    const retries = [{ target: 'DB', attempts, seconds: 1, outcome }];
-    const [terminal, , markdown] = outputsOf({
-      ...RELEASED,
-      verdict: 'pass',
-      violations: [],
-      retries,
-    } as ServiceResult);
-    return [terminal!, markdown!].map((text) => /One\s+transient\s+error\s+can/.test(text));
-  };
-  expect(warns(1, 'dead-lettered')).toEqual([true, true]);
-  expect([...warns(3, 'dead-lettered'), ...warns(1, 'exits')]).not.toContain(true);
+const passWith = (more: object) => ({ ...RELEASED, verdict: 'pass' as const, violations: [], ...more });
+
+test.for([
+  ['dead-lettered', 1, 0, 'One transient error'],
+  ['dead-lettered', 3, 0, undefined],
+  ['exits', 1, 0, undefined],
+  ['retrying', 30, 0.4, 'Add a backoff'],
+  ['retrying', 30, 3, undefined],
+  ['retrying', 2, 0, undefined],
+] as const)(
+  'the retry policy "%s" with %i attempts in %d s has the advice %s',
+  ([outcome, attempts, seconds, advice]) => {
+    const [terminal, , markdown] = outputsOf(passWith({ retries: [{ target: 'DB', attempts, seconds, outcome }] }));
+    for (const text of [terminal!, markdown!])
+      expect(/One transient error|Add a backoff/.exec(text.replace(/\s+/g, ' '))?.[0]).toBe(advice);
+  },
+);
+
+test('a pass calls dead letters an exception only if a valid message is among them', () => {
+  expect(headline(passWith({ deadLetters: 1, badDeadLetters: 1 }))).toMatch(/faults, and dead-lettered 1 bad message /);
+  for (const badDeadLetters of [1, undefined])
+    expect(headline(passWith({ deadLetters: 2, badDeadLetters }))).toMatch(/faults, except for 2 dead letters$/);
 });

@@ -10,6 +10,9 @@ import { counted } from '../rig/effect-source.ts';
 
 const IDS_SHOWN_MAX = 3;
 const NAMES_SHOWN_MAX = 20;
+const BUSY_ATTEMPTS_MIN = 20;
+/** Twice the rate of Kafka's default `retry.backoff.ms`. */
+const BUSY_PER_SECOND = 20;
 
 /** Adds the fields that a result of release 3f08882 lacks, so that a saved one can still be rendered. */
 export function completed(result: ServiceResult): ServiceResult {
@@ -69,9 +72,16 @@ function passLine(result: ServiceResult): string {
     ` under ${passed < faults.total ? `${passed} of ` : ''}${counted(faults.total, 'fault')}`,
     shard === undefined ? '' : ` in shard ${shard}`,
     profile === 'quick' ? ' in the quick profile' : '',
-    result.deadLetters === 0 ? '' : `, except for ${counted(result.deadLetters, 'dead letter')}`,
+    deadLettersText(result),
     besides.length === 0 ? '' : `, with ${besides.join(' and ')}`,
   ].join('');
+}
+
+function deadLettersText({ deadLetters, badDeadLetters }: ServiceResult): string {
+  if (deadLetters === 0) return '';
+  return deadLetters === badDeadLetters
+    ? `, and dead-lettered ${counted(deadLetters, 'bad message')} that mqlab sent on purpose`
+    : `, except for ${counted(deadLetters, 'dead letter')}`;
 }
 
 function warningsText({ warnings }: ServiceResult): string {
@@ -125,13 +135,18 @@ export function policyText({ attempts, seconds, outcome }: RetryPolicy, done = '
 }
 
 export function retryLines({ retries = [], broker }: ServiceResult): string[] {
-  return retries.map((policy) => {
-    const risk =
-      policy.outcome === 'dead-lettered' && policy.attempts === 1
-        ? ' One transient error can therefore dead-letter a valid message, which has no effect until you replay it.'
-        : '';
-    return `When ${policy.target} keeps failing: ${policyText(policy, broker && 'acknowledged')}.${risk}`;
-  });
+  return retries.map(
+    (policy) =>
+      `When ${policy.target} keeps failing: ${policyText(policy, broker && 'acknowledged')}.${riskOf(policy)}`,
+  );
+}
+
+/** What a policy costs, although it keeps the guarantee. */
+function riskOf({ attempts, seconds, outcome }: RetryPolicy): string {
+  if (outcome === 'dead-lettered' && attempts === 1)
+    return ' One transient error can therefore dead-letter a valid message, which has no effect until you replay it.';
+  const isBusyLoop = outcome === 'retrying' && attempts >= BUSY_ATTEMPTS_MIN && attempts >= BUSY_PER_SECOND * seconds;
+  return isBusyLoop ? ' Add a backoff, because such fast retries can prolong an overload.' : '';
 }
 
 /** What a pass depends on, if the service left its recovery to mqlab. */

@@ -45,3 +45,9 @@ test('the rounds of a requeue loop are one step of its story', () => {
     'The last 3 steps were repeated 2 more times.',
   ]);
 });
+
+test('a story places a stored message in a queue, and not in its exchange', () => {
+  const saved = JSON.stringify(kept('amqp-transient-message')).replaceAll('queue orders', 'exchange shop (paid)');
+  const { story } = judgeAgain(JSON.parse(saved)).violations[0]!;
+  expect(story.at(-2)!.text).toMatch(/was no longer in the durable queue bound to exchange shop \(paid\)\.$/);
+});
