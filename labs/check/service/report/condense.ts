@@ -78,8 +78,8 @@ function collapsed(steps: readonly Step[]): Run[] {
   return runs;
 }
 
-function isCycle(item: Item | undefined): item is Cycle {
-  return item !== undefined && 'rounds' in item;
+function isCycle(item: Item): item is Cycle {
+  return 'rounds' in item;
 }
 
 function folded(runs: readonly Run[]): Item[] {

@@ -6,7 +6,7 @@ import { ATOMIC, IDEMPOTENT, LONGER, type Rule } from './rule-parts.ts';
 const CONFIRMS =
   'Turn on publisher confirms, and wait for the confirm of each message before you acknowledge its caller or its delivery. After a basic.nack or a closed channel, publish it again or report the failure.';
 const DEAD_LETTERS =
-  'Declare the queue with x-dead-letter-exchange, and bind a durable queue to that exchange. Declaring an existing queue with new arguments fails with PRECONDITION_FAILED, so give that one a policy instead. With a policy, name the dead-letter queue with --dead-letter-queue.';
+  'Declare the queue with x-dead-letter-exchange, and bind a durable queue to that exchange. If the queue already exists, use a policy, because a declaration with new arguments fails with PRECONDITION_FAILED. mqlab cannot see a policy, so then add --dead-letter-queue NAME.';
 const SETTLE =
   'Requeue the message with basic.nack, reject it to a dead-letter queue, or exit without acknowledging it.';
 const RETURNS =
