@@ -137,23 +137,26 @@ test('a client program written against the API of release 3f08882 still writes a
 
 const expectedOfB052cdd = JSON.parse(readFileSync(at('expected-b052cdd.json'), 'utf8')) as object;
 
-test('a data directory of release b052cdd opens with all data, including its schemas', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  cpSync(at('written-by-b052cdd'), directory, { recursive: true });
-  const flags = ['--data', directory, '--port', '0', '--registry-port', '0'];
-  const broker = spawn(process.execPath, [at('../../cli/mqlab.js'), 'broker', ...flags]);
-  const closed = once(broker, 'close');
-  onTestFinished(async () => {
-    broker.kill();
-    await closed;
-  });
-  const [ready] = await Promise.race([once(createInterface(broker.stdout), 'line'), closed]);
-  const [, bootstrap, registry] = /^ready (\S+) registry=(\S+)$/.exec(ready)!;
-  expect(JSON.parse(await program('read', bootstrap!, 'program-b052cdd.ts', registry!))).toMatchObject(
-    expectedOfB052cdd,
-  );
-});
+test.each(['b052cdd', 'f02b1aa8'])(
+  'a data directory of release %s opens with all data and schemas',
+  async (release) => {
+    const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    cpSync(at(`written-by-${release}`), directory, { recursive: true });
+    const flags = ['--data', directory, '--port', '0', '--registry-port', '0'];
+    const broker = spawn(process.execPath, [at('../../cli/mqlab.js'), 'broker', ...flags]);
+    const closed = once(broker, 'close');
+    onTestFinished(async () => {
+      broker.kill();
+      await closed;
+    });
+    const [ready] = await Promise.race([once(createInterface(broker.stdout), 'line'), closed]);
+    const [, bootstrap, registry] = /^ready (\S+) registry=(\S+)$/.exec(ready)!;
+    expect(JSON.parse(await program('read', bootstrap!, 'program-b052cdd.ts', registry!))).toMatchObject(
+      expectedOfB052cdd,
+    );
+  },
+);
 
 test('a client program written against the API of release b052cdd still writes and reads the expected data', async () => {
   await using cluster = await startCluster({ brokers: 1, registryPort: 0 });

@@ -10,6 +10,7 @@ import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { capacity, directory, file, flat, planOf } from '../test/capacity.ts';
+import { missingFields } from '../test/upgrade/fields.ts';
 
 const MQLAB = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));
 const OUT = join(directory, 'report');
@@ -61,6 +62,8 @@ test('a load that fits exits with 0, and its report has the curve and a result t
   expect(chart).toContain('goal for p99');
   const data = join(OUT, 'data/capacity-load-test.json');
   expect(JSON.parse(readFileSync(data, 'utf8')).sustained.consumedPerSecond).toBeGreaterThan(0);
+  const released = readFileSync(new URL('../test/upgrade/load-test-f02b1aa8/capacity-load-test.json', import.meta.url));
+  expect(missingFields(JSON.parse(String(released)), JSON.parse(readFileSync(data, 'utf8')))).toEqual([]);
   expect((await planOf(`--ingress 1MB/s --measured ${data}`)).constants.calibration).toMatchObject({ scale: 1 });
 });
 

@@ -9,6 +9,7 @@ import { checkService } from '../../../check/service/check-service.ts';
 import type { ServiceResult } from '../../../check/service/result.ts';
 import { directoryFor } from '../../../check/service/test/checks.ts';
 import { optionsOf } from '../../check-options.ts';
+import { missingFields } from './fields.ts';
 import { checkBilling } from './program-b052cdd.ts';
 
 const cwd = join(import.meta.dirname, 'check-b052cdd');
@@ -17,13 +18,6 @@ const options = read('options.json') as Record<string, object>;
 const released = read('result.json') as ServiceResult;
 const { kind, fault, causeId, effect, replay } = released.violations[0]!;
 afterEach(() => void vi.unstubAllEnvs());
-
-/** The path and the type of each field. */
-function fieldsOf(value: unknown, path = ''): string[] {
-  if (Array.isArray(value)) return [`${path}: array`, ...value.flatMap((each) => fieldsOf(each, `${path}[]`))];
-  if (typeof value !== 'object' || value === null) return [`${path}: ${typeof value}`];
-  return Object.entries(value).flatMap(([name, each]) => fieldsOf(each, `${path}.${name}`));
-}
 
 test.each(Object.keys(options))('the %s of release b052cdd gives the same options', (name) => {
   expect(optionsOf([], { config: join(cwd, name) })).toEqual({ ...options[name], cwd });
@@ -39,8 +33,7 @@ test('a replay token of release b052cdd finds its cached options and reproduces 
 test('a program that calls checkService of release b052cdd gets the same verdict and every field', async () => {
   const result = await checkBilling(cwd);
   expect(result).toMatchObject({ verdict: 'fail', violations: [{ kind, fault, causeId, effect }] });
-  const fields = new Set(fieldsOf(result));
-  expect(fieldsOf(released).filter((field) => !fields.has(field))).toEqual([]);
+  expect(missingFields(released, result)).toEqual([]);
 });
 
 test('an exercise of release b052cdd continues with its next hint and its solution', async (context) => {
