@@ -1,5 +1,7 @@
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { discover } from './discover.ts';
 import { directoryFor } from './test/checks.ts';
@@ -25,3 +27,18 @@ test.for(['one service', 'several services'])(
     }
   },
 );
+
+test('the values of every configuration file are read, also with listed effects', async (context) => {
+  const cwd = directoryFor(context);
+  const files = {
+    '.env': 'A=overridden',
+    'application-prod.properties': 'shop.key=inactive',
+    'compose.yaml': 'services: { app: { build: ., env_file: app.env }, broken: { env_file: missing.env } }',
+    'app.env': 'B=composed',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  const { settings } = await discover({ command: 'app', cwd, topic: 'orders', effects: 'true', env: { A: 'given' } });
+  expect(settings.configured!.map(({ value }) => value)).toEqual(
+    expect.arrayContaining(['given', 'overridden', 'inactive', 'composed']),
+  );
+});

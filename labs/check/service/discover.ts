@@ -5,6 +5,7 @@
  * user has named the effects.
  */
 import { parseDependency } from './dependency-address.ts';
+import { readConfiguration } from './discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from './discovery/discover.ts';
 import { fail } from './option-types.ts';
 import type { ServiceCheck } from './options.ts';
@@ -34,14 +35,19 @@ export interface Discovery {
 export async function discover(options: ServiceCheck, isComplete = false): Promise<Discovery> {
   const given = settingsOf(options, false);
   const found: string[] = [];
-  const { readerEnv, ...configured } =
+  const configured = given.services.flatMap(
+    ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
+  );
+  const { readerEnv, ...discovered } =
     given.isAutomatic || isComplete ? await fromConfiguration(options, given, isComplete, found) : { readerEnv: {} };
-  const known = merged(options, configured);
+  const known = merged(options, discovered);
   // A check finds its queue when it starts the service.
   const isTopicKnown = (given.topic ?? given.send ?? given.rabbitmq) !== undefined;
-  const { startsAtEnd, ...subscribed } = isTopicKnown ? { startsAtEnd: false } : await fromSubscription(known, found);
-  const settings = { ...settingsOf({ ...subscribed, ...known }), readerEnv };
-  return { settings, added: { ...subscribed, ...configured }, found, startsAtEnd };
+  const { startsAtEnd, ...subscribed } = isTopicKnown
+    ? { startsAtEnd: false }
+    : await fromSubscription(known, configured, found);
+  const settings = { ...settingsOf({ ...subscribed, ...known }), readerEnv, configured };
+  return { settings, added: { ...subscribed, ...discovered }, found, startsAtEnd };
 }
 
 /** A variable that has become a dependency must get the address of its proxy. */
@@ -153,10 +159,11 @@ async function fromConfiguration(
 /** Starts the service once, without messages. */
 async function fromSubscription(
   options: ServiceCheck,
+  configured: Settings['configured'],
   found: string[],
 ): Promise<Pick<ServiceCheck, 'topic' | 'partitions'> & { startsAtEnd: boolean }> {
   options.onProgress?.({ tried: 0, total: 0, text: 'starting the service to find its topic' });
-  const rig = await Rig.open({ ...settingsOf(options, false), isAutomatic: false, steps: [] });
+  const rig = await Rig.open({ ...settingsOf(options, false), configured, isAutomatic: false, steps: [] });
   try {
     const { traits } = rig.conversation;
     if (!(await startServices(rig, () => traits.fetchedTopics.size > 0))) fail(explainStart(rig));

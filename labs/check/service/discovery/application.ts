@@ -22,6 +22,8 @@ export interface Setting {
 export interface Application {
   /** By name. */
   readonly settings: ReadonlyMap<string, Setting>;
+  /** The properties of all files and profiles, as they are written. */
+  readonly written: readonly Setting[];
   readonly libraries: string;
   readonly notes: readonly string[];
 }
@@ -148,7 +150,12 @@ export function readApplication(
   const imported = settings.get('SPRING_CONFIG_IMPORT');
   if (imported !== undefined)
     notes.push(`${imported.origin} imports further settings, which were not searched for dependencies.`);
-  return { settings, libraries: classPath.libraries, notes };
+  const written = groups
+    .flat()
+    .flatMap(({ origin, documents }) =>
+      documents.flatMap((each) => [...each].map(([key, value]) => ({ name: variableOf(key), value, origin }))),
+    );
+  return { settings, written, libraries: classPath.libraries, notes };
 }
 
 function documentsOf({ name, origin, text }: ConfigFile, notes: string[]): Properties[] {

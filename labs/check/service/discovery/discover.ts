@@ -8,8 +8,9 @@ import { resolve } from 'node:path';
 import { CheckSetupError } from '../result.ts';
 import { isDatabaseName, isLoopbackHost, meaningOf, productOf } from './addresses.ts';
 import { amqpVariablesOf } from './amqp.ts';
-import { type Application, readApplication, type Setting } from './application.ts';
-import { ENVIRONMENT, variablesOf, variablesReadBy, wordsOf } from './variables.ts';
+import type { Application, Setting } from './application.ts';
+import { type Program, readConfiguration } from './configuration.ts';
+import { ENVIRONMENT, variablesReadBy } from './variables.ts';
 
 export interface DiscoveredDependency {
   /** The variable that overrides it. For a separate host and port, the NAME of `{NAME.host}` and `{NAME.port}`. */
@@ -33,10 +34,7 @@ export interface Discovered {
   readonly notes: string[];
 }
 
-export interface Launch {
-  readonly command: string | readonly string[];
-  readonly cwd: string;
-  readonly env: Readonly<Record<string, string | undefined>>;
+export interface Launch extends Program {
   /** The variables in `env` that the user has named as dependencies. */
   readonly named?: readonly string[];
   /** The broker of the check is RabbitMQ. */
@@ -51,12 +49,9 @@ const SPRING_REDIS = ['SPRING_DATA_REDIS', 'SPRING_REDIS'];
 const SPRING_MONGODB = ['SPRING_DATA_MONGODB', 'SPRING_MONGODB'];
 
 export async function discoverDependencies(launch: Launch): Promise<Discovered> {
-  const { command, cwd, env, named = [], hasQueues } = launch;
-  const words = wordsOf(command, cwd);
-  const variables = variablesOf(words, cwd, env);
-  const application = readApplication(words, cwd, variables);
-  const applied = new Set([...application.settings].flatMap(([key, { name }]) => [key, name]));
-  const settings = new Map([...application.settings, ...[...variables].filter(([name]) => !applied.has(name))]);
+  const { cwd, named = [], hasQueues } = launch;
+  const { words, application, ...configuration } = readConfiguration(launch);
+  const settings = new Map(configuration.settings);
   const found: Discovered = { dependencies: [], env: {}, readerEnv: {}, sqlite: [], notes: [...application.notes] };
   const addBroker = hasQueues ? addRabbitmq : addKafka;
   addSpringDefaults(settings, application);

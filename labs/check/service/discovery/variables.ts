@@ -33,20 +33,27 @@ function npmScript(name: string, cwd: string): string {
   }
 }
 
+/** The values of `.env`, or of the files of `--env-file`. */
+export function envFilesOf(
+  words: readonly string[],
+  cwd: string,
+  env: Readonly<Record<string, string | undefined>>,
+): Setting[] {
+  const named = words.flatMap(
+    (word, index) =>
+      /^--env-file(?:-if-exists)?=(.*)/.exec(word)?.[1] ?? (words[index - 1] === '--env-file' ? word : []),
+  );
+  return (named.length > 0 ? named : ['.env']).flatMap((origin) =>
+    [...parseDotenv(readTextIfAny(resolve(cwd, origin)) ?? '', env)].map(([name, value]) => ({ name, value, origin })),
+  );
+}
+
 export function variablesOf(
   words: readonly string[],
   cwd: string,
   env: Readonly<Record<string, string | undefined>>,
 ): Map<string, Setting> {
-  const named = words.flatMap(
-    (word, index) =>
-      /^--env-file(?:-if-exists)?=(.*)/.exec(word)?.[1] ?? (words[index - 1] === '--env-file' ? word : []),
-  );
-  const variables = new Map<string, Setting>();
-  for (const origin of named.length > 0 ? named : ['.env']) {
-    const values = parseDotenv(readTextIfAny(resolve(cwd, origin)) ?? '', env);
-    for (const [name, value] of values) variables.set(name, { name, value, origin });
-  }
+  const variables = new Map(envFilesOf(words, cwd, env).map((setting) => [setting.name, setting]));
   for (const [name, value] of Object.entries(env)) {
     if (value !== undefined && variables.get(name)?.value !== value)
       variables.set(name, { name, value, origin: ENVIRONMENT });

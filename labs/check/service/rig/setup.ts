@@ -1,6 +1,7 @@
 /** The validated options of a check. `../settings.ts` builds them. */
 import type { AmqpAddress } from '../brokers/rabbitmq/address.ts';
 import type { Dependency } from '../dependency-address.ts';
+import type { Setting } from '../discovery/application.ts';
 import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
 
 export interface Service {
@@ -88,4 +89,6 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly lateTimeoutMs: number;
   /** Credentials for mqlab's own connections that are in the service's configuration files. */
   readonly readerEnv?: Readonly<Record<string, string>>;
+  /** Every value in the environment, `.env`, `application.*` and Compose files of the services. */
+  readonly configured?: readonly Setting[];
 }
