@@ -7,6 +7,7 @@ import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { parseDependency } from '../check/service/dependency-address.ts';
 import { type Discovery, discover, merged } from '../check/service/discover.ts';
 import { type Composed, fromCompose } from '../check/service/discovery/compose/compose.ts';
+import { SelectionError } from '../check/service/discovery/compose/selection.ts';
 import { configText } from '../check/service/discovery/config-file.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
@@ -132,6 +133,7 @@ async function find(
     composed = await fromCompose(given, { files, service });
     if (composed !== undefined) return await findWith(composed.options, composed);
   } catch (error) {
+    if (error instanceof SelectionError) throw error;
     if (!(error instanceof CheckSetupError) || files !== undefined || service !== undefined) throw error;
     const [problem] = error.message.split('\n');
     if (composed === undefined) for (const line of error.message.split('\n')) note(`mqlab: warning: ${line}`);

@@ -1,8 +1,8 @@
 /** Finds the `application.*` files and the libraries of a JVM service from its command. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
 import { unzipSync } from 'fflate';
-import { decodeText, readTextIfAny } from './text-file.ts';
+import { decodeText, namesIn, readTextIfAny } from './text-file.ts';
 
 export interface ConfigFile {
   /** Such as `application-dev.yml`. */
@@ -81,14 +81,6 @@ export function filesIn(directory: string, cwd: string): ConfigFile[] {
 export function fileAt(path: string, cwd: string): ConfigFile[] {
   const text = readTextIfAny(path);
   return text === undefined ? [] : [{ name: basename(path), origin: relative(cwd, path), text }];
-}
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory).sort();
-  } catch {
-    return [];
-  }
 }
 
 /** Java's `lib/*`, and a shell pattern such as `target/*.jar`. */

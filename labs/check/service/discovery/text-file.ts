@@ -1,6 +1,6 @@
 /** Decodes text files as editors on any system save them. */
 import { isUtf8 } from 'node:buffer';
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 
 /** UTF-8, UTF-16 or Windows-1252, with or without a byte order mark. Line ends become `\n`. */
 export function decodeText(bytes: Uint8Array): string {
@@ -20,5 +20,14 @@ export function readTextIfAny(path: string): string | undefined {
     return statSync(path).isFile() ? decodeText(readFileSync(path)) : undefined;
   } catch {
     return undefined;
+  }
+}
+
+/** Empty if the directory cannot be read. */
+export function namesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory).sort();
+  } catch {
+    return [];
   }
 }

@@ -1,6 +1,6 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { TestContext } from 'vitest';
 import type { ServiceCheck } from '../options.ts';
@@ -10,6 +10,16 @@ export const SERVICE = fileURLToPath(new URL('./service.ts', import.meta.url));
 export function directoryFor({ onTestFinished }: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-check-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+/** A temporary directory with these files, by relative path. */
+export function directoryWith(context: TestContext, files: Readonly<Record<string, string>>): string {
+  const directory = directoryFor(context);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
+  }
   return directory;
 }
 

@@ -1,10 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose's interpolation has the same syntax.
 // The expected values of interpolation, env files and numbers are those of `docker compose config`.
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
 import type { ServiceCheck } from '../../options.ts';
-import { directoryFor } from '../../test/checks.ts';
+import { directoryWith } from '../../test/checks.ts';
 import { fromCompose } from './compose.ts';
 
 const INFRASTRUCTURE = `services:
@@ -26,11 +25,7 @@ const withApp = (fields: string) => ({ 'compose.yaml': `${INFRASTRUCTURE}  app: 
 const withEnv = (env: object) => withApp(`environment: ${JSON.stringify(env)}`);
 
 function compose(context: TestContext, files: Record<string, string>, options: ServiceCheck = {}, service?: string) {
-  const top = directoryFor(context);
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(top, name)), { recursive: true });
-    writeFileSync(join(top, name), text);
-  }
+  const top = directoryWith(context, files);
   return fromCompose(
     { command: 'run', ...options, cwd: join(top, options.cwd ?? '') },
     { service },

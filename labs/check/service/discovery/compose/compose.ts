@@ -17,8 +17,9 @@ import { discoverDependencies, requireLoopback } from '../discover.ts';
 import { ENVIRONMENT, wordsOf } from '../variables.ts';
 import { problemOf } from './interpolate.ts';
 import { Network } from './network.ts';
-import { findComposeFiles, readProject } from './project.ts';
+import { readProject, withService } from './project.ts';
 import { productIn, roleOf, serviceNamed, serviceOf } from './roles.ts';
+import { requireKnownSettings, selectProject } from './selection.ts';
 import type { ComposeService } from './service.ts';
 import { Translation } from './translation.ts';
 
@@ -57,20 +58,25 @@ export async function fromCompose(
 ): Promise<Composed | undefined> {
   const { command = [] } = options;
   const cwd = resolve(options.cwd ?? '.');
-  const paths = choice.files?.map((path) => resolve(cwd, path)) ?? findComposeFiles(cwd, exported);
-  if (paths.length === 0 && choice.service === undefined) return undefined;
-  if (paths.length === 0)
+  const selection = selectProject(cwd, exported, choice.files);
+  if (selection === undefined && choice.service === undefined) return undefined;
+  if (selection === undefined)
     throw new CheckSetupError('--compose-service: found no Compose file. Name it with --compose FILE.');
-  const project = readProject(paths, cwd, exported);
-  const { title, dotenv } = project;
-  if (project.services.length === 0) throw new CheckSetupError(`${title}: expected a Compose file with "services".`);
+  requireKnownSettings(selection, exported);
+  const selected = readProject(selection);
+  const { title, dotenv } = selected;
+  if (selected.services.length + selected.inactive.length === 0)
+    throw new CheckSetupError(`${title}: expected a Compose file with "services".`);
   const service =
     choice.service === undefined
-      ? serviceOf(project, wordsOf(command, cwd), cwd)
-      : serviceNamed(project, choice.service);
+      ? serviceOf(selected, wordsOf(command, cwd), cwd)
+      : serviceNamed(selected, choice.service);
+  const project = service === undefined ? selected : withService(selected, service);
   const given = { ...options.env, ...options.dependencies };
   const { env: own, notes, problems } = variablesOf(service, given, exported);
   failWith(title, problems);
+  if (project !== selected)
+    notes.push(`${service!.name} is in an inactive profile. As in Compose, choosing it activates its profiles.`);
   const hasQueues = namesRabbitmq(options.broker);
   if (hasQueues) pointAtProxy(own);
 
@@ -124,7 +130,7 @@ export async function fromCompose(
       );
   }
 
-  const files = choice.files === undefined ? [] : paths.flatMap((path) => ['-f', relative(cwd, path)]);
+  const files = choice.files === undefined ? [] : selection.paths.flatMap((path) => ['-f', relative(cwd, path)]);
   const start = ['docker', 'compose', ...files, 'up', '-d', ...needed].map(shellWord).join(' ');
   const startLine = `The check needs containers, and writes test data to them. Start them with: ${start}`;
   const found = [

@@ -8,14 +8,19 @@ import type { ComposeService } from './service.ts';
 const ENGINE_HOST = /^host\.(docker|containers)\.internal$/;
 
 export class Network {
-  readonly #all: readonly ComposeService[];
+  readonly #project: Project;
   readonly #services = new Map<string, ComposeService>();
+  /** The containers that the client can reach. */
+  readonly #reachable: readonly ComposeService[];
 
   /** @param client Its `links` add names. If several containers have a name, one in its networks is preferred. */
-  constructor({ services }: Project, client: ComposeService | undefined) {
-    this.#all = services;
-    const reachable = services.filter((each) => each.networks().some((name) => client?.networks().includes(name)));
-    for (const group of [services, reachable]) {
+  constructor(project: Project, client: ComposeService | undefined) {
+    const { services, inactive } = project;
+    this.#project = project;
+    this.#reachable = services.filter((each) =>
+      each.networks().some((name) => client?.networks().includes(name) ?? true),
+    );
+    for (const group of [inactive, services, this.#reachable]) {
       for (const each of group) for (const name of each.hostNames()) this.#services.set(name.toLowerCase(), each);
       for (const each of group) this.#services.set(each.name.toLowerCase(), each);
     }
@@ -34,7 +39,9 @@ export class Network {
   serviceBehind({ host, port }: Address): ComposeService | undefined {
     const publishes = (each: ComposeService): boolean =>
       each.ports().ports.some(({ published }) => published?.port === port);
-    return ENGINE_HOST.test(host) || isLoopbackHost(host) ? this.#all.find(publishes) : this.serviceAt(host);
+    return ENGINE_HOST.test(host) || isLoopbackHost(host)
+      ? this.#project.services.find(publishes)
+      : this.serviceAt(host);
   }
 
   has(host: string): boolean {
@@ -51,6 +58,13 @@ export class Network {
   /** The address on the host, or a clause that says why there is none. */
   published({ host, port }: Address): Address | string {
     const service = this.serviceAt(host);
+    if (service !== undefined && this.#project.inactive.includes(service))
+      return `${service.name} is in an inactive profile. Add ${service.list('profiles')[0]} to COMPOSE_PROFILES`;
+    const sharing = this.#reachable.filter((each) =>
+      each.hostNames().some((name) => name.toLowerCase() === host.toLowerCase()),
+    );
+    if (sharing.length > 1)
+      return `${sharing.map(({ name }) => name).join(' and ')} share that name. Leave only one in the active profiles`;
     if (service === undefined || service.text('network_mode') === 'host')
       return { host: this.has(host) ? '127.0.0.1' : host, port };
     const { ports, problem } = service.ports();

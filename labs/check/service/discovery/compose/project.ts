@@ -1,50 +1,28 @@
-/** Finds the files of a Compose project, and collects each service's definitions through overrides, `extends` and `include`. */
+/** Collects the definitions of each service of a Compose project through overrides, `extends` and `include`. */
 import { existsSync } from 'node:fs';
-import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { CheckSetupError } from '../../result.ts';
-import { readTextIfAny } from '../text-file.ts';
 import { isMapping, type Mapping, readDocuments } from './document.ts';
-import { parseEnvFile } from './env-file.ts';
-import { interpolate, literal, problemOf, type Value, type Variables } from './interpolate.ts';
+import { interpolate, literal, problemOf, type Variables } from './interpolate.ts';
+import { readEnvFiles, type Selection } from './selection.ts';
 import { ComposeService, type Layer, listOf, type Source } from './service.ts';
-
-/** In Compose's order of preference. */
-const NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-const OVERRIDES = ['compose', 'docker-compose'].flatMap((stem) => [`${stem}.override.yml`, `${stem}.override.yaml`]);
 
 export interface Project {
   /** Its files, for messages. */
   readonly title: string;
   /** The directory of its first file. */
   readonly directory: string;
+  /** Those without profiles, and those with an active one. */
   readonly services: readonly ComposeService[];
-  /** The values of its `.env` file. */
+  readonly inactive: readonly ComposeService[];
+  /** The values of its env files. */
   readonly dotenv: Readonly<Record<string, string>>;
 }
 
-/** Those of `COMPOSE_FILE`, or the nearest standard file and its override. The search stays within the repository. */
-export function findComposeFiles(cwd: string, env: NodeJS.ProcessEnv): string[] {
-  const named = env.COMPOSE_FILE ?? /^COMPOSE_FILE=["']?([^\s"']+)/m.exec(readTextIfAny(join(cwd, '.env')) ?? '')?.[1];
-  if (named) return named.split(env.COMPOSE_PATH_SEPARATOR || delimiter).map((path) => resolve(cwd, path));
-  const directories = [cwd];
-  for (let each = cwd; dirname(each) !== each; each = dirname(each)) directories.push(dirname(each));
-  const top = directories.findIndex((each) => existsSync(join(each, '.git')));
-  for (const directory of directories.slice(0, Math.max(top, 0) + 1)) {
-    const [main, override] = [NAMES, OVERRIDES].map((names) =>
-      names.map((name) => join(directory, name)).find(existsSync),
-    );
-    if (main !== undefined) return override === undefined ? [main] : [main, override];
-  }
-  return [];
-}
-
 /** @throws CheckSetupError if a file is missing or invalid. */
-export function readProject(paths: readonly string[], cwd: string, env: NodeJS.ProcessEnv): Project {
+export function readProject({ cwd, paths, variables: given, dotenv, profiles }: Selection): Project {
   const directory = dirname(paths[0]!);
   const nameOf = (path: string): string => relative(cwd, path) || '.';
-  const exported: Variables = (name) => (typeof env[name] === 'string' ? literal(env[name]) : undefined);
-  const dotenv = dotenvOf([join(directory, '.env')], exported, nameOf);
-  const given: Variables = (name) => exported(name) ?? dotenv.get(name);
   const declared = paths.flatMap((path) => readDocuments(nameOf(path), path)).findLast(({ name }) => name)?.name;
   const project = declared
     ? interpolate(String(declared), given)
@@ -56,17 +34,27 @@ export function readProject(paths: readonly string[], cwd: string, env: NodeJS.P
   const variables: Variables = (name) => given(name) ?? (name === 'COMPOSE_PROJECT_NAME' ? project : undefined);
   const layers = new Map<string, Layer[]>();
   for (const path of paths) addFile(layers, { path, directory, variables, nameOf }, []);
+  const all = [...layers].map(([name, each]) => new ComposeService(name, each));
   return {
     title: paths.map(nameOf).join(' and '),
     directory,
-    services: [...layers].map(([name, each]) => new ComposeService(name, each)),
+    services: all.filter((each) => isEnabled(each, profiles)),
+    inactive: all.filter((each) => !isEnabled(each, profiles)),
     dotenv: Object.fromEntries([...dotenv].map(([name, { text }]) => [name, text])),
   };
 }
 
-function dotenvOf(paths: readonly string[], outer: Variables, nameOf: Source['nameOf']): Map<string, Value> {
-  const text = paths.map((path) => readTextIfAny(path) ?? '').join('\n');
-  return parseEnvFile(paths.map(nameOf).join(' and '), text, outer);
+/** The project as Compose sees it when its command line names this service, which activates the service's profiles. */
+export function withService(project: Project, service: ComposeService): Project {
+  if (!project.inactive.includes(service)) return project;
+  const added = project.inactive.filter((each) => isEnabled(each, service.list('profiles')));
+  const inactive = project.inactive.filter((each) => !added.includes(each));
+  return { ...project, services: [...project.services, ...added], inactive };
+}
+
+function isEnabled(service: ComposeService, active: readonly string[]): boolean {
+  const profiles = service.list('profiles');
+  return profiles.length === 0 || active.includes('*') || profiles.some((each) => active.includes(each));
 }
 
 function addFile(layers: Map<string, Layer[]>, source: Source, parents: readonly string[]): void {
@@ -100,10 +88,10 @@ function included(entry: unknown, source: Source): Source[] {
   const paths = pathsIn('path');
   if (paths.length === 0) fail(source, '"include" needs a path');
   const [directory = dirname(paths[0]!)] = pathsIn('project_directory');
-  const dotenv = dotenvOf(
+  const dotenv = readEnvFiles(
     fields.env_file ? pathsIn('env_file') : [join(directory, '.env')],
-    source.variables,
     source.nameOf,
+    source.variables,
   );
   return paths.map((path) => ({
     ...source,

@@ -3,6 +3,7 @@ import { basename, resolve, sep } from 'node:path';
 import { CheckSetupError } from '../../result.ts';
 import { productOf } from '../addresses.ts';
 import type { Project } from './project.ts';
+import { SelectionError } from './selection.ts';
 import type { ComposeService } from './service.ts';
 
 export type Role = 'broker' | 'registry' | 'database' | 'tool' | 'application';
@@ -36,7 +37,8 @@ function imageOf(service: ComposeService): string {
   return (service.text('image').replace(/[:@][^/]*$/, '') || service.name).toLowerCase();
 }
 
-export function serviceNamed({ title, services }: Project, name: string): ComposeService {
+export function serviceNamed({ title, services: active, inactive }: Project, name: string): ComposeService {
+  const services = [...active, ...inactive];
   const service = services.find((each) => each.name === name);
   if (service !== undefined) return service;
   throw new CheckSetupError(
@@ -48,11 +50,8 @@ export function serviceNamed({ title, services }: Project, name: string): Compos
  * Undefined if the project has only infrastructure.
  * @throws CheckSetupError if the command and its directory do not single out one service.
  */
-export function serviceOf(
-  { title, directory, services }: Project,
-  words: readonly string[],
-  cwd: string,
-): ComposeService | undefined {
+export function serviceOf(project: Project, words: readonly string[], cwd: string): ComposeService | undefined {
+  const { title, directory, services, inactive } = project;
   const paths = [cwd, ...words.filter((word) => /^[^-/].*\//.test(word)).map((word) => resolve(cwd, word))];
   const names = [basename(cwd), ...words.filter((word) => !/^[-/]/.test(word))].map(dashed);
   const contains = (directory: string): boolean => paths.some((path) => (path + sep).startsWith(directory + sep));
@@ -79,7 +78,7 @@ export function serviceOf(
     if (roleOf(each) === 'tool') return isBuilt && (sharedWords(each) > 0 || depth(each) > directory.length);
     return roleOf(each) === 'application' && (isBuilt || usesBroker(each));
   };
-  const applications = services.filter(isApplication);
+  const applications = [...services, ...inactive].filter(isApplication);
   if (applications.length === 0) return undefined;
   const scores = [depth, sharedWords, naming];
   let best = applications.filter((each) => scores.some((score) => score(each) > 0));
@@ -87,7 +86,14 @@ export function serviceOf(
     const highest = Math.max(...best.map(score));
     best = best.filter((each) => score(each) === highest);
   }
-  if (best.length === 1) return best[0];
+  const active = best.filter((each) => services.includes(each));
+  if (active.length === 1) return active[0];
+  const others = applications.filter((each) => services.includes(each));
+  if (best.length === 1 && others.length === 0) return best[0];
+  if (best.length === 1)
+    throw new SelectionError(
+      `${title}: the command fits ${best[0]!.name}, which is in an inactive profile. Set COMPOSE_PROFILES, or add --compose-service with one of: ${namesOf([...best, ...others])}.`,
+    );
   throw new CheckSetupError(
     `${title}: cannot tell which service the command starts. Add --compose-service with one of: ${namesOf(applications)}. If it is in another file, add --compose for each file. Otherwise add --ignore-compose.`,
   );
