@@ -2,6 +2,7 @@ import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Instance } from '../rig/instance.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import { startSecond, workOf } from './instances.ts';
+import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsSqliteLock } from './pause.ts';
 import type { FaultPlugin } from './plugin.ts';
 import { during, requestName } from './steps.ts';
 
@@ -31,8 +32,8 @@ export const zombie: FaultPlugin = {
     const when =
       request === 'held' ? ({ type: 'before-sending', request: requestName(moment) } as const) : during(moment);
     rig.conversation.noteFault(instance.name, 'paused', { type: 'paused', when });
-    // Its locks can fail the calls of the second instance. Without a proxy, that cannot be seen.
-    if (request === 'none' || rig.settings.sqlite.length > 0) rig.conversation.noteFailedCall();
+    const isInHiddenCall = request === 'none' && hasUnknownStore(moment, instance);
+    const unblock = isInHiddenCall || holdsSqliteLock(moment, instance) ? excuseBlockedBy(moment, instance) : undefined;
     try {
       await instance.evict();
       // It cannot fetch while the paused instance has offsets in an open transaction.
@@ -40,7 +41,9 @@ export const zombie: FaultPlugin = {
         isReady || (joinAtMs !== null && rig.now() - joinAtMs > HEARTBEAT_WAIT_MS + rig.startMs / 2);
       await workOf(moment, await startSecond(moment, instance, isUp));
     } finally {
+      if (isInHiddenCall) excuseResumed(moment, instance);
       instance.signal('SIGCONT');
+      unblock?.();
     }
     rig.conversation.noteFault(instance.name, 'resumes', { type: 'resumed', hasRequest: request === 'held' });
   },

@@ -112,7 +112,7 @@ export class Processes {
 }
 
 /** Empty without /proc. */
-function descendantsOf(pid: number): number[] {
+export function descendantsOf(pid: number): number[] {
   try {
     const lists = readdirSync(`/proc/${pid}/task`).map((task) => readOrEmpty(`/proc/${pid}/task/${task}/children`));
     const children = lists.join(' ').match(/\d+/g) ?? [];

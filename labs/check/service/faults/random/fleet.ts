@@ -4,6 +4,7 @@ import type { Instance } from '../../rig/instance.ts';
 import { REACTION_MS } from '../../timing.ts';
 import type { Condition, Heal, Stage } from '../conditions/condition.ts';
 import { awaitSharing, retire, startSecond } from '../instances.ts';
+import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsSqliteLock } from '../pause.ts';
 import type { Scene } from '../plugin.ts';
 import { noteClosed } from '../rabbitmq/connection.ts';
 import { awaitExit } from '../steps.ts';
@@ -77,14 +78,18 @@ export class Fleet {
 
   pause(choice: number): Condition {
     return this.#on(choice, (instance, stage) => {
-      const { conversation } = this.#scene.rig;
+      const scene = this.#scene;
       instance.signal('SIGSTOP');
+      // Calls that wait for a lock in a database can use up a connection pool, which fails further calls unseen.
+      const hasDatabase = [...scene.rig.conversation.traits.protocols.values()].some((each) => !/^http/.test(each));
+      const mayHoldLock = hasDatabase || hasUnknownStore(scene, instance) || holdsSqliteLock(scene, instance);
+      const unblock = mayHoldLock ? excuseBlockedBy(scene, instance) : undefined;
       stage.note(instance, 'paused', { type: 'paused' });
       void instance.evict();
       return () => {
-        // Its timeouts have expired, and its locks may have failed the calls of the other instance.
-        conversation.noteFailedCall();
+        unblock?.();
         if (!instance.isAlive) return;
+        excuseResumed(scene, instance);
         instance.signal('SIGCONT');
         stage.note(instance, 'resumes', { type: 'resumed' });
       };
