@@ -16,7 +16,7 @@ export const hang: FaultPlugin = {
   inject: (moment) => async () => {
     const { rig, call, feed, profile } = moment;
     const { history } = rig.conversation;
-    const since = history.length;
+    const sinceMs = rig.now();
     const { hang: shortMs, longHang: longMs } = lastingMsOf(rig.settings);
     const hasGivenUp = (): boolean => eventsOf(history, 'fault').some(({ label }) => label === 'gives up');
     stageOf(moment).note(call, 'delayed', { type: 'no-response', request: requestName(moment) });
@@ -24,7 +24,8 @@ export const hang: FaultPlugin = {
       await hold(moment, hasGivenUp, Math.min(shortMs, profile.isQuick ? QUICK_FAULT_MS : Infinity));
       if (profile.isQuick) return;
       // A thread that is not blocked by the call may stop waiting for it.
-      const isConcurrent = feed.source.isLog && eventsOf(history.slice(since), 'request').some(({ ids }) => ids[0]);
+      const isConcurrent =
+        feed.source.isLog && eventsOf(rig.conversation.eventsSince(sinceMs), 'request').some(({ ids }) => ids[0]);
       if (isConcurrent) await hold(moment, hasGivenUp, longMs - shortMs);
     });
     if (hasGivenUp() || !call.instance.isAlive) return;

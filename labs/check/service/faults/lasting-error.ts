@@ -104,20 +104,20 @@ function attemptsOf({ call: first, message }: Moment): Selector {
   };
 }
 
-/** The errors count from a position in the history, and end at a deadline. */
+/** The errors count from a time, and end at a deadline. */
 interface Budget {
-  readonly since: number;
+  readonly sinceMs: number;
   readonly deadlineMs: number;
 }
 
 function budgetOf({ rig, profile }: Moment): Budget {
   const ms = Math.min(lastingMsOf(rig.settings).errors, profile.isQuick ? QUICK_FAULT_MS : Infinity);
-  return { since: rig.conversation.history.length, deadlineMs: rig.now() + ms };
+  return { sinceMs: rig.now(), deadlineMs: rig.now() + ms };
 }
 
 async function awaitDecision(moment: Moment, budget: Budget): Promise<void> {
   const { rig } = moment;
-  while (rig.now() < budget.deadlineMs && !hasDecided(moment, rig.conversation.history.slice(budget.since))) {
+  while (rig.now() < budget.deadlineMs && !hasDecided(moment, rig.conversation.eventsSince(budget.sinceMs))) {
     await rig.supervise();
     await rig.tick();
   }

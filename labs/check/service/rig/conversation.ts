@@ -20,10 +20,10 @@ import { englishOf } from '../phrases/phrases.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import { Wire } from '../stores/wire.ts';
 import { Excuses } from './excuses.ts';
+import { EVENTS_MAX, makeRoom } from './history-bound.ts';
 import type { Instance } from './instance.ts';
 import type { Message, Messages } from './messages.ts';
 
-const EVENTS_MAX = 50_000;
 const FAILURES_MAX = 5000;
 const LOG_LINES_MAX = 300;
 const LOG_CHARACTERS_MAX = 1000;
@@ -135,6 +135,8 @@ export class Conversation {
   /** Called for each message in a Produce request that goes to the broker. */
   onProduce: (instance: Instance, topic: string, message: Message) => void = () => {};
   history: Event[] = [];
+  /** What the current run had too much of, so that it cannot be judged. */
+  overflow: string | null = null;
   /** In the current run, a Fetch response has one batch per partition, as it does if the batches are large. */
   hasShortFetches = false;
   /** The messages of the current run. */
@@ -187,6 +189,7 @@ export class Conversation {
 
   beginRun(): void {
     this.history = [];
+    this.overflow = null;
     this.hasShortFetches = false;
     this.batch = new Set();
     this.firstDeliveryAtMs = null;
@@ -199,12 +202,17 @@ export class Conversation {
     this.#hasFault = false;
   }
 
-  /** A full history drops only the events that no verdict depends on. */
   note<T extends EventData>(process: string, data: T): T {
     const event = { ...data, process, atMs: this.now() };
-    if (this.history.length < EVENTS_MAX || data.type === 'concurrency') this.history.push(event);
+    if (this.overflow === null && makeRoom(this.history)) this.history.push(event);
+    else this.overflow ??= `over ${EVENTS_MAX} requests and other events, and too few were repeats`;
     for (const observe of this.observers) observe(event);
     return event;
+  }
+
+  /** A position would not do, because a full history is thinned. */
+  eventsSince(atMs: number): Event[] {
+    return this.history.slice(this.history.findLastIndex((each) => each.atMs < atMs) + 1);
   }
 
   /** Records a fault. A sentence in place of a fact is shown as it is in every language. */

@@ -228,6 +228,8 @@ export class DependencyCalls {
     if (request.role === 'commit' && request.targets.length === 0) return;
     if (this.#uncommitted.length < UNCOMMITTED_MAX)
       this.#uncommitted.push({ messages: [...messages, ...found], request });
+    else if (messages.length + found.length > 0)
+      conversation.overflow ??= `over ${UNCOMMITTED_MAX} writes in one transaction of ${name}`;
   }
 
   /** A poller learns its messages from a response. Returns those. */

@@ -67,6 +67,11 @@ export class CollectedEffects implements EffectSource {
     if (!this.#isFull) this.#effects.push(effect);
   }
 
+  /** Something else that decides what counts as an effect has reached its limit. */
+  markFull(): void {
+    this.#isFull = true;
+  }
+
   /** A dropped effect would look like a loss, so a full list cannot be read. */
   async read(): Promise<readonly Effect[]> {
     if (this.#isFull) throw new Error(`has more than ${EFFECTS_MAX} effects, or more than 128 MB`);

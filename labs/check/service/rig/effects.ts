@@ -19,7 +19,9 @@ export function commandEffects(run: () => Promise<CommandResult>): EffectSource 
     name: 'effects',
     unit: 'line',
     read: async () => {
-      const { exitCode, stdout, stderr } = await run();
+      const { exitCode, stdout, stderr, isTruncated } = await run();
+      // A line that was cut off would look like a loss.
+      if (isTruncated) throw new Error('printed more than 64 MB');
       // grep exits with 1 if it finds nothing.
       if (exitCode === 0 || (exitCode === 1 && stderr.trim() === ''))
         return stdout.split('\n').map((text) => ({ text }));

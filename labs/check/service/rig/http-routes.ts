@@ -35,5 +35,7 @@ export class HttpRoutes {
         Object.assign(new CollectedEffects(route, route, 'request'), { allowsDuplicates: 'default' as const }),
       );
     this.sources.get(route)!.add({ text });
+    // A key that is not kept would make its retry look like a duplicate.
+    if (key !== undefined && this.#keys.size >= KEYS_MAX) this.sources.get(route)!.markFull();
   }
 }

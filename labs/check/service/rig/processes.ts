@@ -16,6 +16,8 @@ export interface CommandResult {
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
+  /** The end of `stdout` may be missing. */
+  readonly isTruncated?: boolean;
 }
 
 export class Processes {
@@ -66,7 +68,7 @@ export class Processes {
     const timer = setTimeout(() => this.kill(child), timeoutMs);
     await this.#running.get(child);
     clearTimeout(timer);
-    return { exitCode: child.exitCode, ...output };
+    return { exitCode: child.exitCode, ...output, isTruncated: output.stdout.length >= OUTPUT_CHARACTERS_MAX };
   }
 
   signal(child: ChildProcess, signal: NodeJS.Signals): void {

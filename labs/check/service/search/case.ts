@@ -7,6 +7,7 @@ import type { Promises, ScenarioEvent } from '../judge/context.ts';
 import type { Event, History } from '../judge/history.ts';
 import { type Sighting, sightingsIn, toleratesStall, warningKindOf } from '../judge/sightings.ts';
 import { nameOf } from '../rig/effect-source.ts';
+import { OverflowError } from '../rig/history-bound.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { channelOf, type Fault, faultName } from './fault.ts';
@@ -25,7 +26,9 @@ export function judged(
   return { history, sightings: sightingsIn(history) };
 }
 
+/** @throws OverflowError if the history is incomplete. */
 export function historyOf(rig: Rig, messages: readonly Message[], { reads = [], readings }: Settled): History {
+  if (rig.conversation.overflow !== null) throw new OverflowError(rig.conversation.overflow);
   return [...rig.conversation.history, ...reads, readOf(rig, messages, readings)];
 }
 

@@ -20,6 +20,7 @@ import { type Suspicion, suspicionsOf } from '../judge/suspicions.ts';
 import type { EarlyFinding } from '../options.ts';
 import { CheckSetupError, type RetryPolicy, type TriedFault } from '../result.ts';
 import { names } from '../rig/expectations.ts';
+import { OverflowError } from '../rig/history-bound.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
 import { Feed } from '../sources/feed.ts';
 import { type Activity, OBSTACLES } from '../symptom.ts';
@@ -114,7 +115,10 @@ export class FaultSearch implements Search {
       if (!(await this.examiner.examineBaseline(first))) await this.#tryAll();
     } catch (error) {
       if (error instanceof UnreadableError) this.interruption = `The effects could not be read: ${error.message}`;
-      else if (error instanceof TimeLimitError) {
+      else if (error instanceof OverflowError) {
+        this.examiner.dropUnconfirmed();
+        this.interruption = `A run could not be judged, because it had ${error.message}.`;
+      } else if (error instanceof TimeLimitError) {
         this.hasTimedOut = true;
         const stalls = this.examiner
           .dropUnconfirmed()

@@ -62,7 +62,7 @@ export class Settling {
   #sizes = '';
   #effectAtMs = 0;
   /** A position in the history. */
-  #faultEndsAt = 0;
+  #faultEndsAtMs = 0;
   #followUps = 0;
   #followUpAtMs = 0;
 
@@ -83,7 +83,7 @@ export class Settling {
     let busyReadAtMs = rig.now() + BUSY_READ_INTERVAL_MS;
     for (let readAtMs = 0; ; await rig.tick()) {
       if (this.#injection?.isActive) {
-        this.#faultEndsAt = rig.conversation.history.length;
+        this.#faultEndsAtMs = rig.now();
         this.#onProgress();
         busyReadAtMs = rig.now() + BUSY_READ_INTERVAL_MS;
         continue;
@@ -184,7 +184,7 @@ export class Settling {
 
   /** The number of messages with a successful call since the fault. A long transaction shows no other progress. */
   #reached(): number {
-    const requests = eventsOf(this.#search.rig.conversation.history.slice(this.#faultEndsAt), 'request');
+    const requests = eventsOf(this.#search.rig.conversation.eventsSince(this.#faultEndsAtMs), 'request');
     return new Set(requests.flatMap(({ ids, outcome, isError }) => (outcome === undefined || isError ? [] : ids))).size;
   }
 
