@@ -80,6 +80,7 @@ test('every address of RabbitMQ in .env leads to the proxy, also that of a remot
     'CLOUDAMQP_URL=amqps://app:hunter2@mq.invalid/app',
     'QUEUE=amqp://localhost',
     'RABBITMQ_HOST=mq.invalid',
+    'RABBITMQ_PORT=30000',
   ];
   writeFileSync(join(cwd, '.env'), lines.join('\n'));
   const { added, found } = await discover({ ...valid, cwd });

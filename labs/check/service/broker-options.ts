@@ -1,25 +1,12 @@
 /** Validates `--broker` and the options that belong to one broker. */
 import { namesRabbitmq, queueNamed } from './broker-terms.ts';
 import { parseAmqpUrl } from './brokers/rabbitmq/address.ts';
+import { KAFKA_OPTIONS } from './kafka-options.ts';
 import { fail } from './option-types.ts';
 import type { ServiceCheck } from './options.ts';
 import type { Settings } from './rig/setup.ts';
 
 const NAME_BYTES_MAX = 255;
-/** With the flag to use in its place. */
-const OF_KAFKA: readonly (readonly [keyof ServiceCheck, string, string?])[] = [
-  ['topic', '--topic', '--queue'],
-  ['effectsTopic', '--effects-topic', '--effects-queue'],
-  ['deadLetterTopic', '--dead-letter-topic', '--dead-letter-queue'],
-  ['bootstrapServer', '--bootstrap-server', '--broker URL'],
-  ['key', '--key', '--routing-key'],
-  ['keyFormat', '--key-format'],
-  ['topics', '--create-topic'],
-  ['partitions', '--partitions'],
-  ['existingGroup', '--existing-group'],
-  ['commandConfig', '--command-config'],
-  ['topicPrefix', '--topic-prefix'],
-];
 const OF_RABBITMQ = [
   ['queue', '--queue'],
   ['exchange', '--exchange'],
@@ -40,7 +27,7 @@ export function rabbitmqSettingsOf(options: ServiceCheck): Partial<Settings> | u
     return flag === undefined ? undefined : fail(`${flag} needs --broker rabbitmq or --broker URL`);
   }
   if (!namesRabbitmq(name)) fail(`--broker: ${unsupported(name)}`);
-  const [, flag, other] = OF_KAFKA.find(([key]) => options[key] !== undefined) ?? [];
+  const [, flag, other] = KAFKA_OPTIONS.find(([key]) => options[key] !== undefined) ?? [];
   if (flag !== undefined)
     fail(`${flag} applies only to Kafka.${other === undefined ? '' : ` For RabbitMQ, use ${other}.`}`);
   if (steps.some((step) => (step.topic ?? step.key) !== undefined))

@@ -9,6 +9,12 @@ export const KAFKA = 'Kafka';
 export const RABBITMQ = 'RabbitMQ';
 export type BrokerName = typeof KAFKA | typeof RABBITMQ;
 
+/** The variables in which every service gets the address of the broker's proxy. */
+export const BROKER_VARIABLES: Readonly<Record<BrokerName, readonly string[]>> = {
+  [KAFKA]: ['KAFKA_BOOTSTRAP_SERVERS', 'SPRING_KAFKA_BOOTSTRAP_SERVERS'],
+  [RABBITMQ]: ['AMQP_URL', 'RABBITMQ_URL', 'SPRING_RABBITMQ_ADDRESSES'],
+};
+
 export const PUBLISH = 'basic.publish';
 export const ACK = 'basic.ack';
 /** The requests by which a service tells the broker that it is done with a message. */

@@ -4,12 +4,15 @@
  * Invariant: the service does not start while its configuration names a database that is not on loopback, unless the
  * user has named the effects.
  */
+import { KAFKA, RABBITMQ } from './broker-terms.ts';
 import { parseDependency } from './dependency-address.ts';
+import { defaultVariables } from './discovery/brokers/redirects.ts';
 import { readConfiguration } from './discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from './discovery/discover.ts';
 import { fail } from './option-types.ts';
 import type { ServiceCheck } from './options.ts';
 import { maskSecrets } from './protocols/masking.ts';
+import { previewGate } from './rig/gate.ts';
 import { Rig } from './rig/rig.ts';
 import type { Settings } from './rig/setup.ts';
 import { checkReachable } from './rig/sockets.ts';
@@ -41,6 +44,7 @@ export async function discover(options: ServiceCheck, isComplete = false): Promi
   const { readerEnv, ...discovered } =
     given.isAutomatic || isComplete ? await fromConfiguration(options, given, isComplete, found) : { readerEnv: {} };
   const known = merged(options, discovered);
+  found.push(...previewGate(settingsOf(known, false)));
   // A check finds its queue when it starts the service.
   const isTopicKnown = (given.topic ?? given.send ?? given.rabbitmq) !== undefined;
   const { startsAtEnd, ...subscribed } = isTopicKnown
@@ -79,6 +83,7 @@ async function fromConfiguration(
 ): Promise<ServiceCheck & { readerEnv: Record<string, string> }> {
   const named = options.dependencies ?? {};
   const isAdding = isComplete || Object.keys(named).length + settings.sqlite.length === 0;
+  const defaults = defaultVariables(settings.rabbitmq === undefined ? KAFKA : RABBITMQ);
   const result = {
     dependencies: {} as Record<string, string>,
     sqlite: [] as string[],
@@ -91,7 +96,7 @@ async function fromConfiguration(
       cwd,
       env: { ...process.env, ...own, ...named },
       named: Object.keys(named),
-      hasQueues: settings.rabbitmq !== undefined,
+      options,
     });
     const fresh = all.dependencies.filter(({ name }) => !Object.hasOwn(named, name));
     requireLoopback({ ...all, dependencies: fresh });
@@ -117,11 +122,11 @@ async function fromConfiguration(
       renamed.set(name, unique);
     }
     const isUsable = ([name, value]: [string, string]): boolean => {
-      const dependency = /\{(?!amqp\.)([\w.]+)\.(host|port)\}/.exec(value)?.[1];
+      const dependency = /\{(?!(?:amqp|bootstrap)\.)([\w.]+)\.(host|port)\}/.exec(value)?.[1];
       // A host or port that the user has set is the database itself, and must lead to its proxy.
       if (dependency !== undefined && renamed.has(dependency)) return true;
       return (
-        !(/^(SPRING_)?KAFKA_BOOTSTRAP_SERVERS$/.test(name) && value === '{bootstrap}') &&
+        defaults[name] !== value &&
         !Object.hasOwn(own, name) &&
         !Object.hasOwn(named, name) &&
         (dependency === undefined || Object.hasOwn(named, dependency))
@@ -166,7 +171,8 @@ async function fromSubscription(
   const rig = await Rig.open({ ...settingsOf(options, false), configured, isAutomatic: false, steps: [] });
   try {
     const { traits } = rig.conversation;
-    if (!(await startServices(rig, () => traits.fetchedTopics.size > 0))) fail(explainStart(rig));
+    if (!(await startServices(rig, () => traits.fetchedTopics.size > 0)))
+      fail([explainStart(rig), ...found.map((text) => `Found: ${text}`)].join('\n'));
     await rig.wait(SUBSCRIPTIONS_MS);
     // Each group of the service may still be joining.
     const subscribed = [...traits.requestedTopics].filter(

@@ -60,7 +60,7 @@ export function meaningOf(name: string, value: string): Meaning | undefined {
     DATABASE_SCHEME.test(value) ||
     DATABASE_SYNTAX.test(value) ||
     (isAddress && isDatabaseName(name) && !/^(file|s3|gs):/.test(value));
-  if (!isDatabase && (!/^(https?|amqps?|nats):\/\//.test(value) || NOT_CALLED.test(name))) return undefined;
+  if (!isDatabase && (!/^(https?|nats):\/\//.test(value) || NOT_CALLED.test(name))) return undefined;
   const kind = isDatabase ? 'database' : 'service';
   try {
     const hosts = parseDependency(name, value).addresses.map(({ host }) => host);

@@ -5,12 +5,18 @@
  */
 
 import { resolve } from 'node:path';
+import { KAFKA } from '../broker-terms.ts';
 import { CheckSetupError } from '../result.ts';
 import { isDatabaseName, isLoopbackHost, meaningOf, productOf } from './addresses.ts';
-import { amqpVariablesOf } from './amqp.ts';
 import type { Application, Setting } from './application.ts';
-import { type Program, readConfiguration } from './configuration.ts';
-import { ENVIRONMENT, variablesReadBy } from './variables.ts';
+import { type BrokerOptions, KnownBrokers } from './brokers/known.ts';
+import { CLOSED, isOnlyProxy } from './brokers/mentions.ts';
+import { overridesOf, type Redirect, redirectsOf } from './brokers/redirects.ts';
+import { candidatesOf } from './brokers/sources.ts';
+import type { Project } from './compose/project.ts';
+import { projectsAround } from './compose/surroundings.ts';
+import { readConfiguration } from './configuration.ts';
+import { ENVIRONMENT, type Program, variablesReadBy } from './variables.ts';
 
 export interface DiscoveredDependency {
   /** The variable that overrides it. For a separate host and port, the NAME of `{NAME.host}` and `{NAME.port}`. */
@@ -31,45 +37,60 @@ export interface Discovered {
   readonly readerEnv: Record<string, string>;
   /** Absolute paths. */
   readonly sqlite: string[];
+  /** The settings that lead to a real broker. None of them is a dependency. */
+  readonly brokers: readonly Redirect[];
   readonly notes: string[];
 }
 
 export interface Launch extends Program {
   /** The variables in `env` that the user has named as dependencies. */
   readonly named?: readonly string[];
-  /** The broker of the check is RabbitMQ. */
-  readonly hasQueues?: boolean;
+  readonly options?: BrokerOptions;
+  /** Compose projects besides those around the service. */
+  readonly projects?: readonly Project[];
 }
 
-const BROKER =
-  /(^|_)BOOTSTRAP(_?SERVERS?|_ADDRESS)$|(^|_)(KAFKA|REDPANDA)_(\w+_)?(BOOTSTRAP|BROKERS?|BROKER_LIST|SEEDS|SERVERS?|URL|ADDR|ADDRESS|HOSTS?)$|^BROKERS$/;
 const REGISTRY = /SCHEMA_?REGISTRY(_(URL|URI|ENDPOINT))?$/;
 const CREDENTIAL = /(USER|USERNAME|PASSWORD|PASS|PWD|DATABASE|DB|NAME)$/;
 const SPRING_REDIS = ['SPRING_DATA_REDIS', 'SPRING_REDIS'];
 const SPRING_MONGODB = ['SPRING_DATA_MONGODB', 'SPRING_MONGODB'];
 
 export async function discoverDependencies(launch: Launch): Promise<Discovered> {
-  const { cwd, named = [], hasQueues } = launch;
-  const { words, application, ...configuration } = readConfiguration(launch);
+  const { cwd, named = [], options = {} } = launch;
+  const configuration = readConfiguration(launch);
+  const { words, application } = configuration;
   const settings = new Map(configuration.settings);
-  const found: Discovered = { dependencies: [], env: {}, readerEnv: {}, sqlite: [], notes: [...application.notes] };
-  const addBroker = hasQueues ? addRabbitmq : addKafka;
+  const known = new KnownBrokers(options, [...projectsAround(cwd, launch.env), ...(launch.projects ?? [])]);
+  const brokers = redirectsOf(candidatesOf(launch, configuration), known);
+  const found: Discovered = {
+    dependencies: [],
+    env: {},
+    readerEnv: {},
+    sqlite: [],
+    brokers,
+    notes: [...application.notes],
+  };
+  // The gate replaces the other addresses of brokers at each start. These say nothing but where the broker goes.
+  for (const { setting, value } of overridesOf(brokers))
+    if (isOnlyProxy(value) && !value.includes(`{${CLOSED}`) && /^[A-Za-z_]\w*$/.test(setting.name))
+      found.env[setting.name] = value;
+  const hasRegistry = known.own === KAFKA;
   addSpringDefaults(settings, application);
   // A variable that only fills a placeholder of another address is not a dependency of its own.
-  const covered = new Set<string>();
+  const covered = new Set(brokers.map(({ setting }) => setting.name));
   for (const setting of settings.values()) {
     const { name, value, references = [] } = setting;
     const isCredential = CREDENTIAL.test(name) && isDatabaseName(name.replace(/PASSWORD$/, 'USER'));
     if (isCredential && !value.includes('${')) found.readerEnv[name] = value;
-    if (covered.has(name) || /\{(bootstrap|amqp|registry|http|port)\}|(?<!\$)\{[\w.]+\}$/.test(value)) continue;
+    if (covered.has(name) || /\{(bootstrap|amqp|closed|registry|http|port)\}|(?<!\$)\{[\w.]+\}$/.test(value)) continue;
     const isAddress =
-      addBroker(found, setting, settings) ||
+      (hasRegistry && addRegistry(found, setting)) ||
       addAddress(found, setting, cwd) ||
       addHostAndPort(found, setting, settings, named);
     if (isAddress) for (const each of references) covered.add(each);
   }
   for (const name of variablesReadBy(words, cwd).filter((each) => !settings.has(each))) {
-    addBroker(found, { name, value: '', origin: 'the script' }, settings);
+    if (hasRegistry) addRegistry(found, { name, value: '', origin: 'the script' });
   }
   addListeningPorts(found, settings, application);
   return found;
@@ -104,36 +125,13 @@ function addSpringDefaults(settings: Map<string, Setting>, { libraries }: Applic
   if (hasMongo && !has(SPRING_MONGODB, ['HOST', 'URI'])) add(`${SPRING_MONGODB[major >= 4 ? 1 : 0]}_HOST`, 'localhost');
 }
 
-function addRabbitmq(found: Discovered, setting: Setting): boolean {
-  const variables = amqpVariablesOf(setting);
-  Object.assign(found.env, variables);
-  if (variables !== undefined) noteIfFixed(found, setting, variables[setting.name] ?? '{amqp}');
-  return variables !== undefined;
-}
-
-function addKafka(found: Discovered, setting: Setting, settings: ReadonlyMap<string, Setting>): boolean {
-  const { name, value, origin } = setting;
-  const isBroker = BROKER.test(name) && !/_(UI|CONNECT|REST)_/.test(name) && !/^(https?|redis|amqps?):/.test(value);
-  if (!isBroker && !REGISTRY.test(name)) return false;
-  if (isBroker && name.endsWith('HOST') && settings.has(name.replace(/HOST$/, 'PORT'))) {
-    found.notes.push(
-      `${name} in ${origin} has a separate port. The service must read its broker from KAFKA_BOOTSTRAP_SERVERS.`,
-    );
-    return true;
-  }
-  found.env[name] = isBroker ? bootstrapIn(value) : '{registry}';
+function addRegistry(found: Discovered, setting: Setting): boolean {
+  if (!REGISTRY.test(setting.name)) return false;
   // The service may also read such a variable itself.
-  for (const each of setting.references ?? [])
-    if ((isBroker ? BROKER : REGISTRY).test(each)) found.env[each] = found.env[name];
-  noteIfFixed(found, setting, found.env[name]);
+  for (const name of [setting.name, ...(setting.references ?? [])])
+    if (REGISTRY.test(name)) found.env[name] = '{registry}';
+  noteIfFixed(found, setting, '{registry}');
   return true;
-}
-
-/** The service parses the value, so the brackets and quotes of a list stay, and so does a scheme without security. */
-function bootstrapIn(value: string): string {
-  const quote = /^\[\s*(["']?).*\]$/s.exec(value.trim())?.[1];
-  const scheme = /^[\s["']*((?![\w+]*(?:ssl|sasl|tls))[\w+]+:\/\/)/i.exec(value)?.[1] ?? '';
-  return quote === undefined ? `${scheme}{bootstrap}` : `[${quote}${scheme}{bootstrap}${quote}]`;
 }
 
 function addAddress(found: Discovered, setting: Setting, cwd: string): boolean {

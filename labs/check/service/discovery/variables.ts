@@ -8,6 +8,13 @@ export const ENVIRONMENT = 'the environment';
 const SCRIPT = /\.([cm]?[jt]s|py|rb|php|go|java|sh)$/;
 const SCRIPT_CHARACTERS_MAX = 1_000_000;
 
+export interface Program {
+  readonly command: string | readonly string[];
+  readonly cwd: string;
+  /** The whole environment of the process. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
 /** Includes the words of `sh -c`, of Java's argument files and of an npm script. */
 export function wordsOf(command: string | readonly string[], cwd: string): string[] {
   const words = typeof command === 'string' ? split(command) : command;
@@ -34,11 +41,7 @@ function npmScript(name: string, cwd: string): string {
 }
 
 /** The values of `.env`, or of the files of `--env-file`. */
-export function envFilesOf(
-  words: readonly string[],
-  cwd: string,
-  env: Readonly<Record<string, string | undefined>>,
-): Setting[] {
+function dotenvOf(words: readonly string[], cwd: string, env: Readonly<Record<string, string | undefined>>): Setting[] {
   const named = words.flatMap(
     (word, index) =>
       /^--env-file(?:-if-exists)?=(.*)/.exec(word)?.[1] ?? (words[index - 1] === '--env-file' ? word : []),
@@ -53,7 +56,7 @@ export function variablesOf(
   cwd: string,
   env: Readonly<Record<string, string | undefined>>,
 ): Map<string, Setting> {
-  const variables = new Map(envFilesOf(words, cwd, env).map((setting) => [setting.name, setting]));
+  const variables = new Map(dotenvOf(words, cwd, env).map((setting) => [setting.name, setting]));
   for (const [name, value] of Object.entries(env)) {
     if (value !== undefined && variables.get(name)?.value !== value)
       variables.set(name, { name, value, origin: ENVIRONMENT });
@@ -65,9 +68,18 @@ export function variablesOf(
   return variables;
 }
 
+export function scriptsOf(words: readonly string[], cwd: string): { readonly path: string; readonly text: string }[] {
+  return words
+    .filter((word) => SCRIPT.test(word))
+    .map((word) => resolve(cwd, word))
+    .flatMap((path) => {
+      const text = readTextIfAny(path);
+      return text === undefined ? [] : { path, text: text.slice(0, SCRIPT_CHARACTERS_MAX) };
+    });
+}
+
 /** The names of the variables that the scripts in the command read. */
 export function variablesReadBy(words: readonly string[], cwd: string): string[] {
-  const scripts = words.filter((word) => SCRIPT.test(word)).map((word) => readTextIfAny(resolve(cwd, word)) ?? '');
   const reads = /env(?:iron)?(?:\.get|\.fetch)?(?:\.|[[(]\s*["'`])([A-Z][A-Z\d_]*)\b/gi;
-  return scripts.flatMap((text) => [...text.slice(0, SCRIPT_CHARACTERS_MAX).matchAll(reads)].map(([, name]) => name!));
+  return scriptsOf(words, cwd).flatMap(({ text }) => [...text.matchAll(reads)].map(([, name]) => name!));
 }

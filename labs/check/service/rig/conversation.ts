@@ -79,6 +79,8 @@ export interface Traits extends KafkaTraits {
   readonly polledDependencies: Set<string>;
   /** The dependencies that must be allowed to negotiate TLS. */
   readonly encryptedDependencies: Set<string>;
+  /** The dependencies to which the service has spoken a broker's protocol. */
+  readonly brokerDependencies: Map<string, BrokerName>;
   /** The services that have had several messages in one transaction of a dependency. */
   readonly batchingServices: Set<string>;
   readonly protocols: Map<string, ProtocolName>;
@@ -107,6 +109,7 @@ export class Conversation {
     readableDependencies: new Set(),
     polledDependencies: new Set(),
     encryptedDependencies: new Set(),
+    brokerDependencies: new Map(),
     protocols: new Map(),
     producer: null,
     tracksOutput: false,

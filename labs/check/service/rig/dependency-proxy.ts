@@ -6,6 +6,7 @@
  * - Requests on a connection keep their order. Those behind a held request wait.
  * - A held request is dropped if the instance closes the connection. A forwarded one still completes.
  * - A response is observed to its end, however it is split, also if the instance never gets it.
+ * - Nothing is forwarded for a client of Kafka or RabbitMQ.
  * - Bytes pass unchanged, except for injected errors, HTTP's Host header and PostgreSQL's optional TLS negotiation.
  */
 
@@ -14,6 +15,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { isDeepStrictEqual } from 'node:util';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { brokerGreetedBy } from '../protocols/broker-greeting.ts';
 import { newDecoder } from '../protocols/detect.ts';
 import { withHost } from '../protocols/http.ts';
 import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../protocols/http-errors.ts';
@@ -156,6 +158,12 @@ class ProxiedConnection {
       return this.#flushLater();
     }
     const { name, conversation } = this.#route;
+    const broker = this.#start === 'new' ? brokerGreetedBy(chunk) : undefined;
+    if (broker !== undefined) {
+      conversation.traits.brokerDependencies.set(name, broker);
+      this.#server.destroy();
+      return void this.#client.destroy();
+    }
     // A client that only prefers TLS then continues without it.
     if (
       this.#start !== 'started' &&

@@ -48,6 +48,8 @@ export interface Surroundings {
   readonly conversation: Conversation;
   readonly processes: Processes;
   readonly httpPort: number | undefined;
+  /** A port that resets every connection, in place of a broker that the check does not use. */
+  readonly closedPort?: number | undefined;
   readonly registryUrl?: string | undefined;
   readonly running: readonly Instance[];
   onOutput(line: string): void;
@@ -98,7 +100,7 @@ export async function launch(
 
 /** Sets the addresses of the instance. */
 async function openProxies(instance: Instance, service: Service, around: Surroundings): Promise<Proxies> {
-  const { settings, cluster, conversation, httpPort, registryUrl } = around;
+  const { settings, cluster, conversation, httpPort, closedPort, registryUrl } = around;
   const broker = await (around.broker ?? kafkaBroker(cluster, settings, conversation)).openProxy(
     instance,
     conversation,
@@ -129,6 +131,10 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
     });
     proxies.push({ ...relay, name: REGISTRY });
     Object.assign(addresses, placeholdersOf('registry', `http://127.0.0.1:${relay.port}`));
+  }
+  if (closedPort !== undefined) {
+    Object.assign(addresses, placeholdersOf('closed', `127.0.0.1:${closedPort}`));
+    instance.ports.add(closedPort);
   }
   if (uses('dir', service)) addresses.dir = await mkdtemp(join(tmpdir(), 'mqlab-instance-'));
   for (const [name, text] of Object.entries(service.templates ?? {})) {

@@ -9,8 +9,9 @@
 
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { RABBITMQ } from '../broker-terms.ts';
+import { KAFKA, RABBITMQ } from '../broker-terms.ts';
 import { CLOCK, type Clock, withoutStarvation } from '../clock.ts';
+import { dependencyProblem } from '../discovery/brokers/sentences.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { CheckSetupError } from '../result.ts';
@@ -27,6 +28,7 @@ import { commandEffects, functionEffects } from './effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
 import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
 import { serveFixedPort, servePort } from './fixed-ports.ts';
+import { passGate } from './gate.ts';
 import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
@@ -37,7 +39,7 @@ import { type CommandResult, Processes } from './processes.ts';
 import type { RabbitMq } from './rabbitmq.ts';
 import { secretsOf } from './secrets.ts';
 import type { Settings } from './setup.ts';
-import { checkReachable, relayPort } from './sockets.ts';
+import { checkReachable, openRelay, relayPort } from './sockets.ts';
 import type { Stores } from './stores.ts';
 import { Totals } from './totals.ts';
 
@@ -73,6 +75,7 @@ export class Rig implements Surroundings {
   /** Set if mqlab finds the effects by itself. */
   stores: Stores | undefined;
   http: HttpStub | undefined;
+  closedPort: number | undefined;
   routine: Routine = NO_ROUTINE;
   /** The instance that was started last, even if it has ended. */
   latest: Instance | undefined;
@@ -117,7 +120,9 @@ export class Rig implements Surroundings {
     this.#secrets = secretsOf(settings);
   }
 
-  static async open(settings: Settings, clock: Clock = CLOCK): Promise<Rig> {
+  /** @throws CheckSetupError, also if a service could reach a real broker. */
+  static async open(given: Settings, clock: Clock = CLOCK): Promise<Rig> {
+    const settings = await passGate(given);
     const messages = await Messages.open(settings);
     const own = withoutStarvation(clock);
     const rig = new Rig(settings, messages, own);
@@ -194,6 +199,8 @@ export class Rig implements Surroundings {
     const { latest } = this;
     const rejection = this.rabbitmq?.host.rejection;
     if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);
+    for (const [name, broker] of this.conversation.traits.brokerDependencies)
+      throw new CheckSetupError(dependencyProblem(name, broker, this.rabbitmq === undefined ? KAFKA : RABBITMQ));
     // An outage delays a start.
     if (latest?.readyAtMs && !latest.isDelayed)
       this.startMs = Math.max(this.startMs, latest.readyAtMs - latest.startedAtMs);
@@ -222,7 +229,7 @@ export class Rig implements Surroundings {
   runCommand(command: string, instance?: Instance, timeoutMs = COMMAND_MS_MAX, id?: string): Promise<CommandResult> {
     const direct = this.settings.dependencies.map((dependency) => addressesOf(dependency));
     // A `--send` command names its instance. It may be the producer under test, so it uses that instance's proxy.
-    const own = instance?.addresses ?? (this.latest && { ...this.latest.addresses, ...this.#commandAddresses });
+    const own = instance?.addresses ?? { ...this.latest?.addresses, ...this.#commandAddresses };
     const addresses: Addresses = Object.assign({}, own, ...direct);
     const leftMs = this.startedAtMs + this.settings.timeLimitMs - this.clock.real();
     const filled = fillCommand(command, addresses, id);
@@ -288,6 +295,9 @@ export class Rig implements Surroundings {
     if (port !== undefined) this.#closers.push(await this.#serveBrokerPort(port));
     for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
       this.#closers.push(await serveFixedPort(each, dependencyPorts[each.name]!, this));
+    const closed = await openRelay(0, () => undefined);
+    this.closedPort = closed.port;
+    this.#closers.push(closed.close);
     this.encoding = await openEncoding(settings, conversation);
     this.#closers.push(() => this.encoding.close());
     if (settings.rabbitmq === undefined) this.cluster = await Cluster.open(settings);
@@ -302,6 +312,7 @@ export class Rig implements Surroundings {
       const proxy = await openCommandProxy(this);
       this.#commandAddresses = {
         ...proxy.addresses,
+        ...placeholdersOf('closed', `127.0.0.1:${closed.port}`),
         ...(this.registryUrl && placeholdersOf('registry', this.registryUrl)),
       };
       this.#closers.push(() => proxy.close());

@@ -28,7 +28,9 @@ let handled = 0;
 let isStopping = false;
 if (has('graceful')) process.on('SIGTERM', () => (isStopping = true));
 const consumer = new Consumer(realPorts(), {
-  'bootstrap.servers': has('hard-coded') ? `localhost:${process.env.KAFKA_PORT}` : process.env.KAFKA_BOOTSTRAP_SERVERS!,
+  'bootstrap.servers': has('hard-coded')
+    ? `localhost:${process.env.KAFKA_PORT}`
+    : (process.env.EVENTS ?? process.env.KAFKA_BOOTSTRAP_SERVERS!),
   'group.id': 'billing',
   'auto.offset.reset': has('latest') ? 'latest' : 'earliest',
   'enable.auto.commit': has('auto-commit'),

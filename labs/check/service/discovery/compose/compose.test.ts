@@ -116,15 +116,22 @@ test('database URLs within other text lead to proxies, with or without a port', 
 test.for(['host.docker.internal', 'localhost'])(
   "the broker's published port on %s becomes the broker of the check",
   async (host, context) => {
-    const own = { HOST: 'localhost', ADMIN: 'localhost:19092' };
+    const own = { HOST: 'localhost', ADMIN: 'localhost:19091' };
     const files = {
-      ...withEnv({ KAFKA_HOST: host, KAFKA_PORT: '19092', Kafka__Servers: `${host}:19092`, ...own }),
+      ...withEnv({
+        KAFKA_HOST: host,
+        KAFKA_PORT: '19092',
+        Kafka__Servers: `${host}:19092`,
+        BUS: `${host}:19092`,
+        ...own,
+      }),
       'compose.override.yaml': "services: { kafka: { ports: ['19092:9092'] } }",
     };
     expect((await compose(context, files))!.options.env).toEqual({
       KAFKA_HOST: '{bootstrap.host}',
       KAFKA_PORT: '{bootstrap.port}',
       Kafka__Servers: '{bootstrap}',
+      BUS: '{bootstrap}',
       ...own,
     });
   },
@@ -272,4 +279,25 @@ test('a Compose file with only infrastructure adds nothing', async (context) => 
   expect(
     await compose(context, { 'compose.yaml': INFRASTRUCTURE, '.env': 'REDIS_URL=redis://localhost' }),
   ).toBeUndefined();
+});
+
+const WITH_RABBITMQ = {
+  'compose.yaml': `services:
+  bus: { image: bitnami/rabbitmq, ports: ['31001:5672'] }
+  app: { build: ., environment: { JOBS: 'amqp://app:hunter2@bus/shop', Q_HOST: bus, Q_PORT: 5672 } }`,
+};
+
+test('a project whose only broker is RabbitMQ selects that broker, and not its container', async (context) => {
+  const { broker, env, dependencies } = (await compose(context, WITH_RABBITMQ))!.options;
+  expect({ broker, env, dependencies }).toEqual({
+    broker: 'rabbitmq',
+    env: { JOBS: '{amqp}', Q_HOST: '{amqp.host}', Q_PORT: '{amqp.port}' },
+  });
+});
+
+test("with --topic, the addresses of the project's RabbitMQ become a closed port", async (context) => {
+  const { options, found } = (await compose(context, WITH_RABBITMQ, { topic: 'orders' }))!;
+  expect(options.broker).toBeUndefined();
+  expect(options.env).toEqual({ JOBS: 'amqp://{closed}', Q_HOST: '{closed.host}', Q_PORT: '{closed.port}' });
+  expect(found.join()).toMatch(/JOBS \(Compose\).*--broker rabbitmq/);
 });

@@ -7,14 +7,13 @@
 import { relative, resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
-import { namesRabbitmq } from '../../broker-terms.ts';
 import { parseDependency } from '../../dependency-address.ts';
 import type { ServiceCheck } from '../../options.ts';
 import { CheckSetupError } from '../../result.ts';
 import { isDatabaseName } from '../addresses.ts';
-import { amqpVariablesOf } from '../amqp.ts';
-import { discoverDependencies, requireLoopback } from '../discover.ts';
+import { type Discovered, discoverDependencies, requireLoopback } from '../discover.ts';
 import { ENVIRONMENT, wordsOf } from '../variables.ts';
+import { pointAtProxy, usesOnlyRabbitmq } from './brokers.ts';
 import { problemOf } from './interpolate.ts';
 import { Network } from './network.ts';
 import { readProject, withService } from './project.ts';
@@ -77,17 +76,24 @@ export async function fromCompose(
   failWith(title, problems);
   if (project !== selected)
     notes.push(`${service!.name} is in an inactive profile. As in Compose, choosing it activates its profiles.`);
-  const hasQueues = namesRabbitmq(options.broker);
-  if (hasQueues) pointAtProxy(own);
-
   // The service's own files can name containers too, as Spring's application-docker.yml does.
-  const discovered = await discoverDependencies({
-    command,
-    cwd,
-    env: { ...exported, ...own, ...given },
-    named: Object.keys(options.dependencies ?? {}),
-    hasQueues,
-  });
+  const discoverWith = (chosen: ServiceCheck): Promise<Discovered> =>
+    discoverDependencies({
+      command,
+      cwd,
+      env: { ...exported, ...own, ...given },
+      named: Object.keys(options.dependencies ?? {}),
+      options: chosen,
+      projects: [project],
+    });
+  const asGiven = await discoverWith(options);
+  const isSwitched = usesOnlyRabbitmq(options, project, asGiven.brokers, own);
+  const chosen = isSwitched ? { ...options, broker: 'rabbitmq' } : options;
+  if (isSwitched)
+    notes.push(`RabbitMQ is the only broker of the service. The check starts its own, and does not use the container.`);
+  const { brokers } = isSwitched ? await discoverWith(chosen) : asGiven;
+  notes.push(...pointAtProxy(own, brokers, chosen, given));
+  const discovered = await discoverWith(chosen);
   const network = new Network(project, service);
   const translation = new Translation(network, own);
   const { env, dependencies, needed } = translation;
@@ -103,12 +109,12 @@ export async function fromCompose(
   }
   for (const name of Object.keys(own)) {
     translation.translate(name);
-    // The broker can be in another project, so the name of the variable counts too.
+    // The registry can be in another project, so the name of the variable counts too.
     const placeholder = discovered.env[name] ?? '';
-    if (/\{(bootstrap|registry)\}/.test(placeholder) && !env[name]?.includes('{')) env[name] = placeholder;
+    if (placeholder === '{registry}' && !env[name]?.includes('{')) env[name] = placeholder;
   }
   failWith(title, translation.problems);
-  if (service === undefined && Object.keys(dependencies).length === 0) return undefined;
+  if (service === undefined && Object.keys({ ...dependencies, ...env }).length === 0 && !isSwitched) return undefined;
   if (service !== undefined) notes.push(...freeOwnPort(service, env));
   if (service !== undefined && options.dependencies === undefined) {
     const found = discovered.dependencies.filter(({ isLoopback }) => isLoopback);
@@ -147,21 +153,12 @@ export async function fromCompose(
     env: { ...env, ...options.env },
   });
   return {
-    options: { ...options, ...Object.fromEntries(added.filter(([, each]) => Object.keys(each).length > 0)) },
+    options: { ...chosen, ...Object.fromEntries(added.filter(([, each]) => Object.keys(each).length > 0)) },
     title,
     startLine,
     found,
     dotenv,
   };
-}
-
-/** The RabbitMQ of the project is not used. */
-function pointAtProxy(env: Record<string, string>): void {
-  const replacements = Object.entries(env).map(
-    ([name, value]) => [name, amqpVariablesOf({ name, value, origin: '' })] as const,
-  );
-  for (const [name, variables] of replacements) if (variables !== undefined) delete env[name];
-  Object.assign(env, ...replacements.map(([, variables]) => variables));
 }
 
 function variablesOf(

@@ -7,6 +7,8 @@ import { interpolate, literal, problemOf, type Variables } from './interpolate.t
 import { readEnvFiles, type Selection } from './selection.ts';
 import { ComposeService, type Layer, listOf, type Source } from './service.ts';
 
+type Attempt = <T>(read: () => T[]) => T[];
+
 export interface Project {
   /** Its files, for messages. */
   readonly title: string;
@@ -19,8 +21,14 @@ export interface Project {
   readonly dotenv: Readonly<Record<string, string>>;
 }
 
-/** @throws CheckSetupError if a file is missing or invalid. */
-export function readProject({ cwd, paths, variables: given, dotenv, profiles }: Selection): Project {
+/**
+ * @param attempt Runs each part that reads another file or service. It may skip one that fails.
+ * @throws CheckSetupError if a file is missing or invalid.
+ */
+export function readProject(
+  { cwd, paths, variables: given, dotenv, profiles }: Selection,
+  attempt: Attempt = (read) => read(),
+): Project {
   const directory = dirname(paths[0]!);
   const nameOf = (path: string): string => relative(cwd, path) || '.';
   const declared = paths.flatMap((path) => readDocuments(nameOf(path), path)).findLast(({ name }) => name)?.name;
@@ -33,7 +41,7 @@ export function readProject({ cwd, paths, variables: given, dotenv, profiles }: 
       );
   const variables: Variables = (name) => given(name) ?? (name === 'COMPOSE_PROJECT_NAME' ? project : undefined);
   const layers = new Map<string, Layer[]>();
-  for (const path of paths) addFile(layers, { path, directory, variables, nameOf }, []);
+  for (const path of paths) addFile(layers, { path, directory, variables, nameOf }, [], attempt);
   const all = [...layers].map(([name, each]) => new ComposeService(name, each));
   return {
     title: paths.map(nameOf).join(' and '),
@@ -57,16 +65,19 @@ function isEnabled(service: ComposeService, active: readonly string[]): boolean 
   return profiles.length === 0 || active.includes('*') || profiles.some((each) => active.includes(each));
 }
 
-function addFile(layers: Map<string, Layer[]>, source: Source, parents: readonly string[]): void {
-  if (parents.includes(source.path)) fail(source, 'the file includes itself');
-  for (const document of readDocuments(source.nameOf(source.path), source.path)) {
-    for (const each of listOf(document.include).flatMap((entry) => included(entry, source)))
-      addFile(layers, each, [...parents, source.path]);
+function addFile(layers: Map<string, Layer[]>, source: Source, parents: readonly string[], attempt: Attempt): void {
+  if (parents.includes(source.path)) return void attempt(() => fail(source, 'the file includes itself'));
+  for (const document of attempt(() => readDocuments(source.nameOf(source.path), source.path))) {
+    for (const each of listOf(document.include).flatMap((entry) => attempt(() => included(entry, source))))
+      addFile(layers, each, [...parents, source.path], attempt);
     const services = servicesIn(document);
     for (const [key, definition] of Object.entries(services)) {
       const name = key.replace(/^!/, '');
       if (name !== key) layers.delete(name);
-      if (definition !== null) layers.set(name, [...(layers.get(name) ?? []), ...layersOf(key, services, source, [])]);
+      if (definition === null) continue;
+      const found = attempt(() => layersOf(key, services, source, []));
+      const own = isMapping(definition) ? [{ ...source, definition }] : [];
+      layers.set(name, [...(layers.get(name) ?? []), ...(found.length > 0 ? found : own)]);
     }
   }
 }

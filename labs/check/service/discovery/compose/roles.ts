@@ -1,7 +1,10 @@
 /** Tells a project's infrastructure from its applications, and finds the application that a command starts. */
+
 import { basename, resolve, sep } from 'node:path';
+import { type BrokerName, KAFKA, RABBITMQ } from '../../broker-terms.ts';
 import { CheckSetupError } from '../../result.ts';
 import { productOf } from '../addresses.ts';
+import { readTextIfAny } from '../text-file.ts';
 import type { Project } from './project.ts';
 import { SelectionError } from './selection.ts';
 import type { ComposeService } from './service.ts';
@@ -11,21 +14,48 @@ export type Role = 'broker' | 'registry' | 'database' | 'tool' | 'application';
 const ROLES: readonly (readonly [Role, RegExp])[] = [
   [
     'tool',
-    /(^|[/_-])(ui|console|exporter|connect|rest|manager|commander|init|setup)$|kafdrop|akhq|kowl|kcat|kafkacat|ksql|debezium\/server|control-center|zookeeper|mongo-express|adminer|pgadmin|phpmyadmin|redisinsight|flyway|liquibase|grafana|prometheus|kibana|jaeger|zipkin|nginx|(^|\/)rabbitmq$/,
+    /(^|[/_-])(ui|console|exporter|connect|rest|manager|commander|init|setup)$|kafdrop|akhq|kowl|kcat|kafkacat|ksql|debezium\/server|control-center|zookeeper|mongo-express|adminer|pgadmin|phpmyadmin|redisinsight|flyway|liquibase|grafana|prometheus|kibana|jaeger|zipkin|nginx/,
   ],
   ['registry', /schema-?registry|karapace/],
-  ['broker', /(^|\/)((cp-(enterprise-)?)?kafka(-native|-kraft)?|cp-server|confluent-local|redpanda|broker)[_-]?\d*$/],
   [
     'database',
     /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|redis|valkey|mongo(db)?|db|database)(-stack|-server|-ha)*$|mssql/,
   ],
 ];
 
+/** The last part of an image's name. `rabbitmq-consumer` and `kafka-ui` are not brokers. */
+const BROKER_IMAGES: readonly (readonly [BrokerName, RegExp])[] = [
+  [
+    RABBITMQ,
+    /(^|[/_-])(rabbit(-?mq)?|lavinmq)([_-](server|broker|node|management|cluster|alpine|delayed.*|with.*|.*plugins?))*[_-]?\d*$/,
+  ],
+  [
+    KAFKA,
+    /(^|\/)((cp-(enterprise-)?|docker-)?kafka(-native|-kraft|-docker|-broker)?|cp-server|confluent-local|fast-data-dev|automq|redpanda)[_-]?\d*$/,
+  ],
+];
+
+/** By its image, also the one that it is built from, and then by its settings and its ports. */
+export function brokerIn(service: ComposeService): BrokerName | undefined {
+  const dockerfile = service.dockerfile();
+  const base = [...(readTextIfAny(dockerfile ?? '') ?? '').matchAll(/^FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1)?.[1] ?? '';
+  const byImage = BROKER_IMAGES.find(([, pattern]) =>
+    [imageOf(service), withoutTag(base)].some((each) => pattern.test(each)),
+  )?.[0];
+  if (byImage !== undefined) return byImage;
+  if (service.list('environment').some((each) => /^KAFKA_(CFG_)?ADVERTISED_(LISTENERS|HOST_NAME)/.test(each)))
+    return KAFKA;
+  const targets = service.ports().ports.map(({ target }) => target);
+  if (targets.includes(5672)) return RABBITMQ;
+  // An application that is built here may listen on 9092 itself.
+  const isKafka =
+    (targets.includes(9092) && dockerfile === undefined) || /(^|\/)broker[_-]?\d*$/.test(imageOf(service));
+  return isKafka ? KAFKA : undefined;
+}
+
 export function roleOf(service: ComposeService): Role {
-  const isBroker = service
-    .list('environment')
-    .some((each) => /^KAFKA_(CFG_)?ADVERTISED_(LISTENERS|HOST_NAME)/.test(each));
-  return isBroker ? 'broker' : (ROLES.find(([, pattern]) => pattern.test(imageOf(service)))?.[0] ?? 'application');
+  if (brokerIn(service) !== undefined) return 'broker';
+  return ROLES.find(([, pattern]) => pattern.test(imageOf(service)))?.[0] ?? 'application';
 }
 
 /** The scheme and the standard port of a database. */
@@ -34,7 +64,11 @@ export function productIn(service: ComposeService): ReturnType<typeof productOf>
 }
 
 function imageOf(service: ComposeService): string {
-  return (service.text('image').replace(/[:@][^/]*$/, '') || service.name).toLowerCase();
+  return withoutTag(service.text('image') || service.name);
+}
+
+function withoutTag(image: string): string {
+  return image.replace(/[:@][^/]*$/, '').toLowerCase();
 }
 
 export function serviceNamed({ title, services: active, inactive }: Project, name: string): ComposeService {

@@ -76,6 +76,15 @@ export class ComposeService {
 
   /** The build context and the directory of the Dockerfile. Empty if it only has an image. */
   buildDirectories(): string[] {
+    const [context, dockerfile] = this.#build();
+    return context === undefined ? [] : [context, dirname(dockerfile!)];
+  }
+
+  dockerfile(): string | undefined {
+    return this.#build()[1];
+  }
+
+  #build(): string[] {
     let context: string | undefined;
     let dockerfile = 'Dockerfile';
     for (const [value, layer] of this.#values('build')) {
@@ -83,7 +92,7 @@ export class ComposeService {
       if (build.context || context === undefined) context = resolve(layer.directory, textOf(build.context, layer));
       if (build.dockerfile) dockerfile = textOf(build.dockerfile, layer);
     }
-    return context === undefined ? [] : [context, dirname(resolve(context, dockerfile))];
+    return context === undefined ? [] : [context, resolve(context, dockerfile)];
   }
 
   /** Its TCP ports. `problem` ends a sentence about an entry that cannot be read. */

@@ -1,5 +1,5 @@
 /** Reads the Compose projects around a service for what they reveal. Unlike `--init`, it skips whatever is invalid. */
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { CheckSetupError } from '../../result.ts';
 import type { Setting } from '../application.ts';
 import { namesIn } from '../text-file.ts';
@@ -12,7 +12,7 @@ const FILES_MAX = 16;
 /** The project that Compose selects, and the other Compose files nearby. A container of any of them may be running. */
 export function projectsAround(cwd: string, env: NodeJS.ProcessEnv): Project[] {
   const read = (variables: NodeJS.ProcessEnv, files?: readonly string[]): Project[] =>
-    ifValid(() => [selectProject(cwd, variables, files) ?? []].flat().map(readProject));
+    ifValid(() => [selectProject(cwd, variables, files) ?? []].flat().map((each) => readProject(each, ifValid)));
   const nearby = [cwd, join(cwd, 'docker')]
     .flatMap((directory) =>
       namesIn(directory).flatMap((name) => (COMPOSE_FILE.test(name) ? join(directory, name) : [])),
@@ -20,9 +20,11 @@ export function projectsAround(cwd: string, env: NodeJS.ProcessEnv): Project[] {
     .slice(0, FILES_MAX);
   // An invalid env file must not hide the containers.
   const withoutEnvFiles = { ...env, COMPOSE_ENV_FILES: '', COMPOSE_DISABLE_ENV_FILE: '1' };
-  return [undefined, ...nearby.map((path) => [path])].flatMap(
-    (files) => read(env, files)[0] ?? read(withoutEnvFiles, files),
-  );
+  const readAny = (files?: readonly string[]): Project | Project[] =>
+    read(env, files)[0] ?? read(withoutEnvFiles, files);
+  const selected = [readAny()].flat();
+  const others = nearby.filter((path) => selected[0]?.title !== relative(cwd, path));
+  return [...selected, ...others.flatMap((path) => readAny([path]))];
 }
 
 /** The values of its env files, and the `environment` and `env_file` of each service. */

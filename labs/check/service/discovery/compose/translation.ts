@@ -1,6 +1,6 @@
 /**
  * Rewrites the variables of a container for a process on the host. A database becomes a dependency at its published
- * port, Kafka becomes `{bootstrap}`, and a Schema Registry becomes `{registry}`.
+ * port, and a Schema Registry becomes `{registry}`. The addresses of brokers have been replaced before.
  *
  * Invariant: a bare word is a host only if its variable's name says so. `DB_USER=postgres` stays as it is.
  */
@@ -56,7 +56,7 @@ export class Translation {
     if (value === undefined) return;
     if (this.#network.has(value) || isLoopbackHost(value)) return this.#translateHost(name, value);
     const whole = parsed(value);
-    const role = whole && this.#roleAt(name, whole.address);
+    const role = whole && this.#roleAt(whole.address);
     if (whole === undefined || !this.#network.has(whole.address.host) || role === 'broker' || role === 'registry') {
       this.env[name] = this.#withAddresses(name, value);
     } else if (role === 'database') this.addDependency(name, value);
@@ -78,9 +78,9 @@ export class Translation {
       [name.replace(word, 'port'), `${name}_port`].some((form) => form.toLowerCase() === each.toLowerCase()),
     );
     const port = Number(this.env[portName ?? '']) || this.#network.defaultPort(host);
-    const role = this.#roleAt(name, { host, port: port ?? 0 });
-    if (isLoopbackHost(host) && role !== 'broker') return;
-    if (word === ADDRESS_WORD && portName === undefined && role !== 'broker')
+    const role = this.#roleAt({ host, port: port ?? 0 });
+    if (isLoopbackHost(host) || role === 'broker') return;
+    if (word === ADDRESS_WORD && portName === undefined)
       return void this.notes.push(
         `${name} may name the container ${host}. If so, replace it with an address on this machine.`,
       );
@@ -89,12 +89,7 @@ export class Translation {
       if (portName !== undefined) this.env[portName] = `{${target}.port}`;
       else this.noteMissingPort(name, target);
     };
-    if (role === 'broker' && portName === undefined && !/host(_?name)?$/i.test(name)) {
-      // `MESSAGE_BROKER=kafka` selects a product.
-      if (/kafka|bootstrap/i.test(name)) this.env[name] = '{bootstrap}';
-      return;
-    }
-    if (role === 'broker' || role === 'registry') return set(role === 'broker' ? 'bootstrap' : role);
+    if (role === 'registry') return set(role);
     if (port === undefined)
       return void this.notes.push(`${name} names ${host} without a port. Replace it with an address on this machine.`);
     const address = addressText({ host, port });
@@ -123,7 +118,7 @@ export class Translation {
   }
 
   noteMissingPort(variable: string, target: string): void {
-    const flag = target === 'bootstrap' ? '--port PORT' : `--dependency-port ${target}=PORT`;
+    const flag = `--dependency-port ${target}=PORT`;
     const fix =
       target === 'registry' ? 'Pass {registry.port} to the service.' : `If the port is hard-coded, add ${flag}.`;
     this.notes.push(`Compose sets ${variable} without a port. ${fix}`);
@@ -138,12 +133,12 @@ export class Translation {
     });
     const replaced = withPorts.replace(HOST_AND_PORT, (all, scheme: string | undefined, host: string, port: string) => {
       const address = { host, port: Number(port) };
-      const role = this.#roleAt(name, address);
-      if (!this.#network.has(host) && (role !== 'broker' || scheme)) return all;
+      const role = this.#roleAt(address);
+      if (!this.#network.has(host)) return all;
       // Redpanda's broker also serves a registry.
       if (role === 'registry' || (role === 'broker' && scheme && /registry/i.test(name)))
         return scheme ? '{registry}' : '{registry.host}:{registry.port}';
-      if (role === 'broker' && !scheme) return '{bootstrap}';
+      if (role === 'broker') return all;
       if (role === 'database' && typeof this.#network.published(address) !== 'string') {
         const unique = `${name}_DEPENDENCY` in this.dependencies ? `_${this.#names.size}` : '';
         this.#addDatabase(`${name}_DEPENDENCY${unique}`, address);
@@ -176,9 +171,9 @@ export class Translation {
     return undefined;
   }
 
-  #roleAt(name: string, address: Address): Role | undefined {
+  #roleAt(address: Address): Role | undefined {
     // On loopback, the same port can be one of the service's own.
-    if (isLoopbackHost(address.host) && !/kafka|broker|bootstrap/i.test(name)) return undefined;
+    if (isLoopbackHost(address.host)) return undefined;
     const service = this.#network.serviceBehind(address);
     return service && roleOf(service);
   }
