@@ -52,6 +52,7 @@ test.for([
   ['0.0.0.0:31003', {}, '{bootstrap}'],
   ['[::ffff:7f00:1]:31004', { bootstrapServer: 'a.invalid:443,127.0.0.1:31004' }, '{bootstrap}'],
   ['a.invalid:443', { bootstrapServer: 'a.invalid:443' }, '{bootstrap}'],
+  ['redis://localhost:6379;localhost:9092', {}, 'redis://localhost:6379;{bootstrap}'],
   // These are not a real broker's.
   ['b.invalid:443', { bootstrapServer: 'a.invalid:443' }, undefined],
   ['localhost:9092', { port: 9092 }, undefined],
@@ -155,6 +156,17 @@ test('an address in a config file that the environment may override passes only 
   await expect(passGate(settings, {})).rejects.toThrow('bus in c.json');
   await once(server.close(), 'close');
   await expect(passGate(settings, {})).resolves.toBeDefined();
+});
+
+test('a host without a port passes only if the default port is free, or if the service reads the port', async (context) => {
+  const files = { '.env': 'RABBITMQ_HOST=bus', 'a.py': 'os.getenv("RABBITMQ_PORT", 5672)' };
+  const pass = async (options: ServiceCheck, isFree: boolean) =>
+    (await passGate(settingsFor(context, { ...RABBIT, ...options }, files), {}, async () => isFree)).services[0]!.env;
+  const both = { RABBITMQ_HOST: '{amqp.host}', RABBITMQ_PORT: '{amqp.port}' };
+  expect(await pass({}, true)).toEqual(both);
+  await expect(pass({}, false)).rejects.toThrow(/default port 5672.*--env RABBITMQ_PORT=\{amqp\.port\}/);
+  expect(await pass({ env: { RABBITMQ_PORT: '{amqp.port}' } }, false)).toEqual(both);
+  expect(await pass({ command: 'python a.py' }, false)).toEqual(both);
 });
 
 test('each replacement is reported, without its value', (context) => {

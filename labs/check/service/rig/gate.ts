@@ -54,10 +54,17 @@ const PROBLEMS_SHOWN = 8;
  * The settings with which the services and the user's commands may be started.
  * @throws CheckSetupError if a service could still reach a real broker.
  */
-export async function passGate(settings: Settings, inherited: NodeJS.ProcessEnv = process.env): Promise<Settings> {
+export async function passGate(
+  settings: Settings,
+  inherited: NodeJS.ProcessEnv = process.env,
+  isVacant: (port: number) => Promise<boolean> = canListenOn,
+): Promise<Settings> {
   const { services, commands, problems } = inspectAll(settings, inherited);
   const open: Problem[] = [];
-  for (const problem of problems) if (!(await areVacant(problem.unlessVacant))) open.push(problem);
+  for (const problem of problems) {
+    if (problem.unlessVacant === undefined) open.push(problem);
+    for (const port of problem.unlessVacant ?? []) if (!(await isVacant(port))) open.push(problem);
+  }
   refuse(open);
   return {
     ...settings,
@@ -176,20 +183,18 @@ function harmlessIfVacant({ setting, addresses }: Redirect): number[] | undefine
   return (setting as Candidate).isUncertain && isLocal ? addresses.map(({ port }) => port) : undefined;
 }
 
-/** Tries to listen there, because a connection would reach the broker. */
-async function areVacant(ports: readonly number[] | undefined): Promise<boolean> {
-  for (const port of ports ?? []) {
-    // On macOS, a specific address can be bound beside the wildcard.
-    for (const host of ['127.0.0.1', '::1', ...(process.platform === 'linux' ? [] : ['0.0.0.0', '::'])]) {
-      const server = createServer();
-      const code = await once(server.listen(port, host), 'listening').then(
-        () => once(server.close(), 'close').then(() => ''),
-        (error: NodeJS.ErrnoException) => error.code ?? '',
-      );
-      if (code === 'EADDRINUSE' || code === 'EACCES') return false;
-    }
+/** Tells whether a port is vacant without a connection, which would reach the broker. */
+async function canListenOn(port: number): Promise<boolean> {
+  // On macOS, a specific address can be bound beside the wildcard.
+  for (const host of ['127.0.0.1', '::1', ...(process.platform === 'linux' ? [] : ['0.0.0.0', '::'])]) {
+    const server = createServer();
+    const code = await once(server.listen(port, host), 'listening').then(
+      () => once(server.close(), 'close').then(() => ''),
+      (error: NodeJS.ErrnoException) => error.code ?? '',
+    );
+    if (code === 'EADDRINUSE' || code === 'EACCES') return false;
   }
-  return ports !== undefined;
+  return true;
 }
 
 function refuse(problems: readonly Problem[]): void {

@@ -25,7 +25,7 @@ const HOST = String.raw`(?:\[[\w:.%]+\]|(?:[\w.-]|\$?${PLACEHOLDER})+)`;
 const PORT = String.raw`:(?:\d{2,5}(?!\w|\.\d)|\$?${PLACEHOLDER})`;
 const FURTHER = String.raw`(?:\\?["']?\s*[,;]\s*\\?["']?${HOST}${PORT}(?!@))*`;
 /** JSON may escape a slash. A password may contain anything but a space or a quote. */
-const URL = String.raw`(?<scheme>[a-z][\w+.-]*):\\?\/\\?\/(?:(?:(?!:\\?\/\\?\/)[^\s"']){0,999}@)?(?<hosts>${HOST}?(?:${PORT})?${FURTHER})`;
+const URL = String.raw`(?<scheme>[\w+.-]+):\\?\/\\?\/(?:(?:(?!:\\?\/\\?\/)[^\s"']){0,999}@)?(?<hosts>${HOST}?(?:${PORT})?${FURTHER.replace('[,;]', ',')})`;
 const ADDRESS = new RegExp(
   String.raw`(?<![\w.+-])${URL}|(?<![\w.{}\]-])(?<list>(?:${HOST}|(?<![^\s=]))${PORT}(?!@)${FURTHER})`,
   'gi',
@@ -100,7 +100,7 @@ function isAmqp(scheme: string): boolean {
 function brokerOfScheme(scheme: string): BrokerName | undefined {
   if (/amqp|rabbit/i.test(scheme)) return RABBITMQ;
   // In lower case, ssl:// is also that of MQTT and of mail servers.
-  return /kafka|redpanda|^(sasl_|plaintext)/i.test(scheme) || scheme === 'SSL' ? KAFKA : undefined;
+  return /kafka|redpanda|sasl_|plaintext/i.test(scheme) || scheme === 'SSL' ? KAFKA : undefined;
 }
 
 /** The port is 0 if it is unknown. Every `{NAME.host}` is 127.0.0.1. */

@@ -50,7 +50,7 @@ export function candidatesOf({ cwd, env }: Program, configuration: Configuration
   return [
     // A variable that is set to nothing stays so.
     ...set.filter(({ name, value }) => value !== '' || env[name] === undefined),
-    ...set.flatMap(fieldsOf),
+    ...set.filter(({ name }) => name !== 'SPRING_APPLICATION_JSON').flatMap(fieldsOf),
     ...defaults.map(([, name, value]) => ({ name, value, origin: "Spring's defaults" })),
     ...[...new Set(read)]
       .filter((name) => !settings.has(name))
