@@ -7,15 +7,16 @@ const [config, github, gitlab] = parse(read('labs/docs/check-ci.md'))
   .map(({ content }) => content) as [string, string, string];
 
 export const CONFIG = config;
+export const GITHUB = parseYaml(github);
+export const GITLAB = parseYaml(gitlab);
 
 export function githubScript(event: string): string[] {
-  const steps: { if?: string; run?: string }[] = parseYaml(github).jobs.check.steps;
+  const steps: { if?: string; run?: string }[] = GITHUB.jobs.check.steps;
   return steps
     .filter((step) => [undefined, 'always()', `github.event_name == '${event}'`].includes(step.if))
     .flatMap(({ run }) => run ?? []);
 }
 
 export function gitlabScript(name: string): string[] {
-  const jobs = parseYaml(gitlab);
-  return [...jobs[jobs[name].extends].before_script, ...jobs[name].script];
+  return [...GITLAB[GITLAB[name].extends].before_script, ...GITLAB[name].script];
 }
