@@ -1,5 +1,6 @@
 /** Finds the disk space that the brokers of a running cluster can use. */
 import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
+import { sharersOf } from '../write-limit/volumes.ts';
 import { sum } from './model/demand.ts';
 
 export interface LogDirectorySpace {
@@ -24,15 +25,6 @@ export function spacesOf(
   );
 }
 
-/** Brokers report at slightly different times, so the free space of one volume can differ by this share. */
-const SAME_VOLUME_TOLERANCE = 1e-3;
-
-/** Kafka does not identify volumes. Two directories on one host with the same size and free space count as one. */
-function isSameVolume(a: LogDirectorySpace, b: LogDirectorySpace): boolean {
-  const isClose = Math.abs(a.usableBytes - b.usableBytes) <= a.usableBytes * SAME_VOLUME_TOLERANCE;
-  return a.host === b.host && a.totalBytes === b.totalBytes && isClose;
-}
-
 /**
  * Returns the space of the broker that has the least: its logs plus its share of the free space. Space that other data
  * occupies is not available. Returns null if a broker does not report its space.
@@ -41,7 +33,7 @@ export function availableDiskBytes(directories: readonly LogDirectorySpace[]): n
   if (directories.length === 0 || directories.some((each) => each.totalBytes < 0 || each.usableBytes < 0)) return null;
   const byBroker = new Map<number, number>();
   for (const each of directories) {
-    const sharers = sum(directories, (other) => (isSameVolume(each, other) ? 1 : 0));
+    const sharers = sharersOf(each, directories);
     byBroker.set(each.broker, (byBroker.get(each.broker) ?? 0) + each.logBytes + each.usableBytes / sharers);
   }
   // A full disk without logs must not divide by zero.

@@ -25,6 +25,7 @@ export interface ClusterAccess {
   /** Security settings, in place of those in `commandConfig`. */
   readonly security?: Readonly<Record<string, string>>;
   readonly topicPrefix?: string | undefined;
+  readonly clientId?: string;
 }
 
 export interface TopicToCreate {
@@ -47,6 +48,16 @@ const TOPICS_PER_REQUEST = 100;
 const ROUNDS_MAX = 3;
 const NAMES_SHOWN_MAX = 20;
 
+export function connectTo(access: ClusterAccess): AdminCalls {
+  const { bootstrap, clientId, commandConfig, security = commandSecurity(commandConfig) } = access;
+  return new AdminCalls(securedPorts(realPorts(), security), {
+    'bootstrap.servers': bootstrap,
+    ...(clientId !== undefined && { 'client.id': clientId }),
+    'default.api.timeout.ms': CALL_MS_MAX,
+    'request.timeout.ms': REQUEST_MS_MAX,
+  });
+}
+
 export class ClusterResources {
   /** The user's prefix, followed by a random id. */
   readonly prefix: string;
@@ -66,7 +77,7 @@ export class ClusterResources {
 
   /** @throws If a topic already exists. That topic is left alone. */
   async createTopics(topics: readonly TopicToCreate[]): Promise<void> {
-    const calls = this.#connect();
+    const calls = connectTo(this.#access);
     const missing = new Map(topics.map((topic) => [topic.name, topic]));
     const create = async (): Promise<void> => {
       const request = {
@@ -124,19 +135,10 @@ export class ClusterResources {
     this.#cleanup.cancel();
   }
 
-  #connect(): AdminCalls {
-    const { bootstrap, commandConfig, security = commandSecurity(commandConfig) } = this.#access;
-    return new AdminCalls(securedPorts(realPorts(), security), {
-      'bootstrap.servers': bootstrap,
-      'default.api.timeout.ms': CALL_MS_MAX,
-      'request.timeout.ms': REQUEST_MS_MAX,
-    });
-  }
-
   async #remove(): Promise<void> {
     this.#isRemoving = true;
     await Promise.allSettled(this.#creating);
-    const calls = this.#connect();
+    const calls = connectTo(this.#access);
     const errors: Error[] = [];
     const removeEach = (names: Set<string>, remove: (calls: AdminCalls, name: string) => Promise<void>) =>
       Promise.all(

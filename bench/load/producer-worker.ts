@@ -1,9 +1,11 @@
 /** A producer thread that runs the loops of `producer-loops.ts` with the mqlab client. */
 import { parentPort } from 'node:worker_threads';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
+import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { ProducerRecord } from '@mqlab/core/client/producer/record.ts';
 import { meanBytes, valuesOf } from '../payload.ts';
+import { admission } from '../write-limit/budget.ts';
 import { runLoop } from './producer-loops.ts';
 import type { ProducerReport, ProducerTask, Start, ToWorker } from './worker-messages.ts';
 
@@ -24,7 +26,7 @@ function open(task: ProducerTask): Run {
     1,
     Math.min(OUTSTANDING_MAX, Math.floor(workload.outstandingBytesMax / workload.producers / recordBytes)),
   );
-  const producer = new Producer(commandPorts(task.commandConfig), {
+  const config: ProducerConfigInput = {
     'bootstrap.servers': task.bootstrap,
     'client.id': `load-${task.index}`,
     acks: workload.acks,
@@ -34,7 +36,9 @@ function open(task: ProducerTask): Run {
     'compression.type': workload.compression,
     // Keys only carry timestamps, so partition these records as if they had no key.
     'partitioner.ignore.keys': true,
-  });
+  };
+  const options = task.budget && { admitBatch: admission(task.budget) };
+  const producer = new Producer(commandPorts(task.commandConfig), config, options);
   let recordsSent = 0;
   // Threads start at different records, so that they do not send identical data.
   let nextValue = Math.floor((values.length / workload.producers) * task.index);

@@ -3,10 +3,13 @@
  *
  * Each run uses a new topic and deletes it afterwards. All threads connect before the first record is due. After the
  * warm-up, the server's CPU time and memory are sampled at both ends of the measurement. Failed records are counted and
- * do not fail the run.
+ * do not fail the run. On a server without `pids`, a run fails before it uses more than half of a disk's free space.
  */
-import { ClusterResources } from '../cleanup/cluster-resources.ts';
+
+import { ClusterResources, connectTo } from '../cleanup/cluster-resources.ts';
 import type { Payload } from '../payload.ts';
+import type { Budget } from '../write-limit/budget.ts';
+import { WriteGuard } from '../write-limit/write-guard.ts';
 import { Latencies, type LatencySummary } from './latency.ts';
 import { LoadThread, stopOnExit } from './load-thread.ts';
 import { monotonicMs } from './monotonic.ts';
@@ -73,21 +76,32 @@ export async function runLoad(options: RunLoadOptions): Promise<LoadResult> {
   const { partitions, replicationFactor } = workload;
   try {
     await resources.createTopics([{ name, partitions, replicationFactor, configs }]);
-    return await runOnTopic(options, name);
+    return await (server.pids === undefined ? runGuarded : runOnTopic)(options, name);
   } finally {
     if (keepTopic === undefined) await resources.remove();
     else if (options.resources === undefined) resources.keep();
   }
 }
 
-async function runOnTopic(options: RunLoadOptions, topic: string): Promise<LoadResult> {
+async function runGuarded(options: RunLoadOptions, topic: string): Promise<LoadResult> {
+  const guard = await WriteGuard.open(connectTo(options.server));
+  try {
+    const result = await runOnTopic(options, topic, await guard.place([topic]));
+    guard.checkRunning();
+    return result;
+  } finally {
+    await guard.close();
+  }
+}
+
+async function runOnTopic(options: RunLoadOptions, topic: string, budget?: Budget): Promise<LoadResult> {
   const { workload, payload, server } = options;
   const { bootstrap, commandConfig } = server;
   const stopThreads = stopOnExit(() => threads);
   const consumers = consumerTasks(workload, server, topic).map((task) => LoadThread.take('consumer', task));
   const producers = Array.from({ length: workload.producers }, (_, index) => {
     const carriesTime = workload.consumers > 0 && workload.recordsPerSecond !== 'max';
-    const task: ProducerTask = { bootstrap, commandConfig, topic, workload, payload, index, carriesTime };
+    const task: ProducerTask = { bootstrap, commandConfig, topic, workload, payload, index, carriesTime, budget };
     return LoadThread.take('producer', task);
   });
   const threads = [...consumers, ...producers];

@@ -18,26 +18,36 @@ export async function awaitLeaders(producer: Producer, { topic, partitions }: Tr
   await Promise.all(partitions.map((partition) => producer.send({ topic, partition, value: '' })));
 }
 
-/** Sends the values in a cycle until a limit is reached, and waits for the acknowledgements. */
+/**
+ * Sends the values in a cycle until a limit is reached. Returns what was acknowledged.
+ *
+ * @param limit Once `isStopped`, the producer rejects its batches, and that is not an error.
+ */
 export async function produceUntil(
   producer: Producer,
   { topic, partitions }: Transfer,
   values: readonly Buffer[],
-  limit: { readonly ms: number; readonly bytes: number },
+  limit: { readonly ms: number; readonly bytes: number; readonly isStopped: () => boolean },
 ): Promise<{ records: number; payloadBytes: number }> {
   const end = performance.now() + limit.ms;
-  let [records, payloadBytes] = [0, 0];
+  const acknowledged = { records: 0, payloadBytes: 0 };
   let failure: unknown;
-  const onDelivery = (error: unknown): void => void (failure ??= error ?? undefined);
-  while (performance.now() < end && payloadBytes < limit.bytes && failure === undefined) {
-    const value = values[records % values.length]!;
-    payloadBytes += value.length;
-    const partition = partitions[records++ % partitions.length]!;
-    if (!producer.send({ topic, partition, value }, onDelivery)) await producer.ready();
+  const callbacks = values.map(({ length }) => (error: unknown): void => {
+    if (error) failure ??= error;
+    else {
+      acknowledged.records++;
+      acknowledged.payloadBytes += length;
+    }
+  });
+  for (let [sent, bytes] = [0, 0]; performance.now() < end && bytes < limit.bytes && failure === undefined; sent++) {
+    const at = sent % values.length;
+    const record = { topic, partition: partitions[sent % partitions.length]!, value: values[at]! };
+    bytes += record.value.length;
+    if (!producer.send(record, callbacks[at]!)) await producer.ready();
   }
   await producer.flush();
-  if (failure !== undefined) throw failure;
-  return { records, payloadBytes };
+  if (failure !== undefined && !limit.isStopped()) throw failure;
+  return acknowledged;
 }
 
 /** Reads `records` and those of `awaitLeaders`. The consumer must reset to the earliest offset. */

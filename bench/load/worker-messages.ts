@@ -2,6 +2,7 @@
 
 import type { Payload } from '../payload.ts';
 import type { PeerTopic } from '../peers/peer.ts';
+import type { Budget } from '../write-limit/budget.ts';
 import type { Keys } from './partition-chooser.ts';
 import type { Workload } from './workload.ts';
 
@@ -15,6 +16,8 @@ export interface ProducerTask {
   readonly index: number;
   /** The key of each record holds its due time. */
   readonly carriesTime: boolean;
+  /** Set on a cluster that mqlab did not start. */
+  readonly budget?: Budget | undefined;
 }
 
 export interface ConsumerTask {

@@ -9,10 +9,11 @@
 
 import { join } from 'node:path';
 import { registerCleanup } from '../cleanup/cleanups.ts';
-import { type ClusterAccess, ClusterResources } from '../cleanup/cluster-resources.ts';
+import { type ClusterAccess, ClusterResources, connectTo } from '../cleanup/cluster-resources.ts';
 import { processUsage } from '../load/process-usage.ts';
 import { measureRounds } from '../measure/rounds.ts';
 import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
+import { WriteGuard } from '../write-limit/write-guard.ts';
 import { QuietConnections } from './connections.ts';
 import { createOwnTopics, createTopics, topicNames } from './many-partitions.ts';
 import type { ScalePlan } from './scale-plan.ts';
@@ -109,6 +110,7 @@ async function measureGrowing(
   progress: (text: string) => void,
 ): Promise<ScaleData['throughput']> {
   const resources = new ClusterResources(cluster);
+  const guard = await WriteGuard.open(connectTo(cluster));
   const load = new SpreadLoad();
   // The producer stops first, or it would auto-create the deleted topics.
   const stopLoad = registerCleanup({ run: () => load.close(), leftovers: () => null });
@@ -117,15 +119,20 @@ async function measureGrowing(
   try {
     for (const topics of plan.topics) {
       progress(`creating ${topics} topics`);
-      names.push(...(await createOwnTopics(resources, topics, names.length)));
-      const results = await measureRounds([topics], { rounds: plan.rounds, warmupRounds: 1 }, (_, { label }) => {
+      const added = await createOwnTopics(resources, topics, names.length);
+      const budget = await guard.place(added);
+      names.push(...added);
+      const results = await measureRounds([topics], { rounds: plan.rounds, warmupRounds: 1 }, async (_, { label }) => {
         progress(`throughput with ${topics} topics, ${label}`);
-        return load.run(cluster, names, plan);
+        const sample = await load.run(cluster, names, plan, budget);
+        guard.checkRunning();
+        return sample;
       });
       samples.set(topics, results.get(topics)!);
     }
   } finally {
     await stopLoad.run();
+    await guard.close();
     await resources.remove();
   }
   return samples;

@@ -2,6 +2,7 @@
 import { Worker } from 'node:worker_threads';
 import { writeBack } from '../load/page-cache.ts';
 import { type ProcessUsage, processUsage } from '../load/process-usage.ts';
+import type { Budget } from '../write-limit/budget.ts';
 import type { ScalePlan } from './scale-plan.ts';
 import { RECORD_BYTES } from './spread-settings.ts';
 import type { FromSpreadWorker, SpreadReport, SpreadTask } from './spread-worker.ts';
@@ -27,6 +28,7 @@ export class SpreadLoad {
     server: { readonly bootstrap: string; readonly pid?: number },
     topics: readonly string[],
     plan: Pick<ScalePlan, 'warmupMs' | 'measureMs'>,
+    budget?: Budget,
   ): Promise<SpreadSample> {
     const { warmupMs, measureMs } = plan;
     await writeBack();
@@ -41,7 +43,13 @@ export class SpreadLoad {
         resolve(message.report);
       };
       this.worker.on('message', onMessage).once('error', reject);
-      this.worker.postMessage({ bootstrap: server.bootstrap, topics, warmupMs, measureMs } satisfies SpreadTask);
+      this.worker.postMessage({
+        bootstrap: server.bootstrap,
+        topics,
+        warmupMs,
+        measureMs,
+        budget,
+      } satisfies SpreadTask);
     });
     const bytes = report.acknowledged * RECORD_BYTES;
     const [before, after] = usage;

@@ -5,10 +5,12 @@
 
 import { parentPort } from 'node:worker_threads';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
+import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { monotonicMs } from '../load/monotonic.ts';
 import { ownThreadSeconds } from '../load/process-usage.ts';
 import { randomTextPayload, valuesOf } from '../payload.ts';
+import { admission, type Budget } from '../write-limit/budget.ts';
 import { PARTITIONS_PER_TOPIC } from './scale-plan.ts';
 import { RECORD_BYTES, RECORDS_PER_BATCH } from './spread-settings.ts';
 
@@ -26,6 +28,8 @@ export interface SpreadTask {
   readonly topics: readonly string[];
   readonly warmupMs: number;
   readonly measureMs: number;
+  /** Set on a cluster that mqlab did not start. */
+  readonly budget?: Budget | undefined;
 }
 
 export interface SpreadReport {
@@ -45,15 +49,16 @@ export type FromSpreadWorker =
 const port = parentPort!;
 const values = valuesOf(randomTextPayload(RECORD_BYTES, 1));
 
-async function run({ bootstrap, topics, warmupMs, measureMs }: SpreadTask): Promise<SpreadReport> {
-  const producer = new Producer(commandPorts(), {
+async function run({ bootstrap, topics, warmupMs, measureMs, budget }: SpreadTask): Promise<SpreadReport> {
+  const config: ProducerConfigInput = {
     'bootstrap.servers': bootstrap,
     acks: '1',
     'enable.idempotence': false,
     'linger.ms': 5,
     'batch.size': BATCH_BYTES,
     'buffer.memory': 64 * 1024 * 1024,
-  });
+  };
+  const producer = new Producer(commandPorts(), config, budget && { admitBatch: admission(budget) });
   const partitionCount = topics.length * PARTITIONS_PER_TOPIC;
   let failure: string | null = null;
   let acknowledged = 0;

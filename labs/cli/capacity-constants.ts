@@ -126,7 +126,7 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
     const [producer, consumer] = [clientSettings('producer', flags), clientSettings('consumer', flags)];
     const topicPrefix = checkedTopicPrefix(flags.topicPrefix ?? TOPIC_PREFIX_DEFAULT);
     const access = { bootstrap: flags.bootstrapServer!, commandConfig: flags.commandConfig, topicPrefix };
-    const most = `${COMPRESSIONS.length} temporary topics, up to ${TRANSFER_BYTES_MAX / 1e6} MB each`;
+    const most = `${COMPRESSIONS.length} temporary topics, up to ${TRANSFER_BYTES_MAX / 1e6} MB in each replica`;
     note(`Measuring ${access.bootstrap}. This writes at full speed to ${most}.`);
     const options = { access, producer, consumer, replicas: Math.round(inputs.replicas), payload, progress };
     return { constants: await withAdmin('capacity', flags, (admin) => measureCluster(admin, options)) };

@@ -9,9 +9,12 @@ import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { registerCleanup } from '../../cleanup/cleanups.ts';
-import { type ClusterAccess, ClusterResources } from '../../cleanup/cluster-resources.ts';
+import { type ClusterAccess, ClusterResources, connectTo } from '../../cleanup/cluster-resources.ts';
 import { awaitLeaders, fetchAll, logBytesOn, PRODUCER_SETTINGS, produceUntil } from '../../load/transfer.ts';
 import { meanBytes, type Payload, valuesOf } from '../../payload.ts';
+import { admission, isOpen, reachedBound } from '../../write-limit/budget.ts';
+import { limitOf } from '../../write-limit/limit.ts';
+import { WriteGuard } from '../../write-limit/write-guard.ts';
 import { COMPRESSIONS, type Compression, type Constants } from '../model/constants.ts';
 import { constantOf } from './constants-of-run.ts';
 import { RECORDED_CONSTANTS } from './recorded.ts';
@@ -28,7 +31,7 @@ export interface ClusterOptions {
   readonly progress: (text: string) => void;
 }
 
-/** The payload per topic. */
+/** The most that one replica of a topic takes on disk. */
 export const TRANSFER_BYTES_MAX = 100e6;
 const TRANSFER_MS_MAX = 3_000;
 /** If the process is killed, the data expires. The cluster's default may be compaction, which requires keys. */
@@ -46,7 +49,7 @@ export async function measureCluster(admin: Admin, options: ClusterOptions): Pro
       options.progress(`compression ${codec}`);
       const name = `${resources.prefix}capacity-${codec}`;
       await resources.createTopics([{ name, partitions: 1, replicationFactor: replicas, configs: TOPIC_CONFIGS }]);
-      const { diskRatio, ...measured } = await measureTopic(admin, name, codec, options);
+      const { diskRatio, ...measured } = await measureTopic(admin, name, codec, { ...options, replicas });
       codecs[codec] = { ...codecs[codec], diskRatio: constantOf(diskRatio) };
       rates = measured;
     }
@@ -58,11 +61,18 @@ export async function measureCluster(admin: Admin, options: ClusterOptions): Pro
   return { ...RECORDED_CONSTANTS, payload: payload.name, codecs, cluster };
 }
 
+/** Each topic has its own total, and may use half of the space that the earlier ones have left. */
+async function guardOf({ access, replicas }: ClusterOptions): Promise<WriteGuard> {
+  const total = { bytes: TRANSFER_BYTES_MAX * replicas, source: 'the size of a measurement' };
+  return WriteGuard.open(connectTo(access), (space) => ({ ...limitOf(space), total }));
+}
+
 async function measureTopic(admin: Admin, topic: string, codec: Compression, options: ClusterOptions) {
   const transfer = { topic, partitions: [0] };
   // The user's file may be that of an application. Its transactional id and its group must not be used.
   const { 'transactional.id': _id, ...producerSettings } = options.producer;
   const { 'group.id': _group, 'group.instance.id': _instance, ...consumerSettings } = options.consumer;
+  const guard = await guardOf(options);
   const clients: (Producer | Consumer)[] = [];
   // Runs before the topics are deleted. An open producer could create its topic again.
   const closing = registerCleanup({
@@ -70,12 +80,12 @@ async function measureTopic(admin: Admin, topic: string, codec: Compression, opt
     leftovers: () => null,
   });
   try {
-    const producer = new Producer(realPorts(), {
-      ...(producerSettings as Settings),
-      ...PRODUCER_SETTINGS,
-      acks: 'all',
-      'compression.type': codec,
-    });
+    const budget = await guard.place([topic]);
+    const producer = new Producer(
+      realPorts(),
+      { ...(producerSettings as Settings), ...PRODUCER_SETTINGS, acks: 'all', 'compression.type': codec },
+      { admitBatch: admission(budget) },
+    );
     clients.push(producer);
     const consumer = new Consumer(realPorts(), {
       ...(consumerSettings as Settings),
@@ -85,11 +95,16 @@ async function measureTopic(admin: Admin, topic: string, codec: Compression, opt
     });
     clients.push(consumer);
     const values = valuesOf(options.payload);
-    await awaitLeaders(producer, transfer);
+    // Reaching the total is the normal end. After any other stop, too little may have been written to measure.
+    const checkSpace = (): void => {
+      if (reachedBound(budget) !== budget.limit.total) guard.checkRunning();
+    };
+    await awaitLeaders(producer, transfer).finally(checkSpace);
     const began = performance.now();
-    const limit = { ms: TRANSFER_MS_MAX, bytes: TRANSFER_BYTES_MAX };
+    const limit = { ms: TRANSFER_MS_MAX, bytes: TRANSFER_BYTES_MAX, isStopped: () => !isOpen(budget) };
     const { records, payloadBytes } = await produceUntil(producer, transfer, values, limit);
     const produced = performance.now();
+    checkSpace();
     if (codec === 'none') await fetchAll(consumer, transfer, records);
     const fetched = performance.now();
     const { leader } = (await admin.describeTopics([topic]))[0]!.partitions[0]!;
@@ -105,5 +120,6 @@ async function measureTopic(admin: Admin, topic: string, codec: Compression, opt
     };
   } finally {
     await closing.run();
+    await guard.close();
   }
 }

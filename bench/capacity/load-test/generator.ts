@@ -1,6 +1,10 @@
 /** What a load generator is given, and what it measures. The steps and the verdict are the same for all generators. */
 import type { ClusterResources } from '../../cleanup/cluster-resources.ts';
+import type { WriteGuard } from '../../write-limit/write-guard.ts';
 import type { Compression } from '../model/constants.ts';
+
+/** Of every producer, consumer and admin client of a load test, so that one quota limits them all. */
+export const CLIENT_ID = 'mqlab-load-test';
 
 /** One topic of the plan, at its peak. */
 export interface TestTopic {
@@ -35,6 +39,8 @@ export interface Target {
   /** Names start with its prefix. Track a consumer group here before it is used. */
   readonly resources: ClusterResources;
   readonly topics: readonly CreatedTopic[];
+  /** The generator must keep within its budget, and end a step soon after it has stopped. */
+  readonly guard: WriteGuard;
   /** The latency goal. A generator's own delay matters only next to it. */
   readonly p99Ms: number;
 }

@@ -37,6 +37,8 @@ export interface LoadTestResult extends Outcome {
   readonly topics: readonly TestTopic[];
   readonly peak: { readonly bytesPerSecond: number; readonly recordsPerSecond: number };
   readonly steps: readonly Step[];
+  /** Why the write limit ended the test, as a clause. Null if it did not. */
+  readonly stopReason: string | null;
   readonly prediction: Prediction | null;
   /** The multiple of the peak that leaves the plan's reserve for a failure and for its target utilization. */
   readonly reserveFactor: number;

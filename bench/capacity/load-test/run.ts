@@ -1,6 +1,10 @@
 /** Runs a load test on a cluster: creates its topics, runs the steps, and deletes the topics. */
-import { type ClusterAccess, ClusterResources } from '../../cleanup/cluster-resources.ts';
-import type { CreatedTopic, OpenGenerator, TestTopic } from './generator.ts';
+import { type ClusterAccess, ClusterResources, connectTo } from '../../cleanup/cluster-resources.ts';
+import type { Budget } from '../../write-limit/budget.ts';
+import { type Bound, limitOf, type Need, placedNeeds } from '../../write-limit/limit.ts';
+import { WriteGuard } from '../../write-limit/write-guard.ts';
+import { type FittedSchedule, fitSchedule, type GeneratorKind, logBytesOf } from './estimate.ts';
+import { CLIENT_ID, type CreatedTopic, type OpenGenerator, type TestTopic } from './generator.ts';
 import { runSteps, type Schedule, type Step, type StepObserver } from './steps.ts';
 
 export interface LoadTestOptions {
@@ -8,7 +12,11 @@ export interface LoadTestOptions {
   readonly topics: readonly TestTopic[];
   readonly schedule: Schedule;
   readonly openGenerator: OpenGenerator;
-  readonly observer: StepObserver;
+  readonly generatorKind: GeneratorKind;
+  /** The total that the user allows. Null if the free space decides. */
+  readonly maxBytes: Bound | null;
+  /** Called with the steps that fit the disks on which the brokers have placed the partitions. */
+  readonly observerOf: (fitted: FittedSchedule) => StepObserver;
   /** For a cluster that is deleted after the test. Ctrl-C may already have stopped its brokers. */
   readonly keepsTopics?: boolean;
 }
@@ -16,7 +24,9 @@ export interface LoadTestOptions {
 export interface LoadTestRun {
   readonly generator: string;
   readonly differences: readonly string[];
+  readonly schedule: Schedule;
   readonly steps: readonly Step[];
+  readonly stopReason: string | null;
 }
 
 /** The controller accepts at most 10,000 metadata records in one operation. */
@@ -52,20 +62,53 @@ async function createTopics(resources: ClusterResources, topics: readonly Create
   }
 }
 
-/** Call it inside `withCleanup`, which also deletes the topics after an error or a signal. */
+function fitToPlacement(options: LoadTestOptions, topics: readonly CreatedTopic[], budget: Budget): FittedSchedule {
+  const { limit, placement } = budget;
+  const isUncertain = ({ topic }: CreatedTopic): boolean => placement.get(topic)!.mayBeRecompressed;
+  const needsOf = (schedule: Schedule): Need[] => {
+    const bytesOf = (each: CreatedTopic): number =>
+      logBytesOf(each, schedule, options.generatorKind, isUncertain(each)) / each.partitions;
+    const bytes = new Map(topics.map((each) => [each.topic, bytesOf(each)]));
+    return placedNeeds(limit, placement, (topic) => bytes.get(topic)!);
+  };
+  const advice = ". Batches count uncompressed, because the topics' compression.type is unreadable or is not producer";
+  return fitSchedule(options.schedule, needsOf, topics.some(isUncertain) ? advice : '');
+}
+
+/**
+ * Call it inside `withCleanup`, which also deletes the topics after an error or a signal.
+ *
+ * @throws UsageError if the steps through the peak do not fit the limit. No record was written then.
+ */
 export async function runLoadTest(options: LoadTestOptions): Promise<LoadTestRun & { cleanUp(): Promise<void> }> {
-  const { access, schedule, openGenerator, observer } = options;
+  const access = { ...options.access, clientId: CLIENT_ID };
   const resources = new ClusterResources(access);
   if (options.keepsTopics) resources.keep();
+  const guard = await WriteGuard.open(connectTo(access), (space) => limitOf(space, options.maxBytes));
   // The plan's names may be too long, or have characters that Kafka rejects.
   const topics = options.topics.map((each, index) => ({ ...each, topic: `${resources.prefix}${index}` }));
   await createTopics(resources, topics);
+  const fitted = fitToPlacement(options, topics, await guard.place(topics.map(({ topic }) => topic)));
+  const { schedule } = fitted;
+  const observer = options.observerOf(fitted);
   const { bootstrap, security } = access;
-  const generator = await openGenerator({ bootstrap, security, resources, topics, p99Ms: schedule.p99Ms });
-  const steps = await runSteps(generator, topics, schedule, observer);
+  const generator = await options.openGenerator({
+    bootstrap,
+    security,
+    resources,
+    topics,
+    guard,
+    p99Ms: schedule.p99Ms,
+  });
+  let stopReason: string | null = null;
+  const steps = await runSteps(generator, topics, schedule, observer, () => {
+    stopReason = guard.stopReason;
+    return stopReason !== null;
+  });
   const cleanUp = async (): Promise<void> => {
     await generator.close();
+    await guard.close();
     await resources.remove();
   };
-  return { generator: generator.name, differences: generator.differences, steps, cleanUp };
+  return { generator: generator.name, differences: generator.differences, schedule, steps, stopReason, cleanUp };
 }

@@ -3,15 +3,15 @@ import { expect, test } from 'vitest';
 import { assessCluster } from '../model/size-cluster.ts';
 import { question } from '../test/questions.ts';
 import type { Generator, Measurement } from './generator.ts';
-import { costOf, outcomeOf, runSteps, type Schedule } from './steps.ts';
-import { workloadOf, writesPerSecondOf } from './workload.ts';
+import { outcomeOf, runSteps, runsOf, type Schedule, secondsOf } from './steps.ts';
+import { workloadOf } from './workload.ts';
 
 const planned = (topic: object) => workloadOf(assessCluster(question({ recordBytes: 1000, ...topic }), 3).demand, 3);
 const { topics } = planned({ bytesPerSecond: 0.5e6, peakFactor: 2, consumerGroups: 2 });
 const SCHEDULE: Schedule = { factors: [0.5, 1, 2], stepSeconds: 30, p99Ms: 500, warmUps: 1 };
 
 /** @param problems By the number of the run. The warm-up is run 0. */
-async function run(problems: Record<number, Partial<Measurement>>, schedule = SCHEDULE) {
+async function run(problems: Record<number, Partial<Measurement>>, schedule = SCHEDULE, stoppedRun = Infinity) {
   const offered: number[] = [];
   const generator: Generator = {
     ...{ name: 'scripted', differences: [], close: async () => {} },
@@ -20,7 +20,13 @@ async function run(problems: Record<number, Partial<Measurement>>, schedule = SC
       ...{ lagRecords: 0, error: null, overload: null, ...problems[offered.push(factor) - 1] },
     }),
   };
-  const steps = await runSteps(generator, topics, schedule, { onStart() {}, onEnd() {} });
+  const steps = await runSteps(
+    generator,
+    topics,
+    schedule,
+    { onStart() {}, onEnd() {} },
+    () => offered.length > stoppedRun,
+  );
   const { verdict, sustained, failed, limitedBy } = outcomeOf(steps);
   return { offered, outcome: [verdict, sustained?.factor ?? null, failed?.shortfall ?? null, limitedBy] };
 }
@@ -52,6 +58,17 @@ test.each([
   expect((await run(problems)).outcome).toEqual(outcome);
 });
 
+test.each([
+  ['the warm-up', 0, {}, ['inconclusive', null, null, null]],
+  ['the peak, whose records then fail', 2, { 2: { error: 'rejected' } }, ['inconclusive', 0.5, null, null]],
+  ['the peak, which looks sustained', 2, {}, ['inconclusive', 0.5, null, null]],
+  ['the repeat of a slow peak', 3, { 2: SLOW }, ['inconclusive', 0.5, null, null]],
+  ['a step above the peak', 3, { 3: { error: 'rejected' } }, ['held', 1, null, null]],
+])('the verdict if the write limit interrupts %s', async (_, stoppedRun, problems, expected) => {
+  const { outcome, offered } = await run(problems, SCHEDULE, stoppedRun);
+  expect([outcome, offered.length]).toEqual([expected, stoppedRun + 1]);
+});
+
 test('a generous latency goal does not hide a backlog that grows', async () => {
   const { outcome } = await run({ 2: { acknowledgedPerSecond: 700, p99Ms: 9000 } }, { ...SCHEDULE, p99Ms: 20_000 });
   expect(outcome).toEqual(['not-held', 0.5, 'throughput', 'cluster']);
@@ -60,9 +77,8 @@ test('a generous latency goal does not hide a backlog that grows', async () => {
 test('a test never takes longer or writes more than it announces, whichever steps are repeated', async () => {
   const property = fc.asyncProperty(fc.subarray([0, 1, 2, 3, 4, 5, 6]), async (slow) => {
     const { offered } = await run(Object.fromEntries(slow.map((index) => [index, SLOW])));
-    const { seconds, bytes } = costOf(topics, SCHEDULE);
-    expect(offered.length * 30).toBeLessThanOrEqual(seconds);
-    expect(offered.reduce((a, b) => a + b) * 30 * writesPerSecondOf(topics)).toBeLessThanOrEqual(bytes);
+    expect(offered.length * 30).toBeLessThanOrEqual(secondsOf(SCHEDULE));
+    expect(offered.reduce((a, b) => a + b)).toBeLessThanOrEqual(runsOf(SCHEDULE).reduce((a, b) => a + b));
   });
   await fc.assert(property, { seed: 57 });
 });

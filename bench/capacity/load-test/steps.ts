@@ -2,10 +2,10 @@
  * Runs the steps of a load test and judges them.
  *
  * Invariants: the test stops at the first step that is not sustained, so every lower step was. The cluster is blamed
- * only if the generator had the capacity to offer the load.
+ * only if the generator had the capacity to offer the load. A step that the write limit interrupts is not judged.
  */
 import type { Generator, Measurement, TestTopic } from './generator.ts';
-import { bytesPerSecondOf, readsPerSecondOf, recordsPerSecondOf, writesPerSecondOf } from './workload.ts';
+import { bytesPerSecondOf, readsPerSecondOf, recordsPerSecondOf } from './workload.ts';
 
 export interface Schedule {
   /** Multiples of the peak, in ascending order. */
@@ -80,12 +80,14 @@ export function outcomeOf(steps: readonly Step[]): Outcome {
   return { verdict: isRefuted ? 'not-held' : 'inconclusive', sustained, failed, limitedBy };
 }
 
-/** The most that the schedule can take, if every step is sustained and the highest ones are repeated. */
-export function costOf(topics: readonly TestTopic[], schedule: Schedule): { seconds: number; bytes: number } {
-  const { factors, stepSeconds, warmUps, overheadSeconds = 0 } = schedule;
-  const runs = [...Array(warmUps).fill(factors[0]), ...factors, ...factors.slice(-REPEATS_MAX)] as number[];
-  const [peaks, seconds] = [runs.reduce((total, factor) => total + factor, 0), stepSeconds + overheadSeconds];
-  return { seconds: runs.length * seconds, bytes: peaks * seconds * writesPerSecondOf(topics) };
+/** Returns the factor of each run, if every step is sustained and the highest ones are repeated. */
+export function runsOf({ factors, warmUps }: Schedule): number[] {
+  return [...Array(warmUps).fill(factors[0]), ...factors, ...factors.slice(-REPEATS_MAX)];
+}
+
+/** The most that the schedule can take. */
+export function secondsOf(schedule: Schedule): number {
+  return runsOf(schedule).length * (schedule.stepSeconds + (schedule.overheadSeconds ?? 0));
 }
 
 export interface StepObserver {
@@ -94,31 +96,43 @@ export interface StepObserver {
   onEnd(step: Step): void;
 }
 
-/** Returns every judged run. A step that missed only the latency goal is run once more, and so appears twice. */
+/**
+ * Returns every judged run. A step that missed only the latency goal is run once more, and so appears twice.
+ *
+ * @param isStopped Whether the write limit has stopped the producers.
+ */
 export async function runSteps(
   generator: Generator,
   topics: readonly TestTopic[],
   schedule: Schedule,
   observer: StepObserver,
+  isStopped: () => boolean,
 ): Promise<Step[]> {
   const { factors, stepSeconds, warmUps } = schedule;
-  for (let i = 0; i < warmUps; i++) {
-    observer.onStart(-1, factors[0]!);
-    await generator.runStep(factors[0]!, stepSeconds);
-  }
+  const measure = async (index: number, factor: number): Promise<Measurement | null> => {
+    observer.onStart(index, factor);
+    try {
+      const measured = await generator.runStep(factor, stepSeconds);
+      return isStopped() ? null : measured;
+    } catch (error) {
+      if (isStopped()) return null;
+      throw error;
+    }
+  };
   const steps: Step[] = [];
+  for (let i = 0; i < warmUps; i++) if ((await measure(-1, factors[0]!)) === null) return steps;
   let repeats = 0;
   for (const [index, factor] of factors.entries()) {
-    const run = async (): Promise<Shortfall | null> => {
-      observer.onStart(index, factor);
-      const step = judge(topics, schedule, factor, await generator.runStep(factor, stepSeconds));
-      steps.push(step);
-      observer.onEnd(step);
-      return step.shortfall;
-    };
-    let shortfall = await run();
-    if (shortfall === 'latency' && repeats++ < REPEATS_MAX) shortfall = await run();
-    if (shortfall !== null) break;
+    const runs: Step[] = [];
+    do {
+      const measured = await measure(index, factor);
+      // A missed latency goal does not count without its repeat.
+      if (measured === null) return steps;
+      runs.push(judge(topics, schedule, factor, measured));
+      observer.onEnd(runs.at(-1)!);
+    } while (runs.length === 1 && runs[0]!.shortfall === 'latency' && repeats++ < REPEATS_MAX);
+    steps.push(...runs);
+    if (runs.at(-1)!.shortfall !== null) break;
   }
   return steps;
 }

@@ -19,11 +19,6 @@ export function bytesPerSecondOf(topics: readonly TestTopic[]): number {
   return sum(topics, (each) => each.recordsPerSecond * each.recordBytes);
 }
 
-/** The log bytes of all replicas. */
-export function writesPerSecondOf(topics: readonly TestTopic[]): number {
-  return sum(topics, (each) => each.recordsPerSecond * each.recordBytes * each.diskRatio * each.replicas);
-}
-
 /** The records that all groups together must receive. */
 export function readsPerSecondOf(topics: readonly TestTopic[]): number {
   return sum(topics, (each) => each.recordsPerSecond * each.consumerGroups);

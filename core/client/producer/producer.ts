@@ -17,7 +17,7 @@ import { ProducerTopic } from './producer-topic.ts';
 import type { DeliveryCallback, ProducerRecord, RecordMetadata } from './record.ts';
 import { asSendError, checkFields, tooLarge } from './record-check.ts';
 import { SendTimes } from './send-times.ts';
-import { Sender } from './sender.ts';
+import { type OutgoingBatch, Sender } from './sender.ts';
 import type { SenderMetrics } from './sender-metrics.ts';
 import { bytesSerializer, type Serializer } from './serializers.ts';
 import { Transactions } from './transactions.ts';
@@ -37,6 +37,8 @@ export interface ProducerOptions<K, V> {
   readonly onCallbackError?: (error: unknown) => void;
   /** Caps the `transaction.version` that the producer uses, for comparing the two transaction protocols. */
   readonly transactionVersionMax?: number;
+  /** Called before each attempt to send a batch. If it returns false, the records fail with POLICY_VIOLATION. */
+  readonly admitBatch?: (batch: OutgoingBatch) => boolean;
 }
 
 /**
@@ -120,6 +122,7 @@ export class Producer<K = unknown, V = unknown> {
       (topic, partition) => this.topicOf(topic).queue(partition),
       () => this.onMemoryFree(),
       this.transactions,
+      options.admitBatch,
     );
     this.times = new SendTimes(ports.clock, this.sender);
     this.metadata.onUpdate(() => this.onMetadata());

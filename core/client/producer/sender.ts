@@ -5,7 +5,7 @@ import type { ResponseOf } from '../../protocol/schema.ts';
 import { ZERO_UUID } from '../../protocol/writer.ts';
 import type { RpcClient } from '../../rpc/rpc-client.ts';
 import type { ProducerConfig } from '../client-config.ts';
-import { ClientError, connectionError, type Outcome } from '../client-error.ts';
+import { brokerError, ClientError, connectionError, type Outcome } from '../client-error.ts';
 import type { ClientPorts, Connections } from '../connections.ts';
 import type { Metadata } from '../metadata.ts';
 import type { Accumulator, PartitionQueue } from './accumulator.ts';
@@ -47,6 +47,15 @@ interface Draining {
   bytes: number;
 }
 
+/** A batch that is about to be sent. */
+export interface OutgoingBatch {
+  readonly topic: string;
+  readonly partition: number;
+  /** As it is sent, with its header. */
+  readonly bytes: number;
+  readonly uncompressedBytes: number;
+}
+
 export class Sender implements Turns {
   private readonly clock: Clock;
   private readonly config: ProducerConfig;
@@ -61,6 +70,7 @@ export class Sender implements Turns {
   private readonly compressionLevel: number | undefined;
   private readonly isIdempotent: boolean;
   private readonly transactions: Transactions | null;
+  private readonly admitBatch: ((batch: OutgoingBatch) => boolean) | null;
   isWoken = false;
   turn = 0;
   private timer: Timer | null = null;
@@ -77,7 +87,9 @@ export class Sender implements Turns {
     queueOf: (topic: string, partition: number) => PartitionQueue,
     onRelease: () => void,
     transactions: Transactions | null = null,
+    admitBatch: ((batch: OutgoingBatch) => boolean) | null = null,
   ) {
+    this.admitBatch = admitBatch;
     this.transactions = transactions;
     this.clock = ports.clock;
     this.config = config;
@@ -267,8 +279,30 @@ export class Sender implements Turns {
     return node;
   }
 
+  private seal(batch: ProducerBatch): Buffer {
+    return batch.seal(this.config['compression.type'], this.transactions !== null, this.compressionLevel);
+  }
+
+  /** Returns the batches that may be sent. The others fail after this run, because their callbacks may close it. */
+  private admitted(batches: readonly ProducerBatch[]): readonly ProducerBatch[] {
+    const { admitBatch } = this;
+    if (admitBatch === null) return batches;
+    return batches.filter((batch) => {
+      const { topic, partition, bytes: uncompressedBytes } = batch;
+      if (admitBatch({ topic, partition, bytes: this.seal(batch).length, uncompressedBytes })) return true;
+      const code = ErrorCode.POLICY_VIOLATION;
+      const error = brokerError(code, `${topic}-${partition}`, 'failed', 'the write limit rejected the batch');
+      this.clock.defer(() => {
+        this.deliveries.onFailure(batch, error, code);
+        this.wake();
+      });
+      return false;
+    });
+  }
+
   private send(node: Node, draining: Draining): void {
-    const { batches } = draining;
+    const batches = this.admitted(draining.batches);
+    if (batches.length === 0) return;
     const connection = this.connections.link(node.nodeId)!.ready!;
     const topics = new Map<
       string,
@@ -282,7 +316,7 @@ export class Sender implements Turns {
         if (topicId === ZERO_UUID) hasIds = false;
         topics.set(batch.topic, (topic = { name: batch.topic, topicId, partitionData: [] }));
       }
-      const records = batch.seal(this.config['compression.type'], this.transactions !== null, this.compressionLevel);
+      const records = this.seal(batch);
       this.metrics.bytesSent += records.length;
       topic.partitionData.push({ index: batch.partition, records });
     }

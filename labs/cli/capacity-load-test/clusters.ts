@@ -2,16 +2,22 @@
 import { statfsSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { createInterface } from 'node:readline/promises';
-import { availableDiskBytes, spacesOf } from '@mqlab/bench/capacity/live-disks.ts';
+import { CLIENT_ID } from '@mqlab/bench/capacity/load-test/generator.ts';
 import { LOCAL_BROKERS, localSystem, startLocalCluster } from '@mqlab/bench/capacity/load-test/local-cluster.ts';
 import { cpuBoundBroker, type TestedCluster } from '@mqlab/bench/capacity/load-test/result.ts';
 import type { LoadTestOptions } from '@mqlab/bench/capacity/load-test/run.ts';
 import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
 import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
-import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
+import { readSpace } from '@mqlab/bench/write-limit/cluster-disks.ts';
+import type { ClusterSpace } from '@mqlab/bench/write-limit/limit.ts';
+import { clientSettings } from '@mqlab/core/cli/kit/client-options.ts';
 import { checkedCommandConfig, commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
+import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visible } from '@mqlab/core/cli/kit/visible.ts';
+import { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { QuestionFlags } from '../capacity-question.ts';
 import { counted } from '../capacity-text.ts';
 import type { LoadTestFlags } from './flags.ts';
@@ -30,8 +36,7 @@ export interface OpenCluster {
 export interface Cluster {
   readonly title: string;
   readonly brokers: number;
-  /** Of all brokers. Null if they do not report it. */
-  readonly freeBytes: number | null;
+  readonly space: ClusterSpace;
   /** How often the first step runs before it is judged. */
   warmUpsOf(stepSeconds: number): number;
   open(): Promise<OpenCluster>;
@@ -53,23 +58,28 @@ async function confirm(bootstrap: string): Promise<void> {
   if (!/^y(es)?$/i.test(answer.trim())) throw new UsageError('The load test was not confirmed. Nothing was written');
 }
 
+/** The file may be that of an application. With its `client.id`, the test would use up the application's quota. */
+async function spaceOf(flags: Flags): Promise<ClusterSpace> {
+  const settings = clientSettings('admin', flags, { 'default.api.timeout.ms': String(DESCRIBE_MS_MAX) });
+  const given = settings['client.id'] ?? CLIENT_ID;
+  if (given !== CLIENT_ID) note(`The test uses the client.id ${CLIENT_ID}, not ${visible(given)} of --command-config.`);
+  const calls = new AdminCalls(realPorts(), { ...settings, 'client.id': CLIENT_ID });
+  const stopWatch = warnIfUnreachable(settings['bootstrap.servers']);
+  try {
+    return await readSpace(calls);
+  } finally {
+    stopWatch();
+    calls.close();
+  }
+}
+
 export async function usersCluster(flags: Flags, { hardware }: Question): Promise<Cluster> {
   const bootstrap = flags.bootstrapServer!;
   const commandConfig = flags.commandConfig === undefined ? undefined : checkedCommandConfig(flags.commandConfig);
   const topicPrefix = checkedTopicPrefix(flags.topicPrefix ?? TOPIC_PREFIX_DEFAULT);
   const security = commandSecurity(commandConfig);
-  const { brokers, spaces } = await withAdmin(
-    'capacity',
-    flags,
-    async (admin) => {
-      const { brokers } = await admin.describeCluster();
-      // This needs Describe on the cluster, and the test does not.
-      const byBroker = await admin.describeLogDirs(brokers.map(({ nodeId }) => nodeId)).catch(() => new Map());
-      return { brokers: brokers.length, spaces: spacesOf(brokers, byBroker) };
-    },
-    { timeoutMs: DESCRIBE_MS_MAX },
-  );
-  const leastFree = availableDiskBytes(spaces.map((each) => ({ ...each, logBytes: 0 })));
+  const space = await spaceOf(flags);
+  const brokers = space.brokers.length;
   const tested: TestedCluster = {
     ...{ system: null, bootstrap, brokers, cores: hardware.rated === undefined ? hardware.cores : null },
     coresAre: (flags.instance ?? flags.cores) === undefined ? 'assumed' : 'given',
@@ -78,7 +88,7 @@ export async function usersCluster(flags: Flags, { hardware }: Question): Promis
   return {
     title: `${bootstrap} (${counted(brokers, 'broker')})`,
     brokers,
-    freeBytes: leastFree === null ? null : leastFree * brokers,
+    space,
     warmUpsOf: () => 1,
     async open() {
       note(`It can slow down other clients of this cluster. Its topics start with ${topicPrefix}, and are deleted.`);
@@ -94,12 +104,14 @@ export async function localCluster({ topics, tls }: Question): Promise<Cluster> 
   const system = `${found.peer.title} ${found.version}`;
   const brokers = Math.max(LOCAL_BROKERS, ...topics.map(({ replicas }) => Math.round(replicas)));
   const { bavail, bsize } = statfsSync(tmpdir());
+  const disk = { path: tmpdir(), usableBytes: bavail * bsize, freeBytes: (bavail * bsize) / brokers };
+  const ids = Array.from({ length: brokers }, (_, index) => index + 1);
   if (!isKafka)
     note('Apache Kafka is not installed, so this tests the mqlab broker. See: npx mqlab bench install kafka');
   return {
     title: `a local cluster of ${system} (${counted(brokers, 'broker')})`,
     brokers,
-    freeBytes: bavail * bsize,
+    space: { brokers: ids, disks: ids.map((broker) => ({ ...disk, broker })) },
     warmUpsOf(stepSeconds) {
       const { steps, secondsMin, secondsMax } = KAFKA_WARM_UP;
       return isKafka ? Math.ceil(Math.min(secondsMax, Math.max(secondsMin, steps * stepSeconds)) / stepSeconds) : 1;

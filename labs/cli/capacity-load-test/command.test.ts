@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { openLocalGenerator } from '@mqlab/bench/capacity/load-test/local/local-generator.ts';
+import { MAX_BYTES, overshoot } from '@mqlab/bench/capacity/load-test/test/overshoot.ts';
 import { processUsage } from '@mqlab/bench/load/process-usage.ts';
 import { mqlabBroker } from '@mqlab/bench/peers/mqlab/mqlab.ts';
 import type { RunningPeer } from '@mqlab/bench/peers/peer.ts';
@@ -82,6 +84,13 @@ test('SIGINT during a step deletes the topics and groups of the test', async () 
   expect((await ended).code).toBe(130);
 });
 
+test('threads that send 500 times the estimate stop within --max-bytes, and their step is not judged', async () => {
+  const { heldBytes, ...outcome } = await overshoot(broker.address, 'local', openLocalGenerator, 500);
+  expect(outcome).toEqual({ stopReason: 'it reached its limit of 3 MB (--max-bytes)', judgedSteps: 0 });
+  expect(heldBytes).toBeGreaterThan(0);
+  expect(heldBytes).toBeLessThanOrEqual(MAX_BYTES);
+});
+
 test('a cluster under a quota exits with 1, and the backlog of 2 GB does not fill the memory', async () => {
   await admin.alterClientQuotas([{ type: 'client-id', name: 'mqlab-load-test' }], { producer_byte_rate: 100_000 });
   const load = '--ingress 500MB/s --bytes 50KB --producers 1 --consumer-groups 0 --partitions 1';
@@ -95,6 +104,11 @@ test.each([
   ['--ingress 1MB/s', /Add --yes to write to/],
   ['--yes', /needs the load to test/],
   ['--ingress 1MB/s --yes --max-bytes 1MB', /would write up to .* the limit is 1 MB/],
+  [
+    '--messages-per-second 1000 --bytes 100 --keyed --partitions 24 --compression gzip --steps 100% --step-time 8s --yes --max-bytes 2MB',
+    /would write up to 3\.\d+ MB, and the limit is 2 MB/,
+  ],
+  ['--ingress 1MB/s --yes --max-bytes 900TB', /only .* of disk space are free/],
   ['--ingress 1MB/s --yes --steps 50', /--steps 50: expected shares of the peak/],
   ['--ingress 1MB/s --yes --step-time 2h', /expected 1s to 1h/],
   ['--ingress 1MB/s --yes --p99 0', /--p99 0: expected 1ms to 60s/],

@@ -1,4 +1,5 @@
 /** `mqlab capacity --load-test`: plans the cluster, runs the plan's workload, and reports whether the peak held. */
+import { fitSchedule, logBytesOf } from '@mqlab/bench/capacity/load-test/estimate.ts';
 import type { OpenGenerator } from '@mqlab/bench/capacity/load-test/generator.ts';
 import { openLocalGenerator } from '@mqlab/bench/capacity/load-test/local/local-generator.ts';
 import {
@@ -9,11 +10,12 @@ import {
   type TestedCluster,
 } from '@mqlab/bench/capacity/load-test/result.ts';
 import { runLoadTest } from '@mqlab/bench/capacity/load-test/run.ts';
-import { costOf, outcomeOf, type Schedule, type StepObserver } from '@mqlab/bench/capacity/load-test/steps.ts';
+import { outcomeOf, type Schedule, type StepObserver, secondsOf } from '@mqlab/bench/capacity/load-test/steps.ts';
 import { bytesPerSecondOf, recordsPerSecondOf, workloadOf } from '@mqlab/bench/capacity/load-test/workload.ts';
 import { survivorsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { P99_MS_DEFAULT } from '@mqlab/bench/capacity/model/question.ts';
 import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { boundText, limitOf, plannedNeeds } from '@mqlab/bench/write-limit/limit.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -25,7 +27,7 @@ import { counted, percent, rate, size, time } from '../capacity-text.ts';
 import { localCluster, usersCluster } from './clusters.ts';
 import type { LoadTestFlags } from './flags.ts';
 import { checkLoadTestReport, writeLoadTestReport } from './report.ts';
-import { byteLimitOf, scheduleOf, withinLimit } from './schedule.ts';
+import { maxBytesOf, scheduleOf } from './schedule.ts';
 import { stepLine, summaryText } from './summary.ts';
 
 type Flags = QuestionFlags & LoadTestFlags & { readonly json?: boolean; readonly out?: string };
@@ -105,35 +107,45 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
     throw new UsageError(
       `${tooWide.replicas} replicas do not fit on ${cluster.title}. Use a larger cluster, or --replicas ${cluster.brokers}`,
     );
-  const limit = byteLimitOf(flags, cluster.freeBytes);
+  const [maxBytes, generatorKind] = [maxBytesOf(flags), flags.trogdor === undefined ? 'local' : 'trogdor'] as const;
+  const limit = limitOf(cluster.space, maxBytes);
   const warmUps = cluster.warmUpsOf(wanted.stepSeconds);
-  const schedule = withinLimit(topics, { ...wanted, warmUps }, limit);
-  const { seconds, bytes } = costOf(topics, schedule);
+  const { schedule, needs, omission } = fitSchedule({ ...wanted, warmUps }, (steps) => {
+    const planned = topics.map((each) => ({ ...each, logBytes: logBytesOf(each, steps, generatorKind) }));
+    return plannedNeeds(limit, cluster.brokers, planned);
+  });
   const highest = schedule.factors.at(-1)!;
   note(
-    `This writes up to ${size(bytes)} with all replicas to ${cluster.title}, in ${counted(topics.length, 'topic')}.\n` +
-      `The warm-up and the steps run for up to ${time(seconds)}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
+    `This writes up to ${size(needs[0]!.bytes)} with all replicas to ${cluster.title}, in ${counted(topics.length, 'topic')}.\n` +
+      `It stops before it exceeds ${boundText(limit.total)}.\n` +
+      `The warm-up and the steps run for up to ${time(secondsOf(schedule))}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
   );
-  if (highest < wanted.factors.at(-1)!) note(`Higher steps would exceed ${size(limit.bytes)} (${limit.source}).`);
+  if (omission !== null) note(visible(omission));
 
   const { access, tested, hardware, onWarm, close } = await cluster.open();
   const display = new Progress();
   try {
     const at = new Date().toISOString();
-    const observer = observerOf(display, schedule, peak.bytesPerSecond, onWarm);
     display.show('starting', 0, 0, 'creating topics and clients');
     const run = await runLoadTest({
       access,
       topics,
       schedule,
       openGenerator,
-      observer,
+      generatorKind,
+      maxBytes,
+      observerOf(placed) {
+        display.clear();
+        if (placed.omission !== null) note(visible(placed.omission));
+        return observerOf(display, placed.schedule, peak.bytesPerSecond, onWarm);
+      },
       keepsTopics: tested.bootstrap === null,
     });
     publish({
       schema: LOAD_TEST_SCHEMA,
       ...outcomeOf(run.steps),
-      ...{ at, cluster: tested, generator: run.generator, schedule, peak, steps: run.steps, topics },
+      ...{ at, cluster: tested, generator: run.generator, schedule: run.schedule, peak, steps: run.steps, topics },
+      stopReason: run.stopReason,
       prediction: predictionOf(questionOfTest(question, topics, hardware, tested.tls), tested.brokers),
       reserveFactor: tested.brokers / survivorsOf(question, tested.brokers) / question.targetUtilization,
       differences: [...differencesFromPlan(answer, tested, schedule), ...differences, ...run.differences],

@@ -17,7 +17,7 @@ export function loadTestFlags(): Flag[] {
   const parts = [
     flag('--steps <shares>', `Loads to test, as shares of the peak (default: ${STEPS_DEFAULT})`),
     flag('--step-time <time>', `Duration of each step (default: ${STEP_TIME_DEFAULT})`),
-    flag('--max-bytes <size>', 'Most bytes to write, with all replicas (default: half of the free disk space)'),
+    flag('--max-bytes <size>', "Most bytes to write, with all replicas (default: half of each broker's free space)"),
     flag('--trogdor <url>', "Generate the load on the agents of this coordinator of Apache Kafka's Trogdor"),
     flag('--yes', 'Write to --bootstrap-server without a confirmation'),
   ];

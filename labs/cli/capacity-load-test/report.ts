@@ -33,7 +33,7 @@ function chartsOf(result: LoadTestResult): Record<(typeof CHARTS)[number], Chart
   const steps = [...new Map(result.steps.map((step) => [step.factor, step])).values()];
   const [unit, bytes] = peak.bytesPerSecond < 1e6 ? ['KB/s', 1e3] : ['MB/s', 1e6];
   const loadAt = (factor: number): number => Number(((factor * peak.bytesPerSecond) / bytes).toPrecision(4));
-  const last = steps.at(-1)!.factor;
+  const last = steps.at(-1)?.factor ?? 1;
   const isDrawn = prediction !== null && prediction.factor <= Math.max(1, last) * MARK_DISTANCE_MAX;
   const end = loadAt(Math.max(1, last, isDrawn ? prediction.factor : 0) * 1.1);
   const marks: AxisMark[] = [{ at: loadAt(1), label: 'peak', tone: 'neutral' }];

@@ -1,9 +1,8 @@
-/** Chooses the steps of a load test, and keeps its time and its bytes within bounds. */
-import type { TestTopic } from '@mqlab/bench/capacity/load-test/generator.ts';
-import { costOf, type Schedule } from '@mqlab/bench/capacity/load-test/steps.ts';
+/** Reads the steps and the byte limit of a load test from its flags. */
+import type { Schedule } from '@mqlab/bench/capacity/load-test/steps.ts';
 import { durationSeconds, parseSize } from '@mqlab/bench/capacity/model/units.ts';
+import type { Bound } from '@mqlab/bench/write-limit/limit.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { percent, size } from '../capacity-text.ts';
 import { type LoadTestFlags, STEP_TIME_DEFAULT, STEPS_DEFAULT } from './flags.ts';
 
 const STEPS_MAX = 50;
@@ -11,9 +10,6 @@ const FACTOR = { min: 0.01, max: 100 } as const;
 const STEP_SECONDS = { min: 1, max: 3600 } as const;
 /** The time in which the tasks of a step start and stop, measured with 100 producers per agent. */
 const TROGDOR_SECONDS = 15;
-const FREE_DISK_SHARE = 0.5;
-/** For a cluster that does not report its free space. */
-const BYTES_MAX_UNKNOWN = 100e9;
 
 function factorOf(word: string): number {
   const [, number, unit] = /^(\d*\.?\d+)\s*(%|x)$/i.exec(word) ?? [];
@@ -39,32 +35,6 @@ export function scheduleOf(flags: LoadTestFlags, p99Ms: number): Schedule {
   };
 }
 
-export interface ByteLimit {
-  readonly bytes: number;
-  readonly source: string;
-}
-
-/** @param freeBytes Of all brokers. Null if they do not report it. */
-export function byteLimitOf({ maxBytes }: LoadTestFlags, freeBytes: number | null): ByteLimit {
-  const given = maxBytes === undefined ? null : parseSize('--max-bytes', maxBytes);
-  if (given !== null && given <= (freeBytes ?? Infinity)) return { bytes: given, source: '--max-bytes' };
-  if (freeBytes === null) return { bytes: BYTES_MAX_UNKNOWN, source: 'the default, as the free disk space is unknown' };
-  if (given !== null) throw new UsageError(`--max-bytes ${maxBytes}: only ${size(freeBytes)} of disk space are free`);
-  return { bytes: freeBytes * FREE_DISK_SHARE, source: 'half of the free disk space' };
-}
-
-/**
- * Leaves out the steps above the peak that would exceed the limit.
- *
- * @throws UsageError if the steps through the peak exceed it.
- */
-export function withinLimit(topics: readonly TestTopic[], schedule: Schedule, limit: ByteLimit): Schedule {
-  const factors = [...schedule.factors];
-  const bytes = (): number => costOf(topics, { ...schedule, factors }).bytes;
-  while (bytes() > limit.bytes && factors.at(-1)! > 1) factors.pop();
-  if (bytes() <= limit.bytes) return { ...schedule, factors };
-  throw new UsageError(
-    `The steps up to ${percent(1)} of the peak would write up to ${size(bytes())}, and the limit is ` +
-      `${size(limit.bytes)} (${limit.source}). Use a shorter --step-time, fewer --steps, or a higher --max-bytes`,
-  );
+export function maxBytesOf({ maxBytes }: LoadTestFlags): Bound | null {
+  return maxBytes === undefined ? null : { bytes: parseSize('--max-bytes', maxBytes), source: '--max-bytes' };
 }

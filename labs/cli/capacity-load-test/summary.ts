@@ -49,11 +49,13 @@ function shortfallText(step: Step, p99Ms: number): string {
   }
 }
 
-export function headlineOf({ verdict, peak, cluster, steps }: LoadTestResult): string {
+export function headlineOf({ verdict, peak, cluster, steps, stopReason }: LoadTestResult): string {
   const where = cluster.bootstrap ?? `this machine, with ${cluster.system}`;
   const load = `peak of ${rate(peak.bytesPerSecond)}`;
   const cold = cluster.system?.startsWith('Apache Kafka') ? ' Its JVMs may still have been warming up.' : '';
   if (verdict === 'not-held') return `The ${load} did not hold on ${where}.${cold}`;
+  if (verdict === 'inconclusive' && stopReason)
+    return `Inconclusive: the test stopped before it had measured the ${load}, because ${stopReason}.`;
   if (verdict === 'inconclusive') return `Inconclusive: the load generator could not offer the ${load} to ${where}.`;
   const missed = steps.filter(({ factor, shortfall }) => factor <= 1 && shortfall !== null).at(-1);
   const repeat =
@@ -61,7 +63,9 @@ export function headlineOf({ verdict, peak, cluster, steps }: LoadTestResult): s
   return `The ${load} held on ${where}.${repeat}`;
 }
 
-function limitText({ failed, limitedBy, schedule, cluster }: LoadTestResult): string {
+function limitText({ failed, limitedBy, schedule, cluster, stopReason }: LoadTestResult): string {
+  if (stopReason)
+    return `not reached: the test stopped, because ${stopReason}. Use a shorter --step-time, or allow more bytes`;
   if (failed === null) return 'not reached: every step was sustained. To find it, add higher --steps';
   const what = `at ${loadText(failed)}, ${shortfallText(failed, schedule.p99Ms)}`;
   if (limitedBy === 'generator')
@@ -147,7 +151,7 @@ export function summaryText(result: LoadTestResult): string {
   const blocks = [
     [hanging('', headlineOf(result), 0)],
     factsOf(result).map(([label, text]) => hanging(label, text, LABEL_WIDTH)),
-    [table(STEP_COLUMNS, result.steps.map(stepRow))],
+    result.steps.length === 0 ? [] : [table(STEP_COLUMNS, result.steps.map(stepRow))],
     result.differences.map((each) => hanging('-', each, 2)),
   ];
   return blocks.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n');

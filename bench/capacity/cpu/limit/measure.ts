@@ -55,7 +55,9 @@ async function measure(
     topics: topicsOf(workload, firstRate),
     schedule: { factors, stepSeconds, warmUps, p99Ms: P99_MS_DEFAULT },
     openGenerator,
-    observer: {
+    generatorKind: 'local',
+    maxBytes: null,
+    observerOf: () => ({
       onStart: () => void ([beganMs, stopwatch] = [performance.now(), cpuStopwatch(cluster.pids)]),
       onEnd({ bytesPerSecond, p50Ms, p99Ms, shortfall, overload }) {
         const [{ all, withoutJit }, seconds] = [stopwatch()!, (performance.now() - beganMs) / 1000];
@@ -63,9 +65,10 @@ async function measure(
         steps.push({ bytesPerSecond, p50Ms, p99Ms, shortfall, overload, ...used });
         progress(`${workload.name}: ${JSON.stringify(steps.at(-1))}`);
       },
-    },
+    }),
   });
   await run.cleanUp();
+  if (run.stopReason !== null) throw new Error(`${workload.name} stopped, because ${run.stopReason}`);
   return { workload, steps };
 }
 

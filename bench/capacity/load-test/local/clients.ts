@@ -1,14 +1,18 @@
 /** The producers and consumers of one thread. They stay connected for all steps, and end with the thread. */
+import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
 import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { type RealPorts, realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { admission, type Budget } from '../../../write-limit/budget.ts';
+import { CLIENT_ID } from '../generator.ts';
 import type { ConsumerShare, ProducerShare, Share } from './shares.ts';
 import { valueSource } from './values.ts';
 
 export interface Connection {
   readonly bootstrap: string;
   readonly security: Readonly<Record<string, string>>;
+  readonly budget: Budget;
 }
 
 /** Counts since the clients were opened. */
@@ -37,12 +41,14 @@ export class Clients {
   error: string | null = null;
   private readonly bootstrap: string;
   private readonly ports: RealPorts;
+  private readonly budget: Budget;
   private readonly pools = new Map<string, readonly Buffer[]>();
   private readonly senders: ((settled: Settled) => void)[] = [];
   /** The running total of the senders' rates. */
   private readonly totals: number[] = [];
 
-  constructor({ bootstrap, security }: Connection) {
+  constructor({ bootstrap, security, budget }: Connection) {
+    this.budget = budget;
     this.bootstrap = bootstrap;
     this.ports = securedPorts(realPorts(), security);
   }
@@ -75,16 +81,17 @@ export class Clients {
   private async openProducer({ topic: load, recordsPerSecond }: ProducerShare): Promise<void> {
     const { topic, consumerGroups, isKeyed } = load;
     const requestBytes = Math.max(REQUEST_BYTES, 2 * load.recordBytes, load.batchBytes);
-    const producer = new Producer(this.ports, {
+    const config: ProducerConfigInput = {
       'bootstrap.servers': this.bootstrap,
-      'client.id': 'mqlab-load-test',
+      'client.id': CLIENT_ID,
       acks: 'all',
       'batch.size': load.batchBytes,
       'linger.ms': load.lingerMs,
       'compression.type': load.compression,
       'max.request.size': requestBytes,
       'buffer.memory': Math.max(BUFFER_BYTES, 4 * requestBytes),
-    });
+    };
+    const producer = new Producer(this.ports, config, { admitBatch: admission(this.budget) });
     const nextValue = valueSource(load, this.pools);
     const { counts } = this;
     const send = (settled: Settled): void => {
@@ -108,7 +115,7 @@ export class Clients {
   private async openConsumer({ topic, group, partitions }: ConsumerShare): Promise<void> {
     const consumer = new Consumer(this.ports, {
       'bootstrap.servers': this.bootstrap,
-      'client.id': 'mqlab-load-test',
+      'client.id': CLIENT_ID,
       'group.id': group,
       'auto.offset.reset': 'earliest',
       'allow.auto.create.topics': false,

@@ -57,6 +57,7 @@ export async function openLocalGenerator({
   security,
   resources,
   topics,
+  guard,
   p99Ms,
 }: Target): Promise<Generator> {
   for (const group of topics.flatMap(groupsOf)) resources.trackGroup(group);
@@ -69,7 +70,7 @@ export async function openLocalGenerator({
   const failure = Promise.withResolvers<never>();
   failure.promise.catch(() => {});
   for (const share of shares) {
-    const workerData: ThreadTask = { bootstrap, security, share };
+    const workerData: ThreadTask = { bootstrap, security, share, budget: guard.budget };
     const options = { workerData, resourceLimits: { maxYoungGenerationSizeMb: 96 } };
     workers.push(new Worker(new URL('./thread.ts', import.meta.url), options).on('error', failure.reject));
   }
@@ -87,7 +88,7 @@ export async function openLocalGenerator({
     await closing.run();
     const why =
       (error as Error).name === 'AbortError' ? `timed out after ${OPEN_MS_MAX / 1000} s` : (error as Error).message;
-    throw new Error(`Cannot start the clients: ${why}`, { cause: error });
+    throw new Error(`Cannot start the clients: ${guard.stopReason ?? why}`, { cause: error });
   }
 
   const busiest = Math.max(...shares.map(({ producers }) => sum(producers, (each) => each.recordsPerSecond)));

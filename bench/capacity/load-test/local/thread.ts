@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { monotonicMs } from '../../../load/monotonic.ts';
 import { OpenLoop } from '../../../load/open-loop.ts';
+import { isOpen } from '../../../write-limit/budget.ts';
 import { sum } from '../../model/demand.ts';
 import { Clients, type Connection } from './clients.ts';
 import type { Share } from './shares.ts';
@@ -54,7 +55,7 @@ const meanBytes = sum(producers, (each) => each.recordsPerSecond * each.topic.re
 const outstandingMax = Math.ceil(Math.min(OUTSTANDING.recordsMax, OUTSTANDING.bytesMax / meanBytes));
 
 async function until(isDone: () => boolean, endMs: number, tick: () => number = () => TICK_MS): Promise<void> {
-  while (!isDone() && monotonicMs() < endMs) {
+  while (!isDone() && monotonicMs() < endMs && isOpen(task.budget)) {
     if (tick() === 0) await new Promise(setImmediate);
     else await sleep(TICK_MS);
   }

@@ -10,7 +10,7 @@ import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import type { Target } from '../generator.ts';
+import { CLIENT_ID, type Target } from '../generator.ts';
 import type { Partition } from './layout.ts';
 import type { Sample } from './measurement.ts';
 import { CLIENT_TIMEOUT_MS, COMMIT_INTERVAL_MS } from './specs.ts';
@@ -33,6 +33,7 @@ export class Offsets {
   constructor({ bootstrap, security, topics }: Target) {
     this.#calls = new AdminCalls(securedPorts(realPorts(), security), {
       'bootstrap.servers': bootstrap,
+      'client.id': CLIENT_ID,
       'default.api.timeout.ms': CLIENT_TIMEOUT_MS,
       'request.timeout.ms': CLIENT_TIMEOUT_MS,
     });

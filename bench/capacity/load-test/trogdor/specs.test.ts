@@ -65,6 +65,18 @@ test('a consumer reads its partitions without a throttle, and cannot create a to
   });
 });
 
+test('producers, consumers and their admin clients have the client.id of the load test, whatever the settings say', () => {
+  const common = { ...COMMON, security: { 'client.id': 'billing' } };
+  const specs = [
+    producerSpec(common, { agent: 'a', topic: topicWith(), recordsPerSecond: 1, index: 0, bufferBytes: 1e6 }),
+    consumerSpec(common, { agent: 'a', group: 0, partitions: [] }, 'group'),
+  ];
+  for (const spec of specs) {
+    expect(spec.commonClientConf).toMatchObject({ 'client.id': 'mqlab-load-test' });
+    expect(JSON.stringify(spec).match(/client\.id/g)).toHaveLength(1);
+  }
+});
+
 test("librdkafka's setting names are rejected, because the Java client would ignore them", () => {
   expect(() => javaSettings({ 'sasl.password': 'hunter2' })).toThrow(/the setting sasl\.password\. Use/);
   expect(javaSettings({ 'sasl.mechanism': 'plain', 'ssl.key.password': 'x' })['sasl.mechanism']).toBe('PLAIN');

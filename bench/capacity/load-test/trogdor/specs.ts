@@ -4,7 +4,7 @@
  * The producer is ConfigurableProducerSpec. ProduceBenchSpec rounds its rate down to a multiple of 10 records per
  * second, and all of its tasks send their bursts in the same millisecond.
  */
-import type { CreatedTopic } from '../generator.ts';
+import { CLIENT_ID, type CreatedTopic } from '../generator.ts';
 import type { TaskSpec } from './coordinator.ts';
 import type { ConsumerSlot, ProducerSlot } from './layout.ts';
 
@@ -122,7 +122,7 @@ export function consumerSpec(common: Common, slot: ConsumerSlot, groupId: string
 }
 
 function commonFields({ bootstrap, security, durationMs }: Common): CommonFields {
-  const commonClientConf = { ...security, 'request.timeout.ms': String(CLIENT_TIMEOUT_MS) };
+  const commonClientConf = { ...security, 'client.id': CLIENT_ID, 'request.timeout.ms': String(CLIENT_TIMEOUT_MS) };
   return { durationMs, bootstrapServers: bootstrap, commonClientConf };
 }
 

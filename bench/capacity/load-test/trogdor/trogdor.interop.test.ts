@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { trogdorJars } from '../../../peers/trogdor/install.ts';
 import type { LoadTestResult } from '../result.ts';
+import { MAX_BYTES } from '../test/overshoot.ts';
 import type { Observations, Remains } from './test/scenarios.ts';
 
 const SCENARIOS = fileURLToPath(new URL('test/scenarios.ts', import.meta.url));
@@ -42,6 +43,18 @@ describe.skipIf(why !== null)('mqlab capacity --load-test --trogdor', () => {
     }
     expect(JSON.parse(seen.trogdor.stdout).generator).toBe('Trogdor, 2 agents');
     expect(seen.trogdor).toMatchObject(ONLY_THE_USERS);
+  });
+
+  test('every client has the client.id mqlab-load-test, also if --command-config names another', () => {
+    expect(Object.keys(seen.apis)).toEqual(['mqlab-load-test']);
+    expect(seen.apis['mqlab-load-test']).toEqual(expect.arrayContaining(['Produce', 'Fetch', 'DeleteTopics']));
+    expect(seen.trogdor.stderr).toContain('not billing of --command-config');
+  });
+
+  test('agents that send 14 times the estimate are stopped within --max-bytes, and their step is not judged', () => {
+    const stopReason = 'Trogdor could have exceeded the limit of 3 MB (--max-bytes)';
+    expect(seen.overshot).toMatchObject({ stopReason, judgedSteps: 0, ...ONLY_THE_USERS });
+    expect(seen.overshot.heldBytes).toBeLessThanOrEqual(MAX_BYTES);
   });
 
   test("SIGINT removes the run's tasks, topics and groups, and leaves those of the user", () => {

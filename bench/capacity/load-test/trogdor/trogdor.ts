@@ -6,6 +6,7 @@ import { findAgents } from './agents.ts';
 import { Coordinator, coordinatorUrl } from './coordinator.ts';
 import { type Layout, layOut } from './layout.ts';
 import { Offsets } from './offsets.ts';
+import { Overrun } from './overrun.ts';
 import { javaSettings } from './security.ts';
 import { COMMIT_INTERVAL_MS, WINDOW_MS_MIN } from './specs.ts';
 import { type Run, Step } from './step.ts';
@@ -36,11 +37,15 @@ function open(coordinator: Coordinator, agents: readonly string[], given: Target
   // After a step has failed, only the cleanups run. An open connection would keep the process alive.
   const connections = registerCleanup({ run: async () => offsets.close(), leftovers: () => null });
   const run: Run = { target, layout, offsets, tasks: new Tasks(coordinator, target.resources.prefix, agents) };
+  const overrun = new Overrun(target.guard, layout.producers);
+  // `close` reports the error of this call too.
+  const halt = (): void => void run.tasks.close().catch(() => {});
   let steps = 0;
   return {
     name: `Trogdor, ${agents.length} ${agents.length === 1 ? 'agent' : 'agents'}`,
     differences: differencesOf(layout, target),
-    runStep: (factor, seconds) => new Step(run, `step-${++steps}`, factor).run(seconds),
+    runStep: (factor, seconds) =>
+      overrun.watch(factor, () => new Step(run, `step-${++steps}`, factor).run(seconds), halt),
     close: () => run.tasks.close().finally(connections.run),
   };
 }
