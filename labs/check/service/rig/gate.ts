@@ -136,7 +136,7 @@ function inspect(program: Program, settings: Settings, inherited: NodeJS.Process
   const contradicted = overrides.filter((each) => isGiven(each) && each.value.includes(`{${CLOSED}`));
   const lone = loneHosts(program, after.candidates, known);
   const lines = groupBy(
-    overrides,
+    overrides.filter(({ setting }) => setting.value !== ''),
     (each) => `${each.broker} ${isGiven(each)} ${each.setting.origin} ${each.value.includes(`{${CLOSED}`)}`,
   );
   return {
