@@ -23,6 +23,8 @@ const UNMARKED =
   /^# .+\r?\n[\s\S]*?^Run it again:\s+```sh\s+npx mqlab bench |^# (Terms|术语)\s+\| (English \| 中文|中文 \| English) \| {2}\|/m;
 const LETTERS_COMPARED = 30;
 const FILES_SHOWN_MAX = 5;
+/** V8 has no longer string, so mqlab has not written a larger file. */
+export const GENERATED_BYTES_MAX = 511 * 1024 * 1024;
 
 /** A file of the user's would be overwritten. The exit code is 2. */
 export class ExistingFileError extends Error {
@@ -43,13 +45,15 @@ export function withMark(markdown: string): string {
 export function mayWrite(path: string, isOwn: (text: string) => boolean): boolean {
   if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return true;
   const target = statSync(path, { throwIfNoEntry: false });
+  if (!target?.isFile() || target.size > GENERATED_BYTES_MAX) return false;
   // An empty file, as left by mktemp or a full disk, is safe to overwrite.
-  return target?.isFile() === true && (target.size === 0 || isOwn(readFileSync(path, 'utf8')));
+  return target.size === 0 || isOwn(readFileSync(path, 'utf8'));
 }
 
 export function isGeneratedFile(path: string): boolean {
   const file = statSync(path, { throwIfNoEntry: false });
-  return file?.isFile() === true && SIGNATURES[extname(path)]?.test(readFileSync(path, 'utf8')) === true;
+  if (!file?.isFile() || file.size > GENERATED_BYTES_MAX) return false;
+  return SIGNATURES[extname(path)]?.test(readFileSync(path, 'utf8')) === true;
 }
 
 /**

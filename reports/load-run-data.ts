@@ -4,10 +4,10 @@
  *
  * Validated data has no dangling references. The same data always produces the same file.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChartSpec, TimelineEvent } from './chart-spec.ts';
-import { writeReportFiles } from './generated-files.ts';
+import { GENERATED_BYTES_MAX, writeReportFiles } from './generated-files.ts';
 import {
   type BenchRunData,
   benchRunSchema,
@@ -161,6 +161,7 @@ export function parseRunData(text: string, origin = 'run data'): RunData {
 }
 
 export function readRunData(file: string): RunData {
+  if (statSync(file).size > GENERATED_BYTES_MAX) throw new RunDataError(file, ['too large to be the result of a run']);
   return parseRunData(readFileSync(file, 'utf8'), file);
 }
 

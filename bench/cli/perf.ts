@@ -173,6 +173,8 @@ async function watched<T>(settings: { readonly 'bootstrap.servers': string }, ru
 }
 
 const NUMBERS_MAX = 1_000_000;
+/** V8 has no longer string. */
+const PAYLOAD_FILE_BYTES_MAX = 511 * 1024 * 1024;
 
 /** Returns null if random text should be sent. */
 function payloadOf(
@@ -184,7 +186,7 @@ function payloadOf(
     return Array.from({ length: records }, (_, i) => String(i));
   }
   if (payloadFile === undefined) return null;
-  const text = readText('--payload-file', payloadFile);
+  const text = readText('--payload-file', payloadFile, PAYLOAD_FILE_BYTES_MAX);
   const delimiter = payloadDelimiter === undefined ? /\r?\n/ : unescaped(payloadDelimiter);
   const lines = text.split(delimiter).filter((line) => line !== '');
   if (lines.length === 0) throw new UsageError(`--payload-file ${payloadFile}: the file has no records`);

@@ -6,8 +6,9 @@
  * names it and lists the allowed values.
  */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { extname } from 'node:path';
+import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
 import { KEYS, type Keys } from '../load/partition-chooser.ts';
 import type { PeerLoadSetting } from '../load/peer-load.ts';
@@ -169,7 +170,7 @@ function read(nameOrFile: string): [value: unknown, origin: string] {
   const origin = builtIns === undefined ? nameOrFile : `workload ${nameOrFile}`;
   try {
     const file = builtIns === undefined ? nameOrFile : new URL(`${nameOrFile}.json`, builtIns);
-    return [JSON.parse(decodeText(readFileSync(file))), origin];
+    return [JSON.parse(decodeText(readBounded(file))), origin];
   } catch (error) {
     throw new WorkloadError(`${origin}: ${(error as Error).message}; allowed: a JSON object`);
   }

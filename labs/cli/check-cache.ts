@@ -4,10 +4,12 @@
  * Invariant: a key is derived from no text that could be a secret. Checks that differ only in such text are numbered.
  */
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { isJsonObject } from '../check/service/codecs/json.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { REFERENCE } from '../check/service/secrets/resolve.ts';
@@ -47,12 +49,15 @@ export function saveOptions(options: ServiceCheck): void {
 
 export function savedOptions(token: string): ServiceCheck | undefined {
   const path = pathOf(parseToken(token).hash);
-  return existsSync(path) ? (readJson('--replay', path) as ServiceCheck) : undefined;
+  if (!existsSync(path)) return undefined;
+  const options = readJson('--replay', path);
+  if (!isJsonObject(options)) throw new UsageError(`--replay ${path}: expected the options of a check`);
+  return options as ServiceCheck;
 }
 
 function holdsSameCheck(path: string, options: ServiceCheck): boolean {
   try {
-    return withoutSecrets(JSON.parse(readFileSync(path, 'utf8'))) === withoutSecrets(options);
+    return withoutSecrets(readJson('--replay', path) as ServiceCheck) === withoutSecrets(options);
   } catch {
     // The file is missing, or another check is writing it.
     return false;

@@ -1,13 +1,19 @@
 /** Runs `mqlab check --judge`. */
 
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { runInNewContext } from 'node:vm';
 import { say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
 import { field, hanging, violationLines } from '../check/service/report/summary.ts';
-import { parseHistory } from '../check/service/saved/format.ts';
+import { CheckSetupError } from '../check/service/result.ts';
+import { HISTORY_BYTES_MAX, parseHistory } from '../check/service/saved/format.ts';
 import { type Judgment, judgeAgain } from '../check/service/saved/judge-again.ts';
+
+/** Some rules take quadratic time, which only a history that no check has written makes long. */
+const JUDGE_MS_MAX = 60_000;
 
 export function judgeFile(file: string, isJson: boolean, lang?: string): Judgment['verdict'] {
   const judgment = judgmentOf(file, lang === undefined ? undefined : oneOf('--lang', lang, languages));
@@ -16,14 +22,29 @@ export function judgeFile(file: string, isJson: boolean, lang?: string): Judgmen
   return judgment.verdict;
 }
 
-function judgmentOf(file: string, lang: Language | undefined): Judgment {
-  if (!statSync(file, { throwIfNoEntry: false })?.isFile())
+/** @throws UsageError or CheckSetupError for any file that has no verdict, because exit code 1 would mean FAIL. */
+export function judgmentOf(file: string, lang?: Language, msMax = JUDGE_MS_MAX): Judgment {
+  if (!isFile(file))
     throw new UsageError(`--judge: ${file} is not a file. Name the check-history.json beside a report.`);
-  const saved = parseHistory(readFileSync(file, 'utf8'), file);
+  const text = readText('--judge', file, HISTORY_BYTES_MAX);
   try {
-    return judgeAgain(saved, lang);
+    // Only a script can be given a timeout that interrupts synchronous code.
+    const judge = (): Judgment => judgeAgain(parseHistory(text, file), lang);
+    return runInNewContext('judge()', { judge }, { timeout: msMax });
   } catch (error) {
-    throw new UsageError(`--judge: ${file} has an event that cannot be judged: ${(error as Error).message}`);
+    if (error instanceof CheckSetupError) throw error;
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
+      throw new UsageError(`--judge: ${file} could not be judged within ${msMax / 1000} s.`);
+    throw new UsageError(`--judge: ${file} has an event that cannot be judged: ${message}`);
+  }
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
   }
 }
 

@@ -15,7 +15,7 @@ import { summaryLines } from '../check/service/report/summary.ts';
 import { commandName } from '../check/service/report/wording.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
-import { historyText } from '../check/service/saved/format.ts';
+import { sealedText } from '../check/service/saved/format.ts';
 import { withOptionsKey } from '../check/service/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { judgeFile } from './check-judge.ts';
@@ -101,7 +101,7 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
   writeJunit?.(junitOf(result));
   writeReportFiles(
     out,
-    reportFiles(result, name).set(historyPath, historyText(collector.saved(result.reason, result.accepted))),
+    reportFiles(result, name).set(historyPath, sealedText(collector.saved(result.reason, result.accepted))),
   );
   return result;
 }

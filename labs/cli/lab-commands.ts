@@ -18,5 +18,12 @@ export const labCommands: CommandSet = {
       capacity: async () => (await import('./capacity.ts')).capacityCommand(),
     },
   },
-  usageErrors: ['UnknownLabError', 'InputError', 'ReplayTokenError', 'ExistingFileError', 'CheckSetupError'],
+  usageErrors: [
+    'UnknownLabError',
+    'InputError',
+    'ReplayTokenError',
+    'ExistingFileError',
+    'CheckSetupError',
+    'RunDataError',
+  ],
 };

@@ -5,6 +5,8 @@
  */
 import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { MIB, readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
+import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { EXERCISES, type Exercise, LANGUAGES, type Language } from './catalog.ts';
 import { PROJECTS, sourcesOf } from './projects.ts';
@@ -48,7 +50,7 @@ export function openWorkspace(directory: string): Workspace {
   };
   let state: Record<string, unknown> = {};
   try {
-    state = Object(JSON.parse(readFileSync(file, 'utf8').trim()));
+    state = Object(JSON.parse(decodeText(readBounded(file, MIB)).trim()));
   } catch (error) {
     invalid((error as Error).message);
   }

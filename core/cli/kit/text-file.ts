@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
 import { parseJavaProperties } from '../../security/java-properties.ts';
+import { excessOfJson, readBounded } from './bounded-input.ts';
 import { UsageError } from './usage-error.ts';
 
 /**
@@ -30,11 +30,11 @@ function unmarkedUtf16(bytes: Uint8Array): string | null {
   return null;
 }
 
-/** Reads the text file given to a flag. Throws UsageError if it cannot be read. */
-export function readText(flag: string, path: string): string {
+/** Reads the text file given to a flag. Throws UsageError if it cannot be read, or is too large. */
+export function readText(flag: string, path: string, bytesMax?: number): string {
   let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
+    bytes = readBounded(path, bytesMax);
   } catch (error) {
     throw new UsageError(`${flag} ${path}: ${(error as Error).message}`);
   }
@@ -57,6 +57,8 @@ export function readProperties(flag: string, path: string): Map<string, string> 
 
 export function readJson(flag: string, path: string): unknown {
   const text = readText(flag, path);
+  const excess = excessOfJson(text);
+  if (excess !== undefined) throw new UsageError(`${flag} ${path}: ${excess}`);
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -1,6 +1,8 @@
 /** Reads the config files of `--template`, for a service that takes its addresses from a file. */
-import { readFileSync, statSync } from 'node:fs';
+
+import { statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { decodeText } from './discovery/text-file.ts';
 import { fail } from './option-types.ts';
 import { uses } from './rig/environment.ts';
@@ -14,10 +16,18 @@ export function withTemplates(services: Service[], paths: readonly string[], cwd
     const file = resolve(cwd, path);
     if (!statSync(file, { throwIfNoEntry: false })?.isFile()) fail(`--template ${path}: no such file`);
     if (templates.has(basename(file))) fail(`--template ${path}: another template has the name ${basename(file)}`);
-    templates.set(basename(file), decodeText(readFileSync(file)));
+    templates.set(basename(file), templateText(path, file));
   }
   if (!services.some((service) => uses('dir', service))) {
     fail(`--template ${paths[0]}: the service is not told where its copy is. Pass {dir}/${basename(paths[0]!)} to it.`);
   }
   return services.map((each) => (uses('dir', each) ? { ...each, templates: Object.fromEntries(templates) } : each));
+}
+
+function templateText(path: string, file: string): string {
+  try {
+    return decodeText(readBounded(file));
+  } catch (error) {
+    return fail(`--template ${path}: ${(error as Error).message}`);
+  }
 }

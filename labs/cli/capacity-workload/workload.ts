@@ -1,5 +1,5 @@
 /** Reads the topics of `--workload` from JSON, YAML or CSV. The flags are the defaults of all topics. */
-import { readFileSync } from 'node:fs';
+
 import type { TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import {
   flagOf,
@@ -10,6 +10,7 @@ import {
   topicOf,
   withMessageSize,
 } from '@mqlab/bench/capacity/topic-fields.ts';
+import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { documentRows, parseJson, parseYaml } from './document.ts';
@@ -34,7 +35,7 @@ function textOf(file: string, encoding: string | undefined): string {
   const text = readText('--workload', file);
   if (encoding === undefined) return text;
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(readFileSync(file));
+    return new TextDecoder(encoding, { fatal: true }).decode(readBounded(file));
   } catch {
     throw new UsageError(`--workload ${file}: cannot be decoded with --encoding ${encoding}`);
   }

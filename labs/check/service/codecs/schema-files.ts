@@ -1,6 +1,8 @@
 /** Reads schema files, and finds the files that they refer to. */
-import { type Dirent, readdirSync, readFileSync } from 'node:fs';
+
+import { type Dirent, readdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
+import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
 
 const ENTRIES_MAX = 20_000;
@@ -8,7 +10,7 @@ const ENTRIES_MAX = 20_000;
 const SKIPPED = /^(\..*|node_modules|target|build|dist|venv|__pycache__)$/;
 
 export function readSchemaFile(path: string): string {
-  return decodeText(readFileSync(path));
+  return decodeText(readBounded(path));
 }
 
 /** The directory and its ancestors, nearest first. */

@@ -3,7 +3,7 @@
  *
  * Invariant: an error names the file, the line and the cause, and quotes nothing from the file, which has passwords.
  */
-import { readFileSync } from 'node:fs';
+import { MIB, readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { parse } from 'lossless-json';
 import { Document, type ErrorCode, isMap, isScalar, parseDocument, Scalar, visit, type YAMLMap } from 'yaml';
 import { bare } from '../codecs/json.ts';
@@ -45,6 +45,9 @@ export function causeOf(code: ErrorCode): string {
   return CAUSES[code] ?? QUOTE_IT;
 }
 
+/** The parser needs several hundred times as much memory. */
+const YAML_BYTES_MAX = 4 * MIB;
+
 /** The text with its indentation repaired, and a function that reports a problem in it. */
 export function readYamlText(
   name: string,
@@ -53,13 +56,14 @@ export function readYamlText(
 ): { readonly text: string; readonly fail: Fail } {
   let text: string;
   try {
-    text = decodeText(readFileSync(path));
+    text = decodeText(readBounded(path, YAML_BYTES_MAX));
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     const causes: Record<string, string> = {
       ENOENT: 'no such file',
       EISDIR: 'is a directory',
       EACCES: 'permission denied',
+      EFBIG: (error as Error).message,
     };
     throw new CheckSetupError(`${name}: ${causes[code] ?? `cannot be read (${code})`}`);
   }

@@ -1,60 +1,26 @@
-/** The history file that is saved beside a report. `labs/docs/check-history.md` describes it. */
-import * as v from 'valibot';
-import type { History } from '../judge/history.ts';
-import { type AcceptResult, CheckSetupError, type Violation, type Warning } from '../result.ts';
+/**
+ * Writes and parses the history file.
+ *
+ * Invariants:
+ * - Whatever `sealedText` returns, `parseHistory` accepts: it is within the limits, and its digest vouches for it.
+ * - A history without a digest is accepted only if its structure and its content have no flaw.
+ */
+import { createHash } from 'node:crypto';
+import { excessOfJson, MIB } from '@mqlab/core/cli/kit/bounded-input.ts';
+import { CheckSetupError } from '../result.ts';
+import { flawOfContent } from './consistency.ts';
+import { FAMILY, type SavedHistory, type SavedRun, SCHEMA } from './saved-history.ts';
+import { flawOfStructure } from './structure.ts';
 
-const FAMILY = 'mqlab.check-history/';
-export const SCHEMA = `${FAMILY}1`;
+export { type SavedHistory, type SavedRun, SCHEMA };
 
-export interface SavedRun {
-  /** For a run that the report shows: what was looked for in its repeats, and what they gave. */
-  readonly repeats?: Pick<Violation, 'kind' | 'reproduced' | 'attempts'> & { readonly isLasting?: boolean | undefined };
-  readonly events: History;
-}
+export const HISTORY_BYTES_MAX = 128 * MIB;
+/** A history grows if it is indented, or saved as UTF-16. */
+const WRITTEN_BYTES_MAX = HISTORY_BYTES_MAX / 2;
+const TOO_LARGE = 'A run that the report shows was too large to save.';
+const DETAIL_CHARACTERS_MAX = 200;
 
-export interface SavedHistory {
-  readonly schema: string;
-  readonly service: string;
-  /** The name that selects the advice. */
-  readonly client: string | null;
-  readonly isStrict?: boolean;
-  /** Why the search ended early, or covered too little. */
-  readonly gap: string | null;
-  /** Those that no single run shows. */
-  readonly warnings: readonly Warning[];
-  /** For display. Each run records what was accepted in it. */
-  readonly accepted?: readonly AcceptResult[];
-  readonly runs: readonly SavedRun[];
-}
-
-const EVENT = v.variant('type', [
-  v.looseObject({
-    type: v.literal('read'),
-    atMs: v.number(),
-    messages: v.array(v.looseObject({ id: v.string(), seenAtMs: v.number(), isAcknowledged: v.boolean() })),
-    effects: v.array(v.looseObject({ kind: v.picklist(['keyed', 'value', 'total']), guarantee: v.string() })),
-    service: v.looseObject({ readyAtMs: v.number() }),
-  }),
-  v.looseObject({ type: v.pipe(v.string(), v.notValue('read')), process: v.string(), atMs: v.number() }),
-]);
-const EVENTS = v.pipe(
-  v.array(EVENT),
-  v.check(
-    (events) => ['read', 'scenario'].every((type) => events.some((each) => each.type === type)),
-    'Expected a read and a scenario',
-  ),
-);
-const REPEATS = v.looseObject({ kind: v.string(), reproduced: v.number(), attempts: v.number() });
-const FILE = v.looseObject({
-  service: v.string(),
-  client: v.nullable(v.string()),
-  gap: v.nullable(v.string()),
-  warnings: v.array(v.looseObject({ kind: v.string(), text: v.string(), fix: v.string() })),
-  accepted: v.optional(v.array(v.looseObject({ kind: v.string(), reason: v.string(), status: v.string() }))),
-  runs: v.array(v.looseObject({ repeats: v.optional(REPEATS), events: EVENTS })),
-});
-
-/** JSON with one event per line. */
+/** JSON with one event per line. It has no digest, so it can be edited. */
 export function historyText({ runs, ...head }: SavedHistory): string {
   const withList = (fields: object, name: string, items: readonly string[]): string =>
     `${JSON.stringify({ ...fields, [name]: [] }).slice(0, -2)}\n${items.join(',\n')}\n]}`;
@@ -68,23 +34,81 @@ export function historyText({ runs, ...head }: SavedHistory): string {
   return `${withList(head, 'runs', texts)}\n`;
 }
 
-/** @throws CheckSetupError if the text is not a history that this version can read. */
-export function parseHistory(text: string, name: string): SavedHistory {
-  let data: { readonly schema?: unknown } | null = null;
-  try {
-    data = JSON.parse(text.replace(/^\ufeff/, ''));
-  } catch {
-    if (text.includes(`"${FAMILY}`)) throw new CheckSetupError(`${name} is damaged: it is not complete JSON.`);
+/**
+ * The text that a check saves, with a digest. Runs that do not fit are left out, first those that the report does not
+ * show. The history is then inconclusive if it lacks a run that the report shows, and has no violation without it.
+ */
+export function sealedText(saved: SavedHistory, bytesMax = WRITTEN_BYTES_MAX): string {
+  const sized = saved.runs.map((run) => ({ run, bytes: bytesOf(run) }));
+  // The largest of the runs that are not shown is dropped first.
+  const dropped = sized.toSorted((a, b) => Number(!b.run.repeats) - Number(!a.run.repeats) || b.bytes - a.bytes);
+  for (let count = 0; ; count++) {
+    const left = new Set(dropped.slice(count).map(({ run }) => run));
+    if (dropped.slice(count).reduce((sum, { bytes }) => sum + bytes, 0) > bytesMax) continue;
+    const gap = saved.gap ?? (saved.runs.some((run) => run.repeats && !left.has(run)) ? TOO_LARGE : null);
+    const content = { ...saved, gap, runs: saved.runs.filter((run) => left.has(run)) };
+    const text = historyText(Object.assign({ schema: saved.schema, digest: digestOf(content) }, content));
+    if (left.size === 0 || (Buffer.byteLength(text) <= bytesMax && excessOfJson(text) === undefined)) return text;
   }
+}
+
+/** Event by event, because the text of a run can exceed the longest string. */
+function bytesOf({ events }: SavedRun): number {
+  return events.reduce((sum, each) => sum + Buffer.byteLength(JSON.stringify(each)), 0);
+}
+
+/** It depends on neither the layout of the text, nor the order of the keys. */
+function digestOf(content: object): string {
+  const sorted = (_: string, value: unknown): unknown =>
+    value === null || typeof value !== 'object' || Array.isArray(value)
+      ? value
+      : Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return `sha256:${createHash('sha256').update(JSON.stringify(content, sorted)).digest('hex')}`;
+}
+
+/**
+ * @returns The history without its digest.
+ * @throws CheckSetupError if the text is not an intact history that this version can read.
+ */
+export function parseHistory(text: string, name: string): SavedHistory {
+  const { digest, ...data } = objectOf(text, name);
+  const saved = data as unknown as SavedHistory;
+  if (digest !== undefined) {
+    if (digest === digestOf(data)) return saved;
+    throw new CheckSetupError(
+      `${name} is damaged: its content does not match its digest. If you have edited it on purpose, remove the field "digest".`,
+    );
+  }
+  // keep-history removes the flags that are false. Its `expected` overrules the findings, which may have been wrong.
+  const isTrimmed = !/"isAborted"\s*:\s*false/.test(text);
+  const isOverruled = typeof data.expected === 'string' && /^(pass|inconclusive)/.test(data.expected);
+  const [path, flaw] = flawOfStructure(data, isTrimmed) ?? flawOfContent(saved, !isOverruled) ?? [];
+  if (path !== undefined) throw new CheckSetupError(`${name} is damaged at ${cut(path)}: ${cut(flaw!)}.`);
+  return saved;
+}
+
+function objectOf(text: string, name: string): Record<string, unknown> {
+  const excess = excessOfJson(text);
+  let data: Record<string, unknown> | null = null;
+  let problem = excess;
+  try {
+    if (excess === undefined) data = JSON.parse(text.replace(/^\ufeff/, ''));
+  } catch {
+    problem = 'it is not complete JSON';
+  }
+  if (problem !== undefined && text.includes(`"${FAMILY}`))
+    throw new CheckSetupError(`${name} is damaged: ${problem}.`);
   if (typeof data?.schema !== 'string' || !data.schema.startsWith(FAMILY))
     throw new CheckSetupError(
       `${name} is not a history. mqlab check saves one beside its report, as check-history.json.`,
     );
   if (data.schema !== SCHEMA)
     throw new CheckSetupError(
-      `${name} has the format ${data.schema}, and this version reads ${SCHEMA}. Upgrade mqlab.`,
+      `${name} has the format ${cut(data.schema)}, and this version reads ${SCHEMA}. Upgrade mqlab.`,
     );
-  const [issue] = v.safeParse(FILE, data, { abortEarly: true }).issues ?? [];
-  if (issue !== undefined) throw new CheckSetupError(`${name} is damaged at ${v.getDotPath(issue)}: ${issue.message}.`);
-  return data as SavedHistory;
+  return data;
+}
+
+function cut(text: string): string {
+  return text.length > DETAIL_CHARACTERS_MAX ? `${text.slice(0, DETAIL_CHARACTERS_MAX)}…` : text;
 }

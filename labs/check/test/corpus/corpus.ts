@@ -7,7 +7,7 @@ import { buildPrograms, type Launcher } from '../../harness/programs.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../harness/rabbitmq.ts';
 import { type CheckOutcome, runCheck } from '../../harness/run-check.ts';
 import { ADVICE } from '../../service/report/advice.ts';
-import { parseHistory } from '../../service/saved/format.ts';
+import { historyText, parseHistory } from '../../service/saved/format.ts';
 import { judgeAgain } from '../../service/saved/judge-again.ts';
 import type { Service } from './rows/row.ts';
 import { type OpenStore, Stores, whyNoProgram, whyNoStore } from './stores.ts';
@@ -123,9 +123,10 @@ function flagsOf(service: Service, store: OpenStore | undefined, options: CheckO
 function historyMismatchOf(outcome: CheckOutcome, directory: string): string | null {
   if (outcome.verdict === 'error') return null;
   const file = join(directory, 'check-history.json');
-  const [live, saved] = [outcome, judgeAgain(parseHistory(readFileSync(file, 'utf8'), file))].map(
-    ({ verdict, violations }) =>
-      JSON.stringify([verdict, violations.map(({ story, causeId, fix }) => [story, causeId, fix])]),
+  // Without its digest, it must also pass the checks of its structure and content.
+  const unsealed = historyText(parseHistory(readFileSync(file, 'utf8'), file));
+  const [live, saved] = [outcome, judgeAgain(parseHistory(unsealed, file))].map(({ verdict, violations }) =>
+    JSON.stringify([verdict, violations.map(({ story, causeId, fix }) => [story, causeId, fix])]),
   );
   return live === saved ? null : 'the same result from the saved history';
 }
