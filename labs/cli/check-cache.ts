@@ -1,7 +1,9 @@
 /**
  * Keeps the options of a check on this machine, under the key that its replay tokens have.
  *
- * Invariant: a key is derived from no text that could be a secret. Checks that differ only in such text are numbered.
+ * Invariants:
+ * - A key is derived from no text that could be a secret. Checks that differ only in such text are numbered.
+ * - A file has a secret only as a reference to an environment variable, or encrypted.
  */
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -13,7 +15,9 @@ import { isJsonObject } from '../check/service/codecs/json.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { REFERENCE } from '../check/service/secrets/resolve.ts';
+import { maskerOf } from '../check/service/secrets/sources.ts';
 import { optionsHash, parseToken } from '../check/service/token.ts';
+import { seal, unseal } from './check-seal.ts';
 
 export interface SavedOptions {
   readonly key: string;
@@ -25,7 +29,10 @@ export interface SavedOptions {
 export function cacheOptions({ replay, ...given }: ServiceCheck): SavedOptions {
   const { options, variables } = extractSecrets(given);
   const hasSecrets = variables.some(({ name, value }) => process.env[name] !== value);
-  const text = JSON.stringify(hasSecrets ? given : options);
+  const plain = JSON.stringify(hasSecrets ? given : options);
+  const isPrivate =
+    hasSecrets || extractSecrets(options, {}, true).variables.length > 0 || maskerOf(given).known(plain) !== plain;
+  const text = isPrivate ? JSON.stringify({ sealed: seal(plain, cacheDirectory()) }) : plain;
   for (let number = 1; ; number++) {
     const key = createHash('sha256')
       .update(`${optionsHash(given)} ${number}`)
@@ -49,15 +56,20 @@ export function saveOptions(options: ServiceCheck): void {
 
 export function savedOptions(token: string): ServiceCheck | undefined {
   const path = pathOf(parseToken(token).hash);
-  if (!existsSync(path)) return undefined;
-  const options = readJson('--replay', path);
-  if (!isJsonObject(options)) throw new UsageError(`--replay ${path}: expected the options of a check`);
-  return options as ServiceCheck;
+  return existsSync(path) ? optionsAt(path) : undefined;
+}
+
+function optionsAt(path: string): ServiceCheck {
+  const saved = readJson('--replay', path);
+  if (!isJsonObject(saved)) throw new UsageError(`--replay ${path}: expected the options of a check`);
+  return typeof saved.sealed === 'string'
+    ? JSON.parse(unseal(saved.sealed, cacheDirectory()))
+    : (saved as ServiceCheck);
 }
 
 function holdsSameCheck(path: string, options: ServiceCheck): boolean {
   try {
-    return withoutSecrets(readJson('--replay', path) as ServiceCheck) === withoutSecrets(options);
+    return withoutSecrets(optionsAt(path)) === withoutSecrets(options);
   } catch {
     // The file is missing, or another check is writing it.
     return false;
@@ -70,5 +82,9 @@ function withoutSecrets(given: ServiceCheck): string {
 }
 
 function pathOf(key: string): string {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mqlab', `check-${key}.json`);
+  return join(cacheDirectory(), `check-${key}.json`);
+}
+
+function cacheDirectory(): string {
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mqlab');
 }

@@ -10,10 +10,11 @@ import { type Composed, fromCompose } from '../check/service/discovery/compose/c
 import { SelectionError } from '../check/service/discovery/compose/selection.ts';
 import { configText } from '../check/service/discovery/config-file.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
-import { maskSecrets } from '../check/service/protocols/masking.ts';
 import { commandName } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
+import { fallbacksFor } from '../check/service/secrets/resolve.ts';
+import { maskerOf, withMaskedErrors } from '../check/service/secrets/sources.ts';
 import { settingsOf } from '../check/service/settings.ts';
 import { DEFAULT_CONFIG, existingConfig } from './check-file.ts';
 import { type CheckFlags, optionsOf } from './check-options.ts';
@@ -32,6 +33,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   topics: 'Topics that are created before the service starts.',
   sqlite: 'The SQLite databases that the service writes to.',
   env: 'Further variables. {bootstrap} or {amqp} is the broker, {port} a free port, and {http} a stub for an HTTP API.',
+  secretsFrom: 'The Compose service whose environment has the secrets that are not exported.',
   existingGroup: 'The service has auto.offset.reset=latest. Set this to true if that is intended.',
 };
 const furtherOptions = (hasQueues: boolean): string => `
@@ -50,7 +52,7 @@ interface Findings extends Discovery {
 
 export function runInit(words: readonly string[], flags: CheckFlags): Promise<void> {
   const { out, junit, json, ...options } = optionsOf(words, flags);
-  return withCleanup(() => writeConfig(options, flags.sampleFrom, flags));
+  return withCleanup(() => withMaskedErrors(options, () => writeConfig(options, flags.sampleFrom, flags)));
 }
 
 export async function writeConfig(
@@ -78,38 +80,39 @@ export async function writeConfig(
     ...sample,
     ...merged(options, isLeftOut ? withoutDependencies : added),
   };
-  const { options: content, variables } = extractSecrets(
-    {
-      command,
-      ...(topic && { topic }),
-      ...rest,
-      ...(startsAtEnd && !options.existingGroup && { existingGroup: false }),
-    },
-    { ...composed?.dotenv, ...process.env },
-  );
+  const complete = {
+    command,
+    ...(topic && { topic }),
+    ...rest,
+    ...(startsAtEnd && !options.existingGroup && { existingGroup: false }),
+  };
+  const origin = composed && { secretsFrom: composed.origin };
+  const fallbacks = fallbacksFor({ ...complete, ...origin }, process.env);
+  const { options: content, variables } = extractSecrets(complete, { ...fallbacks, ...process.env }, true);
   const leftOut = isLeftOut
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
     : [];
-  const values = variables.map(({ value }) => value);
+  const masker = maskerOf({ ...complete, ...origin, commandConfig });
   const lines = [...found, ...notes, ...leftOut].map((line) =>
-    visibleName(line === composed?.startLine ? line : maskSecrets(line, values)),
+    visibleName(line === composed?.startLine ? line : masker.text(line)),
   );
-  const originOf = (name: string, value: string): string => {
-    if (composed === undefined || JSON.stringify(given).includes(value)) return '';
-    return ` (see ${composed.dotenv[name] === value ? '.env' : composed.title})`;
-  };
-  const needed = variables.map(({ name, value, meaning }) =>
-    visibleName(`${name} to ${meaning}${originOf(name, value)}`),
-  );
+  const inFiles = variables.filter(({ name, value }) => fallbacks[name] === value);
+  if (inFiles.length > 0)
+    lines.push(
+      `The values of ${inFiles.map(({ name }) => name).join(', ')}. They may be secret, so each check reads them from where they are.`,
+    );
+  const needed = variables
+    .filter((each) => !inFiles.includes(each))
+    .map(({ name, meaning }) => visibleName(`${name} to ${meaning}`));
   const secrets = [
-    'These environment variables keep secrets out of this file.',
+    "These variables keep secrets out of this file. They are read from the environment, or from the service's configuration.",
     ...needed.map((each) => `Set ${each}.`),
   ];
   const schema = provideSchema();
   const head = [`yaml-language-server: $schema=./${schema.path}`, ...lines].map((line) => `# ${line}\n`).join('');
   writeFileSync(
     DEFAULT_CONFIG,
-    `${head}\n${configText({ ...content }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(settings.rabbitmq !== undefined)}`,
+    `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(settings.rabbitmq !== undefined)}`,
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);
@@ -156,7 +159,8 @@ async function findWith(options: ServiceCheck, composed: Composed | undefined): 
     return { ...discovery, options, composed, found: [...found, ...discovery.found] };
   } catch (error) {
     if (!(error instanceof CheckSetupError)) throw error;
-    throw new CheckSetupError([error.message, ...found.map((text) => `Found: ${text}`)].join('\n'));
+    const masker = maskerOf({ ...options, secretsFrom: composed?.origin });
+    throw new CheckSetupError(masker.known([error.message, ...found.map((text) => `Found: ${text}`)].join('\n')));
   }
 }
 

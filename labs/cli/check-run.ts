@@ -114,7 +114,7 @@ function withSavedOptions(result: ServiceResult, options: ServiceCheck): Service
     const { key, path, hasSecrets } = cacheOptions(options);
     if (hasSecrets)
       note(
-        `mqlab: warning: ${path} keeps a password for --replay, readable only by you. To avoid that, refer to an environment variable, as --init does.`,
+        `mqlab: warning: ${path} keeps a password for --replay, encrypted and readable only by you. To avoid that, refer to an environment variable, as --init does.`,
       );
     const withKey = <T extends { readonly replay?: string }>(each: T): T =>
       each.replay === undefined ? each : { ...each, replay: withOptionsKey(each.replay, key) };

@@ -1,4 +1,5 @@
 import { discover } from './discover.ts';
+import { checkTypes } from './option-types.ts';
 import type { ServiceCheck } from './options.ts';
 import { resultOf } from './report/assemble.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
@@ -6,7 +7,9 @@ import { Rig } from './rig/rig.ts';
 import type { Settings, Tuning } from './rig/setup.ts';
 import type { HistoryCollector } from './saved/collector.ts';
 import { FaultSearch } from './search/search.ts';
+import { maskedError } from './secrets/data.ts';
 import { resolveSecrets } from './secrets/resolve.ts';
+import { withMaskedErrors } from './secrets/sources.ts';
 import { soak } from './soak.ts';
 import { parseToken, tokenOf } from './token.ts';
 
@@ -36,10 +39,21 @@ export function checkService(options: ServiceCheck): Promise<ServiceResult> {
 export async function checkAndCollect(
   options: ServiceCheck,
   collector?: HistoryCollector,
-  { combined, ...tuning }: Tuning & { readonly combined?: readonly string[] } = {},
+  tuning: Tuning & { readonly combined?: readonly string[] } = {},
+): Promise<ServiceResult> {
+  checkTypes(options);
+  const resolved = resolveSecrets(options);
+  return withMaskedErrors(resolved, () => checkResolved(options, resolved, collector, tuning));
+}
+
+async function checkResolved(
+  options: ServiceCheck,
+  resolved: ServiceCheck,
+  collector: HistoryCollector | undefined,
+  { combined, ...tuning }: Tuning & { readonly combined?: readonly string[] },
 ): Promise<ServiceResult> {
   const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
-  const { settings, found } = await discover(resolveSecrets(options));
+  const { settings, found } = await discover(resolved);
   const faults = { ...settings.faults, ...(combined && { combined }) };
   let lastNumber: number | undefined;
   const check = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
@@ -48,14 +62,8 @@ export async function checkAndCollect(
       await search.search(only, soakMs);
     } catch (error) {
       if (!(error instanceof CheckSetupError)) throw error;
-      throw new CheckSetupError(
-        search.rig.mask(
-          [error.message, ...[...found, ...(search.rig.rabbitmq?.notes ?? [])].map((text) => `Found: ${text}`)].join(
-            '\n',
-          ),
-        ),
-        error,
-      );
+      const notes = [...found, ...(search.rig.rabbitmq?.notes ?? [])].map((text) => `Found: ${text}`);
+      throw maskedError(new CheckSetupError([error.message, ...notes].join('\n'), error), search.rig.masks);
     } finally {
       await search.rig.close();
     }

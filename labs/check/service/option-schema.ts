@@ -11,6 +11,7 @@ import { PROFILES } from './depth.ts';
 import type {
   AcceptEntry,
   Guarantee,
+  SecretsOrigin,
   ServiceCheck,
   ServiceOptions,
   StepOptions,
@@ -76,6 +77,10 @@ function partsOf(form: Form) {
       cwd: key(text, 'Its directory, relative to that of the check.'),
       env: key(pairs(), 'Variables that are added to the `env` of the check.'),
     }),
+    origin: object<SecretsOrigin>({
+      compose: key(v.array(text), 'The Compose files. Default: those that Compose selects.'),
+      service: key(text, "The service. Without it, only the project's `.env` is read."),
+    }),
     step: object<StepOptions>({
       message: key(message, 'The message of this step. Required.'),
       topic: key(text, 'Default: the `topic` of the check.'),
@@ -108,7 +113,7 @@ function partsOf(form: Form) {
 export function keyGroups(form: Form) {
   const { key, either, map, integer, oneOf, pairs, text, texts, on, duration, command, script, message } =
     blocksOf(form);
-  const { service, step, stub, topic, accepted } = partsOf(form);
+  const { service, origin, step, stub, topic, accepted } = partsOf(form);
   return {
     Service: {
       command: key(
@@ -125,6 +130,7 @@ export function keyGroups(form: Form) {
         v.array(text),
         `The environment variables that other keys refer to as \`\${NAME}\`. Results mask their values.`,
       ),
+      secretsFrom: key(origin, 'The Compose service whose environment has the `secrets` that are not exported.'),
       template: key(texts, 'Config files with placeholders. Each instance finds a filled-in copy in `{dir}`.'),
       port: key(
         integer(INTEGERS_MAX.port),

@@ -56,6 +56,14 @@ export interface AcceptEntry {
   readonly reason: string;
 }
 
+/** Where `--init` found the values of `secrets`. */
+export interface SecretsOrigin {
+  /** The Compose files. Default: those that Compose selects. */
+  readonly compose?: readonly string[];
+  /** Without it, only the project's `.env` is read. */
+  readonly service?: string;
+}
+
 export interface ServiceCheck {
   /** The program and its arguments, or one line for the shell. Required unless `services` is given. */
   readonly command?: string | readonly string[];
@@ -67,6 +75,8 @@ export interface ServiceCheck {
   readonly env?: Readonly<Record<string, string>>;
   /** The environment variables that other options refer to as `${NAME}`. Their values are masked in the result. */
   readonly secrets?: readonly string[];
+  /** The Compose service whose environment has the `secrets` that are not exported. */
+  readonly secretsFrom?: SecretsOrigin;
   /** Config files with placeholders. Each instance finds a filled-in copy under the same name in its `{dir}`. */
   readonly template?: string | readonly string[];
   /** Also serves the broker on this port of localhost, for a service with a hard-coded address. */

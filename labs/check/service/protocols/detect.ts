@@ -22,6 +22,7 @@ import {
   type TransientError,
 } from './protocol.ts';
 import { redis } from './redis.ts';
+import type { Mask } from './text.ts';
 
 /** To add a protocol, add its file to this list. */
 export const PROTOCOLS: readonly Protocol[] = [postgresql, mysql, redis, http, http2, mongodb, tls];
@@ -30,8 +31,8 @@ const OUTSTANDING_MAX = 50_000;
 const OUTSTANDING_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Creates the decoder of one connection. */
-export function newDecoder(): Decoder {
-  return new DetectingDecoder();
+export function newDecoder(mask?: Mask): Decoder {
+  return new DetectingDecoder(mask);
 }
 
 class DetectingDecoder implements Decoder {
@@ -45,6 +46,11 @@ class DetectingDecoder implements Decoder {
   #replaces = false;
   /** How much of the server's incomplete frame the client already has. */
   #passedBytes = 0;
+  readonly #mask: Mask | undefined;
+
+  constructor(mask?: Mask) {
+    this.#mask = mask;
+  }
 
   get inTransaction(): boolean {
     return this.#session?.inTransaction ?? false;
@@ -148,7 +154,7 @@ class DetectingDecoder implements Decoder {
     const found = candidates.find((each) => each.matches(bytes) === 'yes');
     if (found === undefined && candidates.some((each) => each.matches(bytes) === 'maybe')) return null;
     this.protocol = (found ?? tcp).name;
-    this.#session = (found ?? tcp).open();
+    this.#session = (found ?? tcp).open(this.#mask);
     return this.#session;
   }
 

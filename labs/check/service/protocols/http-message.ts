@@ -4,7 +4,7 @@ import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } f
 import { percentDecoded, readingsOf, utf8OrLatin1 } from './http-readings.ts';
 import { FRAME_BYTES_MAX, type Request, type Role } from './protocol.ts';
 import type { Description } from './sql.ts';
-import { labelOf, ResponseText, withoutValues } from './text.ts';
+import { labelOf, type Mask, ResponseText, withoutValues } from './text.ts';
 
 /** By lower-case name. */
 export type Headers = ReadonlyMap<string, string>;
@@ -35,12 +35,13 @@ export function describeHttp(
   target: string,
   headers: Headers,
   body: Buffer,
+  mask?: Mask,
 ): Description & Pick<Request, 'readings' | 'idempotencyKey'> {
   const path = percentDecoded(target.replace(/^\w+:\/\/[^/]*/, '').replace(/[?#;].*/, ''));
   const shown = path.slice(0, 1000).replace(TOKEN_SEGMENT, '***');
   return {
     ...searchable(`${method} ${target} ${bodyText(body, headers)}`, headers),
-    label: labelOf(`${method} ${shown}`),
+    label: labelOf(`${method} ${shown}`, mask),
     shape: `${method} ${withoutValues(shown)}`,
     role: ROLES[method] ?? 'unknown',
     targets: [shown],

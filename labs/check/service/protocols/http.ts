@@ -5,7 +5,7 @@
 import { HTTP_ERRORS } from './http-errors.ts';
 import { describeHttp, type Headers, headersOf, responseText } from './http-message.ts';
 import { checkedSize, type Protocol, type Request, type Response, type Session, sessionRequest } from './protocol.ts';
-import { RESPONSE_CHARACTERS_MAX } from './text.ts';
+import { type Mask, RESPONSE_CHARACTERS_MAX } from './text.ts';
 
 const HEAD_BYTES_MAX = 64 * 1024;
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
@@ -38,7 +38,7 @@ export const http: Protocol = {
     if (starts.some((each) => start.startsWith(each))) return 'yes';
     return starts.some((each) => each.startsWith(start)) ? 'maybe' : 'no';
   },
-  open: () => new HttpSession(),
+  open: (mask) => new HttpSession(mask),
 };
 
 /** Replaces the Host header, for a server that routes by it. Bytes that do not start with a head stay as they are. */
@@ -58,6 +58,11 @@ class HttpSession implements Session {
   /** A head with `Expect` whose body has not arrived. */
   #announced: Head | null = null;
   #download: Download | null = null;
+  readonly #mask: Mask | undefined;
+
+  constructor(mask?: Mask) {
+    this.#mask = mask;
+  }
 
   readRequest(input: Buffer): Request | null {
     const head = this.#announced ?? readHead(input, REQUEST_LINE);
@@ -72,7 +77,7 @@ class HttpSession implements Session {
     }
     const body = readBody(input, this.#announced === null ? head.size : 0, head);
     if (body === null) return null;
-    const description = describeHttp(method, target, head.headers, body.content);
+    const description = describeHttp(method, target, head.headers, body.content, this.#mask);
     const request = { ...description, bytes: input.subarray(0, body.end), expectsResponse: true };
     if (this.#announced === null) this.#exchanges.push({ method, requests: [request] });
     else this.#exchanges.at(-1)!.requests.push(request);

@@ -17,7 +17,7 @@ import {
   type Session,
   sessionRequest,
 } from './protocol.ts';
-import { RESPONSE_CHARACTERS_MAX } from './text.ts';
+import { type Mask, RESPONSE_CHARACTERS_MAX } from './text.ts';
 
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const HEADER_BYTES = 9;
@@ -49,7 +49,7 @@ export const http2: Protocol = {
   name: 'http2',
   speaksFirst: 'client',
   matches: (bytes) => matchPrefix(bytes, PREFACE),
-  open: () => new Http2Session(),
+  open: (mask) => new Http2Session(mask),
 };
 
 class Http2Session implements Session {
@@ -60,6 +60,11 @@ class Http2Session implements Session {
   readonly #responseHeaders = headerDecoder();
   /** Streams that the client has reset. The server does not respond to them. */
   readonly #cancelled: Stream[] = [];
+  readonly #mask: Mask | undefined;
+
+  constructor(mask?: Mask) {
+    this.#mask = mask;
+  }
 
   readRequest(input: Buffer): Request | null {
     if (!this.#hasPreface) {
@@ -77,7 +82,7 @@ class Http2Session implements Session {
     }
     if (stream === undefined || frame.type > TYPE.headers) return control;
     const body = stream.upload.add(frame.type === TYPE.data ? frame.payload : Buffer.alloc(0), frame.endsStream);
-    return body === null ? control : addRequest(stream, body, bytes);
+    return body === null ? control : addRequest(stream, body, bytes, this.#mask);
   }
 
   #open({ streamId, payload }: Frame): Stream {
@@ -118,10 +123,10 @@ class Http2Session implements Session {
   }
 }
 
-function addRequest({ headers, requests }: Stream, body: Buffer, bytes: Buffer): Request {
+function addRequest({ headers, requests }: Stream, body: Buffer, bytes: Buffer, mask?: Mask): Request {
   // An id in the metadata of a gRPC stream counts once.
   const own = requests.length === 0 ? headers : new Map();
-  const description = describeHttp(headers.get(':method') ?? '', headers.get(':path') ?? '', own, body);
+  const description = describeHttp(headers.get(':method') ?? '', headers.get(':path') ?? '', own, body, mask);
   requests.push({ ...description, bytes, expectsResponse: true });
   return requests.at(-1)!;
 }

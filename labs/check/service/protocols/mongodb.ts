@@ -16,7 +16,7 @@ import {
   sessionRequest,
   type TransientError,
 } from './protocol.ts';
-import { countOf, labelOf, ResponseText, textOfBytes } from './text.ts';
+import { countOf, labelOf, type Mask, ResponseText, textOfBytes } from './text.ts';
 
 const HEADER_BYTES = 16;
 const OP = { reply: 1, query: 2004, message: 2013 } as const;
@@ -42,13 +42,18 @@ export const mongodb: Protocol = {
     const opCode = bytes.readInt32LE(12);
     return bytes.readInt32LE(8) === 0 && (opCode === OP.query || opCode === OP.message) ? 'yes' : 'no';
   },
-  open: () => new MongoSession(),
+  open: (mask) => new MongoSession(mask),
 };
 
 class MongoSession implements Session {
   inTransaction = false;
   readonly #errors = new WeakMap<Request, MongoError>();
   readonly #requests = new Map<number, { readonly request: Request; readonly isTransactional: boolean }>();
+  readonly #mask: Mask | undefined;
+
+  constructor(mask?: Mask) {
+    this.#mask = mask;
+  }
 
   readRequest(input: Buffer): Request | null {
     const bytes = messageAt(input);
@@ -56,7 +61,12 @@ class MongoSession implements Session {
     const isMessage = bytes.readInt32LE(12) === OP.message;
     if (!isMessage && bytes.readInt32LE(12) !== OP.query) throw new Error('Unknown operation');
     const command = isMessage ? readSections(bytes) : { hello: 1 };
-    const request = requestOf(bytes, command, !isMessage || (bytes.readUInt32LE(HEADER_BYTES) & FLAG.moreToCome) === 0);
+    const request = requestOf(
+      bytes,
+      command,
+      !isMessage || (bytes.readUInt32LE(HEADER_BYTES) & FLAG.moreToCome) === 0,
+      this.#mask,
+    );
     const isTransactional = 'autocommit' in command && request.role !== 'commit' && request.role !== 'rollback';
     if (request.expectsResponse) this.#requests.set(bytes.readInt32LE(4), { request, isTransactional });
     return request;
@@ -95,22 +105,22 @@ class MongoSession implements Session {
     const reply = bytes.readInt32LE(12) === OP.reply ? { ok: 1 } : readSections(bytes);
     this.#requests.delete(bytes.readInt32LE(8));
     this.inTransaction = exchange.isTransactional;
-    respond({ request: exchange.request, ...resultOf(reply) });
+    respond({ request: exchange.request, ...resultOf(reply, this.#mask) });
     return bytes.length;
   }
 }
 
-function requestOf(bytes: Buffer, command: Document, expectsResponse: boolean): Request {
+function requestOf(bytes: Buffer, command: Document, expectsResponse: boolean, mask?: Mask): Request {
   const name = Object.keys(command)[0] ?? '';
   let role = ROLES.find(([pattern]) => pattern.test(name))?.[1] ?? 'unknown';
-  if (role === 'session') return sessionRequest(bytes, labelOf(name), expectsResponse);
+  if (role === 'session') return sessionRequest(bytes, labelOf(name, mask), expectsResponse);
   const values = ARGUMENTS.filter((field) => field !== name && field in command).map((field) => json(command[field]));
   if (name === 'aggregate' && /"\$(out|merge)":/.test(values.join())) role = 'write';
   if (command.remove === true) role = 'delete';
   const collection: unknown = name === 'getMore' ? command.collection : command[name];
   const targets = typeof collection === 'string' ? [collection] : [];
   const shape = [name, ...targets].join(' ');
-  const label = labelOf([shape, ...values].join(' '));
+  const label = labelOf([shape, ...values].join(' '), mask);
   const accesses = accessesOf(name, command, role);
   return {
     bytes,
@@ -150,9 +160,9 @@ function accessesOf(verb: string, command: Document, role: Role): Access[] {
   });
 }
 
-function resultOf(reply: Document): Omit<Response, 'request'> {
+function resultOf(reply: Document, mask?: Mask): Omit<Response, 'request'> {
   const error = Number(reply.ok) === 1 ? (reply.writeErrors?.[0] ?? reply.writeConcernError) : reply;
-  if (error) return { text: '', outcome: labelOf(`ERROR ${error.code} ${error.errmsg}`), isError: true };
+  if (error) return { text: '', outcome: labelOf(`ERROR ${error.code} ${error.errmsg}`, mask), isError: true };
   const documents = reply.cursor?.firstBatch ?? reply.cursor?.nextBatch ?? (reply.value ? [reply.value] : []);
   const values = new ResponseText();
   for (const document of documents) if (!values.isFull) values.add(json(document));

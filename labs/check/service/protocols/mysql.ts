@@ -16,7 +16,7 @@ import {
   type TransientError,
 } from './protocol.ts';
 import { type Description, describe, describePrepared, parseStatement, type Value } from './sql.ts';
-import { labelOf } from './text.ts';
+import { labelOf, type Mask } from './text.ts';
 
 const HEADER_BYTES = 4;
 const PROTOCOL_VERSION = 10;
@@ -63,7 +63,7 @@ export const mysql: Protocol = {
     if (bytes.length <= HEADER_BYTES) return bytes.subarray(2).every((byte) => byte === 0) ? 'maybe' : 'no';
     return bytes.readUInt16LE(2) === 0 && bytes[HEADER_BYTES] === PROTOCOL_VERSION ? 'yes' : 'no';
   },
-  open: () => new MysqlSession(),
+  open: (mask) => new MysqlSession(mask),
 };
 
 class MysqlSession implements Session {
@@ -78,6 +78,11 @@ class MysqlSession implements Session {
   readonly #commands = new WeakMap<Request, Command>();
   readonly #prepared = new Map<number, Prepared>();
   readonly #exchanges: { readonly request: Request; readonly reader: ResponseReader }[] = [];
+  readonly #mask: Mask | undefined;
+
+  constructor(mask?: Mask) {
+    this.#mask = mask;
+  }
 
   readRequest(input: Buffer): Request | null {
     const bytes = packetAt(input);
@@ -100,14 +105,23 @@ class MysqlSession implements Session {
       case COM.prepare: {
         const prepared = newPrepared(cursor.rest().toString(), this.database);
         this.#prepared.set(LAST_PREPARED, prepared);
-        return this.#expect(request(describePrepared([prepared.statement])), 'prepare', prepared);
+        return this.#expect(request(describePrepared([prepared.statement], this.#mask)), 'prepare', prepared);
       }
       case COM.execute:
       case COM.bulkExecute: {
         const prepared = this.#statementAt(cursor);
         const rows =
           command === COM.execute ? [this.#readExecute(cursor, prepared, parts)] : readBulk(cursor, prepared);
-        return this.#expect(request(describe(rows.map((values) => [prepared.statement, values]))), 'result', prepared);
+        return this.#expect(
+          request(
+            describe(
+              rows.map((values) => [prepared.statement, values]),
+              this.#mask,
+            ),
+          ),
+          'result',
+          prepared,
+        );
       }
       case COM.fetch:
         return this.#expect({ ...sessionRequest(bytes, 'FETCH'), role: 'read' }, 'rows', this.#statementAt(cursor));
@@ -183,7 +197,7 @@ class MysqlSession implements Session {
     const statement = parseStatement(queryText(command.sql), 'mysql', this.database);
     this.#usesXa ||= /^xa /i.test(statement.shape);
     this.database = statement.database;
-    const description = describe([[statement, []]]);
+    const description = describe([[statement, []]], this.#mask);
     // Turning autocommit on commits the open transaction.
     const commits = this.inTransaction && /^set (@@)?(session[. ])?autocommit ?= ?(1|on|true)/i.test(description.label);
     return commits ? { ...description, role: 'commit' } : description;
@@ -266,7 +280,7 @@ class MysqlSession implements Session {
       this.#sendsFile = packet[0] === 0xfb && /^load /i.test(request.shape);
       if (request.role === 'session' && reader.prepared?.id !== undefined) this.#register(reader.prepared);
       const hasRowCount = !/begin|commit|rollback|session/.test(request.role) || !reader.outcome.startsWith('OK');
-      const outcome = hasRowCount ? labelOf(reader.outcome) : 'OK';
+      const outcome = hasRowCount ? labelOf(reader.outcome, this.#mask) : 'OK';
       respond({ request, text: reader.rows.text, outcome, isError: reader.isError });
     }
     return bytes.length;

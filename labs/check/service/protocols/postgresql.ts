@@ -19,7 +19,7 @@ import {
   type TransientError,
 } from './protocol.ts';
 import { describe, describePrepared, parseStatement, type Statement, type Value } from './sql.ts';
-import { countOf, labelOf, ResponseText } from './text.ts';
+import { countOf, labelOf, type Mask, ResponseText } from './text.ts';
 
 const CANCEL_REQUEST = 80877102;
 const SSL_REQUEST = 80877103;
@@ -64,7 +64,7 @@ export const postgresql: Protocol = {
     if (bytes.length < 8) return 'maybe';
     return [3, SSL_REQUEST >>> 16].includes(bytes.readUInt16BE(4)) ? 'yes' : 'no';
   },
-  open: () => new PostgresSession(),
+  open: (mask) => new PostgresSession(mask),
 };
 
 /** SSLRequest or GSSENCRequest. A proxy can respond with `N`, and the client may then continue in cleartext. */
@@ -90,6 +90,11 @@ class PostgresSession implements Session {
   #hasUnsyncedWrite = false;
   /** After an error, the server discards messages until the next Sync. */
   #discardsAfter: string | undefined;
+  readonly #mask: Mask | undefined;
+
+  constructor(mask?: Mask) {
+    this.#mask = mask;
+  }
 
   readRequest(bytes: Buffer): Request | null {
     if (!this.#hasStarted) return this.#readStartup(bytes);
@@ -147,8 +152,8 @@ class PostgresSession implements Session {
     }
     const expectsResponse = last === 'H' ? steps.length > 0 : last !== 'X';
     let request = sessionRequest(bytes, last === 'X' ? 'disconnect' : 'Sync', expectsResponse);
-    if (executions.length > 0) request = { ...request, ...describe(executions) };
-    else if (parsed.length > 0) request = { ...request, ...describePrepared(parsed) };
+    if (executions.length > 0) request = { ...request, ...describe(executions, this.#mask) };
+    else if (parsed.length > 0) request = { ...request, ...describePrepared(parsed, this.#mask) };
     else if (last === 'S' && this.#hasUnsyncedWrite && !this.inTransaction) request = { ...request, role: 'commit' };
     this.#hasUnsyncedWrite = last === 'H' && (this.#hasUnsyncedWrite || /write|delete|unknown/.test(request.role));
     if (!expectsResponse) return request;
@@ -194,7 +199,7 @@ class PostgresSession implements Session {
 
   #copyRequest(bytes: Buffer, type: string, body: Cursor): Request {
     const targets = this.#copy?.statement.targets ?? [];
-    const label = labelOf(`COPY ${targets.join(', ')} (${{ d: 'data', c: 'done' }[type] ?? 'failed'})`);
+    const label = labelOf(`COPY ${targets.join(', ')} (${{ d: 'data', c: 'done' }[type] ?? 'failed'})`, this.#mask);
     const request = { ...sessionRequest(bytes, label, false), targets };
     if (type === 'd') {
       const data = body.rest();
@@ -243,7 +248,7 @@ class PostgresSession implements Session {
 
   readResponse(bytes: Buffer, respond: (response: Response) => void): number {
     const exchange = this.#exchanges[0];
-    const finish = (): void => report(this.#exchanges.shift()!, respond);
+    const finish = (): void => report(this.#exchanges.shift()!, respond, this.#mask);
     if (exchange?.endsWith === 'encryption') {
       if (bytes.toString('latin1', 0, 1) !== 'N') this.continuesAs = 'tls';
       finish();
@@ -268,7 +273,7 @@ class PostgresSession implements Session {
     } else if (exchange !== undefined) {
       const isLast = this.#observe(exchange, type, cursor);
       if (isLast) finish();
-      else if (type === 'G') report({ ...exchange, requests: exchange.requests.splice(0, 1) }, respond);
+      else if (type === 'G') report({ ...exchange, requests: exchange.requests.splice(0, 1) }, respond, this.#mask);
     }
     return size;
   }
@@ -309,8 +314,12 @@ class PostgresSession implements Session {
   }
 }
 
-function report({ requests, rows, outcomes, error, endsWith }: Exchange, respond: (response: Response) => void): void {
-  const outcome = labelOf(error ?? (outcomes.filter((each) => each !== 'BEGIN').join('; ') || 'OK'));
+function report(
+  { requests, rows, outcomes, error, endsWith }: Exchange,
+  respond: (response: Response) => void,
+  mask?: Mask,
+): void {
+  const outcome = labelOf(error ?? (outcomes.filter((each) => each !== 'BEGIN').join('; ') || 'OK'), mask);
   for (const request of requests) {
     // The server responds to the COMMIT of a failed transaction with ROLLBACK.
     const isError = error !== undefined || (request.role === 'commit' && outcomes.at(-1) === 'ROLLBACK');

@@ -1,5 +1,7 @@
 /** What a dependency protocol implements, and what the proxy gets from it. Decoders are pure: no sockets, no timers. */
 
+import type { Mask } from './text.ts';
+
 export type ProtocolName = 'postgresql' | 'mysql' | 'redis' | 'http' | 'http2' | 'mongodb' | 'tls' | 'tcp';
 
 /**
@@ -154,7 +156,8 @@ export interface Protocol {
   /** The first that applies to a request is used for a call that keeps failing. */
   readonly errors?: readonly ListedError[];
   matches(firstBytes: Buffer): Match;
-  open(): Session;
+  /** @param mask For labels and outcomes. Default: it hides only what stands as a password. */
+  open(mask?: Mask): Session;
 }
 
 /** A larger request, or a larger frame of a response, makes the connection opaque. */

@@ -13,7 +13,7 @@ import {
   type TransientError,
 } from './protocol.ts';
 import { type Failure, failuresOf, REDIS_ERRORS } from './redis-errors.ts';
-import { countOf, labelOf, ResponseText, textOfBytes, withoutValues } from './text.ts';
+import { countOf, labelOf, type Mask, ResponseText, textOfBytes, withoutValues } from './text.ts';
 
 const COMMANDS: Partial<Record<Role, string>> = {
   session: 'AUTH HELLO CLIENT PING ECHO INFO SELECT QUIT RESET COMMAND CONFIG ACL CLUSTER SCRIPT TIME READONLY UNWATCH',
@@ -64,7 +64,7 @@ export const redis: Protocol = {
     if (/^\*\d+\r\n\$/.test(start)) return 'yes';
     return /^\*(\d{1,8}(\r\n?)?)?$/.test(start) ? 'maybe' : 'no';
   },
-  open: () => new RedisSession(),
+  open: (mask) => new RedisSession(mask),
 };
 
 class RedisSession implements Session {
@@ -76,13 +76,18 @@ class RedisSession implements Session {
   #queued: Request[] = [];
   readonly #transactions = new WeakMap<Request, readonly Request[]>();
   readonly #failures = new WeakMap<Request, Failure>();
+  readonly #mask: Mask | undefined;
+
+  constructor(mask?: Mask) {
+    this.#mask = mask;
+  }
 
   readRequest(input: Buffer): Request | null {
     if (input.toString('latin1', 0, 1) !== '*') throw new Error('Inline commands are not decoded');
     const frame = readFrame(input);
     if (frame === null) return null;
     const [first, ...args] = frame.leaves.map(textOfBytes);
-    const request = requestOf(input.subarray(0, frame.size), first!.toUpperCase(), args);
+    const request = requestOf(input.subarray(0, frame.size), first!.toUpperCase(), args, this.#mask);
     if (/^(SELECT|RESET)$/.test(request.shape)) this.database = args[0] ?? '0';
     if (UNPAIRED.test(`${first} ${args[0]}`)) this.continuesAs = 'tcp';
     if (this.inTransaction) {
@@ -119,13 +124,18 @@ class RedisSession implements Session {
     if (request !== undefined) {
       const values = new ResponseText();
       if (request.role !== 'session') for (const leaf of frame.leaves) values.add(textOfBytes(leaf));
-      respond({ request, text: values.text, outcome: outcomeOf(frame, request), isError: frame.error !== undefined });
+      respond({
+        request,
+        text: values.text,
+        outcome: outcomeOf(frame, request, this.#mask),
+        isError: frame.error !== undefined,
+      });
     }
     return frame.size;
   }
 }
 
-function requestOf(bytes: Buffer, command: string, args: readonly string[]): Request {
+function requestOf(bytes: Buffer, command: string, args: readonly string[], mask?: Mask): Request {
   const role = ROLES.get(command) ?? 'unknown';
   if (command === 'SCRIPT') return { ...sessionRequest(bytes, command), accesses: accessesInScript(args[1]) };
   if (role === 'session') return sessionRequest(bytes, command);
@@ -136,7 +146,7 @@ function requestOf(bytes: Buffer, command: string, args: readonly string[]): Req
   return {
     bytes,
     text: [command, ...args].join('\n'),
-    label: labelOf([command, ...(command === 'MIGRATE' ? [] : masked)].join(' ')),
+    label: labelOf([command, ...(command === 'MIGRATE' ? [] : masked)].join(' '), mask),
     shape: [command, ...new Set(targets.map(withoutValues))].join(' '),
     role,
     targets,
@@ -182,12 +192,12 @@ function keysOf(command: string, args: readonly string[]): readonly string[] {
   return streams.slice(0, streams.length / 2);
 }
 
-function outcomeOf({ type, count, leaves, error }: Frame, request: Request): string {
-  if (error !== undefined) return labelOf(error.toString());
+function outcomeOf({ type, count, leaves, error }: Frame, request: Request, mask?: Mask): string {
+  if (error !== undefined) return labelOf(error.toString(), mask);
   if (count === -1) return 'nil';
   if (request.role === 'session' && type !== '+') return 'OK';
   if ('*~%'.includes(type)) return countOf(count, 'element');
-  return type === '$' && request.label.split(' ').some(isSecretName) ? MASK : labelOf(textOfBytes(leaves[0]!));
+  return type === '$' && request.label.split(' ').some(isSecretName) ? MASK : labelOf(textOfBytes(leaves[0]!), mask);
 }
 
 /** Reads nested values in a loop, by counting how many are still due. Returns null if the frame is incomplete. */

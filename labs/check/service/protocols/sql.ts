@@ -5,7 +5,7 @@
  */
 import { mentionsSecret } from './masking.ts';
 import { type Access, type Request, type Role, strongest } from './protocol.ts';
-import { LABEL_CHARACTERS_MAX, labelOf } from './text.ts';
+import { LABEL_CHARACTERS_MAX, labelOf, type Mask } from './text.ts';
 
 export type Dialect = 'postgresql' | 'mysql';
 
@@ -205,12 +205,12 @@ function shapeOf(bare: string): string {
 }
 
 /** The statements that one request executes, each with its parameters. */
-export function describe(executions: readonly (readonly [Statement, readonly Value[]])[]): Description {
+export function describe(executions: readonly (readonly [Statement, readonly Value[]])[], mask?: Mask): Description {
   const role = strongest(executions.map(([statement]) => statement.role));
   const labels = executions.slice(0, 8).map(([statement, values]) => withValues(statement, values));
   return {
     text: executions.flatMap(([{ sql }, values]) => [sql, ...values.map((value) => value?.text ?? '')]).join('\n'),
-    label: labelOf(shorten(labels.join('; '))),
+    label: labelOf(shorten(labels.join('; ')), mask),
     shape: [...new Set(executions.map(([{ shape }]) => shape))].join('; '),
     role,
     targets: [...new Set(executions.flatMap(([statement]) => statement.targets))],
@@ -219,9 +219,9 @@ export function describe(executions: readonly (readonly [Statement, readonly Val
 }
 
 /** A request that prepares statements and executes none. */
-export function describePrepared(statements: readonly Statement[]): Description {
+export function describePrepared(statements: readonly Statement[], mask?: Mask): Description {
   const shape = `PREPARE ${statements.map((each) => each.shape).join('; ')}`;
-  return { text: '', label: labelOf(shape), shape, role: 'session', targets: [] };
+  return { text: '', label: labelOf(shape, mask), shape, role: 'session', targets: [] };
 }
 
 /** A statement that names a secret shows no values, because any of them may be that secret. */

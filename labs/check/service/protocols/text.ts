@@ -24,8 +24,12 @@ export function textOfBytes(bytes: Buffer): string {
   return bytes.length === UUID_BYTES && !isPrintable(bytes) ? uuidOf(bytes) : bytes.toString();
 }
 
-export function labelOf(text: string): string {
-  const line = maskSecrets(text.slice(0, MASKED_CHARACTERS_MAX))
+/** Hides the secrets in a text. The proxy gives its decoders that of the check. */
+export type Mask = (text: string) => string;
+
+/** One short line. It is masked before it is cut. */
+export function labelOf(text: string, mask: Mask = maskSecrets): string {
+  const line = mask(text.slice(0, MASKED_CHARACTERS_MAX))
     .replace(/[\s\p{C}\uFFFD]+/gu, ' ')
     .trim();
   if (line.length <= LABEL_CHARACTERS_MAX) return line;

@@ -1,4 +1,4 @@
-/** Builds the result from a finished search. All text that came from the service or from an address is masked here. */
+/** Builds the result from a finished search. It is masked as a whole. */
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { hasFaults } from '../accept.ts';
@@ -34,10 +34,9 @@ export function resultOf(
 ): ServiceResult {
   const { rig, feed, profile, faults, interruption, examiner } = search;
   const { settings } = rig;
-  const mask = (text: string): string => rig.mask(text);
   const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
   const excused = [...examiner.excused.values()];
-  const isNew = (subject: Subject): boolean => !isAccepted(subject, settings.accept);
+  const isNew = (subject: Subject): boolean => !isAccepted(subject, rig.accept);
   const violationOf = ({ run, sighting, reproduced, attempts }: Confirmed): Violation => {
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
     const findings = [
@@ -49,14 +48,14 @@ export function resultOf(
       faults: [...new Set(own.map(({ under }) => under))],
     }));
     return {
-      ...explained(sighting, client?.name, mask, settings),
+      ...explained(sighting, client?.name, settings),
       effects: [...new Set(findings.flatMap(({ effect }) => effect ?? []))],
       ...(hasFaults(sighting.kind) && { seenUnder }),
       reproduced,
       attempts,
       replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
       messages: Math.min(run.size, run.batch.length),
-      ...(isFaultless && { log: (run.output ?? []).map((line) => cutLogLine(mask(line))) }),
+      ...(isFaultless && { log: (run.output ?? []).map(cutLogLine) }),
     };
   };
   const confirmed = [...search.found.values()].sort(
@@ -79,7 +78,7 @@ export function resultOf(
     })),
   ].map(({ name, perMessage, lenient }) => ({
     name,
-    perMessage: mask(perMessage),
+    perMessage,
     guarantee: guaranteeOf(name, settings, lenient),
   }));
   const { tried, total } = coverageOf(faults);
@@ -105,11 +104,11 @@ export function resultOf(
   const failsOnWarning = settings.strict === true && profile.warnings.some(isNew);
   const warnings = [...profile.warnings, ...warned];
   const deadLetters = feed.sent.filter(({ deadLetter }) => deadLetter !== undefined);
-  return {
+  return rig.masked<ServiceResult>({
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
     violations,
-    warnings: warnings.filter(isNew).map((each) => ({ ...each, text: mask(each.text) })),
+    warnings: warnings.filter(isNew),
     accepted: acceptResultsOf(search, [...excused, ...warnings]),
     profile: settings.isQuick ? 'quick' : 'default',
     ...(settings.part && { shard: `${settings.part.index}/${settings.part.count}` }),
@@ -121,11 +120,8 @@ export function resultOf(
       effects,
       [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
       [...examiner.deviations.values()],
-    ).map((each) => ({
-      ...each,
-      observed: mask(each.observed),
-    })),
-    unjudged: rig.accounts.rows.map((each) => ({ ...each, name: mask(each.name) })),
+    ),
+    unjudged: rig.accounts.rows,
     retries: [...search.policies.values()],
     faults: { tried, total },
     limits: {
@@ -137,20 +133,15 @@ export function resultOf(
     seconds: secondsOf(totalMs),
     service: settings.service,
     commands: settings.services.map(({ command }) =>
-      mask(typeof command === 'string' ? command : command.map(shellWord).join(' ')),
+      typeof command === 'string' ? command : command.map(shellWord).join(' '),
     ),
-    discovered: [
-      ...discovered,
-      ...(rig.rabbitmq?.notes ?? []),
-      ...rig.deadLetters.guesses,
-      ...timerHintOf(profile),
-    ].map(mask),
+    discovered: [...discovered, ...(rig.rabbitmq?.notes ?? []), ...rig.deadLetters.guesses, ...timerHintOf(profile)],
     expect: settings.expect,
     ordered: settings.ordered ?? false,
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
     client: client?.title ?? null,
     ...(rig.rabbitmq && { broker: rig.rabbitmq.title }),
-    reason: violations.length > 0 || interruption === null ? null : mask(interruption),
+    reason: violations.length > 0 || interruption === null ? null : interruption,
     ...(violations.length === 0 && reasonIdOf(search)),
     ...(search.hasTimedOut && { hasTimedOut: true }),
     runs: faults.map(({ fault, outcome, reason, ms }) => ({
@@ -158,22 +149,22 @@ export function resultOf(
       kind: fault.kind,
       description: descriptionOf(fault, rig.conversation.broker),
       outcome,
-      ...(reason !== undefined && outcome === 'untried' && { reason: mask(reason), reasonId: obstacleOf(reason) }),
+      ...(reason !== undefined && outcome === 'untried' && { reason, reasonId: obstacleOf(reason) }),
       seconds: secondsOf(ms),
     })),
     points: Object.fromEntries(
       profile.points.flatMap(({ point, label, protocol, service }) =>
-        isToBroker({ protocol }) || label === '' ? [] : [[service ? `${service}/${point}` : point, mask(label)]],
+        isToBroker({ protocol }) || label === '' ? [] : [[service ? `${service}/${point}` : point, label]],
       ),
     ),
-    outOfReach: [...search.outOfReach, ...smallBacklog, ...new Set(excused.flatMap(maskedLossOf))].map(mask),
+    outOfReach: [...search.outOfReach, ...smallBacklog, ...new Set(excused.flatMap(maskedLossOf))],
     time: {
       ...{ startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
       ...(rig.rabbitmq?.serverMs && { server: secondsOf(rig.rabbitmq.serverMs) }),
     },
     starts: rig.starts,
     exits: rig.exits,
-  };
+  });
 }
 
 function reasonIdOf({ hasTimedOut, interruption, faults }: FaultSearch): Pick<ServiceResult, 'reasonId'> {
@@ -186,7 +177,7 @@ function obstacleOf(reason: string): Obstacle | undefined {
 }
 
 function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, seen: readonly Subject[]): AcceptResult[] {
-  const { accept = [], replay, faults } = rig.settings;
+  const { replay, faults } = rig.settings;
   const hasAllFaults =
     leftOut.length === 0 && replay === undefined && faults.selected.length === kindsOn(rig.conversation.broker).length;
   const isComplete = hasAllFaults && found.size === 0 && interruption === null;
@@ -196,11 +187,10 @@ function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, see
     if (entry.effect !== undefined && effects.length > 0 && !effects.includes(entry.effect)) return 'no-such-effect';
     return isComplete ? 'gone' : 'not-seen';
   };
-  return accept.map((entry) => {
+  return rig.accept.map((entry) => {
     const seenUnder = [...new Set(seen.flatMap((each) => (covers(entry, each) && each.under) || []))];
     return {
       ...entry,
-      reason: rig.mask(entry.reason),
       status: statusOf(entry),
       ...(hasFaults(entry.kind) && { seenUnder }),
     };

@@ -14,12 +14,7 @@ const DENIED_FALLBACK =
 
 export type Explained = Omit<Violation, 'reproduced' | 'attempts' | 'replay' | 'messages'>;
 
-export function explained(
-  sighting: Sighting,
-  client: string | undefined,
-  mask = (text: string): string => text,
-  telling: Telling = {},
-): Explained {
+export function explained(sighting: Sighting, client: string | undefined, telling: Telling = {}): Explained {
   const diagnosis = diagnosisOf(sighting, client);
   const fault = scenarioOf(sighting.history).fault.name;
   const warning = fault === 'none' && diagnosis.causeId === 'offset-reset' ? 'offset-reset' : toleratedAs(sighting);
@@ -29,16 +24,12 @@ export function explained(
     ...(sighting.ids.length > IDS_MAX && { idCount: sighting.ids.length }),
     ...(isAmbiguous(sighting) && { isAmbiguous: true }),
     fault,
-    story: storyOf(sighting, undefined, telling).map((line) => ({
-      ...line,
-      text: mask(line.text),
-      label: mask(line.label),
-    })),
+    story: storyOf(sighting, undefined, telling),
     effect: sighting.finding.effect,
     effects: sighting.findings.flatMap(({ effect }) => effect ?? []),
     ...(warning && { warning }),
     ...diagnosis,
-    log: logOf(sighting).map((line) => cutLogLine(mask(line))),
+    log: logOf(sighting).map(cutLogLine),
   };
 }
 

@@ -18,6 +18,7 @@ import { isErrorLine, shortLogLine } from '../log-line.ts';
 import type { Fact } from '../phrases/faults.en.ts';
 import { englishOf } from '../phrases/phrases.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
+import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { Wire } from '../stores/wire.ts';
 import { Excuses } from './excuses.ts';
 import { EVENTS_MAX, makeRoom } from './history-bound.ts';
@@ -133,6 +134,21 @@ export class Conversation {
   intercept: Interceptor = () => 'pass';
   /** Turns a record's key or value into text in which ids can be found. */
   decode: (bytes: Buffer) => string = String;
+  /** Knows the secrets of the check. */
+  masker = new Masker();
+  /** Text from the service, a command or a server passes through here before it is cut, escaped or kept for display. */
+  readonly mask = (text: string): string => this.masker.text(text, this.vocabulary);
+  readonly vocabulary: Vocabulary = {
+    idsIn: (text) => this.messages.find(text),
+    names: () => {
+      const { requestedTopics, producedTopics, groups, protocols } = this.traits;
+      // A Redis key can have any value in it.
+      const tables = this.wire.targets.flatMap(({ dependency, name }) =>
+        protocols.get(dependency) === 'redis' ? [] : name,
+      );
+      return [...requestedTopics, ...producedTopics, ...groups, ...tables];
+    },
+  };
   /** Called for each HTTP request that a dependency has accepted. */
   onHttpCall: (channel: string, shape: string, text: string, key?: string) => void = () => {};
   /** Called for each message in a Produce request that goes to the broker. */
@@ -226,10 +242,13 @@ export class Conversation {
     this.note(process, { ...about, type: 'fault', label, ...told });
   }
 
-  /** Keeps the first lines after a fault, and the errors before it. */
-  noteLog(process: string, line: string): void {
+  /**
+   * Keeps the first lines after a fault, and the errors before it.
+   * @param line Its level is read before it is masked, because a mask can break its JSON.
+   */
+  noteLog(process: string, line: string, masked = this.mask(line)): void {
     // A copy, because a slice would keep the whole chunk of output alive.
-    const copy = (): string => Buffer.from(shortLogLine(line, LOG_CHARACTERS_MAX)).toString();
+    const copy = (): string => Buffer.from(shortLogLine(masked, LOG_CHARACTERS_MAX)).toString();
     if (this.#hasFault) {
       // Half of the lines are reserved for errors, which may follow any amount of other output.
       const hasRoom = this.#logLines < LOG_LINES_MAX || (this.#logLines < 2 * LOG_LINES_MAX && isErrorLine(line));

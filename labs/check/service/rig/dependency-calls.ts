@@ -103,7 +103,9 @@ export class DependencyCalls {
     const role = ROLES.findLast((each) => all.some((request) => request.role === each))!;
     const isLabeled =
       this.#isOpaque && (this.requested.length > 0 || conversation.traits.readableDependencies.has(name));
-    const joined = isLabeled ? requestLabel(text) : requests.flatMap(({ label }) => label || []).join('; ');
+    const joined = isLabeled
+      ? requestLabel(text, conversation.mask)
+      : requests.flatMap(({ label }) => label || []).join('; ');
     const label = joined.length > LABEL_CHARACTERS_MAX ? `${joined.slice(0, LABEL_CHARACTERS_MAX - 1)}…` : joined;
     const points = this.#pointsOf(role);
     const isFollowing = this.requested.length === 0;

@@ -104,7 +104,7 @@ export class DependencyProxy {
 class ProxiedConnection {
   readonly #route: Route;
   readonly #client: Socket;
-  readonly #decoder = newDecoder();
+  readonly #decoder = newDecoder((text) => this.#route.conversation.mask(text));
   readonly #calls: DependencyCalls;
   #server!: Socket;
   #queued: Request[] = [];

@@ -5,7 +5,7 @@ import { CLOCK } from '../clock.ts';
 import { CALL_MS_MAX } from '../timing.ts';
 import type { Cluster } from './cluster.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
-import type { CommandResult } from './processes.ts';
+import { type CommandResult, lastOutputOf } from './processes.ts';
 
 export { CollectedEffects, type Effect, type EffectSource } from './effect-source.ts';
 export { httpEffects } from './http-stub.ts';
@@ -13,20 +13,24 @@ export { httpEffects } from './http-stub.ts';
 const READ_COMMITTED = 1;
 const LATEST_TIMESTAMP = -1;
 
-export function commandEffects(run: () => Promise<CommandResult>): EffectSource {
+export function commandEffects(
+  run: () => Promise<CommandResult>,
+  mask: (text: string) => string = String,
+): EffectSource {
   return {
     flag: '--effects',
     name: 'effects',
     unit: 'line',
     read: async () => {
-      const { exitCode, stdout, stderr, isTruncated } = await run();
+      const result = await run();
+      const { exitCode, stdout, stderr, isTruncated } = result;
       // A line that was cut off would look like a loss.
       if (isTruncated) throw new Error('printed more than 64 MB');
       // grep exits with 1 if it finds nothing.
       if (exitCode === 0 || (exitCode === 1 && stderr.trim() === ''))
         return stdout.split('\n').map((text) => ({ text }));
       const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
-      throw new Error(`${how}: ${(stderr || stdout).trim().slice(-500)}`);
+      throw new Error(`${how}: ${lastOutputOf(result, mask)}`);
     },
   };
 }

@@ -1,5 +1,9 @@
 /** Finds ids in text. The cost depends on the number of forms that the ids have, not on the number of ids. */
 
+import { literal } from '../words.ts';
+
+export { literal };
+
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** Stores also keep a UUID in upper case, or without its dashes. */
 const ANY_UUID = String.raw`[\da-fA-F]{8}(?:-[\da-fA-F]{4}){3}-[\da-fA-F]{12}|(?<![\da-fA-F])[\da-fA-F]{32}(?![\da-fA-F])`;
@@ -50,10 +54,6 @@ export class IdPattern {
 export function similarId(id: string, number: number): string {
   if (UUID.test(id)) return id.slice(0, -12) + String(number).padStart(12, '0');
   return /\d$/.test(id) || id === '' ? id.replace(/\d*$/, String(number)) : `${id}-${number}`;
-}
-
-export function literal(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
 
 function bare(uuid: string): string {

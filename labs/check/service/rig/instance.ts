@@ -14,7 +14,7 @@ export class Instance {
   readonly service: string;
   readonly clock: Clock;
   readonly startedAtMs: number;
-  /** The last lines of stdout and stderr. */
+  /** The last lines of stdout and stderr, masked. */
   readonly output: string[] = [];
   readonly transactionalIds = new Set<string>();
   readonly members = new Map<string, Member>();

@@ -168,9 +168,10 @@ function watch(instance: Instance, around: Surroundings): Promise<void> {
   const onLine = (line: string): void => {
     if (line === `Picked up JAVA_TOOL_OPTIONS: ${QUICK_JVM_START}`) return;
     const plain = stripVTControlCharacters(line);
-    if (output.push(plain) > OUTPUT_LINES_KEPT) output.shift();
+    const masked = around.conversation.mask(plain);
+    if (output.push(masked) > OUTPUT_LINES_KEPT) output.shift();
     instance.signAtMs = instance.clock.now();
-    around.conversation.noteLog(name, plain);
+    around.conversation.noteLog(name, plain, masked);
     around.onOutput(line);
   };
   for (const stream of [child.stdout, child.stderr]) if (stream) readLines(stream, onLine);

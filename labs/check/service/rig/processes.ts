@@ -10,6 +10,7 @@ import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 /** Each line of its input lists the current groups. */
 const WATCHDOG = 'while read -r line; do groups=$line; done; for each in $groups; do kill -s KILL -- "-$each"; done';
 const OUTPUT_CHARACTERS_MAX = 64 * 1024 * 1024;
+const SHOWN_CHARACTERS_MAX = 500;
 
 export interface CommandResult {
   /** Null if the command was killed at the time limit or could not start. */
@@ -18,6 +19,12 @@ export interface CommandResult {
   readonly stderr: string;
   /** The end of `stdout` may be missing. */
   readonly isTruncated?: boolean;
+}
+
+/** The end of what a failed command printed. */
+export function lastOutputOf({ stdout, stderr }: CommandResult, mask: (text: string) => string): string {
+  // Masking sees more than is shown, so that it finds a secret that crosses the cut.
+  return mask((stderr || stdout).trim().slice(-20 * SHOWN_CHARACTERS_MAX)).slice(-SHOWN_CHARACTERS_MAX);
 }
 
 export class Processes {

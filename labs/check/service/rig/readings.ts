@@ -60,7 +60,7 @@ export function appliedOf(message: Message, source: EffectSource, reading: Readi
   const times = effects.length / (source.countPerMessage ?? 1);
   if (source.finalText !== undefined && times === 1) {
     const text = finalTextOf(effects, rig);
-    return { times: Number(text === source.finalText), actual: text.slice(0, TEXT_CHARACTERS_MAX) };
+    return { times: Number(text === source.finalText), actual: rig.mask(text).slice(0, TEXT_CHARACTERS_MAX) };
   }
   // A caller has no key, so the record's key orders its messages.
   const lane = `${rig.conversation.ledger.inputs.size === 0 ? (first.key ?? '') : ''} ${first.partition}`;

@@ -12,14 +12,14 @@ export function isHttp(request: string): boolean {
 }
 
 /** Empty for a binary request, such as the execution of a prepared statement. Headers and query strings are left out. */
-export function requestLabel(request: string): string {
+export function requestLabel(request: string, mask: (text: string) => string = String): string {
   const start = request.slice(0, 2000);
   const label =
     HTTP_REQUEST.exec(start)?.[1] ??
     (REDIS_COMMAND.test(start) ? start.replace(/\r\n\*\d+\r\n/g, '; ').replace(/[*$]\d+\r\n/g, '') : undefined) ??
     start.match(SQL)?.join('; ') ??
     '';
-  const line = label
+  const line = mask(label)
     .replace(/[^ -~]+| {2,}/g, ' ')
     .replace(/ +/g, ' ')
     .trim();

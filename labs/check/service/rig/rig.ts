@@ -13,8 +13,10 @@ import { KAFKA, RABBITMQ } from '../broker-terms.ts';
 import { CLOCK, type Clock, withoutStarvation } from '../clock.ts';
 import { dependencyProblem } from '../discovery/brokers/sentences.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
-import { maskSecrets } from '../protocols/masking.ts';
+import type { AcceptEntry } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
+import { type Masks, masked } from '../secrets/data.ts';
+import { maskerOf } from '../secrets/sources.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts } from './accounts.ts';
@@ -35,10 +37,9 @@ import type { Instance } from './instance.ts';
 import { createTopics, kafkaBroker } from './kafka.ts';
 import { HTTP_CHANNEL, launch, type Surroundings } from './launch.ts';
 import { Messages } from './messages.ts';
-import { type CommandResult, Processes } from './processes.ts';
+import { type CommandResult, lastOutputOf, Processes } from './processes.ts';
 import type { RabbitMq } from './rabbitmq.ts';
-import { secretsOf } from './secrets.ts';
-import type { Settings } from './setup.ts';
+import { optionsIn, type Settings } from './setup.ts';
 import { checkReachable, openRelay, relayPort } from './sockets.ts';
 import type { Stores } from './stores.ts';
 import { Totals } from './totals.ts';
@@ -92,7 +93,6 @@ export class Rig implements Surroundings {
   framework: (typeof FRAMEWORKS)[number][0] | undefined;
   readonly #output = new CollectedEffects('--effects-stdout', 'stdout');
   readonly #topics = new Map<string, EffectSource>();
-  readonly #secrets: readonly string[];
   /** Run in reverse order. */
   readonly #closers: (() => unknown)[] = [];
   #cleanup: RegisteredCleanup | undefined;
@@ -117,7 +117,7 @@ export class Rig implements Surroundings {
     this.accounts = new Accounts(settings.ignore);
     this.httpRoutes = new HttpRoutes(messages);
     this.processes = new Processes(settings.cwd);
-    this.#secrets = secretsOf(settings);
+    this.conversation.masker = maskerOf(optionsIn(settings), process.env, settings.configured);
   }
 
   /** @throws CheckSetupError, also if a service could reach a real broker. */
@@ -242,10 +242,11 @@ export class Rig implements Surroundings {
   /** @throws CheckSetupError if the command fails. */
   async prepare(flag: string, step: string | (() => unknown) | undefined, id?: string): Promise<void> {
     if (typeof step !== 'string') return void (await step?.());
-    const { exitCode, stdout, stderr } = await this.runCommand(step, undefined, COMMAND_MS_MAX, id);
+    const result = await this.runCommand(step, undefined, COMMAND_MS_MAX, id);
+    const { exitCode } = result;
     if (exitCode === 0) return;
     const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
-    throw new CheckSetupError(`The ${flag} command ${how}.\n${(stderr || stdout).trim().slice(-500)}`);
+    throw new CheckSetupError(`The ${flag} command ${how}.\n${lastOutputOf(result, this.conversation.mask)}`);
   }
 
   reset(): Promise<void> {
@@ -264,7 +265,25 @@ export class Rig implements Surroundings {
 
   /** Hides passwords in text that is shown to people. */
   mask(text: string): string {
-    return maskSecrets(text, this.#secrets);
+    return this.conversation.mask(text);
+  }
+
+  /** Hides the secrets in a result or a history, whose names and values had to stay as they were until now. */
+  masked<T>(data: T): T {
+    return masked(data, this.masks);
+  }
+
+  get masks(): Masks {
+    return { text: this.conversation.mask, name: (name) => this.conversation.masker.name(name) };
+  }
+
+  /** The entries of `accept`. One may name an effect as the report shows it, with a secret masked. */
+  get accept(): AcceptEntry[] {
+    const names = [...this.sources.map(nameOf), ...this.totals.effects.map(({ name }) => name)];
+    return (this.settings.accept ?? []).map((entry) => {
+      const [name, other] = names.filter((each) => each === entry.effect || this.masks.name(each) === entry.effect);
+      return name === undefined || other !== undefined ? entry : { ...entry, effect: name };
+    });
   }
 
   /** What is in a destination. For a topic, its committed records. */
@@ -335,7 +354,8 @@ export class Rig implements Surroundings {
     const { settings, conversation } = this;
     const { effects, effectsTopic, effectsHttp, stubs, services } = settings;
     if (typeof effects === 'function') this.sources.push(functionEffects(effects));
-    else if (effects !== undefined) this.sources.push(commandEffects(() => this.runCommand(effects)));
+    else if (effects !== undefined)
+      this.sources.push(commandEffects(() => this.runCommand(effects), conversation.mask));
     if (effectsTopic !== undefined) this.sources.push(this.topicSource(effectsTopic));
     if (settings.effectsStdout !== undefined) this.sources.push(this.#output);
     if (effectsHttp || stubs !== undefined || services.some((service) => uses('http', service))) {

@@ -92,3 +92,20 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   /** Every value in the environment, `.env`, `application.*` and Compose files of the services. */
   readonly configured?: readonly Setting[];
 }
+
+/** The texts of the settings, in the form in which the user gave them. */
+export function optionsIn({
+  services,
+  dependencies,
+  faults,
+  configured,
+  command,
+  effectsStdout,
+  ...others
+}: Settings): ServiceCheck {
+  return {
+    ...others,
+    services: Object.fromEntries(services.map(({ name, command, cwd, env }) => [name, { command, cwd, env }])),
+    dependencies: Object.fromEntries(dependencies.map(({ name, text }) => [name, text])),
+  };
+}

@@ -7,20 +7,16 @@
 import { isAccepted } from '../judge/accepted.ts';
 import { eventsOf, type History, type MessageState, type ReadEvent, scenarioOf } from '../judge/history.ts';
 import { sightingsIn, toleratedAs } from '../judge/sightings.ts';
+import type { Mask } from '../protocols/text.ts';
 import { clientOf } from '../report/clients.ts';
 import type { AcceptResult, Warning } from '../result.ts';
 import type { FaultSearch } from '../search/search.ts';
+import { type Masks, masked } from '../secrets/data.ts';
 import { type SavedHistory, type SavedRun, SCHEMA } from './format.ts';
 
 /** For the runs that the report does not show. */
 export const OTHER_CHARACTERS_MAX = 2_000_000;
 const WARNINGS_MAX = 50;
-/** Their values are words of the format. A password that equals one is not revealed by it. */
-const KEYWORD_FIELDS = ['type', 'kind', 'kinds', 'guarantee', 'held'];
-const PROSE_FIELDS = ['label', 'text', 'line', 'outcome', 'actual', 'perMessage'];
-const BY_ID_FIELDS = ['byId', 'amounts'];
-
-type Mask = (text: string) => string;
 
 export class HistoryCollector {
   #head = { service: '', client: null as string | null, isStrict: false };
@@ -29,11 +25,11 @@ export class HistoryCollector {
   readonly #others: { readonly events: History; readonly characters: number }[] = [];
 
   add({ rig, profile, examiner }: FaultSearch): void {
-    const mask: Mask = (text) => rig.mask(text);
+    const mask = rig.masks;
     const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
     this.#head = {
-      service: mask(rig.settings.service),
-      client: client && mask(client.name),
+      service: mask.name(rig.settings.service),
+      client: client && mask.text(client.name),
       isStrict: rig.settings.strict === true,
     };
     const isNew = (kind: string): boolean => !isAccepted({ kind }, rig.settings.accept);
@@ -55,7 +51,7 @@ export class HistoryCollector {
     for (const history of examiner.histories) this.addOther(history, mask);
   }
 
-  addOther(history: History, mask: Mask): void {
+  addOther(history: History, mask: Mask | Masks): void {
     const events = masked(trimmed(history), mask);
     const characters = JSON.stringify(events).length;
     const others = this.#others;
@@ -102,29 +98,4 @@ function trimmed(history: History): History {
     );
     return { ...event, messages, effects };
   });
-}
-
-/** Masks every string. Ids and names that differ stay different, because the verdict depends on that. */
-export function masked<T>(data: T, mask: Mask): T {
-  const [names, counts] = [new Map<string, string>(), new Map<string, number>()];
-  const nameOf: Mask = (name) => {
-    if (!names.has(name)) {
-      const hidden = mask(name);
-      const count = (counts.get(hidden) ?? 0) + 1;
-      counts.set(hidden, count);
-      names.set(name, count === 1 ? hidden : `${hidden}~${count}`);
-    }
-    return names.get(name)!;
-  };
-  const walk = (value: unknown, field: string): unknown => {
-    if (KEYWORD_FIELDS.includes(field)) return value;
-    if (typeof value === 'string') return (PROSE_FIELDS.includes(field) ? mask : nameOf)(value);
-    if (Array.isArray(value)) return value.map((each) => walk(each, field));
-    if (value === null || typeof value !== 'object') return value;
-    const isById = BY_ID_FIELDS.includes(field);
-    return Object.fromEntries(
-      Object.entries(value).map(([key, each]) => (isById ? [nameOf(key), walk(each, '')] : [key, walk(each, key)])),
-    );
-  };
-  return walk(data, '') as T;
 }

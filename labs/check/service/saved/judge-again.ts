@@ -30,7 +30,7 @@ export function judgeAgain(
   const violations = (repeated.length > 0 ? repeated : firstOfEachKind)
     .map(({ sighting, repeats }) => {
       const { reproduced = 0, attempts = 0, isLasting = false } = repeats ?? {};
-      const found = explained({ ...sighting, isLasting }, client ?? undefined, undefined, { lang });
+      const found = explained({ ...sighting, isLasting }, client ?? undefined, { lang });
       const violation = { ...found, reproduced, attempts };
       return { ...violation, headline: violationLine({ service, lang }, violation) };
     })

@@ -45,7 +45,7 @@ export function isStrictAbout({ kind }: Fault, { settings: { strict, replay, fau
 function acceptedUnder(fault: Fault, { rig, profile }: Search): Pick<Promises, 'accepted'> {
   const keepsStalls = fault.kind === 'none' || toleratesStall(fault.kind);
   const accepted = [
-    ...(rig.settings.accept ?? []).flatMap(({ reason, faults, ...entry }) =>
+    ...rig.accept.flatMap(({ reason, faults, ...entry }) =>
       (entry.kind === 'stuck' && keepsStalls) || faults?.includes(fault.kind) === false ? [] : entry,
     ),
     ...(profile.overlooked ?? []).map((kind) => ({ kind })),

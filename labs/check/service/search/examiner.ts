@@ -219,7 +219,7 @@ export class Examiner {
       if (ids.some((id) => own.has(id)) && this.outcomes.get(name) !== 'fail')
         this.outcomes.set(
           name,
-          isAccepted({ ...finding, under: run.fault.kind }, this.#search.rig.settings.accept) ? 'accepted' : 'fail',
+          isAccepted({ ...finding, under: run.fault.kind }, this.#search.rig.accept) ? 'accepted' : 'fail',
         );
       // The recovery skips the backlog and resets the effects.
       if (kind === 'stuck') this.#pending.clear();

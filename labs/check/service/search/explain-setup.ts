@@ -10,6 +10,7 @@ import { CheckSetupError } from '../result.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
+import { lastOutputOf } from '../rig/processes.ts';
 import { appliedOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Symptom } from '../symptom.ts';
@@ -235,7 +236,7 @@ function rangeOf(batch: readonly Message[]): string {
 }
 
 function formatHint({ feed, rig }: Search, [example]: readonly Message[]): string {
-  const { value: whole } = example!;
+  const whole = rig.mask(example!.value);
   const value = whole.length > MESSAGE_CHARACTERS_SHOWN ? `${whole.slice(0, MESSAGE_CHARACTERS_SHOWN)}…` : whole;
   const lacksType = [rig.previous, rig.latest].some((each) => each?.output.some((line) => NO_TYPE_HEADER.test(line)));
   const advice = lacksType
@@ -249,8 +250,8 @@ function failureOf(search: Search, batch: readonly Message[]): Problem | null {
   const { rig, feed } = search;
   const { service, services } = rig.settings;
   if (feed.lastFailure !== null && batch.some(({ isAcknowledged }) => !isAcknowledged)) {
-    const { exitCode, stdout, stderr } = feed.lastFailure;
-    const output = (stderr || stdout).trim().slice(-500);
+    const { exitCode } = feed.lastFailure;
+    const output = lastOutputOf(feed.lastFailure, rig.conversation.mask);
     const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
     return {
       text: `The --send command ${how} without any fault. Exit code 0 must mean that the service accepted the message.\n${output}`,
@@ -293,7 +294,7 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
   for (const [source, reading] of settled.readings) {
     if (!feed.sent.some((message) => reading.has(message))) {
       const lines = (await source.read().catch(() => [])).map(({ text }) => text).filter((text) => text.trim() !== '');
-      const sample = lines.at(-1)?.slice(0, LINE_CHARACTERS_SHOWN);
+      const sample = lines.length === 0 ? undefined : rig.mask(lines.at(-1)!).slice(0, LINE_CHARACTERS_SHOWN);
       const shown = sample === undefined ? 'nothing' : `lines such as "${sample}"`;
       const topics = [...new Set(batch.flatMap(({ forwardedTo }) => [...forwardedTo]))];
       const went = topics.length === 0 ? '' : `It wrote them to ${topics.join(', ')}. `;
@@ -305,13 +306,13 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
           type: 'no-effect',
           effect: nameOf(source),
           sample,
-          message: feed.source.isLog ? batch[0]!.value.slice(0, LINE_CHARACTERS_SHOWN) : undefined,
+          message: feed.source.isLog ? rig.mask(batch[0]!.value).slice(0, LINE_CHARACTERS_SHOWN) : undefined,
         },
       };
     }
     const [first] = batch;
     if (batch.every((message) => appliedOf(message, source, reading, rig).times > 1)) {
-      const lines = reading.get(first!)!.map(({ text }) => `  ${text.slice(0, LINE_CHARACTERS_SHOWN)}`);
+      const lines = reading.get(first!)!.map(({ text }) => `  ${rig.mask(text).slice(0, LINE_CHARACTERS_SHOWN)}`);
       const problem = `Without any fault, ${source.flag} shows ${first!.id} ${lines.length} times. It must show one line per message.`;
       return {
         text: [problem, ...lines.slice(0, 3)].join('\n'),
@@ -340,23 +341,16 @@ export function setupError(
   const errors = [
     ...new Set(output.slice(0, -OUTPUT_LINES_SHOWN).filter((line) => ERROR.test(line) && !last.includes(line))),
   ];
-  const short = (line: string): string => shortLogLine(rig.mask(line), 2 * LINE_CHARACTERS_SHOWN);
+  const short = (line: string): string => shortLogLine(line, 2 * LINE_CHARACTERS_SHOWN);
   const [earlier, latest] = [errors.slice(-ERROR_LINES_SHOWN).map(short), last.map(short)];
   const shown = (lines: readonly string[]): string[] => lines.map((line) => `  | ${line}`);
   const oldRequest = oldRequestProblem(rig);
   const message = [
-    rig.mask(oldRequest ?? text.trim()),
-    ...[rig.rabbitmq?.host.lastError ?? []].flat().map((each) => rig.mask(`RabbitMQ's last error was: ${each}`)),
+    oldRequest ?? text.trim(),
+    ...[rig.rabbitmq?.host.lastError ?? []].flat().map((each) => `RabbitMQ's last error was: ${each}`),
     ...optionalOldRequests(rig).map((each) => `${each} That may be the reason. ${OLD_REQUEST_FIX}`),
     ...(earlier.length === 0 ? [] : ['Its output has these errors:', ...shown(earlier)]),
     ...(latest.length === 0 ? ['The service printed nothing.'] : ['Its output ended with:', ...shown(latest)]),
   ].join('\n');
-  const masked = symptom && !oldRequest ? maskedSymptom(symptom, rig) : undefined;
-  return new CheckSetupError(message, { symptom: masked, output: [...earlier, ...latest] });
-}
-
-function maskedSymptom(symptom: Symptom, rig: Rig): Symptom {
-  const hide = (key: string, value: unknown): unknown =>
-    typeof value === 'string' && key !== 'type' ? rig.mask(value) : value;
-  return JSON.parse(JSON.stringify(symptom, hide));
+  return new CheckSetupError(message, { symptom: oldRequest ? undefined : symptom, output: [...earlier, ...latest] });
 }

@@ -89,7 +89,7 @@ function learnCount(source: EffectSource, reading: Reading, messages: readonly M
   const texts = new Set(found.map((effects) => finalTextOf(effects, rig)));
   if (sequence !== undefined && source.flag === '--effects' && texts.size === 1) {
     const [finalText] = [...texts] as [string];
-    Object.assign(source, { finalText, isValue: true, perMessage: `= ${finalText.slice(0, 60)}` });
+    Object.assign(source, { finalText, isValue: true, perMessage: `= ${rig.mask(finalText).slice(0, 60)}` });
   }
   return true;
 }

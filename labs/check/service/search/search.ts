@@ -367,7 +367,7 @@ export class FaultSearch implements Search {
       text: textOf(shown),
       activity: shown,
       ...estimate,
-      ...(finding && { finding: { ...finding, text: this.rig.mask(finding.text) } }),
+      ...(finding && { finding: this.rig.masked(finding) }),
     });
   }
 }

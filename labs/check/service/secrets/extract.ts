@@ -7,9 +7,10 @@ import querystring from 'node:querystring';
 import type { ServiceCheck } from '../options.ts';
 import { variableReference } from '../shell/fill-command.ts';
 import { parseScript, type Quoting, slotText } from '../shell/syntax.ts';
-import { repetitionsOf, type Span, secretsIn } from './find.ts';
+import { classify, named, repetitionsOf } from './classify.ts';
 import { mapTexts, type TextPlace } from './option-texts.ts';
-import { VARIABLE_NAME } from './resolve.ts';
+import { REFERENCE, VARIABLE_NAME } from './resolve.ts';
+import { joined, type Span } from './words.ts';
 
 export interface SecretVariable {
   readonly name: string;
@@ -30,10 +31,15 @@ interface Occurrence {
   readonly quoting?: Quoting;
 }
 
-const SECRET_VARIABLE = /pass|secret|token|key|auth|_pwd?$/i;
-
-/** @param env A variable that already has a secret is used for it, and no other one is redefined. */
-export function extractSecrets(given: ServiceCheck, env: NodeJS.ProcessEnv = process.env): Extraction {
+/**
+ * @param env A variable that already has a secret is used for it, and no other one is redefined.
+ * @param isShared The file leaves this machine, so the value of a variable or a header stays only if it is harmless.
+ */
+export function extractSecrets(
+  given: ServiceCheck,
+  env: NodeJS.ProcessEnv = process.env,
+  isShared = false,
+): Extraction {
   const known: string[] = [];
   mapTexts(given, (text, place) => {
     known.push(...occurrencesIn(text, place, []).flatMap(({ value }) => [value, querystring.unescape(value)]));
@@ -46,7 +52,9 @@ export function extractSecrets(given: ServiceCheck, env: NodeJS.ProcessEnv = pro
     const earlier = variables.find((each) => each.value === value);
     if (earlier !== undefined) return earlier.name;
     const stem = suggestedName(place, isWhole);
-    const existing = [stem, ...Object.keys(env).filter((each) => SECRET_VARIABLE.test(each))];
+    // USER may equal the password `postgres` by chance.
+    const holders = Object.keys(env).filter((each) => env[each] === value && !classify(value, named(each)).isHarmless);
+    const existing = isWhole ? [stem, ...holders] : [...holders, stem];
     let name = existing.find((each) => env[each] === value && isFree(each)) ?? stem;
     for (let count = 2; !isFree(name); count++) name = `${stem}_${count}`;
     variables.push({
@@ -59,7 +67,9 @@ export function extractSecrets(given: ServiceCheck, env: NodeJS.ProcessEnv = pro
   const options = mapTexts(given, (text, place) => {
     let result = '';
     let at = 0;
-    for (const { span, value, quoting } of occurrencesIn(text, place, known)) {
+    const found = occurrencesIn(text, place, known);
+    const isWhole = isShared && isReplacedWhole(text, place, found, env);
+    for (const { span, value, quoting } of isWhole ? [wholeOf(text)] : found) {
       const name = nameOf(value, place, value === text);
       result += text.slice(at, span[0]) + (quoting ? variableReference(name, quoting) : `\${${name}}`);
       at = span[1];
@@ -68,6 +78,22 @@ export function extractSecrets(given: ServiceCheck, env: NodeJS.ProcessEnv = pro
   });
   const secrets = [...new Set([...(given.secrets ?? []), ...variables.map(({ name }) => name)])];
   return { options: { ...options, ...(secrets.length > 0 && { secrets }) }, variables };
+}
+
+/** A value that is not harmless becomes one reference, unless it has an address or a placeholder that must stay visible. */
+function isReplacedWhole(
+  text: string,
+  place: TextPlace,
+  found: readonly Occurrence[],
+  env: NodeJS.ProcessEnv,
+): boolean {
+  if (place.kind !== 'named' || text.search(REFERENCE) >= 0 || classify(text, place).isHarmless) return false;
+  if (env[place.path.at(-1)!.replace(/\W/g, '_')] === text) return true;
+  return found.length === 0 && !/\{[\w.]+\}/.test(text);
+}
+
+function wholeOf(text: string): Occurrence {
+  return { span: [0, text.length], value: text };
 }
 
 /** Whether the name means nothing else, in the environment or in the options. */
@@ -94,17 +120,12 @@ function suggestedName({ kind, path }: TextPlace, isWhole: boolean): string {
 
 /** In order, and without overlaps. */
 function occurrencesIn(text: string, place: TextPlace, known: readonly string[]): Occurrence[] {
-  const spans: [number, number][] = [];
   const repeated = place.path[0] === 'cwd' ? [] : known.flatMap((secret) => repetitionsOf(secret, text));
-  for (const [start, end] of [...secretsIn(text, place), ...repeated].sort(([a], [b]) => a - b)) {
-    const last = spans.at(-1);
-    if (last !== undefined && start <= last[1]) last[1] = Math.max(last[1], end);
-    else spans.push([start, end]);
-  }
+  const spans = joined([...classify(text, place).secrets, ...repeated]);
   if (place.kind !== 'shell') return spans.map((span) => ({ span, value: text.slice(...span) }));
   const found = spans.flatMap((span) => inShell(text, span) ?? []);
   // Where a shell cannot expand a variable, the whole command becomes one.
-  return found.every(({ quoting }) => quoting !== undefined) ? found : [{ span: [0, text.length], value: text }];
+  return found.every(({ quoting }) => quoting !== undefined) ? found : [wholeOf(text)];
 }
 
 /** Undefined if the shell computes the secret. Without `quoting` if no reference can take its place. */

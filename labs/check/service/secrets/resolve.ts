@@ -1,10 +1,12 @@
 /**
- * Replaces `${NAME}` in the options by an environment variable.
+ * Replaces `${NAME}` in the options by an environment variable, or else by the value in the service's configuration.
  *
  * Invariant: only the names in `secrets` are replaced. Any other `${…}` is text for a shell or for the service.
  */
-import { checkTypes, fail } from '../option-types.ts';
 import type { ServiceCheck } from '../options.ts';
+import { CheckSetupError } from '../result.ts';
+import { settingsInFiles, type Variable, valuesInCompose } from './configured.ts';
+import { fallbacksOf } from './fallbacks.ts';
 import { mapTexts } from './option-texts.ts';
 
 export const REFERENCE = /\$\{([A-Za-z_]\w*)\}/g;
@@ -12,30 +14,57 @@ export const VARIABLE_NAME = /^[A-Za-z_]\w*$/;
 
 /** @throws CheckSetupError if a variable that the options refer to is not set. */
 export function resolveSecrets(options: ServiceCheck, env: NodeJS.ProcessEnv = process.env): ServiceCheck {
-  checkTypes(options);
   const { secrets = [] } = options;
   if (!secrets.every((name) => VARIABLE_NAME.test(name)))
-    fail('Option "secrets": expected the names of environment variables, such as DB_PASSWORD');
+    throw new CheckSetupError('Option "secrets": expected the names of environment variables, such as DB_PASSWORD');
   const unset = new Map<string, string>();
+  const problems: string[] = [];
+  const fallbacks = secrets.every((name) => env[name] !== undefined) ? {} : fallbacksFor(options, env, problems);
+  const forShell: Record<string, string> = {};
   const resolved = mapTexts(options, (text, { kind, path }) =>
     text.replace(REFERENCE, (reference, name: string, at: number) => {
       if (!secrets.includes(name)) {
         if (kind === 'address' && reference === text)
-          fail(`${path.join('.')}: to read ${name} from the environment, add "secrets: [${name}]" to the config file.`);
+          throw new CheckSetupError(
+            `${path.join('.')}: to read ${name} from the environment, add "secrets: [${name}]" to the config file.`,
+          );
         return reference;
       }
-      const value = env[name];
+      const value = env[name] ?? fallbacks[name];
       if (value === undefined) unset.set(name, path.join('.'));
+      else if (kind === 'shell' && env[name] === undefined) forShell[name] = value;
       // A shell expands the variable itself, and does not run its value.
       if (value === undefined || (kind === 'shell' && reference !== text)) return reference;
       return escaped(value, text.slice(0, at), text.slice(at + reference.length));
     }),
   );
   if (unset.size > 0)
-    fail(
-      [...unset].map(([name, path]) => `The environment variable ${name} is not set. ${path} refers to it.`).join('\n'),
+    throw new CheckSetupError(
+      [...unset]
+        .map(([name, path]) => `The environment variable ${name} is not set. ${path} refers to it.`)
+        .concat(problems)
+        .join('\n'),
     );
-  return secrets.length === 0 ? options : { ...resolved, secrets };
+  if (secrets.length === 0) return options;
+  return { ...resolved, ...(Object.keys(forShell).length > 0 && { env: { ...forShell, ...resolved.env } }), secrets };
+}
+
+/** @param problems Gets the reason why a source cannot be read. It matters only if a variable is missing. */
+export function fallbacksFor(
+  options: ServiceCheck,
+  env: NodeJS.ProcessEnv,
+  problems: string[] = [],
+): Record<string, string> {
+  const variables = [valuesInCompose, settingsInFiles].flatMap((read): Variable[] => {
+    try {
+      return read({ ...options, env: {} }, env);
+    } catch (error) {
+      if (!(error instanceof CheckSetupError)) throw error;
+      problems.push(error.message);
+      return [];
+    }
+  });
+  return fallbacksOf(variables);
 }
 
 /** Encodes what would end a password in a URL. One that is already encoded stays as it is. */

@@ -8,7 +8,7 @@ import { relative, resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { parseDependency } from '../../dependency-address.ts';
-import type { ServiceCheck } from '../../options.ts';
+import type { SecretsOrigin, ServiceCheck } from '../../options.ts';
 import { CheckSetupError } from '../../result.ts';
 import { isDatabaseName } from '../addresses.ts';
 import { type Discovered, discoverDependencies, requireLoopback } from '../discover.ts';
@@ -44,6 +44,8 @@ export interface Composed {
   /** The line of `found` with a command. It has only names, so masking a password that equals one would reveal it. */
   readonly startLine: string;
   readonly dotenv: Readonly<Record<string, string>>;
+  /** Selects the same service again. */
+  readonly origin: SecretsOrigin;
 }
 
 /**
@@ -158,6 +160,10 @@ export async function fromCompose(
     startLine,
     found,
     dotenv,
+    origin: {
+      ...((choice.files || !service) && { compose: selection.paths.map((path) => relative(cwd, path)) }),
+      ...(service && { service: service.name }),
+    },
   };
 }
 

@@ -1,30 +1,21 @@
-/** Finds the passwords and tokens in one text of the options, by their syntax or their name. */
+/** Finds the parts of a text that its syntax or its name declares as a password, even if they look like plain words. */
 import { parseDependency } from '../dependency-address.ts';
-import { isSecretName, secretSpans } from '../protocols/masking.ts';
-import { literal } from '../rig/id-pattern.ts';
+import { isSecretName, mentionsSecret, secretSpans } from '../protocols/masking.ts';
+import { literal } from '../words.ts';
+import { isLocalPath, isTechnical } from './harmless.ts';
 import type { TextPlace } from './option-texts.ts';
+import { type Span, shifted, spansOf } from './words.ts';
 
-export type Span = readonly [start: number, end: number];
-
-const CREDENTIAL_NAME = /(^|[_.-])(auth|authorization|cookie|pw|sig|signature)$|secret_key_base$/i;
-/** `STRIPE_KEY` is a secret and `ROUTING_KEY` is not, so the value decides. */
-const AMBIGUOUS_NAME = /key|secret|token|passw/i;
-const RANDOM_TEXT = /^(?=.*\d)(?=.*[a-z])\w[\w+/=-]{11,}$/i;
+const CREDENTIAL_NAME = /(^|[_.-])(auth|authorization|cookie|pw|sig|signature)$|(?<!by|com)pass$/i;
 /** A switch, a placeholder, or a reference that someone else resolves. */
-const NO_SECRET = /^(true|false|null|none|)$|\$\{[\w.]+[}:]|^\{[\w.]+\}$|\{(id|uuid|n|dir|http)\}/;
+const NO_SECRET = /^(true|false|null|none|yes|no|on|off|[01]|)$|\$\{[\w.]+[}:]|^\{[\w.]+\}$|\{(id|uuid|n|dir|http)\}/;
 /** `NAME=`, `NAME: ` or `--NAME `, with the character before it. */
 const SETTING = /(?<=^|([^\w.-]))(?:([\w.-]+)(?:\s*=|: )|(--?[\w.-]+) +(?!-))/g;
 const QUOTED = /^('(?:\\.|''|[^'])*'|"(?:\\.|""|[^"])*"|\{(?:\}\}|[^}])*\}(?=;|$))/;
 
 /** The spans may overlap. */
-export function secretsIn(text: string, place: TextPlace): Span[] {
+export function credentialsIn(text: string, place: TextPlace): Span[] {
   return candidatesIn(text, place).filter((span) => !NO_SECRET.test(text.slice(...span)));
-}
-
-/** Where a known secret is repeated. One such as `postgres` is also an ordinary word, so it is not searched for. */
-export function repetitionsOf(secret: string, text: string): Span[] {
-  if (secret.length < 6 || /^[a-z_-]+$/.test(secret)) return [];
-  return spansOf(text, String.raw`(?<![\w$]|\$\{)${literal(secret)}(?!\w)`);
 }
 
 function candidatesIn(text: string, { kind, path, before }: TextPlace): Span[] {
@@ -47,22 +38,24 @@ function candidatesIn(text: string, { kind, path, before }: TextPlace): Span[] {
 }
 
 function holdsSecret(name: string, value: string): boolean {
-  if (name.startsWith('--no-')) return false;
-  return isSecretName(name) || CREDENTIAL_NAME.test(name) || (AMBIGUOUS_NAME.test(name) && RANDOM_TEXT.test(value));
+  if (name.startsWith('--no-') || isLocalPath(value)) return false;
+  if (isSecretName(name) || CREDENTIAL_NAME.test(name)) return true;
+  return mentionsSecret(name) && !value.includes('://') && !isTechnical(value);
 }
 
 /** The parser of addresses knows exactly where a password ends. */
 function inValue(text: string): Span[] {
   let secrets: readonly string[] = [];
   try {
-    ({ secrets } = parseDependency('', text));
+    // `actions/checkout@v4` is not Oracle's `user/password@host`.
+    if (/[:=]/.test(text)) ({ secrets } = parseDependency('', text));
   } catch {
     // It is not an address.
   }
-  const inUserInfo = secrets.flatMap((secret) => spansOf(text, `(?<=[:/])${literal(secret)}(?=@)`));
+  const inUserInfo = secrets.flatMap((secret) => matchesOf(text, `(?<=[:/])${literal(secret)}(?=@)`));
   const inSettings = secrets
     .filter((secret) => !/^['"{]/.test(secret))
-    .flatMap((secret) => spansOf(text, String.raw`(?<=(?:password|pwd)\s*=\s*)${literal(secret)}`, 'i'));
+    .flatMap((secret) => matchesOf(text, String.raw`(?<=(?:password|pwd)\s*=\s*)${literal(secret)}`, 'i'));
   return [...preferring(inUserInfo, inText(text)), ...inSettings];
 }
 
@@ -76,7 +69,7 @@ function inText(text: string): Span[] {
       return holdsSecret(name ?? flag!, value) ? [[start, start + value.length]] : [];
     },
   );
-  const inUrls = spansOf(text, String.raw`(?<=://[^\s:/@;]*:)[^\s/?]+(?=@[\w[{$])|(?<=https?://)[\w-]{16,}(?=@)`);
+  const inUrls = matchesOf(text, String.raw`(?<=://[^\s:/@;]*:)[^\s/?]+(?=@[\w[{$])|(?<=https?://)[\w-]{16,}(?=@)`);
   return preferring([...settings, ...inUrls], maskedSpans(text)).map(([start, end]) => {
     const value = text.slice(start, end);
     return QUOTED.exec(value)?.[0] === value && !/^\{(id|uuid|n)\}$/.test(value) ? [start + 1, end - 1] : [start, end];
@@ -100,13 +93,6 @@ function preferring(exact: readonly Span[], rough: readonly Span[]): Span[] {
   return [...exact, ...rough.filter(([at]) => !exact.some(([start, end]) => start <= at && at <= end))];
 }
 
-function spansOf(text: string, pattern: string, flags = ''): Span[] {
-  return [...text.matchAll(new RegExp(pattern, `g${flags}`))].map(({ 0: found, index }) => [
-    index,
-    index + found.length,
-  ]);
-}
-
-function shifted(spans: readonly Span[], by: number): Span[] {
-  return spans.map(([start, end]) => [start + by, end + by]);
+function matchesOf(text: string, pattern: string, flags = ''): Span[] {
+  return spansOf(text, new RegExp(pattern, `g${flags}`));
 }

@@ -1,0 +1,212 @@
+/**
+ * Hides the secrets of a check in text that is kept for display.
+ *
+ * | Value                                    | Masked                                       | In names |
+ * |------------------------------------------|----------------------------------------------|----------|
+ * | Random, such as a token                  | Any eight characters, in every known form    | Yes      |
+ * | A password made of words                 | Any eight characters that span two words     | No       |
+ * | A short password, or one that is a word  | Where it is a whole word                     | No       |
+ * | Doubtful, such as a commit message       | Whole, or from its first 16 characters on    | No       |
+ *
+ * Invariants: masked text is never forwarded, and never compared with the text of another message. Ids stay readable.
+ */
+import querystring from 'node:querystring';
+import { MASK, maskSecrets } from '../protocols/masking.ts';
+import { literal } from '../words.ts';
+import { classify } from './classify.ts';
+import { ESCAPES, encodingsOf } from './encodings.ts';
+import { FRAGMENT_CHARACTERS, Fragments, type Match, WEIGHT } from './fragments.ts';
+import { isLocalPath } from './harmless.ts';
+import { opaqueInValue } from './opaque.ts';
+import type { TextPlace } from './option-texts.ts';
+import { spansOf, wordsIn } from './words.ts';
+
+/** One value of the configuration. */
+export interface Source {
+  readonly text: string;
+  readonly place: TextPlace;
+  /** It is from the shell's environment. */
+  readonly isAmbient?: boolean;
+  /** The user has listed its variable under `secrets`. */
+  readonly isListed?: boolean | undefined;
+}
+
+/** What a check needs to stay readable. It is asked only when a text has a match. */
+export interface Vocabulary {
+  idsIn(text: string): readonly string[];
+  /** Topics, groups and tables. They outweigh a secret that is made of words. */
+  names(): Iterable<string>;
+}
+
+/** A shorter password, such as `app`, is masked only where it stands as a password. */
+const WORD_CHARACTERS_MIN = 4;
+const DOUBTFUL_CHARACTERS_MIN = 6;
+const DOUBTFUL_START_CHARACTERS = 16;
+/** Of a longer secret, only this much is indexed in its escaped forms. */
+const ESCAPED_CHARACTERS_MAX = 8192;
+const ONE_WORD = /^[^a-z\d]*[a-z]+[^a-z\d]*$/i;
+const NO_VOCABULARY: Vocabulary = { idsIn: () => [], names: () => [] };
+
+export class Masker {
+  readonly #fragments = new Fragments();
+  readonly #words = new Set<string>();
+  /** The starts of the doubtful values. */
+  readonly #starts = new Set<string>();
+  readonly #wordPattern: RegExp | undefined;
+
+  /** @param publicNames A value that only looks secret is none if it is one of these, or part of a local path. */
+  constructor(sources: readonly Source[] = [], publicNames: readonly string[] = []) {
+    const paths = sources.flatMap(({ text }) => (isLocalPath(text) ? text : []));
+    const isPublic = (text: string): boolean => publicNames.includes(text) || paths.some((path) => path.includes(text));
+    const declared = new Set<string>();
+    const guessed = new Set<string>();
+    for (const { text, place, isAmbient, isListed } of sources) {
+      const { secrets, isDeclared, isHarmless } = classify(text, place, isAmbient);
+      for (const span of secrets) (isDeclared || isListed ? declared : guessed).add(text.slice(...span));
+      if (isListed && secrets.length === 0) {
+        if (text.length < DOUBTFUL_START_CHARACTERS) declared.add(text);
+        else this.#addDoubtful(text);
+      }
+      const isDoubtful = place.kind === 'named' && !isHarmless && !isDeclared && !text.includes('://');
+      if (isDoubtful && secrets[0]?.join() !== `0,${text.length}` && !isPublic(text)) this.#addDoubtful(text);
+    }
+    for (const secret of guessed) if (!isPublic(secret)) this.#addSecret(secret, false);
+    for (const text of [...paths, ...publicNames]) this.#fragments.discount(text);
+    for (const secret of declared) this.#addSecret(secret, true);
+    const words = [...this.#words].sort((a, b) => b.length - a.length).map(wordPattern);
+    this.#wordPattern = words.length === 0 ? undefined : new RegExp(words.join('|'), 'g');
+  }
+
+  /** For a log line, a request or an error. It also hides what stands as a password, even if no source has it. */
+  text(text: string, vocabulary = NO_VOCABULARY): string {
+    return maskSecrets(this.known(text, vocabulary));
+  }
+
+  /** For mqlab's own errors, in which `DB_PASSWORD: expected …` is not a password. */
+  known(text: string, vocabulary = NO_VOCABULARY): string {
+    const words = this.#wordPattern && text.search(this.#wordPattern) >= 0 ? spansOf(text, this.#wordPattern) : [];
+    const matches = [
+      ...this.#fragments.find(text).filter((each) => each.weight > WEIGHT.word || this.#hasStart(text, each)),
+      ...words.map(([start, end]) => ({ start, end, weight: WEIGHT.word })),
+    ];
+    if (matches.length === 0) return text;
+    const [ids, names] = [vocabulary.idsIn(text), [...vocabulary.names()]];
+    const isSpared = (match: Match): boolean =>
+      isWithin(ids, text, match) || (match.weight < WEIGHT.random && isWithin(names, text, match));
+    return replaced(
+      text,
+      matches.filter((match) => !isSpared(match)),
+      ids,
+    );
+  }
+
+  /** For the name of an effect, a key or mqlab's own wording, which a password such as `orders` must not change. */
+  name(name: string): string {
+    return replaced(
+      name,
+      this.#fragments.find(name).filter(({ weight }) => weight === WEIGHT.random),
+      [],
+    );
+  }
+
+  #hasStart(text: string, { start, end }: Match): boolean {
+    const found = text.slice(start, end);
+    for (const each of this.#starts) if (found.includes(each)) return true;
+    return false;
+  }
+
+  /** @param isDeclared Its words are secret too. In one that only looks random, they are a prefix or a host's name. */
+  #addSecret(written: string, isDeclared: boolean): void {
+    // As a URL's password, and as a label shows it.
+    for (const secret of new Set([written, querystring.unescape(written), written.replace(/\s+/g, ' ')])) {
+      if (secret.length < WORD_CHARACTERS_MIN || /^\d{1,5}$/.test(secret)) continue;
+      const isRandom = !isDeclared || opaqueInValue(secret).length > 0;
+      if (secret.length < FRAGMENT_CHARACTERS || (!isRandom && /^[a-z]{1,15}$/i.test(secret))) {
+        for (const each of ESCAPES) this.#words.add([...secret].map(each).join(''));
+      } else {
+        const weights = new Uint8Array(secret.length).fill(isRandom ? WEIGHT.random : WEIGHT.phrase);
+        for (const [start, end] of wordsIn(secret))
+          weights.fill(isDeclared ? WEIGHT.phrase : WEIGHT.word, Math.max(0, start - 1), end + 1);
+        this.#addForms(secret, weights);
+        if (isDeclared || !weights.includes(WEIGHT.random))
+          this.#starts.add(secret.slice(0, DOUBTFUL_START_CHARACTERS));
+      }
+      this.#addEncodings(secret);
+    }
+  }
+
+  #addEncodings(secret: string): void {
+    for (const each of encodingsOf(secret.slice(0, ESCAPED_CHARACTERS_MAX)))
+      this.#fragments.add(each, (start) =>
+        isTelling(each.slice(start, start + FRAGMENT_CHARACTERS)) ? WEIGHT.random : WEIGHT.word,
+      );
+  }
+
+  #addDoubtful(value: string): void {
+    if (value.length < DOUBTFUL_CHARACTERS_MIN || /^[a-z]{1,15}$/i.test(value)) return;
+    if (value.length < FRAGMENT_CHARACTERS) return void this.#words.add(value);
+    for (const form of this.#addForms(value, new Uint8Array(value.length)))
+      this.#starts.add(form.slice(0, DOUBTFUL_START_CHARACTERS));
+  }
+
+  /** @param weights By position in the secret. */
+  #addForms(secret: string, weights: Uint8Array): Set<string> {
+    const forms = new Set<string>();
+    const alphabet = [...new Set(secret.replace(/[a-z\d]/gi, ''))];
+    const tables = new Map(ESCAPES.map((each) => alphabet.map(each)).map((table) => [table.join('\0'), table]));
+    for (const table of tables.values()) {
+      const escapes = new Map(alphabet.map((character, at) => [character, table[at]!]));
+      const own: number[] = [];
+      let form = '';
+      let at = 0;
+      for (const character of forms.size === 0 ? secret : secret.slice(0, ESCAPED_CHARACTERS_MAX)) {
+        form += escapes.get(character) ?? character;
+        while (own.length < form.length) own.push(weights[at]!);
+        at += character.length;
+      }
+      forms.add(form);
+      this.#fragments.add(form, (start) => {
+        const fragment = form.slice(start, start + FRAGMENT_CHARACTERS);
+        const weight = Math.max(...own.slice(start, start + FRAGMENT_CHARACTERS));
+        return !isTelling(fragment) || (weight === WEIGHT.phrase && ONE_WORD.test(fragment)) ? WEIGHT.word : weight;
+      });
+    }
+    return forms;
+  }
+}
+
+/** Padding such as `00000000` is in many other texts. */
+function isTelling(fragment: string): boolean {
+  return !/(.)\1{5}/.test(fragment);
+}
+
+/** The password `postgres` is not masked in `postgresql` or `postgres://`, where the mask would give it away. */
+function wordPattern(word: string): string {
+  return /^[a-z]+$/i.test(word) ? `(?<![a-zA-Z])${word}(?![a-zA-Z]|://)` : literal(word);
+}
+
+/** Whether the match is part of one of these texts, apart from a separator at either end. */
+function isWithin(texts: readonly string[], text: string, { start, end }: Match): boolean {
+  return texts.some((each) => {
+    const at = text.lastIndexOf(each, start + 1);
+    return at >= 0 && at + each.length >= end - 1;
+  });
+}
+
+/** An id that a match only touches stays whole. */
+function replaced(text: string, matches: readonly Match[], ids: readonly string[]): string {
+  let result = '';
+  let at = 0;
+  for (const match of matches.toSorted((a, b) => a.start - b.start)) {
+    let { start, end } = match;
+    for (const id of ids) {
+      const [first, last] = [text.lastIndexOf(id, start), text.lastIndexOf(id, end - 1)];
+      if (first >= 0) start = Math.max(start, first + id.length);
+      if (last >= 0 && last + id.length >= end) end = last;
+    }
+    if (start >= end || end <= at) continue;
+    if (start > at || result === '') result += text.slice(at, start) + MASK;
+    at = end;
+  }
+  return result + text.slice(at);
+}
