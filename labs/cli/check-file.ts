@@ -7,6 +7,8 @@ import { isJsonObject, jsonText } from '../check/service/codecs/json.ts';
 import { readConfig } from '../check/service/discovery/config-file.ts';
 import { INTEGERS_MAX, KEYS_OF_FLAGS } from '../check/service/option-schema.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
+import { named } from '../check/service/secrets/classify.ts';
+import { Masker } from '../check/service/secrets/masker.ts';
 
 export const DEFAULT_CONFIG = 'mqlab.yaml';
 /** The keys whose entries can be written as NAME=VALUE. */
@@ -80,9 +82,15 @@ function pairsOf(where: string, key: string, texts: readonly unknown[]): Record<
       throw new UsageError(`${where}: expected "NAME: value" without a dash, or "- NAME=value"`);
     const [, name, value] = /^([^=:/]+)=(.*)$/s.exec(String(text)) ?? [];
     if (name === undefined)
-      throw new UsageError(`${where} ${maskSecrets(String(text))}: expected NAME=VALUE, such as ${example}`);
+      throw new UsageError(`${where} ${withoutSecrets(String(text))}: expected NAME=VALUE, such as ${example}`);
     if (pairs.has(name)) throw new UsageError(`${where}: ${name} is given twice`);
     pairs.set(name, value!);
   }
   return Object.fromEntries(pairs);
+}
+
+/** For a text such as `X-Partner: VALUE`, in which only the separator is wrong. */
+function withoutSecrets(text: string): string {
+  const value = text.replace(/^[\w.-]+:? +/, '');
+  return new Masker([{ text: value, place: named('') }]).name(maskSecrets(text));
 }

@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { checkService } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
+import type { ServiceResult } from '../check/service/result.ts';
 import { resolveSecrets } from '../check/service/secrets/resolve.ts';
-import { directoryFor } from '../check/service/test/checks.ts';
+import { directoryFor, optionsFor } from '../check/service/test/checks.ts';
 import { tokenOf, withOptionsKey } from '../check/service/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { optionsOf } from './check-options.ts';
@@ -17,6 +18,7 @@ const checkOf = (password: string, argument = 'a'): ServiceCheck => ({
 });
 const replayed = (key: string): ServiceCheck =>
   resolveSecrets(optionsOf([], { replay: withOptionsKey(tokenOf({}, FAULT), key) }));
+beforeEach((context) => void vi.stubEnv('XDG_STATE_HOME', directoryFor(context)));
 afterEach(() => void vi.unstubAllEnvs());
 
 test('--init writes a reference in place of a password, and a check needs its variable', async (context) => {
@@ -67,4 +69,52 @@ test('a password that is in an environment variable stays out of the cache', (co
   expect(hasSecrets).toBe(false);
   expect(readFileSync(path, 'utf8')).not.toContain('Hunter');
   expect(replayed(key)).toMatchObject(checkOf('Hunter77x'));
+});
+
+test('the cache keeps a password encrypted, and a replay without the key says what to do', (context) => {
+  vi.stubEnv('XDG_CACHE_HOME', directoryFor(context));
+  const { key, path } = cacheOptions(checkOf('Hunter77x'));
+  expect(readFileSync(path, 'utf8')).not.toContain('Hunter');
+  expect(replayed(key)).toMatchObject(checkOf('Hunter77x'));
+  vi.stubEnv('XDG_STATE_HOME', directoryFor(context));
+  expect(() => replayed(key)).toThrow(/replay\.key is not their key\. Add the options/);
+});
+
+test('a reference is resolved from .env unless its variable is exported, also for a shell command', (context) => {
+  const cwd = directoryFor(context);
+  writeFileSync(join(cwd, '.env'), 'PARTNER=from-file\nSTORE=redis://:Hunter77x@store');
+  const options = {
+    cwd,
+    secrets: ['PARTNER', 'STORE_PASSWORD'],
+    env: { A: `\${PARTNER}` },
+    seed: `seed "\${STORE_PASSWORD}"`,
+  };
+  expect(resolveSecrets(options, {})).toEqual({ ...options, env: { A: 'from-file', STORE_PASSWORD: 'Hunter77x' } });
+  expect(resolveSecrets(options, { PARTNER: 'exported' }).env?.A).toBe('exported');
+});
+
+test('the error about a malformed flag does not repeat its secret', () => {
+  expect(() => optionsOf(['a'], { header: ['X-Partner: Xk3j9aQ2pL7vB4nM'] })).toThrow(
+    'X-Partner: ***: expected NAME=VALUE',
+  );
+});
+
+test('accept takes the real and the masked name of an effect that has a secret', {
+  timeout: 180_000,
+}, async (context) => {
+  const token = 'xkqjzvbnwqxzkjvq';
+  const check = (effect: string): Promise<ServiceResult> =>
+    checkService({
+      ...optionsFor(context, 'http', {
+        faults: 'duplicate',
+        effectsHttp: false,
+        env: { URL: `{http}/${token}`, TENANT: token },
+      }),
+      expect: 'exactly-once',
+      accept: [{ kind: 'duplicated', effect, reason: 'Known' }],
+    });
+  for (const result of await Promise.all([check(`POST /${token}/charges`), check('POST /***/charges')])) {
+    expect(result).toMatchObject({ verdict: 'pass', accepted: [{ effect: 'POST /***/charges', status: 'occurred' }] });
+    expect(JSON.stringify(result)).not.toContain(token.slice(0, 8));
+  }
 });

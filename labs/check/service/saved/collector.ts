@@ -29,7 +29,7 @@ export class HistoryCollector {
     const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
     this.#head = {
       service: mask.name(rig.settings.service),
-      client: client && mask.text(client.name),
+      client: client && mask.name(client.name),
       isStrict: rig.settings.strict === true,
     };
     const isNew = (kind: string): boolean => !isAccepted({ kind }, rig.settings.accept);

@@ -31,6 +31,7 @@ test.each([
     'SCRAM-SHA-256',
     'en_US.UTF-8',
     'rabbitmq',
+    'kafkajs',
   ],
   ...[
     'localhost',

@@ -19,8 +19,7 @@ export interface Classification {
 }
 
 const REFERENCE = /\$\{[A-Za-z_][\w.-]+(:[^{}]*)?\}/g;
-const PLACEHOLDER =
-  /\{(?:[A-Z][A-Z\d_]+|[\w.]+\.(?:host|port)|bootstrap|amqp|registry|http|port|dir|id|uuid|n|record)\}/g;
+const PLACEHOLDER = /\{(?:[A-Z][A-Z\d_]+|[\w.]+\.(?:host|port)|[a-z][a-zA-Z_]+|n)\}/g;
 const PASSPHRASE = /^[a-z]{2,}([ -])[a-z]{2,}(\1([a-z]{2,}|\d+)){2,}$/;
 const KEY_NAME = /(?<!routing.?|partition.?|binding.?)key$|salt$|(^|_)pin$/i;
 
@@ -84,7 +83,7 @@ function overlap([start, end]: Span, [otherStart, otherEnd]: Span): boolean {
   return start < otherEnd && otherStart < end;
 }
 
-/** Reads as a word, and keeps the positions of the other text. */
+/** Reads as a word or a URL, and keeps the positions of the other text. */
 function filler(placeholder: string): string {
-  return ''.padEnd(placeholder.length, 'te');
+  return (/^\{(http|registry|amqp)\}$/.test(placeholder) ? 'h://' : '').padEnd(placeholder.length, 'te');
 }

@@ -45,6 +45,8 @@ const DOUBTFUL_START_CHARACTERS = 16;
 /** Of a longer secret, only this much is indexed in its escaped forms. */
 const ESCAPED_CHARACTERS_MAX = 8192;
 const ONE_WORD = /^[^a-z\d]*[a-z]+[^a-z\d]*$/i;
+/** Apart from its secrets, it stays readable. */
+const ADDRESS = /:\/\/|\b([Hh]ost|Server)=|\{(bootstrap|amqp|registry|http|dir|[\w.]*(host|port))\}/;
 const NO_VOCABULARY: Vocabulary = { idsIn: () => [], names: () => [] };
 
 export class Masker {
@@ -67,7 +69,7 @@ export class Masker {
         if (text.length < DOUBTFUL_START_CHARACTERS) declared.add(text);
         else this.#addDoubtful(text);
       }
-      const isDoubtful = place.kind === 'named' && !isHarmless && !isDeclared && !text.includes('://');
+      const isDoubtful = place.kind === 'named' && !isHarmless && !isDeclared && !ADDRESS.test(text);
       if (isDoubtful && secrets[0]?.join() !== `0,${text.length}` && !isPublic(text)) this.#addDoubtful(text);
     }
     for (const secret of guessed) if (!isPublic(secret)) this.#addSecret(secret, false);

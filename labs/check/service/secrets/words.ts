@@ -46,7 +46,7 @@ export function tokensOf(text: string): string[] {
 /** Whether a token is neither a number nor made of words, as `s3cr3t`, `9f86d081` and `xkqjzvbn` are. */
 export function isRandom(token: string): boolean {
   if (/^\d+$/.test(token)) return token.length > DIGITS_MAX && !token.endsWith('0000');
-  if (token.length <= ABBREVIATION_CHARACTERS_MAX) return false;
+  if (token.length <= ABBREVIATION_CHARACTERS_MAX || /^[a-z]{6,7}$/.test(token)) return false;
   if (/\d{6}/.test(token) && !/^\d+[a-z]{2,}$/.test(token)) return true;
   const pieces = token.match(PIECE)!;
   const short = pieces.filter((piece) => !/^[a-z]{3}/i.test(piece)).length;
