@@ -8,7 +8,8 @@ configureGlobal({ seed });
 
 beforeEach(({ onTestFailed }) =>
   onTestFailed(({ task }) => {
-    const replay = `\nReplay: MQLAB_SEED=${seed} npm test -- ${task.file.name}`;
+    const command = task.file.name.endsWith('.interop.test.ts') ? 'npm run test:interop' : 'npm test';
+    const replay = `\nReplay: MQLAB_SEED=${seed} ${command} -- ${task.file.name}`;
     // The hook is registered once per generated input.
     for (const error of task.result?.errors ?? [])
       if (error.message.includes('Property failed after') && !error.message.includes(replay)) error.message += replay;

@@ -62,7 +62,9 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
   // A path in a flag is relative to the current directory, also with a config file elsewhere.
   const isElsewhere = options.cwd !== process.cwd();
   if (given.input !== undefined) options.input = init ? given.input : resolve(given.input);
-  if (given.schema !== undefined && isElsewhere) options.schema = resolve(given.schema);
+  for (const name of ['schema', 'definitions'] as const) {
+    if (given[name] !== undefined && isElsewhere) options[name] = resolve(given[name]);
+  }
   for (const name of ['sqlite', 'template'] as const) {
     if (given[name] !== undefined && isElsewhere) options[name] = [given[name]].flat().map((path) => resolve(path));
   }

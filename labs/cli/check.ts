@@ -141,6 +141,10 @@ export function checkCommand(): Command {
       '--dead-letter-queue <name>',
       'On RabbitMQ: a dead-letter queue that the service does not declare, or mqlab does not recognize. Repeatable',
     ).many(),
+    flag(
+      '--definitions <file>',
+      'On RabbitMQ: exported queues, exchanges and bindings that exist before the service starts',
+    ),
     flag('--junit <file>', 'Also write the result as JUnit XML'),
   ];
   return command({

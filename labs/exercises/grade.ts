@@ -52,7 +52,7 @@ export interface Submission {
 /** Spring Boot prints these, so that the checker can tell a slow start from a service that hangs. */
 const STARTUP = /^INFO Application: (Start|No active profile)/;
 /** A setup error that is about RabbitMQ or its virtual host, and not about the service. */
-const ABOUT_SERVER = /^--broker|^.*an empty virtual host/;
+const ABOUT_SERVER = /^--broker/;
 const RESTART = 'broker-restart';
 
 /** @throws UsageError if RabbitMQ cannot be used. */

@@ -30,7 +30,7 @@ const en = {
   rules: `The check starts the service, and restarts it whenever it exits. RabbitMQ's URL is in \`AMQP_URL\`.
 
 - The check needs \`rabbitmq-server\`, and starts it in a temporary directory. For a server in a container, add
-  \`${URL_FLAG}\`. Use an empty virtual host. That server is never restarted.
+  \`${URL_FLAG}\`. That server is never restarted.
 - Each check starts without your queues and exchanges, so you may change their arguments.`,
 
   /** Undefined if the usual words fit. */
@@ -65,7 +65,7 @@ const zh: typeof en = {
   onlyRabbitmq: (name) => `--broker 只用于 RabbitMQ 的练习，${name} 用的是 mqlab 自带的 broker。`,
   notUrl: '--broker 只能是 rabbitmq 或 amqp://USER:PASSWORD@HOST:PORT/VHOST',
   unusable:
-    '检查程序用不了 RabbitMQ，这次没有判题。如果指定了 --broker，请确认服务器已启动、账号密码正确、虚拟主机存在而且是空的。',
+    '检查程序用不了 RabbitMQ，这次没有判题。如果指定了 --broker，请确认服务器已启动、账号密码正确、虚拟主机存在。',
   passedInPart: (faults) => `注入 ${faults} 次故障后，服务仍满足要求，但有一条要求没有测试。`,
   noRestart:
     '没有测试 RabbitMQ 重启，因为 mqlab 不会重启你的服务器。队列和消息都持久化，才能保证重启后消息还在。要测试这一条，请安装 rabbitmq-server，再去掉 --broker 检查一次。',
@@ -80,7 +80,7 @@ const zh: typeof en = {
   rules: `服务由检查程序启动，退出后会被自动拉起。RabbitMQ 的 URL 在环境变量 \`AMQP_URL\` 里。
 
 - 检查程序需要 \`rabbitmq-server\`，会在临时目录里启动它。如果 RabbitMQ 跑在容器里，请加上
-  \`${URL_FLAG}\`，并使用空的虚拟主机。这台服务器不会被重启。
+  \`${URL_FLAG}\`。这台服务器不会被重启。
 - 每次检查开始时，你的队列和交换机都还不存在，所以可以随意修改它们的参数。`,
 
   symptom(symptom) {

@@ -42,8 +42,6 @@ export async function runCheck(
     return await checkAndCollect(options, undefined, {
       isBrief: true,
       plansMax: 1,
-      // RabbitMQ would refuse the learner's next attempt, if it declares a queue with other arguments.
-      deletesDeclared: true,
       // The rule for early acknowledgements needs a kill, which a check without crashes must not have.
       combined: [...(overlapping ?? []), ...(check.faults.includes('kill-pending') ? ['hold-then-kill'] : [])],
       // Only a bad record has a value that is not a string.

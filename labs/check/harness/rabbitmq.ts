@@ -1,7 +1,9 @@
 // One RabbitMQ for many checks. A start costs more CPU time than most checks, so each gets a virtual host of this one.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { epmdCommand, findRabbitmq, nodeCommand } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
@@ -12,6 +14,8 @@ export const TEST_USER = { name: 'app', password: 'k9/Tq@w2-secret' };
 export interface SharedRabbitmq {
   /** The URL of a virtual host that has not been used, for `--broker`. */
   nextUrl(): string;
+  /** What `rabbitmqctl export_definitions` writes. */
+  exportDefinitions(): Promise<string>;
   stop(): Promise<void>;
 }
 
@@ -20,13 +24,18 @@ export function whyNoRabbitmq(): string | null {
   return found.isThere ? null : found.why;
 }
 
-/** Starts the first `rabbitmq-server` on the PATH. @param count How often `nextUrl` can be called. */
-export async function startSharedRabbitmq(count: number): Promise<SharedRabbitmq> {
+/**
+ * Starts the first `rabbitmq-server` on the PATH.
+ * @param count How often `nextUrl` can be called. The virtual hosts are `test-0`, `test-1` and so on.
+ * @param more Further definitions, such as `policies`.
+ */
+export async function startSharedRabbitmq(count: number, more: object = {}): Promise<SharedRabbitmq> {
   const [epmdPort, distPort, port] = (await freePorts(3)) as [number, number, number];
   const dataDir = mkdtempSync(join(tmpdir(), 'mqlab-rabbitmq-'));
   const { name: user, password } = TEST_USER;
   const vhosts = Array.from({ length: count }, (_, at) => `test-${at}`);
   const definitions = {
+    ...more,
     users: [{ ...TEST_USER, tags: '' }],
     vhosts: vhosts.map((name) => ({ name })),
     permissions: vhosts.map((vhost) => ({ user, vhost, configure: '.*', write: '.*', read: '.*' })),
@@ -41,6 +50,17 @@ export async function startSharedRabbitmq(count: number): Promise<SharedRabbitmq
     nextUrl() {
       if (vhosts.length === 0) throw new Error(`All ${count} virtual hosts have been used`);
       return `amqp://${user}:${encodeURIComponent(password)}@127.0.0.1:${port}/${vhosts.shift()}`;
+    },
+    async exportDefinitions() {
+      const exported = join(mkdtempSync(join(dataDir, 'export-')), 'definitions.json');
+      const env = {
+        ...process.env,
+        ...command.env,
+        RABBITMQ_CTL_ERL_ARGS: command.env!.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS,
+      };
+      const control = join(dirname(command.command), 'rabbitmqctl');
+      await promisify(execFile)(control, ['export_definitions', exported], { env: { ...env, detached: '' } });
+      return readFileSync(exported, 'utf8');
     },
     async stop() {
       await Promise.all([server.kill(), epmd.kill()]);

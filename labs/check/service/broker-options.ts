@@ -21,7 +21,8 @@ export function rabbitmqSettingsOf(options: ServiceCheck): Partial<Settings> | u
   const steps = [...sequence, ...(typeof setup === 'object' ? [setup] : [])];
   const name = broker.trim().toLowerCase();
   if (name === 'kafka') {
-    const given = OF_RABBITMQ.find(([key]) => options[key] !== undefined)?.[1];
+    const flags = [...OF_RABBITMQ, ['definitions', '--definitions'] as const];
+    const given = flags.find(([key]) => options[key] !== undefined)?.[1];
     const flag =
       given ?? (steps.some(({ routingKey }) => routingKey !== undefined) ? '"routingKey" in a step' : undefined);
     return flag === undefined ? undefined : fail(`${flag} needs --broker rabbitmq or --broker URL`);

@@ -233,6 +233,10 @@ export function keyGroups(form: Form) {
         texts,
         'Dead-letter queues. The first also gets the dead letters that have no declared route.',
       ),
+      definitions: key(
+        text,
+        'A file of `rabbitmqctl export_definitions`. Its queues, exchanges and bindings are created first.',
+      ),
     },
     Stories: {
       lang: key(oneOf(languages), "The language of each violation's headline and story. Default: `en`."),

@@ -192,6 +192,8 @@ export interface ServiceCheck {
   readonly effectsQueue?: string;
   /** On RabbitMQ: dead-letter queues. The first also gets the dead letters for which the service declares no route. */
   readonly deadLetterQueue?: string | readonly string[];
+  /** On RabbitMQ: a file of `rabbitmqctl export_definitions`. Its queues, exchanges and bindings are created first. */
+  readonly definitions?: string;
 
   /** A test cluster to use in place of the embedded broker. */
   readonly bootstrapServer?: string;

@@ -1,6 +1,6 @@
 // What a check may and may not do to the user's server. The corpus has the verdicts.
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
@@ -63,7 +63,7 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
   () => {
     let server: SharedRabbitmq;
     beforeAll(async () => {
-      server = await startSharedRabbitmq(13);
+      server = await startSharedRabbitmq(14);
     }, 400_000);
     afterAll(() => server.stop());
 
@@ -89,52 +89,63 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
     }
 
     test.for([
-      ['consumes it', 'auto', 'orders'],
+      ['consumes it', '', 'orders'],
       ['purges it', 'purges', 'orders'],
       ['dead-letters to it', '', 'orders.dlq'],
     ] as const)('a queue with messages is left as it was if the service %s', async ([, behavior, queue], context) => {
       const [url, channel] = await open(context);
       await channel.assertQueue(queue, queue === 'orders' ? DEAD_LETTERS : {});
       await fill(channel, queue);
-      await expect(check(url, behavior)).rejects.toThrow(`uses the queue ${queue}, which already has 3 messages`);
+      const { verdict, deadLetters } = await check(url, behavior);
+      expect([verdict, deadLetters > 0]).toEqual(['pass', true]);
       expect(await drain(channel, queue)).toEqual(['a', 'b', 'c']);
     });
 
-    test('another consumer of the queue stops the check, and gets no message', async (context) => {
+    test("another consumer of the service's queue gets no message", async (context) => {
       const [url, channel] = await open(context);
       const received: unknown[] = [];
       await channel.assertQueue('orders', DEAD_LETTERS);
       await channel.consume('orders', (message) => received.push(message));
-      await expect(check(url)).rejects.toThrow('uses the queue orders, which already has 1 other consumer');
+      expect((await check(url)).verdict).toBe('pass');
       expect(received).toEqual([]);
     });
 
-    test('a check adds nothing to another queue of the same exchange, and removes its dead letters', async (context) => {
+    test("a check adds nothing to another queue of the service's exchange, and leaves no queue", async (context) => {
       const [url, channel] = await open(context);
       await channel.assertExchange('shop', 'fanout');
       await channel.assertQueue('audit');
       await channel.bindQueue('audit', 'shop', '');
       await fill(channel, 'audit');
-      const { verdict, deadLetters } = await check(url);
-      expect([verdict, deadLetters > 0]).toEqual(['pass', true]);
-      expect([
-        await drain(channel, 'audit'),
-        await drain(channel, 'orders'),
-        await drain(channel, 'orders.dlq'),
-      ]).toEqual([['a', 'b', 'c'], [], []]);
-    });
-
-    test('a queue that the service expects to exist is created, and deleted afterwards', async (context) => {
-      const [url, channel] = await open(context);
-      const { verdict, discovered } = await check(url, 'undeclared', { faults: 'lost-ack' });
-      expect(verdict).toBe('pass');
-      expect(discovered.join()).toContain('does not declare the queue orders');
+      expect((await check(url)).verdict).toBe('pass');
+      expect(await drain(channel, 'audit')).toEqual(['a', 'b', 'c']);
       await expect(channel.checkQueue('orders')).rejects.toThrow('NOT_FOUND');
     });
 
-    test('a dead-letter queue that gets none of the dead letters stops the check', async () => {
-      const more = { deadLetterQueue: 'by-policy', faults: 'dependency-error,slow-call,latency', outage: 4 };
-      await expect(check(server.nextUrl(), 'undeclared', more)).rejects.toThrow('did not reach the queue by-policy');
+    test('a queue that the service expects to exist is created', async () => {
+      const { verdict, discovered } = await check(server.nextUrl(), 'undeclared', { faults: 'lost-ack' });
+      expect(verdict).toBe('pass');
+      expect(discovered.join()).toContain('does not declare the queue orders');
+    });
+
+    test('--dead-letter-queue stands for a policy, and the result says so', async () => {
+      const { verdict, discovered } = await check(server.nextUrl(), 'undeclared', { deadLetterQueue: 'by-policy' });
+      expect(verdict).toBe('pass');
+      expect(discovered.join()).toContain('taken to reach the queue by-policy');
+    });
+
+    test("--definitions gives a service the server's topology, and leaves the real queues alone", async (context) => {
+      const [url, channel] = await open(context);
+      await channel.assertQueue('orders', { deadLetterExchange: 'dlx' });
+      await channel.assertQueue('parked');
+      await channel.assertExchange('dlx', 'fanout');
+      await channel.bindQueue('parked', 'dlx', '');
+      await fill(channel, 'parked');
+      const definitions = join(directoryFor(context), 'definitions.json');
+      writeFileSync(definitions, await server.exportDefinitions());
+      const [without, given] = [await check(url, 'undeclared'), await check(url, 'undeclared', { definitions })];
+      expect([without.verdict, without.discovered.join()]).toEqual(['fail', expect.stringContaining('--definitions')]);
+      expect([given.verdict, given.deadLetters > 0]).toEqual(['pass', true]);
+      expect(await drain(channel, 'parked')).toEqual(['a', 'b', 'c']);
     });
 
     test('a service with a hard-coded port and its own credentials reaches the proxy', async () => {

@@ -1,21 +1,20 @@
 /**
- * RabbitMQ as the broker of a check: mqlab's own server, or a virtual host of the user's. Loaded only if it is used.
+ * RabbitMQ as the broker of a check: mqlab's own server, or a namespace on the user's. Loaded only if it is used.
  *
- * Invariant: on the user's server, the check leaves behind only what the service has declared, without its messages.
- * An exercise leaves nothing.
+ * Invariant: either is empty at the start, and is gone at the end.
  */
 
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { resolve } from 'node:path';
 import { queueNamed, RABBITMQ } from '../broker-terms.ts';
-import { explainConnection } from '../brokers/rabbitmq/address.ts';
+import { explainConnection, GUEST } from '../brokers/rabbitmq/address.ts';
 import { audit } from '../brokers/rabbitmq/audit.ts';
+import { createDefinitions, type Definitions, readDefinitions } from '../brokers/rabbitmq/definitions.ts';
 import { chooseInput } from '../brokers/rabbitmq/input.ts';
-import { Refusal } from '../brokers/rabbitmq/provisioner.ts';
+import { openNamespace } from '../brokers/rabbitmq/namespace/namespace.ts';
 import { AmqpProxy } from '../brokers/rabbitmq/proxy.ts';
 import type { Copy } from '../brokers/rabbitmq/queues.ts';
 import { type OwnServer, startOwnServer } from '../brokers/rabbitmq/server.ts';
 import { VirtualHost } from '../brokers/rabbitmq/virtual-host.ts';
-import { CheckSetupError } from '../result.ts';
 import type { Broker, BrokerProxy } from './broker.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
@@ -23,53 +22,67 @@ import { placeholdersOf } from './environment.ts';
 import type { Instance } from './instance.ts';
 import type { Settings } from './setup.ts';
 
+const ISOLATED =
+  'The check has its own queues and exchanges on your server. If the service depends on bindings or arguments that it does not declare, add --definitions FILE.';
+const FOR_POLICY = 'For one with a dead-letter exchange, add --dead-letter-queue NAME.';
+
 export class RabbitMq implements Broker {
   readonly host: VirtualHost;
   /** The time that its own server has taken to start and to restart, in real milliseconds. */
-  serverMs: number;
-  readonly close: () => Promise<void>;
+  serverMs = 0;
   readonly #server: OwnServer | undefined;
+  readonly #stop: () => Promise<void>;
   readonly #settings: Settings;
   readonly #conversation: Conversation;
   readonly #proxies = new WeakMap<Instance, AmqpProxy>();
   readonly #policyQueue: string | undefined;
   #inputText: string | undefined;
+  #definitions: Definitions | undefined;
 
-  private constructor(settings: Settings, conversation: Conversation, server: OwnServer | undefined, serverMs: number) {
-    const address = server?.address ?? settings.rabbitmq!.address!;
+  private constructor(settings: Settings, conversation: Conversation, place: OwnServer | Omit<OwnServer, 'restart'>) {
     this.#policyQueue = [settings.deadLetterQueue].flat()[0];
     this.#settings = settings;
     this.#conversation = conversation;
-    this.#server = server;
-    this.serverMs = serverMs;
-    this.host = new VirtualHost(address, server === undefined, conversation, this.#policyQueue);
+    this.#server = 'restart' in place ? place : undefined;
+    this.#stop = place.stop;
+    this.host = new VirtualHost(place.address, conversation, this.#policyQueue);
     conversation.ledger = this.host.queues;
     if (settings.queue !== undefined && settings.send === undefined) this.host.queues.addInput(settings.queue);
-    this.close = registerCleanup({
-      run: () => this.#close(),
-      leftovers: () => {
-        const { leftovers } = this.host.provisioner;
-        return `The queues of the service may have test messages.${leftovers.length === 0 ? '' : ` Delete ${leftovers.join(', ')}.`}`;
-      },
-    }).run;
   }
 
   /** @throws CheckSetupError */
-  static async open(settings: Settings, conversation: Conversation): Promise<RabbitMq> {
-    const beganMs = conversation.clock.real();
-    const isOwn = settings.rabbitmq!.address === undefined;
-    if (isOwn)
+  static async open(settings: Settings, conversation: Conversation, leaseMs?: number): Promise<RabbitMq> {
+    const { clock } = conversation;
+    const beganMs = clock.real();
+    const given = settings.rabbitmq!.address;
+    const definitions =
+      settings.definitions === undefined
+        ? undefined
+        : readDefinitions(resolve(settings.cwd, settings.definitions), (given ?? GUEST).vhost);
+    if (given === undefined)
       settings.onProgress?.({ tried: 0, total: 0, text: 'starting RabbitMQ', activity: { type: 'starting-broker' } });
-    const server = isOwn ? await startOwnServer() : undefined;
-    const broker = new RabbitMq(settings, conversation, server, server ? conversation.clock.real() - beganMs : 0);
-    const { admin, address } = broker.host;
-    await admin
-      .run(async () => {})
-      .catch(async (error: Error) => {
-        await broker.close();
-        throw await explainConnection(address, error);
-      });
+    const onRefusal = (reason: string): void => void (broker.host.rejection ??= reason);
+    const place =
+      given === undefined ? await startOwnServer() : await openNamespace({ server: given, clock, onRefusal, leaseMs });
+    const broker = new RabbitMq(settings, conversation, place);
+    if (given === undefined) broker.serverMs = clock.real() - beganMs;
+    const { admin, topology } = broker.host;
+    try {
+      await admin
+        .run(async () => {})
+        .catch(async (error) => Promise.reject(await explainConnection(given ?? place.address, error)));
+      if (definitions !== undefined) await createDefinitions(definitions, admin, topology);
+    } catch (error) {
+      await broker.close();
+      throw error;
+    }
+    broker.#definitions = definitions;
     return broker;
+  }
+
+  /** The server is the user's. */
+  get isShared(): boolean {
+    return this.#server === undefined;
   }
 
   get title(): string {
@@ -78,12 +91,15 @@ export class RabbitMq implements Broker {
 
   /** What it has found or created, one sentence each. */
   get notes(): string[] {
-    const { queues, provisioner, isShared } = this.host;
+    const { queues, provisioner } = this.host;
+    const policies = this.#definitions?.policies.map(({ name }) => name) ?? [];
     const assumption = `The service declares no route for its dead letters. They are taken to reach the queue ${this.#policyQueue}, as --dead-letter-queue says.`;
     return [
       this.#inputText ?? [],
       [...provisioner.notes],
-      queues.hasAssumedPolicy && !isShared ? assumption : [],
+      this.isShared && this.#definitions === undefined && provisioner.hasFilledGaps ? ISOLATED : [],
+      policies.length > 0 ? `The policies in --definitions (${policies.join(', ')}) do not apply. ${FOR_POLICY}` : [],
+      queues.hasAssumedPolicy ? assumption : [],
     ].flat();
   }
 
@@ -162,11 +178,6 @@ export class RabbitMq implements Broker {
     // The service may publish a retry to where the message came from.
     if (route.exchange !== '' && !reached.includes(queues[0]!))
       await host.bindInput({ exchange: route.exchange, routingKey: route.routingKey, table: {}, to: queues[0]! });
-    await host.provisioner
-      .requireIdle([...host.topology.reach(queues, route), this.#policyQueue ?? ''])
-      .catch((error: Error) => {
-        throw error instanceof Refusal ? new CheckSetupError(`${service} ${error.message}.`) : error;
-      });
   }
 
   /** Empties the queues that the service consumes, while no instance runs. */
@@ -213,20 +224,8 @@ export class RabbitMq implements Broker {
     for (const [name, { isDurable }] of topology.queues) if (!isDurable) topology.deleteQueue(name);
   }
 
-  async #close(): Promise<void> {
-    const { host } = this;
-    try {
-      if (!host.isShared) return;
-      // Retry queues first, because they feed the others.
-      const isRetry = (queue: string): number => Number(host.queues.roleOf(queueNamed(queue)) === 'retry');
-      const used = new Set([...host.queues.outputs.keys(), ...this.#conversation.traits.fetchedTopics]);
-      const idle = (await host.provisioner.idleQueues()).filter((each) => used.has(queueNamed(each)));
-      for (const queue of idle.sort((a, b) => isRetry(b) - isRetry(a))) await host.clear(queue);
-      await host.provisioner.removeAll();
-      if (this.#settings.deletesDeclared) await host.removeDeclared();
-    } finally {
-      await host.admin.close();
-      await this.#server?.stop();
-    }
+  async close(): Promise<void> {
+    await this.host.admin.close();
+    await this.#stop();
   }
 }

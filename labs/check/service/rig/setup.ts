@@ -38,8 +38,6 @@ export interface Tuning {
   readonly isBrief?: boolean;
   /** How many of a seed's random plans are tried. Default: all. */
   readonly plansMax?: number;
-  /** On the user's RabbitMQ, the check deletes the queues and exchanges that the service has added. */
-  readonly deletesDeclared?: boolean;
   /** Whether a record in a dead-letter topic counts as the dead letter of a message. Default: each does. */
   isDeadLetter?(record: DeadLetter): boolean;
 }

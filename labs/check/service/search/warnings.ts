@@ -65,7 +65,7 @@ export function noteOldRequests({ rig, profile }: Search): void {
 /** Only a restart would turn this into a loss, and mqlab does not restart the user's server. */
 export function noteTransient({ rig: { rabbitmq, settings }, profile }: Search): void {
   const isPromised = settings.faults.selected.includes('broker-restart') && settings.expect !== 'at-most-once';
-  if (!rabbitmq?.host.isShared || !rabbitmq.looksTransient || !isPromised) return;
+  if (!rabbitmq?.isShared || !rabbitmq.looksTransient || !isPromised) return;
   profile.warnings.push({
     kind: 'transient',
     text: `${settings.service} uses a queue that is not durable, or publishes transient messages. A restart of RabbitMQ would lose them.`,

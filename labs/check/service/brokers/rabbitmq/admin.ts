@@ -78,15 +78,12 @@ export class Admin {
     return this.run((channel) => Promise.all(messages.map((each) => send(channel, each))), 4 * CALL_MS_MAX);
   }
 
-  /** Reads a queue from its head until `visit` stops, and puts back the messages that it does not remove. */
-  async browse(queue: string, visit: (message: GetMessage) => 'keep' | 'remove' | 'stop'): Promise<void> {
+  /** Reads a queue from its head until `visit` stops, and puts the messages back. */
+  async browse(queue: string, visit: (message: GetMessage) => 'continue' | 'stop'): Promise<void> {
     await this.run(async (channel) => {
       try {
-        for (let message = await channel.get(queue); message !== false; message = await channel.get(queue)) {
-          const choice = visit(message);
-          if (choice === 'stop') break;
-          if (choice === 'remove') channel.ack(message);
-        }
+        for (let message = await channel.get(queue); message !== false; message = await channel.get(queue))
+          if (visit(message) === 'stop') break;
         await channel.close();
       } catch (error) {
         const { code } = error as { code?: number };

@@ -20,12 +20,9 @@ export async function audit(host: VirtualHost, conversation: Conversation): Prom
     if (queues.roleOf(destination) !== 'dead-letter' || fetchedTopics.has(destination)) continue;
     const [first] = await missingIn(destination, host, conversation);
     if (first === undefined || first.missedMs < TIMER_MS / 2 || queues.reasonFor(first.copy) !== undefined) continue;
-    // mqlab's own server has no policy, so the user's word stands.
-    if (queues.hasAssumedPolicy && !host.isShared) continue;
-    const why =
-      topology.queues.has(first.copy.queue) && !queues.hasAssumedPolicy
-        ? 'its declarations say'
-        : '--dead-letter-queue says';
+    // No policy applies in a check, so the user's word stands.
+    if (queues.hasAssumedPolicy) continue;
+    const why = topology.queues.has(first.copy.queue) ? 'its declarations say' : '--dead-letter-queue says';
     host.rejection ??= `has dead letters that did not reach the ${destination}, although ${why} that they do. Check the policies and bindings of that queue`;
   }
 }

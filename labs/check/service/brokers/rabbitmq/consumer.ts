@@ -3,7 +3,6 @@ import { ACK, queueNamed } from '../../broker-terms.ts';
 import { type Channel, whenCommitted } from './channel.ts';
 import { type Command, methodFrame, withMethod } from './frames.ts';
 import type { MethodOf } from './methods.ts';
-import { Refusal } from './provisioner.ts';
 import type { Copy } from './queues.ts';
 
 /** A requeue loop would take all CPU time. It is slowed down once it is past the default delivery limit of 20. */
@@ -77,7 +76,7 @@ export class Consumer {
     return this.#cancelled.size > 0;
   }
 
-  /** @param request The `basic.get` that it responds to. @throws Refusal */
+  /** @param request The `basic.get` that it responds to. */
   onDelivery(command: Command, method: MethodOf<'basic.deliver' | 'basic.get-ok'>, request?: Subscription): void {
     const channel = this.#channel;
     const { host, conversation, instance } = channel;
@@ -87,13 +86,6 @@ export class Consumer {
     if (subscription === undefined) return forward();
     const { queue, noAck } = subscription;
     const envelope = host.envelopeOf(method, command.content!);
-    if (host.isShared && !host.isOwn(envelope.text, command.content!.body)) {
-      // RabbitMQ has already deleted a message with automatic acknowledgement.
-      if (noAck) forward();
-      throw new Refusal(
-        `got a message in the queue ${queue} that is not from this check. Stop its publisher, or use an empty virtual host`,
-      );
-    }
     // RabbitMQ requeues it with the others.
     if (!(channel.isOpen && instance.isAlive) && !noAck) return forward();
     const messages = conversation.messages.in(envelope.text);

@@ -1,4 +1,4 @@
-/** Reads the data types of AMQP 0-9-1. Field tables use the type letters of RabbitMQ's errata to the specification. */
+/** Reads and writes the data types of AMQP 0-9-1. Field tables use the type letters of RabbitMQ's errata to the specification. */
 
 /** The bytes are not AMQP 0-9-1, or exceed a limit. The decoder throws nothing else. */
 export class AmqpError extends Error {}
@@ -39,6 +39,69 @@ export class FieldReader {
   longBytes(): Buffer {
     return this.take(this.integer(4));
   }
+
+  rest(): Buffer {
+    return this.take(this.#bytes.length - this.#position);
+  }
+
+  /** The bytes that `read` consumes. */
+  encoded(read: () => unknown): Buffer {
+    const start = this.#position;
+    read();
+    return this.#bytes.subarray(start, this.#position);
+  }
+}
+
+export function unsigned(value: number, size: number): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64BE(BigInt(value));
+  return bytes.subarray(8 - size);
+}
+
+export function shortString(text: string): Buffer {
+  const bytes = Buffer.from(text).subarray(0, 255);
+  return Buffer.concat([unsigned(bytes.length, 1), bytes]);
+}
+
+export function longBytes(bytes: Buffer): Buffer {
+  return Buffer.concat([unsigned(bytes.length, 4), bytes]);
+}
+
+/** A field of a table. The value is still encoded, and begins with its type letter, so a copy keeps its exact type. */
+export type Entry = readonly [name: string, value: Buffer];
+
+export function entriesOf(table: Buffer): Entry[] {
+  const reader = new FieldReader(table);
+  const entries: Entry[] = [];
+  while (!reader.isAtEnd) entries.push([reader.shortString(), reader.encoded(() => nextValue(reader, 0))]);
+  return entries;
+}
+
+export function encodeTable(entries: readonly Entry[]): Buffer {
+  return Buffer.concat(entries.flatMap(([name, value]) => [shortString(name), value]));
+}
+
+/** The encoded items of an encoded array. */
+export function itemsOf(array: Buffer): Buffer[] {
+  const reader = new FieldReader(array);
+  const items: Buffer[] = [];
+  while (!reader.isAtEnd) items.push(reader.encoded(() => nextValue(reader, 0)));
+  return items;
+}
+
+/** @param type `S` for a string, `F` for a table or `A` for an array. */
+export function sizedValue(type: string, bytes: Buffer): Buffer {
+  return Buffer.concat([Buffer.from(type), longBytes(bytes)]);
+}
+
+/** The entries for strings and for integers below 2^31. */
+export function entriesFor(values: Readonly<Record<string, string | number>>): Entry[] {
+  return Object.entries(values).map(([name, value]) => [
+    name,
+    typeof value === 'string'
+      ? sizedValue('S', Buffer.from(value))
+      : Buffer.concat([Buffer.from('I'), unsigned(value, 4)]),
+  ]);
 }
 
 /** @param bytes The entries, without the length before them. */

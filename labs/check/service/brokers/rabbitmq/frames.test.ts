@@ -48,7 +48,7 @@ const METHODS = [
     defs.ExchangeDeclare,
     { exchange: name, type: name, passive: flag, durable: flag, nowait: flag },
   ],
-  ['other', defs.BasicQos, {}],
+  ['other', defs.BasicQosOk, {}],
 ] as const;
 const WITH_CONTENT = ['basic.publish', 'basic.deliver', 'basic.get-ok'];
 

@@ -102,11 +102,19 @@ export class CommandReader {
 }
 
 export function methodFrame(channel: number, method: Known): Buffer {
-  const payload = encodeMethod(method);
-  const head = Buffer.alloc(HEAD_BYTES, METHOD);
+  return frameOf(METHOD, channel, encodeMethod(method));
+}
+
+function frameOf(type: number, channel: number, payload: Buffer): Buffer {
+  const head = Buffer.alloc(HEAD_BYTES, type);
   head.writeUInt16BE(channel, 1);
   head.writeUInt32BE(payload.length, 3);
   return Buffer.concat([head, payload, Buffer.of(FRAME_END)]);
+}
+
+/** The frames of a command with another method, and another content header for the same body. */
+export function withHeader({ channel, frames }: Command, method: Known, change: (payload: Buffer) => Buffer): Buffer[] {
+  return [methodFrame(channel, method), frameOf(HEADER, channel, change(payloadOf(frames[1]!))), ...frames.slice(2)];
 }
 
 /** The frames of a command with another method, and the same message. */

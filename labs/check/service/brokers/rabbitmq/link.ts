@@ -11,10 +11,10 @@ import { connect, type Socket } from 'node:net';
 import { CONNECT_MS_MAX, HANDLER_SILENCE_MS, TICK_MS } from '../../timing.ts';
 import { refusalOf } from './address.ts';
 import type { Client } from './channel.ts';
-import { AmqpError, type Table, tableOf } from './fields.ts';
+import { type Table, tableOf } from './fields.ts';
 import { type Command, CommandReader, MESSAGE_BYTES_MAX, methodFrame, PROTOCOL_HEADER, sizeOf } from './frames.ts';
 import type { Known, Method } from './methods.ts';
-import { Refusal } from './provisioner.ts';
+import { Refusal, reasonOf } from './refusal.ts';
 import { FORCED, REPLY } from './replies.ts';
 import { Session } from './session.ts';
 
@@ -33,6 +33,8 @@ export class Link {
   #hasClientLeft = false;
   #hasOpened = false;
   #isClosing = false;
+  /** RabbitMQ has responded to `connection.close`, and waits for the socket to close. */
+  #hasClosed = false;
   /** The service gets nothing further. */
   #isCut = false;
 
@@ -97,7 +99,7 @@ export class Link {
     this.#isCut = true;
     this.#waiting.length = 0;
     this.#closeSessions();
-    if (!this.#hasOpened) this.#server.destroy();
+    if (!this.#hasOpened || this.#hasClosed) this.#server.destroy();
     else if (!this.#isClosing) this.#server.write(methodFrame(0, closeOf(REPLY.success, 'Goodbye')));
     this.#server.resume();
     this.#client.resume();
@@ -124,9 +126,7 @@ export class Link {
   }
 
   #onFailure(error: unknown): void {
-    const { message } = error as Error;
-    const problem = error instanceof AmqpError ? 'has traffic that mqlab cannot read' : 'could not be served';
-    this.#parts.host.rejection ??= error instanceof Refusal ? message : `${problem}. ${message}`;
+    this.#parts.host.rejection ??= reasonOf(error);
     this.reset();
   }
 
@@ -191,6 +191,7 @@ export class Link {
       if (method.code !== REPLY.connectionForced) this.#parts.host.lastError = method.text;
       this.#onClosing();
     }
+    this.#hasClosed ||= method?.name === 'connection.close-ok';
     if (this.#isCut && method?.name.startsWith('connection.close')) this.#server.destroy();
   }
 

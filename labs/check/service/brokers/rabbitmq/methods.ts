@@ -1,5 +1,5 @@
-/** The AMQP 0-9-1 methods that the proxy reads or writes, and the properties of a message. It forwards any other as is. */
-import { FieldReader, type Table, tableOf } from './fields.ts';
+/** The AMQP 0-9-1 methods that the proxy reads or writes, and the properties of a message. Any other is `other`. */
+import { FieldReader, longBytes, shortString, type Table, tableOf, unsigned } from './fields.ts';
 
 /** Neighboring bits share an octet. `bytes` is a long string or a table, which stays encoded. */
 interface Types {
@@ -19,26 +19,35 @@ const LIFETIME = { passive: 'bit', durable: 'bit' } as const;
 const END = { nowait: 'bit', table: 'bytes' } as const;
 const DELIVERY = { deliveryTag: 'longlong', redelivered: 'bit', ...ROUTE } as const;
 
-/** The class id, the method id, and the arguments in the order of the wire. */
+/** The class id, the method id, and the arguments in the order of the wire. They are left out if nothing reads them. */
 const METHODS = {
   'connection.start-ok': [10, 11, { table: 'bytes', mechanism: 'text', response: 'bytes', locale: 'text' }],
+  'connection.tune-ok': [10, 31, {}],
   'connection.open': [10, 40, { vhost: 'text', capabilities: 'text', insist: 'bit' }],
   'connection.close': [10, 50, CLOSE],
   'connection.close-ok': [10, 51, {}],
   'connection.blocked': [10, 60, { reason: 'text' }],
   'connection.unblocked': [10, 61, {}],
   'channel.open': [20, 10, {}],
+  'channel.flow': [20, 20, {}],
+  'channel.flow-ok': [20, 21, {}],
   'channel.close': [20, 40, CLOSE],
+  'channel.close-ok': [20, 41, {}],
+  'access.request': [30, 10, {}],
   'exchange.declare': [
     40,
     10,
     { ticket: 'short', exchange: 'text', type: 'text', ...LIFETIME, autoDelete: 'bit', internal: 'bit', ...END },
   ],
   'exchange.declare-ok': [40, 11, {}],
+  'exchange.delete': [40, 20, { ticket: 'short', exchange: 'text', ifUnused: 'bit', nowait: 'bit' }],
+  'exchange.delete-ok': [40, 21, {}],
   'exchange.bind': [40, 30, { ticket: 'short', destination: 'text', ...ROUTE, ...END }],
   'exchange.bind-ok': [40, 31, {}],
+  'exchange.unbind': [40, 40, { ticket: 'short', destination: 'text', ...ROUTE, ...END }],
+  'exchange.unbind-ok': [40, 51, {}],
   'queue.declare': [50, 10, { ...QUEUE, ...LIFETIME, exclusive: 'bit', autoDelete: 'bit', ...END }],
-  'queue.declare-ok': [50, 11, { queue: 'text' }],
+  'queue.declare-ok': [50, 11, { queue: 'text', messageCount: 'long', consumerCount: 'long' }],
   'queue.bind': [50, 20, { ...QUEUE, ...ROUTE, ...END }],
   'queue.bind-ok': [50, 21, {}],
   'queue.purge': [50, 30, { ...QUEUE, nowait: 'bit' }],
@@ -47,6 +56,7 @@ const METHODS = {
   'queue.delete-ok': [50, 41, {}],
   'queue.unbind': [50, 50, { ...QUEUE, ...ROUTE, table: 'bytes' }],
   'queue.unbind-ok': [50, 51, {}],
+  'basic.qos': [60, 10, {}],
   'basic.consume': [60, 20, { ...QUEUE, consumerTag: 'text', noLocal: 'bit', noAck: 'bit', exclusive: 'bit', ...END }],
   'basic.consume-ok': [60, 21, { consumerTag: 'text' }],
   'basic.cancel': [60, 30, { consumerTag: 'text', nowait: 'bit' }],
@@ -59,6 +69,7 @@ const METHODS = {
   'basic.get-empty': [60, 72, {}],
   'basic.ack': [60, 80, { deliveryTag: 'longlong', multiple: 'bit' }],
   'basic.reject': [60, 90, { deliveryTag: 'longlong', requeue: 'bit' }],
+  'basic.recover-async': [60, 100, { requeue: 'bit' }],
   'basic.recover': [60, 110, { requeue: 'bit' }],
   'basic.nack': [60, 120, { deliveryTag: 'longlong', multiple: 'bit', requeue: 'bit' }],
   'confirm.select': [85, 10, {}],
@@ -122,18 +133,10 @@ export function encodeMethod(method: Known): Buffer {
       continue;
     }
     bit = 0;
-    if (type === 'text' || type === 'bytes') {
-      const bytes = type === 'text' ? Buffer.from(value as string).subarray(0, 255) : (value as Buffer);
-      parts.push(unsigned(bytes.length, type === 'text' ? 1 : 4), bytes);
-    } else parts.push(unsigned(value as number, SIZES[type]));
+    if (type === 'text') parts.push(shortString(value as string));
+    else parts.push(type === 'bytes' ? longBytes(value as Buffer) : unsigned(value as number, SIZES[type]));
   }
   return Buffer.concat(parts);
-}
-
-function unsigned(value: number, size: number): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigUInt64BE(BigInt(value));
-  return bytes.subarray(8 - size);
 }
 
 /** Reads a content header, up to the last property that matters here. @throws AmqpError */
@@ -150,4 +153,21 @@ export function decodeHeader(payload: Buffer): { readonly bodyBytes: number; rea
   const [deliveryMode, _priority] = [next(() => reader.integer(1)), next(() => reader.integer(1))];
   const [correlationId, _replyTo, expiration, messageId] = [text(), text(), text(), text()];
   return { bodyBytes, properties: { headers, isPersistent: deliveryMode === 2, correlationId, expiration, messageId } };
+}
+
+/** The payload of a content header with other headers and another `reply_to`. A missing property stays missing. */
+export function changeProperties(
+  payload: Buffer,
+  change: { headers(table: Buffer): Buffer; replyTo?(queue: string): string },
+): Buffer {
+  const reader = new FieldReader(payload);
+  const parts = [reader.take(14)];
+  const flags = payload.readUInt16BE(12);
+  const text = (): Buffer => reader.encoded(() => reader.shortString());
+  const octet = (): Buffer => reader.take(1);
+  const headers = (): Buffer => longBytes(change.headers(reader.longBytes()));
+  const replyTo = (): Buffer => (change.replyTo ? shortString(change.replyTo(reader.shortString())) : text());
+  for (const [at, next] of [text, text, headers, octet, octet, text, replyTo].entries())
+    if ((flags >> (15 - at)) & 1) parts.push(next());
+  return Buffer.concat([...parts, reader.rest()]);
 }

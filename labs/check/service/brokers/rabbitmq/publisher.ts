@@ -41,7 +41,7 @@ export class Publisher {
     this.#sent.clear();
   }
 
-  /** Returns false if the instance ended while the message was held. @throws Refusal */
+  /** Returns false if the instance ended while the message was held. */
   async publish(command: Command, method: MethodOf<'basic.publish'>): Promise<boolean> {
     const channel = this.#channel;
     const { host, conversation, instance } = channel;
@@ -78,7 +78,6 @@ export class Publisher {
       );
     else {
       channel.toServer(command.frames);
-      if (messages.length === 0) host.remember(command.content!.body);
       this.#sent.set(++this.#forwarded, sent);
       if (!isAnswered) this.#sent.delete(this.#forwarded - UNCONFIRMED_KEPT);
       whenCommitted(channel, () => {

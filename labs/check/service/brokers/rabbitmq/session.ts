@@ -62,6 +62,7 @@ export class Session {
       case 'basic.reject':
         return this.consumer.settle(command, method);
       case 'basic.recover':
+      case 'basic.recover-async':
         this.consumer.requeueAll();
         break;
       case 'basic.cancel':
@@ -94,7 +95,6 @@ export class Session {
     return true;
   }
 
-  /** @throws Refusal */
   fromServer(command: Command, method: Method): void {
     const channel = this.#channel;
     const request = this.#takeRequestOf(method);

@@ -1,7 +1,7 @@
 /**
  * The exchanges, queues and bindings that the service has declared, and the routing that follows from them.
  *
- * AMQP has no request that lists them. Policies, and bindings that were declared elsewhere, are therefore unknown.
+ * AMQP has no request that lists them. What was declared elsewhere is known only from `--definitions`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Table } from './fields.ts';
@@ -28,11 +28,17 @@ export interface Route {
   readonly headers: Table;
 }
 
-const BUILT_IN = { 'amq.direct': 'direct', 'amq.fanout': 'fanout', 'amq.topic': 'topic', 'amq.headers': 'headers' };
+export const BUILT_IN_EXCHANGES = {
+  'amq.direct': 'direct',
+  'amq.fanout': 'fanout',
+  'amq.topic': 'topic',
+  'amq.headers': 'headers',
+  'amq.match': 'headers',
+};
 
 export class Topology {
   readonly exchanges = new Map<string, { readonly type: string; readonly table: Table }>(
-    Object.entries(BUILT_IN).map(([name, type]) => [name, { type, table: {} }]),
+    Object.entries(BUILT_IN_EXCHANGES).map(([name, type]) => [name, { type, table: {} }]),
   );
   readonly queues = new Map<string, Queue>();
   #bindings: Binding[] = [];

@@ -1,5 +1,4 @@
-/** What the proxies of one check share: the topology, the messages in it, and the rules for using the server. */
-import { createHash } from 'node:crypto';
+/** What the proxies of one check share: the topology, and the messages in it. Nothing in it is anyone else's. */
 import { queueNamed } from '../../broker-terms.ts';
 import type { AmqpAddress } from './address.ts';
 import { Admin } from './admin.ts';
@@ -7,16 +6,13 @@ import { tableOf } from './fields.ts';
 import type { Content } from './frames.ts';
 import type { Conversation, Message } from './host.ts';
 import type { Method } from './methods.ts';
-import { Provisioner, Refusal } from './provisioner.ts';
+import { Provisioner } from './provisioner.ts';
 import { type Envelope, Queues } from './queues.ts';
+import { Refusal } from './refusal.ts';
 import { type Binding, type Route, Topology } from './topology.ts';
-
-const DIGESTS_MAX = 200_000;
 
 export class VirtualHost {
   readonly address: AmqpAddress;
-  /** The server is the user's. */
-  readonly isShared: boolean;
   readonly admin: Admin;
   readonly topology = new Topology();
   readonly queues: Queues;
@@ -35,16 +31,13 @@ export class VirtualHost {
   passive: 'answer' | 'refused' | 'create' = 'answer';
   readonly #conversation: Conversation;
   readonly #missed = new Set<string>();
-  /** Of the bodies without an id that the service has published. */
-  readonly #digests = new Set<string>();
 
-  constructor(address: AmqpAddress, isShared: boolean, conversation: Conversation, policyQueue?: string) {
+  constructor(address: AmqpAddress, conversation: Conversation, policyQueue?: string) {
     this.address = address;
-    this.isShared = isShared;
     this.#conversation = conversation;
     this.admin = new Admin(address, conversation.clock);
     this.queues = new Queues(conversation, this.topology, policyQueue);
-    this.provisioner = new Provisioner(this.admin, this.topology, isShared);
+    this.provisioner = new Provisioner(this.admin, this.topology);
   }
 
   /** A quorum queue stores every message, whatever its delivery mode. */
@@ -67,15 +60,6 @@ export class VirtualHost {
     };
   }
 
-  /** Whether a message is from mqlab or from the service. */
-  isOwn(text: string, body: Buffer): boolean {
-    return this.#conversation.messages.in(text).length > 0 || this.#digests.has(digestOf(body));
-  }
-
-  remember(body: Buffer): void {
-    if (this.isShared && this.#digests.size < DIGESTS_MAX) this.#digests.add(digestOf(body));
-  }
-
   /**
    * Runs before a request of the service goes to RabbitMQ.
    * @throws Refusal
@@ -84,20 +68,15 @@ export class VirtualHost {
     const { provisioner, topology } = this;
     switch (method.name) {
       case 'queue.declare':
-        await provisioner.meet(method.queue);
         if (!method.passive) await attempt(provisioner.yieldTo('queue', method.queue));
         else if (this.#mayCreate(`queue ${method.queue}`)) await attempt(provisioner.ensureQueue(method.queue));
         return;
       case 'exchange.declare':
-        if (!method.passive)
-          await attempt(
-            provisioner.yieldTo('exchange', method.exchange).then(() => provisioner.meetExchange(method.exchange)),
-          );
+        if (!method.passive) await attempt(provisioner.yieldTo('exchange', method.exchange));
         else if (this.#mayCreate(`exchange ${method.exchange}`))
           await attempt(provisioner.ensureExchange(method.exchange));
         return;
       case 'queue.bind':
-        await provisioner.meet(method.queue);
         await attempt(provisioner.ensureQueue(method.queue).then(() => provisioner.ensureExchange(method.exchange)));
         return;
       case 'basic.consume':
@@ -107,29 +86,21 @@ export class VirtualHost {
           throw new Refusal(
             `consumes the stream ${method.queue}, and mqlab check supports only classic and quorum queues`,
           );
-        await provisioner.requireIdle([method.queue]);
         // A queue that has disappeared is the service's to declare again.
         if (!this.queues.consumed.has(method.queue)) await attempt(provisioner.ensureQueue(method.queue));
         return;
       }
-      case 'queue.purge':
-      case 'queue.delete':
-        return provisioner.requireIdle([method.queue]);
       default:
     }
   }
 
-  /**
-   * The destinations of a message that the service publishes, each with the queue that keeps it.
-   * @throws Refusal
-   */
+  /** The destinations of a message that the service publishes, each with the queue that keeps it. */
   async destinationsOf(envelope: Envelope): Promise<(readonly [destination: string, queue: string])[]> {
     const { provisioner, topology, queues } = this;
     const { exchange, routingKey } = envelope;
     if (exchange !== '') await attempt(provisioner.ensureExchange(exchange));
     else if (!queues.consumed.has(routingKey)) await attempt(provisioner.ensureQueue(routingKey));
     const routed = provisioner.isEntrance(exchange) ? this.inputQueuesFor(envelope) : topology.route(envelope);
-    await provisioner.requireIdle(topology.reach(routed, envelope));
     if (routed.length > 0 || exchange === '') return routed.map((queue) => [queueNamed(queue), queue]);
     // Keys that differ only in an id or a number are one kind of output.
     const key = this.#conversation.messages.generalize(routingKey).replace(/\b\d+\b/g, '{n}');
@@ -147,12 +118,12 @@ export class VirtualHost {
       : [...topology.queues.keys()].filter((each) => queues.inputs.has(queueNamed(each)));
   }
 
-  /** Adds a binding that the options name. The user's server is taken to have it. */
+  /** Adds a binding that the options name. */
   async bindInput(binding: Binding): Promise<void> {
     const { exchange, routingKey, to } = binding;
     this.topology.bind(binding);
     await attempt(this.provisioner.ensureExchange(exchange));
-    if (!this.isShared) await attempt(this.admin.run((channel) => channel.bindQueue(to, exchange, routingKey)));
+    await attempt(this.admin.run((channel) => channel.bindQueue(to, exchange, routingKey)));
   }
 
   /** A temporary queue has another name in each instance, and becomes an input by its binding. */
@@ -161,41 +132,19 @@ export class VirtualHost {
     return this.queues.inputs.has(queueNamed(queue));
   }
 
-  /** Removes mqlab's messages and the service's from the head of a queue, up to the first one of anyone else. */
   async clear(queue: string): Promise<void> {
-    if (!this.isShared) return void (await attempt(this.admin.run((channel) => channel.purgeQueue(queue))));
-    await this.admin.browse(queue, ({ content, properties }) =>
-      this.isOwn(this.#textOf(content, properties), content) ? 'remove' : 'stop',
-    );
-  }
-
-  /** Deletes the queues and exchanges that the service has added, unless they have anyone else's messages or bindings. */
-  async removeDeclared(): Promise<void> {
-    const { admin } = this;
-    const { queues, exchanges } = this.provisioner.absent;
-    for (const queue of queues) {
-      await attempt(this.clear(queue));
-      // A quorum queue does not support `ifEmpty`.
-      const state = await admin.stateOf(queue);
-      if (typeof state !== 'string' && state.messageCount === 0)
-        await attempt(admin.run((channel) => channel.deleteQueue(queue)));
-    }
-    for (const exchange of exchanges)
-      await attempt(admin.run((channel) => channel.deleteExchange(exchange, { ifUnused: true })));
+    await attempt(this.admin.run((channel) => channel.purgeQueue(queue)));
   }
 
   /** The messages that a queue of mqlab's own server has. */
   async contentsOf(queue: string): Promise<Set<Message>> {
     const found = new Set<Message>();
     await this.admin.browse(queue, ({ content, properties }) => {
-      for (const message of this.#conversation.messages.in(this.#textOf(content, properties))) found.add(message);
-      return 'keep';
+      const text = `${this.#conversation.decode(content)} ${JSON.stringify(properties)}`;
+      for (const message of this.#conversation.messages.in(text)) found.add(message);
+      return 'continue';
     });
     return found;
-  }
-
-  #textOf(content: Buffer, properties: object): string {
-    return `${this.#conversation.decode(content)} ${JSON.stringify(properties)}`;
   }
 
   #mayCreate(name: string): boolean {
@@ -207,8 +156,4 @@ export class VirtualHost {
 /** If mqlab may not create something, the service gets RabbitMQ's own response. */
 async function attempt(work: Promise<unknown>): Promise<void> {
   await work.catch(() => {});
-}
-
-function digestOf(body: Buffer): string {
-  return createHash('sha1').update(body).digest('base64');
 }

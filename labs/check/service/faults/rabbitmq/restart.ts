@@ -13,7 +13,7 @@ export const brokerRestart: FaultPlugin = {
   points: ({ isFirst, search }) =>
     isFirst ? [{ point: 'server', phase: search.rig.rabbitmq!.looksTransient ? 'restart' : 'waiting' }] : [],
   whyLeftOut: ({ rig }) =>
-    rig.rabbitmq!.host.isShared ? 'mqlab does not restart your server. To try it, use --broker rabbitmq.' : null,
+    rig.rabbitmq!.isShared ? 'mqlab does not restart your server. To try it, use --broker rabbitmq.' : null,
   size: () => 1,
   smallerSizes: () => [],
 

@@ -1,0 +1,163 @@
+/**
+ * The part of the user's virtual host that belongs to one check: the queues and exchanges with its random prefix.
+ *
+ * Invariants:
+ * - The service and the rest of mqlab reach the server only through `address`. This file alone connects directly, and
+ *   uses only the names that `Declarations` has given out.
+ * - Everything in the namespace is leased. `close` deletes it. If mqlab is killed, RabbitMQ does when the lease ends.
+ */
+import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import type { ConfirmChannel } from 'amqplib';
+import type { Clock } from '../../../clock.ts';
+import { CheckSetupError } from '../../../result.ts';
+import { type AmqpAddress, explainConnection } from '../address.ts';
+import { Admin } from '../admin.ts';
+import { tableOf } from '../fields.ts';
+import type { Known } from '../methods.ts';
+import { REPLY } from '../replies.ts';
+import { BUILT_IN_EXCHANGES } from '../topology.ts';
+import { Declarations, DURABLE_EXCHANGE, type Leased, QUORUM_LEASES } from './declarations.ts';
+import { Gateway } from './gateway.ts';
+import { Names, ROOT_START } from './names.ts';
+import { Translator } from './translator.ts';
+
+const LEASE_MS = 120_000;
+const RENEWALS_PER_LEASE = 6;
+const LOOKS_PER_LEASE = 120;
+
+export interface NamespaceParts {
+  readonly server: AmqpAddress;
+  readonly clock: Clock;
+  readonly leaseMs?: number | undefined;
+  /** Gets the reason for which the check must stop, as the rest of a sentence about the service. */
+  onRefusal(reason: string): void;
+}
+
+export interface OpenNamespace {
+  /** To use in place of the server's. */
+  readonly address: AmqpAddress;
+  stop(): Promise<void>;
+}
+
+/** @throws CheckSetupError */
+export async function openNamespace(parts: NamespaceParts): Promise<OpenNamespace> {
+  const namespace = new Namespace(parts);
+  const { run: stop } = registerCleanup({ run: () => namespace.close(), leftovers: () => namespace.leftovers });
+  try {
+    return { address: await namespace.open(), stop };
+  } catch (error) {
+    await stop().catch(() => {});
+    throw error;
+  }
+}
+
+class Namespace {
+  readonly #parts: NamespaceParts;
+  readonly #leaseMs: number;
+  readonly #names = new Names();
+  readonly #declarations: Declarations;
+  readonly #admin: Admin;
+  /** When a queue was first noticed, or last seen in use. These times are of the wall clock, as RabbitMQ's are. */
+  readonly #usedAtMs = new WeakMap<Leased, number>();
+  #renewedAtMs = Date.now();
+  #gateway: Gateway | undefined;
+  #stopRenewing = (): void => {};
+  #hasConnected = false;
+
+  constructor(parts: NamespaceParts) {
+    this.#parts = parts;
+    this.#leaseMs = parts.leaseMs ?? LEASE_MS;
+    this.#declarations = new Declarations(this.#names, this.#leaseMs);
+    this.#admin = new Admin(parts.server, parts.clock);
+  }
+
+  get leftovers(): string {
+    return `RabbitMQ deletes the queues and exchanges ${this.#names.root}* within ${(QUORUM_LEASES * this.#leaseMs) / 60_000} minutes.`;
+  }
+
+  async open(): Promise<AmqpAddress> {
+    const { server, clock, onRefusal } = this.#parts;
+    await this.#admin
+      .run(async () => {})
+      .catch(async (error) => Promise.reject(await explainConnection(server, error)));
+    this.#hasConnected = true;
+    await this.#admin
+      .run((channel) => this.#create(channel))
+      .catch(({ message }: Error) => {
+        const needs = `The user ${server.username} needs all three permissions for names that begin with ${ROOT_START}.`;
+        throw new CheckSetupError(`--broker: mqlab cannot create its queues and exchanges. ${needs} ${message}`);
+      });
+    const newTranslator = (): Translator => new Translator(this.#names, this.#declarations);
+    this.#gateway = await Gateway.open({ server, newTranslator, onRefusal });
+    let isRenewing = false;
+    this.#stopRenewing = clock.every(this.#leaseMs / LOOKS_PER_LEASE, async () => {
+      if (isRenewing || Date.now() - this.#renewedAtMs < this.#leaseMs / RENEWALS_PER_LEASE) return;
+      isRenewing = true;
+      // After a broken connection, the next look tries again.
+      await this.#renew().catch(() => {});
+      isRenewing = false;
+    });
+    return { ...server, ...this.#gateway.address };
+  }
+
+  async close(): Promise<void> {
+    const admin = this.#admin;
+    const { queues, exchanges } = this.#declarations;
+    this.#stopRenewing();
+    this.#gateway?.close();
+    // A name that the user may not configure was never created. A locked queue ends with its connection.
+    const ignore = (error: { code?: number }): void => {
+      if (error.code !== REPLY.accessRefused && error.code !== REPLY.resourceLocked) throw error;
+    };
+    try {
+      if (!this.#hasConnected) return;
+      for (const name of exchanges.keys()) await admin.run((channel) => channel.deleteExchange(name)).catch(ignore);
+      for (const name of [...queues.keys(), this.#names.root])
+        await admin.run((channel) => channel.deleteQueue(name)).catch(ignore);
+    } finally {
+      await admin.close();
+    }
+  }
+
+  /** Creates the anchor queue, and the namespace's own versions of the built-in exchanges. */
+  async #create(channel: ConfirmChannel): Promise<void> {
+    const { root } = this.#names;
+    const table = { 'x-queue-type': 'classic', 'x-expires': this.#leaseMs, 'x-dead-letter-exchange': root };
+    await channel.assertQueue(root, { arguments: table });
+    for (const [exchange, type] of Object.entries({ '': 'direct', ...BUILT_IN_EXCHANGES })) {
+      const { main, after = [] } = this.#declarations.createExchange({ ...DURABLE_EXCHANGE, exchange, type });
+      for (const request of [main, ...after]) await send(channel, request);
+    }
+  }
+
+  async #renew(): Promise<void> {
+    const admin = this.#admin;
+    const { queues } = this.#declarations;
+    const nowMs = Date.now();
+    if ((await admin.stateOf(this.#names.root)) === 'missing')
+      return this.#parts.onRefusal(
+        `cannot be checked further: the check's queues are gone from the server. They expire when mqlab is suspended for ${this.#leaseMs / 1000} s`,
+      );
+    for (const [name, leased] of [...queues]) {
+      const usedAtMs = this.#usedAtMs.get(leased);
+      // Its declaration may still be on its way.
+      if (usedAtMs === undefined) this.#usedAtMs.set(leased, nowMs);
+      if (usedAtMs === undefined || !leased.isRenewed) continue;
+      // This renews a classic queue.
+      const state = await admin.stateOf(name);
+      if (state === 'missing' && queues.get(name) === leased) queues.delete(name);
+      if (typeof state === 'string' || !leased.isQuorum) continue;
+      const isDue = nowMs - usedAtMs > (QUORUM_LEASES * this.#leaseMs) / 2;
+      if (isDue && state.consumerCount === 0) await admin.browse(name, () => 'stop');
+      if (isDue || state.consumerCount > 0) this.#usedAtMs.set(leased, nowMs);
+    }
+    this.#renewedAtMs = nowMs;
+  }
+}
+
+function send(channel: ConfirmChannel, request: Known): Promise<unknown> {
+  if (request.name === 'exchange.declare')
+    return channel.assertExchange(request.exchange, request.type, { ...request, arguments: tableOf(request.table) });
+  if (request.name !== 'queue.bind') throw new Error(`Unexpected request ${request.name}`);
+  return channel.bindQueue(request.queue, request.exchange, request.routingKey, tableOf(request.table));
+}

@@ -1,0 +1,16 @@
+// The proxy of a check, without a service. As a program, it takes a URL and a lease, and prints the proxy's URL.
+import { Conversation } from '../../../../rig/conversation.ts';
+import { Instance } from '../../../../rig/instance.ts';
+import { Messages } from '../../../../rig/messages.ts';
+import { RabbitMq } from '../../../../rig/rabbitmq.ts';
+import { settingsOf } from '../../../../settings.ts';
+
+export async function openProxy(url: string, leaseMs?: number) {
+  const settings = settingsOf({ broker: url, command: ['unused'], effects: () => [] });
+  const conversation = new Conversation(await Messages.open(settings), 1, []);
+  const broker = await RabbitMq.open(settings, conversation, leaseMs);
+  const proxy = await broker.openProxy(new Instance('Program', undefined as never, undefined as never), conversation);
+  return { url: proxy.addresses.amqp!, host: broker.host, close: () => proxy.close().then(() => broker.close()) };
+}
+
+if (import.meta.main) console.log((await openProxy(process.argv[2]!, Number(process.argv[3]))).url);
