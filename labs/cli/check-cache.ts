@@ -31,7 +31,9 @@ export function cacheOptions({ replay, ...given }: ServiceCheck): SavedOptions {
   const hasSecrets = variables.some(({ name, value }) => process.env[name] !== value);
   const plain = JSON.stringify(hasSecrets ? given : options);
   const isPrivate =
-    hasSecrets || extractSecrets(options, {}, true).variables.length > 0 || maskerOf(given).known(plain) !== plain;
+    hasSecrets ||
+    extractSecrets(options, {}, { outsideValues: [] }).variables.length > 0 ||
+    maskerOf(given).known(plain) !== plain;
   const text = isPrivate ? JSON.stringify({ sealed: seal(plain, cacheDirectory()) }) : plain;
   for (let number = 1; ; number++) {
     const key = createHash('sha256')

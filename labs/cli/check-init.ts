@@ -88,7 +88,11 @@ export async function writeConfig(
   };
   const origin = composed && { secretsFrom: composed.origin };
   const fallbacks = fallbacksFor({ ...complete, ...origin }, process.env);
-  const { options: content, variables } = extractSecrets(complete, { ...fallbacks, ...process.env }, true);
+  const { options: content, variables } = extractSecrets(
+    complete,
+    { ...fallbacks, ...process.env },
+    { outsideValues: composed?.outsideValues ?? [] },
+  );
   const leftOut = isLeftOut
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
     : [];

@@ -46,6 +46,21 @@ test('--init writes a reference in place of a password, and a check needs its va
   expect(resolveSecrets(options, { STORE_PASSWORD: 'Hunter77x' })).toMatchObject(checkOf('Hunter77x'));
 });
 
+test('--init copies a name from the Compose file, and only addresses, numbers and short words from an env file', (context) => {
+  const cwd = directoryFor(context);
+  const worker = { build: '.', env_file: 'local.env', environment: { GROUP: 'billing-service' } };
+  writeFileSync(join(cwd, 'compose.yaml'), JSON.stringify({ services: { worker } }));
+  writeFileSync(join(cwd, 'local.env'), 'PARTNER=open-sesame\nLEVEL=info\nTTL=86400000\nSITE=shop.example.com\n');
+  const flags = ['check', '--init', '--topic', 'orders', '--', 'billing'];
+  const main = join(import.meta.dirname, 'main.ts');
+  const stdout = execFileSync(process.execPath, [main, ...flags], { cwd, env: {}, encoding: 'utf8' });
+  const config = join(cwd, 'mqlab.yaml');
+  expect(stdout + readFileSync(config, 'utf8')).not.toContain('sesame');
+  const options = optionsOf([], { config });
+  expect(options.secrets).toEqual(['PARTNER']);
+  expect(resolveSecrets(options, {}).env).toMatchObject({ PARTNER: 'open-sesame', GROUP: 'billing-service' });
+});
+
 test('a token depends on no secret, even one that mqlab cannot recognize', (context) => {
   const [first, second] = [checkOf('one', 'two'), checkOf('three', 'four')].map((options) => {
     vi.stubEnv('XDG_CACHE_HOME', directoryFor(context));

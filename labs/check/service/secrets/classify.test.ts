@@ -101,7 +101,7 @@ test('a config file has no part of a random secret under an ordinary name, and i
         { dependencies: { API: `http://localhost:8080/?code=${encoded}` } },
       ];
       for (const given of checks) {
-        const { options, variables } = extractSecrets(given, {}, true);
+        const { options, variables } = extractSecrets(given, {}, { outsideValues: [] });
         expect(leakIn(JSON.stringify(options), secret)).toBeUndefined();
         const env = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
         expect(resolveSecrets(options, env)).toMatchObject(given);
@@ -120,5 +120,5 @@ test.each([
     `psql "$DATABASE_URL" -Atc "INSERT INTO users VALUES ('550e8400-e29b-41d4-a716-446655440000')" | grep -oE 'order-[0-9]+'`,
   ],
 ])('the command %j is written as it is', (command) => {
-  expect(extractSecrets({ command }, {}, true)).toEqual({ options: { command }, variables: [] });
+  expect(extractSecrets({ command }, {}, { outsideValues: [] })).toEqual({ options: { command }, variables: [] });
 });

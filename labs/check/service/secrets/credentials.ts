@@ -66,7 +66,8 @@ function inText(text: string): Span[] {
       // In a shell, `PASSWORD= psql` sets an empty value.
       if (/\S=$/.test(all) && text[index + all.length] === ' ') return [[start, start]];
       const value = settingValue(text.slice(start), separator, /['"]/.test(text.slice(0, index)));
-      return holdsSecret(name ?? flag!, value) ? [[start, start + value.length]] : [];
+      const isQueryKey = /[?&]/.test(separator) && name === 'key';
+      return isQueryKey || holdsSecret(name ?? flag!, value) ? [[start, start + value.length]] : [];
     },
   );
   const inUrls = matchesOf(text, String.raw`(?<=://[^\s:/@;]*:)[^\s/?]+(?=@[\w[{$])|(?<=https?://)[\w-]{16,}(?=@)`);

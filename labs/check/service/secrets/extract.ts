@@ -8,6 +8,7 @@ import type { ServiceCheck } from '../options.ts';
 import { variableReference } from '../shell/fill-command.ts';
 import { parseScript, type Quoting, slotText } from '../shell/syntax.ts';
 import { classify, named, repetitionsOf } from './classify.ts';
+import { hasLongName } from './harmless.ts';
 import { mapTexts, type TextPlace } from './option-texts.ts';
 import { REFERENCE, VARIABLE_NAME } from './resolve.ts';
 import { joined, type Span } from './words.ts';
@@ -33,12 +34,13 @@ interface Occurrence {
 
 /**
  * @param env A variable that already has a secret is used for it, and no other one is redefined.
- * @param isShared The file leaves this machine, so the value of a variable or a header stays only if it is harmless.
+ * @param shared The file leaves this machine, so the value of a variable or a header stays only if it is harmless.
+ *   One of `outsideValues` has not been committed before, so it does not even stay as a name.
  */
 export function extractSecrets(
   given: ServiceCheck,
   env: NodeJS.ProcessEnv = process.env,
-  isShared = false,
+  shared?: { readonly outsideValues: readonly string[] },
 ): Extraction {
   const known: string[] = [];
   mapTexts(given, (text, place) => {
@@ -68,7 +70,8 @@ export function extractSecrets(
     let result = '';
     let at = 0;
     const found = occurrencesIn(text, place, known);
-    const isWhole = isShared && isReplacedWhole(text, place, found, env);
+    const isHidden = place.kind === 'named' && shared?.outsideValues.includes(text) && hasLongName(text);
+    const isWhole = isHidden || (shared !== undefined && isReplacedWhole(text, place, found, env));
     for (const { span, value, quoting } of isWhole ? [wholeOf(text)] : found) {
       const name = nameOf(value, place, value === text);
       result += text.slice(at, span[0]) + (quoting ? variableReference(name, quoting) : `\${${name}}`);

@@ -1,5 +1,6 @@
 /** The allow-list: the forms of a configuration value that are plainly not a secret. */
 import { existsSync } from 'node:fs';
+import { FRAGMENT_CHARACTERS } from './fragments.ts';
 import { isRandom, tokensOf } from './words.ts';
 
 const NUMBER = /^[+-]?(\d+)(\.\d{1,7})?$/;
@@ -29,6 +30,15 @@ export function isHarmless(value: string): boolean {
     // A search path, or a URL such as `jdbc:sqlite:/tmp/shop.db`.
     (entries.some(isPath) && entries.every((entry) => isPath(entry) || isName(entry) || /^\.?$/.test(entry)))
   );
+}
+
+/** Whether a value is, or lists, a name that is long enough to be a password made of words. */
+export function hasLongName(value: string): boolean {
+  const isAddressOrNumber = (item: string): boolean =>
+    item === 'localhost' || [NUMBER, QUANTITY, VERSION_OR_DATE, DOMAIN, CLASS_NAME].some((form) => form.test(item));
+  return value
+    .split(/, ?/)
+    .some((item) => item.length >= FRAGMENT_CHARACTERS && isName(item) && !isAddressOrNumber(item));
 }
 
 /** An address, a number or a path: no name makes it a secret that only mentions one, as `TOKEN_URL` does. */

@@ -37,6 +37,11 @@ test('each line of a PEM key is masked on its own', () => {
 test.each([
   ['DB_PASSWORD', 'postgres', 'postgresql says postgres', 'postgresql says ***'],
   ['DB_PASSWORD_READONLY', 'payments-reader', 'payments: using payments-rea…', 'payments: using ***…'],
+  ['PARTNER_TOKEN', 'supersecretvalue', 'using persecretva…', 'using ***…'],
+  ['PARTNER', 'SuperSecretValue', 'using SuperSecretV…', 'using ***…'],
+  ['PARTNER', 'admin:opensesame', 'using admin:open…', 'using ***…'],
+  ['PARTNER', 'ABCD-1234-EFGH-5678', 'using …1234-EFGH-5678', 'using …***'],
+  ['PARTNER', 'https://api.example/v1?key=opensesame', 'using opensesame', 'using ***'],
   ['PARTNER', 'hunter2', 'login with hunter2 failed', 'login with *** failed'],
   ['PARTNER', 'a"b!c9', '{"login":"a\\"b!c9"}', '{"login":"***"}'],
   ['PARTNER', 'correct horse battery staple', 'a battery, and horse batte…', 'a battery, and***…'],

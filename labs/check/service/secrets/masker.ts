@@ -6,6 +6,7 @@
  * | Random, such as a token                  | Any eight characters, in every known form    | Yes      |
  * | A password made of words                 | Any eight characters that span two words     | No       |
  * | A short password, or one that is a word  | Where it is a whole word                     | No       |
+ * | Doubtful, and without a space            | As a password made of words                  | No       |
  * | Doubtful, such as a commit message       | Whole, or from its first 16 characters on    | No       |
  *
  * Invariants: masked text is never forwarded, and never compared with the text of another message. Ids stay readable.
@@ -19,7 +20,7 @@ import { FRAGMENT_CHARACTERS, Fragments, type Match, WEIGHT } from './fragments.
 import { isLocalPath } from './harmless.ts';
 import { opaqueInValue } from './opaque.ts';
 import type { TextPlace } from './option-texts.ts';
-import { spansOf, wordsIn } from './words.ts';
+import { spansOf, WORD_LETTERS_MAX, wordsIn } from './words.ts';
 
 /** One value of the configuration. */
 export interface Source {
@@ -70,7 +71,10 @@ export class Masker {
         else this.#addDoubtful(text);
       }
       const isDoubtful = place.kind === 'named' && !isHarmless && !isDeclared && !ADDRESS.test(text);
-      if (isDoubtful && secrets[0]?.join() !== `0,${text.length}` && !isPublic(text)) this.#addDoubtful(text);
+      if (!isDoubtful || secrets[0]?.join() === `0,${text.length}` || isPublic(text)) continue;
+      // The shell's environment has build numbers and branch names, which also occur in ordinary text.
+      const isPhrase = secrets.length === 0 && /^\S*[a-z]\S*$/i.test(text) && !(isAmbient && text.includes('/'));
+      this.#addDoubtful(text, isPhrase);
     }
     for (const secret of guessed) if (!isPublic(secret)) this.#addSecret(secret, false);
     for (const text of [...paths, ...publicNames]) this.#fragments.discount(text);
@@ -123,7 +127,7 @@ export class Masker {
     for (const secret of new Set([written, querystring.unescape(written), written.replace(/\s+/g, ' ')])) {
       if (secret.length < WORD_CHARACTERS_MIN || /^\d{1,5}$/.test(secret)) continue;
       const isRandom = !isDeclared || opaqueInValue(secret).length > 0;
-      if (secret.length < FRAGMENT_CHARACTERS || (!isRandom && /^[a-z]{1,15}$/i.test(secret))) {
+      if (secret.length < FRAGMENT_CHARACTERS || (!isRandom && isOneWord(secret))) {
         for (const each of ESCAPES) this.#words.add([...secret].map(each).join(''));
       } else {
         const weights = new Uint8Array(secret.length).fill(isRandom ? WEIGHT.random : WEIGHT.phrase);
@@ -144,16 +148,18 @@ export class Masker {
       );
   }
 
-  #addDoubtful(value: string): void {
-    if (value.length < DOUBTFUL_CHARACTERS_MIN || /^[a-z]{1,15}$/i.test(value)) return;
+  /** @param isPhrase Any part of it that spans two words is masked. */
+  #addDoubtful(value: string, isPhrase = false): void {
+    if (value.length < DOUBTFUL_CHARACTERS_MIN || isOneWord(value)) return;
     if (value.length < FRAGMENT_CHARACTERS) return void this.#words.add(value);
-    for (const form of this.#addForms(value, new Uint8Array(value.length)))
+    for (const form of this.#addForms(value, new Uint8Array(value.length).fill(isPhrase ? WEIGHT.phrase : WEIGHT.word)))
       this.#starts.add(form.slice(0, DOUBTFUL_START_CHARACTERS));
   }
 
   /** @param weights By position in the secret. */
   #addForms(secret: string, weights: Uint8Array): Set<string> {
     const forms = new Set<string>();
+    const words = (secret.slice(0, ESCAPED_CHARACTERS_MAX).match(/[a-z]+/gi) ?? []).filter(isOneWord);
     const alphabet = [...new Set(secret.replace(/[a-z\d]/gi, ''))];
     const tables = new Map(ESCAPES.map((each) => alphabet.map(each)).map((table) => [table.join('\0'), table]));
     for (const table of tables.values()) {
@@ -170,11 +176,17 @@ export class Masker {
       this.#fragments.add(form, (start) => {
         const fragment = form.slice(start, start + FRAGMENT_CHARACTERS);
         const weight = Math.max(...own.slice(start, start + FRAGMENT_CHARACTERS));
-        return !isTelling(fragment) || (weight === WEIGHT.phrase && ONE_WORD.test(fragment)) ? WEIGHT.word : weight;
+        const isInWord =
+          ONE_WORD.test(fragment) && words.some((word) => word.includes(fragment.replace(/[^a-z]/gi, '')));
+        return !isTelling(fragment) || (weight === WEIGHT.phrase && isInWord) ? WEIGHT.word : weight;
       });
     }
     return forms;
   }
+}
+
+function isOneWord(text: string): boolean {
+  return text.length <= WORD_LETTERS_MAX && /^[a-z]+$/i.test(text);
 }
 
 /** Padding such as `00000000` is in many other texts. */

@@ -18,6 +18,8 @@ const SHORT_PIECES_MAX = 2;
 /** A token of this length has too few letters to tell, and may be an abbreviation. */
 const ABBREVIATION_CHARACTERS_MAX = 5;
 const DIGITS_MAX = 11;
+/** More letters in a row are usually several words. */
+export const WORD_LETTERS_MAX = 11;
 
 export function spansOf(text: string, pattern: RegExp): Span[] {
   return [...text.matchAll(pattern)].map(({ 0: found, index }) => [index, index + found.length]);
@@ -66,7 +68,9 @@ export function isNoise(text: string): boolean {
 
 /** The words of four or more letters. They also occur in text that has nothing to do with a secret. */
 export function wordsIn(text: string): Span[] {
-  return spansOf(text, TOKEN).filter(([start, end]) => end - start >= 4 && isWord(text.slice(start, end)));
+  return spansOf(text, TOKEN).filter(
+    ([start, end]) => end - start >= 4 && end - start <= WORD_LETTERS_MAX && isWord(text.slice(start, end)),
+  );
 }
 
 function isWord(token: string): boolean {

@@ -44,6 +44,8 @@ export interface Composed {
   /** The line of `found` with a command. It has only names, so masking a password that equals one would reveal it. */
   readonly startLine: string;
   readonly dotenv: Readonly<Record<string, string>>;
+  /** The values of the service's variables that come from an env file or the environment. */
+  readonly outsideValues: readonly string[];
   /** Selects the same service again. */
   readonly origin: SecretsOrigin;
 }
@@ -160,6 +162,7 @@ export async function fromCompose(
     startLine,
     found,
     dotenv,
+    outsideValues: service?.outsideValues() ?? [],
     origin: {
       ...((choice.files || !service) && { compose: selection.paths.map((path) => relative(cwd, path)) }),
       ...(service && { service: service.name }),

@@ -144,6 +144,13 @@ export class ComposeService {
     return new Map([...inFiles, ...own]);
   }
 
+  /** The values of its variables that are not in a Compose file, and may therefore be kept out of version control. */
+  outsideValues(): string[] {
+    const written = JSON.stringify(this.#values('environment').map(([given]) => given));
+    const texts = [...this.environment().values()].flatMap((value) => value?.text ?? []);
+    return texts.filter((text) => !written.includes(JSON.stringify(text).slice(1, -1)));
+  }
+
   #ownEnvironment(): Map<string, Value | undefined> {
     const result = new Map<string, Value | undefined>();
     for (const [given, { variables, nameOf, path }] of this.#values('environment')) {
