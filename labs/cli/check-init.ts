@@ -22,7 +22,7 @@ import { provideSchema } from './check-schema.ts';
 
 const COMMENTS: Readonly<Record<string, string>> = {
   command: 'Starts the service in the foreground. mqlab restarts it whenever it exits.',
-  broker: 'rabbitmq starts an installed server. A URL names a test virtual host.',
+  broker: 'rabbitmq starts an installed server. With a URL, the check has its own queues on that server.',
   topic: 'The topic that mqlab writes to.',
   partitions: 'The number of partitions of that topic.',
   message: 'One message. {id} is different for each, and {uuid} is a new UUID. Edit it until the service accepts it.',

@@ -10,7 +10,7 @@ export function checkCommand(): Command {
   const ofService = [
     flag(
       '--broker <name|url>',
-      'kafka (default), rabbitmq to start an installed RabbitMQ, or the amqp:// URL of a test virtual host',
+      'kafka (default), rabbitmq to start an installed RabbitMQ, or the amqp:// URL of a running server',
     ),
     flag(
       '--topic <name>',

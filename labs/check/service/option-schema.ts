@@ -221,10 +221,7 @@ export function keyGroups(form: Form) {
       ),
     },
     RabbitMQ: {
-      broker: key(
-        text,
-        '`kafka` (default), `rabbitmq` to start an installed server, or the URL of a test virtual host.',
-      ),
+      broker: key(text, '`kafka` (default), `rabbitmq` to start an installed server, or the URL of a running server.'),
       queue: key(text, 'The queue that gets the messages. Default: the one that the service consumes.'),
       exchange: key(text, "The exchange with which the messages arrive. Default: that of the queue's binding."),
       routingKey: key(text, "Their routing key. Default: that of the queue's binding."),

@@ -180,7 +180,7 @@ export interface ServiceCheck {
   /** Runs only the fault of this replay token. */
   readonly replay?: string;
 
-  /** `kafka` (default), `rabbitmq` to start an installed RabbitMQ, or the `amqp://` URL of a test virtual host. */
+  /** `kafka` (default), `rabbitmq` to start an installed RabbitMQ, or the `amqp://` URL of a running server. */
   readonly broker?: string;
   /** On RabbitMQ: the queue that gets the messages. Default: the one that the service consumes. */
   readonly queue?: string;

@@ -72,6 +72,7 @@ test.for([
   ['A_HOST=localhost\nA_PORT=31001', {}, { A_HOST: '{closed.host}', A_PORT: '{closed.port}' }],
   ['Log__Server=wal\nLog__Port=1234', {}, { Log__Server: '{bootstrap.host}', Log__Port: '{bootstrap.port}' }],
   ['A=bus\nA_PORT=5672', RABBIT, { A: '{amqp.host}', A_PORT: '{amqp.port}' }],
+  ['A=localhost:31009\nB=amqp://localhost:31009', RABBIT, { A: '{amqp.host}:{amqp.port}', B: '{amqp}' }],
   ['A_HOST=bus', {}, { A_HOST: '{closed}' }],
   ['A_PORT=31003', {}, { A_PORT: '{bootstrap.port}' }],
   ['KAFKA_BROKERS=a.invalid:31009', {}, { KAFKA_BROKERS: '{bootstrap}' }],

@@ -122,6 +122,8 @@ function inspect(program: Program, settings: Settings, inherited: NodeJS.Process
       settingsInFile(`the template ${name}`, text),
     );
     const candidates = [...candidatesOf(started, readConfiguration(started)), ...inTemplates];
+    for (const { broker, scheme, isApi, addresses } of candidates.flatMap(({ value }) => mentionsIn(value, known)))
+      if (scheme !== '' && !isApi) for (const address of addresses) known.learn(broker, address);
     return { candidates, redirects: redirectsOf(candidates, known) };
   };
   const before = read(given);

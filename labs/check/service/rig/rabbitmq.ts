@@ -23,7 +23,8 @@ import type { Instance } from './instance.ts';
 import type { Settings } from './setup.ts';
 
 const ISOLATED =
-  'The check has its own queues and exchanges on your server. If the service depends on bindings or arguments that it does not declare, add --definitions FILE.';
+  'On your server, the check has its own queues and exchanges. Yours with the same names are not touched.';
+const FOR_GAPS = 'If the service depends on bindings or arguments that it does not declare, add --definitions FILE.';
 const FOR_POLICY = 'For one with a dead-letter exchange, add --dead-letter-queue NAME.';
 
 export class RabbitMq implements Broker {
@@ -93,11 +94,12 @@ export class RabbitMq implements Broker {
   get notes(): string[] {
     const { queues, provisioner } = this.host;
     const policies = this.#definitions?.policies.map(({ name }) => name) ?? [];
+    const hasGaps = this.#definitions === undefined && provisioner.hasFilledGaps;
     const assumption = `The service declares no route for its dead letters. They are taken to reach the queue ${this.#policyQueue}, as --dead-letter-queue says.`;
     return [
       this.#inputText ?? [],
       [...provisioner.notes],
-      this.isShared && this.#definitions === undefined && provisioner.hasFilledGaps ? ISOLATED : [],
+      this.isShared ? [ISOLATED, ...(hasGaps ? [FOR_GAPS] : [])].join(' ') : [],
       policies.length > 0 ? `The policies in --definitions (${policies.join(', ')}) do not apply. ${FOR_POLICY}` : [],
       queues.hasAssumedPolicy ? assumption : [],
     ].flat();

@@ -21,7 +21,7 @@ export interface Classification {
 const REFERENCE = /\$\{[A-Za-z_][\w.-]+(:[^{}]*)?\}/g;
 const PLACEHOLDER = /\{(?:[A-Z][A-Z\d_]+|[\w.]+\.(?:host|port)|[a-z][a-zA-Z_]+|n)\}/g;
 const PASSPHRASE = /^[a-z]{2,}([ -])[a-z]{2,}(\1([a-z]{2,}|\d+)){2,}$/;
-const KEY_NAME = /(?<!routing.?|partition.?|binding.?)key$|salt$|(^|_)pin$/i;
+const KEY_NAME = /(?<!routing.?|partition.?|binding.?)key$|salt$/i;
 
 /** @param isAmbient The value is from the shell's environment, which also has commit messages and branch names. */
 export function classify(text: string, place: TextPlace, isAmbient = false): Classification {

@@ -6,7 +6,7 @@ import { isLocalPath, isTechnical } from './harmless.ts';
 import type { TextPlace } from './option-texts.ts';
 import { type Span, shifted, spansOf } from './words.ts';
 
-const CREDENTIAL_NAME = /(^|[_.-])(auth|authorization|cookie|pw|sig|signature)$|(?<!by|com)pass$/i;
+const CREDENTIAL_NAME = /(^|[_.-])(auth|authorization|cookie|pin|pw|sig|signature)$|(?<!by|com)pass$/i;
 /** A switch, a placeholder, or a reference that someone else resolves. */
 const NO_SECRET = /^(true|false|null|none|yes|no|on|off|[01]|)$|\$\{[\w.]+[}:]|^\{[\w.]+\}$|\{(id|uuid|n|dir|http)\}/;
 /** `NAME=`, `NAME: ` or `--NAME `, with the character before it. */

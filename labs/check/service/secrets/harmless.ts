@@ -14,7 +14,7 @@ export const JVM_OPTION = /^-X(X:[+-]?[A-Z]+[a-z]|[a-z]{2,}[:\d]|[a-z]+$)/;
 const IDENTIFIER = /^[a-z\d]+([._-]{1,2}[a-z\d]+)*$/i;
 const IDENTIFIER_WORDS_MAX = 3;
 const WORD_CHARACTERS_MAX = 15;
-const SIGNIFICANT_DIGITS_MAX = 7;
+const SIGNIFICANT_DIGITS_MAX = 5;
 const PATH = /^[\w.@+*~ -]*(\/[\w.@+*~ -]*)+$/;
 /** `https://` and `jdbc:postgresql://`, the user, the hosts, and the rest. */
 export const URL_PARTS = /^([a-z][a-z\d+:.-]*:\/\/)(?:([^\s/?]*)@)?([\w.:,[\]-]*)([/?;#]\S*)?$/i;
@@ -72,7 +72,7 @@ function isHarmlessItem(value: string): boolean {
 /** Such as 86400000 or 2147483647, but not a PIN. */
 function isRound(digits: string): boolean {
   const number = BigInt(digits);
-  const isSize = number % 2n ** 20n === 0n;
+  const isSize = number % 1024n === 0n;
   return digits.replace(/0+$/, '').length <= SIGNIFICANT_DIGITS_MAX || isSize || (number & (number + 1n)) === 0n;
 }
 

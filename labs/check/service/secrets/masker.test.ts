@@ -42,6 +42,7 @@ test.each([
   ['PARTNER', 'admin:opensesame', 'using admin:open…', 'using ***…'],
   ['PARTNER', 'ABCD-1234-EFGH-5678', 'using …1234-EFGH-5678', 'using …***'],
   ['PARTNER', 'https://api.example/v1?key=opensesame', 'using opensesame', 'using ***'],
+  ['PARTNER', '482913', 'using 482913', 'using ***'],
   ['PARTNER', 'hunter2', 'login with hunter2 failed', 'login with *** failed'],
   ['PARTNER', 'a"b!c9', '{"login":"a\\"b!c9"}', '{"login":"***"}'],
   ['PARTNER', 'correct horse battery staple', 'a battery, and horse batte…', 'a battery, and***…'],

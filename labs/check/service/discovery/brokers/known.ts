@@ -59,6 +59,11 @@ export class KnownBrokers {
     }
   }
 
+  /** Adds an address whose scheme has shown a broker, because another setting may have it without one. */
+  learn(broker: BrokerName, address: Address): void {
+    if (this.#exactly(address) === undefined) this.#published.push({ ...address, broker });
+  }
+
   /** Whether one of mqlab's proxies listens there. */
   isServed({ host, port }: Address): boolean {
     return this.#served.includes(port) && /^(localhost|127\.0\.0\.1)$/i.test(host);
