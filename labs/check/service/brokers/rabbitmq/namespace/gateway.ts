@@ -1,6 +1,7 @@
 /** The loopback port behind which the namespace looks like an empty virtual host. It neither knows nor changes a login. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { type Command, CommandReader, PROTOCOL_HEADER } from '../frames.ts';
 import { reasonOf } from '../refusal.ts';
@@ -42,6 +43,12 @@ export class Gateway {
     const { host, port } = this.#parts.server;
     const server = connect({ host, port, noDelay: true, autoSelectFamily: true });
     const translator = this.#parts.newTranslator();
+    // The service must not be blamed for an outage that mqlab has not injected.
+    const onUnreachable = ({ code }: NodeJS.ErrnoException): void =>
+      this.#parts.onRefusal(
+        `cannot be checked further: RabbitMQ at ${addressText(this.#parts.server)} is no longer reachable (${code})`,
+      );
+    server.once('error', onUnreachable).once('connect', () => server.off('error', onUnreachable));
     // Whatever the client begins with, the server hears only of AMQP 0-9-1.
     server.write(PROTOCOL_HEADER);
     this.#relay(client, server, (command) => translator.toServer(command), PROTOCOL_HEADER.length);

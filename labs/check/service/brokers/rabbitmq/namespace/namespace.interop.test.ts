@@ -1,6 +1,7 @@
 // The namespace on a real server: it harms nothing, leaves nothing, and behaves like an empty virtual host.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { type AddressInfo, connect as connectSocket, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type GetMessage } from 'amqplib';
@@ -163,6 +164,23 @@ describe.skipIf(missing !== null && skipped('the namespace on RabbitMQ', missing
     await channel.checkExchange('kept');
     await channel.deleteExchange('kept', { ifUnused: true });
     await expect(channel.checkExchange('temporary')).rejects.toThrow('NOT_FOUND');
+  });
+
+  test('a server that becomes unreachable stops the check, and does not fail the cleanup', async () => {
+    const given = parseAmqpUrl(other);
+    const sockets: Socket[] = [];
+    const relay = createServer((socket) => {
+      const upstream = connectSocket(given.port, given.host);
+      sockets.push(...[socket, upstream].map((each) => each.on('error', () => {})));
+      socket.pipe(upstream).pipe(socket);
+    });
+    await once(relay.listen(0, '127.0.0.1'), 'listening');
+    const proxy = await openProxy(other.replace(/:\d+\//, `:${(relay.address() as AddressInfo).port}/`));
+    relay.close();
+    for (const socket of sockets) socket.destroy();
+    await expect(connect(proxy.url)).rejects.toThrow();
+    expect(proxy.host.rejection).toMatch(/RabbitMQ at 127.0.0.1:\d+ is no longer reachable/);
+    await proxy.close();
   });
 
   test("an error names the service's queue", async (context) => {

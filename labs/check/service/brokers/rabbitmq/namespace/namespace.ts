@@ -14,7 +14,6 @@ import { type AmqpAddress, explainConnection } from '../address.ts';
 import { Admin } from '../admin.ts';
 import { tableOf } from '../fields.ts';
 import type { Known } from '../methods.ts';
-import { REPLY } from '../replies.ts';
 import { BUILT_IN_EXCHANGES } from '../topology.ts';
 import { Declarations, DURABLE_EXCHANGE, type Leased, QUORUM_LEASES } from './declarations.ts';
 import { Gateway } from './gateway.ts';
@@ -46,7 +45,7 @@ export async function openNamespace(parts: NamespaceParts): Promise<OpenNamespac
   try {
     return { address: await namespace.open(), stop };
   } catch (error) {
-    await stop().catch(() => {});
+    await stop();
     throw error;
   }
 }
@@ -105,15 +104,17 @@ class Namespace {
     const { queues, exchanges } = this.#declarations;
     this.#stopRenewing();
     this.#gateway?.close();
-    // A name that the user may not configure was never created. A locked queue ends with its connection.
-    const ignore = (error: { code?: number }): void => {
-      if (error.code !== REPLY.accessRefused && error.code !== REPLY.resourceLocked) throw error;
+    // RabbitMQ has rejected one request, for example for a locked queue. The others may succeed.
+    const skip = (error: { code?: unknown }): void => {
+      if (typeof error.code !== 'number') throw error;
     };
     try {
       if (!this.#hasConnected) return;
-      for (const name of exchanges.keys()) await admin.run((channel) => channel.deleteExchange(name)).catch(ignore);
+      for (const name of exchanges.keys()) await admin.run((channel) => channel.deleteExchange(name)).catch(skip);
       for (const name of [...queues.keys(), this.#names.root])
-        await admin.run((channel) => channel.deleteQueue(name)).catch(ignore);
+        await admin.run((channel) => channel.deleteQueue(name)).catch(skip);
+    } catch {
+      // The server is unreachable. What is left expires, so the result of the check stands.
     } finally {
       await admin.close();
     }
