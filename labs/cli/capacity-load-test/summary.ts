@@ -66,7 +66,8 @@ export function headlineOf({ verdict, peak, cluster, steps, stopReason }: LoadTe
 function limitText({ failed, limitedBy, schedule, cluster, stopReason }: LoadTestResult): string {
   if (stopReason)
     return `not reached: the test stopped, because ${stopReason}. Use a shorter --step-time, or allow more bytes`;
-  if (failed === null) return 'not reached: every step was sustained. To find it, add higher --steps, within --max-bytes';
+  if (failed === null)
+    return 'not reached: every step was sustained. To find it, add higher --steps, within --max-bytes';
   const what = `at ${loadText(failed)}, ${shortfallText(failed, schedule.p99Ms)}`;
   if (limitedBy === 'generator')
     return `the load generator, so the cluster may sustain more: ${what}, while ${failed.overload}. Use more cores, or more machines with --trogdor`;
