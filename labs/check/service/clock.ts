@@ -16,6 +16,8 @@ export interface Clock {
   now(): number;
   /** The same in real time, for the time limit and for the durations in a report. */
   real(): number;
+  /** The time of day, for a lease on a server. Unlike the other two, it continues while the machine is suspended. */
+  wall(): number;
   sleep(ms: number): Promise<void>;
   /** These two do not keep the process alive. They return a function that cancels the timer. */
   after(ms: number, callback: () => void): () => void;
@@ -39,6 +41,7 @@ export function withoutStarvation(base: Clock): Clock & { stop(): void } {
 export const CLOCK: Clock = {
   now: () => performance.now(),
   real: () => performance.now(),
+  wall: () => Date.now(),
   sleep: (ms) => sleep(ms),
   after(ms, callback) {
     const timer = setTimeout(callback, ms).unref();

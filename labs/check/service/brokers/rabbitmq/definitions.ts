@@ -2,7 +2,7 @@
 import type { ConfirmChannel } from 'amqplib';
 import * as v from 'valibot';
 import { readTextIfAny } from '../../discovery/text-file.ts';
-import { fail } from '../../option-types.ts';
+import { CheckSetupError } from '../../result.ts';
 import type { Admin } from './admin.ts';
 import { ROOT_START } from './namespace/names.ts';
 import { BUILT_IN_EXCHANGES, type Topology } from './topology.ts';
@@ -103,4 +103,8 @@ export async function createDefinitions(definitions: Definitions, admin: Admin, 
     );
     topology.bind({ exchange, routingKey, table, to, ...(isToExchange && { isToExchange }) });
   }
+}
+
+function fail(message: string): never {
+  throw new CheckSetupError(message);
 }

@@ -58,13 +58,14 @@ class Namespace {
   readonly #admin: Admin;
   /** When a queue was first noticed, or last seen in use. These times are of the wall clock, as RabbitMQ's are. */
   readonly #usedAtMs = new WeakMap<Leased, number>();
-  #renewedAtMs = Date.now();
+  #renewedAtMs: number;
   #gateway: Gateway | undefined;
   #stopRenewing = (): void => {};
   #hasConnected = false;
 
   constructor(parts: NamespaceParts) {
     this.#parts = parts;
+    this.#renewedAtMs = parts.clock.wall();
     this.#leaseMs = parts.leaseMs ?? LEASE_MS;
     this.#declarations = new Declarations(this.#names, this.#leaseMs);
     this.#admin = new Admin(parts.server, parts.clock);
@@ -90,7 +91,7 @@ class Namespace {
     this.#gateway = await Gateway.open({ server, newTranslator, onRefusal });
     let isRenewing = false;
     this.#stopRenewing = clock.every(this.#leaseMs / LOOKS_PER_LEASE, async () => {
-      if (isRenewing || Date.now() - this.#renewedAtMs < this.#leaseMs / RENEWALS_PER_LEASE) return;
+      if (isRenewing || clock.wall() - this.#renewedAtMs < this.#leaseMs / RENEWALS_PER_LEASE) return;
       isRenewing = true;
       // After a broken connection, the next look tries again.
       await this.#renew().catch(() => {});
@@ -134,7 +135,7 @@ class Namespace {
   async #renew(): Promise<void> {
     const admin = this.#admin;
     const { queues } = this.#declarations;
-    const nowMs = Date.now();
+    const nowMs = this.#parts.clock.wall();
     if ((await admin.stateOf(this.#names.root)) === 'missing')
       return this.#parts.onRefusal(
         `cannot be checked further: the check's queues are gone from the server. They expire when mqlab is suspended for ${this.#leaseMs / 1000} s`,
