@@ -300,7 +300,8 @@ test("the CI recipes install the command and the tutorial's service without a pa
   expect(readdirSync(join(cwd, 'ledger')).sort()).toEqual(['ledger.py', 'ledger_fixed.py', 'requirements.txt']);
 });
 
-test('an install from git builds the package', async ({ skip }) => {
+// npm installs all development dependencies first, which has taken six minutes beside the other tests.
+test('an install from git builds the package', { timeout: 3 * TEST_MS_MAX }, async ({ skip }) => {
   if (problem !== null) skip(problem);
   const cwd = mkdtempSync(join(tempDir, 'from-git-'));
   writeFileSync(join(cwd, 'package.json'), '{ "private": true }');

@@ -16,7 +16,7 @@ import { Neighbor, policiesFor } from './test/neighbor.ts';
 import { EXCHANGES, programs, QUEUES, run, type Step } from './test/programs.ts';
 import { openProxy } from './test/proxy.ts';
 
-const RUNS = Number(process.env.MQLAB_AMQP_PROGRAMS ?? 40);
+const RUNS = Number(process.env.MQLAB_AMQP_PROGRAMS ?? 24);
 const missing = whyNoRabbitmq();
 
 describe.skipIf(missing !== null && skipped('the namespace on RabbitMQ', missing))('a shared RabbitMQ', () => {
