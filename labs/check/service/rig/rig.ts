@@ -268,7 +268,7 @@ export class Rig implements Surroundings {
     return this.conversation.mask(text);
   }
 
-  /** Hides the secrets in a result or a history, whose names and values had to stay as they were until now. */
+  /** Hides the secrets in a result or a history, whose names and values stay unmasked until the verdict. */
   masked<T>(data: T): T {
     return masked(data, this.masks);
   }
