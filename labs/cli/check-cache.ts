@@ -16,7 +16,7 @@ import type { ServiceCheck } from '../check/service/options.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { REFERENCE } from '../check/service/secrets/resolve.ts';
 import { maskerOf } from '../check/service/secrets/sources.ts';
-import { optionsHash, parseToken } from '../check/service/token.ts';
+import { optionsHash, parseToken } from '../check/service/setup/token.ts';
 import { seal, unseal } from './check-seal.ts';
 
 export interface SavedOptions {

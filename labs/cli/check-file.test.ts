@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { expect, type TestContext, test } from 'vitest';
 import { parse } from 'yaml';
-import { settingsOf } from '../check/service/settings.ts';
+import { settingsOf } from '../check/service/setup/settings.ts';
 import { directoryFor } from '../check/service/test/checks.ts';
 import { type CheckFlags, optionsOf } from './check-options.ts';
 import { schemaText } from './check-schema.ts';

@@ -5,10 +5,10 @@ import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { isJsonObject, jsonText } from '../check/service/codecs/json.ts';
 import { readConfig } from '../check/service/discovery/config-file.ts';
-import { INTEGERS_MAX, KEYS_OF_FLAGS } from '../check/service/option-schema.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
 import { named } from '../check/service/secrets/classify.ts';
 import { Masker } from '../check/service/secrets/masker.ts';
+import { INTEGERS_MAX, KEYS_OF_FLAGS } from '../check/service/setup/option-schema.ts';
 
 export const DEFAULT_CONFIG = 'mqlab.yaml';
 /** The keys whose entries can be written as NAME=VALUE. */

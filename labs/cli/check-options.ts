@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
-import { INTEGERS_MAX, type KEYS_OF_FLAGS } from '../check/service/option-schema.ts';
-import { checkTypes } from '../check/service/option-types.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
+import { INTEGERS_MAX, type KEYS_OF_FLAGS } from '../check/service/setup/option-schema.ts';
+import { checkTypes } from '../check/service/setup/option-types.ts';
 import { savedOptions } from './check-cache.ts';
 import { existingConfig, fileOptions, keyOf, PAIRS, pairsIn } from './check-file.ts';
 

@@ -16,7 +16,7 @@ import { commandName } from '../check/service/report/wording.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { sealedText } from '../check/service/saved/format.ts';
-import { withOptionsKey } from '../check/service/token.ts';
+import { withOptionsKey } from '../check/service/setup/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { judgeFile } from './check-judge.ts';
 import { type CheckFlags, type Output, optionsOf } from './check-options.ts';

@@ -6,8 +6,8 @@ import { checkService } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { resolveSecrets } from '../check/service/secrets/resolve.ts';
+import { tokenOf, withOptionsKey } from '../check/service/setup/token.ts';
 import { directoryFor, optionsFor } from '../check/service/test/checks.ts';
-import { tokenOf, withOptionsKey } from '../check/service/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { optionsOf } from './check-options.ts';
 

@@ -4,7 +4,7 @@ import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { describe, expect, test } from 'vitest';
 import { resultWith } from '../check/service/report/test/results.ts';
 import type { ServiceResult } from '../check/service/result.ts';
-import { settingsOf } from '../check/service/settings.ts';
+import { settingsOf } from '../check/service/setup/settings.ts';
 import { SLOW_CALL_MS } from '../check/service/timing.ts';
 import { EXERCISES, LANGUAGES, WORST_CASE } from './catalog.ts';
 import { addTicketFaults } from './faults/list.ts';

@@ -1,7 +1,7 @@
 // Renders the manual page from the recorded checks.
 import type { ViolationKind } from '../harness/run-check.ts';
+import { FAULT_KINDS, type FaultKind } from '../service/plan/fault.ts';
 import { policyText } from '../service/report/wording.ts';
-import { FAULT_KINDS, type FaultKind } from '../service/search/fault.ts';
 import type { Role } from './clients.ts';
 import { renderRabbitmq } from './rabbitmq/page.ts';
 import type { RabbitmqRow } from './rabbitmq/recorded.ts';

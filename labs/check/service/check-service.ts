@@ -1,5 +1,3 @@
-import { discover } from './discover.ts';
-import { checkTypes } from './option-types.ts';
 import type { ServiceCheck } from './options.ts';
 import { resultOf } from './report/assemble.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
@@ -10,8 +8,10 @@ import { FaultSearch } from './search/search.ts';
 import { maskedError } from './secrets/data.ts';
 import { resolveSecrets } from './secrets/resolve.ts';
 import { withMaskedErrors } from './secrets/sources.ts';
+import { discover } from './setup/discover.ts';
+import { checkTypes } from './setup/option-types.ts';
+import { parseToken, tokenOf } from './setup/token.ts';
 import { soak } from './soak.ts';
-import { parseToken, tokenOf } from './token.ts';
 
 /**
  * Runs an unmodified service under faults, and finds the message that it loses, duplicates or reorders. This is

@@ -17,8 +17,8 @@ test('time in which the event loop was starved does not count, even before the n
 });
 
 test.for([
-  ['search,sources,faults,judge,brokers,rig', /\b(performance|Date)\.now\b/],
-  ['search,sources,faults,judge,brokers', /\bset(Timeout|Interval)\b|\bCLOCK\b/],
+  ['plan,run,search,sources,faults,judge,brokers,rig', /\b(performance|Date)\.now\b/],
+  ['plan,run,search,sources,faults,judge,brokers', /\bset(Timeout|Interval)\b|\bCLOCK\b/],
 ] as const)('%s use the clock of the rig, and not %s', ([directories, pattern]) => {
   const cwd = import.meta.dirname;
   const files = globSync(`{${directories}}/**/*.ts`, { cwd }).filter((path) => !/\btest\b/.test(path));

@@ -8,9 +8,9 @@ import { parseDependency } from './dependency-address.ts';
 import { clientOf } from './report/clients.ts';
 import { QUESTIONS } from './report/diagnosis.ts';
 import { requestLabel } from './rig/request-label.ts';
-import { settingsOf } from './settings.ts';
+import { settingsOf } from './setup/settings.ts';
+import { parseToken, tokenOf } from './setup/token.ts';
 import { optionsFor, SERVICE } from './test/checks.ts';
-import { parseToken, tokenOf } from './token.ts';
 
 const valid = { command: ['python', 'app/billing.py'], topic: 'orders', effectsHttp: true };
 

@@ -13,20 +13,20 @@ import { Admin, Producer } from '../../package/clients.ts';
 import { checkService } from './check-service.ts';
 import { judge } from './deprecated/judge.ts';
 import { SCRIPTS } from './deprecated/scripts.ts';
+import { enumerate } from './plan/enumerate.ts';
+import { FAULT_KINDS } from './plan/fault.ts';
 import { diagnose } from './report/diagnosis.ts';
 import { junitOf } from './report/junit.ts';
 import { reportFiles } from './report/report.ts';
 import { storyOf } from './report/story.ts';
 import { Rig } from './rig/rig.ts';
-import { baseline } from './search/baseline.ts';
-import { enumerate } from './search/enumerate.ts';
-import { FAULT_KINDS } from './search/fault.ts';
-import { run } from './search/run.ts';
+import { baseline } from './run/baseline.ts';
+import { run } from './run/run.ts';
 import { FaultSearch } from './search/search.ts';
-import { settingsOf } from './settings.ts';
+import { settingsOf } from './setup/settings.ts';
+import { tokenOf } from './setup/token.ts';
 import { optionsFor } from './test/checks.ts';
 import { findsBug, passes } from './test/verdicts.ts';
-import { tokenOf } from './token.ts';
 
 describe.concurrent('checkService', { timeout: 180_000 }, () => {
   test.for([

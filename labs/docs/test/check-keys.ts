@@ -1,7 +1,7 @@
 /** Derives the JSON Schema of `mqlab.yaml`, and the rows of its key reference, from the schema of the options. */
 import { type JsonSchema, toJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
-import { KEYS_OF_FLAGS, keyGroups } from '../../check/service/option-schema.ts';
+import { KEYS_OF_FLAGS, keyGroups } from '../../check/service/setup/option-schema.ts';
 import { checkCommand } from '../../cli/check.ts';
 import { keyOf } from '../../cli/check-file.ts';
 

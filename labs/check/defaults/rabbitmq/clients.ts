@@ -1,6 +1,6 @@
 // The RabbitMQ clients and the columns of their tables. SAFE=1 applies the change, unless it is a separate program.
 import type { Language } from '../../harness/programs.ts';
-import type { FaultKind } from '../../service/search/fault.ts';
+import type { FaultKind } from '../../service/plan/fault.ts';
 import { installed, pinned, type Role } from '../clients.ts';
 
 export interface Column {

@@ -1,8 +1,8 @@
 import { type Sighting, sightingsOf } from '../judge/sightings.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
-import { historyOf, promisesOf } from '../search/case.ts';
-import type { Settled } from '../search/settle.ts';
+import { historyOf, promisesOf } from '../run/case.ts';
+import type { Settled } from '../run/settle.ts';
 
 export type { Sighting };
 

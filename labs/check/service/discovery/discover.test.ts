@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { zipSync } from 'fflate';
 import { expect, onTestFinished, test } from 'vitest';
-import { discover as discoverOptions } from '../discover.ts';
+import { discover as discoverOptions } from '../setup/discover.ts';
 import { discoverDependencies, requireLoopback } from './discover.ts';
 
 async function discover(command: string, files: Record<string, string | Uint8Array>, env: Record<string, string> = {}) {

@@ -1,5 +1,5 @@
 /** Decides whether a topic holds dead letters. Behavior decides, and the name only breaks ties. */
-import { wordsOf } from '../words.ts';
+import { wordsOf } from '../text/words.ts';
 
 export interface TopicUse {
   /** Every message reached it without faults. */

@@ -4,7 +4,7 @@
  * A wrong "yes" costs only time. A wrong "no" can fail a correct service, so weak evidence is enough.
  */
 
-import { wordsOf } from '../words.ts';
+import { wordsOf } from '../text/words.ts';
 import type { Routine, Write } from './context.ts';
 import { covers, type History, type Slot, slotsOf } from './history.ts';
 

@@ -1,7 +1,7 @@
 /** Groups the findings of a history by kind, and decides what each group amounts to. */
 import { groupBy } from '../group-by.ts';
 import type { ViolationKind, Warning } from '../result.ts';
-import { wordsOf } from '../words.ts';
+import { wordsOf } from '../text/words.ts';
 import { type Cause, causeOf } from './cause.ts';
 import { eventsOf, finalReadOf, type History, scenarioOf } from './history.ts';
 import { type Finding, type Promises, violationsOf } from './verdict.ts';

@@ -1,10 +1,10 @@
 /** What a result says about `accept`, and about the next step after a failure. */
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import { HAS_EFFECT, hasFaults } from '../accept.ts';
 import { groupBy } from '../group-by.ts';
 import type { AcceptEntry } from '../options.ts';
 import type { AcceptResult, ServiceResult, Violation } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
+import { HAS_EFFECT, hasFaults } from '../setup/accept.ts';
 
 type Subject = Omit<AcceptEntry, 'reason'>;
 

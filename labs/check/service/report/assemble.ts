@@ -1,7 +1,6 @@
 /** Builds the result from a finished search. It is masked as a whole. */
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import { hasFaults } from '../accept.ts';
 import { type BrokerName, isToBroker, KAFKA } from '../broker-terms.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
 import { FALLBACK } from '../faults/fallback.ts';
@@ -13,13 +12,14 @@ import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
 import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
 import { bySeverity, type Finding } from '../judge/verdict.ts';
 import type { AcceptEntry } from '../options.ts';
+import { type Fault, faultName } from '../plan/fault.ts';
 import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
-import { judgedNames } from '../search/accounting.ts';
+import { judgedNames } from '../run/accounting.ts';
 import type { Confirmed } from '../search/confirm.ts';
-import { type Fault, faultName } from '../search/fault.ts';
 import type { FaultSearch } from '../search/search.ts';
+import { hasFaults } from '../setup/accept.ts';
 import { OBSTACLES, type Obstacle } from '../symptom.ts';
 import { REACTION_MS } from '../timing.ts';
 import { clientOf } from './clients.ts';

@@ -9,7 +9,7 @@ import type { ServiceResult, StoryLine } from '../result.ts';
 import type { SavedHistory } from '../saved/format.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
 import { DIRECTORY, kept } from '../saved/test/kept.ts';
-import { settingsOf } from '../settings.ts';
+import { settingsOf } from '../setup/settings.ts';
 import { reportFiles } from './report.ts';
 import { storyOf } from './story.ts';
 import { violationLines } from './summary.ts';

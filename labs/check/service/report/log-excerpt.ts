@@ -1,6 +1,6 @@
 /** Chooses the lines of a service's output that explain a violation. */
 import { groupBy } from '../group-by.ts';
-import { gistOf, isErrorLine } from '../log-line.ts';
+import { gistOf, isErrorLine } from '../text/log-line.ts';
 
 const LINES_MAX = 10;
 /** So that neither the errors nor the lines about the message crowd out the others. */

@@ -15,8 +15,8 @@ import {
   slotsOf,
 } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
-import { shortLogLine } from '../log-line.ts';
 import type { StoryLine } from '../result.ts';
+import { shortLogLine } from '../text/log-line.ts';
 import { condensed } from './condense.ts';
 import { excerptOf } from './log-excerpt.ts';
 import { outcomeOf } from './outcome.ts';

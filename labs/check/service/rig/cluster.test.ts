@@ -1,6 +1,6 @@
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { expect, test } from 'vitest';
-import { settingsOf } from '../settings.ts';
+import { settingsOf } from '../setup/settings.ts';
 import { Rig } from './rig.ts';
 
 test.for(['the embedded broker', '--bootstrap-server'])(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ServiceCheck } from '../options.ts';
-import { settingsOf } from '../settings.ts';
+import { settingsOf } from '../setup/settings.ts';
 import { Conversation } from './conversation.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { Messages } from './messages.ts';

@@ -1,7 +1,7 @@
 /** A place in which the effects of messages can be seen, and what one message does there. */
 
 import type { Applied } from '../judge/history.ts';
-import { counted } from '../words.ts';
+import { counted } from '../text/words.ts';
 
 export { counted };
 

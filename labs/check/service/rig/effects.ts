@@ -5,10 +5,10 @@ import { CLOCK } from '../clock.ts';
 import { CALL_MS_MAX } from '../timing.ts';
 import type { Cluster } from './cluster.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
-import { type CommandResult, lastOutputOf } from './processes.ts';
+import { type CommandResult, lastOutputOf } from './real/processes.ts';
 
 export { CollectedEffects, type Effect, type EffectSource } from './effect-source.ts';
-export { httpEffects } from './http-stub.ts';
+export { httpEffects } from './real/http-stub.ts';
 
 const READ_COMMITTED = 1;
 const LATEST_TIMESTAMP = -1;

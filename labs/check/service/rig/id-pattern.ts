@@ -1,6 +1,6 @@
 /** Finds ids in text. The cost depends on the number of forms that the ids have, not on the number of ids. */
 
-import { literal } from '../words.ts';
+import { literal } from '../text/words.ts';
 
 export { literal };
 

@@ -6,7 +6,7 @@ import { CLOCK, type Clock } from '../clock.ts';
 import { MEMBER_SILENCE_MS } from '../timing.ts';
 import type { Cluster, Member } from './cluster.ts';
 import type { Addresses } from './environment.ts';
-import type { Processes } from './processes.ts';
+import type { Processes } from './real/processes.ts';
 
 export class Instance {
   readonly name: string;

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { ServiceCheck } from '../options.ts';
-import { settingsOf } from '../settings.ts';
+import { settingsOf } from '../setup/settings.ts';
 import { directoryFor } from '../test/checks.ts';
 import { Messages } from './messages.ts';
 

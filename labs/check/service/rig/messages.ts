@@ -12,8 +12,8 @@ import type { Place } from '../brokers/place.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Lens } from '../stores/collection.ts';
 import { IdPattern, similarId } from './id-pattern.ts';
+import { fieldsOf, fill, withId } from './real/templates.ts';
 import type { Settings, Step } from './setup.ts';
-import { fieldsOf, fill, withId } from './templates.ts';
 
 /** A record before it is encoded. A `Buffer` or null is written as it is. */
 export interface PlainRecord {

@@ -1,4 +1,4 @@
-/** The validated options of a check. `../settings.ts` builds them. */
+/** The validated options of a check. `../setup/settings.ts` builds them. */
 import type { AmqpAddress } from '../brokers/rabbitmq/address.ts';
 import type { Dependency } from '../dependency-address.ts';
 import type { Setting } from '../discovery/application.ts';

@@ -14,8 +14,8 @@ import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from 
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Message } from './messages.ts';
+import { fieldsOf } from './real/templates.ts';
 import type { Settings } from './setup.ts';
-import { fieldsOf } from './templates.ts';
 import type { Total } from './totals.ts';
 
 export class Stores {

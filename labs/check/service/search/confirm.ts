@@ -6,15 +6,15 @@ import { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
 import type { Search } from '../faults/profile.ts';
 import { eventsOf, finalReadOf, type History } from '../judge/history.ts';
 import { isAbsence, isMinor, mustRepeat, type Sighting, sightingsIn } from '../judge/sightings.ts';
+import type { Fault } from '../plan/fault.ts';
 import type { ViolationKind } from '../result.ts';
 import { readEffects } from '../rig/readings.ts';
+import { idsOf, readOf } from '../run/observe.ts';
+import { fullSizeOf, type Run, run, startOver } from '../run/run.ts';
+import type { Patience } from '../run/settle.ts';
+import { withReads } from '../run/settle.ts';
 import { READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
 import { isDoubtful } from './doubts.ts';
-import type { Fault } from './fault.ts';
-import { idsOf, readOf } from './observe.ts';
-import { fullSizeOf, type Run, run, startOver } from './run.ts';
-import type { Patience } from './settle.ts';
-import { withReads } from './settle.ts';
 
 const ATTEMPTS = 3;
 

@@ -7,12 +7,12 @@ import { retire } from '../faults/instances.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import type { Finding } from '../judge/verdict.ts';
+import { type Fault, isFaultless, NO_FAULT } from '../plan/fault.ts';
+import { judgedNames } from '../run/accounting.ts';
+import { run, startOver, UnreadableError } from '../run/run.ts';
 import { withdrawn } from '../stores/audit.ts';
 import { unaccounted } from '../stores/effect.ts';
 import { isInDoubt } from '../stores/learn.ts';
-import { judgedNames } from './accounting.ts';
-import { type Fault, isFaultless, NO_FAULT } from './fault.ts';
-import { run, startOver, UnreadableError } from './run.ts';
 
 /** Whether a sighting rests only on effects whose expectation may be wrong. */
 export function isDoubtful({ rig: { stores, totals } }: Search, { findings }: Sighting): boolean {

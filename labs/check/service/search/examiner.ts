@@ -20,20 +20,20 @@ import {
 import { acceptedFindingsOf, deviationsOf, type Finding } from '../judge/verdict.ts';
 import { outcomeOfWait } from '../judge/waiting.ts';
 import type { EarlyFinding } from '../options.ts';
+import { type Fault, faultName } from '../plan/fault.ts';
 import type { Warning } from '../result.ts';
 import type { Message } from '../rig/messages.ts';
 import { isMissing, type Readings, readEffects } from '../rig/readings.ts';
+import { judgedNames } from '../run/accounting.ts';
+import { promisesOf, promisesUnder } from '../run/case.ts';
+import { idsOf, readOf } from '../run/observe.ts';
+import { type Run, startOver, UnreadableError } from '../run/run.ts';
+import { withReads } from '../run/settle.ts';
 import type { Activity } from '../symptom.ts';
 import { QUICK_REPEATS_MS, READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
-import { judgedNames } from './accounting.ts';
 import { Announcer } from './announcer.ts';
-import { promisesOf, promisesUnder } from './case.ts';
 import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.ts';
 import { isDoubtful, refute, withdraw } from './doubts.ts';
-import { type Fault, faultName } from './fault.ts';
-import { idsOf, readOf } from './observe.ts';
-import { type Run, startOver, UnreadableError } from './run.ts';
-import { withReads } from './settle.ts';
 import { shrink } from './shrink.ts';
 
 /** The events and message states in `Examiner.histories`. */

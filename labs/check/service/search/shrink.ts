@@ -4,10 +4,10 @@ import type { Search } from '../faults/profile.ts';
 import type { Plan, Step } from '../faults/random/plan.ts';
 import { focused } from '../judge/focus.ts';
 import { eventsOf } from '../judge/history.ts';
+import type { Fault } from '../plan/fault.ts';
+import { run, startOver } from '../run/run.ts';
 import { REACTION_MS } from '../timing.ts';
 import type { Confirmed } from './confirm.ts';
-import type { Fault } from './fault.ts';
-import { run, startOver } from './run.ts';
 
 /** Has the contract of `confirm`. */
 export async function shrink(

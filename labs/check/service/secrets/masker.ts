@@ -13,7 +13,7 @@
  */
 import querystring from 'node:querystring';
 import { MASK, maskSecrets } from '../protocols/masking.ts';
-import { literal } from '../words.ts';
+import { literal } from '../text/words.ts';
 import { classify } from './classify.ts';
 import { ESCAPES, encodingsOf } from './encodings.ts';
 import { FRAGMENT_CHARACTERS, Fragments, type Match, WEIGHT } from './fragments.ts';

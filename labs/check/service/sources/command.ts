@@ -2,7 +2,7 @@
 
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import type { CommandResult } from '../rig/processes.ts';
+import type { CommandResult } from '../rig/real/processes.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CALL_MS_MAX } from '../timing.ts';
 import { ACKNOWLEDGED, type Source } from './source.ts';

@@ -1,6 +1,6 @@
 /** How a service gets its messages. `topic.ts`, `queue.ts` and `command.ts` are the ways. */
 import type { Message } from '../rig/messages.ts';
-import type { CommandResult } from '../rig/processes.ts';
+import type { CommandResult } from '../rig/real/processes.ts';
 
 export interface Source {
   /** Messages wait in the broker, until the service commits or acknowledges them. */

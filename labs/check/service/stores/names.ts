@@ -4,7 +4,7 @@
  * A name only breaks a tie that behavior leaves, and the result shows each such guess. The last word of a name decides,
  * so `consumer_spend` is a spend, and not a consumer.
  */
-import { wordsOf } from '../words.ts';
+import { wordsOf } from '../text/words.ts';
 
 const words = (pattern: string): RegExp => new RegExp(`\\b(?:${pattern.replace(/\s+/g, '')})\\b`);
 

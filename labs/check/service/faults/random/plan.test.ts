@@ -1,6 +1,6 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
-import { parseToken, tokenOf } from '../../token.ts';
+import { parseToken, tokenOf } from '../../setup/token.ts';
 import { selectionOf } from '../selection.ts';
 import { plansOf } from './generate.ts';
 import { decodePlan, durationOf, STEP_KINDS } from './plan.ts';

@@ -3,7 +3,7 @@ import { Conversation } from '../../../../rig/conversation.ts';
 import { Instance } from '../../../../rig/instance.ts';
 import { Messages } from '../../../../rig/messages.ts';
 import { RabbitMq } from '../../../../rig/rabbitmq.ts';
-import { settingsOf } from '../../../../settings.ts';
+import { settingsOf } from '../../../../setup/settings.ts';
 
 export async function openProxy(url: string, leaseMs?: number) {
   const settings = settingsOf({ broker: url, command: ['unused'], effects: () => [] });

@@ -1,0 +1,358 @@
+/**
+ * A TCP proxy between one instance and one dependency. A decoder frames the requests, and those that arrive together
+ * are one call.
+ *
+ * Invariants:
+ * - Requests on a connection keep their order. Those behind a held request wait.
+ * - A held request is dropped if the instance closes the connection. A forwarded one still completes.
+ * - A response is observed to its end, however it is split, also if the instance never gets it.
+ * - Nothing is forwarded for a client of Kafka or RabbitMQ.
+ * - Bytes pass unchanged, except for injected errors, HTTP's Host header and PostgreSQL's optional TLS negotiation.
+ */
+
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import { addressText } from '@mqlab/core/ports/address.ts';
+import type { Address } from '@mqlab/core/ports/network.ts';
+import { brokerGreetedBy } from '../../protocols/broker-greeting.ts';
+import { newDecoder } from '../../protocols/detect.ts';
+import { withHost } from '../../protocols/http.ts';
+import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../../protocols/http-errors.ts';
+import { isEncryptionRequest } from '../../protocols/postgresql.ts';
+import type { Request, TransientError } from '../../protocols/protocol.ts';
+import { noteFailure } from '../conversation.ts';
+import { type Channel, DependencyCalls, type LastAnchor } from '../dependency-calls.ts';
+
+/** Clients write the parts of a pipeline or of an opaque request separately. */
+const GATHER_MS = 2;
+/** In these protocols, a client waits for each response. */
+const FRAMED = ['postgresql', 'mysql', 'http'];
+/** After this time, an incomplete request is passed on as it is. */
+const INCOMPLETE_MS_MAX = 2000;
+/** An HTTP client may compute a body while it sends it. */
+const INCOMPLETE_HTTP_MS_MAX = 10_000;
+/** A dropped response may be a stream without an end. The client is disconnected this long after its start. */
+const DROP_MS_MAX = 2000;
+/** SSLRequest and GSSENCRequest differ only in one more byte. */
+const ENCRYPTION_REQUEST_START = Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16]);
+const QUEUED_BYTES_MAX = 1024 * 1024;
+/** How long the dependency may work on the last request of a closed connection. */
+const LINGER_MS = 1000;
+const UNAVAILABLE = 503;
+
+interface Route extends Channel {
+  readonly address: Address;
+}
+
+export class DependencyProxy {
+  readonly name: string;
+  readonly #route: Route;
+  readonly #server: Server;
+  readonly #clients = new Set<Socket>();
+
+  private constructor(route: Route) {
+    const { name, instance, conversation } = route;
+    const shared: LastAnchor = {};
+    this.name = name;
+    this.#route = route;
+    this.#server = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
+      client.on('error', () => {});
+      const outage = conversation.outageOf(name, instance);
+      if (outage?.mode === 'down') {
+        noteFailure(outage, instance);
+        conversation.excusesOf(instance).onUnreachable(name);
+        return void client.resetAndDestroy();
+      }
+      this.#clients.add(client.once('close', () => this.#clients.delete(client)));
+      new ProxiedConnection(route, client, shared).start();
+    });
+  }
+
+  static async open(route: Route): Promise<DependencyProxy> {
+    const proxy = new DependencyProxy(route);
+    await once(proxy.#server.listen(0, '127.0.0.1'), 'listening');
+    return proxy;
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Serves a connection that has arrived on another port. */
+  accept(client: Socket): void {
+    this.#server.emit('connection', client);
+  }
+
+  /** Closes the connections. New ones are accepted. */
+  disconnect(): void {
+    const excuses = this.#route.conversation.excusesOf(this.#route.instance);
+    for (const client of this.#clients) {
+      excuses.onUnreachable(this.name);
+      excuses.onStaleConnection();
+      client.destroy();
+    }
+    this.#clients.clear();
+  }
+
+  close(): void {
+    this.#server.close();
+    for (const client of this.#clients) client.destroy();
+  }
+}
+
+class ProxiedConnection {
+  readonly #route: Route;
+  readonly #client: Socket;
+  readonly #decoder = newDecoder((text) => this.#route.conversation.mask(text));
+  readonly #calls: DependencyCalls;
+  #server!: Socket;
+  #queued: Request[] = [];
+  #queuedBytes = 0;
+  #state: 'idle' | 'gathering' | 'holding' | 'closed' = 'idle';
+  /** `declined` means that the client has just been told that the server has no TLS. */
+  #start: 'new' | 'declined' | 'started' = 'new';
+  #incomplete: NodeJS.Timeout | undefined;
+  #awaitsResponse = false;
+  /** The forwarded requests whose responses may be incomplete. */
+  #forwarded: Request[] = [];
+  /** Set while responses are dropped. It tells the client when they are over. */
+  #endDrop: (() => void) | undefined;
+  #dropTimer: NodeJS.Timeout | undefined;
+  /** The first bytes, while they may still become a request for encryption. */
+  #undecided: Buffer | null = null;
+
+  constructor(route: Route, client: Socket, shared: LastAnchor) {
+    this.#route = route;
+    this.#client = client;
+    this.#calls = new DependencyCalls(route, this.#decoder, shared);
+  }
+
+  start(): void {
+    const client = this.#client;
+    client.on('data', (chunk: Buffer) => this.#onRequestBytes(chunk));
+    client.on('end', () => this.#onClientEnd()).on('close', () => this.#onClientEnd());
+    client.on('close', () => this.#calls.onClientClose());
+    client.on('drain', () => this.#server.resume()).on('close', () => this.#server.resume());
+    this.#connect();
+  }
+
+  #connect(): void {
+    this.#server = connect({ ...this.#route.address, noDelay: true, autoSelectFamily: true })
+      .on('error', () => {})
+      .on('data', (chunk: Buffer) => this.#onResponseBytes(chunk))
+      .on('drain', () => this.#client.resume())
+      .on('close', () => this.#calls.onServerClose(this.#endDrop === undefined))
+      .on('close', () => this.#endDrop?.())
+      // A server may close a connection that is idle only because its request is held.
+      .on('close', () => this.#state !== 'holding' && this.#client.destroySoon());
+  }
+
+  #onRequestBytes(received: Buffer): void {
+    if (this.#state === 'closed') return;
+    const chunk = this.#undecided === null ? received : Buffer.concat([this.#undecided, received]);
+    clearTimeout(this.#incomplete);
+    this.#undecided = null;
+    if (this.#start !== 'started' && ENCRYPTION_REQUEST_START.subarray(0, chunk.length).equals(chunk)) {
+      this.#undecided = chunk;
+      return this.#flushLater();
+    }
+    const { name, conversation } = this.#route;
+    const broker = this.#start === 'new' ? brokerGreetedBy(chunk) : undefined;
+    if (broker !== undefined) {
+      conversation.traits.brokerDependencies.set(name, broker);
+      this.#server.destroy();
+      return void this.#client.destroy();
+    }
+    // A client that only prefers TLS then continues without it.
+    if (
+      this.#start !== 'started' &&
+      isEncryptionRequest(chunk) &&
+      !conversation.traits.encryptedDependencies.has(name)
+    ) {
+      this.#start = 'declined';
+      return void this.#client.write('N');
+    }
+    this.#start = 'started';
+    this.#enqueue(this.#decoder.fromClient(chunk));
+    if (this.#decoder.pendingBytes > 0) this.#flushLater();
+  }
+
+  #flushLater(): void {
+    const waitMs = this.#decoder.protocol.startsWith('http') ? INCOMPLETE_HTTP_MS_MAX : INCOMPLETE_MS_MAX;
+    // The rest of a request cannot arrive while the proxy does not read.
+    this.#incomplete = setTimeout(() => (this.#client.isPaused() ? this.#flushLater() : this.#flush()), waitMs).unref();
+  }
+
+  #flush(): void {
+    if (this.#undecided !== null) {
+      this.#start = 'started';
+      this.#enqueue(this.#decoder.fromClient(this.#undecided));
+      this.#undecided = null;
+    }
+    this.#enqueue(this.#decoder.flush());
+  }
+
+  #enqueue(requests: readonly Request[]): void {
+    const { blocked, messages } = this.#route.conversation;
+    for (const request of requests) {
+      if (this.#state === 'holding') for (const message of messages.in(request.text)) blocked.add(message);
+      this.#queued.push(request);
+      this.#queuedBytes += request.bytes.length;
+    }
+    if (this.#queuedBytes > QUEUED_BYTES_MAX) this.#client.pause();
+    if (this.#state !== 'idle' || this.#queued.length === 0) return;
+    this.#state = 'gathering';
+    if (FRAMED.includes(this.#decoder.protocol)) this.#dispatch();
+    else setTimeout(() => this.#dispatch(), GATHER_MS);
+  }
+
+  #dispatch(): void {
+    if (this.#state !== 'gathering') return;
+    this.#state = 'idle';
+    if (this.#queued.length === 0) return;
+    const { name, instance, conversation } = this.#route;
+    const requests = this.#queued;
+    this.#queued = [];
+    this.#queuedBytes = 0;
+    let isHeld = false;
+    // An interceptor may abort the call before it has returned its promise.
+    const abort = (): void => (isHeld ? this.#disconnect() : queueMicrotask(() => isHeld && this.#disconnect()));
+    const action = this.#calls.onRequests(requests, abort);
+    const outage = conversation.outageOf(name, instance);
+    if (outage !== undefined) {
+      noteFailure(outage, instance);
+      conversation.excusesOf(instance).onUnreachable(name);
+      if (outage.mode === 'down') this.#disconnect();
+      else this.#refuse(requests, UNAVAILABLE);
+    } else if (action instanceof Promise) {
+      this.#state = 'holding';
+      isHeld = true;
+      void action.then(() => {
+        isHeld = false;
+        this.#release(requests);
+      });
+    } else if (action === 'disconnect') this.#disconnect();
+    else if (action === 'error') this.#refuse(requests, UNAVAILABLE);
+    else if (typeof action === 'object') this.#inject(requests, action);
+    else {
+      if (action === 'drop-response') {
+        this.#calls.onFailure(requests);
+        this.#endDrop ??= () => this.#closeClient();
+      }
+      this.#forward(requests);
+    }
+  }
+
+  #inject(requests: readonly Request[], error: TransientError): void {
+    this.#calls.onFailure(requests);
+    if (this.#decoder.fail(requests, error)) return this.#forward(requests);
+    const status = HTTP_ERRORS.find(({ name }) => name === error.name)?.status;
+    if (status === undefined || !this.#canRespond) {
+      const { name, instance, conversation } = this.#route;
+      const fact = { type: 'closed-instead', to: name } as const;
+      if (!conversation.history.some((each) => each.type === 'fault' && isDeepStrictEqual(each.fact, fact)))
+        conversation.noteFault(instance.name, 'connection closed', fact);
+      return this.#disconnect();
+    }
+    if (error.isAfterWork) {
+      this.#endDrop = () => this.#respondLast(requests, status);
+      this.#forward(requests);
+    } else if (requests.every((each) => each.role !== 'session' && isKeptAlive(each))) {
+      this.#onResponseBytes(Buffer.concat(requests.map(() => errorResponse(status, 'keep-alive'))));
+      this.#client.resume();
+    } else this.#refuse(requests, status);
+  }
+
+  /** The client would take a response of the proxy for that of an earlier request. */
+  get #canRespond(): boolean {
+    return this.#decoder.protocol === 'http' && this.#forwarded.every(({ role }) => role === 'session');
+  }
+
+  #refuse(requests: readonly Request[], status: number): void {
+    if (!this.#canRespond) return this.#disconnect();
+    this.#calls.onFailure(requests);
+    this.#respondLast(requests, status);
+    this.#closeServer();
+  }
+
+  #respondLast(requests: readonly Request[], status: number): void {
+    if (!this.#client.writable) return;
+    for (const request of requests) this.#calls.onGatewayError(request, status);
+    this.#client.resume().end(errorResponse(status, 'close'));
+  }
+
+  #release(requests: readonly Request[]): void {
+    // The close of a killed instance may not have been noticed yet.
+    if (this.#state !== 'holding' || !this.#route.instance.isAlive) return;
+    if (this.#server.destroyed && this.#decoder.protocol !== 'http') return this.#disconnect();
+    if (this.#server.destroyed) this.#connect();
+    this.#forward(requests);
+    this.#route.conversation.touch(this.#calls.requested);
+    this.#state = 'gathering';
+    this.#dispatch();
+  }
+
+  #forward(requests: readonly Request[]): void {
+    const { address } = this.#route;
+    const host = addressText(address).replace(/:80$/, '');
+    const isHttp = this.#decoder.protocol === 'http';
+    this.#awaitsResponse = true;
+    for (const request of requests) if (this.#decoder.awaits(request)) this.#forwarded.push(request);
+    const bytes = Buffer.concat(
+      requests.map((each) => (isHttp ? withHost(each.bytes, host) : this.#decoder.toServer(each))),
+    );
+    if (this.#server.write(bytes)) this.#client.resume();
+    else this.#client.pause();
+  }
+
+  #disconnect(): void {
+    this.#closeClient();
+    this.#closeServer();
+  }
+
+  #closeClient(): void {
+    if (this.#client.writable && !this.#client.readableEnded) this.#calls.onBreak(this.#queued);
+    this.#client.destroy();
+  }
+
+  #closeServer(): void {
+    this.#state = 'closed';
+    clearTimeout(this.#incomplete);
+    this.#server.destroy();
+  }
+
+  #onResponseBytes(chunk: Buffer): void {
+    const toClient = (bytes: Buffer): void => {
+      if (!this.#client.write(bytes)) this.#server.pause();
+    };
+    this.#calls.onResponseBytes(chunk, this.#endDrop === undefined && this.#client.writable ? toClient : undefined);
+    this.#forwarded = this.#forwarded.filter((request) => this.#decoder.awaits(request));
+    this.#awaitsResponse = this.#forwarded.length > 0;
+    if (this.#endDrop !== undefined) {
+      if (this.#awaitsResponse) this.#dropTimer ??= setTimeout(this.#endDrop, DROP_MS_MAX).unref();
+      else this.#closeServer();
+    } else if (this.#state === 'closed' && !this.#awaitsResponse) this.#server.end();
+  }
+
+  #onClientEnd(): void {
+    if (this.#state === 'closed') return;
+    const { name, instance, conversation } = this.#route;
+    const isOwnChoice = instance.isAlive && conversation.outageOf(name, instance) === undefined;
+    if (this.#start === 'declined' && isOwnChoice) conversation.traits.encryptedDependencies.add(name);
+    if (this.#state === 'holding' && isOwnChoice) {
+      conversation.noteFault(instance.name, 'gives up', { type: 'gave-up', to: name });
+      // A call that a shutdown cancels has not failed.
+      if (!instance.isSignaled) this.#calls.onBreak(this.#queued);
+    }
+    // Bytes that were sent before the close still arrive, unless they are held.
+    clearTimeout(this.#incomplete);
+    this.#flush();
+    this.#dispatch();
+    this.#state = 'closed';
+    this.#calls.onClientClose();
+    // Some servers cancel a request when the connection closes.
+    if (!this.#awaitsResponse) this.#server.end();
+    setTimeout(() => this.#server.destroy(), LINGER_MS).unref();
+  }
+}

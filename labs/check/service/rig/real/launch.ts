@@ -1,0 +1,229 @@
+/**
+ * Starts an instance behind its own proxies for the broker and for each dependency. Separate proxies tell whose request is
+ * whose, whatever client ids the service uses.
+ *
+ * Invariant: an instance that ends is removed from its groups, and its transactions are aborted. The next instance
+ * therefore never waits for a session or transaction timeout.
+ */
+
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import type { Address } from '@mqlab/core/ports/network.ts';
+import { REGISTRY } from '../../judge/history.ts';
+import { fillCommand } from '../../shell/fill-command.ts';
+import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../../timing.ts';
+import type { Broker } from '../broker.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Conversation } from '../conversation.ts';
+import {
+  addressesOf,
+  environmentOf,
+  placeholdersOf,
+  QUICK_JVM_START,
+  substitute,
+  uses,
+  usesPort,
+} from '../environment.ts';
+import { Instance } from '../instance.ts';
+import { kafkaBroker } from '../kafka.ts';
+import type { Service, Settings } from '../setup.ts';
+import { DependencyProxy } from './dependency-proxy.ts';
+import type { Processes } from './processes.ts';
+import { openRelay, type Relay } from './sockets.ts';
+
+/** The name of the dependency at `{http}`. */
+export const HTTP_CHANNEL = 'downstream';
+const OUTPUT_LINES_KEPT = 200;
+const LINE_CHARACTERS_MAX = 16 * 1024;
+
+export interface Surroundings {
+  readonly settings: Settings;
+  readonly cluster: Cluster;
+  /** Default: `cluster`. */
+  readonly broker?: Broker;
+  readonly conversation: Conversation;
+  readonly processes: Processes;
+  readonly httpPort: number | undefined;
+  /** A port that resets every connection, in place of a broker that the check does not use. */
+  readonly closedPort?: number | undefined;
+  readonly registryUrl?: string | undefined;
+  readonly running: readonly Instance[];
+  onOutput(line: string): void;
+  /** An instance exited without a signal from mqlab. */
+  onExit?(): void;
+}
+
+interface Proxies {
+  readonly writes: ReadonlySet<Promise<unknown>>;
+  close(): Promise<void>;
+}
+
+export async function launch(
+  name: string,
+  around: Surroundings,
+  service: Service = around.settings.services[0]!,
+): Promise<Instance> {
+  const { settings, cluster, processes } = around;
+  const instance = new Instance(name, cluster, processes, service.name, around.conversation.clock);
+  const proxies = await openProxies(instance, service, around);
+  const { addresses } = instance;
+  const { command } = service;
+  try {
+    const filled =
+      typeof command === 'string'
+        ? fillCommand(command, addresses)
+        : { command: command.map((word) => substitute(word, addresses)), env: {} };
+    instance.child = processes.start(
+      filled.command,
+      { ...environmentOf(settings, addresses, service), ...filled.env },
+      service.cwd,
+    );
+  } catch (error) {
+    await proxies.close();
+    throw error;
+  }
+  instance.ended = watch(instance, around).then(async () => {
+    await instance.clock.sleep(DRAIN_MS);
+    await proxies.close();
+    if (instance.isAbandoned) return;
+    await Promise.all(proxies.writes);
+    await instance.leave(around.running);
+  });
+  if (settings.send !== undefined && service === settings.services[0]) void awaitPort(instance, service, around);
+  else if (settings.services.length > 1) void awaitSilence(instance, around);
+  return instance;
+}
+
+/** Sets the addresses of the instance. */
+async function openProxies(instance: Instance, service: Service, around: Surroundings): Promise<Proxies> {
+  const { settings, cluster, conversation, httpPort, closedPort, registryUrl } = around;
+  const broker = await (around.broker ?? kafkaBroker(cluster, settings, conversation)).openProxy(
+    instance,
+    conversation,
+  );
+  const proxies: (Relay & { readonly name: string })[] = [];
+  const portFor = async (name: string, address: Address): Promise<number> => {
+    proxies.push(await DependencyProxy.open({ name, address, instance, conversation }));
+    return proxies.at(-1)!.port;
+  };
+  const addresses: Record<string, string> = {
+    ...broker.addresses,
+    port: String((await freePorts(1))[0]),
+  };
+  for (const dependency of settings.dependencies) {
+    const own: number[] = [];
+    for (const address of dependency.addresses) own.push(await portFor(dependency.name, address));
+    Object.assign(addresses, addressesOf(dependency, own));
+  }
+  if (httpPort !== undefined) {
+    addresses.http = `http://127.0.0.1:${await portFor(HTTP_CHANNEL, { host: '127.0.0.1', port: httpPort })}`;
+  }
+  if (registryUrl !== undefined) {
+    // Clients cache its responses, so its requests are neither fault points nor effects.
+    const { host } = new URL(registryUrl);
+    const relay = await openRelay(0, () => {
+      conversation.noteFailure(REGISTRY, instance);
+      return conversation.outageOf(REGISTRY, instance) ? undefined : host;
+    });
+    proxies.push({ ...relay, name: REGISTRY });
+    Object.assign(addresses, placeholdersOf('registry', `http://127.0.0.1:${relay.port}`));
+  }
+  if (closedPort !== undefined) {
+    Object.assign(addresses, placeholdersOf('closed', `127.0.0.1:${closedPort}`));
+    instance.ports.add(closedPort);
+  }
+  if (uses('dir', service)) addresses.dir = await mkdtemp(join(tmpdir(), 'mqlab-instance-'));
+  for (const [name, text] of Object.entries(service.templates ?? {})) {
+    await writeFile(join(addresses.dir!, name), substitute(text, addresses));
+  }
+  instance.addresses = addresses;
+  for (const port of [...broker.ports, ...proxies.map((each) => each.port)]) instance.ports.add(port);
+  for (const port of Object.values(settings.dependencyPorts ?? {})) instance.ports.add(port);
+  instance.accept = (channel, socket) =>
+    channel === conversation.broker
+      ? broker.accept!(socket)
+      : proxies
+          .filter((each) => each instanceof DependencyProxy)
+          .find(({ name }) => name === channel)!
+          .accept(socket);
+  instance.disconnect = (channel) => {
+    if (channel === conversation.broker) broker.disconnect();
+    for (const proxy of proxies) if (proxy.name === channel) proxy.disconnect();
+  };
+  const close = async (): Promise<void> => {
+    for (const proxy of proxies) proxy.close();
+    await broker.close();
+    if (addresses.dir !== undefined) await rm(addresses.dir, { recursive: true, force: true, maxRetries: 3 });
+  };
+  return { writes: broker.writes, close };
+}
+
+/** Resolves when the process and its children have ended, and all their output has been read. */
+function watch(instance: Instance, around: Surroundings): Promise<void> {
+  const { child, name, output } = instance;
+  const onLine = (line: string): void => {
+    if (line === `Picked up JAVA_TOOL_OPTIONS: ${QUICK_JVM_START}`) return;
+    const plain = stripVTControlCharacters(line);
+    const masked = around.conversation.mask(plain);
+    if (output.push(masked) > OUTPUT_LINES_KEPT) output.shift();
+    instance.signAtMs = instance.clock.now();
+    around.conversation.noteLog(name, plain, masked);
+    around.onOutput(line);
+  };
+  for (const stream of [child.stdout, child.stderr]) if (stream) readLines(stream, onLine);
+  child.once('error', (error) => {
+    instance.startError = error.message;
+    instance.exit = `could not be started (${error.message})`;
+  });
+  child.once('exit', (code, signal) => {
+    // After SIGTERM, a wrapper such as npm can exit before the service has shut down.
+    if (instance.isSignaled) return;
+    instance.exit = signal === null ? `exited with code ${code}` : `was ended by ${signal}`;
+    around.onExit?.();
+    around.conversation.noteFault(name, 'exit', { type: 'exited', code, signal });
+    around.processes.kill(child);
+  });
+  return new Promise((resolve) => {
+    child.once('close', () => {
+      instance.isAlive = false;
+      resolve();
+    });
+  });
+}
+
+function readLines(stream: NodeJS.ReadableStream, onLine: (line: string) => void): void {
+  let rest = '';
+  stream.setEncoding('utf8');
+  stream.on('data', (text: string) => {
+    const lines = (rest + text).split(/\r?\n/);
+    rest = lines.pop()!.slice(0, LINE_CHARACTERS_MAX);
+    lines.forEach(onLine);
+  });
+  stream.on('end', () => rest !== '' && onLine(rest));
+}
+
+/** Without `{port}`, only a successful `--send` command shows that the service is up. */
+async function awaitPort(instance: Instance, service: Service, { conversation }: Surroundings): Promise<void> {
+  const isOpen = (): Promise<boolean> =>
+    new Promise((resolve) => {
+      const socket = connect({ host: 'localhost', port: Number(instance.addresses.port), autoSelectFamily: true });
+      socket.on('error', () => resolve(false)).on('connect', () => resolve(Boolean(socket.destroy())));
+    });
+  while (instance.isAlive && usesPort(service) && !(await isOpen())) await instance.clock.sleep(READ_INTERVAL_MS_MIN);
+  if (instance.isAlive) conversation.ready(instance);
+}
+
+/** Among several services, one that is known to consume is ready only when it fetches. */
+async function awaitSilence(instance: Instance, { conversation }: Surroundings): Promise<void> {
+  const isUp = (): boolean =>
+    instance.clock.now() - Math.min(instance.signAtMs, instance.startedAtMs + 10 * PROCESS_SILENCE_MS) >
+    PROCESS_SILENCE_MS;
+  while (instance.isAlive && !isUp()) await instance.clock.sleep(READ_INTERVAL_MS_MIN);
+  const { consumers, members } = conversation.traits;
+  if (instance.isAlive && !consumers.has(instance.service) && !members.has(instance.service))
+    conversation.ready(instance);
+}

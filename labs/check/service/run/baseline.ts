@@ -1,0 +1,208 @@
+/**
+ * The run without faults. It fills in the profile, or explains why the service cannot be checked.
+ *
+ * Invariant: at least one message has had all of its effects. If others have not, the run has violations.
+ */
+
+import { isChangelog } from '../brokers/kafka/bodies.ts';
+import { FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
+import { isAccepted } from '../judge/accepted.ts';
+import { routineOf, worksAfterCommit } from '../judge/holding.ts';
+import { NO_FAULT } from '../plan/fault.ts';
+import type { Call, Interceptor } from '../rig/conversation.ts';
+import type { Message } from '../rig/messages.ts';
+import { appliedOf, awaitEffects, lacksEffect, readEffects } from '../rig/readings.ts';
+import { STEP_MS, TIMED_WORK_MS_MIN } from '../timing.ts';
+import { judged } from './case.ts';
+import { effectsError, latenessError } from './explain-setup.ts';
+import { middlesOf } from './injection.ts';
+import { checkExpectations, learnEffects } from './learn.ts';
+import { awaitRecords, checkMainPath } from './main-path.ts';
+import { idsOf, readOf } from './observe.ts';
+import { pointsIn } from './points.ts';
+import { lastOutputOf, markBadRecords, type Run } from './run.ts';
+import { type Settled, Settling } from './settle.ts';
+import { giveBatch, start } from './start.ts';
+import { observeIdleStores } from './stillness.ts';
+import { checkOldRequests, noteOffsetReset } from './warnings.ts';
+
+export { isWork };
+
+const TIMED_SIZE_MAX = 400;
+
+/** @throws CheckSetupError */
+export async function baseline(search: Search): Promise<Run> {
+  const { rig, feed, profile } = search;
+  const { conversation, settings } = rig;
+  const calls: Call[] = [];
+  let bufferMs: number | undefined;
+  const record: Interceptor = (call) => {
+    const { firstDeliveryAtMs } = conversation;
+    if (isWork(call) && firstDeliveryAtMs !== null) bufferMs ??= rig.now() - firstDeliveryAtMs;
+    if (calls.length < 10_000) calls.push(call);
+    return 'pass';
+  };
+  const before = await observeIdleStores(search);
+  conversation.interceptors.add(record);
+  let skippedRun: Run | undefined;
+  let { batch, skipped } = await start(search, async (early) => {
+    const readings = await readEffects(rig).catch(() => new Map());
+    const reads = [readOf(rig, early, readings, { kind: 'start', ids: idsOf(early) })];
+    const settled = { readings, reads, skipped: early, stuck: [], completeAtMs: 0, idleMs: 0, readError: null };
+    skippedRun = runOf(search, early, settled);
+  });
+  const again = async (): Promise<void> => {
+    conversation.beginRun();
+    calls.length = 0;
+    bufferMs = undefined;
+    batch = await giveBatch(search, FULL_SIZE);
+  };
+  if (settings.isAutomatic || settings.sequence !== undefined) {
+    const learned = await learnEffects(search, batch, before);
+    // A violation among these is judged like one in the baseline.
+    if (await hasDeviation(search, learned)) batch = learned;
+    else await again();
+  }
+  checkExpectations(search);
+  let settled = await settle(search, batch);
+  const coldMs = workMsOf(search, settled);
+  if (coldMs > settings.stuckTimeoutMs && !feed.source.isLog) throw latenessError(search, batch, coldMs);
+  if (
+    coldMs > STEP_MS &&
+    !settings.isAutomatic &&
+    runOf(search, batch, settled).sightings.length === 0 &&
+    feed.source.isLog
+  ) {
+    await again();
+    settled = await settle(search, batch);
+  }
+  profile.workMs = Math.max(workMsOf(search, settled), profile.relay.delayMs);
+  profile.bufferMs = bufferMs ?? 0;
+  profile.lossGraceMs = (feed.source.isLog ? 1000 : 2000) + profile.workMs + Math.max(coldMs, profile.workMs);
+  profile.timed = { size: FULL_SIZE, workMs: profile.workMs };
+  learnPipeline(search, batch);
+  profile.commitsPromptly =
+    conversation.ledger.pipeline.size > 0 && (await rig.until(() => conversation.isAllCommitted, STEP_MS));
+  conversation.interceptors.delete(record);
+  learnHabits(search, batch, calls);
+  rig.deadLetters.isBaseline = false;
+  checkOldRequests(search);
+
+  const isStrict = settings.strict && !isAccepted({ kind: 'offset-reset' }, settings.accept);
+  if (skipped !== null && isStrict && skippedRun?.sightings.length) return skippedRun;
+  if (skipped !== null) noteOffsetReset(search);
+  profile.isBlocked = settled.stuck.length > 0;
+  const result = runOf(search, batch, settled);
+  if (result.sightings.length > 0) return result;
+  await checkMainPath(search, batch);
+  if (profile.commitsPromptly) await confirmPromptCommits(search);
+  const violating = feed.source.isLog && !profile.points.some(isWork) ? await calibrate(search) : undefined;
+  return violating ?? result;
+}
+
+async function hasDeviation(search: Search, messages: readonly Message[]): Promise<boolean> {
+  const { rig } = search;
+  const readings = [...(await readEffects(rig))];
+  markBadRecords(search, messages, true);
+  return messages.some(
+    (each) => !each.isPoison && readings.some(([source, reading]) => appliedOf(each, source, reading, rig).times !== 1),
+  );
+}
+
+function runOf(search: Search, batch: readonly Message[], settled: Settled): Run {
+  const { rig } = search;
+  // A total also covers the batches since its checkpoint.
+  const earlier = rig.totals.effects.length === 0 ? [] : rig.totals.open;
+  const result = judged(search, NO_FAULT, [...new Set([...earlier, ...batch])], settled);
+  return { fault: NO_FAULT, size: FULL_SIZE, hasFired: true, batch, settled, output: lastOutputOf(rig), ...result };
+}
+
+/** @throws CheckSetupError if no message works, or if the effects list every message several times. */
+async function settle(search: Search, batch: readonly Message[]): Promise<Settled> {
+  const { rig, feed } = search;
+  await awaitRecords(search);
+  const settled = await new Settling(search, batch, null).wait();
+  const { readings } = settled;
+  const works = (message: Message): boolean =>
+    message.deadLetter === undefined &&
+    !lacksEffect(message, readings, rig) &&
+    (readings.size > 0 || [...(readings.growth?.values() ?? [])].some(Boolean));
+  const isRepeated = [...readings].some(([source, reading]) =>
+    batch.every((each) => appliedOf(each, source, reading, rig).times > 1),
+  );
+  const isForbidden = runOf(search, batch, settled).sightings.some(({ kind }) => kind === 'duplicated');
+  // A service that reads only some partitions needs another option, not a fix.
+  const isPartial =
+    feed.source.isLog &&
+    rig.conversation.traits.members.size === 0 &&
+    settled.stuck.length > 0 &&
+    rig.latest!.positions.size < rig.settings.partitions;
+  const isUsable =
+    settled.readError === null && batch.every(({ isAcknowledged }) => isAcknowledged) && feed.sent.some(works);
+  if (!isUsable || isPartial || (isRepeated && isForbidden)) throw await effectsError(search, batch, settled);
+  markBadRecords(search, batch, true);
+  return settled;
+}
+
+function workMsOf({ rig }: Search, { completeAtMs }: Settled): number {
+  return Math.max(0, completeAtMs - (rig.conversation.firstDeliveryAtMs ?? completeAtMs));
+}
+
+/** The topics that the service both writes and reads without faults, as between the services of a saga. */
+function learnPipeline({ rig }: Search, batch: readonly Message[]): void {
+  const { ledger, traits } = rig.conversation;
+  for (const { topic } of batch.flatMap(({ places }) => places)) {
+    const isRouted =
+      batch.filter(({ places }) => places.some((each) => each.topic === topic)).length > batch.length / 2;
+    if (isRouted && traits.fetchedTopics.has(topic) && !isChangelog(topic) && !rig.isDeadLetterTopic(topic))
+      ledger.pipeline.add(topic);
+  }
+}
+
+function learnHabits({ rig, feed, profile }: Search, batch: readonly Message[], calls: readonly Call[]): void {
+  const { points, omitted } = pointsIn(calls, batch, rig.conversation.traits.readableDependencies);
+  profile.points = points;
+  for (const [channel, shapes] of omitted) {
+    const shown = [...shapes].slice(0, 3).map((shape) => `"${shape}"`);
+    profile.notes.push(
+      `Faults at further requests to ${channel}, which repeat or have no fixed place: ${shown.join(', ')}.`,
+    );
+  }
+  const { id, writes, outputAtMs, declaredAtMs } = middlesOf(batch)[0] ?? batch[0]!;
+  const lastAtMs = Math.max(outputAtMs ?? 0, ...writes.map(({ atMs }) => atMs));
+  // A later service or step always follows the commit of an earlier one.
+  const isDeferred =
+    feed.source.isLog && (rig.settings.services.length > 1 || rig.settings.steps.length > 1)
+      ? worksAfterCommit(rig.conversation.history, id)
+      : declaredAtMs !== null && declaredAtMs < lastAtMs;
+  rig.routine = routineOf(writes, outputAtMs, isDeferred);
+}
+
+/** A commit on a timer can follow one batch by chance, but not two. */
+async function confirmPromptCommits(search: Search): Promise<void> {
+  const { rig, feed, profile } = search;
+  const round = feed.createRound();
+  profile.commitsPromptly = false;
+  feed.give(round);
+  await new Settling(search, round, null).wait();
+  profile.commitsPromptly = await rig.until(() => rig.conversation.isAllCommitted, STEP_MS);
+}
+
+/**
+ * Finds a batch size that keeps the service busy long enough for a timed fault to hit its handler. Returns the run of
+ * a batch that has a violation.
+ */
+async function calibrate(search: Search): Promise<Run | undefined> {
+  const { rig, profile } = search;
+  const { conversation } = rig;
+  for (let size = FULL_SIZE; ; size *= 4) {
+    conversation.beginRun();
+    const batch = await giveBatch(search, size);
+    // Reading the effects takes time too, so the last reading that was incomplete is the better estimate.
+    const busyUntilMs = (await awaitEffects(rig, batch, rig.settings.stuckTimeoutMs)) ?? rig.now();
+    const result = runOf(search, batch, await settle(search, batch));
+    if (result.sightings.length > 0) return result;
+    profile.timed = { size, workMs: Math.max(1, busyUntilMs - (conversation.firstDeliveryAtMs ?? busyUntilMs)) };
+    if (profile.timed.workMs >= TIMED_WORK_MS_MIN || size * 4 > TIMED_SIZE_MAX) return undefined;
+  }
+}

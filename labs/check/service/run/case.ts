@@ -1,0 +1,106 @@
+/** Completes the history of a run with its reads and its scenario, so that `../judge/` needs nothing else. */
+
+import { isPublish, KAFKA } from '../broker-terms.ts';
+import { SECOND_FAULTS } from '../faults/pair.ts';
+import { isWork, type Search } from '../faults/profile.ts';
+import type { Promises, ScenarioEvent } from '../judge/context.ts';
+import type { Event, History } from '../judge/history.ts';
+import { type Sighting, sightingsIn, toleratesStall, warningKindOf } from '../judge/sightings.ts';
+import { channelOf, type Fault, faultName } from '../plan/fault.ts';
+import { nameOf } from '../rig/effect-source.ts';
+import { OverflowError } from '../rig/history-bound.ts';
+import type { Message } from '../rig/messages.ts';
+import type { Rig } from '../rig/rig.ts';
+import { readOf } from './observe.ts';
+import type { Settled } from './settle.ts';
+
+/** Judges `messages`, which may include those of earlier runs. */
+export function judged(
+  search: Search,
+  fault: Fault,
+  messages: readonly Message[],
+  settled: Settled,
+  target?: string,
+): { readonly history: History; readonly sightings: readonly Sighting[] } {
+  const history = [...historyOf(search.rig, messages, settled), { ...scenarioFor(search, fault), target }];
+  return { history, sightings: sightingsIn(history) };
+}
+
+/** @throws OverflowError if the history is incomplete. */
+export function historyOf(rig: Rig, messages: readonly Message[], { reads = [], readings }: Settled): History {
+  if (rig.conversation.overflow !== null) throw new OverflowError(rig.conversation.overflow);
+  return [...rig.conversation.history, ...reads, readOf(rig, messages, readings)];
+}
+
+export function promisesOf({ settings: { ordered, minConcurrency, sequence } }: Rig): Promises {
+  return { ordered, minConcurrency, isSequence: sequence !== undefined };
+}
+
+export function isStrictAbout({ kind }: Fault, { settings: { strict, replay, faults, accept } }: Rig): boolean {
+  if (accept?.some((entry) => entry.kind === warningKindOf(kind))) return false;
+  return strict === true || replay !== undefined || faults.named.includes(kind);
+}
+
+/** A stall without a fault cannot be accepted, because no fault could be judged. One that is a warning stays one. */
+function acceptedUnder(fault: Fault, { rig, profile }: Search): Pick<Promises, 'accepted'> {
+  const keepsStalls = fault.kind === 'none' || toleratesStall(fault.kind);
+  const accepted = [
+    ...rig.accept.flatMap(({ reason, faults, ...entry }) =>
+      (entry.kind === 'stuck' && keepsStalls) || faults?.includes(fault.kind) === false ? [] : entry,
+    ),
+    ...(profile.overlooked ?? []).map((kind) => ({ kind })),
+  ];
+  return accepted.length === 0 ? {} : { accepted };
+}
+
+export function promisesUnder(fault: Fault, search: Search): Promises {
+  return { ...promisesOf(search.rig), ...acceptedUnder(fault, search) };
+}
+
+export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent {
+  const { rig, feed, profile } = search;
+  const { traits, broker } = rig.conversation;
+  const work = profile.points.filter(isWork);
+  const produces = work.filter(({ channel }) => isPublish(channel));
+  const hasDatabase = work.some(({ protocol }) => !['kafka', 'amqp', 'http', 'http2'].includes(protocol));
+  return {
+    type: 'scenario',
+    process: 'mqlab',
+    atMs: rig.now(),
+    isStrict: isStrictAbout(fault, rig),
+    promises: { ...promisesUnder(fault, search), isBaseline: fault.kind === 'none' },
+    setup: {
+      services: rig.settings.services.length,
+      hasEffectsCommand: rig.settings.effects !== undefined,
+      bookkeeping: [
+        ...rig.sources.filter((each) => each.isBookkeeping).map(nameOf),
+        ...rig.totals.effects.filter((each) => each.isBookkeeping).map(({ name }) => name),
+      ],
+    },
+    fault: {
+      name: faultName(fault),
+      kinds: fault.kind === 'pair' ? ['outage', SECOND_FAULTS[fault.variant!]![0]] : [fault.kind],
+      isAtProduce: isPublish(channelOf(fault.point)),
+    },
+    habits: {
+      ...(broker !== KAFKA && { broker }),
+      isProducer: !feed.source.isLog,
+      commitsOnTimer: !profile.commitsPromptly,
+      commitsOffsetsInTransaction: traits.apis.has('TxnOffsetCommit'),
+      commitsOneShort: rig.conversation.offsets.isOneShort,
+      hasDatabase,
+      hasHiddenStore: rig.settings.sqlite.length > 0,
+      hasRelay:
+        hasDatabase &&
+        produces.length > 0 &&
+        rig.routine.isDeferred &&
+        (rig.routine.isTwoPhase || traits.polledDependencies.size > 0),
+      isVisible: work.some(({ point }) => !point.includes('#0+')),
+      isSequence: rig.settings.sequence !== undefined,
+      producer: traits.producer,
+      readsCommitted: !traits.readsUncommitted,
+      outputTopics: produces.flatMap(({ label }) => label.split(', ')),
+      readTopics: [...traits.fetchedTopics],
+    },
+  };
+}

@@ -1,0 +1,356 @@
+/** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
+
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { titleOf } from '../broker-terms.ts';
+import { OLD_REQUEST_FIX } from '../brokers/kafka/old-requests.ts';
+import { isLoopbackHost } from '../discovery/addresses.ts';
+import { type Search, START_MS_MAX } from '../faults/profile.ts';
+import { CheckSetupError } from '../result.ts';
+import { nameOf } from '../rig/effect-source.ts';
+import type { Instance } from '../rig/instance.ts';
+import type { Message } from '../rig/messages.ts';
+import { appliedOf } from '../rig/readings.ts';
+import { lastOutputOf } from '../rig/real/processes.ts';
+import type { Rig } from '../rig/rig.ts';
+import type { Symptom } from '../symptom.ts';
+import { shortLogLine } from '../text/log-line.ts';
+import type { Settled } from './settle.ts';
+import { bypassesOf, oldRequestProblem, optionalOldRequests } from './warnings.ts';
+
+const OUTPUT_LINES_SHOWN = 15;
+const ERROR_LINES_SHOWN = 4;
+const LINE_CHARACTERS_SHOWN = 200;
+/** Enough to copy a message that mqlab has filled in from a schema, and correct it. */
+const MESSAGE_CHARACTERS_SHOWN = 2000;
+const ERROR = /error|exception|fatal|panic|traceback|failed/i;
+const STACK_FRAME = /^\s+(at |\.\.\. \d+)/;
+/** The error of Spring Kafka's JSON deserializer. */
+const NO_TYPE_HEADER = /No type information in headers/;
+/** By a line in the output of a service that did not start. The first is only for Kafka. */
+const START_HINTS = [
+  [
+    /unknown.?topic|topic.{0,80}(not (present|found|exist)|missing)/i,
+    'If it needs a topic to exist, add --create-topic NAME.',
+  ],
+  [
+    /^(?=.*refused).*\b(5432|3306|6379|27017|1433)\b/i,
+    'For a hard-coded database address, add --dependency-port NAME=PORT.',
+  ],
+] as const;
+
+const KAFKA_ADDRESS = {
+  given:
+    "If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it gets the broker's address in KAFKA_BOOTSTRAP_SERVERS. For another variable, add --env NAME={bootstrap}. For a config file, use --template.",
+  needed:
+    'If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it must use the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. Pass {bootstrap} in an argument, with --env NAME={bootstrap} or in a --template. If the address is hard-coded, add --port 9092.',
+};
+const AMQP_HINT =
+  'It gets the URL in AMQP_URL, RABBITMQ_URL and SPRING_RABBITMQ_ADDRESSES. For other variables, add --env NAME={amqp}, or use {amqp.host} and {amqp.port}. If the address is hard-coded, add --port 5672.';
+const AMQP_ADDRESS = { given: AMQP_HINT, needed: AMQP_HINT };
+
+/** Whether the service's first fetch left out the messages that were already there. */
+export function isSkippingBacklog({ latest, conversation }: Rig): boolean {
+  return conversation.firstDeliveryAtMs === null && [...latest!.positions.values()].some((offset) => offset > 0);
+}
+
+/** A sentence to append to the advice for a bypass, if a proxy can listen on that address. */
+export function hardCodedHint(address: string, name = 'NAME'): string {
+  const [, host = '', port] = /^(.*):(\d+)$/.exec(address) ?? [];
+  if (!isLoopbackHost(host)) return '';
+  return ` If the address is hard-coded, move the test database to another port, and add --dependency-port ${name}=${port}.`;
+}
+
+/** A problem for the user, and what it is as data. */
+export interface Problem {
+  readonly text: string;
+  readonly symptom?: Symptom | undefined;
+}
+
+export function explainStart(rig: Rig): string {
+  return startError(rig).message;
+}
+
+export function startError(rig: Rig): CheckSetupError {
+  const instance =
+    [...rig.instances, rig.previous, rig.latest].find((each) => each?.exit) ??
+    rig.running.find(({ isReady }) => !isReady) ??
+    rig.latest!;
+  const remark = isStillStarting(instance, rig.now())
+    ? ` It was still printing after ${START_MS_MAX / 1000} s, the limit for a start. If it is only slow, check it on a less busy machine.`
+    : '';
+  const hints = START_HINTS.slice(rig.rabbitmq === undefined ? 0 : 1).flatMap(([sign, hint]) =>
+    instance.output.some((line) => sign.test(line)) ? hint : [],
+  );
+  const { text, symptom } = startProblem(rig, instance);
+  return setupError(rig, { text: [text.trim() + remark, ...hints].join(' '), symptom }, instance);
+}
+
+export function isStillStarting(
+  { isAlive, startedAtMs, signAtMs }: Pick<Instance, 'isAlive' | 'startedAtMs' | 'signAtMs'>,
+  nowMs: number,
+): boolean {
+  return isAlive && nowMs - startedAtMs > 0.9 * START_MS_MAX && nowMs - signAtMs < 0.25 * START_MS_MAX;
+}
+
+function startProblem(rig: Rig, instance: Instance): Problem {
+  const { settings, cluster, conversation } = rig;
+  const { topic, send } = settings;
+  const { apis, groups, requestedTopics } = conversation.traits;
+  const { exit, child } = instance;
+  const service = instance.service || settings.service;
+  const addressing = rig.rabbitmq === undefined ? KAFKA_ADDRESS : AMQP_ADDRESS;
+  if (rig.rabbitmq === undefined && cluster.rejection !== null)
+    return { text: `${service} cannot be checked with --bootstrap-server. ${cluster.rejection}.` };
+  if (instance.startError !== undefined)
+    return {
+      text: `${service} did not start: it ${exit}. Check the command after --.`,
+      symptom: { type: 'not-started', error: instance.startError },
+    };
+  if (exit !== null) {
+    const exited: Symptom = {
+      type: 'exited',
+      code: child.exitCode,
+      signal: child.signalCode,
+      hasConnected: apis.size > 0,
+    };
+    if (apis.size > 0)
+      return {
+        text: `${service} did not start: it ${exit} before it was ready. It must keep running in the foreground.`,
+        symptom: exited,
+      };
+    return {
+      text: `${service} did not start: it ${exit} before it connected to ${conversation.broker}. ${addressing.given}`,
+      symptom: exited,
+    };
+  }
+  if (send !== undefined)
+    return { text: `${service} never listened on the port that it got as {port}.`, symptom: { type: 'not-listening' } };
+  if (apis.size === 0) {
+    return {
+      text: `${service} never connected to ${conversation.broker}. ${addressing.needed}`,
+      symptom: { type: 'not-connected' },
+    };
+  }
+  if (rig.rabbitmq !== undefined) {
+    const others = [...rig.rabbitmq.host.queues.consumed];
+    const { queue } = settings;
+    if (queue === undefined || others.length === 0)
+      return {
+        text: `${service} connected to RabbitMQ, but consumed no queue. For a publisher, use --send.`,
+        ...(queue !== undefined && { symptom: { type: 'not-subscribed', topic: queue, others } }),
+      };
+    return {
+      text: `${service} never consumed the queue ${queue}. It consumes ${others.slice(0, 5).join(', ')}. Is --queue right?`,
+      symptom: { type: 'not-subscribed', topic: queue, others },
+    };
+  }
+  if (apis.has('ShareGroupHeartbeat'))
+    return {
+      text: `${service} uses a share group, which mqlab check does not support.`,
+      symptom: { type: 'share-group' },
+    };
+  if (isSkippingBacklog(rig))
+    return {
+      text: `${service} started at an offset that it has stored itself. Clear its stored offsets with --reset.`,
+      symptom: { type: 'stored-offsets' },
+    };
+  if (topic === undefined)
+    return { text: `${service} connected to Kafka, but read no topic. For a producer, use --send.` };
+  const others = [...requestedTopics].filter((name) => name !== topic && name !== settings.effectsTopic);
+  const hint = others.length > 0 ? `It asked for ${others.slice(0, 5).join(', ')}. Is --topic right?` : '';
+  if (groups.size === 0 || !requestedTopics.has(topic)) {
+    return {
+      text: `${service} connected to Kafka, but never subscribed to ${topic}. ${hint || 'Is --topic right?'}`,
+      symptom: { type: 'not-subscribed', topic, others },
+    };
+  }
+  return {
+    text: `${service} joined group ${[...groups].join(', ')}, but never fetched from ${topic}. ${hint}`,
+    symptom: { type: 'not-fetching', topic, others },
+  };
+}
+
+export async function explainEffects(
+  search: Search,
+  batch: readonly Message[],
+  settled: Settled | null,
+): Promise<string> {
+  return (await effectsError(search, batch, settled)).message;
+}
+
+/** `settled` is null if no `--send` command succeeded. */
+export async function effectsError(
+  search: Search,
+  batch: readonly Message[],
+  settled: Settled | null,
+): Promise<CheckSetupError> {
+  return setupError(search.rig, await effectsProblem(search, batch, settled));
+}
+
+/** @param found The effects that are not the service's work. */
+export function noEffectsError(search: Search, batch: readonly Message[], found: readonly string[]): CheckSetupError {
+  const { rig } = search;
+  const { service, dependencies, sqlite } = rig.settings;
+  const problem = (): string => {
+    if (found.length > 0)
+      return `${service} wrote only to ${found.join(', ')}, which looks like a record of failures or attempts. If that is its work, add --expect ${shellQuoted(`${found[0]}=exactly-once`)}. ${formatHint(search, batch)}`;
+    const rows = rig.accounts.rows.filter(({ status, isGuess }) => status === 'unaccounted' || isGuess);
+    if (rows.length > 0) {
+      const written = rows.slice(0, 5).map(({ name, reason }) => `${name} (${reason})`);
+      const hint = rows[0]!.isGuess
+        ? `That is a guess from the name. If it is wrong, add --expect ${shellQuoted(`${rows[0]!.name}=exactly-once`)}.`
+        : 'If the service only needs longer, raise --stuck-timeout. Otherwise list its effects with --effects.';
+      return `mqlab cannot judge anything that ${service} writes: ${written.join(', ')}. ${hint}`;
+    }
+    const [bypass] = bypassesOf(search);
+    const unread = rig.stores?.unread ?? [];
+    const where =
+      bypass !== undefined
+        ? `It is connected to ${bypass}. If that is its database, add --dependency NAME=ADDRESS with the variable that it reads.${hardCodedHint(bypass)}`
+        : unread.length > 0
+          ? `mqlab cannot read ${unread.join(', ')}. List the effects there with --effects.`
+          : dependencies.length + sqlite.length === 0
+            ? 'Name its database with --dependency NAME=ADDRESS or --sqlite FILE, or list the effects with --effects.'
+            : 'If it needs existing rows, add them with --seed.';
+    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a ${rig.rabbitmq === undefined ? 'topic' : 'queue'} or an HTTP call. ${where} ${formatHint(search, batch)}`;
+  };
+  return setupError(rig, failureOf(search, batch) ?? { text: problem() });
+}
+
+export function latenessError({ rig, feed }: Search, batch: readonly Message[], lateMs: number): CheckSetupError {
+  const { stuckTimeoutMs } = rig.settings;
+  const earlier = feed.sent.find(
+    (each) => each.isAcknowledged && !batch.includes(each) && each.seenAtMs - each.declaredAtMs! < stuckTimeoutMs,
+  );
+  return setupError(rig, {
+    text:
+      `Without any fault, ${earlier === undefined ? '' : `${earlier.id} took effect in time, but `}${rangeOf(batch)} were late: they took ` +
+      `${Math.round(lateMs / 1000)} s, and --stuck-timeout is ${stuckTimeoutMs / 1000} s. Shorten the service's polling ` +
+      'interval for the check, or raise --stuck-timeout, --late-timeout and --time-limit.',
+    symptom: { type: 'late', seconds: Math.round(lateMs / 1000) },
+  });
+}
+
+function rangeOf(batch: readonly Message[]): string {
+  return batch.length === 1 ? batch[0]!.id : `${batch[0]!.id} to ${batch.at(-1)!.id}`;
+}
+
+function formatHint({ feed, rig }: Search, [example]: readonly Message[]): string {
+  const whole = rig.mask(example!.value);
+  const value = whole.length > MESSAGE_CHARACTERS_SHOWN ? `${whole.slice(0, MESSAGE_CHARACTERS_SHOWN)}…` : whole;
+  const lacksType = [rig.previous, rig.latest].some((each) => each?.output.some((line) => NO_TYPE_HEADER.test(line)));
+  const advice = lacksType
+    ? 'Its deserializer needs the class in a header. Add --header __TypeId__=CLASS, with the value that its producer sends.'
+    : 'Use --message, --input or --schema for another format, and --header if it needs one.';
+  return feed.source.isLog ? `mqlab sent ${value}. ${advice}` : '';
+}
+
+/** The reasons that do not depend on where the effects are. */
+function failureOf(search: Search, batch: readonly Message[]): Problem | null {
+  const { rig, feed } = search;
+  const { service, services } = rig.settings;
+  if (feed.lastFailure !== null && batch.some(({ isAcknowledged }) => !isAcknowledged)) {
+    const { exitCode } = feed.lastFailure;
+    const output = lastOutputOf(feed.lastFailure, rig.conversation.mask);
+    const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
+    return {
+      text: `The --send command ${how} without any fault. Exit code 0 must mean that the service accepted the message.\n${output}`,
+      symptom: { type: 'send-failed', hasTimedOut: exitCode === null, output },
+    };
+  }
+  // If nothing else happens to the messages, only the name of their topic tells failure from work.
+  const lettersOf = ({ deadLetter, forwardedTo }: Message): string[] =>
+    [...forwardedTo].filter((topic) => topic === deadLetter || rig.deadLetters.isSuspect(topic));
+  const topics = new Set(batch.flatMap(lettersOf));
+  if (topics.size > 0) {
+    const count = batch.every((each) => lettersOf(each).length > 0) ? 'all' : 'some';
+    return {
+      text: `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter ${[...topics].map(titleOf).join(', ')}. It may need existing rows (--seed). If that is its output, add --expect '${titleOf([...topics][0]!)}=at-least-once'. ${formatHint(search, batch)}`,
+      symptom: { type: 'dead-letters', topics: [...topics] },
+    };
+  }
+  const exits = rig.starts - services.length;
+  if (exits > 0 && rig.previous?.exit)
+    return {
+      text: `${service} exited ${exits} times while it handled messages, without any fault. ${formatHint(search, batch)}`,
+      symptom: { type: 'crashing', exits },
+    };
+  return rig.http?.problem ? { text: rig.http.problem } : null;
+}
+
+async function effectsProblem(search: Search, batch: readonly Message[], settled: Settled | null): Promise<Problem> {
+  const { rig, feed } = search;
+  const { service, partitions } = rig.settings;
+  const failure = failureOf(search, batch);
+  if (
+    settled?.readError &&
+    (failure === null || batch.every(({ isAcknowledged }) => isAcknowledged)) &&
+    !rig.previous?.exit &&
+    !batch.some(({ deadLetter }) => deadLetter)
+  ) {
+    return { text: `Cannot read the effects: ${settled.readError.message}`, symptom: { type: 'unreadable' } };
+  }
+  if (failure !== null || settled === null) return failure ?? { text: `${service} accepted no message.` };
+  for (const [source, reading] of settled.readings) {
+    if (!feed.sent.some((message) => reading.has(message))) {
+      const lines = (await source.read().catch(() => [])).map(({ text }) => text).filter((text) => text.trim() !== '');
+      const sample = lines.length === 0 ? undefined : rig.mask(lines.at(-1)!).slice(0, LINE_CHARACTERS_SHOWN);
+      const shown = sample === undefined ? 'nothing' : `lines such as "${sample}"`;
+      const topics = [...new Set(batch.flatMap(({ forwardedTo }) => [...forwardedTo]))];
+      const went = topics.length === 0 ? '' : `It wrote them to ${topics.join(', ')}. `;
+      return {
+        text:
+          `${service} received ${rangeOf(batch)}, but no effect contains an id: ${source.flag} shows ${shown}. ${went}` +
+          `Each effect must contain the id of its message. ${formatHint(search, batch)}`,
+        symptom: {
+          type: 'no-effect',
+          effect: nameOf(source),
+          sample,
+          message: feed.source.isLog ? rig.mask(batch[0]!.value).slice(0, LINE_CHARACTERS_SHOWN) : undefined,
+        },
+      };
+    }
+    const [first] = batch;
+    if (batch.every((message) => appliedOf(message, source, reading, rig).times > 1)) {
+      const lines = reading.get(first!)!.map(({ text }) => `  ${rig.mask(text).slice(0, LINE_CHARACTERS_SHOWN)}`);
+      const problem = `Without any fault, ${source.flag} shows ${first!.id} ${lines.length} times. It must show one line per message.`;
+      return {
+        text: [problem, ...lines.slice(0, 3)].join('\n'),
+        symptom: { type: 'repeated', effect: nameOf(source), id: first!.id, times: lines.length },
+      };
+    }
+  }
+  if (feed.source.isLog && rig.rabbitmq === undefined && rig.latest!.positions.size < partitions)
+    return {
+      text: `${service} does not read every partition, so it never processes the messages of the others. That is a bug unless the real topic has one partition, or other instances read the rest. To check the partition that it reads, add --partitions 1.`,
+    };
+  return {
+    text: `Without any fault, no message had all of its effects. ${formatHint(search, batch)}`,
+    symptom: { type: 'incomplete' },
+  };
+}
+
+/** Its message ends with the service's output. A stack trace can push the error out of that, so earlier errors are shown too. */
+export function setupError(
+  rig: Rig,
+  { text, symptom }: Problem,
+  instance = rig.previous?.exit ? rig.previous : rig.latest,
+): CheckSetupError {
+  const output = (instance?.output ?? []).filter((line) => line.trim() !== '' && !STACK_FRAME.test(line));
+  const last = output.slice(-OUTPUT_LINES_SHOWN);
+  const errors = [
+    ...new Set(output.slice(0, -OUTPUT_LINES_SHOWN).filter((line) => ERROR.test(line) && !last.includes(line))),
+  ];
+  const short = (line: string): string => shortLogLine(line, 2 * LINE_CHARACTERS_SHOWN);
+  const [earlier, latest] = [errors.slice(-ERROR_LINES_SHOWN).map(short), last.map(short)];
+  const shown = (lines: readonly string[]): string[] => lines.map((line) => `  | ${line}`);
+  const oldRequest = oldRequestProblem(rig);
+  const message = [
+    oldRequest ?? text.trim(),
+    ...[rig.rabbitmq?.host.lastError ?? []].flat().map((each) => `RabbitMQ's last error was: ${each}`),
+    ...optionalOldRequests(rig).map((each) => `${each} That may be the reason. ${OLD_REQUEST_FIX}`),
+    ...(earlier.length === 0 ? [] : ['Its output has these errors:', ...shown(earlier)]),
+    ...(latest.length === 0 ? ['The service printed nothing.'] : ['Its output ended with:', ...shown(latest)]),
+  ].join('\n');
+  return new CheckSetupError(message, { symptom: oldRequest ? undefined : symptom, output: [...earlier, ...latest] });
+}

@@ -1,0 +1,289 @@
+/**
+ * One run of a scenario:
+ *
+ *     load ── inject ── heal ── probe ── final read
+ *
+ * The instance that a run leaves behind serves the next one, so a restart is paid for once.
+ */
+
+import { debuglog } from 'node:util';
+import { awaitSharing, retire, startAll, startSecond } from '../faults/instances.ts';
+import { pluginOf } from '../faults/list.ts';
+import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
+import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
+import { durationOf } from '../faults/random/plan.ts';
+import type { History } from '../judge/history.ts';
+import type { Sighting } from '../judge/sightings.ts';
+import type { Suspicion } from '../judge/suspicions.ts';
+import { outcomeOfWait } from '../judge/waiting.ts';
+import { type Fault, faultName, isFaultless } from '../plan/fault.ts';
+import type { Instance } from '../rig/instance.ts';
+import type { Message } from '../rig/messages.ts';
+import { hasEffect, isMissing, readEffects } from '../rig/readings.ts';
+import type { Rig } from '../rig/rig.ts';
+import { lastingMsOf, PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
+import { judged } from './case.ts';
+import { Injection } from './injection.ts';
+import { idsOf, readOf } from './observe.ts';
+import { type Patience, type Settled, Settling, withReads } from './settle.ts';
+import { channelTo, Watch } from './watch.ts';
+
+/** `NODE_DEBUG=mqlab-check` prints the history of every run. */
+const debug = debuglog('mqlab-check');
+const OUTPUT_LINES = 5;
+
+export interface Run {
+  readonly fault: Fault;
+  readonly size: number;
+  /** False if the service never reached the fault's point, or the fault could not happen there. */
+  readonly hasFired: boolean;
+  readonly skipped?: Injection['skipped'];
+  readonly proposals?: readonly Fault[];
+  /** The suspicion for which an instance was killed. */
+  readonly confirmed?: Suspicion | undefined;
+  readonly batch: readonly Message[];
+  readonly history: History;
+  readonly sightings: readonly Sighting[];
+  readonly settled: Settled;
+  /** The last lines of the service's output when the run ended. */
+  readonly output?: readonly string[];
+}
+
+export interface RunOptions {
+  /** The next run needs two instances. */
+  readonly keepsPair?: boolean;
+  /** Another run follows, and shows whether a restarted service works. */
+  readonly isFollowed?: boolean;
+  readonly patience?: Patience;
+}
+
+/** The effects could not be read, so nothing can be said about the run. */
+export class UnreadableError extends Error {}
+
+export function fullSizeOf(fault: Fault, search: Search): number {
+  const { kind, point } = fault;
+  if (point.startsWith(TIMED) || point === BUSY_COMMIT) return search.profile.timed.size;
+  return pluginOf(kind).size?.(search, fault) ?? FULL_SIZE;
+}
+
+/** @param since The position in `feed.sent` from which messages are judged. Default: only those of this run. */
+export async function run(
+  search: Search,
+  fault: Fault,
+  size: number,
+  since?: number,
+  options: RunOptions = {},
+): Promise<Run> {
+  const { rig, feed, profile } = search;
+  const { conversation, settings } = rig;
+  const plugin = pluginOf(fault.kind);
+  const service = fault.service ?? settings.services[0]!.name;
+  if (profile.isBlocked) await recover(search);
+  await plugin.prepare?.(search, fault);
+  await arrange(search, plugin.needsPair || fault.plan?.instances === 2 ? service : null);
+  const oldest = rig.runningOf(service)[0];
+  const first = feed.sent.length;
+  const batch = isWorkload(fault.point) ? [] : feed.create(size);
+  const watch = new Watch(search, fault.watches);
+  if (fault.watches !== undefined) watch.start();
+  const injection = new Injection(search, fault, batch, size);
+  try {
+    if (plugin.needsPair) await pairUp(injection, service);
+    conversation.beginRun();
+    injection.start();
+    await retireFenced(search, injection, service);
+    const stuckMs = profile.stuckMs + backoffMsOf(fault, rig);
+    const patience = { stuckMs, ...options.patience };
+    const settle = async (): Promise<Settled> =>
+      readable(await new Settling(search, batch, injection, patience).wait());
+    // One reading then serves both the batch and the probe.
+    const isProbedAtOnce = since !== undefined && (await commitsWithoutPause(injection));
+    let settled = isProbedAtOnce ? await probe(search, injection, patience) : await settle();
+    if (isProbedAtOnce && batch.some((each) => isMissing(each, settled.readings, rig, false)))
+      settled = merged(settled, await settle(), search);
+    const hasFired =
+      fault.kind === 'none' || watch.confirmed !== undefined || (injection.hasFired && injection.skipped === null);
+    injection.end();
+    plugin.finish?.(injection.scene);
+
+    const judge = (): Pick<Run, 'history' | 'sightings'> => {
+      markBadRecords(search, feed.sent.slice(first), isFaultless(fault));
+      return judged(search, fault, feed.sent.slice(since ?? first), settled, injection.message?.id);
+    };
+    let result = judge();
+    const sufferer = injection.instance ?? oldest;
+    const isOpen = settled.stuck.length === 0 && (result.sightings.length === 0 || settings.all === true);
+    // The next run also shows whether a single instance works, which saves a slow service half of its time.
+    const isWorthProbing = sufferer?.isAlive && (profile.workMs < TIMER_MS / 2 || rig.runningOf(service).length > 1);
+    if (isOpen && !isProbedAtOnce && (isWorthProbing || !options.isFollowed)) {
+      if (!options.keepsPair && fault.plan === undefined) await keepOnly(search, sufferer, service);
+      const ignoresTotals = settled.readings.shortfall?.withHeld === true;
+      settled = merged(settled, await probe(search, injection, { ...patience, ignoresTotals }), search);
+      result = judge();
+    }
+    if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, result.history, search);
+    const { skipped, proposals } = injection;
+    profile.isBlocked = settled.stuck.length > 0;
+    // A total can be split only where nothing is outstanding.
+    const isOutstanding = [...rig.totals.open].some((each) => isMissing(each, settled.readings, rig));
+    if (result.sightings.length === 0 && !isOutstanding)
+      rig.totals.checkpoint((each) => hasEffect(each, settled.readings, rig));
+    const { confirmed } = watch;
+    // A replay kills only if this run did.
+    const played = { ...fault, watches: confirmed && channelTo(confirmed.call!) };
+    return {
+      fault: played,
+      confirmed,
+      size,
+      hasFired,
+      skipped,
+      proposals,
+      batch: feed.sent.slice(first),
+      settled,
+      output: lastOutputOf(rig),
+      ...result,
+    };
+  } finally {
+    watch.stop();
+    injection.end();
+  }
+}
+
+export function lastOutputOf({ latest }: Rig): string[] {
+  return (latest?.output ?? []).filter((line) => line.trim() !== '').slice(-OUTPUT_LINES);
+}
+
+/** A client's backoff grows with the length of a fault. */
+function backoffMsOf({ kind, plan }: Fault, { settings }: Rig): number {
+  if (plan !== undefined) return Math.max(SESSION_MS, durationOf(plan));
+  if (kind === 'broker-restart') return SESSION_MS;
+  return kind === 'lasting-error' ? lastingMsOf(settings).errors : kind.endsWith('outage') ? settings.outageMs : 0;
+}
+
+function merged(earlier: Settled, later: Settled, search: Search): Settled {
+  return withReads(search, later, [...earlier.reads!, ...later.reads!]);
+}
+
+/** Whether a single instance gets over a brief fault and commits its batch, and only its effects remain to be read. */
+async function commitsWithoutPause(injection: Injection): Promise<boolean> {
+  const { rig, feed, profile, fault } = injection.scene;
+  const { conversation } = rig;
+  const isSimple = profile.commitsPromptly && !rig.routine.isDeferred && rig.totals.effects.length === 0;
+  if (!isSimple || rig.running.length !== 1 || pluginOf(fault.kind).phase !== 'no restart') return false;
+  const beganMs = rig.now();
+  const isIdle = (): boolean => !injection.isActive && !feed.isBusy;
+  const isCommitted = (): boolean => isIdle() && injection.hasFired && rig.isUp && conversation.isAllCommitted;
+  const hasPaused = (): boolean =>
+    isIdle() && rig.now() - Math.max(beganMs, conversation.activeAtMs) > quietMsOf(profile);
+  await rig.until(() => isCommitted() || hasPaused() || !rig.isUp, profile.lossGraceMs);
+  return isCommitted();
+}
+
+function readable(settled: Settled): Settled {
+  if (settled.readError !== null) throw new UnreadableError(settled.readError.message);
+  return settled;
+}
+
+function trace(title: string, history: History, { rig }: Search): void {
+  const events = history.filter(({ type }) => type !== 'read');
+  const lines = events.map(
+    ({ atMs, process, ...data }) => `  ${Math.round(atMs)} ${process}: ${JSON.stringify(data).slice(0, 300)}`,
+  );
+  debug('%s', rig.mask([title, ...lines].join('\n')));
+}
+
+/** A record of the user's that the service dead-letters without any fault is poison, in this run and in later ones. */
+export function markBadRecords({ rig, profile }: Search, messages: readonly Message[], isFaultFree: boolean): void {
+  if (rig.settings.input === undefined) return;
+  for (const message of messages.filter(({ deadLetter, isPoison }) => deadLetter !== undefined && !isPoison)) {
+    const record = rig.conversation.messages.generalize(message.value);
+    if (isFaultFree) profile.badRecords.add(record);
+    message.isPoison = profile.badRecords.has(record);
+  }
+}
+
+/**
+ * Gives new messages until one has taken effect in every partition. The first ones may still meet a broken connection
+ * in a pool, and be dead-lettered or, if the guarantee allows it, lost.
+ */
+async function probe(search: Search, injection: Injection, patience: Patience): Promise<Settled> {
+  const { rig, feed } = search;
+  const beganMs = rig.now();
+  for (let batch = feed.createRound(); ; ) {
+    feed.give(batch);
+    const settled = readable(
+      await new Settling(search, batch, injection, { ...patience, awaitsHeld: true, isProbe: true }).wait(),
+    );
+    if (settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
+    const wait = { kind: 'probes', ids: idsOf(batch), beganAtMs: beganMs, stuckMs: patience.stuckMs! } as const;
+    const read = readOf(rig, batch, settled.readings, wait);
+    const { isOver, open: failed } = outcomeOfWait(read);
+    if (isOver) return failed.length === 0 ? settled : withReads(search, settled, [...settled.reads!, read]);
+    await rig.wait(PROBE_INTERVAL_MS);
+    batch = failed.map(({ lane }) => feed.createIn(lane));
+  }
+}
+
+/** The instance that suffered the fault must recover by itself, so no other may do its work. */
+async function keepOnly(search: Search, sufferer: Instance | undefined, service: string): Promise<void> {
+  if (!sufferer?.isAlive) return;
+  for (const other of search.rig.runningOf(service)) if (other !== sufferer) await retire(search, other);
+}
+
+/** An instance that shares its identity with a newer one is fenced. Its operator would stop it. */
+async function retireFenced({ rig, feed, profile }: Search, injection: Injection, service: string): Promise<void> {
+  if (!['zombie', 'join', 'pair'].includes(injection.scene.fault.kind)) return;
+  await rig.until(() => !feed.isBusy || injection.hasFired || rig.running.length === 0, profile.stuckMs);
+  await rig.until(() => injection.hasFired || rig.running.length === 0, 1000 + 2 * profile.workMs);
+  await rig.until(() => !injection.isActive, START_MS_MAX);
+  if (!profile.singleInstance.get(service)?.isFenced) return;
+  await rig.until(() => rig.runningOf(service).length < 2, 1000 + profile.workMs);
+  for (const older of rig.runningOf(service).slice(0, -1)) {
+    older.kill();
+    rig.conversation.noteFault(older.name, 'SIGKILL', { type: 'replaced' });
+  }
+}
+
+/** Leaves one instance of each service running, or up to two of `paired`. The newest ones stay. */
+async function arrange(search: Search, paired: string | null): Promise<void> {
+  const { rig } = search;
+  for (const { name } of rig.settings.services) {
+    for (const older of rig.runningOf(name).slice(0, name === paired ? -2 : -1)) await retire(search, older);
+  }
+  await rig.until(() => rig.instances.length === rig.running.length, START_MS_MAX);
+  await startAll(search);
+}
+
+async function pairUp(injection: Injection, service: string): Promise<void> {
+  const { scene } = injection;
+  const [first, second] = scene.rig.runningOf(service);
+  if (first !== undefined && second === undefined && !scene.profile.singleInstance.has(service)) {
+    await startSecond(scene, first, ({ joinAtMs }) => joinAtMs !== null);
+  }
+  if (injection.skipped === null && (await awaitSharing(scene, service))) return;
+  const single = scene.profile.singleInstance.get(service);
+  scene.skip(single?.reason ?? 'Two instances did not keep consuming together.', single !== undefined);
+  injection.end();
+  for (const older of scene.rig.runningOf(service).slice(0, -1)) await retire(scene, older);
+}
+
+/** Clears a stuck service: the group skips its backlog, and `--reset` clears its state. */
+export async function recover(search: Search): Promise<void> {
+  const { rig, feed, profile } = search;
+  for (const instance of rig.running) instance.kill();
+  await rig.until(() => rig.instances.length === 0, START_MS_MAX);
+  await rig.reset();
+  await feed.source.skipBacklog();
+  await arrange(search, null);
+  await startOver(search);
+  profile.isBlocked = false;
+}
+
+/** Forgets what is outstanding in the totals, after a violation has been examined. */
+export async function startOver({ rig }: Search): Promise<void> {
+  if (rig.totals.effects.length === 0) return;
+  const readings = await readEffects(rig).catch((error: Error) => {
+    throw new UnreadableError(error.message);
+  });
+  rig.totals.checkpoint((each) => hasEffect(each, readings, rig));
+}

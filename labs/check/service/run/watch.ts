@@ -1,0 +1,92 @@
+/** Confirms suspicions: an early acknowledgement with a kill at that moment, and the others with the next scenario. */
+import { brokerOf, KAFKA, PUBLISH } from '../broker-terms.ts';
+import type { Search } from '../faults/profile.ts';
+import type { CallEvent } from '../judge/failed-calls.ts';
+import { destinationOf } from '../judge/failed-calls.ts';
+import type { Event } from '../judge/history.ts';
+import { EarlyAcknowledgements, type Suspicion } from '../judge/suspicions.ts';
+import { channelOf, type Fault } from '../plan/fault.ts';
+import type { Call, Interceptor } from '../rig/conversation.ts';
+
+const CONFIRMATIONS: Readonly<Record<Suspicion['rule'], string>> = {
+  'early-acknowledgement': 'hold-then-kill',
+  'unsaved-position': 'downtime',
+  overlap: 'hang',
+  'unkeyed-output': 'spread',
+};
+
+/** Whether a scenario would turn the suspicion into damage. */
+export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boolean {
+  return kind === CONFIRMATIONS[rule] && (call === undefined || channelOf(point) === channelTo(call));
+}
+
+export function channelTo(call: CallEvent): string {
+  if (call.type === 'request') return call.to;
+  return brokerOf(call.to) === KAFKA ? 'Produce' : PUBLISH;
+}
+
+/**
+ * Kills an instance, once in a run, when it has acknowledged a message whose request has not reached its destination.
+ * A request that is already on its way would complete, so that kill would prove nothing.
+ */
+export class Watch {
+  /** The suspicion for which it has killed. */
+  confirmed: Suspicion | undefined;
+  readonly #search: Search;
+  readonly #channel: Fault['watches'];
+  readonly #rule = new EarlyAcknowledgements();
+  /** Concerns the request that the proxy is about to forward. */
+  #next: Suspicion | undefined;
+
+  constructor(search: Search, channel: Fault['watches']) {
+    this.#channel = channel;
+    this.#search = search;
+  }
+
+  start(): void {
+    const { observers, interceptors } = this.#search.rig.conversation;
+    observers.add(this.#observe);
+    interceptors.add(this.#intercept);
+  }
+
+  stop(): void {
+    const { observers, interceptors } = this.#search.rig.conversation;
+    observers.delete(this.#observe);
+    interceptors.delete(this.#intercept);
+  }
+
+  readonly #observe = (event: Event): void => {
+    const { rig, profile } = this.#search;
+    for (const suspicion of this.#rule.observe(event)) {
+      if (this.#channel !== '*' && this.#channel !== channelTo(suspicion.call!)) continue;
+      const held = [...rig.conversation.held].find((call) => concerns(call, suspicion));
+      if (held !== undefined) return this.#kill(held, suspicion);
+      const isCleared = this.#channel === '*' && profile.deferred.has(destinationOf(suspicion.call!));
+      if (suspicion.call === event && !isCleared) this.#next = suspicion;
+    }
+  };
+
+  readonly #intercept: Interceptor = (call) => {
+    const suspicion = this.#next;
+    this.#next = undefined;
+    if (suspicion === undefined || !concerns(call, suspicion)) return 'pass';
+    this.#kill(call, suspicion);
+    // A held request is dropped when its instance has ended.
+    return Promise.resolve();
+  };
+
+  #kill({ instance, channel }: Call, suspicion: Suspicion): void {
+    const { id, call } = suspicion;
+    const fact = { type: 'killed-acknowledged', id, to: call!.to, isTopic: call!.type === 'published' } as const;
+    this.stop();
+    this.confirmed = suspicion;
+    instance.kill();
+    const about = { kind: 'hold-then-kill', ids: [id], to: channel };
+    this.#search.rig.conversation.noteFault(instance.name, 'SIGKILL', fact, about);
+  }
+}
+
+function concerns({ instance, channel, points }: Call, { id, process, call }: Suspicion): boolean {
+  const isOwn = instance.isAlive && instance.name === process && channel === channelTo(call!);
+  return isOwn && [...points.keys()].some((message) => message.id === id);
+}

@@ -1,0 +1,200 @@
+/**
+ * Fills in the options that the user has left out, from the service's configuration and from one start of it.
+ *
+ * Invariant: the service does not start while its configuration names a database that is not on loopback, unless the
+ * user has named the effects.
+ */
+import { KAFKA, RABBITMQ } from '../broker-terms.ts';
+import { parseDependency } from '../dependency-address.ts';
+import { defaultVariables } from '../discovery/brokers/redirects.ts';
+import { readConfiguration } from '../discovery/configuration.ts';
+import { discoverDependencies, requireLoopback } from '../discovery/discover.ts';
+import type { ServiceCheck } from '../options.ts';
+import { maskSecrets } from '../protocols/masking.ts';
+import { previewGate } from '../rig/real/gate.ts';
+import { checkReachable } from '../rig/real/sockets.ts';
+import { Rig } from '../rig/rig.ts';
+import type { Settings } from '../rig/setup.ts';
+import { explainStart } from '../run/explain-setup.ts';
+import { startServices } from '../run/start.ts';
+import { fail } from './option-types.ts';
+import { PARTITIONS_MAX, settingsOf } from './settings.ts';
+
+/** A service may subscribe to its topics one after the other. */
+const SUBSCRIPTIONS_MS = 1000;
+const SECONDARY_TOPIC = /retry|-repartition$|^_/i;
+
+export interface Discovery {
+  readonly settings: Settings;
+  /** The options that were found. */
+  readonly added: ServiceCheck;
+  /** One sentence for each, without passwords. */
+  readonly found: readonly string[];
+  /** The service starts a new group at the end of the topic. Known only if the topic was discovered. */
+  readonly startsAtEnd: boolean;
+}
+
+/** @param isComplete Looks for dependencies even if the effects or some dependencies are given. */
+export async function discover(options: ServiceCheck, isComplete = false): Promise<Discovery> {
+  const given = settingsOf(options, false);
+  const found: string[] = [];
+  const configured = given.services.flatMap(
+    ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
+  );
+  const { readerEnv, ...discovered } =
+    given.isAutomatic || isComplete ? await fromConfiguration(options, given, isComplete, found) : { readerEnv: {} };
+  const known = merged(options, discovered);
+  found.push(...previewGate(settingsOf(known, false)));
+  // A check finds its queue when it starts the service.
+  const isTopicKnown = (given.topic ?? given.send ?? given.rabbitmq) !== undefined;
+  const { startsAtEnd, ...subscribed } = isTopicKnown
+    ? { startsAtEnd: false }
+    : await fromSubscription(known, configured, found);
+  const settings = { ...settingsOf({ ...subscribed, ...known }), readerEnv, configured };
+  return { settings, added: { ...subscribed, ...discovered }, found, startsAtEnd };
+}
+
+/** A variable that has become a dependency must get the address of its proxy. */
+export function merged(options: ServiceCheck, added: ServiceCheck): ServiceCheck {
+  const dependencies = { ...added.dependencies, ...options.dependencies };
+  const combined = (found: ServiceCheck['env'] = {}, given: ServiceCheck['env'] = {}): Record<string, string> => ({
+    ...Object.fromEntries(Object.entries(given).filter(([name]) => !Object.hasOwn(added.dependencies ?? {}, name))),
+    ...found,
+  });
+  const services = Object.entries(options.services ?? {}).map(([name, each]) => [
+    name,
+    { ...each, env: combined(added.services?.[name]?.env, each.env) },
+  ]);
+  const env = combined(added.env, options.env);
+  return {
+    ...added,
+    ...options,
+    ...(Object.keys(dependencies).length > 0 && { dependencies }),
+    ...(added.dependencies || added.env ? { env } : {}),
+    ...(options.services && { services: Object.fromEntries(services) }),
+  };
+}
+
+async function fromConfiguration(
+  options: ServiceCheck,
+  settings: Settings,
+  isComplete: boolean,
+  found: string[],
+): Promise<ServiceCheck & { readerEnv: Record<string, string> }> {
+  const named = options.dependencies ?? {};
+  const isAdding = isComplete || Object.keys(named).length + settings.sqlite.length === 0;
+  const defaults = defaultVariables(settings.rabbitmq === undefined ? KAFKA : RABBITMQ);
+  const result = {
+    dependencies: {} as Record<string, string>,
+    sqlite: [] as string[],
+    readerEnv: {},
+    envs: new Map<string, Record<string, string>>(),
+  };
+  for (const { name: service, title, command, cwd, env: own } of settings.services) {
+    const all = await discoverDependencies({
+      command,
+      cwd,
+      env: { ...process.env, ...own, ...named },
+      named: Object.keys(named),
+      options,
+    });
+    const fresh = all.dependencies.filter(({ name }) => !Object.hasOwn(named, name));
+    requireLoopback({ ...all, dependencies: fresh });
+    Object.assign(result.readerEnv, all.readerEnv);
+    const renamed = new Map<string, string>();
+    for (const { name, text, origin } of isAdding ? fresh : []) {
+      const shown = `${name}=${maskSecrets(text, parseDependency(name, text).secrets)} in ${origin}`;
+      if (
+        !(await checkReachable(parseDependency(name, text)).then(
+          () => true,
+          () => false,
+        ))
+      ) {
+        const hint = /^https?:/.test(text) ? ` To use a stub, add --env ${name}={http}.` : '';
+        found.push(`${shown}, but nothing listens there.${hint}`);
+        continue;
+      }
+      // Two services can read different addresses from variables of one name.
+      const unique =
+        (result.dependencies[name] ?? text) === text ? name : `${title.replaceAll('-', '_').toUpperCase()}_${name}`;
+      if (result.dependencies[unique] === undefined) found.push(`${shown}.`);
+      result.dependencies[unique] = text;
+      renamed.set(name, unique);
+    }
+    const isUsable = ([name, value]: [string, string]): boolean => {
+      const dependency = /\{(?!(?:amqp|bootstrap)\.)([\w.]+)\.(host|port)\}/.exec(value)?.[1];
+      // A host or port that the user has set is the database itself, and must lead to its proxy.
+      if (dependency !== undefined && renamed.has(dependency)) return true;
+      return (
+        defaults[name] !== value &&
+        !Object.hasOwn(own, name) &&
+        !Object.hasOwn(named, name) &&
+        (dependency === undefined || Object.hasOwn(named, dependency))
+      );
+    };
+    const env = Object.entries(all.env)
+      .filter(isUsable)
+      .map(([name, value]) => [
+        name,
+        value.replace(/(?<=\{)[\w.]+(?=\.(host|port)\})/g, (each) => renamed.get(each) ?? each),
+      ]);
+    const aliases = [...renamed]
+      .filter(([name, unique]) => name !== unique)
+      .map(([name, unique]) => [name, `{${unique}}`]);
+    result.envs.set(service, Object.fromEntries([...env, ...aliases]));
+    if (env.length > 0) found.push(`${service && `${service}: `}${env.map((pair) => pair.join('=')).join(', ')}.`);
+    for (const path of isAdding ? all.sqlite : []) found.push(`The SQLite database ${path}.`);
+    if (isAdding) result.sqlite.push(...all.sqlite);
+    if (isAdding) found.push(...all.notes);
+  }
+  const { dependencies, sqlite, readerEnv, envs } = result;
+  const env = envs.get('') ?? {};
+  const services = settings.services
+    .filter(({ name }) => name !== '')
+    .map(({ name, command }) => [name, { command, env: envs.get(name)! }]);
+  return {
+    readerEnv,
+    ...(Object.keys(dependencies).length > 0 && { dependencies }),
+    ...(sqlite.length > 0 && { sqlite }),
+    ...(Object.keys(env).length > 0 && { env }),
+    ...(services.length > 0 && { services: Object.fromEntries(services) }),
+  };
+}
+
+/** Starts the service once, without messages. */
+async function fromSubscription(
+  options: ServiceCheck,
+  configured: Settings['configured'],
+  found: string[],
+): Promise<Pick<ServiceCheck, 'topic' | 'partitions'> & { startsAtEnd: boolean }> {
+  options.onProgress?.({ tried: 0, total: 0, text: 'starting the service to find its topic' });
+  const rig = await Rig.open({ ...settingsOf(options, false), configured, isAutomatic: false, steps: [] });
+  try {
+    const { traits } = rig.conversation;
+    if (!(await startServices(rig, () => traits.fetchedTopics.size > 0)))
+      fail([explainStart(rig), ...found.map((text) => `Found: ${text}`)].join('\n'));
+    await rig.wait(SUBSCRIPTIONS_MS);
+    // Each group of the service may still be joining.
+    const subscribed = [...traits.requestedTopics].filter(
+      (topic) => traits.fetchedTopics.has(topic) || !traits.producedTopics.has(topic),
+    );
+    const isInput = (topic: string): boolean => !SECONDARY_TOPIC.test(topic) && !rig.isDeadLetterTopic(topic);
+    const fetched = [...traits.fetchedTopics];
+    const topics = fetched.some(isInput)
+      ? fetched.filter(isInput)
+      : subscribed.some(isInput)
+        ? subscribed.filter(isInput)
+        : fetched;
+    if (topics.length > 1)
+      fail(`${rig.settings.service} reads ${topics.join(', ')}. Choose the one to write to with --topic.`);
+    const [topic] = topics as [string];
+    const count = traits.apis.has('CreateTopics') ? await rig.cluster.partitionCount(topic) : 1;
+    found.push(
+      `The topic ${topic} in the service's subscription${count > 1 ? `, created with ${count} partitions` : ''}.`,
+    );
+    const startsAtEnd = traits.startsAtEnd && !traits.startsAtBeginning;
+    return { topic, ...(count > 1 && { partitions: Math.min(count, PARTITIONS_MAX) }), startsAtEnd };
+  } finally {
+    await rig.close();
+  }
+}
