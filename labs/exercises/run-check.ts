@@ -4,7 +4,7 @@ import { queueNamed } from '../check/service/broker-terms.ts';
 import { checkAndCollect } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import type { ServiceResult } from '../check/service/result.ts';
-import { SqliteCopy } from '../check/service/stores/sqlite-copy.ts';
+import { SqliteCopy } from '../check/service/stores/sqlite/copy.ts';
 import type { Check, Exercise } from './catalog.ts';
 import { addTicketFaults } from './faults/list.ts';
 

@@ -8,7 +8,7 @@ import type { Event } from '../judge/history.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { descendantsOf } from '../rig/real/processes.ts';
-import { mayHoldSqliteLock } from '../stores/sqlite-locks.ts';
+import { mayHoldSqliteLock } from '../stores/sqlite/locks.ts';
 import { REACTION_MS } from '../timing.ts';
 import { isWork, type Search } from './profile.ts';
 

@@ -4,9 +4,9 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { isEncryptionRequest } from '../stores/postgresql/decoder.ts';
 import { newDecoder } from './detect.ts';
 import { withHost } from './http.ts';
-import { isEncryptionRequest } from './postgresql.ts';
 import { FRAME_BYTES_MAX, type Request, type Response } from './protocol.ts';
 
 type Chunk = readonly [isFromClient: boolean, bytes: Buffer];

@@ -5,12 +5,14 @@
  * - Nothing throws. Malformed input, or input beyond a bound, makes the connection opaque for good.
  * - The requests that are returned, followed by the pending bytes, equal the client's input.
  */
+
+import { mongodb } from '../stores/mongodb/decoder.ts';
+import { mysql } from '../stores/mysql/decoder.ts';
+import { postgresql } from '../stores/postgresql/decoder.ts';
+import { redis } from '../stores/redis/decoder.ts';
 import { http } from './http.ts';
 import { http2 } from './http2.ts';
-import { mongodb } from './mongodb.ts';
-import { mysql } from './mysql.ts';
 import { OpaqueSession, tcp, tls } from './opaque.ts';
-import { postgresql } from './postgresql.ts';
 import {
   checkedSize,
   type Decoder,
@@ -21,7 +23,6 @@ import {
   type Session,
   type TransientError,
 } from './protocol.ts';
-import { redis } from './redis.ts';
 import type { Mask } from './text.ts';
 
 /** To add a protocol, add its file to this list. */

@@ -51,10 +51,10 @@ interface Source {
 
 /** To add a store, add its reader here. */
 const READERS: Readonly<Record<Server, () => Promise<{ open(login: Login): Promise<Store> }>>> = {
-  postgresql: () => import('./postgresql.ts'),
-  mysql: () => import('./mysql.ts'),
-  redis: () => import('./redis.ts'),
-  mongodb: () => import('./mongodb.ts'),
+  postgresql: () => import('./postgresql/reader.ts'),
+  mysql: () => import('./mysql/reader.ts'),
+  redis: () => import('./redis/reader.ts'),
+  mongodb: () => import('./mongodb/reader.ts'),
 };
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [
@@ -192,7 +192,7 @@ async function connect({ name, text, kind, env, database }: StoreTarget, cwd: st
       databases: [],
       place: path,
       secrets: [],
-      store: await (await import('./sqlite.ts')).open(name, path),
+      store: await (await import('./sqlite/reader.ts')).open(name, path),
     };
   }
   if (kind === 'http' || kind === 'http2') return undefined;

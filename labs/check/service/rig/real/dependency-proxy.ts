@@ -19,8 +19,8 @@ import { brokerGreetedBy } from '../../protocols/broker-greeting.ts';
 import { newDecoder } from '../../protocols/detect.ts';
 import { withHost } from '../../protocols/http.ts';
 import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../../protocols/http-errors.ts';
-import { isEncryptionRequest } from '../../protocols/postgresql.ts';
 import type { Request, TransientError } from '../../protocols/protocol.ts';
+import { isEncryptionRequest } from '../../stores/postgresql/decoder.ts';
 import { noteFailure } from '../conversation.ts';
 import { type Channel, DependencyCalls, type LastAnchor } from '../dependency-calls.ts';
 

@@ -1,11 +1,11 @@
 /** Reads PostgreSQL in read-only REPEATABLE READ transactions. A row's `xmin` says whether it has changed. */
 import { userInfo } from 'node:os';
 import pg from 'pg';
-import { groupBy } from '../group-by.ts';
-import type { Collection, Row, Schema } from './collection.ts';
-import type { LargeTable } from './mirror.ts';
-import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from './store.ts';
-import { NO_SELECT, type Table, Tables, type UnreadTable } from './tables.ts';
+import { groupBy } from '../../group-by.ts';
+import type { Collection, Row, Schema } from '../collection.ts';
+import type { LargeTable } from '../mirror.ts';
+import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from '../store.ts';
+import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
 
 interface Column {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** What a MySQL server gets in the place of the commands that are to fail, and of those that depend on them. */
-import { ER_LOCK_DEADLOCK, failingQuery, type MysqlError } from './mysql-errors.ts';
-import type { Prepared } from './mysql-response.ts';
+import { ER_LOCK_DEADLOCK, failingQuery, type MysqlError } from './errors.ts';
+import type { Prepared } from './response.ts';
 
 const HEADER_BYTES = 4;
 const COM_QUERY = 0x03;

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test } from 'vitest';
-import { toNumber } from './decimal.ts';
-import { gaugeOf } from './gauge.ts';
-import { State } from './state.ts';
-import { learnFrom, newLens } from './test/lens.ts';
+import { toNumber } from '../decimal.ts';
+import { gaugeOf } from '../gauge.ts';
+import { State } from '../state.ts';
+import { learnFrom, newLens } from '../test/lens.ts';
 
 async function open() {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-stores-'));

@@ -1,7 +1,7 @@
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type PostgresServer, startPostgres, whyNoPostgres } from '../../../../kit/test/postgres-server.ts';
-import { errorOf, proxied } from '../test/proxied.ts';
+import { errorOf, proxied } from '../../rig/test/proxied.ts';
 
 const FIELDS = ['code', 'severity', 'message', 'routine'];
 const update = (key: number): string => `UPDATE t SET v = 'x' WHERE k = ${key}`;

@@ -1,7 +1,7 @@
 import { type ClientSession, MongoClient } from 'mongodb';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type MongoServer, startMongo, whyNoMongo } from '../../../../kit/test/mongo-server.ts';
-import { errorOf, proxied } from '../test/proxied.ts';
+import { errorOf, proxied } from '../../rig/test/proxied.ts';
 
 const FIELDS = ['code', 'codeName', 'errorLabels'];
 

@@ -7,12 +7,12 @@
  * A key that has expired stays in the snapshots, because its expiry is not something that the service did.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { assemble, type Collection, SHORT_TTL_SECONDS } from './collection.ts';
-import { nameOfKey, RedisClient, type Stored } from './redis-client.ts';
-import { fieldsWithoutId, RedisCollections, type RedisValue } from './redis-collections.ts';
-import { RedisTracker } from './redis-tracker.ts';
-import type { Login, Scope, Store } from './store.ts';
-import { patternOf } from './wire.ts';
+import { assemble, type Collection, SHORT_TTL_SECONDS } from '../collection.ts';
+import type { Login, Scope, Store } from '../store.ts';
+import { patternOf } from '../wire.ts';
+import { nameOfKey, RedisClient, type Stored } from './client.ts';
+import { fieldsWithoutId, RedisCollections, type RedisValue } from './collections.ts';
+import { RedisTracker } from './tracker.ts';
 
 const SMALL_KEYS_MAX = 5000;
 /** A database of this size can still be read whole. */

@@ -1,7 +1,7 @@
 /** The read commands that mqlab sends to Redis. Keys are in latin1, which keeps their bytes. */
 import { Redis } from 'ioredis';
-import { textOfBytes } from '../protocols/text.ts';
-import { CONNECT_TIMEOUT_MS, LARGE_ROWS, type Login, READ_TIMEOUT_MS, TableError } from './store.ts';
+import { textOfBytes } from '../../protocols/text.ts';
+import { CONNECT_TIMEOUT_MS, LARGE_ROWS, type Login, READ_TIMEOUT_MS, TableError } from '../store.ts';
 
 type Command = readonly [name: string, key: string, ...args: string[]];
 

@@ -1,7 +1,6 @@
 /** MongoDB's wire protocol: OP_MSG, and OP_QUERY for the handshake. A compressed connection becomes opaque. */
 import { Binary, type Document, deserialize } from 'bson';
-import { Cursor } from './cursor.ts';
-import { errorReply, MONGO_ERRORS, type MongoError, substituteFor } from './mongodb-errors.ts';
+import { Cursor } from '../../protocols/cursor.ts';
 import {
   type Access,
   canFail,
@@ -15,8 +14,9 @@ import {
   type Session,
   sessionRequest,
   type TransientError,
-} from './protocol.ts';
-import { countOf, labelOf, type Mask, ResponseText, textOfBytes } from './text.ts';
+} from '../../protocols/protocol.ts';
+import { countOf, labelOf, type Mask, ResponseText, textOfBytes } from '../../protocols/text.ts';
+import { errorReply, MONGO_ERRORS, type MongoError, substituteFor } from './errors.ts';
 
 const HEADER_BYTES = 16;
 const OP = { reply: 1, query: 2004, message: 2013 } as const;

@@ -1,5 +1,5 @@
 /** Redis's RESP2 and RESP3. A request is one command. A connection that subscribes or monitors becomes opaque. */
-import { isSecretName, MASK } from './masking.ts';
+import { isSecretName, MASK } from '../../protocols/masking.ts';
 import {
   type Access,
   checkedSize,
@@ -11,9 +11,9 @@ import {
   type Session,
   sessionRequest,
   type TransientError,
-} from './protocol.ts';
-import { type Failure, failuresOf, REDIS_ERRORS } from './redis-errors.ts';
-import { countOf, labelOf, type Mask, ResponseText, textOfBytes, withoutValues } from './text.ts';
+} from '../../protocols/protocol.ts';
+import { countOf, labelOf, type Mask, ResponseText, textOfBytes, withoutValues } from '../../protocols/text.ts';
+import { type Failure, failuresOf, REDIS_ERRORS } from './errors.ts';
 
 const COMMANDS: Partial<Record<Role, string>> = {
   session: 'AUTH HELLO CLIENT PING ECHO INFO SELECT QUIT RESET COMMAND CONFIG ACL CLUSTER SCRIPT TIME READONLY UNWATCH',

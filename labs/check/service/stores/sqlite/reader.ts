@@ -1,11 +1,11 @@
 /** Reads a private copy of a SQLite database. The pages that changed say which tables, and which rowids, to read. */
 import { DatabaseSync } from 'node:sqlite';
-import type { Collection, Row, Schema } from './collection.ts';
-import type { LargeTable } from './mirror.ts';
-import { SqliteCopy } from './sqlite-copy.ts';
-import { overflowOf, pagesOfTree, type TreePage } from './sqlite-pages.ts';
-import type { Scope, Store } from './store.ts';
-import { type Table, Tables } from './tables.ts';
+import type { Collection, Row, Schema } from '../collection.ts';
+import type { LargeTable } from '../mirror.ts';
+import type { Scope, Store } from '../store.ts';
+import { type Table, Tables } from '../tables.ts';
+import { SqliteCopy } from './copy.ts';
+import { overflowOf, pagesOfTree, type TreePage } from './pages.ts';
 
 type Query = (sql: string) => Row[];
 

@@ -1,12 +1,12 @@
 /** Reads MySQL and MariaDB in read-only transactions with a consistent snapshot. Changes are found by checksums. */
 import { userInfo } from 'node:os';
 import { type Connection, createConnection } from 'mysql2/promise';
-import { groupBy } from '../group-by.ts';
-import { append, type Collection, type Row, type Schema } from './collection.ts';
-import type { LargeTable } from './mirror.ts';
-import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from './store.ts';
-import { NO_SELECT, type Table, Tables, type UnreadTable } from './tables.ts';
-import { isWritten } from './wire.ts';
+import { groupBy } from '../../group-by.ts';
+import { append, type Collection, type Row, type Schema } from '../collection.ts';
+import type { LargeTable } from '../mirror.ts';
+import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from '../store.ts';
+import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
+import { isWritten } from '../wire.ts';
 
 interface Column {
   readonly db: string;

@@ -1,7 +1,7 @@
 /** Decodes the parameters and columns of PostgreSQL's text and binary formats. */
-import { Cursor } from './cursor.ts';
-import type { Value } from './sql.ts';
-import { isPrintable, textOfBytes, uuidOf } from './text.ts';
+import { Cursor } from '../../protocols/cursor.ts';
+import type { Value } from '../../protocols/sql.ts';
+import { isPrintable, textOfBytes, uuidOf } from '../../protocols/text.ts';
 
 const OID = {
   bool: 16,

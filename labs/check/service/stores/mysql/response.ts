@@ -1,8 +1,8 @@
 /** Follows the packets of one MySQL response, which has no length and no uniform last packet. */
-import { Cursor } from './cursor.ts';
-import { readBinaryRow, readLength, readTextRow, UNSIGNED } from './mysql-values.ts';
-import type { Statement } from './sql.ts';
-import { countOf, ResponseText } from './text.ts';
+import { Cursor } from '../../protocols/cursor.ts';
+import type { Statement } from '../../protocols/sql.ts';
+import { countOf, ResponseText } from '../../protocols/text.ts';
+import { readBinaryRow, readLength, readTextRow, UNSIGNED } from './values.ts';
 
 export interface Capabilities {
   readonly deprecatesEof: boolean;

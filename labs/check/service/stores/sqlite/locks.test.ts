@@ -2,8 +2,8 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { directoryFor } from '../test/checks.ts';
-import { mayHoldSqliteLock } from './sqlite-locks.ts';
+import { directoryFor } from '../../test/checks.ts';
+import { mayHoldSqliteLock } from './locks.ts';
 
 const showsLocks = existsSync('/proc/locks');
 

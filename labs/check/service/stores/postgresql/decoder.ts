@@ -4,9 +4,7 @@
  * A request is every message up to the one after which the client may wait: Query, Sync, Flush, an authentication
  * message or a COPY message. A response ends with ReadyForQuery, or after a Flush with the last expected message.
  */
-import { Cursor } from './cursor.ts';
-import { type Failure, failureOf, MARKER, POSTGRES_ERRORS } from './postgresql-errors.ts';
-import { binaryCopyText, readValues } from './postgresql-values.ts';
+import { Cursor } from '../../protocols/cursor.ts';
 import {
   canFail,
   checkedSize,
@@ -17,9 +15,11 @@ import {
   type Session,
   sessionRequest,
   type TransientError,
-} from './protocol.ts';
-import { describe, describePrepared, parseStatement, type Statement, type Value } from './sql.ts';
-import { countOf, labelOf, type Mask, ResponseText } from './text.ts';
+} from '../../protocols/protocol.ts';
+import { describe, describePrepared, parseStatement, type Statement, type Value } from '../../protocols/sql.ts';
+import { countOf, labelOf, type Mask, ResponseText } from '../../protocols/text.ts';
+import { type Failure, failureOf, MARKER, POSTGRES_ERRORS } from './errors.ts';
+import { binaryCopyText, readValues } from './values.ts';
 
 const CANCEL_REQUEST = 80877102;
 const SSL_REQUEST = 80877103;

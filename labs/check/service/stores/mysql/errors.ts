@@ -1,7 +1,7 @@
 /** MySQL's transient errors. The server raises them itself, with a SIGNAL statement in the place of the real one. */
-import { namedError } from '../phrases/faults.en.ts';
-import { canFail, type ListedError, WORK, WRITES } from './protocol.ts';
-import { splitStatements } from './sql.ts';
+import { namedError } from '../../phrases/faults.en.ts';
+import { canFail, type ListedError, WORK, WRITES } from '../../protocols/protocol.ts';
+import { splitStatements } from '../../protocols/sql.ts';
 
 export interface MysqlError extends ListedError {
   readonly code: number;

@@ -1,9 +1,5 @@
 /** The client/server protocol of MySQL and MariaDB. A request is one packet. A compressed connection is opaque. */
-import { Cursor } from './cursor.ts';
-import { ER_LOCK_DEADLOCK, MYSQL_ERRORS } from './mysql-errors.ts';
-import { type Capabilities, type Prepared, type ResponseKind, ResponseReader } from './mysql-response.ts';
-import { bytesForServer, type Command } from './mysql-substitutes.ts';
-import { hasBit, queryText, readBinaryValue, readLength } from './mysql-values.ts';
+import { Cursor } from '../../protocols/cursor.ts';
 import {
   canFail,
   checkedSize,
@@ -14,9 +10,13 @@ import {
   type Session,
   sessionRequest,
   type TransientError,
-} from './protocol.ts';
-import { type Description, describe, describePrepared, parseStatement, type Value } from './sql.ts';
-import { labelOf, type Mask } from './text.ts';
+} from '../../protocols/protocol.ts';
+import { type Description, describe, describePrepared, parseStatement, type Value } from '../../protocols/sql.ts';
+import { labelOf, type Mask } from '../../protocols/text.ts';
+import { ER_LOCK_DEADLOCK, MYSQL_ERRORS } from './errors.ts';
+import { type Capabilities, type Prepared, type ResponseKind, ResponseReader } from './response.ts';
+import { bytesForServer, type Command } from './substitutes.ts';
+import { hasBit, queryText, readBinaryValue, readLength } from './values.ts';
 
 const HEADER_BYTES = 4;
 const PROTOCOL_VERSION = 10;

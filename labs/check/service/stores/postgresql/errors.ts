@@ -2,9 +2,9 @@
  * PostgreSQL's transient errors. The server gets a substitute that fails in the place of the statement, so it aborts
  * the transaction and skips the rest of the pipeline. Its ErrorResponse quotes a marker, and is replaced.
  */
-import { namedError } from '../phrases/faults.en.ts';
-import { canFail, type ListedError, WORK, WRITES } from './protocol.ts';
-import { type Statement, splitStatements } from './sql.ts';
+import { namedError } from '../../phrases/faults.en.ts';
+import { canFail, type ListedError, WORK, WRITES } from '../../protocols/protocol.ts';
+import { type Statement, splitStatements } from '../../protocols/sql.ts';
 
 export interface PostgresError extends ListedError {
   /** By their type codes in an ErrorResponse. */

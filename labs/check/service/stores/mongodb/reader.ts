@@ -4,11 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { BSON, type Document, type Collection as Documents, MongoClient } from 'mongodb';
-import { type Collection, changedBetween, type Row, SHORT_TTL_SECONDS } from './collection.ts';
-import type { LargeTable } from './mirror.ts';
-import { CONNECT_TIMEOUT_MS, LARGE_ROWS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from './store.ts';
-import { type Table, Tables } from './tables.ts';
-import { isWritten } from './wire.ts';
+import { type Collection, changedBetween, type Row, SHORT_TTL_SECONDS } from '../collection.ts';
+import type { LargeTable } from '../mirror.ts';
+import { CONNECT_TIMEOUT_MS, LARGE_ROWS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from '../store.ts';
+import { type Table, Tables } from '../tables.ts';
+import { isWritten } from '../wire.ts';
 
 const READS_MAX = 3;
 const UNAUTHORIZED = 13;

@@ -1,7 +1,7 @@
 /** Decodes the values of MySQL's text and binary protocols. */
-import type { Cursor } from './cursor.ts';
-import type { Value } from './sql.ts';
-import { textOfBytes } from './text.ts';
+import type { Cursor } from '../../protocols/cursor.ts';
+import type { Value } from '../../protocols/sql.ts';
+import { textOfBytes } from '../../protocols/text.ts';
 
 /** The high byte of a parameter's type. */
 export const UNSIGNED = 0x8000;

@@ -1,7 +1,7 @@
 import { type Connection, createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type MariadbServer, startMariadb, whyNoMariadb } from '../../../../kit/test/mariadb-server.ts';
-import { errorOf, proxied } from '../test/proxied.ts';
+import { errorOf, proxied } from '../../rig/test/proxied.ts';
 
 const update = (key: number | '?'): string => `UPDATE t SET v = 'x' WHERE k = ${key}`;
 

@@ -2,8 +2,8 @@
  * Redis's transient errors. The server gets an unknown command, which keeps the order of replies and makes a later EXEC
  * abort. For a failing EXEC it gets DISCARD. The reply is replaced.
  */
-import { namedError } from '../phrases/faults.en.ts';
-import { type ListedError, type Request, WORK, WRITES } from './protocol.ts';
+import { namedError } from '../../phrases/faults.en.ts';
+import { type ListedError, type Request, WORK, WRITES } from '../../protocols/protocol.ts';
 
 export interface RedisError extends ListedError {
   readonly message: string;

@@ -4,8 +4,8 @@
  */
 
 import { type Document, serialize } from 'bson';
-import { namedError } from '../phrases/faults.en.ts';
-import { type ListedError, type Role, WORK, WRITES } from './protocol.ts';
+import { namedError } from '../../phrases/faults.en.ts';
+import { type ListedError, type Role, WORK, WRITES } from '../../protocols/protocol.ts';
 
 const OP_MSG = 2013;
 const MORE_TO_COME = 2;

@@ -1,7 +1,7 @@
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startRedis, whyNoRedis } from '../../../../kit/test/redis-server.ts';
-import { proxied } from '../test/proxied.ts';
+import { proxied } from '../../rig/test/proxied.ts';
 
 async function open() {
   const server = await startRedis();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { MYSQL_ERRORS } from './mysql-errors.ts';
-import type { Prepared } from './mysql-response.ts';
-import { bytesForServer } from './mysql-substitutes.ts';
+import { MYSQL_ERRORS } from './errors.ts';
+import type { Prepared } from './response.ts';
+import { bytesForServer } from './substitutes.ts';
 
 test('the execution after a failed one carries the parameter types that the client sent only once', () => {
   const typed = Buffer.from('0f000000170100000000010000000001010007', 'hex');
