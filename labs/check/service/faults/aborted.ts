@@ -1,11 +1,12 @@
 import { KAFKA } from '../broker-terms.ts';
 import { STEP_MS } from '../timing.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 
-export const aborted: FaultPlugin = {
+export const aborted: FaultDefinition = {
   description: 'A record of a transaction that its producer aborts.',
   broker: KAFKA,
   phase: 'last',
+  cost: 1,
   smallerSizes: () => [],
 
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'record' }] : []),

@@ -4,14 +4,15 @@ import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { HANDLER_SILENCE_MS } from '../timing.ts';
 import { retire } from './instances.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 
 const MESSAGES = 3;
 
-export const addPartition: FaultPlugin = {
+export const addPartition: FaultDefinition = {
   description: 'The topic gets another partition, and records arrive there before the group notices.',
   broker: KAFKA,
   phase: 'last',
+  cost: 3.1,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'topic' }] : []),
   smallerSizes: () => [],
 

@@ -6,7 +6,7 @@ import {
   REACTION_MS,
   SCALED_BACKLOG_MS,
 } from '../timing.ts';
-import type { FaultPlugin, Scene } from './plugin.ts';
+import type { FaultDefinition, Scene } from './plugin.ts';
 import { messageMsOf, type Search } from './profile.ts';
 
 /** The default of `max.poll.records`. */
@@ -65,10 +65,11 @@ export function giveBacklog(scene: Scene, size: number): void {
   profile.limits.backlog = Math.max(profile.limits.backlog, size);
 }
 
-export const backlog: FaultPlugin = {
+export const backlog: FaultDefinition = {
   description: 'No fault, but more messages than one poll returns.',
   queueDescription: 'No fault, but a large backlog in the queue.',
   phase: 'waiting',
+  cost: 20,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'start' }] : []),
   size: sizeOf,
   smallerSizes: (_, size) => (size < FULL ? [] : [4 * SMALLEST, FULL].filter((each) => each < size)),

@@ -4,7 +4,7 @@ import { unavailable } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
 import { beginOutage, setMode, stageOf } from './conditions/stage.ts';
 import { outlast } from './outage.ts';
-import type { FaultPlugin, Moment } from './plugin.ts';
+import type { FaultDefinition, Moment } from './plugin.ts';
 import { note } from './steps.ts';
 
 /** A client that backs off exponentially gives up late, so the coordinator can stay away this much longer. */
@@ -13,11 +13,13 @@ const EXTENSION = 1.2;
 const GROWTH_MIN = 1.5;
 const NEXT_GAP_MAX = 3;
 
-export const brokerOutage: FaultPlugin = {
+export const brokerOutage: FaultDefinition = {
   description:
     'The broker is unreachable for half of --outage. Then the coordinator is unavailable for at least as long.',
   queueDescription: 'The broker is unreachable for --outage.',
   phase: 'waiting',
+  cost: 12.1,
+  outlasts: 'outage',
   points: ({ produces, midBatch, isConsumer, search }) => [
     ...(produces.length > 0 ? produces.slice(0, 1) : midBatch),
     // Clients hide a shorter outage from an idle service.

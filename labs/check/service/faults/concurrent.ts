@@ -4,15 +4,17 @@ import { quietlySlow } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import { takesEffect } from './lost-response.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { isWork } from './profile.ts';
 import { hold, note, requestName } from './steps.ts';
 
 const CALLERS = 12;
 
-export const concurrent: FaultPlugin = {
+export const concurrent: FaultDefinition = {
   description: 'Several --send commands run at once, and their transactions commit in any order.',
   phase: 'no restart',
+  cost: 1.1,
+  picks: { rank: 40, count: 2 },
   points({ isFirst, calls, search }) {
     const commit = calls.find((each) => each.role === 'commit' && takesEffect(each));
     return isFirst && !search.feed.source.isLog ? [{ point: 'callers' }, ...(commit ? [commit] : [])] : [];

@@ -14,7 +14,7 @@ import { CLOSED, type Failure } from './conditions/calls.ts';
 import { FALLBACK } from './fallback.ts';
 import { retire } from './instances.ts';
 import { keepFailing } from './lasting-error.ts';
-import type { FaultPlugin, Moment } from './plugin.ts';
+import type { FaultDefinition, Moment } from './plugin.ts';
 import { note, requestName } from './steps.ts';
 
 /** librdkafka rejects sends locally until its next metadata refresh, so the first new messages may fail too. */
@@ -22,10 +22,13 @@ const ROUNDS_AFTER_PRODUCE = 3;
 const DENIAL: Cause = { type: 'error', text: DENIED };
 const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 
-export const denied: FaultPlugin = {
+export const denied: FaultDefinition = {
   description: 'A request fails with TOPIC_AUTHORIZATION_FAILED, as after a change of ACLs.',
   broker: KAFKA,
   phase: 'last',
+  cost: 8,
+  // A client retries transient Produce errors by itself, so only a denial shows whether the service checks its sends.
+  isQuick: ({ variant }) => variant === 'Produce',
   smallerSizes: () => [],
 
   points({ produces, midBatch, isConsumer, commitsOnTimer, hasGroup }) {

@@ -1,10 +1,12 @@
 import type { Cause } from '../phrases/parts.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { noteFailure, requestName } from './steps.ts';
 
-export const dependencyError: FaultPlugin = {
+export const dependencyError: FaultDefinition = {
   description: 'A request to a dependency fails once: a closed connection, or HTTP 503.',
   phase: 'no restart',
+  cost: 4,
+  picks: { rank: 50, count: 5 },
   points: ({ calls }) => [
     ...calls,
     ...calls.filter(({ protocol }) => protocol === 'http').map((each) => ({ ...each, variant: 'http-503' })),

@@ -2,11 +2,13 @@ import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { TIMER_MS } from '../timing.ts';
 import { restartUnaided } from './instances.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 
-export const downtime: FaultPlugin = {
+export const downtime: FaultDefinition = {
   description: 'The service stops cleanly, and messages arrive before it starts again.',
   phase: 'restart',
+  cost: 3.9,
+  weakerForms: ['sigterm'],
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'idle' }] : []),
   whyImpossible: () => platformLacks('sigterm'),
   smallerSizes: () => [],

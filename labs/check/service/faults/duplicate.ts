@@ -4,11 +4,13 @@ import { LATENCY_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 
-export const duplicate: FaultPlugin = {
+export const duplicate: FaultDefinition = {
   description: 'The same message is in the broker twice, as after a retry of its sender.',
   phase: 'no restart',
+  cost: 1.9,
+  picks: { rank: 10, count: 2 },
   points: ({ isFirst, search }) =>
     isFirst && search.feed.source.isLog ? [{ point: 'adjacent' }, { point: 'later' }] : [],
   smallerSizes: ({ point }) => (point === 'later' ? [2, 3] : [1, 2, 3]),

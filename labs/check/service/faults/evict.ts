@@ -1,12 +1,14 @@
 import { KAFKA } from '../broker-terms.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { hold, requestName } from './steps.ts';
 
-export const evict: FaultPlugin = {
+export const evict: FaultDefinition = {
   description: 'The member is removed from the group while its commit is in flight.',
   broker: KAFKA,
   phase: 'no restart',
+  cost: 2,
+  picks: { rank: 80, count: 1 },
   points: ({ hasGroup, commits }) => (hasGroup ? commits : []),
 
   inject: (moment) => async (release) => {

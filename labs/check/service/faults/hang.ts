@@ -3,13 +3,16 @@ import { eventsOf } from '../judge/history.ts';
 import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import { stageOf } from './conditions/stage.ts';
 import { firstCalls } from './outage.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { hold, noteFailure, requestName, withTraffic } from './steps.ts';
 
-export const hang: FaultPlugin = {
+export const hang: FaultDefinition = {
   description: 'A request gets no response, while its partition keeps receiving messages.',
   queueDescription: 'A request gets no response, while the queue keeps receiving messages.',
   phase: 'waiting',
+  cost: 15,
+  weakerForms: ['dependency-error', 'slow-call'],
+  outlasts: 'timeout',
   points: firstCalls,
   smallerSizes: () => [],
 

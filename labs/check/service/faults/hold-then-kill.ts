@@ -1,15 +1,19 @@
 import { isToBroker } from '../broker-terms.ts';
 import { REACTION_MS, SHORT_HOLD_MS, TIMER_MS } from '../timing.ts';
 import { firstCalls } from './outage.ts';
-import type { FaultPlugin, Moment, Spot } from './plugin.ts';
+import type { FaultDefinition, Moment, Spot } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
 import { during, hold, isOvertaken, kill, note, requestName } from './steps.ts';
 
-export const holdThenKill: FaultPlugin = {
+export const holdThenKill: FaultDefinition = {
   description: 'A request is delayed until the service has committed its message or marked it as sent. Then SIGKILL.',
   queueDescription:
     'A request is delayed until the service has acknowledged its message or marked it as sent. Then SIGKILL.',
   phase: 'restart',
+  cost: 8,
+  // Most of its yield comes from a rule, which moves it to the front.
+  picks: { rank: 70, count: 1 },
+  outlasts: 'timer',
 
   points(points): Spot[] {
     const { work, hasGroup, isConsumer, commitsOnTimer, search } = points;

@@ -2,16 +2,17 @@ import type { Instance } from '../rig/instance.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { REACTION_MS, STEP_MS } from '../timing.ts';
 import { awaitSharing, duringRebalance, startSecond } from './instances.ts';
-import { type FaultPlugin, type Scene, TRAFFIC } from './plugin.ts';
+import { type FaultDefinition, type Scene, TRAFFIC } from './plugin.ts';
 import { withTraffic } from './steps.ts';
 
 const BUFFERED = 'buffered';
 
-export const join: FaultPlugin = {
+export const join: FaultDefinition = {
   description:
     'A second instance joins the group, in the middle of a batch, during steady traffic or while records are buffered.',
   queueDescription: 'A second instance starts to consume the queue, in the middle of a batch or during steady traffic.',
   phase: 'waiting',
+  cost: 20,
   // A rebalance may move either partition, so it starts while both have work left.
   hitsAnyMessage: true,
   points({ hasGroup, midBatch, isFirst, search }) {

@@ -1,13 +1,16 @@
 import { takesEffect } from './lost-response.ts';
-import { BUSY_COMMIT, type FaultPlugin } from './plugin.ts';
+import { BUSY_COMMIT, type FaultDefinition } from './plugin.ts';
 import { kill, requestName } from './steps.ts';
 
 /** Spread over the batch, and over the steps of the handler for any number of messages. */
 const KILL_TIMES = [0.09, 0.31, 0.53, 0.21, 0.44, 0.66, 0.14, 0.37, 0.61, 0.27];
 
-export const killAfter: FaultPlugin = {
+export const killAfter: FaultDefinition = {
   description: 'SIGKILL after a request is sent, before its response arrives.',
   phase: 'restart',
+  cost: 8,
+  // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.
+  picks: { rank: 210, count: 2 },
   points({ work, acknowledged, commits, timed, hasGroup }) {
     const times = timed(KILL_TIMES);
     const busy = times.length > 0 && hasGroup && commits.length > 0 ? [{ point: BUSY_COMMIT }] : [];

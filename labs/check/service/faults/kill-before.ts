@@ -1,11 +1,13 @@
 import { SHORT_HOLD_MS } from '../timing.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { handlerMsOf } from './profile.ts';
 import { isCommit, kill, killIfOvertaken, requestName } from './steps.ts';
 
-export const killBefore: FaultPlugin = {
+export const killBefore: FaultDefinition = {
   description: 'SIGKILL before a request reaches its destination.',
   phase: 'restart',
+  cost: 10,
+  picks: { rank: 170, count: -1, mayWait: true },
   // A crash rolls back a transaction wherever it happens, so the kill before its COMMIT stands for the others.
   points: ({ work, commits }) => [
     ...work.filter((each, at) => {

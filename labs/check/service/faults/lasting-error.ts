@@ -11,7 +11,7 @@ import { CLOSED, errorsOf, type Failure, failing, type Selector } from './condit
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import { FALLBACK, fallbacksOf, proposeFaultsAt } from './fallback.ts';
-import type { FaultPlugin, Moment } from './plugin.ts';
+import type { FaultDefinition, Moment } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
 import { isOvertaken, note, requestName, withTraffic } from './steps.ts';
 
@@ -20,9 +20,13 @@ const EXITS_MAX = 3;
 /** A backoff grows by at most this factor. */
 const BACKOFF_GROWTH_MAX = 3;
 
-export const lastingError: FaultPlugin = {
+export const lastingError: FaultDefinition = {
   description: "One message's call fails every time, until the service gives up or has retried for long.",
   phase: 'waiting',
+  cost: 20.1,
+  picks: { rank: 190, count: 2, mayWait: true },
+  weakerForms: ['dependency-error', 'retriable-error', 'nack', 'outage'],
+  outlasts: 'timeout',
   points: ({ work }) => [...groupBy(work, ({ channel }) => channel).values()].map(lastWriteOf),
   smallerSizes: () => [],
 

@@ -3,16 +3,19 @@ import { giveBacklog } from './backlog.ts';
 import { quietlySlow } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { isWork, messageMsOf } from './profile.ts';
 
 const SIZE_MIN = 24;
 /** More than the queues inside clients and services hold, which is often 1,000. */
 const SIZE_MAX = 2500;
 
-export const latency: FaultPlugin = {
+export const latency: FaultDefinition = {
   description: 'Every call is slow while the service drains a backlog.',
   phase: 'waiting',
+  cost: { runsWith: 'backlog' },
+  weakerForms: ['slow-call', 'backlog'],
+  outlasts: 'timeout',
   points: ({ work, isConsumer, search }) =>
     isConsumer && search.feed.source.isLog && work.length > 0 ? [{ point: 'backlog' }] : [],
   size: ({ rig, profile }) =>

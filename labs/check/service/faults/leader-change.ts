@@ -1,11 +1,13 @@
 import { KAFKA } from '../broker-terms.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { note, noteFailure, requestName } from './steps.ts';
 
-export const leaderChange: FaultPlugin = {
+export const leaderChange: FaultDefinition = {
   description: 'A partition gets a new leader. A write with acks=0 or acks=1 is lost with the old one.',
   broker: KAFKA,
   phase: 'no restart',
+  cost: 1,
+  picks: { rank: 20, count: 1 },
   points: ({ produces, isConsumer }) => [...produces, ...(isConsumer ? [{ point: 'Fetch#1' }] : [])],
 
   inject(moment) {

@@ -1,15 +1,16 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { HEARTBEAT_WAIT_MS, STEP_MS } from '../timing.ts';
 import { duringRebalance, stopGracefully } from './instances.ts';
-import { type FaultPlugin, TRAFFIC } from './plugin.ts';
+import { type FaultDefinition, TRAFFIC } from './plugin.ts';
 import { withTraffic } from './steps.ts';
 
 const LEFT = { type: 'left' } as const;
 
-export const leave: FaultPlugin = {
+export const leave: FaultDefinition = {
   description: 'A second instance leaves the group, in the middle of a batch or during steady traffic.',
   queueDescription: 'A second instance stops, in the middle of a batch or during steady traffic.',
   phase: 'waiting',
+  cost: { runsWith: 'join' },
   needsPair: true,
   hitsAnyMessage: true,
   points: ({ hasGroup, midBatch }) => (hasGroup ? [...midBatch, { point: TRAFFIC }] : []),

@@ -23,7 +23,7 @@ import { lostResponse } from './lost-response.ts';
 import { newGroup } from './new-group.ts';
 import { outage } from './outage.ts';
 import { pair } from './pair.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition, FaultPlugin } from './plugin.ts';
 import { poison, tombstone } from './poison.ts';
 import { cancel, channelClose, connectionClose, lostAck, lostConfirm } from './rabbitmq/connection.ts';
 import { blocked, nack, unroutable } from './rabbitmq/publishing.ts';
@@ -79,7 +79,7 @@ export const FAULTS = {
   'add-partition': addPartition,
   poison,
   tombstone,
-} as const satisfies Record<string, FaultPlugin>;
+} as const satisfies Record<string, FaultDefinition>;
 
 export type FaultKind = keyof typeof FAULTS;
 
@@ -93,6 +93,11 @@ const NONE: FaultPlugin = { description: 'No fault.', phase: 'no restart', point
 /** The kinds that another part of mqlab brings, such as the exercises. A check tries one only if `faults` names it. */
 export const ADDED_FAULTS = new Map<string, FaultPlugin>();
 
+/** Undefined for the run without a fault, and for an added kind. */
+export function definitionOf(kind: string): FaultDefinition | undefined {
+  return FAULTS[kind as FaultKind];
+}
+
 export function pluginOf(kind: string): FaultPlugin {
-  return FAULTS[kind as FaultKind] ?? ADDED_FAULTS.get(kind) ?? NONE;
+  return definitionOf(kind) ?? ADDED_FAULTS.get(kind) ?? NONE;
 }

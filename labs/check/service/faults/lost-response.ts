@@ -1,4 +1,4 @@
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
 import { isCommit, note, noteFailure, requestName } from './steps.ts';
 
@@ -7,9 +7,11 @@ export function takesEffect({ role, isInTransaction }: ObservedPoint): boolean {
   return role !== 'read' && !isInTransaction;
 }
 
-export const lostResponse: FaultPlugin = {
+export const lostResponse: FaultDefinition = {
   description: 'A request is processed, and its response is lost.',
   phase: 'no restart',
+  cost: 4,
+  picks: { rank: 60, count: 4 },
   // On RabbitMQ, `lost-confirm` and `lost-ack` are those of the broker.
   points: ({ work, calls, commits, search }) =>
     search.rig.rabbitmq === undefined ? [...work.filter(takesEffect), ...commits] : calls.filter(takesEffect),

@@ -4,13 +4,14 @@ import { KAFKA } from '../broker-terms.ts';
 import { HEARTBEAT_WAIT_MS, START_MS_MAX } from '../timing.ts';
 import { dependencyError } from './dependency-error.ts';
 import { retire } from './instances.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import type { Search } from './profile.ts';
 
-export const newGroup: FaultPlugin = {
+export const newGroup: FaultDefinition = {
   description: 'A request to a dependency fails before the group has committed any offset.',
   broker: KAFKA,
   phase: 'restart',
+  cost: 3.8,
   hitsAnyMessage: true,
   points: ({ calls, hasGroup }) => (hasGroup ? calls.slice(0, 1) : []),
   whyLeftOut(search) {

@@ -3,7 +3,7 @@ import type { Outage } from '../rig/conversation.ts';
 import { REACTION_MS, TIMER_MS } from '../timing.ts';
 import { beginOutage, setMode } from './conditions/stage.ts';
 import { retire } from './instances.ts';
-import { type FaultPlugin, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
+import { type FaultDefinition, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
 import type { Search } from './profile.ts';
 import { note, withTraffic } from './steps.ts';
 
@@ -49,9 +49,13 @@ function withoutCalls({ isFirst, search }: Points): Spot[] {
     .flatMap((name) => [...(name === REGISTRY ? [] : [underTraffic(name)]), { point: COLD, variant: name }]);
 }
 
-export const outage: FaultPlugin = {
+export const outage: FaultDefinition = {
   description: 'A dependency is down for --outage. An HTTP service responds with 503 at first.',
   phase: 'waiting',
+  cost: 20,
+  // A cold outage confirms a rule.
+  isQuick: ({ point }) => point === COLD,
+  outlasts: 'outage',
   points: (points) => [...firstCalls(points), ...withoutCalls(points)],
   withoutPoint: underTraffic,
   smallerSizes: () => [],

@@ -6,21 +6,22 @@ import { beginOutage } from './conditions/stage.ts';
 import { holdThenKill } from './hold-then-kill.ts';
 import { join } from './join.ts';
 import { firstCalls } from './outage.ts';
-import type { FaultPlugin, Script } from './plugin.ts';
+import type { FaultDefinition, Script } from './plugin.ts';
 import { sigterm } from './shutdown.ts';
 import { note } from './steps.ts';
 
 /** By variant: the second fault, and its kind. */
-export const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plugin: FaultPlugin]>> = {
+export const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plugin: FaultDefinition]>> = {
   sigterm: ['sigterm', sigterm],
   join: ['join', join],
   crash: ['hold-then-kill', holdThenKill],
 };
 
-export const pair: FaultPlugin = {
+export const pair: FaultDefinition = {
   description: 'A shutdown, a rebalance or a crash while a call to a dependency keeps failing.',
   queueDescription: 'A shutdown, a second instance or a crash while a call to a dependency keeps failing.',
   phase: 'waiting',
+  cost: { runsWith: 'outage' },
   points: (points) =>
     Object.keys(SECOND_FAULTS)
       .filter(

@@ -103,6 +103,31 @@ export interface Moment extends Scene {
 /** Holds the request until it calls `release` or ends. */
 export type Script = (release: () => void) => Promise<void>;
 
+/** Everything that the engine knows about a kind of `list.ts`. */
+export interface FaultDefinition extends FaultPlugin {
+  /**
+   * The seconds that all its scenarios typically take for a correct service of the corpus. Work is divided by whole
+   * seconds, and tenths only decide which of two kinds is placed first. A kind has no cost of its own if it `runsWith`
+   * another, because it follows up on it or reuses its instances or its measurements, or if it takes the place of a
+   * kind that does not apply to its broker.
+   */
+  readonly cost: number | { readonly runsWith: string } | { readonly inPlaceOf: string };
+  /** Its scenarios are plans, this many for each seed. Each has the whole `cost`. */
+  readonly plans?: number;
+  /**
+   * The points that every check begins with, and that the quick profile consists of. A negative `count` counts from
+   * the last point. A kind that finds more bugs per second has a lower `rank`. Only with `mayWait` is a point of the
+   * phase `waiting` picked.
+   */
+  readonly picks?: { readonly rank: number; readonly count: number; readonly mayWait?: true };
+  /** Whether a point that is not picked also belongs to the quick profile. It keeps its place in a default check. */
+  isQuick?(spot: Spot): boolean;
+  /** A service that promises nothing under one of these kinds promises nothing under this one either. */
+  readonly weakerForms?: readonly string[];
+  /** What a run waits for: a client's timeouts and retries, `--outage`, or a commit on a timer. */
+  readonly outlasts?: 'timeout' | 'outage' | 'timer';
+}
+
 /** A kind of scenario. A fault that can overlap with others is a `Condition`, which a scenario starts and heals. */
 export interface FaultPlugin extends Applicability, RunSetup {
   readonly description: string;

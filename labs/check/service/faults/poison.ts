@@ -1,6 +1,6 @@
 /** Records that the service cannot process. It may skip or dead-letter them, but must process those around them. */
 import { KAFKA } from '../broker-terms.ts';
-import type { FaultPlugin, Scene } from './plugin.ts';
+import type { FaultDefinition, Scene } from './plugin.ts';
 
 const RECORD = 'record';
 
@@ -17,9 +17,10 @@ function giveAround(scene: Scene, type: 'poison' | 'tombstone', valueFor: (id: s
   scene.give(messages);
 }
 
-export const poison: FaultPlugin = {
+export const poison: FaultDefinition = {
   description: 'A message that cannot be parsed.',
   phase: 'last',
+  cost: 6.1,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: RECORD }] : []),
   smallerSizes: () => [],
 
@@ -32,10 +33,11 @@ export const poison: FaultPlugin = {
   },
 };
 
-export const tombstone: FaultPlugin = {
+export const tombstone: FaultDefinition = {
   ...poison,
   broker: KAFKA,
   description: 'A tombstone, which is a record without a value.',
+  cost: { runsWith: 'poison' },
   points: (points) => (points.search.rig.settings.faults.named.includes('tombstone') ? poison.points(points) : []),
   load: async (scene) => giveAround(scene, 'tombstone', () => null),
 };

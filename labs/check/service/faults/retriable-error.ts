@@ -2,13 +2,15 @@ import { KAFKA } from '../broker-terms.ts';
 import { RETRIABLE_ERRORS } from '../brokers/kafka/faults.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { SHORT_HOLD_MS } from '../timing.ts';
-import type { FaultPlugin, Moment } from './plugin.ts';
+import type { FaultDefinition, Moment } from './plugin.ts';
 import { hold, isCommit, note, noteFailure, requestName } from './steps.ts';
 
-export const retriableError: FaultPlugin = {
+export const retriableError: FaultDefinition = {
   description: 'A commit or a Produce request gets a retriable error, at once or when later requests are in flight.',
   broker: KAFKA,
   phase: 'no restart',
+  cost: 2,
+  picks: { rank: 150, count: 2 },
   points: ({ produces, commits, search }) => [
     ...produces,
     // Only the order depends on the requests behind it.

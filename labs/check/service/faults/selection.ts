@@ -2,16 +2,7 @@
 import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Settings } from '../rig/setup.ts';
-import { ADDED_FAULTS, FAULTS, type FaultKind, kindsOn } from './list.ts';
-
-/** A service that promises nothing under a kind promises nothing under its stronger forms either. */
-const WEAKER_FORMS: Partial<Record<FaultKind, readonly FaultKind[]>> = {
-  'server-error': ['dependency-error', 'lost-response'],
-  'lasting-error': ['dependency-error', 'retriable-error', 'nack', 'outage'],
-  hang: ['dependency-error', 'slow-call'],
-  latency: ['slow-call', 'backlog'],
-  downtime: ['sigterm'],
-};
+import { ADDED_FAULTS, FAULTS, kindsOn } from './list.ts';
 
 /** @throws CheckSetupError */
 export function selectionOf(given: string | readonly string[], broker: BrokerName = KAFKA): Settings['faults'] {
@@ -22,7 +13,7 @@ export function selectionOf(given: string | readonly string[], broker: BrokerNam
     .flatMap((name) => (name.startsWith('-') ? name.slice(1) : []))
     .flatMap((name) => (Object.hasOwn(FAULTS, name) ? name : kindsOf(name, broker)));
   const allowed = kindsOn(broker).filter(
-    (kind) => ![kind, ...(WEAKER_FORMS[kind] ?? [])].some((each) => excluded.includes(each)),
+    (kind) => ![kind, ...(FAULTS[kind].weakerForms ?? [])].some((each) => excluded.includes(each)),
   );
   const selected = named.length > 0 ? named.filter((kind) => !excluded.includes(kind)) : allowed;
   if (selected.length === 0) throw new CheckSetupError(`--faults ${names.join(',')} excludes every kind of fault`);

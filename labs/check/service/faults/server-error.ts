@@ -1,10 +1,14 @@
 import { errorsOf } from './conditions/calls.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { noteFailure, requestName } from './steps.ts';
 
-export const serverError: FaultPlugin = {
+export const serverError: FaultDefinition = {
   description: 'A dependency responds once with one of its transient errors, such as a deadlock or HTTP 429.',
   phase: 'no restart',
+  cost: 6,
+  // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.
+  picks: { rank: 220, count: -2 },
+  weakerForms: ['dependency-error', 'lost-response'],
 
   /** Each request gets an error, and each error of a dependency is tried. A write gets those that are still untried. */
   points({ calls }) {

@@ -1,15 +1,16 @@
 /** A graceful shutdown. It is judged apart from a crash: the service may finish its work after the signal. */
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { HANDLER_SILENCE_MS } from '../timing.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { FULL_SIZE } from './profile.ts';
 import { awaitExit, during, withTraffic } from './steps.ts';
 
-function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultPlugin {
+function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultDefinition {
   return {
     description: `${signal} in the middle of a batch.`,
     queueDescription: `${signal} while messages are being processed.`,
     phase: 'restart',
+    cost: 4,
     points: ({ midBatch, acknowledged }) => (signal === 'SIGTERM' ? [...midBatch, ...acknowledged] : midBatch),
     whyImpossible: () => platformLacks('sigterm'),
 
@@ -27,5 +28,5 @@ function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultPlugin {
   };
 }
 
-export const sigterm = shutdown('SIGTERM');
+export const sigterm: FaultDefinition = { ...shutdown('SIGTERM'), picks: { rank: 140, count: -1 } };
 export const sigint = shutdown('SIGINT');

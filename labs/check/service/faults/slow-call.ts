@@ -1,11 +1,13 @@
 import { SHORT_HOLD_MS } from '../timing.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { handlerMsOf } from './profile.ts';
 import { hold, note, requestName } from './steps.ts';
 
-export const slowCall: FaultPlugin = {
+export const slowCall: FaultDefinition = {
   description: 'One request is slow, so that others can overtake it.',
   phase: 'no restart',
+  cost: 3,
+  picks: { rank: 160, count: 1 },
   points: ({ work }) => work,
 
   inject: (moment) => async () => {

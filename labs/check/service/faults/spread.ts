@@ -3,7 +3,7 @@ import { KAFKA } from '../broker-terms.ts';
 import { awaitEffects, readEffects } from '../rig/readings.ts';
 import { START_MS_MAX } from '../timing.ts';
 import { retire } from './instances.ts';
-import type { FaultPlugin, Scene } from './plugin.ts';
+import type { FaultDefinition, Scene } from './plugin.ts';
 import type { Search } from './profile.ts';
 
 const PARTITIONS = 8;
@@ -12,10 +12,11 @@ const STARTS = 2;
 const STARTS_WITHOUT_KEY = 6;
 const BATCHES = 2;
 
-export const spread: FaultPlugin = {
+export const spread: FaultDefinition = {
   description: `The output topic has ${PARTITIONS} partitions. The records of one key must stay in one of them.`,
   broker: KAFKA,
   phase: 'waiting',
+  cost: 1,
   points: ({ isFirst, search }) =>
     isFirst && search.rig.settings.ordered && outputsOf(search).length > 0 ? [{ point: 'output' }] : [],
   whyLeftOut: ({ rig }) => (rig.settings.partitions === 1 ? 'Left out by --partitions 1.' : null),

@@ -3,15 +3,17 @@ import type { Instance } from '../rig/instance.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import { startSecond, workOf } from './instances.ts';
 import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsSqliteLock } from './pause.ts';
-import type { FaultPlugin } from './plugin.ts';
+import type { FaultDefinition } from './plugin.ts';
 import { during, requestName } from './steps.ts';
 
 const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
 
-export const zombie: FaultPlugin = {
+export const zombie: FaultDefinition = {
   description: 'The instance is paused, loses its partitions to a second one, and resumes.',
   queueDescription: 'The instance is paused, loses its connection and its messages to a second one, and resumes.',
   phase: 'restart',
+  cost: 12,
+  picks: { rank: 200, count: 1 },
   whyImpossible: () => platformLacks('pause-signals'),
 
   /** A pause matters between a read and the write that rests on it. In a transaction, later writes hold locks. */

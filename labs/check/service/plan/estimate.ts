@@ -1,6 +1,6 @@
 /** Estimates how long scenarios take if the service passes them. */
 
-import { pluginOf } from '../faults/list.ts';
+import { definitionOf, pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { durationOf } from '../faults/random/plan.ts';
 import { HEARTBEAT_WAIT_MS, lastingMsOf, QUICK_FAULT_MS, RUN_MS, TIMER_MS } from '../timing.ts';
@@ -9,18 +9,13 @@ import type { Fault } from './fault.ts';
 export function secondsLeftOf(faults: readonly Fault[], { rig, profile }: Search): number {
   const msOf = ({ kind, point, plan }: Fault): number => {
     if (plan !== undefined) return durationOf(plan) + 2 * rig.startMs + 2 * profile.workMs;
-    if (['lasting-error', 'hang', 'latency'].includes(kind))
+    const outlasts = definitionOf(kind)?.outlasts;
+    if (outlasts === 'timeout')
       return (profile.isQuick ? QUICK_FAULT_MS : lastingMsOf(rig.settings).hang) + 2 * profile.workMs;
     const { phase, beforeTimer } = pluginOf(kind);
     const awaitsCommit = point.startsWith('OffsetCommit') && !profile.commitsPromptly && beforeTimer === undefined;
-    const isOnTimer = kind === 'hold-then-kill' || awaitsCommit;
-    const waitMs = kind.endsWith('outage')
-      ? rig.settings.outageMs
-      : isOnTimer
-        ? TIMER_MS
-        : phase === 'waiting' || kind === 'backlog'
-          ? HEARTBEAT_WAIT_MS
-          : 0;
+    const usualMs = outlasts === 'timer' || awaitsCommit ? TIMER_MS : phase === 'waiting' ? HEARTBEAT_WAIT_MS : 0;
+    const waitMs = outlasts === 'outage' ? rig.settings.outageMs : usualMs;
     return RUN_MS + 3 * profile.workMs + waitMs + (phase === 'no restart' ? 0 : rig.startMs);
   };
   return Math.round(faults.reduce((sum, fault) => sum + msOf(fault), 0) / 1000);

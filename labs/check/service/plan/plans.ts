@@ -1,7 +1,7 @@
 /** Lists the plans of overlapping faults for a seed. */
 import type { Points } from '../faults/plugin.ts';
-import { PLANS_PER_SEED, plansOf } from '../faults/random/generate.ts';
-import { PLAN_UNIT_MS, type StepKind } from '../faults/random/plan.ts';
+import { plansOf } from '../faults/random/generate.ts';
+import { PLAN_UNIT_MS, PLANS_PER_SEED, type StepKind } from '../faults/random/plan.ts';
 import { stepKindsOf } from '../faults/random/steps.ts';
 import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import type { Fault } from './fault.ts';

@@ -3,7 +3,7 @@ import { ACK, isPublish, RABBITMQ } from '../../broker-terms.ts';
 import { ACK_TIMEOUT } from '../../brokers/rabbitmq/replies.ts';
 import { OBSTACLES } from '../../symptom.ts';
 import { REACTION_MS, STEP_MS, TIMER_MS } from '../../timing.ts';
-import type { FaultPlugin, Moment, Scene } from '../plugin.ts';
+import type { FaultDefinition, Moment, Scene } from '../plugin.ts';
 import { during, hold, noteFailure, requestName } from '../steps.ts';
 
 const IDLE = 'idle';
@@ -24,10 +24,12 @@ async function outlastRecovery(moment: Moment): Promise<void> {
   if (hasRecovered()) await hold(moment, () => false, STEP_MS / 2);
 }
 
-export const connectionClose: FaultPlugin = {
+export const connectionClose: FaultDefinition = {
   description: 'RabbitMQ closes the connection, as it does when a node shuts down.',
   broker: RABBITMQ,
   phase: 'no restart',
+  cost: { inPlaceOf: 'new-group' },
+  picks: { rank: 110, count: 2 },
   points: ({ midBatch, produces, isConsumer }) =>
     isConsumer ? [...new Set([...midBatch, ...produces.slice(0, 1)])] : [...produces.slice(0, 1), { point: IDLE }],
 
@@ -58,11 +60,13 @@ export const connectionClose: FaultPlugin = {
   },
 };
 
-export const channelClose: FaultPlugin = {
+export const channelClose: FaultDefinition = {
   description:
     'RabbitMQ closes a channel with an error, as after the acknowledgement timeout or a change of permissions.',
   broker: RABBITMQ,
   phase: 'no restart',
+  cost: { inPlaceOf: 'add-partition' },
+  picks: { rank: 130, count: 1 },
   points: ({ midBatch, produces, isConsumer }) => [
     ...(isConsumer ? midBatch : []),
     ...produces.slice(0, 1).map((each) => ({ ...each, variant: 'publisher' })),
@@ -89,10 +93,12 @@ export const channelClose: FaultPlugin = {
   },
 };
 
-export const cancel: FaultPlugin = {
+export const cancel: FaultDefinition = {
   description: "RabbitMQ cancels the consumer with basic.cancel, as when the queue's node fails.",
   broker: RABBITMQ,
   phase: 'no restart',
+  cost: { inPlaceOf: 'evict' },
+  picks: { rank: 120, count: 1 },
   points: ({ isConsumer }) => (isConsumer ? [{ point: IDLE }] : []),
   smallerSizes: () => [],
 
@@ -108,10 +114,12 @@ export const cancel: FaultPlugin = {
   },
 };
 
-export const lostAck: FaultPlugin = {
+export const lostAck: FaultDefinition = {
   description: 'The connection breaks before an acknowledgement reaches RabbitMQ.',
   broker: RABBITMQ,
   phase: 'no restart',
+  cost: { inPlaceOf: 'evict' },
+  picks: { rank: 90, count: 1 },
   points: ({ commits }) => commits.filter(({ point }) => point.startsWith(ACK)),
 
   inject(moment) {
@@ -124,10 +132,12 @@ export const lostAck: FaultPlugin = {
   },
 };
 
-export const lostConfirm: FaultPlugin = {
+export const lostConfirm: FaultDefinition = {
   description: 'RabbitMQ stores a message, and the connection breaks before its confirm arrives.',
   broker: RABBITMQ,
   phase: 'no restart',
+  cost: { inPlaceOf: 'spread' },
+  picks: { rank: 100, count: 1 },
   points: ({ produces }) => produces,
 
   inject(moment) {

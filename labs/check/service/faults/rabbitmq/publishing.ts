@@ -1,15 +1,17 @@
 /** RabbitMQ does not store a message. Only a publisher that waits for the confirm, and looks at it, can know. */
 import { RABBITMQ } from '../../broker-terms.ts';
 import { REACTION_MS } from '../../timing.ts';
-import type { FaultPlugin } from '../plugin.ts';
+import type { FaultDefinition } from '../plugin.ts';
 import { hold, isOvertaken, note, noteFailure, requestName, withTraffic } from '../steps.ts';
 import { noteClosed } from './connection.ts';
 
-export const nack: FaultPlugin = {
+export const nack: FaultDefinition = {
   description:
     'RabbitMQ cannot store a message, as when its queue is full or has no leader. A confirm is a basic.nack.',
   broker: RABBITMQ,
   phase: 'no restart',
+  cost: { inPlaceOf: 'leader-change' },
+  picks: { rank: 30, count: 1 },
   points: ({ produces }) => produces,
 
   inject(moment) {
@@ -19,10 +21,12 @@ export const nack: FaultPlugin = {
   },
 };
 
-export const unroutable: FaultPlugin = {
+export const unroutable: FaultDefinition = {
   description: 'No queue is bound for a message, as while a consumer replaces its binding. RabbitMQ still confirms it.',
   broker: RABBITMQ,
   phase: 'last',
+  cost: { inPlaceOf: 'aborted' },
+  isQuick: () => true,
   points: ({ produces }) => produces.slice(0, 1),
 
   inject(moment) {
@@ -32,11 +36,12 @@ export const unroutable: FaultPlugin = {
   },
 };
 
-export const blocked: FaultPlugin = {
+export const blocked: FaultDefinition = {
   description:
     'A resource alarm blocks the connection for half of --outage. If the publisher does not wait, it then closes.',
   broker: RABBITMQ,
   phase: 'waiting',
+  cost: { inPlaceOf: 'retriable-error' },
   points: ({ produces }) => produces.slice(0, 1),
   smallerSizes: () => [],
 

@@ -3,12 +3,14 @@ import { RABBITMQ } from '../../broker-terms.ts';
 import { awaitEffects } from '../../rig/readings.ts';
 import { STEP_MS } from '../../timing.ts';
 import { beginOutage } from '../conditions/stage.ts';
-import type { FaultPlugin } from '../plugin.ts';
+import type { FaultDefinition } from '../plugin.ts';
 
-export const brokerRestart: FaultPlugin = {
+export const brokerRestart: FaultDefinition = {
   description: 'RabbitMQ shuts down cleanly and starts again, while messages wait in its queues.',
   broker: RABBITMQ,
   phase: 'waiting',
+  cost: { inPlaceOf: 'denied' },
+  picks: { rank: 180, count: 1 },
   // A restart takes long, so it comes early only if the declarations suggest a loss.
   points: ({ isFirst, search }) =>
     isFirst ? [{ point: 'server', phase: search.rig.rabbitmq!.looksTransient ? 'restart' : 'waiting' }] : [],

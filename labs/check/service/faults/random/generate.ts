@@ -3,7 +3,7 @@
  * plan therefore has only some of the kinds (Groce et al., "Swarm Testing", ISSTA 2012).
  */
 import fc from 'fast-check';
-import { CHOICES, PLAN_UNIT_MS, type Plan, type Step, type StepKind } from './plan.ts';
+import { CHOICES, PLAN_UNIT_MS, PLANS_PER_SEED, type Plan, type Step, type StepKind } from './plan.ts';
 
 const ON_INSTANCES: readonly StepKind[] = ['kill-after', 'sigterm', 'zombie', 'evict', 'connection-close', 'cancel'];
 /** An idle service on a fast network has nothing to get wrong, so one of these surrounds each fault on an instance. */
@@ -15,7 +15,6 @@ const FAMILIES: readonly (readonly StepKind[])[] = [
   ['retriable-error', 'nack', 'broker-outage', 'duplicate', 'backlog'],
   ON_INSTANCES,
 ];
-export const PLANS_PER_SEED = 3;
 const STEPS_PER_KIND = 2;
 /** In a soak, these last for most of their plan. */
 const OUTAGES: readonly StepKind[] = ['outage', 'broker-outage', 'lasting-error', 'slow-call'];

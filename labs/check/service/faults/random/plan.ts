@@ -39,6 +39,7 @@ export interface Plan {
   readonly steps: readonly Step[];
 }
 
+export const PLANS_PER_SEED = 3;
 /** All times of a plan are multiples of this. */
 export const PLAN_UNIT_MS = 100;
 export const CHOICES = 36 ** 2;

@@ -2,15 +2,17 @@ import type { Event } from '../../judge/history.ts';
 import { measurePace } from '../backlog.ts';
 import type { Heal } from '../conditions/condition.ts';
 import { stageOf } from '../conditions/stage.ts';
-import type { FaultPlugin, Scene } from '../plugin.ts';
+import type { FaultDefinition, Scene } from '../plugin.ts';
 import { withTraffic } from '../steps.ts';
 import { Fleet } from './fleet.ts';
-import { durationOf, type Plan, type Step } from './plan.ts';
+import { durationOf, PLANS_PER_SEED, type Plan, type Step } from './plan.ts';
 import { conditionOf } from './steps.ts';
 
-export const random: FaultPlugin = {
+export const random: FaultDefinition = {
   description: 'Faults start and end at random, and overlap, while two instances get steady traffic.',
   phase: 'waiting',
+  cost: 21,
+  plans: PLANS_PER_SEED,
   // The search generates the plans, so that listing the kinds does not load fast-check.
   points: () => [],
 
