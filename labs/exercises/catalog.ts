@@ -9,7 +9,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import type { StepKind } from '../check/service/faults/random/plan.ts';
+import type { FaultKind } from '../check/service/faults/list.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 
@@ -65,7 +65,7 @@ export const WORST_CASE = {
 export interface Check extends ServiceCheck {
   readonly faults: readonly string[];
   /** The kinds that overlap in one random plan. The generator picks one of each family. */
-  readonly overlapping?: readonly StepKind[];
+  readonly overlapping?: readonly FaultKind[];
 }
 
 export interface Exercise {

@@ -5,9 +5,13 @@ import {
   POLL_INTERVAL_MS_MAX,
   REACTION_MS,
   SCALED_BACKLOG_MS,
+  TRAFFIC_INTERVAL_MS,
 } from '../timing.ts';
+import { quietlySlow } from './conditions/calls.ts';
+import { type Condition, together } from './conditions/condition.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
-import { messageMsOf, type Search } from './profile.ts';
+import { FULL_SIZE, handlerMsOf, isWork, messageMsOf, type Search } from './profile.ts';
+import { canTakeMore } from './steps.ts';
 
 /** The default of `max.poll.records`. */
 export const POLL_RECORDS = 500;
@@ -93,4 +97,33 @@ export const backlog: FaultDefinition = {
     const ids = batch.slice(0, 1).map(({ id }) => id);
     if (http !== undefined) conversation.note('mqlab', { type: 'concurrency', peak: http.peak, ids });
   },
+
+  step: {
+    code: 10,
+    family: 'broker',
+    isLoad: true,
+    quick: [0, 0.2],
+    applies: ({ isFirst, search }) => isFirst && search.feed.source.isLog,
+    // Without a delay, a fast service would need many thousands of messages to fall behind.
+    start: (scene) => together(quietlySlow(isWork, scene.period), heavyTraffic(scene)),
+  },
 };
+
+function heavyTraffic(scene: Scene): Condition {
+  const { rig, feed, profile } = scene;
+  // Before a backlog has measured the handler, a flush interval would count as work.
+  const isUnmeasured = profile.messageMs === null && profile.bufferMs > REACTION_MS;
+  const messageMs = isUnmeasured ? handlerMsOf(profile) / FULL_SIZE : messageMsOf(profile);
+  const size = Math.min(FULL, Math.ceil((2 * REACTION_MS) / messageMs));
+  return (stage) => {
+    stage.note(rig.conversation.broker, 'backlog', { type: 'backlog', size });
+    profile.limits.backlog = Math.max(profile.limits.backlog, size);
+    const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
+      if (canTakeMore(scene, size / 2)) scene.give(feed.create(size));
+    });
+    return () => {
+      stop();
+      stage.note(rig.conversation.broker, 'normal traffic', { type: 'normal-traffic' });
+    };
+  };
+}

@@ -65,6 +65,17 @@ export const brokerOutage: FaultDefinition = {
     rig.conversation.noteFault(call.instance.name, 'healed', { type: 'coordinator-back', seconds });
     for (const instance of rig.running) instance.expireSilentMembers();
   },
+
+  step: {
+    code: 8,
+    family: 'broker',
+    isLong: true,
+    quick: [0.7, 0.3],
+    start({ rig, feed, choice }) {
+      const hasCoordinator = rig.rabbitmq === undefined && feed.source.isLog;
+      return unavailable(rig.conversation.broker, choice % 2 === 0 || !hasCoordinator ? 'down' : 'unavailable');
+    },
+  },
 };
 
 /** Whether the pauses between the instance's requests for the coordinator still grow, and it may send another. */

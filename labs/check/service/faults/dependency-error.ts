@@ -1,4 +1,5 @@
 import type { Cause } from '../phrases/parts.ts';
+import { CLOSED, failing } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { noteFailure, requestName } from './steps.ts';
 
@@ -21,5 +22,12 @@ export const dependencyError: FaultDefinition = {
       cause,
     });
     return is503 ? 'error' : 'disconnect';
+  },
+
+  step: {
+    code: 2,
+    family: 'error',
+    applies: ({ calls }) => calls.length > 0,
+    start: ({ some, isToDependency }) => failing(some(isToDependency), () => CLOSED),
   },
 };

@@ -2,9 +2,11 @@ import { isToBroker } from '../broker-terms.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { LATENCY_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
-import { under } from './conditions/condition.ts';
+import { type Condition, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
-import type { FaultDefinition } from './plugin.ts';
+import type { FaultDefinition, Scene } from './plugin.ts';
+
+const COPIES = 3;
 
 export const duplicate: FaultDefinition = {
   description: 'The same message is in the broker twice, as after a retry of its sender.',
@@ -50,4 +52,25 @@ export const duplicate: FaultDefinition = {
       await rig.until(() => rig.now() - rig.conversation.activeAtMs > 3 * LATENCY_MS, profile.lossGraceMs);
     });
   },
+
+  step: {
+    code: 9,
+    family: 'broker',
+    quick: [0.1, 0.1],
+    applies: ({ isFirst, search }) => isFirst && search.feed.source.isLog && search.rig.settings.steps.length === 1,
+    start: copies,
+  },
 };
+
+/** With `--ordered`, a copy of a dead letter could rightly take effect after later messages, so none is copied. */
+function copies(scene: Scene): Condition {
+  const { rig, feed, batch } = scene;
+  return (stage) => {
+    const messages = batch.filter(
+      (each) => !rig.settings.ordered || (feed.source.isDeclaredDone(each) && !each.hasFailedCall),
+    );
+    scene.give(messages.slice(-COPIES));
+    if (messages.length > 0) stage.note(rig.conversation.broker, 'copies', { type: 'copies' });
+    return () => {};
+  };
+}

@@ -20,4 +20,16 @@ export const evict: FaultDefinition = {
     // A client that ignores the commit's error keeps working until its next heartbeat, and would pass the probe.
     await hold(moment, () => instance.rebalanceAtMs > sinceMs, HEARTBEAT_WAIT_MS);
   },
+
+  step: {
+    code: 14,
+    family: 'instance',
+    quick: [0.35, 0.1],
+    applies: ({ hasGroup }) => hasGroup,
+    start: ({ onInstance }) =>
+      onInstance((instance, stage) => {
+        stage.note(instance, 'evicted', { type: 'evicted' });
+        void instance.evict();
+      }),
+  },
 };

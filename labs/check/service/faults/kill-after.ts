@@ -22,4 +22,14 @@ export const killAfter: FaultDefinition = {
     kill(moment, moment.request === 'none' ? undefined : { type: 'before-response', request: requestName(moment) });
     return 'pass';
   },
+
+  step: {
+    code: 11,
+    family: 'instance',
+    start: ({ onInstance }) =>
+      onInstance((instance, stage) => {
+        instance.kill();
+        stage.note(instance, 'SIGKILL', { type: 'killed' });
+      }),
+  },
 };

@@ -34,7 +34,26 @@ export const lastingError: FaultDefinition = {
     const failFallback = moment.fault.variant === FALLBACK ? transientFailureOf : undefined;
     return keepFailing(moment, failFallback);
   },
+
+  step: {
+    code: 1,
+    family: 'error',
+    isLong: true,
+    applies: ({ calls }) => calls.length > 0,
+    start: ({ isToDependency, period, pick }) =>
+      failing(someMessages(isToDependency, period), (call) => pick(errorsOf(call)) ?? CLOSED),
+  },
 };
+
+/** Every call that names one of the chosen messages, or any call if none shows its message. */
+function someMessages(hits: Selector, period: number): Selector {
+  const chosen = new Map<object, boolean>();
+  const isChosen = (message: object): boolean =>
+    chosen.get(message) ?? chosen.set(message, chosen.size % period === 1).get(message)!;
+  return (call: Call) =>
+    hits(call) &&
+    [...call.points].some(([message, point]) => point.includes('#0+') || (!point.includes('+') && isChosen(message)));
+}
 
 function transientFailureOf(call: Call): Failure {
   return errorsOf(call)[0] ?? CLOSED;

@@ -1,7 +1,7 @@
-import { lastingMsOf, SLOW_CALL_MS } from '../timing.ts';
+import { HANDLER_SILENCE_MS, lastingMsOf, SLOW_CALL_MS } from '../timing.ts';
 import { giveBacklog } from './backlog.ts';
-import { quietlySlow } from './conditions/calls.ts';
-import { under } from './conditions/condition.ts';
+import { isWorkOrCommit, quietlySlow, slow } from './conditions/calls.ts';
+import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { isWork, messageMsOf } from './profile.ts';
@@ -33,5 +33,17 @@ export const latency: FaultDefinition = {
       giveBacklog(scene, size);
       await rig.until(() => isOver() || !rig.isUp, lastingMsOf(rig.settings).hang);
     });
+  },
+
+  step: {
+    code: 5,
+    family: 'delay',
+    isLoad: true,
+    quick: [0.55, 0.2],
+    applies: ({ work }) => work.length > 0,
+    start: ({ period }) =>
+      together(slow(isWorkOrCommit, Math.round((2 * SLOW_CALL_MS) / period)), (stage) =>
+        stage.delayRebalances(HANDLER_SILENCE_MS),
+      ),
   },
 };

@@ -28,7 +28,7 @@ import { poison, tombstone } from './poison.ts';
 import { cancel, channelClose, connectionClose, lostAck, lostConfirm } from './rabbitmq/connection.ts';
 import { blocked, nack, unroutable } from './rabbitmq/publishing.ts';
 import { brokerRestart } from './rabbitmq/restart.ts';
-import { random } from './random/random.ts';
+import { randomOf } from './random/random.ts';
 import { retriableError } from './retriable-error.ts';
 import { serverError } from './server-error.ts';
 import { sigint, sigterm } from './shutdown.ts';
@@ -72,7 +72,7 @@ export const FAULTS = {
   'broker-restart': brokerRestart,
   join,
   leave,
-  random,
+  random: randomOf(definitionOf),
   denied,
   unroutable,
   aborted,
@@ -82,6 +82,9 @@ export const FAULTS = {
 } as const satisfies Record<string, FaultDefinition>;
 
 export type FaultKind = keyof typeof FAULTS;
+
+/** The steps of random plans, in the order of the list. */
+export const STEPS = Object.entries(FAULTS).flatMap(([kind, { step }]) => (step ? { kind, ...step } : []));
 
 export function kindsOn(broker: BrokerName): FaultKind[] {
   return (Object.keys(FAULTS) as FaultKind[]).filter((kind) => (FAULTS[kind].broker ?? broker) === broker);

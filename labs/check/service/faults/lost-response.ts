@@ -1,3 +1,4 @@
+import { failing, isWorkOrCommit, RESPONSE_LOST } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
 import { isCommit, note, noteFailure, requestName } from './steps.ts';
@@ -20,5 +21,12 @@ export const lostResponse: FaultDefinition = {
     const fact = { type: 'failed', request: requestName(moment), cause: { type: 'response-lost' } } as const;
     (isCommit(moment) ? note : noteFailure)(moment, 'response lost', fact);
     return 'drop-response';
+  },
+
+  step: {
+    code: 3,
+    family: 'error',
+    applies: ({ work, hasGroup }) => work.length > 0 || hasGroup,
+    start: ({ some }) => failing(some(isWorkOrCommit), () => RESPONSE_LOST),
   },
 };

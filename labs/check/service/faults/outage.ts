@@ -1,6 +1,7 @@
 import { REGISTRY } from '../judge/history.ts';
 import type { Outage } from '../rig/conversation.ts';
 import { REACTION_MS, TIMER_MS } from '../timing.ts';
+import { unavailable } from './conditions/calls.ts';
 import { beginOutage, setMode } from './conditions/stage.ts';
 import { retire } from './instances.ts';
 import { type FaultDefinition, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
@@ -121,5 +122,14 @@ export const outage: FaultDefinition = {
     // The rule for early acknowledgements needs a request that names its message.
     if (isInMemory() && message === null) propose('crash', 'hold-then-kill');
     rig.conversation.noteFault(instance.name, 'healed', { type: 'available', to: channel });
+  },
+
+  step: {
+    code: 6,
+    family: 'delay',
+    isLong: true,
+    quick: [0.2, 0.4],
+    applies: ({ calls }) => calls.length > 0,
+    start: ({ dependency, rig }) => unavailable(dependency ?? rig.conversation.broker, 'down'),
   },
 };

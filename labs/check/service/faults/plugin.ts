@@ -21,6 +21,7 @@ import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import type { ObservedPoint, Search } from './profile.ts';
 import type { Plan } from './random/plan.ts';
+import type { StepDefinition } from './random/step.ts';
 
 export interface Scenario {
   readonly kind: string;
@@ -126,6 +127,8 @@ export interface FaultDefinition extends FaultPlugin {
   readonly weakerForms?: readonly string[];
   /** What a run waits for: a client's timeouts and retries, `--outage`, or a commit on a timer. */
   readonly outlasts?: 'timeout' | 'outage' | 'timer';
+  /** The same fault as a step of random plans. */
+  readonly step?: StepDefinition;
 }
 
 /** A kind of scenario. A fault that can overlap with others is a `Condition`, which a scenario starts and heals. */

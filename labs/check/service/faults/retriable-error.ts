@@ -2,6 +2,7 @@ import { KAFKA } from '../broker-terms.ts';
 import { RETRIABLE_ERRORS } from '../brokers/kafka/faults.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { SHORT_HOLD_MS } from '../timing.ts';
+import { failingAtBroker } from './conditions/calls.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
 import { hold, isCommit, note, noteFailure, requestName } from './steps.ts';
 
@@ -27,6 +28,13 @@ export const retriableError: FaultDefinition = {
       cause: { type: 'error', text: error },
     });
     return 'error';
+  },
+
+  step: {
+    code: 7,
+    family: 'broker',
+    applies: ({ produces, hasGroup }) => produces.length > 0 || hasGroup,
+    start: failingAtBroker,
   },
 };
 

@@ -1,4 +1,4 @@
-import { errorsOf } from './conditions/calls.ts';
+import { errorsOf, failing } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { noteFailure, requestName } from './steps.ts';
 
@@ -26,5 +26,13 @@ export const serverError: FaultDefinition = {
     if (failure === undefined) moment.skip('The request at this point cannot get this error.');
     else noteFailure(moment, failure.label, { type: 'failed', request: requestName(moment), cause: failure.cause });
     return failure?.action ?? 'pass';
+  },
+
+  step: {
+    code: 0,
+    family: 'error',
+    quick: [0.05, 0.1],
+    applies: ({ calls }) => calls.some((each) => errorsOf(each).length > 0),
+    start: ({ some, isToDependency, pick }) => failing(some(isToDependency), (call) => pick(errorsOf(call))),
   },
 };

@@ -28,5 +28,14 @@ function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultDefinition {
   };
 }
 
-export const sigterm: FaultDefinition = { ...shutdown('SIGTERM'), picks: { rank: 140, count: -1 } };
+export const sigterm: FaultDefinition = {
+  ...shutdown('SIGTERM'),
+  picks: { rank: 140, count: -1 },
+  step: {
+    code: 12,
+    family: 'instance',
+    start: ({ onInstance, fleet }) => onInstance((instance, stage) => void fleet.shutDown(instance, stage)),
+  },
+};
+
 export const sigint = shutdown('SIGINT');

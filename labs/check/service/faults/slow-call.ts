@@ -1,6 +1,7 @@
 import { SHORT_HOLD_MS } from '../timing.ts';
+import { held } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
-import { handlerMsOf } from './profile.ts';
+import { handlerMsOf, isWork } from './profile.ts';
 import { hold, note, requestName } from './steps.ts';
 
 export const slowCall: FaultDefinition = {
@@ -14,5 +15,13 @@ export const slowCall: FaultDefinition = {
     note(moment, 'delayed', { type: 'delayed', request: requestName(moment) });
     await hold(moment, () => false, SHORT_HOLD_MS + handlerMsOf(moment.profile));
     note(moment, 'arrives', { type: 'arrived' });
+  },
+
+  step: {
+    code: 4,
+    family: 'delay',
+    isLong: true,
+    applies: ({ work }) => work.length > 0,
+    start: ({ some }) => held(some(isWork)),
   },
 };

@@ -1,9 +1,10 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Instance } from '../rig/instance.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
+import type { Heal, Stage } from './conditions/condition.ts';
 import { startSecond, workOf } from './instances.ts';
 import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsSqliteLock } from './pause.ts';
-import type { FaultDefinition } from './plugin.ts';
+import type { FaultDefinition, Scene } from './plugin.ts';
 import { during, requestName } from './steps.ts';
 
 const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
@@ -49,4 +50,28 @@ export const zombie: FaultDefinition = {
     }
     rig.conversation.noteFault(instance.name, 'resumes', { type: 'resumed', hasRequest: request === 'held' });
   },
+
+  step: {
+    code: 13,
+    family: 'instance',
+    applies: ({ hasGroup }) => hasGroup,
+    start: (scene) => scene.onInstance((instance, stage) => pause(scene, instance, stage)),
+  },
 };
+
+function pause(scene: Scene, instance: Instance, stage: Stage): Heal {
+  instance.signal('SIGSTOP');
+  // Calls that wait for a lock in a database can use up a connection pool, which fails further calls unseen.
+  const hasDatabase = [...scene.rig.conversation.traits.protocols.values()].some((each) => !/^http/.test(each));
+  const mayHoldLock = hasDatabase || hasUnknownStore(scene, instance) || holdsSqliteLock(scene, instance);
+  const unblock = mayHoldLock ? excuseBlockedBy(scene, instance) : undefined;
+  stage.note(instance, 'paused', { type: 'paused' });
+  void instance.evict();
+  return () => {
+    unblock?.();
+    if (!instance.isAlive) return;
+    excuseResumed(scene, instance);
+    instance.signal('SIGCONT');
+    stage.note(instance, 'resumes', { type: 'resumed' });
+  };
+}

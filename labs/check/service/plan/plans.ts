@@ -1,8 +1,9 @@
 /** Lists the plans of overlapping faults for a seed. */
+
+import { pluginOf, STEPS } from '../faults/list.ts';
 import type { Points } from '../faults/plugin.ts';
 import { plansOf } from '../faults/random/generate.ts';
-import { PLAN_UNIT_MS, PLANS_PER_SEED, type StepKind } from '../faults/random/plan.ts';
-import { stepKindsOf } from '../faults/random/steps.ts';
+import { PLAN_UNIT_MS, PLANS_PER_SEED } from '../faults/random/plan.ts';
 import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import type { Fault } from './fault.ts';
 
@@ -25,28 +26,22 @@ export function randomFaults(points: Points, service: string, seed: number, stre
     .map((plan, at) => ({ kind: 'random', point: `${seed}.${at + 1}`, plan, ...(service && { service }) }));
 }
 
-/**
- * The kind, start and length of each step of the quick profile's plan, as shares of the plan's length. It has the
- * lasting faults that the profile does not try singly, and none that costs a start.
- */
-const QUICK_STEPS: readonly (readonly [StepKind, number, number])[] = [
-  ['backlog', 0, 0.2],
-  ['server-error', 0.05, 0.1],
-  ['duplicate', 0.1, 0.1],
-  ['outage', 0.2, 0.4],
-  ['evict', 0.35, 0.1],
-  ['connection-close', 0.35, 0.1],
-  ['latency', 0.55, 0.2],
-  ['broker-outage', 0.7, 0.3],
-];
-
 export function quickPlanOf(points: Points, service: string): Fault[] {
   const kinds = stepKindsOf(points);
   const planMs = Math.min(QUICK_FAULT_MS, points.search.rig.settings.outageMs);
   const msOf = (share: number): number => Math.ceil((share * planMs) / PLAN_UNIT_MS) * PLAN_UNIT_MS;
-  const steps = QUICK_STEPS.flatMap(([kind, start, length]) =>
-    kinds.includes(kind) ? { kind, atMs: msOf(start), forMs: msOf(length), choice: 0 } : [],
-  );
+  const steps = STEPS.filter(({ kind, quick }) => quick !== undefined && kinds.includes(kind))
+    .sort((a, b) => a.quick![0] - b.quick![0])
+    .map(({ kind, quick }) => ({ kind, atMs: msOf(quick![0]), forMs: msOf(quick![1]), choice: 0 }));
   const plan = { instances: 1, steps };
   return steps.length === 0 ? [] : [{ kind: 'random', point: 'quick', plan, ...(service && { service }) }];
+}
+
+function stepKindsOf(points: Points): string[] {
+  const { search } = points;
+  return STEPS.flatMap(({ kind, applies }) => {
+    const { whyLeftOut, whyImpossible } = pluginOf(kind);
+    const isSelected = search.rig.settings.faults.combined.includes(kind);
+    return isSelected && applies?.(points) !== false && !whyLeftOut?.(search) && !whyImpossible?.() ? kind : [];
+  });
 }

@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { FAULTS, pluginOf } from '../faults/list.ts';
 import { SECOND_FAULTS } from '../faults/pair.ts';
 import { isWorkload } from '../faults/plugin.ts';
-import { decodePlan, encodePlan } from '../faults/random/plan.ts';
+import { decodePlan, encodePlan } from '../faults/random/encoding.ts';
 import type { ServiceCheck } from '../options.ts';
 import type { Fault } from '../plan/fault.ts';
 import { CheckSetupError } from '../result.ts';

@@ -1,14 +1,17 @@
 /** The conditions that act on requests. */
 
-import { isBroker, isPublish, isToBroker } from '../../broker-terms.ts';
+import { COMMIT_APIS, isBroker, isPublish, isToBroker } from '../../broker-terms.ts';
 import { RETRIABLE_ERRORS } from '../../brokers/kafka/faults.ts';
 import type { Fact } from '../../phrases/faults.en.ts';
 import type { Cause, RequestName } from '../../phrases/parts.ts';
 import { transientErrorsOf } from '../../protocols/transient-errors.ts';
 import type { Action, Call, Outage } from '../../rig/conversation.ts';
+import { isWork } from '../profile.ts';
 import type { Condition, Stage } from './condition.ts';
 
 export type Selector = (call: Call) => boolean;
+
+export const isWorkOrCommit: Selector = (call) => isWork(call) || COMMIT_APIS.includes(call.channel);
 
 export interface Failure {
   readonly action: Exclude<Action, Promise<void>>;
@@ -55,6 +58,11 @@ export function failing(hits: Selector, failureOf: (call: Call) => Failure | und
       return failure.action;
     });
   };
+}
+
+export function failingAtBroker(): Condition {
+  const hits: Selector = (call) => isToBroker(call) && isWorkOrCommit(call);
+  return failing(hits, (call) => errorsOf(call)[0]);
 }
 
 export function slow(hits: Selector, ms: number): Condition {

@@ -58,6 +58,18 @@ export const connectionClose: FaultDefinition = {
     await rig.wait(STEP_MS);
     scene.give(feed.create(size));
   },
+
+  step: {
+    code: 16,
+    family: 'instance',
+    quick: [0.35, 0.1],
+    start: (scene) =>
+      scene.onInstance((instance, stage) => {
+        stage.note(instance, 'connection closed', { type: 'connection-forced' });
+        noteClosed(scene);
+        scene.rig.rabbitmq!.proxyOf(instance).forceClose();
+      }),
+  },
 };
 
 export const channelClose: FaultDefinition = {
@@ -111,6 +123,17 @@ export const cancel: FaultDefinition = {
     else scene.skip('The service polls with basic.get, so it has no consumer to cancel.', true);
     await rig.wait(STEP_MS);
     scene.give(feed.create(size));
+  },
+
+  step: {
+    code: 17,
+    family: 'instance',
+    applies: ({ isConsumer }) => isConsumer,
+    start: ({ onInstance, rig }) =>
+      onInstance((instance, stage) => {
+        if (rig.rabbitmq!.proxyOf(instance).cancelConsumers())
+          stage.note(instance, 'basic.cancel', { type: 'consumer-cancelled' });
+      }),
   },
 };
 

@@ -1,6 +1,7 @@
 /** RabbitMQ does not store a message. Only a publisher that waits for the confirm, and looks at it, can know. */
 import { RABBITMQ } from '../../broker-terms.ts';
 import { REACTION_MS } from '../../timing.ts';
+import { failingAtBroker } from '../conditions/calls.ts';
 import type { FaultDefinition } from '../plugin.ts';
 import { hold, isOvertaken, note, noteFailure, requestName, withTraffic } from '../steps.ts';
 import { noteClosed } from './connection.ts';
@@ -19,6 +20,8 @@ export const nack: FaultDefinition = {
     noteFailure(moment, 'not stored', { type: 'failed', request: requestName(moment), cause });
     return 'error';
   },
+
+  step: { code: 15, rank: 7, family: 'broker', applies: ({ produces }) => produces.length > 0, start: failingAtBroker },
 };
 
 export const unroutable: FaultDefinition = {

@@ -1,12 +1,10 @@
-/** Keeps the instances of one service running during a plan, as an orchestrator would, and has the faults on them. */
+/** Keeps the instances of one service running during a plan, as an orchestrator would. */
 
 import type { Instance } from '../../rig/instance.ts';
 import { REACTION_MS } from '../../timing.ts';
 import type { Condition, Heal, Stage } from '../conditions/condition.ts';
 import { awaitSharing, retire, startSecond } from '../instances.ts';
-import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsSqliteLock } from '../pause.ts';
 import type { Scene } from '../plugin.ts';
-import { noteClosed } from '../rabbitmq/connection.ts';
 import { awaitExit } from '../steps.ts';
 
 export class Fleet {
@@ -51,22 +49,13 @@ export class Fleet {
     await rig.supervise();
   }
 
-  crash(choice: number): Condition {
-    return this.#on(choice, (instance, stage) => {
-      instance.kill();
-      stage.note(instance, 'SIGKILL', { type: 'killed' });
-    });
-  }
-
   /** The grace period starts when the plan has healed, because a fault can delay a shutdown for any time. */
-  shutdown(choice: number): Condition {
-    return this.#on(choice, (instance, stage) => {
-      stage.note(instance, 'SIGTERM', { type: 'signaled', signal: 'SIGTERM' });
-      instance.signal('SIGTERM');
-      this.#shutdowns.add(instance);
-      instance.child.once('close', () => {
-        if (this.#shutdowns.delete(instance)) stage.note(instance, 'stopped', { type: 'stopped' });
-      });
+  shutDown(instance: Instance, stage: Stage): void {
+    stage.note(instance, 'SIGTERM', { type: 'signaled', signal: 'SIGTERM' });
+    instance.signal('SIGTERM');
+    this.#shutdowns.add(instance);
+    instance.child.once('close', () => {
+      if (this.#shutdowns.delete(instance)) stage.note(instance, 'stopped', { type: 'stopped' });
     });
   }
 
@@ -76,49 +65,8 @@ export class Fleet {
     await Promise.all(instances.map((instance) => awaitExit(this.#scene, instance)));
   }
 
-  pause(choice: number): Condition {
-    return this.#on(choice, (instance, stage) => {
-      const scene = this.#scene;
-      instance.signal('SIGSTOP');
-      // Calls that wait for a lock in a database can use up a connection pool, which fails further calls unseen.
-      const hasDatabase = [...scene.rig.conversation.traits.protocols.values()].some((each) => !/^http/.test(each));
-      const mayHoldLock = hasDatabase || hasUnknownStore(scene, instance) || holdsSqliteLock(scene, instance);
-      const unblock = mayHoldLock ? excuseBlockedBy(scene, instance) : undefined;
-      stage.note(instance, 'paused', { type: 'paused' });
-      void instance.evict();
-      return () => {
-        unblock?.();
-        if (!instance.isAlive) return;
-        excuseResumed(scene, instance);
-        instance.signal('SIGCONT');
-        stage.note(instance, 'resumes', { type: 'resumed' });
-      };
-    });
-  }
-
-  eviction(choice: number): Condition {
-    return this.#on(choice, (instance, stage) => {
-      stage.note(instance, 'evicted', { type: 'evicted' });
-      void instance.evict();
-    });
-  }
-
-  disconnection(choice: number): Condition {
-    return this.#on(choice, (instance, stage) => {
-      stage.note(instance, 'connection closed', { type: 'connection-forced' });
-      noteClosed(this.#scene);
-      this.#scene.rig.rabbitmq!.proxyOf(instance).forceClose();
-    });
-  }
-
-  cancellation(choice: number): Condition {
-    return this.#on(choice, (instance, stage) => {
-      if (this.#scene.rig.rabbitmq!.proxyOf(instance).cancelConsumers())
-        stage.note(instance, 'basic.cancel', { type: 'consumer-cancelled' });
-    });
-  }
-
-  #on(choice: number, start: (instance: Instance, stage: Stage) => Heal | undefined): Condition {
+  /** A condition on the instance that `choice` selects. */
+  on(choice: number, start: (instance: Instance, stage: Stage) => Heal | undefined): Condition {
     return (stage) => {
       const ready = this.#scene.rig.runningOf(this.#service).filter((each) => each.isReady && !each.isSignaled);
       // An instance that is in the middle of another fault has more to get wrong.

@@ -1,12 +1,20 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
 import { parseToken, tokenOf } from '../../setup/token.ts';
+import { STEPS } from '../list.ts';
 import { selectionOf } from '../selection.ts';
+import { decodePlan } from './encoding.ts';
 import { plansOf } from './generate.ts';
-import { decodePlan, durationOf, STEP_KINDS } from './plan.ts';
+import { durationOf } from './plan.ts';
 
 const bounds = fc
-  .tuple(fc.subarray([...STEP_KINDS], { minLength: 1 }), fc.integer({ min: 1, max: 7 }))
+  .tuple(
+    fc.subarray(
+      STEPS.map(({ kind }) => kind),
+      { minLength: 1 },
+    ),
+    fc.integer({ min: 1, max: 7 }),
+  )
   .map(([kinds, n]) => ({ kinds, instances: 2, planMs: n * 10_000, stepMsMax: 4000, outageMsMax: n * 10_000 - 5000 }));
 
 property.prop([fc.nat(), bounds])(
@@ -31,6 +39,17 @@ test('a token keeps its meaning, and a damaged plan is rejected', () => {
   });
   for (const text of ['', '2', '210f10r', '310f10r1', '2z0f10r1']) expect(decodePlan(text)).toBeUndefined();
   expect(() => parseToken(tokenOf({}, { kind: 'random', point: '1.1' }))).toThrow('expected the complete token');
+});
+
+test('every step has its own one-digit code, and the released codes keep their kinds', () => {
+  const codes = STEPS.map(({ code }) => code.toString(36));
+  expect(new Set(codes.filter((code) => code.length === 1)).size).toBe(STEPS.length);
+  const released = decodePlan(`1${[...'0123456789abcdefgh'].map((code) => `${code}000100`).join('')}`)!;
+  expect(released.steps.map(({ kind }) => kind)).toEqual([
+    ...['server-error', 'lasting-error', 'dependency-error', 'lost-response', 'slow-call', 'latency', 'outage'],
+    ...['retriable-error', 'broker-outage', 'duplicate', 'backlog', 'kill-after', 'sigterm', 'zombie', 'evict'],
+    ...['nack', 'connection-close', 'cancel'],
+  ]);
 });
 
 test('plans and stronger faults leave out what --faults leaves out', () => {

@@ -6,9 +6,12 @@ import type { FaultDefinition, Scene } from '../plugin.ts';
 import { withTraffic } from '../steps.ts';
 import { Fleet } from './fleet.ts';
 import { durationOf, PLANS_PER_SEED, type Plan, type Step } from './plan.ts';
-import { conditionOf } from './steps.ts';
+import { stepSceneOf } from './step.ts';
 
-export const random: FaultDefinition = {
+type Definitions = (kind: string) => FaultDefinition | undefined;
+
+/** @param definitionOf Gives the steps. The list of kinds has this one too, so it cannot be imported here. */
+export const randomOf = (definitionOf: Definitions): FaultDefinition => ({
   description: 'Faults start and end at random, and overlap, while two instances get steady traffic.',
   phase: 'waiting',
   cost: 21,
@@ -23,16 +26,16 @@ export const random: FaultDefinition = {
     const fleet = new Fleet(scene);
     if (fault.plan!.instances > 1) await fleet.grow();
     scene.give(feed.create(size));
-    await withTraffic(scene, () => play(fault.plan!, scene, fleet));
+    await withTraffic(scene, () => play(fault.plan!, scene, fleet, definitionOf));
     await fleet.finishShutdowns();
   },
-};
+});
 
 /**
  * A fault is wasted on a service that is starting or rebalancing. The plan's time is paused meanwhile, for at most
  * as long as the plan is. A step that has hit the service lasts for its own time from then on.
  */
-async function play(plan: Plan, scene: Scene, fleet: Fleet): Promise<void> {
+async function play(plan: Plan, scene: Scene, fleet: Fleet, definitionOf: Definitions): Promise<void> {
   const { rig, profile } = scene;
   const { observers } = rig.conversation;
   const beganMs = rig.now();
@@ -53,13 +56,15 @@ async function play(plan: Plan, scene: Scene, fleet: Fleet): Promise<void> {
         if ((hitAtMs.has(step) ? nowMs - hitAtMs.get(step)! : planMs - step.atMs) < step.forMs) continue;
         active.delete(step);
         heal();
-        if (step.kind.endsWith('outage')) profile.limits.outageMs = Math.max(profile.limits.outageMs, step.forMs);
+        if (definitionOf(step.kind)!.outlasts === 'outage')
+          profile.limits.outageMs = Math.max(profile.limits.outageMs, step.forMs);
       }
       for (const step of waiting) {
         if (planMs < step.atMs) continue;
         waiting.delete(step);
         const stage = stageOf(scene, { kind: step.kind, step: plan.steps.indexOf(step) });
-        active.set(step, conditionOf(step, scene, fleet)(stage));
+        const condition = definitionOf(step.kind)!.step!.start(stepSceneOf(scene, fleet, step.choice));
+        active.set(step, condition(stage));
       }
       await fleet.supervise();
     }
