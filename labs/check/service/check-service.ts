@@ -1,3 +1,4 @@
+import { combining } from './faults/selection.ts';
 import type { ServiceCheck } from './options.ts';
 import { resultOf } from './report/assemble.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
@@ -54,7 +55,7 @@ async function checkResolved(
 ): Promise<ServiceResult> {
   const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
   const { settings, found } = await discover(resolved);
-  const faults = { ...settings.faults, ...(combined && { combined }) };
+  const faults = { ...settings.faults, ...(combined && combining(combined)) };
   let lastNumber: number | undefined;
   const check = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
     const search = new FaultSearch(await Rig.open({ ...settings, ...tuning, faults, ...changes, lastNumber }));

@@ -74,6 +74,7 @@ export const backlog: FaultDefinition = {
   queueDescription: 'No fault, but a large backlog in the queue.',
   phase: 'waiting',
   cost: 20,
+  isFaultless: true,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'start' }] : []),
   size: sizeOf,
   smallerSizes: (_, size) => (size < FULL ? [] : [4 * SMALLEST, FULL].filter((each) => each < size)),

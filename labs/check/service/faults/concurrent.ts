@@ -14,6 +14,7 @@ export const concurrent: FaultDefinition = {
   description: 'Several --send commands run at once, and their transactions commit in any order.',
   phase: 'no restart',
   cost: 1.1,
+  isFaultless: true,
   picks: { rank: 40, count: 2 },
   points({ isFirst, calls, search }) {
     const commit = calls.find((each) => each.role === 'commit' && takesEffect(each));

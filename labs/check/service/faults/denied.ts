@@ -24,6 +24,7 @@ const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 
 export const denied: FaultDefinition = {
   description: 'A request fails with TOPIC_AUTHORIZATION_FAILED, as after a change of ACLs.',
+  variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside is denied." },
   broker: KAFKA,
   phase: 'last',
   cost: 8,

@@ -7,6 +7,7 @@ export const dependencyError: FaultDefinition = {
   description: 'A request to a dependency fails once: a closed connection, or HTTP 503.',
   phase: 'no restart',
   cost: 4,
+  standsFor: 'failing dependencies',
   picks: { rank: 50, count: 5 },
   points: ({ calls }) => [
     ...calls,

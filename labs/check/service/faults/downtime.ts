@@ -8,6 +8,7 @@ export const downtime: FaultDefinition = {
   description: 'The service stops cleanly, and messages arrive before it starts again.',
   phase: 'restart',
   cost: 3.9,
+  confirms: 'unsaved-position',
   weakerForms: ['sigterm'],
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'idle' }] : []),
   whyImpossible: () => platformLacks('sigterm'),

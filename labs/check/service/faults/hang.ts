@@ -11,6 +11,7 @@ export const hang: FaultDefinition = {
   queueDescription: 'A request gets no response, while the queue keeps receiving messages.',
   phase: 'waiting',
   cost: 15,
+  confirms: 'overlap',
   weakerForms: ['dependency-error', 'slow-call'],
   outlasts: 'timeout',
   points: firstCalls,

@@ -11,6 +11,8 @@ export const holdThenKill: FaultDefinition = {
     'A request is delayed until the service has acknowledged its message or marked it as sent. Then SIGKILL.',
   phase: 'restart',
   cost: 8,
+  confirms: 'early-acknowledgement',
+  standsFor: 'crashes',
   // Most of its yield comes from a rule, which moves it to the front.
   picks: { rank: 70, count: 1 },
   outlasts: 'timer',

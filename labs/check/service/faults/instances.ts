@@ -111,7 +111,7 @@ export async function restartUnaided(search: Search, meanwhile: () => Promise<vo
 
 /** If crashes are not being checked, stopping an instance must not look like one. */
 export function retiresGracefully({ rig, profile }: Search): boolean {
-  return profile.isGraceful === true || !rig.settings.faults.combined.some((kind) => kind.includes('kill'));
+  return profile.isGraceful === true || !rig.settings.faults.concerns.includes('crashes');
 }
 
 /** Stops an instance that is no longer needed. */

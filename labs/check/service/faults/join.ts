@@ -13,6 +13,8 @@ export const join: FaultDefinition = {
   queueDescription: 'A second instance starts to consume the queue, in the middle of a batch or during steady traffic.',
   phase: 'waiting',
   cost: 20,
+  standsFor: 'second instance',
+  startsSecond: true,
   // A rebalance may move either partition, so it starts while both have work left.
   hitsAnyMessage: true,
   points({ hasGroup, midBatch, isFirst, search }) {

@@ -9,6 +9,7 @@ export const killAfter: FaultDefinition = {
   description: 'SIGKILL after a request is sent, before its response arrives.',
   phase: 'restart',
   cost: 8,
+  standsFor: 'crashes',
   // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.
   picks: { rank: 210, count: 2 },
   points({ work, acknowledged, commits, timed, hasGroup }) {

@@ -7,6 +7,7 @@ export const killBefore: FaultDefinition = {
   description: 'SIGKILL before a request reaches its destination.',
   phase: 'restart',
   cost: 10,
+  standsFor: 'crashes',
   picks: { rank: 170, count: -1, mayWait: true },
   // A crash rolls back a transaction wherever it happens, so the kill before its COMMIT stands for the others.
   points: ({ work, commits }) => [

@@ -22,8 +22,10 @@ const BACKOFF_GROWTH_MAX = 3;
 
 export const lastingError: FaultDefinition = {
   description: "One message's call fails every time, until the service gives up or has retried for long.",
+  variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside fails too." },
   phase: 'waiting',
   cost: 20.1,
+  backoffMs: (settings) => lastingMsOf(settings).errors,
   picks: { rank: 190, count: 2, mayWait: true },
   weakerForms: ['dependency-error', 'retriable-error', 'nack', 'outage'],
   outlasts: 'timeout',

@@ -19,7 +19,8 @@ export const lostResponse: FaultDefinition = {
 
   inject(moment) {
     const fact = { type: 'failed', request: requestName(moment), cause: { type: 'response-lost' } } as const;
-    (isCommit(moment) ? note : noteFailure)(moment, 'response lost', fact);
+    if (isCommit(moment)) note(moment, 'response lost', fact);
+    else noteFailure(moment, 'response lost', fact, true);
     return 'drop-response';
   },
 

@@ -11,7 +11,7 @@ import { sigterm } from './shutdown.ts';
 import { note } from './steps.ts';
 
 /** By variant: the second fault, and its kind. */
-export const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plugin: FaultDefinition]>> = {
+const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plugin: FaultDefinition]>> = {
   sigterm: ['sigterm', sigterm],
   join: ['join', join],
   crash: ['hold-then-kill', holdThenKill],
@@ -22,6 +22,8 @@ export const pair: FaultDefinition = {
   queueDescription: 'A shutdown, a second instance or a crash while a call to a dependency keeps failing.',
   phase: 'waiting',
   cost: { runsWith: 'outage' },
+  startsSecond: true,
+  parts: Object.fromEntries(Object.entries(SECOND_FAULTS).map(([variant, [kind]]) => [variant, ['outage', kind]])),
   points: (points) =>
     Object.keys(SECOND_FAULTS)
       .filter(

@@ -16,9 +16,11 @@
  * service passes whether or not a wait ends early.
  */
 import type { BrokerName } from '../broker-terms.ts';
+import type { Suspicion } from '../judge/suspicions.ts';
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
+import type { Concern, Settings } from '../rig/setup.ts';
 import type { ObservedPoint, Search } from './profile.ts';
 import type { Plan } from './random/plan.ts';
 import type { StepDefinition } from './random/step.ts';
@@ -127,6 +129,20 @@ export interface FaultDefinition extends FaultPlugin {
   readonly weakerForms?: readonly string[];
   /** What a run waits for: a client's timeouts and retries, `--outage`, or a commit on a timer. */
   readonly outlasts?: 'timeout' | 'outage' | 'timer';
+  /** How far a client's backoff can grow during it. Default: `--outage` if it `outlasts` that, otherwise 0. */
+  backoffMs?(settings: Settings): number;
+  /** What a check tries, or demands, only if `--faults` allows a kind that stands for it. */
+  readonly standsFor?: Concern;
+  /** The rule whose suspicions it turns into damage. */
+  readonly confirms?: Suspicion['rule'];
+  /** It only loads the service. */
+  readonly isFaultless?: true;
+  /** It starts a second instance, which may fence the first. */
+  readonly startsSecond?: true;
+  /** For a kind that combines others: those of each variant. The judge sees them in its place. */
+  readonly parts?: Readonly<Record<string, readonly string[]>>;
+  /** Replaces `description` for these variants. */
+  readonly variantDescriptions?: Readonly<Record<string, string>>;
   /** The same fault as a step of random plans. */
   readonly step?: StepDefinition;
 }

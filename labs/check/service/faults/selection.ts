@@ -2,7 +2,8 @@
 import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Settings } from '../rig/setup.ts';
-import { ADDED_FAULTS, FAULTS, kindsOn } from './list.ts';
+import { ADDED_FAULTS, definitionOf, FAULTS, kindsOn } from './list.ts';
+import { RANDOM } from './random/plan.ts';
 
 /** @throws CheckSetupError */
 export function selectionOf(given: string | readonly string[], broker: BrokerName = KAFKA): Settings['faults'] {
@@ -17,7 +18,11 @@ export function selectionOf(given: string | readonly string[], broker: BrokerNam
   );
   const selected = named.length > 0 ? named.filter((kind) => !excluded.includes(kind)) : allowed;
   if (selected.length === 0) throw new CheckSetupError(`--faults ${names.join(',')} excludes every kind of fault`);
-  return { named, selected, combined: selected.every((kind) => kind === 'random') ? allowed : selected };
+  return { named, selected, ...combining(selected.every((kind) => kind === RANDOM) ? allowed : selected) };
+}
+
+export function combining(combined: readonly string[]): Pick<Settings['faults'], 'combined' | 'concerns'> {
+  return { combined, concerns: combined.flatMap((kind) => definitionOf(kind)?.standsFor ?? []) };
 }
 
 /** `kill` stands for every kind with that word in its name. */

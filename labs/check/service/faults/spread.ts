@@ -17,6 +17,7 @@ export const spread: FaultDefinition = {
   broker: KAFKA,
   phase: 'waiting',
   cost: 1,
+  confirms: 'unkeyed-output',
   points: ({ isFirst, search }) =>
     isFirst && search.rig.settings.ordered && outputsOf(search).length > 0 ? [{ point: 'output' }] : [],
   whyLeftOut: ({ rig }) => (rig.settings.partitions === 1 ? 'Left out by --partitions 1.' : null),

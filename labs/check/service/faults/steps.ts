@@ -40,12 +40,12 @@ export function note({ rig, call }: Moment, label: string, what: Fact | string):
 }
 
 /** Records a fault that the service sees as a failed call. A dependency's proxy notes the failed messages itself. */
-export function noteFailure(moment: Moment, label: string, what: Fact | string): void {
-  const { rig, call, fault } = moment;
+export function noteFailure(moment: Moment, label: string, what: Fact | string, closesConnection = false): void {
+  const { rig, call } = moment;
   note(moment, label, what);
   if (!isToBroker(call)) return;
   // A closed connection or an aborted transaction also fails the sends that are still in the producer.
-  const failsAll = fault.kind === 'lost-response' || rig.conversation.traits.producer?.isTransactional;
+  const failsAll = closesConnection || rig.conversation.traits.producer?.isTransactional;
   rig.conversation.noteFailedCall(failsAll ? [] : [...call.points.keys()]);
 }
 

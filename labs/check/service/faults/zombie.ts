@@ -14,6 +14,7 @@ export const zombie: FaultDefinition = {
   queueDescription: 'The instance is paused, loses its connection and its messages to a second one, and resumes.',
   phase: 'restart',
   cost: 12,
+  startsSecond: true,
   picks: { rank: 200, count: 1 },
   whyImpossible: () => platformLacks('pause-signals'),
 

@@ -5,7 +5,7 @@ import { ACK, COMMIT_APIS, isToBroker } from '../broker-terms.ts';
 import { ADDED_FAULTS, FAULTS, kindsOn, pluginOf } from '../faults/list.ts';
 import { PHASES, type Points, type Spot, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { isWork, type Search } from '../faults/profile.ts';
-import { durationOf } from '../faults/random/plan.ts';
+import { durationOf, RANDOM } from '../faults/random/plan.ts';
 import { ACKNOWLEDGED } from '../sources/source.ts';
 import type { Fault } from './fault.ts';
 import { isLateAndQuick, type Listed, picksOf } from './order.ts';
@@ -56,7 +56,7 @@ export function enumerate(search: Search): Enumeration {
   const picks = picksOf(listed);
   const rest = listed.toSorted((a, b) => a.rank - b.rank).flatMap(({ fault }) => (picks.includes(fault) ? [] : fault));
   const isNamed = ({ kind }: Fault): boolean => search.profile.isQuick === true && chosen.named.includes(kind);
-  const hasPlan = chosen.selected.includes('random') && chosen.named.length === 0;
+  const hasPlan = chosen.selected.includes(RANDOM) && chosen.named.length === 0;
   const plans = hasPlan ? byService.flatMap(({ service, points }) => quickPlanOf(points, service)) : [];
   return {
     faults: [...picks, ...rest],

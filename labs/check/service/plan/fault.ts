@@ -1,6 +1,6 @@
 /** The scenarios of the search, and their names. `../faults/plugin.ts` explains the points. */
 import { KAFKA } from '../broker-terms.ts';
-import { FAULTS, type FaultKind, kindsOn } from '../faults/list.ts';
+import { definitionOf, FAULTS, type FaultKind, kindsOn } from '../faults/list.ts';
 import type { Scenario } from '../faults/plugin.ts';
 
 export type { FaultKind } from '../faults/list.ts';
@@ -28,6 +28,6 @@ export function channelOf(point: string): string {
 }
 
 /** Whether a scenario only loads the service. */
-export function isFaultless({ kind }: Fault): boolean {
-  return kind === 'none' || kind === 'backlog' || kind === 'concurrent';
+export function isFaultless({ kind }: Pick<Fault, 'kind'>): boolean {
+  return kind === 'none' || definitionOf(kind)?.isFaultless === true;
 }

@@ -3,7 +3,7 @@
 import { pluginOf, STEPS } from '../faults/list.ts';
 import type { Points } from '../faults/plugin.ts';
 import { plansOf } from '../faults/random/generate.ts';
-import { PLAN_UNIT_MS, PLANS_PER_SEED } from '../faults/random/plan.ts';
+import { PLAN_UNIT_MS, PLANS_PER_SEED, RANDOM } from '../faults/random/plan.ts';
 import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import type { Fault } from './fault.ts';
 
@@ -16,14 +16,14 @@ export function randomFaults(points: Points, service: string, seed: number, stre
   const baseMs = lastingMsOf(settings).random / PLANS_PER_SEED;
   const plans = plansOf(seed, {
     kinds: stepKindsOf(points),
-    instances: points.hasGroup && settings.faults.combined.includes('join') ? 2 : 1,
+    instances: points.hasGroup && settings.faults.concerns.includes('second instance') ? 2 : 1,
     planMs: stretch * baseMs,
     stepMsMax: 0.4 * baseMs,
     outageMsMax: (stretch - 0.5) * baseMs,
   });
   return plans
     .slice(0, settings.plansMax)
-    .map((plan, at) => ({ kind: 'random', point: `${seed}.${at + 1}`, plan, ...(service && { service }) }));
+    .map((plan, at) => ({ kind: RANDOM, point: `${seed}.${at + 1}`, plan, ...(service && { service }) }));
 }
 
 export function quickPlanOf(points: Points, service: string): Fault[] {
@@ -34,7 +34,7 @@ export function quickPlanOf(points: Points, service: string): Fault[] {
     .sort((a, b) => a.quick![0] - b.quick![0])
     .map(({ kind, quick }) => ({ kind, atMs: msOf(quick![0]), forMs: msOf(quick![1]), choice: 0 }));
   const plan = { instances: 1, steps };
-  return steps.length === 0 ? [] : [{ kind: 'random', point: 'quick', plan, ...(service && { service }) }];
+  return steps.length === 0 ? [] : [{ kind: RANDOM, point: 'quick', plan, ...(service && { service }) }];
 }
 
 function stepKindsOf(points: Points): string[] {

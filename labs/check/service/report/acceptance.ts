@@ -1,5 +1,6 @@
 /** What a result says about `accept`, and about the next step after a failure. */
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { RANDOM } from '../faults/random/plan.ts';
 import { groupBy } from '../group-by.ts';
 import type { AcceptEntry } from '../options.ts';
 import type { AcceptResult, ServiceResult, Violation } from '../result.ts';
@@ -23,7 +24,7 @@ export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted
     ({ kind, faults, status }) => hasFaults(kind) && !faults && status !== 'no-such-effect',
   );
   const cautions = [...groupBy(broad, ({ kind, seenUnder }) => `${kind} ${seenUnder}`).values()].map(cautionOf);
-  const hasRandom = accepted.some(({ faults }) => faults?.includes('random'));
+  const hasRandom = accepted.some(({ faults }) => faults?.includes(RANDOM));
   return hasRandom ? [...lines, ...cautions, ['Caution', RANDOM_CAUTION]] : [...lines, ...cautions];
 }
 

@@ -3,9 +3,8 @@
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { type BrokerName, isToBroker, KAFKA } from '../broker-terms.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
-import { FALLBACK } from '../faults/fallback.ts';
 import { retiresGracefully } from '../faults/instances.ts';
-import { kindsOn, pluginOf } from '../faults/list.ts';
+import { definitionOf, kindsOn, pluginOf } from '../faults/list.ts';
 import { messageMsOf, type Profile } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
@@ -209,13 +208,12 @@ function maskedLossOf({ kind, effect, isAnonymous }: Finding): string[] {
   return [`A loss only in ${effect}, under a fault that also duplicates there. In a sum, the two cancel out.`];
 }
 
-function descriptionOf({ kind, variant, plan }: Fault, broker: BrokerName): string {
+function descriptionOf({ kind, variant = '', plan }: Fault, broker: BrokerName): string {
   const plugin = pluginOf(kind);
   const description = (broker === KAFKA ? undefined : plugin.queueDescription) ?? plugin.description;
   if (plan !== undefined)
     return `${plan.instances > 1 ? description : 'Faults overlap while one instance gets steady traffic.'} This plan: ${[...new Set(plan.steps.map((each) => each.kind))].join(', ')}.`;
-  if (variant !== FALLBACK) return description;
-  return `One message's call keeps failing, and the write that puts it aside ${kind === 'denied' ? 'is denied' : 'fails too'}.`;
+  return definitionOf(kind)?.variantDescriptions?.[variant] ?? description;
 }
 
 function secondsOf(ms: number): number {

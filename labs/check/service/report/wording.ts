@@ -2,8 +2,10 @@
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
+import { definitionOf } from '../faults/list.ts';
 import { groupBy } from '../group-by.ts';
 import { PHRASES } from '../phrases/phrases.ts';
+import { isFaultless as onlyLoads } from '../plan/fault.ts';
 import type { RetryPolicy, ServiceResult, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
@@ -36,7 +38,7 @@ export function violationLine(
   }: Omit<Violation, 'replay' | 'messages'>,
 ): string {
   const shown = { ids: ids.slice(0, IDS_SHOWN_MAX), more: Math.max(0, idCount - IDS_SHOWN_MAX) };
-  const isFaultless = /^(none|backlog|concurrent)\b/.test(fault);
+  const isFaultless = onlyLoads({ kind: fault.split('@')[0]! });
   return PHRASES[lang].headline({ service, kind, ...shown, isAmbiguous, isFaultless, reproduced, attempts });
 }
 
@@ -107,8 +109,11 @@ export function limitsLine({
   deadLetters,
   runs,
 }: ServiceResult): string {
-  const hasTried = (kind: string): boolean => runs.some((each) => each.kind === kind && each.outcome !== 'untried');
-  const scope = hasTried('broker-outage') && !hasTried('outage') ? ' (of the broker only)' : '';
+  const outages = runs
+    .flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : (definitionOf(kind) ?? [])))
+    .filter(({ outlasts }) => outlasts === 'outage');
+  const isOfBroker = outages.length > 0 && outages.every(({ step }) => step?.family === 'broker');
+  const scope = isOfBroker ? ' (of the broker only)' : '';
   return [
     outageSeconds === 0 ? 'No outage was tried' : `Longest outage ${outageSeconds} s${scope}`,
     backlogMessages === 0 ? 'no backlog was tried' : `largest backlog ${backlogMessages} messages`,

@@ -30,6 +30,8 @@ export interface Step {
 
 type Resolved = 'command' | 'services' | 'cwd' | 'partitions' | 'dependencies' | 'effectsStdout' | 'expect' | 'faults';
 type Lists = 'sqlite' | 'ignore' | 'deadLetterTopic';
+export type Concern = 'crashes' | 'second instance' | 'failing dependencies';
+
 type Durations = 'timeLimit' | 'stuckTimeout' | 'outage';
 
 /** What a caller inside mqlab can set besides the options. */
@@ -73,8 +75,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly sqlite: readonly string[];
   readonly ignore: readonly string[];
   readonly deadLetterTopics: readonly string[];
-  /** `combined` are the kinds that random plans and the rules may use. */
-  readonly faults: Readonly<Record<'named' | 'selected' | 'combined', readonly string[]>>;
+  /** `combined` are the kinds that random plans and the rules may use. `concerns` is what those stand for. */
+  readonly faults: Readonly<Record<'named' | 'selected' | 'combined', readonly string[]> & { concerns: Concern[] }>;
   readonly isQuick?: boolean;
   /** The shard. `index` starts at 1. */
   readonly part?: { readonly index: number; readonly count: number };

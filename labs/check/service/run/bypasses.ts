@@ -84,7 +84,7 @@ export class Bypasses {
         fix: `${fix}${hardCodedHint(address, name)} To accept it, add --ignore ${shellWord(address)}`,
       });
       // `--faults=-dependency-error` also accepts the bypass of a declared dependency.
-      const isWaived = faults.named.length === 0 && !faults.selected.includes('dependency-error');
+      const isWaived = faults.named.length === 0 && !faults.concerns.includes('failing dependencies');
       if (name === undefined ? NOT_DATABASES.includes(portOf(address)) : isWaived) continue;
       open.push(`--ignore ${shellWord(address)}`);
       shown.push(what);

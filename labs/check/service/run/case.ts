@@ -1,7 +1,7 @@
 /** Completes the history of a run with its reads and its scenario, so that `../judge/` needs nothing else. */
 
 import { isPublish, KAFKA } from '../broker-terms.ts';
-import { SECOND_FAULTS } from '../faults/pair.ts';
+import { definitionOf } from '../faults/list.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
 import type { Event, History } from '../judge/history.ts';
@@ -79,7 +79,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
     },
     fault: {
       name: faultName(fault),
-      kinds: fault.kind === 'pair' ? ['outage', SECOND_FAULTS[fault.variant!]![0]] : [fault.kind],
+      kinds: definitionOf(fault.kind)?.parts?.[fault.variant!] ?? [fault.kind],
       isAtProduce: isPublish(channelOf(fault.point)),
     },
     habits: {

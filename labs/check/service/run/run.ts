@@ -8,7 +8,7 @@
 
 import { debuglog } from 'node:util';
 import { awaitSharing, retire, startAll, startSecond } from '../faults/instances.ts';
-import { pluginOf } from '../faults/list.ts';
+import { definitionOf, pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
 import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { durationOf } from '../faults/random/plan.ts';
@@ -21,7 +21,7 @@ import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { hasEffect, isMissing, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
-import { lastingMsOf, PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
+import { PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
 import { judged } from './case.ts';
 import { Injection } from './injection.ts';
 import { idsOf, readOf } from './observe.ts';
@@ -156,8 +156,8 @@ export function lastOutputOf({ latest }: Rig): string[] {
 /** A client's backoff grows with the length of a fault. */
 function backoffMsOf({ kind, plan }: Fault, { settings }: Rig): number {
   if (plan !== undefined) return Math.max(SESSION_MS, durationOf(plan));
-  if (kind === 'broker-restart') return SESSION_MS;
-  return kind === 'lasting-error' ? lastingMsOf(settings).errors : kind.endsWith('outage') ? settings.outageMs : 0;
+  const definition = definitionOf(kind);
+  return definition?.backoffMs?.(settings) ?? (definition?.outlasts === 'outage' ? settings.outageMs : 0);
 }
 
 function merged(earlier: Settled, later: Settled, search: Search): Settled {
@@ -232,7 +232,7 @@ async function keepOnly(search: Search, sufferer: Instance | undefined, service:
 
 /** An instance that shares its identity with a newer one is fenced. Its operator would stop it. */
 async function retireFenced({ rig, feed, profile }: Search, injection: Injection, service: string): Promise<void> {
-  if (!['zombie', 'join', 'pair'].includes(injection.scene.fault.kind)) return;
+  if (!definitionOf(injection.scene.fault.kind)?.startsSecond) return;
   await rig.until(() => !feed.isBusy || injection.hasFired || rig.running.length === 0, profile.stuckMs);
   await rig.until(() => injection.hasFired || rig.running.length === 0, 1000 + 2 * profile.workMs);
   await rig.until(() => !injection.isActive, START_MS_MAX);

@@ -1,5 +1,6 @@
 /** Confirms suspicions: an early acknowledgement with a kill at that moment, and the others with the next scenario. */
 import { brokerOf, KAFKA, PUBLISH } from '../broker-terms.ts';
+import { definitionOf, FAULTS } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import type { CallEvent } from '../judge/failed-calls.ts';
 import { destinationOf } from '../judge/failed-calls.ts';
@@ -8,16 +9,9 @@ import { EarlyAcknowledgements, type Suspicion } from '../judge/suspicions.ts';
 import { channelOf, type Fault } from '../plan/fault.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
 
-const CONFIRMATIONS: Readonly<Record<Suspicion['rule'], string>> = {
-  'early-acknowledgement': 'hold-then-kill',
-  'unsaved-position': 'downtime',
-  overlap: 'hang',
-  'unkeyed-output': 'spread',
-};
-
 /** Whether a scenario would turn the suspicion into damage. */
 export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boolean {
-  return kind === CONFIRMATIONS[rule] && (call === undefined || channelOf(point) === channelTo(call));
+  return definitionOf(kind)?.confirms === rule && (call === undefined || channelOf(point) === channelTo(call));
 }
 
 export function channelTo(call: CallEvent): string {
@@ -81,7 +75,8 @@ export class Watch {
     this.stop();
     this.confirmed = suspicion;
     instance.kill();
-    const about = { kind: 'hold-then-kill', ids: [id], to: channel };
+    const kind = Object.keys(FAULTS).find((each) => definitionOf(each)!.confirms === suspicion.rule)!;
+    const about = { kind, ids: [id], to: channel };
     this.#search.rig.conversation.noteFault(instance.name, 'SIGKILL', fact, about);
   }
 }

@@ -5,10 +5,10 @@
  * key under which the command line keeps the options on the machine that found the violation.
  */
 import { createHash } from 'node:crypto';
-import { FAULTS, pluginOf } from '../faults/list.ts';
-import { SECOND_FAULTS } from '../faults/pair.ts';
+import { definitionOf, FAULTS, pluginOf } from '../faults/list.ts';
 import { isWorkload } from '../faults/plugin.ts';
 import { decodePlan, encodePlan } from '../faults/random/encoding.ts';
+import { RANDOM } from '../faults/random/plan.ts';
 import type { ServiceCheck } from '../options.ts';
 import type { Fault } from '../plan/fault.ts';
 import { CheckSetupError } from '../result.ts';
@@ -62,7 +62,7 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
   const plan = decodePlan(steps);
   if (
     hash === undefined ||
-    (kind === 'random') !== (plan !== undefined) ||
+    (kind === RANDOM) !== (plan !== undefined) ||
     !(kind === 'none' || Object.hasOwn(FAULTS, kind)) ||
     !POINT.test(point + service + watches) ||
     !isPlayable(kind, point, variant)
@@ -86,6 +86,7 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
 
 function isPlayable(kind: string, point: string, variant: string): boolean {
   const { load, inject } = pluginOf(kind);
-  if (kind === 'pair' && !Object.hasOwn(SECOND_FAULTS, variant)) return false;
+  const parts = definitionOf(kind)?.parts;
+  if (parts !== undefined && !Object.hasOwn(parts, variant)) return false;
   return kind === 'none' ? point === '' : point !== '' && (isWorkload(point) ? load : inject) !== undefined;
 }

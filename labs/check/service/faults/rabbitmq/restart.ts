@@ -1,7 +1,7 @@
 /** The only fault that is not played by the proxy. Which messages survive is read from the server. */
 import { RABBITMQ } from '../../broker-terms.ts';
 import { awaitEffects } from '../../rig/readings.ts';
-import { STEP_MS } from '../../timing.ts';
+import { SESSION_MS, STEP_MS } from '../../timing.ts';
 import { beginOutage } from '../conditions/stage.ts';
 import type { FaultDefinition } from '../plugin.ts';
 
@@ -10,6 +10,7 @@ export const brokerRestart: FaultDefinition = {
   broker: RABBITMQ,
   phase: 'waiting',
   cost: { inPlaceOf: 'denied' },
+  backoffMs: () => SESSION_MS,
   picks: { rank: 180, count: 1 },
   // A restart takes long, so it comes early only if the declarations suggest a loss.
   points: ({ isFirst, search }) =>

@@ -16,6 +16,8 @@ export interface Plan {
   readonly steps: readonly Step[];
 }
 
+/** The kind of every scenario that has a plan. */
+export const RANDOM = 'random';
 export const PLANS_PER_SEED = 3;
 /** All times of a plan are multiples of this. */
 export const PLAN_UNIT_MS = 100;
