@@ -17,6 +17,10 @@ export interface CleanupOptions {
   readonly interruptedExitCode?: number;
 }
 
+const stopper = new AbortController();
+/** Aborted as soon as the command is stopped, before any cleanup runs. */
+export const STOPPED: AbortSignal = stopper.signal;
+
 let isListening = false;
 let stoppedAtMs: number | null = null;
 
@@ -41,6 +45,7 @@ export function cleanUpOnSignals(options: CleanupOptions = {}): void {
   isListening = true;
   const stop = (exitCode: number): void => {
     stoppedAtMs = performance.now();
+    stopper.abort();
     if (hasCleanups()) note('\nmqlab: cleaning up. Press Ctrl-C again to exit immediately.');
     void runCleanups().then((errors) => {
       for (const error of errors) note(`mqlab: ${messageOf(error)}`);

@@ -15,6 +15,7 @@ import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { fallbacksFor } from '../check/service/secrets/resolve.ts';
 import { maskerOf, withMaskedErrors } from '../check/service/secrets/sources.ts';
 import { type Discovery, discover, merged } from '../check/service/setup/discover.ts';
+import { optionsOfJob } from '../check/service/setup/jobs.ts';
 import { settingsOf } from '../check/service/setup/settings.ts';
 import { DEFAULT_CONFIG, existingConfig } from './check-file.ts';
 import { type CheckFlags, optionsOf } from './check-options.ts';
@@ -133,7 +134,7 @@ async function find(
   given: ServiceCheck,
   { compose: files, composeService: service, ignoreCompose }: CheckFlags,
 ): Promise<Findings> {
-  settingsOf(given, false);
+  settingsOf(optionsOfJob(given, 1), false);
   if (ignoreCompose) return findWith(given, undefined);
   let composed: Composed | undefined;
   try {

@@ -1,7 +1,8 @@
 /** Runs `mqlab check`: prints the result, and writes the reports. */
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { STOPPED, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -25,6 +26,7 @@ import { outputFile } from './output-file.ts';
 const EXIT_CODES = { pass: 0, fail: 1, inconclusive: 3 } as const;
 /** The example exits when a call fails, so a longer outage would show nothing more. */
 const EXAMPLE_OUTAGE_SECONDS = 2;
+const EXAMPLE_JOBS = 4;
 const PIPE_INTERVAL_MS = 15_000;
 
 export async function runCheck(words: readonly string[], flags: CheckFlags): Promise<void> {
@@ -43,21 +45,22 @@ export async function runCheck(words: readonly string[], flags: CheckFlags): Pro
 /** Succeeds if the bug is found and the fix passes. */
 async function runExample(flags: CheckFlags): Promise<void> {
   const tell = flags.json ? note : say;
-  const of = (program: URL): ServiceCheck => ({
+  const of = (program: URL, jobs: number): ServiceCheck => ({
     command: [process.execPath, fileURLToPath(program)],
     topic: 'orders',
     effectsHttp: true,
     outage: EXAMPLE_OUTAGE_SECONDS,
+    jobs,
     env: { PAYMENTS_URL: '{http}' },
     ...(flags.lang !== undefined && { lang: flags.lang }),
   });
   tell('The example consumes orders and calls a payment API. It does not wait for the call before it polls again.\n');
-  const buggy = await check(of(new URL('../check/service/example/billing.ts', import.meta.url)), flags, 'check');
+  const buggy = await check(of(new URL('../check/service/example/billing.ts', import.meta.url), 1), flags, 'check');
   tell(
     '\nThe fixed version waits for each call and commits afterward. A pass takes longer, because every fault is tried.\n',
   );
   const fixed = await check(
-    of(new URL('../check/service/example/billing-fixed.ts', import.meta.url)),
+    of(new URL('../check/service/example/billing-fixed.ts', import.meta.url), EXAMPLE_JOBS),
     flags,
     'check-fixed',
   );
@@ -66,7 +69,15 @@ async function runExample(flags: CheckFlags): Promise<void> {
   process.exitCode = buggy.verdict === 'fail' ? EXIT_CODES[fixed.verdict] : EXIT_CODES.fail;
 }
 
-async function check(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
+/** After a signal, the process exits only when the report of what was tried has been written. */
+function check(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
+  // Cleanups run newest first, so this one waits when the rigs have been closed.
+  const cleanup = registerCleanup({ run: async () => void (await reported.catch(() => {})), leftovers: () => null });
+  const reported = checkAndReport(options, output, name).finally(cleanup.cancel);
+  return reported;
+}
+
+async function checkAndReport(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
   const { out = 'mqlab-reports', junit, json } = output;
   const historyPath = `${name}-history.json`;
   checkReportPaths(out, [...reportPaths(name), historyPath]);
@@ -88,7 +99,9 @@ async function check(options: ServiceCheck, output: Output, name: string): Promi
     progress.show(`check${elapsed}`, tried, total, `${text}${left}`);
   };
   const collector = new HistoryCollector();
-  const found = await checkAndCollect({ ...options, onProgress }, collector).finally(() => progress.clear());
+  const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED }).finally(() =>
+    progress.clear(),
+  );
   const result = withSavedOptions(found, options);
   const report = join(out, `${name}.html`);
   const nearby = relative('.', report);

@@ -97,6 +97,7 @@ export function checkCommand(): Command {
       '--shard <i/n>',
       'Run part I of a default check that is divided among N jobs, each with its own databases',
     ).not('--replay'),
+    flag('--jobs <n>', 'Try N faults at once. Put {job} in the address of each database (default: 1)'),
     flag('--all', 'Continue after a violation, and report each distinct cause'),
     flag('--strict', 'Fail on warnings, such as a poison message'),
     flag('--outage <duration>', 'How long a dependency or the broker is down (default: 10s)'),

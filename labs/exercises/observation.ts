@@ -46,7 +46,11 @@ export function errorReasonOf({ message, symptom, output }: CheckSetupError, exe
 /** The reason, and then one line for each fault that could not be tried. */
 export function inconclusiveReasonOf({ reason, reasonId, faults, runs, broker }: ServiceResult, lang: Lang): string {
   const words = OBSERVATION_WORDS[lang];
-  const known = { coverage: words.coverage(faults.tried, faults.total), 'time-limit': words.timeLimit };
+  const known = {
+    coverage: words.coverage(faults.tried, faults.total),
+    'time-limit': words.timeLimit,
+    interrupt: reason!,
+  };
   const obstacles = { ...words.obstacles, ...(broker !== undefined && RABBITMQ_WORDS[lang].obstacles) };
   const untried = runs.flatMap((each) => {
     if (each.reason === undefined) return [];

@@ -1,18 +1,15 @@
+import { checkOnRigs } from './check-on-rigs.ts';
 import { combining } from './faults/selection.ts';
 import type { ServiceCheck } from './options.ts';
-import { resultOf } from './report/assemble.ts';
-import { CheckSetupError, type ServiceResult } from './result.ts';
+import type { ServiceResult } from './result.ts';
 import { Rig } from './rig/rig.ts';
-import type { Settings, Tuning } from './rig/setup.ts';
+import type { Tuning } from './rig/setup.ts';
 import type { HistoryCollector } from './saved/collector.ts';
-import { FaultSearch } from './search/search.ts';
-import { maskedError } from './secrets/data.ts';
 import { resolveSecrets } from './secrets/resolve.ts';
 import { withMaskedErrors } from './secrets/sources.ts';
 import { discover } from './setup/discover.ts';
 import { checkTypes } from './setup/option-types.ts';
 import { parseToken, tokenOf } from './setup/token.ts';
-import { soak } from './soak.ts';
 
 /**
  * Runs an unmodified service under faults, and finds the message that it loses, duplicates or reorders. This is
@@ -54,24 +51,11 @@ async function checkResolved(
   { combined, ...tuning }: Tuning & { readonly combined?: readonly string[] },
 ): Promise<ServiceResult> {
   const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
-  const { settings, found } = await discover(resolved);
-  const faults = { ...settings.faults, ...(combined && combining(combined)) };
-  let lastNumber: number | undefined;
-  const check = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
-    const search = new FaultSearch(await Rig.open({ ...settings, ...tuning, faults, ...changes, lastNumber }));
-    try {
-      await search.search(only, soakMs);
-    } catch (error) {
-      if (!(error instanceof CheckSetupError)) throw error;
-      const notes = [...found, ...(search.rig.rabbitmq?.notes ?? [])].map((text) => `Found: ${text}`);
-      throw maskedError(new CheckSetupError([error.message, ...notes].join('\n'), error), search.rig.masks);
-    } finally {
-      await search.rig.close();
-    }
-    lastNumber = search.rig.conversation.messages.lastNumber ?? 0;
-    collector?.add(search);
-    return resultOf(search, (fault) => tokenOf(options, fault), found);
-  };
-  const result = await check({});
-  return only === undefined ? soak(result, settings, check) : result;
+  const { jobs, found } = await discover(resolved);
+  const tuned = jobs.map((each) => ({
+    ...each,
+    ...tuning,
+    faults: { ...each.faults, ...(combined && combining(combined)) },
+  }));
+  return checkOnRigs(tuned, Rig.open, { only, found, collector, tokenFor: (fault) => tokenOf(options, fault) });
 }

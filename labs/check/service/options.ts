@@ -128,7 +128,7 @@ export interface ServiceCheck {
   /** The responses of `{http}` by route, such as `POST /charges` or `GET /users/{user}`. */
   readonly stubs?: Readonly<Record<string, StubOptions>>;
   /** A shell command or a function that returns one line per effect. Each line contains the message's id. */
-  readonly effects?: string | (() => Iterable<unknown> | Promise<Iterable<unknown>>);
+  readonly effects?: string | ((job?: number) => Iterable<unknown> | Promise<Iterable<unknown>>);
   /** Each record in this topic is an effect. It is read with `read_committed`. */
   readonly effectsTopic?: string;
   /** Each request to the URL `{http}` is an effect. Requests with the same `Idempotency-Key` count once. */
@@ -136,9 +136,9 @@ export interface ServiceCheck {
   /** Each line of the service's output that matches this regular expression is an effect. */
   readonly effectsStdout?: string;
   /** A shell command or a function that clears the effects and the service's state. */
-  readonly reset?: string | (() => unknown);
+  readonly reset?: string | ((job?: number) => unknown);
   /** A shell command or a function that adds test data. It runs when the service is up, after its migrations. */
-  readonly seed?: string | (() => unknown);
+  readonly seed?: string | ((job?: number) => unknown);
 
   /**
    * A guarantee for all effects, `NAME=GUARANTEE` for one, or several of these. Default: `exactly-once`, but
@@ -163,6 +163,8 @@ export interface ServiceCheck {
   readonly profile?: 'quick' | 'default';
   /** `I/N`: runs part I of a default check that is divided among N jobs. Each job needs its own databases. */
   readonly shard?: string;
+  /** Tries this many faults at once. `{job}` in an address or a command selects each job's own database. Default: 1. */
+  readonly jobs?: number;
   /** Continues after a violation, and reports each distinct cause. */
   readonly all?: boolean;
   /** The kinds of fault to try. A name that starts with `-` excludes that kind. Default: all that apply. */

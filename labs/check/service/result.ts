@@ -37,6 +37,8 @@ export interface Violation {
   /** The number of messages in the smallest run that showed it. */
   readonly messages: number;
   readonly story: readonly StoryLine[];
+  /** With several jobs: the one whose database has these messages. */
+  readonly job?: number;
   /** The name of the effect that shows it, or null if it concerns none. */
   readonly effect: string | null;
   /** Every effect that has a violation of this kind. Absent only in a saved result of an earlier release. */
@@ -129,6 +131,8 @@ export interface ServiceResult {
   readonly profile?: 'quick' | 'default';
   /** The language of the violations' headlines and stories, if the check had the option `lang`. */
   readonly lang?: 'en' | 'zh' | undefined;
+  /** The number of jobs, if there were several. */
+  readonly jobs?: number;
   /** `I/N`, if the check was one shard. */
   readonly shard?: string;
   /** The faults of a default check that the profile or the shard left out. They are not in `runs` or `faults`. */
@@ -172,16 +176,18 @@ export interface ServiceResult {
   readonly client: string | null;
   /** Why the verdict is `inconclusive`. */
   readonly reason: string | null;
-  /** Set if too few faults could be tried, or if the time limit is the `reason`. */
-  readonly reasonId?: 'coverage' | 'time-limit';
+  /** Set if too few faults could be tried, or if the time limit or a signal is the `reason`. */
+  readonly reasonId?: 'coverage' | 'time-limit' | 'interrupt';
   /** Set if the time limit ended the search. After a violation, the verdict is still `fail`. */
   readonly hasTimedOut?: true;
+  /** Set if Ctrl-C or another signal ended the search. */
+  readonly isInterrupted?: true;
   readonly runs: readonly TriedFault[];
   /** The request behind each point in a dependency, where it is readable. */
   readonly points: Readonly<Record<string, string>>;
   /** What the check could not try, and why. */
   readonly outOfReach: readonly string[];
-  /** Seconds spent waiting for instances to start, with a fault in progress, and on everything else. */
+  /** Seconds spent waiting for instances to start, with a fault in progress, and on everything else. The mean of the jobs. */
   readonly time: {
     readonly startup: number;
     readonly faults: number;

@@ -14,7 +14,7 @@ import { SOAK_ROUND_MS } from './timing.ts';
 /** @param round Runs plans for about that long. */
 export async function soak(
   first: ServiceResult,
-  settings: Pick<Settings, 'soakMs' | 'timeLimitMs' | 'onProgress'>,
+  settings: Pick<Settings, 'soakMs' | 'timeLimitMs' | 'onProgress' | 'signal'>,
   round: (changes: Partial<Settings>, ms: number) => Promise<ServiceResult>,
 ): Promise<ServiceResult> {
   let result = first;
@@ -35,6 +35,8 @@ export async function soak(
       result = merged(result, next);
       leftMs -= 1000 * next.seconds;
     } catch (error) {
+      if (settings.signal?.aborted)
+        return { ...result, verdict: 'inconclusive', reason: 'The soak was interrupted.', isInterrupted: true };
       if (!(error instanceof CheckSetupError)) throw error;
       return { ...result, verdict: 'inconclusive', reason: `The soak could not continue. ${error.message}` };
     }
@@ -51,6 +53,7 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
     ...a,
     verdict: b.verdict,
     reason: b.reason,
+    ...(b.isInterrupted && { isInterrupted: true, reasonId: b.reasonId }),
     violations: b.violations,
     accepted: (a.accepted ?? []).map((each, at) => (b.accepted?.[at]?.status === 'occurred' ? b.accepted[at] : each)),
     warnings: distinct([...a.warnings, ...b.warnings], ({ text }) => text),

@@ -18,6 +18,7 @@ const STALL = `SELECT count(*) FROM (WITH RECURSIVE steps(step) AS (
 export const killInTransaction: FaultPlugin = {
   description: 'SIGKILL between two writes to the database.',
   phase: 'restart',
+  kills: 'later',
   points: () => [{ point: 'rows' }],
   smallerSizes: () => [],
 

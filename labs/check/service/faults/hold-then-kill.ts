@@ -12,6 +12,8 @@ export const holdThenKill: FaultDefinition = {
   phase: 'restart',
   cost: 8,
   confirms: 'early-acknowledgement',
+  kills: 'later',
+  withoutWait: 'kill-before',
   standsFor: 'crashes',
   // Most of its yield comes from a rule, which moves it to the front.
   picks: { rank: 70, count: 1 },

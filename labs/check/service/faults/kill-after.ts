@@ -8,6 +8,7 @@ const KILL_TIMES = [0.09, 0.31, 0.53, 0.21, 0.44, 0.66, 0.14, 0.37, 0.61, 0.27];
 export const killAfter: FaultDefinition = {
   description: 'SIGKILL after a request is sent, before its response arrives.',
   phase: 'restart',
+  kills: 'later',
   cost: 8,
   standsFor: 'crashes',
   // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.

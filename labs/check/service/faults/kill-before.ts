@@ -6,6 +6,7 @@ import { isCommit, kill, killIfOvertaken, requestName } from './steps.ts';
 export const killBefore: FaultDefinition = {
   description: 'SIGKILL before a request reaches its destination.',
   phase: 'restart',
+  kills: 'at once',
   cost: 10,
   standsFor: 'crashes',
   picks: { rank: 170, count: -1, mayWait: true },

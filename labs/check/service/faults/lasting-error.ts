@@ -24,6 +24,7 @@ export const lastingError: FaultDefinition = {
   description: "One message's call fails every time, until the service gives up or has retried for long.",
   variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside fails too." },
   phase: 'waiting',
+  showsPolicy: true,
   cost: 20.1,
   backoffMs: (settings) => lastingMsOf(settings).errors,
   picks: { rank: 190, count: 2, mayWait: true },

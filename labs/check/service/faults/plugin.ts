@@ -135,6 +135,10 @@ export interface FaultDefinition extends FaultPlugin {
   readonly standsFor?: Concern;
   /** The rule whose suspicions it turns into damage. */
   readonly confirms?: Suspicion['rule'];
+  /** The kind that does the same without waiting for a commit, which only a loss needs. */
+  readonly withoutWait?: string;
+  /** Its run shows how long the service retries, and what it does then. */
+  readonly showsPolicy?: true;
   /** It only loads the service. */
   readonly isFaultless?: true;
   /** It starts a second instance, which may fence the first. */
@@ -176,6 +180,8 @@ interface Applicability {
 interface RunSetup {
   /** It starts with two instances in the group. */
   readonly needsPair?: true;
+  /** It kills an instance, so no rule does. `at once` is the cheapest restart, before a request has any effect. */
+  readonly kills?: 'at once' | 'later';
   /** It fires at the first message that reaches the point, not only in the middle of a partition's batch. */
   readonly hitsAnyMessage?: true;
   /** Called before a run begins. */

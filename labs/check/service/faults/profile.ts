@@ -33,7 +33,7 @@ export interface Profile {
   /** How long the service may make no progress. */
   stuckMs: number;
   /** By service: why two instances cannot run together, once that has been seen. */
-  readonly singleInstance: Map<string, { readonly reason: string; readonly isFenced: boolean }>;
+  singleInstance: Map<string, { readonly reason: string; readonly isFenced: boolean }>;
   /** False while a loss is repeated: its first run has shown that waiting for an outbox does not help. */
   waitsForHeld: boolean;
   /** The last run ended with the service stuck, so the next one must clear it first. */
@@ -45,7 +45,7 @@ export interface Profile {
   /** Those that the search has yet to confirm. */
   readonly suspicions: Suspicion[];
   /** The destinations that it calls after an acknowledgement, where a kill for that has been tried or is listed. */
-  readonly deferred: Set<string>;
+  deferred: ReadonlySet<string>;
   /** What it cannot try or judge. */
   readonly notes: string[];
   /** Why a search without a violation is inconclusive, whatever faults it tries. */

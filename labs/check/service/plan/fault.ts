@@ -1,7 +1,9 @@
 /** The scenarios of the search, and their names. `../faults/plugin.ts` explains the points. */
-import { KAFKA } from '../broker-terms.ts';
+import { brokerOf, KAFKA, PUBLISH } from '../broker-terms.ts';
 import { definitionOf, FAULTS, type FaultKind, kindsOn } from '../faults/list.ts';
 import type { Scenario } from '../faults/plugin.ts';
+import type { CallEvent } from '../judge/failed-calls.ts';
+import type { Suspicion } from '../judge/suspicions.ts';
 
 export type { FaultKind } from '../faults/list.ts';
 export { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
@@ -30,4 +32,14 @@ export function channelOf(point: string): string {
 /** Whether a scenario only loads the service. */
 export function isFaultless({ kind }: Pick<Fault, 'kind'>): boolean {
   return kind === 'none' || definitionOf(kind)?.isFaultless === true;
+}
+
+/** Whether a scenario would turn the suspicion into damage. */
+export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boolean {
+  return definitionOf(kind)?.confirms === rule && (call === undefined || channelOf(point) === channelTo(call));
+}
+
+export function channelTo(call: CallEvent): string {
+  if (call.type === 'request') return call.to;
+  return brokerOf(call.to) === KAFKA ? 'Produce' : PUBLISH;
 }

@@ -45,7 +45,9 @@ export function nextStep(result: ServiceResult): string | undefined {
   const isCutShort = left > 0 && result.violations.length > 0;
   const advice = result.hasTimedOut
     ? 'The time limit ended it, so raise --time-limit.'
-    : '--all lists them in one check.';
+    : result.isInterrupted
+      ? 'It was interrupted.'
+      : '--all lists them in one check.';
   const more =
     isCutShort && `The search stopped with ${counted(left, 'fault')} left, so there may be more findings. ${advice}`;
   const isBeyond = result.violations.some(({ kind }) =>

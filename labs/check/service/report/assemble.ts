@@ -17,6 +17,7 @@ import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
 import { judgedNames } from '../run/accounting.ts';
 import type { Confirmed } from '../search/confirm.ts';
+import type { Job } from '../search/job.ts';
 import type { FaultSearch } from '../search/search.ts';
 import { hasFaults } from '../setup/accept.ts';
 import { OBSTACLES, type Obstacle } from '../symptom.ts';
@@ -31,12 +32,17 @@ export function resultOf(
   tokenFor: (fault: Fault) => string,
   discovered: readonly string[],
 ): ServiceResult {
-  const { rig, feed, profile, faults, interruption, examiner } = search;
+  const { rig, jobs, profile, faults, interruption } = search;
+  const all = <T>(of: (job: Job) => Iterable<T>): T[] => jobs.flatMap((job) => [...of(job)]);
+  const most = (of: (job: Job) => number): number => Math.max(...jobs.map(of));
+  const sum = (of: (job: Job) => number): number => jobs.reduce((total, job) => total + of(job), 0);
   const { settings } = rig;
   const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
-  const excused = [...examiner.excused.values()];
+  const excused = all(({ examiner }) => examiner.excused.values());
   const isNew = (subject: Subject): boolean => !isAccepted(subject, rig.accept);
-  const violationOf = ({ run, sighting, reproduced, attempts }: Confirmed): Violation => {
+  const violationOf = (confirmed: Confirmed): Violation => {
+    const { run, sighting, reproduced, attempts } = confirmed;
+    const job = jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].includes(confirmed));
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
     const findings = [
       ...sighting.findings.map((each) => ({ ...each, under: run.fault.kind })),
@@ -50,6 +56,7 @@ export function resultOf(
       ...explained(sighting, client?.name, settings),
       effects: [...new Set(findings.flatMap(({ effect }) => effect ?? []))],
       ...(hasFaults(sighting.kind) && { seenUnder }),
+      ...(job && { job: job.number }),
       reproduced,
       attempts,
       replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
@@ -61,7 +68,7 @@ export function resultOf(
     (a, b) => bySeverity(a.sighting, b.sighting) || b.reproduced - a.reproduced,
   );
   const violations = confirmed.map(violationOf).map((each) => ({ ...each, headline: violationLine(settings, each) }));
-  const warned = examiner.warned.map(
+  const warned = all(({ examiner }) => examiner.warned).map(
     (each): Warning => ({ ...warningOf(each.sighting, client?.name), replay: violationOf(each).replay }),
   );
   const effects = [
@@ -81,16 +88,18 @@ export function resultOf(
     guarantee: guaranteeOf(name, settings, lenient),
   }));
   const { tried, total } = coverageOf(faults);
-  const { backlog, outageMs } = profile.limits;
+  const backlog = most((job) => job.profile.limits.backlog);
+  const messageMs = messageMsOf(jobs.find((job) => job.profile.limits.backlog === backlog)!.profile);
   const { pollIntervalMs } = rig.conversation.traits;
   const smallBacklog =
     rig.rabbitmq === undefined && backlog > 0 && backlog <= POLL_RECORDS
       ? [
-          `A backlog of over ${POLL_RECORDS} messages, the default of max.poll.records: at ${Math.round(messageMsOf(profile))} ms per message, it was scaled to ${backlog} messages.`,
+          `A backlog of over ${POLL_RECORDS} messages, the default of max.poll.records: at ${Math.round(messageMs)} ms per message, it was scaled to ${backlog} messages.`,
         ]
       : [];
   const totalMs = rig.clock.real() - rig.startedAtMs;
-  const { startup, faults: inFaults } = rig.spentMs;
+  const startup = sum((job) => job.rig.spentMs.startup) / jobs.length;
+  const inFaults = sum((job) => job.rig.spentMs.faults) / jobs.length;
   const broken = confirmed.flatMap(({ sighting }) =>
     sighting.findings.map((each) => ({
       ...each,
@@ -100,16 +109,18 @@ export function resultOf(
           : [each.ids.find((id) => id === sighting.id) ?? each.ids[0]!],
     })),
   );
-  const failsOnWarning = settings.strict === true && profile.warnings.some(isNew);
-  const warnings = [...profile.warnings, ...warned];
-  const deadLetters = feed.sent.filter(({ deadLetter }) => deadLetter !== undefined);
-  return rig.masked<ServiceResult>({
+  const noted = [...new Map(all((job) => job.profile.warnings).map((each) => [each.text, each])).values()];
+  const failsOnWarning = settings.strict === true && noted.some(isNew);
+  const warnings = [...noted, ...warned];
+  const deadLetters = all(({ feed }) => feed.sent).filter(({ deadLetter }) => deadLetter !== undefined);
+  const result: ServiceResult = {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
     violations,
     warnings: warnings.filter(isNew),
     accepted: acceptResultsOf(search, [...excused, ...warnings]),
     profile: settings.isQuick ? 'quick' : 'default',
+    ...(jobs.length > 1 && { jobs: jobs.length }),
     ...(settings.part && { shard: `${settings.part.index}/${settings.part.count}` }),
     ...(settings.lang && { lang: settings.lang }),
     leftOut: search.leftOut.map(faultName),
@@ -118,15 +129,15 @@ export function resultOf(
     effects: guaranteesOf(
       effects,
       [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
-      [...examiner.deviations.values()],
+      all(({ examiner }) => examiner.deviations.values()),
     ),
     unjudged: rig.accounts.rows,
-    retries: [...search.policies.values()],
+    retries: all(({ policies }) => policies.values()),
     faults: { tried, total },
     limits: {
-      outageSeconds: secondsOf(outageMs),
+      outageSeconds: secondsOf(most((job) => job.profile.limits.outageMs)),
       backlogMessages: backlog,
-      lateSeconds: secondsOf(examiner.lateMs),
+      lateSeconds: secondsOf(most(({ examiner }) => examiner.lateMs)),
       ...(Number.isFinite(pollIntervalMs) && { pollIntervalSeconds: secondsOf(pollIntervalMs) }),
     },
     seconds: secondsOf(totalMs),
@@ -134,7 +145,12 @@ export function resultOf(
     commands: settings.services.map(({ command }) =>
       typeof command === 'string' ? command : command.map(shellWord).join(' '),
     ),
-    discovered: [...discovered, ...(rig.rabbitmq?.notes ?? []), ...rig.deadLetters.guesses, ...timerHintOf(profile)],
+    discovered: [
+      ...discovered,
+      ...(rig.rabbitmq?.notes ?? []),
+      ...new Set(all((job) => job.rig.deadLetters.guesses)),
+      ...timerHintOf(profile),
+    ],
     expect: settings.expect,
     ordered: settings.ordered ?? false,
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
@@ -142,7 +158,8 @@ export function resultOf(
     ...(rig.rabbitmq && { broker: rig.rabbitmq.title }),
     reason: violations.length > 0 || interruption === null ? null : interruption,
     ...(violations.length === 0 && reasonIdOf(search)),
-    ...(search.hasTimedOut && { hasTimedOut: true }),
+    ...(search.endedBy === 'time-limit' && { hasTimedOut: true }),
+    ...(search.endedBy === 'interrupt' && { isInterrupted: true }),
     runs: faults.map(({ fault, outcome, reason, ms }) => ({
       fault: faultName(fault),
       kind: fault.kind,
@@ -161,13 +178,14 @@ export function resultOf(
       ...{ startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
       ...(rig.rabbitmq?.serverMs && { server: secondsOf(rig.rabbitmq.serverMs) }),
     },
-    starts: rig.starts,
-    exits: rig.exits,
-  });
+    starts: sum((job) => job.rig.starts),
+    exits: sum((job) => job.rig.exits),
+  };
+  return jobs.reduce((masked, job) => job.rig.masked(masked), result);
 }
 
-function reasonIdOf({ hasTimedOut, interruption, faults }: FaultSearch): Pick<ServiceResult, 'reasonId'> {
-  if (hasTimedOut) return { reasonId: 'time-limit' };
+function reasonIdOf({ endedBy, interruption, faults }: FaultSearch): Pick<ServiceResult, 'reasonId'> {
+  if (endedBy !== undefined) return { reasonId: endedBy };
   return interruption !== null && interruption === coverageOf(faults).gap ? { reasonId: 'coverage' } : {};
 }
 

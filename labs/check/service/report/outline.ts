@@ -11,6 +11,7 @@ import {
   effectRows,
   exitLines,
   headline,
+  jobsLines,
   limitsLine,
   retryLines,
   scopeLine,
@@ -183,5 +184,6 @@ function factsOf(result: ServiceResult): Field[] {
     ...labeled('Client', client === null ? [] : [client]),
     ...labeled('Found', discovered),
     ['Time', timeLine(result)],
+    ...labeled('Jobs', jobsLines(result)),
   ];
 }

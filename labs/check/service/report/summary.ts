@@ -14,6 +14,7 @@ import {
   exitLines,
   guideUrl,
   headline,
+  jobsLines,
   limitsLine,
   retryLines,
   scopeLine,
@@ -59,6 +60,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
       ...(client === null ? [] : [field('Client', client)]),
       field('Limits', limitsLine(result)),
       field('Time', timeLine(result)),
+      ...jobsLines(result).map((text) => field('Jobs', text)),
       `Report  ${report}`,
     ],
   ];

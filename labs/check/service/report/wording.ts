@@ -201,6 +201,13 @@ export function triedLines({ runs }: ServiceResult): [kind: string, points: stri
   return [...byKind].map(([kind, tried]) => [kind, tried.map(({ fault }) => fault.slice(kind.length + 1)).join(', ')]);
 }
 
+export function jobsLines({ jobs, violations }: ServiceResult): string[] {
+  const where = violations.map(({ kind, job }) => ` The ${kind} messages are those of job ${job}.`);
+  return jobs === undefined
+    ? []
+    : [`${jobs} side by side. The parts of the time are their means.${[...new Set(where)].join('')}`];
+}
+
 export function timeLine({ seconds, time, starts }: ServiceResult): string {
   const count = starts === 1 ? '1 start' : `${starts} starts`;
   const server = time.server === undefined ? '' : `. The total includes ${time.server} s for RabbitMQ's starts`;

@@ -41,6 +41,10 @@ export class Accounts {
     return this.#rows.has(name);
   }
 
+  addAll(other: Accounts): void {
+    this.add([...other.#rows.values()]);
+  }
+
   /** The first reason for a name stays, unless a later one makes it unaccounted for. */
   add(rows: readonly Masked[]): void {
     for (const row of rows) {

@@ -63,6 +63,8 @@ const INPUT_RECORDS_MAX = 5000;
 const AMBIGUOUS_ID = /^(\d{1,4}|.{0,3})$/;
 /** Consecutive messages of a partition share a key, so that one can overtake another. */
 const MESSAGES_PER_KEY = 3;
+/** The first ids of the jobs differ, which shows whether two of them share a database. */
+const IDS_PER_JOB = 1000;
 
 export class Messages implements Lens {
   readonly entities: ReadonlySet<string>;
@@ -211,13 +213,15 @@ export class Messages implements Lens {
 
   /** Without a reset, the service may remember the ids of an earlier check. Only `--effects` lists those. */
   #nextNumber(): number {
-    const { reset, isAutomatic } = this.#settings;
-    if (isAutomatic || this.#format === 'number') this.#number ??= randomInt(10_000, 90_000) * 10_000;
-    else this.#number ??= reset === undefined || this.#input.length > 0 ? randomInt(10, 100) * 10_000 : 0;
+    const { reset, isAutomatic, job = 1 } = this.#settings;
+    const own = (job - 1) * IDS_PER_JOB;
+    if (isAutomatic || this.#format === 'number') this.#number ??= own + randomInt(10_000, 90_000) * 10_000;
+    else this.#number ??= own + (reset === undefined || this.#input.length > 0 ? randomInt(10, 100) * 10_000 : 0);
     return ++this.#number;
   }
 
-  #isUsed(id: string): boolean {
+  /** Whether the id is a message's, or was in the effects before the check. */
+  isUsed(id: string): boolean {
     return this.#byId.has(id) || IdPattern.occurs(id, this.#earlierEffects);
   }
 
@@ -226,17 +230,18 @@ export class Messages implements Lens {
     if (format === 'uuid') return randomUUID();
     let id: string;
     do id = (format === 'number' ? '{n}' : format).replaceAll('{n}', String(this.#nextNumber()));
-    while (this.#isUsed(id));
+    while (this.isUsed(id));
     return id;
   }
 
   /** A record is used again with a new id of the same form. A store may know the record's own id from earlier use. */
   #idFor(own: string): string {
-    const { isAutomatic, lastNumber } = this.#settings;
-    if (!isAutomatic && lastNumber === undefined && !AMBIGUOUS_ID.test(own) && !this.#isUsed(own)) return own;
+    const { isAutomatic, lastNumber, job = 1 } = this.#settings;
+    if (!isAutomatic && lastNumber === undefined && job === 1 && !AMBIGUOUS_ID.test(own) && !this.isUsed(own))
+      return own;
     let id: string;
     do id = similarId(own, this.#nextNumber());
-    while (this.#isUsed(id));
+    while (this.isUsed(id));
     return id;
   }
 }

@@ -51,6 +51,10 @@ const FRAMEWORKS = [
 
 export class TimeLimitError extends Error {}
 
+export class InterruptedError extends Error {
+  override readonly message = 'The check was interrupted';
+}
+
 export class Rig implements Surroundings {
   readonly settings: Settings;
   readonly conversation: Conversation;
@@ -97,7 +101,7 @@ export class Rig implements Surroundings {
   readonly #closers: (() => unknown)[] = [];
   #cleanup: RegisteredCleanup | undefined;
   #tickAtMs: number;
-  #isClosed = false;
+  #isInterrupted = false;
   #commandAddresses: Addresses = {};
 
   private constructor(settings: Settings, messages: Messages, clock: Clock) {
@@ -194,7 +198,7 @@ export class Rig implements Surroundings {
   async tick(): Promise<void> {
     await this.clock.sleep(TICK_MS);
     const now = this.clock.real();
-    if (this.#isClosed) throw new Error('The check was interrupted');
+    this.requireRunning();
     if (now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
     const { latest } = this;
     const rejection = this.rabbitmq?.host.rejection;
@@ -209,6 +213,16 @@ export class Rig implements Surroundings {
       this.spentMs.startup += now - this.#tickAtMs;
     else if (this.isFaultActive) this.spentMs.faults += now - this.#tickAtMs;
     this.#tickAtMs = now;
+  }
+
+  /** Ends every wait. The instances run until `close`. */
+  interrupt(): void {
+    this.#isInterrupted = true;
+  }
+
+  /** @throws InterruptedError */
+  requireRunning(): void {
+    if (this.#isInterrupted) throw new InterruptedError();
   }
 
   /** Returns whether the condition became true in time. */
@@ -377,7 +391,7 @@ export class Rig implements Surroundings {
   }
 
   async #close(): Promise<void> {
-    this.#isClosed = true;
+    this.interrupt();
     for (const instance of this.instances) instance.abandon();
     await this.processes.close();
     await Promise.all(this.instances.map(({ ended }) => ended));

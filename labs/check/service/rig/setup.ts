@@ -38,6 +38,8 @@ type Durations = 'timeLimit' | 'stuckTimeout' | 'outage';
 export interface Tuning {
   /** The search ends at the first violation, and repeats it only if one run does not prove it. */
   readonly isBrief?: boolean;
+  /** Ends the search. The result then has what was tried. */
+  readonly signal?: AbortSignal;
   /** How many of a seed's random plans are tried. Default: all. */
   readonly plansMax?: number;
   /** Whether a record in a dead-letter topic counts as the dead letter of a message. Default: each does. */
@@ -80,6 +82,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly isQuick?: boolean;
   /** The shard. `index` starts at 1. */
   readonly part?: { readonly index: number; readonly count: number };
+  /** Which of the `jobs` this is, from 1. */
+  readonly job?: number;
   readonly soakMs: number;
   /** In a soak: the number in the last id of the round before. */
   readonly lastNumber?: number | undefined;

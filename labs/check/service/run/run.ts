@@ -16,7 +16,7 @@ import type { History } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import { outcomeOfWait } from '../judge/waiting.ts';
-import { type Fault, faultName, isFaultless } from '../plan/fault.ts';
+import { channelTo, type Fault, faultName, isFaultless } from '../plan/fault.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { hasEffect, isMissing, readEffects } from '../rig/readings.ts';
@@ -26,7 +26,7 @@ import { judged } from './case.ts';
 import { Injection } from './injection.ts';
 import { idsOf, readOf } from './observe.ts';
 import { type Patience, type Settled, Settling, withReads } from './settle.ts';
-import { channelTo, Watch } from './watch.ts';
+import { Watch } from './watch.ts';
 
 /** `NODE_DEBUG=mqlab-check` prints the history of every run. */
 const debug = debuglog('mqlab-check');
@@ -45,6 +45,8 @@ export interface Run {
   readonly history: History;
   readonly sightings: readonly Sighting[];
   readonly settled: Settled;
+  /** It has left to the next run to show that the service still works. */
+  readonly isUnprobed?: boolean;
   /** The last lines of the service's output when the run ended. */
   readonly output?: readonly string[];
 }
@@ -115,7 +117,8 @@ export async function run(
     const isOpen = settled.stuck.length === 0 && (result.sightings.length === 0 || settings.all === true);
     // The next run also shows whether a single instance works, which saves a slow service half of its time.
     const isWorthProbing = sufferer?.isAlive && (profile.workMs < TIMER_MS / 2 || rig.runningOf(service).length > 1);
-    if (isOpen && !isProbedAtOnce && (isWorthProbing || !options.isFollowed)) {
+    const isUnprobed = isOpen && !isProbedAtOnce && !isWorthProbing && options.isFollowed === true;
+    if (isOpen && !isProbedAtOnce && !isUnprobed) {
       if (!options.keepsPair && fault.plan === undefined) await keepOnly(search, sufferer, service);
       const ignoresTotals = settled.readings.shortfall?.withHeld === true;
       settled = merged(settled, await probe(search, injection, { ...patience, ignoresTotals }), search);
@@ -136,6 +139,7 @@ export async function run(
       confirmed,
       size,
       hasFired,
+      isUnprobed,
       skipped,
       proposals,
       batch: feed.sent.slice(first),

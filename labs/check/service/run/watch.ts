@@ -1,23 +1,11 @@
-/** Confirms suspicions: an early acknowledgement with a kill at that moment, and the others with the next scenario. */
-import { brokerOf, KAFKA, PUBLISH } from '../broker-terms.ts';
+/** Confirms an early acknowledgement with a kill at that moment. The plan confirms the other suspicions. */
 import { definitionOf, FAULTS } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
-import type { CallEvent } from '../judge/failed-calls.ts';
 import { destinationOf } from '../judge/failed-calls.ts';
 import type { Event } from '../judge/history.ts';
 import { EarlyAcknowledgements, type Suspicion } from '../judge/suspicions.ts';
-import { channelOf, type Fault } from '../plan/fault.ts';
+import { channelTo, type Fault } from '../plan/fault.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
-
-/** Whether a scenario would turn the suspicion into damage. */
-export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boolean {
-  return definitionOf(kind)?.confirms === rule && (call === undefined || channelOf(point) === channelTo(call));
-}
-
-export function channelTo(call: CallEvent): string {
-  if (call.type === 'request') return call.to;
-  return brokerOf(call.to) === KAFKA ? 'Produce' : PUBLISH;
-}
 
 /**
  * Kills an instance, once in a run, when it has acknowledged a message whose request has not reached its destination.

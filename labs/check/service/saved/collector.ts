@@ -10,7 +10,7 @@ import { sightingsIn, toleratedAs } from '../judge/sightings.ts';
 import type { Mask } from '../protocols/text.ts';
 import { clientOf } from '../report/clients.ts';
 import type { AcceptResult, Warning } from '../result.ts';
-import type { FaultSearch } from '../search/search.ts';
+import type { Job } from '../search/job.ts';
 import { type Masks, masked } from '../secrets/data.ts';
 import { type SavedHistory, type SavedRun, SCHEMA } from './format.ts';
 
@@ -24,7 +24,7 @@ export class HistoryCollector {
   readonly #shown = new Map<string, SavedRun>();
   readonly #others: { readonly events: History; readonly characters: number }[] = [];
 
-  add({ rig, profile, examiner }: FaultSearch): void {
+  add({ rig, profile, examiner }: Job): void {
     const mask = rig.masks;
     const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
     this.#head = {

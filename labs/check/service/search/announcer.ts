@@ -21,6 +21,10 @@ export class Announcer {
     this.#tell = tell;
   }
 
+  has(kind: ViolationKind): boolean {
+    return this.#announced.has(kind);
+  }
+
   /** Reports each kind once. */
   announce(sightings: readonly Sighting[]): void {
     for (const sighting of sightings.filter(({ kind }) => !this.#announced.has(kind))) {

@@ -1,6 +1,6 @@
 /** Gathers the further evidence that the sightings of a run need, by later reads and repeats, and keeps the results. */
 
-import { pluginOf } from '../faults/list.ts';
+import { definitionOf, pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import type { FinalWait } from '../judge/context.ts';
@@ -21,7 +21,7 @@ import { acceptedFindingsOf, deviationsOf, type Finding } from '../judge/verdict
 import { outcomeOfWait } from '../judge/waiting.ts';
 import type { EarlyFinding } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
-import type { Warning } from '../result.ts';
+import type { TriedFault, ViolationKind, Warning } from '../result.ts';
 import type { Message } from '../rig/messages.ts';
 import { isMissing, type Readings, readEffects } from '../rig/readings.ts';
 import { judgedNames } from '../run/accounting.ts';
@@ -49,7 +49,7 @@ export class Examiner {
   /** The runs whose violations are only warnings. */
   readonly warned: Confirmed[] = [];
   /** By the name of a fault, if it did not pass. */
-  readonly outcomes = new Map<string, 'fail' | 'warning' | 'accepted'>();
+  readonly outcomes = new Map<string, TriedFault['outcome']>();
   /** One example of each kind, effect and kind of fault that was accepted, or overlooked after its kind had been found. */
   readonly excused = new Map<string, Finding & { readonly under: string }>();
   /** One example of each way in which an effect differed from exactly once. */
@@ -64,6 +64,8 @@ export class Examiner {
   /** The messages that were missing when their run ended. */
   readonly #pending = new Map<Message, Run>();
   #previous: Run | undefined;
+  #examined: Run | undefined;
+  #settled: ReadonlyMap<string, Confirmed> = new Map();
 
   constructor(search: Search, report: Report) {
     this.#announcer = new Announcer((finding) => report({ type: 'examining', kind: finding.kind }, finding));
@@ -91,6 +93,7 @@ export class Examiner {
     const { rig, profile } = this.#search;
     const previous = this.#previous;
     this.#previous = result;
+    this.#examined = result;
     const { readings, skipped, stuck } = result.settled;
     for (const message of result.batch) {
       if (isMissing(message, readings, rig, false) && !skipped.includes(message) && !stuck.includes(message))
@@ -136,11 +139,43 @@ export class Examiner {
     return this.finalRead();
   }
 
-  /** Drops what needed a repeat and got none. Returns the faults after which that was a stall. */
-  dropUnconfirmed(): Fault[] {
-    const dropped = [...this.found].filter(([, each]) => each.reproduced === 0 && mustRepeat(each.sighting));
+  hasAnnounced(kind: ViolationKind): boolean {
+    return this.#announcer.has(kind);
+  }
+
+  /** Says that everything in `found` has been examined to the end. */
+  settle(): void {
+    this.#settled = new Map(this.found);
+    this.#examined = undefined;
+  }
+
+  /**
+   * Ends an examination that was cut short, and drops what needed a repeat and got none. Returns the faults after which
+   * that was a stall.
+   *
+   * @param isSpare The check fails anyway, so nothing else is kept without a repeat either.
+   */
+  dropUnconfirmed(isSpare = false): Fault[] {
+    const dropped = [...this.found].filter(
+      ([key, each]) => each.reproduced === 0 && (isSpare ? this.#settled.get(key) !== each : mustRepeat(each.sighting)),
+    );
     for (const [key] of dropped) this.found.delete(key);
+    const name = this.#examined && faultName(this.#examined.fault);
+    if (name !== undefined && this.#examined!.sightings.length > 0 && !this.outcomes.has(name))
+      this.outcomes.set(
+        name,
+        [...this.found.values()].some(({ run }) => faultName(run.fault) === name) ? 'fail' : 'untried',
+      );
     return dropped.flatMap(([, { run, sighting }]) => (sighting.kind === 'stuck' ? run.fault : []));
+  }
+
+  /** Of two jobs that have found the same thing, the one with more repeats keeps it. */
+  yieldTo(other: Examiner): void {
+    for (const [key, { run, sighting, reproduced }] of other === this ? [] : this.found) {
+      if ((other.found.get(key)?.reproduced ?? -1) < reproduced) continue;
+      this.found.delete(key);
+      this.#overlook(sighting.findings, run.fault);
+    }
   }
 
   async #moveOn(): Promise<void> {
@@ -341,7 +376,8 @@ function suspectsOf({ run: { fault, batch, hasFired }, sighting }: Confirmed, pr
   const { kind, ids } = sighting;
   const isOwn = hasFired && batch.some(({ id }) => ids.includes(id));
   // Without a loss, the long wait for a commit added nothing.
-  if (isOwn && fault.kind === 'hold-then-kill' && kind !== 'lost') return [{ ...fault, kind: 'kill-before' }, fault];
+  const withoutWait = definitionOf(fault.kind)?.withoutWait;
+  if (isOwn && withoutWait !== undefined && kind !== 'lost') return [{ ...fault, kind: withoutWait }, fault];
   if (previous === undefined || pluginOf(previous.fault.kind).phase === 'last' || (isOwn && kind !== 'stuck'))
     return [fault];
   return isOwn ? [fault, previous.fault] : [previous.fault, fault];

@@ -1,90 +1,89 @@
 /**
- * Tries each scenario in turn. It stops at the first violation that can be repeated, or with `--all` keeps one for each
- * cause. After a duplicate, it first completes the quick profile, because a loss may be behind it.
+ * Carries out the plan on one or more jobs. It stops at the first violation that can be repeated, or with `--all` keeps
+ * one for each cause.
  *
  * Invariants:
  * - Every scenario is either tried, or listed with the reason why it was not.
- * - Each run also judges the messages of earlier runs, so an effect that comes late is still seen.
- * - The search ends with a final read, which waits for the messages that may still be held.
+ * - No fault begins before every job has finished its run without faults. That shows that their services can coexist.
+ * - Jobs share the plan and what it knows, and nothing that they judge.
  */
 
 import { destinationIn, titleOf } from '../broker-terms.ts';
-import { pluginOf } from '../faults/list.ts';
-import { initialProfile, type Profile, type Search } from '../faults/profile.ts';
+import type { Profile, Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { coverageOf } from '../judge/coverage.ts';
-import { destinationOf } from '../judge/failed-calls.ts';
-import { policyOf } from '../judge/policy.ts';
-import { warningKindOf } from '../judge/sightings.ts';
-import { type Suspicion, suspicionsOf } from '../judge/suspicions.ts';
 import type { EarlyFinding } from '../options.ts';
 import { enumerate, soakFaults } from '../plan/enumerate.ts';
-import { secondsLeftOf } from '../plan/estimate.ts';
-import { channelOf, type Fault, faultName } from '../plan/fault.ts';
-import { shardOf } from '../plan/shards.ts';
-import { CheckSetupError, type RetryPolicy, type TriedFault } from '../result.ts';
+import { type Fault, faultName } from '../plan/fault.ts';
+import { hasWork, nextStep, type Step } from '../plan/next.ts';
+import {
+  type Attempted,
+  afterRun,
+  type CheckPlan,
+  emptyPlan,
+  entriesOf,
+  overlooking,
+  planOf,
+  replayOf,
+  withScenario,
+} from '../plan/plan.ts';
+import { CheckSetupError } from '../result.ts';
 import { names } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
-import { type Rig, TimeLimitError } from '../rig/rig.ts';
-import { accountForWrites, judgedNames } from '../run/accounting.ts';
-import { baseline } from '../run/baseline.ts';
-import { Bypasses } from '../run/bypasses.ts';
-import { isStrictAbout } from '../run/case.ts';
-import { fullSizeOf, type Run, run, UnreadableError } from '../run/run.ts';
-import { noteOldRequests, noteTransient, oldRequestProblem } from '../run/warnings.ts';
-import { confirms } from '../run/watch.ts';
-import { Feed } from '../sources/feed.ts';
-import { type Activity, OBSTACLES } from '../symptom.ts';
-import { BACKOFF_MS_MIN, REPORT_INTERVAL_MS } from '../timing.ts';
+import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
+import { judgedNames } from '../run/accounting.ts';
+import { type Run, UnreadableError } from '../run/run.ts';
+import { oldRequestProblem } from '../run/warnings.ts';
+import type { Feed } from '../sources/feed.ts';
+import { REPORT_INTERVAL_MS } from '../timing.ts';
+import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
 import type { Confirmed } from './confirm.ts';
-import { Examiner } from './examiner.ts';
+import { Job } from './job.ts';
+import { progressOf } from './progress.ts';
 
-/** A point can depend on timing, so it gets a second chance. */
-const TRIES = 2;
-/** The same plan can meet the service at other moments. */
-const PLAN_REPLAYS = 3;
-/** A warning is not worth a long wait. */
-const BRIEF_EXITS_MAX = 1;
-const BACKOFF_GROWTH = 1.25;
+export type { Attempted };
 
-export interface Attempted {
-  readonly fault: Fault;
-  outcome: TriedFault['outcome'];
-  reason?: string;
-  isImpossible?: boolean;
-  ms: number;
-}
+/** A job has confirmed the violation that ends the search. */
+const FOUND = Symbol('found');
 
 export class FaultSearch implements Search {
+  readonly jobs: readonly Job[];
+  /** These three are those of the first job, whose run without faults gives the scenarios. */
   readonly rig: Rig;
   readonly feed: Feed;
   readonly profile: Profile;
-  readonly examiner: Examiner;
   readonly outOfReach: string[] = [];
-  faults: Attempted[] = [];
-  /** Those of a default check that the profile or the shard does not have. */
-  leftOut: readonly Fault[] = [];
   /** Why the search ended early, or covered too little. */
   interruption: string | null = null;
-  hasTimedOut = false;
-  /** By dependency. */
-  readonly policies = new Map<string, RetryPolicy>();
-  #quick: Fault[] = [];
+  endedBy: 'time-limit' | 'interrupt' | undefined;
+  #plan: CheckPlan;
   #more: Iterator<Fault> | undefined;
-  #activity: Activity = { type: 'baseline' };
-  /** The writes under all faults but the last ones have been accounted for. */
-  #hasAccounted = false;
+  /** The first thing that has stopped the jobs. */
+  #stop: { readonly cause: unknown; readonly job?: Job | undefined } | undefined;
 
-  constructor(rig: Rig) {
+  constructor(rig: Rig, ...others: readonly Rig[]) {
+    this.jobs = [rig, ...others].map((each, at) => new Job(each, at + 1, (job, found) => this.#report(job, found)));
     this.rig = rig;
-    this.feed = new Feed(rig);
-    this.profile = initialProfile(rig.settings.stuckTimeoutMs);
-    this.examiner = new Examiner(this, (activity, finding) => this.#report(activity, finding));
+    this.feed = this.jobs[0]!.feed;
+    this.profile = this.jobs[0]!.profile;
+    this.#plan = emptyPlan(rig.settings);
+  }
+
+  get faults(): Attempted[] {
+    return entriesOf(this.#plan).map((each) => {
+      const outcome = this.jobs[(each.job ?? 0) - 1]?.examiner.outcomes.get(faultName(each.fault));
+      return outcome === undefined ? each : { ...each, outcome };
+    });
+  }
+
+  /** Those of a default check that the profile or the shard does not have. */
+  get leftOut(): readonly Fault[] {
+    return this.#plan.leftOut;
   }
 
   /** By kind of violation, and with `--all` by its cause too. */
   get found(): Map<string, Confirmed> {
-    return this.examiner.found;
+    return new Map(this.jobs.flatMap(({ examiner }) => [...examiner.found]));
   }
 
   get tried(): number {
@@ -96,311 +95,161 @@ export class FaultSearch implements Search {
    * @throws CheckSetupError if the run without faults does not work.
    */
   async search(only?: Fault, soakMs?: number): Promise<void> {
-    const stopReports = this.rig.clock.every(REPORT_INTERVAL_MS, () => this.#report());
-    const bypasses = new Bypasses(this);
-    this.profile.isGraceful = only?.isGraceful;
-    this.profile.isQuick = this.rig.settings.isQuick === true && soakMs === undefined;
+    const { clock, settings } = this.rig;
+    const interrupt = (): void => this.#stopAll(new InterruptedError());
+    const stopReports = clock.every(REPORT_INTERVAL_MS, () => this.#report());
+    settings.signal?.addEventListener('abort', interrupt);
+    if (settings.signal?.aborted) interrupt();
+    if (soakMs !== undefined) this.#plan = emptyPlan({ ...settings, isQuick: false });
     try {
       this.#report();
-      bypasses.start();
-      const first = await baseline(this);
-      bypasses.endBaseline();
-      if (soakMs !== undefined) this.#more = soakFaults(this, this.rig.startedAtMs + soakMs);
-      else if (only !== undefined)
-        this.faults = Array.from({ length: only.plan ? PLAN_REPLAYS : 1 }, () => untried(only));
-      else {
-        this.#list();
-        this.#followUp(first, 0);
-      }
-      if (!(await this.examiner.examineBaseline(first))) await this.#tryAll();
-    } catch (error) {
-      if (error instanceof UnreadableError) this.interruption = `The effects could not be read: ${error.message}`;
-      else if (error instanceof OverflowError) {
-        this.examiner.dropUnconfirmed();
-        this.interruption = `A run could not be judged, because it had ${error.message}.`;
-      } else if (error instanceof TimeLimitError) {
-        this.hasTimedOut = true;
-        const stalls = this.examiner
-          .dropUnconfirmed()
-          .map((each) => ` A stall after ${faultName(each)} was not confirmed.`);
-        this.interruption = `The time limit of ${this.rig.settings.timeLimitMs / 1000} s ended the search.${stalls.join('')} Raise --time-limit.`;
-      } else throw error;
+      const firsts = new Map<Job, Run>();
+      await this.#onEach(this.jobs, async (job) => {
+        Object.assign(job.profile, { isGraceful: only?.isGraceful, singleInstance: this.profile.singleInstance });
+        this.#brief(job);
+        firsts.set(job, await job.start());
+      });
+      if (this.#stop === undefined) await this.#tryAll(firsts, only, soakMs);
     } finally {
       stopReports();
-      bypasses.stop();
+      settings.signal?.removeEventListener('abort', interrupt);
+      for (const job of this.jobs) job.stop();
     }
-    if (
-      (only ?? soakMs) === undefined &&
-      this.leftOut.length === 0 &&
-      this.found.size === 0 &&
-      this.interruption === null
-    )
-      this.#checkExpectedTopics();
-    if (!this.#hasAccounted && this.faults.length > 0) accountForWrites(this.rig);
-    this.interruption = [bypasses.report(), this.interruption, this.rig.accounts.gap].filter(Boolean).join(' ') || null;
-    noteOldRequests(this);
-    noteTransient(this);
-    for (const each of this.faults) each.outcome = this.examiner.outcomes.get(faultName(each.fault)) ?? each.outcome;
-    this.outOfReach.push(...untriedLines(this.faults), ...this.profile.notes);
+    this.#conclude((only ?? soakMs) === undefined);
   }
 
-  #list(): void {
-    const { part } = this.rig.settings;
-    const { faults, quick, outOfReach } = enumerate(this);
-    const isInShard = (fault: Fault): boolean => part === undefined || shardOf(fault, part.count) === part.index;
-    const own = this.profile.isQuick ? quick : faults.filter(isInShard);
-    this.faults = own.map(untried);
-    this.leftOut = faults.filter((fault) => !own.includes(fault));
-    this.#quick = [...quick];
-    this.outOfReach.push(...outOfReach);
+  async #tryAll(firsts: ReadonlyMap<Job, Run>, only: Fault | undefined, soakMs: number | undefined): Promise<void> {
+    const [lead] = this.jobs as [Job];
+    await requireSeparateState(this.jobs);
+    if (soakMs !== undefined) this.#more = soakFaults(lead, this.rig.startedAtMs + soakMs);
+    else if (only !== undefined) this.#plan = replayOf(this.#plan.view, only);
+    else {
+      const listing = enumerate(lead);
+      this.#plan = planOf(this.#plan.view, listing, lead.suspicionsOf(firsts.get(lead)!));
+      this.outOfReach.push(...listing.outOfReach);
+    }
+    const obstacles = this.jobs.map((job) => whyUnusable(job, lead));
+    this.outOfReach.push(...obstacles.flatMap((each) => each ?? []));
+    const usable = this.jobs.filter((_, at) => obstacles[at] === undefined);
+    await this.#onEach(usable, async (job) => {
+      let isOver = await job.examiner.examineBaseline(firsts.get(job)!);
+      while (!isOver) {
+        job.rig.requireRunning();
+        job.examiner.settle();
+        const step = this.#nextStepOf(job);
+        if (step.type === 'end') return;
+        isOver = await this.#carryOut(job, step);
+      }
+      job.examiner.settle();
+      this.#stopAll(FOUND, job);
+    });
+  }
+
+  #nextStepOf(job: Job): Step {
+    const { number, profile } = job;
+    this.#plan = overlooking(this.#plan, number, profile.overlooked ?? []);
+    const isSoaking = this.#plan.overlooked.length === 0 && !hasWork(this.#plan, number);
+    const more: Fault | undefined = isSoaking ? this.#more?.next().value : undefined;
+    if (more !== undefined) this.#plan = withScenario(this.#plan, more, number);
+    const [step, plan] = nextStep(this.#plan, number, profile.singleInstance);
+    this.#plan = plan;
+    // During a run or its repeats, this would change how they are judged.
+    if (plan.overlooked.length > 0) profile.overlooked = plan.overlooked;
+    this.#brief(job);
+    return step;
+  }
+
+  /** Returns true if the search is over. */
+  async #carryOut(job: Job, step: Step): Promise<boolean> {
+    if (step.type !== 'run') return step.type === 'probe' ? job.probe() : job.finalRead();
+    const [result, report] = await job.run(step);
+    this.#plan = afterRun(this.#plan, job.number, report);
+    this.#brief(job);
+    return job.examiner.examine(result);
+  }
+
+  /** Tells a job what the others have learned. */
+  #brief({ profile }: Job): void {
+    const { isQuick, deferred } = this.#plan;
+    Object.assign(profile, { isQuick, deferred: new Set(deferred) });
+    profile.messageMs ??= this.jobs.find((each) => each.profile.messageMs !== null)?.profile.messageMs ?? null;
+  }
+
+  /** The first error stops every job. Those that follow are its consequences. */
+  async #onEach(jobs: readonly Job[], work: (job: Job) => Promise<void>): Promise<void> {
+    await Promise.all(jobs.map((job) => work(job).catch((error: unknown) => this.#stopAll(error, job))));
+  }
+
+  #stopAll(cause: unknown, job?: Job): void {
+    this.#stop ??= { cause, job };
+    for (const { rig } of this.jobs) rig.interrupt();
+  }
+
+  #conclude(isComplete: boolean): void {
+    const { jobs, rig } = this;
+    const ending = this.#ending();
+    for (const { examiner } of jobs.toReversed()) for (const other of jobs) examiner.yieldTo(other.examiner);
+    if (isComplete && this.leftOut.length === 0 && this.found.size === 0 && ending === null)
+      this.#checkExpectedTopics();
+    const bypasses = new Set(jobs.map((job) => job.finish(this.faults.length > 0)));
+    for (const other of jobs.slice(1)) rig.accounts.addAll(other.rig.accounts);
+    this.interruption = [...bypasses, ending, rig.accounts.gap].filter(Boolean).join(' ') || null;
+    this.outOfReach.push(...untriedLines(this.faults), ...new Set(jobs.flatMap(({ profile }) => profile.notes)));
   }
 
   /**
-   * After a duplicate, a check without shards moves on to the quick profile. A shard has only a part of that profile,
-   * so it completes its own list.
+   * Why the search ended early or covered too little. Drops the findings that its end has left unconfirmed.
+   * @throws What has stopped a job, unless it only makes the check inconclusive.
    */
-  #narrow(at: number): void {
-    if (this.profile.overlooked === undefined || this.profile.isQuick) return;
-    this.#more = undefined;
-    if (this.rig.settings.part !== undefined) return;
-    this.profile.isQuick = true;
-    const plans = this.#quick.filter((each) => !this.faults.some(({ fault }) => fault === each));
-    const lastPick = this.faults.findLastIndex((each) => this.#quick.includes(each.fault) && !isLast(each));
-    // Later in the search, the single faults have covered most of the plan.
-    if (lastPick + 1 >= at) this.faults.splice(lastPick + 1, 0, ...plans.map(untried));
-  }
-
-  async #tryAll(): Promise<void> {
-    // A scenario may propose others, so the list grows.
-    for (let at = 0; ; at++) {
-      this.#narrow(at);
-      if (at === this.faults.length && !this.#listMore()) break;
-      const attempted = this.faults[at]!;
-      // The last faults can leave the service unable to finish what it holds.
-      if (isLast(attempted) && !isLast(this.faults[at - 1]) && (await this.#finalRead())) return;
-      if (!this.#isDue(attempted.fault)) continue;
-      const isPossible = Object.assign(attempted, this.#obstacleOf(attempted.fault)).reason === undefined;
-      for (
-        let tries = 0;
-        isPossible && tries < TRIES && attempted.outcome === 'untried' && !attempted.isImpossible;
-        tries++
-      ) {
-        if (await this.#try(attempted, this.faults[at + 1]?.fault)) return;
-      }
-      const substitute = this.#substituteFor(attempted);
-      if (substitute !== undefined) this.faults[at--] = untried(substitute);
-      else if (isPossible) this.#resetBackoff(at);
+  #ending(): string | null {
+    if (this.#stop === undefined) {
+      const gaps = this.jobs.map(({ profile, rig }) => profile.gap ?? oldRequestProblem(rig));
+      return gaps.find((each) => each !== undefined) ?? this.#coverageGap();
     }
-    if (!(await this.#finalRead()))
-      this.interruption = this.profile.gap ?? oldRequestProblem(this.rig) ?? this.#coverageGap();
-  }
-
-  #isDue(fault: Fault): boolean {
-    return !this.profile.isQuick || this.rig.settings.isQuick === true || this.#quick.includes(fault);
+    const { cause, job } = this.#stop;
+    if (cause === FOUND) {
+      for (const { examiner } of this.jobs) examiner.dropUnconfirmed(true);
+      return null;
+    }
+    const stalls = this.jobs
+      .flatMap(({ examiner }) => examiner.dropUnconfirmed())
+      .map((each) => ` A stall after ${faultName(each)} was not confirmed.`)
+      .join('');
+    if (cause instanceof UnreadableError) return `The effects could not be read: ${cause.message}`;
+    if (cause instanceof OverflowError) return `A run could not be judged, because it had ${cause.message}.`;
+    if (cause instanceof InterruptedError) {
+      this.endedBy = 'interrupt';
+      return `The check was interrupted.${stalls}`;
+    }
+    if (!(cause instanceof TimeLimitError)) throw this.jobs.length > 1 ? errorOfJob(cause, job!) : cause;
+    this.endedBy = 'time-limit';
+    return `The time limit of ${this.rig.settings.timeLimitMs / 1000} s ended the search.${stalls} Raise --time-limit.`;
   }
 
   /** A shard may have only faults that do not apply to the service. The other shards then decide. */
   #coverageGap(): string | null {
-    if (this.rig.settings.replay !== undefined && this.tried === 0)
+    const { view, leftOut, open } = this.#plan;
+    if (open.length > 0) throw new Error(`No job has taken ${faultName(open[0]!.fault)}`);
+    if (view.replay !== undefined && this.tried === 0)
       return 'No fault could be tried. If a fix has changed the requests of the service, check it without --replay.';
-    const hasOtherShards = this.rig.settings.part !== undefined && this.leftOut.length > 0;
+    const hasOtherShards = view.part !== undefined && leftOut.length > 0;
     return hasOtherShards && this.faults.every(({ isImpossible }) => isImpossible) ? null : coverageOf(this.faults).gap;
-  }
-
-  /** Returns true if the search is over. */
-  async #finalRead(): Promise<boolean> {
-    await this.rig.stores?.refresh(true).catch((error: Error) => {
-      throw new UnreadableError(error.message);
-    });
-    const isOver = await this.examiner.finalRead();
-    accountForWrites(this.rig, this.#hasAccounted);
-    this.#hasAccounted = true;
-    return isOver;
-  }
-
-  #listMore(): boolean {
-    const next: Fault | undefined = this.#more?.next().value;
-    if (next !== undefined) this.faults.push(untried(next));
-    return next !== undefined;
-  }
-
-  /** Moves the scenarios that would confirm the suspicions of a run to position `at`. */
-  #followUp({ history, confirmed }: Run, at: number): void {
-    const { suspicions, deferred } = this.profile;
-    if (confirmed !== undefined) deferred.add(destinationOf(confirmed.call!));
-    // Concurrent work is safe if no acknowledgement covers another message.
-    const isCumulative = this.rig.rabbitmq?.host.habits.hasMultipleAck ?? true;
-    const all = [...suspicions.splice(0), ...suspicionsOf(history)].filter(
-      ({ rule }) => rule !== 'overlap' || isCumulative,
-    );
-    for (const suspicion of all.toReversed()) {
-      this.#include(suspicion);
-      const index = this.faults.findIndex(({ fault }) => confirms(fault, suspicion));
-      if (index < at) continue;
-      this.#quick.push(this.faults[index]!.fault);
-      this.faults.splice(at, 0, ...this.faults.splice(index, 1));
-      if (suspicion.rule === 'early-acknowledgement' && at === 0) deferred.add(destinationOf(suspicion.call!));
-    }
-  }
-
-  /** The quick profile confirms every rule, also with a scenario that it would otherwise leave out. */
-  #include(suspicion: Suspicion): void {
-    if (!this.rig.settings.isQuick || this.faults.some(({ fault }) => confirms(fault, suspicion))) return;
-    const needed = this.leftOut.find((fault) => confirms(fault, suspicion));
-    if (needed !== undefined) this.faults.push(untried(needed));
-    this.leftOut = this.leftOut.filter((fault) => fault !== needed);
-  }
-
-  /** A proposal comes next, unless its kind belongs to the last phase and that has not begun. */
-  #addAfter(proposer: Attempted, proposals: readonly Fault[]): void {
-    for (const added of proposals.map(untried).toReversed()) {
-      if (this.faults.some(({ fault }) => faultName(fault) === faultName(added.fault))) continue;
-      if (!isLast(added)) this.#quick.push(added.fault);
-      const isLater = isLast(added) && !isLast(proposer);
-      const before = isLater ? this.faults.findLast((each) => !isLast(each))! : proposer;
-      this.faults.splice(this.faults.indexOf(before) + 1, 0, added);
-    }
-  }
-
-  #notePolicy({ fault: { kind, service, variant }, history }: Run): void {
-    const policy = kind === 'lasting-error' && variant === undefined ? policyOf(history) : undefined;
-    const target = [service, policy?.target].filter(Boolean).join('/');
-    if (policy !== undefined) this.policies.set(target, { ...policy, target });
-  }
-
-  /** A fault that is a kill needs no second one. */
-  #isWatched({ kind }: Fault): boolean {
-    const { settings } = this.rig;
-    const allowsCrashes = settings.faults.combined.includes('hold-then-kill') && settings.expect !== 'at-most-once';
-    return allowsCrashes && !kind.includes('kill') && pluginOf(kind).phase !== 'last';
-  }
-
-  /** An outage needs no point, so it is tried without one that the service did not reach again. */
-  #substituteFor({ fault, reason }: Attempted): Fault | undefined {
-    const spot = reason === unreachedText(fault.point) && pluginOf(fault.kind).withoutPoint?.(channelOf(fault.point));
-    if (!spot) return undefined;
-    const substitute = { ...fault, isAtEnd: false, ...spot };
-    return this.faults.some((each) => faultName(each.fault) === faultName(substitute)) ? undefined : substitute;
   }
 
   /** @throws CheckSetupError if `--expect` names a topic that is no effect, and that no fault led to. */
   #checkExpectedTopics(): void {
-    const { settings, deadLetters } = this.rig;
     const effects = judgedNames(this.rig);
-    const known = [...effects, ...deadLetters.occasionalTopics.map(titleOf)];
-    const unknown = [...settings.expectations.keys()].find(
+    const known = [...effects, ...this.jobs.flatMap(({ rig }) => rig.deadLetters.occasionalTopics.map(titleOf))];
+    const unknown = [...this.rig.settings.expectations.keys()].find(
       (pattern) => destinationIn(pattern) !== undefined && !known.some((name) => names(pattern, name)),
     );
     if (unknown !== undefined)
       throw new CheckSetupError(`--expect ${unknown}: there is no such effect. The effects are ${effects.join(', ')}.`);
   }
 
-  /** Some clients double their backoff with every failure until they restart. A kill that is due anyway comes next. */
-  #resetBackoff(at: number): void {
-    const isBrief = (each?: Attempted): boolean =>
-      each !== undefined && pluginOf(each.fault.kind).phase === 'no restart';
-    const sinceRestart = this.faults.slice(
-      this.faults.findLastIndex((each, index) => index <= at && !isBrief(each)) + 1,
-      at + 1,
-    );
-    const [third = Infinity, second = Infinity, first = Infinity] = sinceRestart.map(({ ms }) => ms).toReversed();
-    const isGrowing = third > BACKOFF_GROWTH * second && second > BACKOFF_GROWTH * first;
-    if (!isGrowing || third < BACKOFF_MS_MIN + this.rig.startMs || !isBrief(this.faults[at + 1])) return;
-    const kill = this.faults.findIndex(({ fault }, index) => index > at && fault.kind === 'kill-before');
-    if (kill >= 0) this.faults.splice(at + 1, 0, ...this.faults.splice(kill, 1));
+  #report(job = this.jobs[0]!, finding?: EarlyFinding): void {
+    this.rig.settings.onProgress?.(progressOf(this.#plan, this.jobs, job, finding));
   }
-
-  #obstacleOf({ kind, point, variant, service = '' }: Fault): Pick<Attempted, 'reason' | 'isImpossible'> {
-    const single = this.profile.singleInstance.get(service);
-    const needsSecond =
-      kind === 'leave' || (!single?.isFenced && [kind, variant].some((each) => each === 'zombie' || each === 'join'));
-    const reason = pluginOf(kind).whyImpossible?.() ?? (needsSecond ? single?.reason : undefined);
-    if (reason) return { reason, isImpossible: true };
-    const unreached = this.faults.find(
-      (each) =>
-        each.reason === unreachedText(point) && each.fault.point === point && (each.fault.service ?? '') === service,
-    );
-    return unreached === undefined ? {} : { reason: unreachedText(point) };
-  }
-
-  /** Returns true if the search is over. */
-  async #try(attempted: Attempted, next: Fault | undefined, mayKill = true): Promise<boolean> {
-    const watches = mayKill && this.#isWatched(attempted.fault) ? '*' : undefined;
-    const fault = this.rig.settings.replay === undefined ? { ...attempted.fault, watches } : attempted.fault;
-    const { replay } = this.rig.settings;
-    const isWarning = warningKindOf(fault.kind) !== undefined && !isStrictAbout(fault, this.rig);
-    this.#report({ type: 'injecting', fault: faultName(fault) });
-    const beganMs = this.rig.clock.real();
-    const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, {
-      keepsPair: next !== undefined && fault.kind === 'join' && pluginOf(next.kind).needsPair === true,
-      isFollowed: next !== undefined && pluginOf(next.kind).phase !== 'last',
-      patience: isWarning ? { stuckMs: this.profile.stuckMs / 2, exitsMax: BRIEF_EXITS_MAX } : {},
-    });
-    attempted.ms += this.rig.clock.real() - beganMs;
-    delete attempted.reason;
-    if (result.hasFired) attempted.outcome = 'pass';
-    else Object.assign(attempted, result.skipped ?? { reason: unreachedText(fault.point) });
-    const isProposing = replay === undefined && (result.sightings.length === 0 || this.rig.settings.all === true);
-    if (isProposing) this.#addAfter(attempted, result.proposals ?? []);
-    this.#followUp(result, this.faults.indexOf(attempted) + 1);
-    this.#notePolicy(result);
-    if (await this.examiner.examine(result)) return true;
-    // A kill that did no damage may have healed what the fault itself would have done.
-    const isCutShort = result.confirmed !== undefined && result.sightings.length === 0 && replay === undefined;
-    return isCutShort && fault.plan === undefined && this.#try(attempted, next, false);
-  }
-
-  #report(activity = this.#activity, finding?: EarlyFinding): void {
-    this.#activity = activity;
-    const left = this.faults.flatMap(({ fault, outcome, reason }) =>
-      outcome === 'untried' && !reason && this.#isDue(fault) ? fault : [],
-    );
-    const isSearching =
-      left.length > 0 && (this.found.size <= (this.profile.overlooked?.length ?? 0) || this.rig.settings.all === true);
-    // How long one fault takes is up to the service. Only over many does it average out.
-    const estimate =
-      isSearching && this.rig.settings.replay === undefined ? { secondsLeft: secondsLeftOf(left, this) } : {};
-    const shown: Activity = activity.type === 'baseline' && !this.rig.isUp ? { type: 'starting' } : activity;
-    this.rig.settings.onProgress?.({
-      tried: this.tried,
-      total: this.faults.length,
-      text: textOf(shown),
-      activity: shown,
-      ...estimate,
-      ...(finding && { finding: this.rig.masked(finding) }),
-    });
-  }
-}
-
-function textOf(activity: Activity): string {
-  switch (activity.type) {
-    case 'starting-broker':
-      return 'starting RabbitMQ';
-    case 'starting':
-      return 'starting the service';
-    case 'baseline':
-      return 'running without faults';
-    case 'injecting':
-      return activity.fault;
-    case 'examining':
-      return `${activity.kind}: examining`;
-    case 'repeating':
-      return `${activity.kind}: repeating ${activity.fault === 'none' ? 'without a fault' : activity.fault}`;
-    case 'waiting':
-      return `waiting up to ${activity.seconds} s for effects that are missing or late`;
-  }
-}
-
-function untried(fault: Fault): Attempted {
-  return { fault, outcome: 'untried', ms: 0 };
-}
-
-function isLast(attempted: Attempted | undefined): boolean {
-  return attempted !== undefined && pluginOf(attempted.fault.kind).phase === 'last';
-}
-
-function unreachedText(point: string): string {
-  return channelOf(point) === 'OffsetCommit' ? OBSTACLES['no-commit'] : OBSTACLES.unreached;
 }
 
 /** One line for each reason. */

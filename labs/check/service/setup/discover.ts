@@ -17,6 +17,7 @@ import { Rig } from '../rig/rig.ts';
 import type { Settings } from '../rig/setup.ts';
 import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
+import { optionsOfJob, settingsOfJobs } from './jobs.ts';
 import { fail } from './option-types.ts';
 import { PARTITIONS_MAX, settingsOf } from './settings.ts';
 
@@ -25,7 +26,9 @@ const SUBSCRIPTIONS_MS = 1000;
 const SECONDARY_TOPIC = /retry|-repartition$|^_/i;
 
 export interface Discovery {
+  /** Those of the first job. */
   readonly settings: Settings;
+  readonly jobs: readonly Settings[];
   /** The options that were found. */
   readonly added: ServiceCheck;
   /** One sentence for each, without passwords. */
@@ -35,7 +38,8 @@ export interface Discovery {
 }
 
 /** @param isComplete Looks for dependencies even if the effects or some dependencies are given. */
-export async function discover(options: ServiceCheck, isComplete = false): Promise<Discovery> {
+export async function discover(ofAll: ServiceCheck, isComplete = false): Promise<Discovery> {
+  const options = optionsOfJob(ofAll, 1);
   const given = settingsOf(options, false);
   const found: string[] = [];
   const configured = given.services.flatMap(
@@ -50,8 +54,9 @@ export async function discover(options: ServiceCheck, isComplete = false): Promi
   const { startsAtEnd, ...subscribed } = isTopicKnown
     ? { startsAtEnd: false }
     : await fromSubscription(known, configured, found);
-  const settings = { ...settingsOf({ ...subscribed, ...known }), readerEnv, configured };
-  return { settings, added: { ...subscribed, ...discovered }, found, startsAtEnd };
+  const added = { ...subscribed, ...discovered };
+  const jobs = settingsOfJobs(ofAll, (own) => ({ ...settingsOf(merged(own, added)), readerEnv, configured }));
+  return { settings: jobs[0]!, jobs, added, found, startsAtEnd };
 }
 
 /** A variable that has become a dependency must get the address of its proxy. */

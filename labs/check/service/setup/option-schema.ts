@@ -21,7 +21,7 @@ import { PROFILES } from './depth.ts';
 
 export const GUARANTEES: readonly Guarantee[] = ['exactly-once', 'at-least-once', 'at-most-once'];
 /** The largest value of each option that is a positive integer. */
-export const INTEGERS_MAX = { port: 65_535, partitions: 16, keys: 1000, minConcurrency: 1000 } as const;
+export const INTEGERS_MAX = { port: 65_535, partitions: 16, keys: 1000, minConcurrency: 1000, jobs: 16 } as const;
 export const TOPIC_PARTITIONS_MAX = 1000;
 /** The repeatable flags whose key has another name. A config file may use either. */
 export const KEYS_OF_FLAGS = {
@@ -202,6 +202,10 @@ export function keyGroups(form: Form) {
       shard: key(
         text,
         '`I/N` runs part I of a default check that is divided among N jobs, each with its own databases.',
+      ),
+      jobs: key(
+        integer(INTEGERS_MAX.jobs),
+        'Tries this many faults at once. `{job}` gives each job its own databases. Default: 1.',
       ),
       faults: key(texts, 'The kinds of fault to try. A name that starts with `-` excludes that kind. Default: all.'),
       all: key(on, 'Continues after a violation, and reports each distinct cause.'),

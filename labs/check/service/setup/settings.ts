@@ -56,6 +56,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
   if (port !== undefined) checkInteger('--port', port, INTEGERS_MAX.port);
   checkInteger('--partitions', partitions, PARTITIONS_MAX);
   if (options.keys !== undefined) checkInteger('--keys', options.keys, INTEGERS_MAX.keys);
+  if (options.jobs !== undefined) checkInteger('--jobs', options.jobs, INTEGERS_MAX.jobs);
   checkStubs(options, services);
   checkAccept(options.accept);
   if (options.lang !== undefined && !isLanguage(options.lang))

@@ -1,0 +1,68 @@
+/** A check from its settings to its result, on real or simulated rigs. */
+import type { Fault } from './plan/fault.ts';
+import { resultOf } from './report/assemble.ts';
+import { CheckSetupError, type ServiceResult } from './result.ts';
+import type { Rig } from './rig/rig.ts';
+import type { Settings } from './rig/setup.ts';
+import type { HistoryCollector } from './saved/collector.ts';
+import { errorOfJob } from './search/apart.ts';
+import { FaultSearch } from './search/search.ts';
+import { maskedError } from './secrets/data.ts';
+import { soak } from './soak.ts';
+
+export interface CheckContext {
+  /** The fault of a replay. */
+  readonly only?: Fault | undefined;
+  /** The settings that were discovered, one sentence each. */
+  readonly found?: readonly string[];
+  readonly collector?: HistoryCollector | undefined;
+  tokenFor(fault: Fault): string;
+}
+
+/**
+ * @param jobs The settings of each job.
+ * @throws CheckSetupError
+ */
+export async function checkOnRigs(
+  jobs: readonly Settings[],
+  open: (settings: Settings) => Promise<Rig>,
+  { only, found = [], collector, tokenFor }: CheckContext,
+): Promise<ServiceResult> {
+  let lastNumbers: number[] = [];
+  const round = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
+    const rigs = await openAll(jobs.map((each, at) => open({ ...each, ...changes, lastNumber: lastNumbers[at] })));
+    const search = new FaultSearch(...rigs);
+    try {
+      await search.search(only, soakMs);
+    } catch (error) {
+      if (!(error instanceof CheckSetupError)) throw error;
+      const notes = [...found, ...(search.rig.rabbitmq?.notes ?? [])].map((text) => `Found: ${text}`);
+      const full = new CheckSetupError([error.message, ...notes].join('\n'), error);
+      throw rigs.reduce<unknown>((masked, { masks }) => maskedError(masked, masks), full);
+    } finally {
+      await closeAll(rigs);
+    }
+    lastNumbers = rigs.map(({ conversation }) => conversation.messages.lastNumber ?? 0);
+    for (const job of search.jobs) collector?.add(job);
+    return resultOf(search, tokenFor, found);
+  };
+  const result = await round({});
+  return only === undefined ? soak(result, jobs[0]!, round) : result;
+}
+
+async function openAll(opening: readonly Promise<Rig>[]): Promise<[Rig, ...Rig[]]> {
+  const results = await Promise.allSettled(opening);
+  const rigs = results.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
+  const at = results.findIndex(({ status }) => status === 'rejected');
+  if (at < 0) return rigs as [Rig, ...Rig[]];
+  await closeAll(rigs);
+  const { reason } = results[at] as PromiseRejectedResult;
+  throw at === 0 ? reason : errorOfJob(reason, { number: at + 1 });
+}
+
+/** One that fails to close does not keep the others open. */
+async function closeAll(rigs: readonly Rig[]): Promise<void> {
+  const closing = rigs.map((rig) => rig.close());
+  await Promise.allSettled(closing);
+  await Promise.all(closing);
+}

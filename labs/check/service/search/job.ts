@@ -1,0 +1,131 @@
+/** One rig at work. It carries out the steps of the plan, and examines its own runs. */
+import { definitionOf, pluginOf } from '../faults/list.ts';
+import { initialProfile, type Profile, type Search } from '../faults/profile.ts';
+import { policyOf } from '../judge/policy.ts';
+import { warningKindOf } from '../judge/sightings.ts';
+import { type Suspicion, suspicionsOf } from '../judge/suspicions.ts';
+import type { EarlyFinding } from '../options.ts';
+import { type Fault, faultName, NO_FAULT } from '../plan/fault.ts';
+import type { RunStep } from '../plan/next.ts';
+import type { RunReport } from '../plan/plan.ts';
+import type { RetryPolicy } from '../result.ts';
+import type { Rig } from '../rig/rig.ts';
+import { accountForWrites } from '../run/accounting.ts';
+import { baseline } from '../run/baseline.ts';
+import { Bypasses } from '../run/bypasses.ts';
+import { isStrictAbout } from '../run/case.ts';
+import { fullSizeOf, type Run, run, UnreadableError } from '../run/run.ts';
+import { noteOldRequests, noteTransient } from '../run/warnings.ts';
+import { Feed } from '../sources/feed.ts';
+import type { Activity } from '../symptom.ts';
+import { Examiner } from './examiner.ts';
+
+/** A warning is not worth a long wait. */
+const BRIEF_EXITS_MAX = 1;
+
+export class Job implements Search {
+  /** From 1. */
+  readonly number: number;
+  readonly rig: Rig;
+  readonly feed: Feed;
+  readonly profile: Profile;
+  readonly examiner: Examiner;
+  /** By dependency. */
+  readonly policies = new Map<string, RetryPolicy>();
+  activity: Activity = { type: 'baseline' };
+  readonly #bypasses: Bypasses;
+  readonly #report: (activity: Activity, finding?: EarlyFinding) => void;
+  /** The writes under all faults but the last ones have been accounted for. */
+  #hasAccounted = false;
+
+  /** @param onActivity Called when `activity` has changed. */
+  constructor(rig: Rig, number: number, onActivity: (job: Job, finding?: EarlyFinding) => void) {
+    this.number = number;
+    this.rig = rig;
+    this.feed = new Feed(rig);
+    this.profile = initialProfile(rig.settings.stuckTimeoutMs);
+    this.#bypasses = new Bypasses(this);
+    this.#report = (activity, finding) => {
+      this.activity = activity;
+      onActivity(this, finding);
+    };
+    this.examiner = new Examiner(this, this.#report);
+  }
+
+  /** @throws CheckSetupError if the run without faults does not work. */
+  async start(): Promise<Run> {
+    this.#bypasses.start();
+    const first = await baseline(this);
+    this.#bypasses.endBaseline();
+    return first;
+  }
+
+  async run({ fault: listed, mayKill, keepsPair, isFollowed }: RunStep): Promise<[Run, RunReport]> {
+    const { rig, profile } = this;
+    const watches = mayKill && this.#isWatched(listed) ? '*' : undefined;
+    const fault = rig.settings.replay === undefined ? { ...listed, watches } : listed;
+    const isWarning = warningKindOf(fault.kind) !== undefined && !isStrictAbout(fault, rig);
+    const patience = isWarning ? { stuckMs: profile.stuckMs / 2, exitsMax: BRIEF_EXITS_MAX } : {};
+    this.#report({ type: 'injecting', fault: faultName(fault) });
+    const beganMs = rig.clock.real();
+    const options = { keepsPair, isFollowed, patience };
+    const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, options);
+    rig.requireRunning();
+    this.#notePolicy(result);
+    const { hasFired, skipped, confirmed, sightings, isUnprobed = false, proposals = [] } = result;
+    const measured = { ms: rig.clock.real() - beganMs, startMs: rig.startMs, hasSightings: sightings.length > 0 };
+    const suspicions = this.suspicionsOf(result);
+    return [result, { hasFired, skipped, confirmed, isUnprobed, proposals, suspicions, ...measured }];
+  }
+
+  /** Shows whether the service works after the last fault. Returns true if the search is over. */
+  async probe(): Promise<boolean> {
+    const { examiner, rig } = this;
+    return examiner.examine(await run(this, NO_FAULT, rig.settings.partitions, examiner.since, { isFollowed: true }));
+  }
+
+  /** Returns true if the search is over. */
+  async finalRead(): Promise<boolean> {
+    await this.rig.stores?.refresh(true).catch((error: Error) => {
+      throw new UnreadableError(error.message);
+    });
+    const isOver = await this.examiner.finalRead();
+    accountForWrites(this.rig, this.#hasAccounted);
+    this.#hasAccounted = true;
+    return isOver;
+  }
+
+  suspicionsOf({ history }: Run): Suspicion[] {
+    // Concurrent work is safe if no acknowledgement covers another message.
+    const isCumulative = this.rig.rabbitmq?.host.habits.hasMultipleAck ?? true;
+    const all = [...this.profile.suspicions.splice(0), ...suspicionsOf(history)];
+    return all.filter(({ rule }) => rule !== 'overlap' || isCumulative);
+  }
+
+  stop(): void {
+    this.#bypasses.stop();
+  }
+
+  /** Completes the warnings and the accounts. Returns why a pass is inconclusive, if it is. */
+  finish(hasFaults: boolean): string | undefined {
+    if (!this.#hasAccounted && hasFaults) accountForWrites(this.rig);
+    const gap = this.#bypasses.report();
+    noteOldRequests(this);
+    noteTransient(this);
+    return gap;
+  }
+
+  #notePolicy({ fault: { kind, service, variant }, history }: Run): void {
+    const policy = definitionOf(kind)?.showsPolicy && variant === undefined ? policyOf(history) : undefined;
+    const target = [service, policy?.target].filter(Boolean).join('/');
+    if (policy !== undefined) this.policies.set(target, { ...policy, target });
+  }
+
+  /** A fault that is a kill needs no second one. */
+  #isWatched({ kind }: Fault): boolean {
+    const { faults, expect } = this.rig.settings;
+    const allowsCrashes = faults.concerns.includes('crashes');
+    const { kills, phase } = pluginOf(kind);
+    return allowsCrashes && expect !== 'at-most-once' && kills === undefined && phase !== 'last';
+  }
+}
