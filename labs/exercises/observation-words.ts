@@ -1,5 +1,5 @@
 /** What a grade calls the things that the checker observed. The English table determines the type. */
-import type { FaultKind } from '../check/service/faults/list.ts';
+import { definitionOf } from '../check/service/faults/list.ts';
 import { spaced as t } from '../check/service/phrases/spaced.ts';
 import { type Activity, OBSTACLES, type Symptom } from '../check/service/symptom.ts';
 import type { TicketFault } from './catalog.ts';
@@ -83,7 +83,7 @@ const en = {
 
 export type ObservationWords = typeof en;
 
-const FAULTS_ZH: Readonly<Record<FaultKind | TicketFault, string>> = {
+const FAULTS_ZH: Readonly<Record<TicketFault, string>> = {
   deadline: '消息是否按时发出',
   'closed-connection': '收到响应之前连接断开',
   'first-batch': '新消费者组的第一批消息全部失败',
@@ -99,53 +99,12 @@ const FAULTS_ZH: Readonly<Record<FaultKind | TicketFault, string>> = {
   'published-twice': '重复消息',
   'not-stored': 'RabbitMQ 持续无法保存消息',
   'no-binding': '消息持续无法路由',
-  aborted: '事务中止',
-  'add-partition': '新增分区',
-  backlog: '消息积压',
-  'broker-outage': 'broker 不可用',
-  concurrent: '并发请求',
-  denied: '权限被拒',
-  'dependency-error': '调用失败一次',
-  downtime: '停机期间有新消息',
-  duplicate: '重复消息',
-  evict: '被踢出消费者组',
-  hang: '调用没有响应',
-  'hold-then-kill': '调用卡住时杀掉进程',
-  join: '新实例加入',
-  'kill-after': '请求发出后杀掉进程',
-  'kill-before': '请求送达前杀掉进程',
-  'lasting-error': '调用持续失败',
-  latency: '所有调用变慢',
-  'leader-change': 'leader 切换',
-  leave: '实例退出消费者组',
-  'lost-response': '响应丢失',
-  'new-group': '新消费者组遇到调用失败',
-  outage: '依赖不可用',
-  pair: '两个故障叠加',
-  poison: '坏消息',
-  random: '随机故障组合',
-  'retriable-error': 'Kafka 返回可重试的错误',
-  'server-error': '依赖返回临时错误',
-  sigint: '收到 SIGINT',
-  sigterm: '收到 SIGTERM',
-  'slow-call': '某次调用变慢',
-  spread: '输出到多个分区',
-  tombstone: '墓碑消息',
-  zombie: '实例假死后恢复',
-  blocked: '连接被阻塞',
-  'broker-restart': 'RabbitMQ 重启',
-  cancel: '消费者被取消',
-  'channel-close': '信道被关闭',
-  'connection-close': '连接被关闭',
-  'lost-ack': '消费确认丢失',
-  'lost-confirm': '发布确认丢失',
-  nack: 'RabbitMQ 未能保存消息',
-  unroutable: '消息无法路由',
 };
 
 /** The kind in Chinese, without its point. */
 function faultInChinese(name: string): string {
-  return FAULTS_ZH[name.split('@')[0] as FaultKind] ?? name;
+  const kind = name.split('@')[0]!;
+  return definitionOf(kind)?.titleZh ?? FAULTS_ZH[kind as TicketFault] ?? name;
 }
 
 const zh: ObservationWords = {

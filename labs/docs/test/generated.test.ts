@@ -3,6 +3,7 @@ import { commandsOf } from '@mqlab/core/cli/kit/command-set.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Argument, Command, Option } from 'commander';
 import { expect, test } from 'vitest';
+import { FAULTS } from '../../check/service/faults/list.ts';
 import { allCommands } from '../../cli/all-commands.ts';
 import { loadMutation, mutationNames } from '../../kit/mutations/mutation.ts';
 import { labNames, loadLab } from '../../kit/registry.ts';
@@ -20,7 +21,12 @@ const table = (head: string[], rows: string[][]) =>
 function section(command: Command, parent: string): string[] {
   const name = `${parent} ${command.name()}`;
   const help = command.createHelp();
-  const describe = (text: string) => prose(text.replace(JSON.stringify(REPORTS_OUT), '`reports/out`'));
+  // The kinds of fault are linked, so that a new one changes only their own page.
+  const describe = (text: string) =>
+    prose(text.replace(JSON.stringify(REPORTS_OUT), '`reports/out`')).replace(
+      Object.keys(FAULTS).join(', '),
+      'see the [list of faults](check-fault-kinds.md)',
+    );
   const rows = [
     ...help.visibleArguments(command).map((each: Argument) => [each.name(), help.argumentDescription(each)]),
     ...command.options
@@ -78,6 +84,27 @@ may also be a list of \`NAME=VALUE\`. In the tables, \`[]\` stands for an item o
   ];
   await expect(`${page.join('\n\n')}\n`).toMatchFileSnapshot('../check-keys.md');
   await expect(jsonSchemaText()).toMatchFileSnapshot('../../check/mqlab.schema.json');
+});
+
+test('check-fault-kinds.md matches the definitions of the faults', async () => {
+  const byBroker = Map.groupBy(Object.entries(FAULTS), ([, { broker }]) => broker);
+  const page = [
+    NOTICE,
+    '# List of faults',
+    `[\`mqlab check\`](check.md) tries these kinds of fault, and \`--faults\` selects among them by name.
+[The faults of a check](check-faults.md) explains where they are injected, and how they are combined.`,
+    ...[...byBroker].flatMap(([broker, faults]) => [
+      broker === undefined ? '## On every broker' : `## Only on ${broker}`,
+      table(
+        ['Kind', 'What happens'],
+        faults.map(([kind, { description, details = '' }]) => [
+          `\`${kind}\``,
+          `${prose(description)} ${details}`.trim(),
+        ]),
+      ),
+    ]),
+  ];
+  await expect(`${page.join('\n\n')}\n`).toMatchFileSnapshot('../check-fault-kinds.md');
 });
 
 test('labs.md matches the list generated from the lab definitions', async () => {

@@ -1,9 +1,21 @@
 import { KAFKA } from '../broker-terms.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import { STEP_MS } from '../timing.ts';
 import type { FaultDefinition } from './plugin.ts';
 
+const ABORTED = sentence('aborted', {
+  en: ({ id }: { id: string }) => [`${id} was written in a transaction that was aborted.`, 'aborted'],
+  zh: ({ id }) => [t`${id}是在一个事务里写入的，该事务随后被中止。`, '事务中止'],
+});
+
 export const aborted: FaultDefinition = {
   description: 'A record of a transaction that its producer aborts.',
+  details:
+    'It must have no effect, and the service must continue after it. Its marker comes in a later Fetch response. ' +
+    'Tried if named, or if the service uses `read_committed` or transactions.',
+  titleZh: '事务中止',
+  sentences: [ABORTED],
   broker: KAFKA,
   phase: 'last',
   cost: 1,
@@ -28,7 +40,7 @@ export const aborted: FaultDefinition = {
     await rig.wait(STEP_MS);
     const [message, after] = [feed.createIn(0), feed.createIn(0)];
     Object.assign(message, { isPoison: true, isAborted: true });
-    rig.conversation.noteFault(KAFKA, 'aborted', { type: 'aborted', id: message.id });
+    rig.conversation.noteFault(KAFKA, 'aborted', ABORTED({ id: message.id }));
     scene.give([message]);
     // A commit can reach the end of the partition only if a record follows the abort marker.
     scene.give([after]);

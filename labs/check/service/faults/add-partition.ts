@@ -1,5 +1,7 @@
 import { KAFKA } from '../broker-terms.ts';
 import { isChangelog } from '../brokers/kafka/bodies.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { HANDLER_SILENCE_MS } from '../timing.ts';
@@ -8,8 +10,18 @@ import type { FaultDefinition } from './plugin.ts';
 
 const MESSAGES = 3;
 
+const NEW_PARTITION = sentence('new-partition', {
+  en: ({ partition, count }: { partition: string; count: number }) => [
+    `${partition} was added, and got ${count} messages.`,
+    'new partition',
+  ],
+  zh: ({ partition, count }) => [t`新增了分区${partition}，并写入了${count}条消息。`, '新增分区'],
+});
+
 export const addPartition: FaultDefinition = {
   description: 'The topic gets another partition, and records arrive there before the group notices.',
+  titleZh: '新增分区',
+  sentences: [NEW_PARTITION],
   broker: KAFKA,
   phase: 'last',
   cost: 3.1,
@@ -29,11 +41,11 @@ export const addPartition: FaultDefinition = {
     const { conversation, cluster } = rig;
     const topic = rig.settings.topic!;
     const partition = await cluster.addPartition(topic);
-    conversation.noteFault(KAFKA, 'new partition', {
-      type: 'new-partition',
-      partition: `${topic}-${partition}`,
-      count: MESSAGES,
-    });
+    conversation.noteFault(
+      KAFKA,
+      'new partition',
+      NEW_PARTITION({ partition: `${topic}-${partition}`, count: MESSAGES }),
+    );
     scene.give(Array.from({ length: MESSAGES }, () => feed.createIn(partition)));
     await rig.until(() => !feed.isBusy, profile.stuckMs);
 

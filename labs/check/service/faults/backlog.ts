@@ -1,3 +1,4 @@
+import { sentence } from '../phrases/sentence.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import {
   FULL_BACKLOG_MS_MAX,
@@ -69,9 +70,23 @@ export function giveBacklog(scene: Scene, size: number): void {
   profile.limits.backlog = Math.max(profile.limits.backlog, size);
 }
 
+const BACKLOG = sentence('backlog', {
+  en: ({ size }: { size: number }) => [`A backlog of about ${size} messages built up.`, 'backlog'],
+  zh: ({ size }) => [`积压了大约 ${size} 条消息。`, '消息积压'],
+});
+const NORMAL_TRAFFIC = sentence('normal-traffic', {
+  en: () => ['The traffic returned to normal.', 'normal traffic'],
+  zh: () => ['流量恢复正常。', '流量恢复'],
+});
+
 export const backlog: FaultDefinition = {
   description: 'No fault, but more messages than one poll returns.',
   queueDescription: 'No fault, but a large backlog in the queue.',
+  details:
+    '600 messages at once, or 5,000 for a very fast handler. One that would need over 15 s gets fewer, sized to ' +
+    'outlast a `max.poll.interval.ms` of up to 30 s.',
+  titleZh: '消息积压',
+  sentences: [BACKLOG, NORMAL_TRAFFIC],
   phase: 'waiting',
   cost: 20,
   isFaultless: true,
@@ -117,14 +132,14 @@ function heavyTraffic(scene: Scene): Condition {
   const messageMs = isUnmeasured ? handlerMsOf(profile) / FULL_SIZE : messageMsOf(profile);
   const size = Math.min(FULL, Math.ceil((2 * REACTION_MS) / messageMs));
   return (stage) => {
-    stage.note(rig.conversation.broker, 'backlog', { type: 'backlog', size });
+    stage.note(rig.conversation.broker, 'backlog', BACKLOG({ size }));
     profile.limits.backlog = Math.max(profile.limits.backlog, size);
     const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
       if (canTakeMore(scene, size / 2)) scene.give(feed.create(size));
     });
     return () => {
       stop();
-      stage.note(rig.conversation.broker, 'normal traffic', { type: 'normal-traffic' });
+      stage.note(rig.conversation.broker, 'normal traffic', NORMAL_TRAFFIC({}));
     };
   };
 }

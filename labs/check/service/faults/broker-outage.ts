@@ -1,3 +1,4 @@
+import { sentence } from '../phrases/sentence.ts';
 import type { Outage } from '../rig/conversation.ts';
 import { DEFAULT_OUTAGE_MS } from '../timing.ts';
 import { unavailable } from './conditions/calls.ts';
@@ -13,13 +14,29 @@ const EXTENSION = 1.2;
 const GROWTH_MIN = 1.5;
 const NEXT_GAP_MAX = 3;
 
+const BROKER_DOWN = sentence('broker-down', {
+  en: ({ seconds }: { seconds: number }) => [`The broker was unreachable for ${seconds} s.`, 'broker down'],
+  zh: ({ seconds }) => [`broker 连不上，持续 ${seconds} 秒。`, 'broker 连不上'],
+});
+const NO_COORDINATOR = sentence('no-coordinator', {
+  en: () => ['The broker was back, but had no coordinator.', 'no coordinator'],
+  zh: () => ['broker 恢复了，但协调器还不可用。', '协调器不可用'],
+});
+const COORDINATOR_BACK = sentence('coordinator-back', {
+  en: ({ seconds }: { seconds: number }) => [`After ${seconds} s, the coordinator was available again.`, 'healed'],
+  zh: ({ seconds }) => [`${seconds} 秒后，协调器恢复可用。`, '协调器恢复'],
+});
+
 export const brokerOutage: FaultDefinition = {
   description:
     'The broker is unreachable for half of --outage. Then the coordinator is unavailable for at least as long.',
   queueDescription: 'The broker is unreachable for --outage.',
+  details: 'It stays away longer if the client backs off. An `--outage` over 10 s also hits an idle consumer in full.',
+  titleZh: 'broker 不可用',
+  sentences: [BROKER_DOWN, NO_COORDINATOR, COORDINATOR_BACK],
   phase: 'waiting',
   cost: 12.1,
-  outlasts: 'outage',
+  outlasts: '--outage',
   points: ({ produces, midBatch, isConsumer, search }) => [
     ...(produces.length > 0 ? produces.slice(0, 1) : midBatch),
     // Clients hide a shorter outage from an idle service.
@@ -46,7 +63,7 @@ export const brokerOutage: FaultDefinition = {
       ({ service }) => service === call.instance.service,
     );
     const hasCoordinator = rig.rabbitmq === undefined;
-    note(moment, 'broker down', { type: 'broker-down', seconds: outageMs / (hasCoordinator ? 2000 : 1000) });
+    note(moment, 'broker down', BROKER_DOWN({ seconds: outageMs / (hasCoordinator ? 2000 : 1000) }));
     release();
     if (!hasCoordinator) {
       await outlast(moment, outage, () => {});
@@ -56,13 +73,13 @@ export const brokerOutage: FaultDefinition = {
     const secondHalf = (): void => {
       setMode(moment, outage, 'unavailable');
       backAtMs = rig.now();
-      note(moment, 'no coordinator', { type: 'no-coordinator' });
+      note(moment, 'no coordinator', NO_COORDINATOR({}));
     };
     await outlast(moment, outage, secondHalf, () =>
       rig.until(() => !isBackingOff(moment, outage), EXTENSION * outageMs),
     );
     const seconds = Math.round((rig.now() - backAtMs) / 1000);
-    rig.conversation.noteFault(call.instance.name, 'healed', { type: 'coordinator-back', seconds });
+    rig.conversation.noteFault(call.instance.name, 'healed', COORDINATOR_BACK({ seconds }));
     for (const instance of rig.running) instance.expireSilentMembers();
   },
 

@@ -1,3 +1,6 @@
+import type { RequestName } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { HANDLER_SILENCE_MS, LATENCY_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
@@ -10,8 +13,19 @@ import { hold, note, requestName } from './steps.ts';
 
 const CALLERS = 12;
 
+const OVERTAKEN = sentence('overtaken', {
+  en: ({ request, id }: { request: RequestName; id: string }, c) => [
+    `${c.named(request)} was delayed, and another caller sent ${id}.`,
+    'delayed',
+  ],
+  zh: ({ request, id }, c) => [t`${c.named(request)}被延迟，期间另一个调用方发来了${id}。`, '请求被延迟'],
+});
+
 export const concurrent: FaultDefinition = {
   description: 'Several --send commands run at once, and their transactions commit in any order.',
+  details: "First twelve at once. Then one caller's `COMMIT` waits until another's message is published.",
+  titleZh: '并发请求',
+  sentences: [OVERTAKEN],
   phase: 'no restart',
   cost: 1.1,
   isFaultless: true,
@@ -28,7 +42,7 @@ export const concurrent: FaultDefinition = {
     const { rig, feed, profile } = moment;
     const second = feed.createIn(0);
     Object.assign(second, { key: second.id });
-    note(moment, 'delayed', { type: 'overtaken', request: requestName(moment), id: second.id });
+    note(moment, 'delayed', OVERTAKEN({ request: requestName(moment), id: second.id }));
     moment.overtakeWith(second);
     // The second caller may be waiting for the first one's lock.
     const msMax = HANDLER_SILENCE_MS + 2 * profile.workMs;

@@ -1,10 +1,19 @@
-import type { Cause } from '../phrases/parts.ts';
+import type { Cause, RequestName } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
 import { CLOSED, failing } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { noteFailure, requestName } from './steps.ts';
 
+const REJECTED = sentence('rejected', {
+  en: ({ request, cause }: { request: RequestName; cause: Cause }, c) =>
+    c.failed(c.named(request), cause, '. It was not processed.'),
+  zh: ({ request, cause }, c) => c.failed(c.named(request), cause, '，对方没有处理它。'),
+});
+
 export const dependencyError: FaultDefinition = {
   description: 'A request to a dependency fails once: a closed connection, or HTTP 503.',
+  titleZh: '调用失败一次',
+  sentences: [REJECTED],
   phase: 'no restart',
   cost: 4,
   standsFor: 'failing dependencies',
@@ -17,11 +26,7 @@ export const dependencyError: FaultDefinition = {
   inject(moment) {
     const is503 = moment.fault.variant === 'http-503';
     const cause: Cause = is503 ? { type: 'status', status: 503 } : { type: 'closed' };
-    noteFailure(moment, is503 ? 'HTTP 503' : 'connection closed', {
-      type: 'rejected',
-      request: requestName(moment),
-      cause,
-    });
+    noteFailure(moment, is503 ? 'HTTP 503' : 'connection closed', REJECTED({ request: requestName(moment), cause }));
     return is503 ? 'error' : 'disconnect';
   },
 

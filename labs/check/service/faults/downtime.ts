@@ -1,11 +1,20 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
+import { sentence } from '../phrases/sentence.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { TIMER_MS } from '../timing.ts';
 import { restartUnaided } from './instances.ts';
 import type { FaultDefinition } from './plugin.ts';
 
+const DOWNTIME = sentence('downtime', {
+  en: () => ['Messages arrived while the service was down.', 'downtime'],
+  zh: () => ['服务停机期间，有新消息写入。', '停机期间写入'],
+});
+
 export const downtime: FaultDefinition = {
   description: 'The service stops cleanly, and messages arrive before it starts again.',
+  details: 'It must find its position by itself.',
+  titleZh: '停机期间有新消息',
+  sentences: [DOWNTIME],
   phase: 'restart',
   cost: 3.9,
   confirms: 'unsaved-position',
@@ -30,7 +39,7 @@ export const downtime: FaultDefinition = {
       const messages = feed.createRound();
       scene.give(messages);
       await rig.until(() => messages.every(({ places }) => places.length > 0), TIMER_MS);
-      conversation.noteFault(conversation.broker, 'downtime', { type: 'downtime' });
+      conversation.noteFault(conversation.broker, 'downtime', DOWNTIME({}));
     });
   },
 };

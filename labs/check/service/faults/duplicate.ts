@@ -1,4 +1,5 @@
 import { isToBroker } from '../broker-terms.ts';
+import { sentence } from '../phrases/sentence.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { LATENCY_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
@@ -8,8 +9,16 @@ import type { FaultDefinition, Scene } from './plugin.ts';
 
 const COPIES = 3;
 
+const COPIES_FACT = sentence('copies', {
+  en: (_, c) => [`The ${c.hasQueues ? 'publisher' : 'producer'} sent its last messages again.`, 'copies'],
+  zh: () => ['生产者把最后几条消息又发了一遍。', '重复发送'],
+});
+
 export const duplicate: FaultDefinition = {
   description: 'The same message is in the broker twice, as after a retry of its sender.',
+  details: 'Left out for `at-most-once` and for offsets in transactions, unless named.',
+  titleZh: '重复消息',
+  sentences: [COPIES_FACT],
   phase: 'no restart',
   cost: 1.9,
   picks: { rank: 10, count: 2 },
@@ -70,7 +79,7 @@ function copies(scene: Scene): Condition {
       (each) => !rig.settings.ordered || (feed.source.isDeclaredDone(each) && !each.hasFailedCall),
     );
     scene.give(messages.slice(-COPIES));
-    if (messages.length > 0) stage.note(rig.conversation.broker, 'copies', { type: 'copies' });
+    if (messages.length > 0) stage.note(rig.conversation.broker, 'copies', COPIES_FACT({}));
     return () => {};
   };
 }

@@ -1,10 +1,22 @@
 import { KAFKA } from '../broker-terms.ts';
+import type { RequestName } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { hold, requestName } from './steps.ts';
 
+const EVICTED = sentence('evicted', {
+  en: ({ request }: { request?: RequestName }, c) => [
+    `${c.who} was removed from the group${request ? ` just before ${c.named(request)}` : ''}.`,
+    'evicted',
+  ],
+  zh: ({ request }, c) => [c.timed('被踢出消费者组', request && { type: 'before-arrival', request }), '被踢出组'],
+});
+
 export const evict: FaultDefinition = {
   description: 'The member is removed from the group while its commit is in flight.',
+  titleZh: '被踢出消费者组',
+  sentences: [EVICTED],
   broker: KAFKA,
   phase: 'no restart',
   cost: 2,
@@ -13,7 +25,7 @@ export const evict: FaultDefinition = {
 
   inject: (moment) => async (release) => {
     const { instance } = moment.call;
-    moment.rig.conversation.noteFault(instance.name, 'evicted', { type: 'evicted', request: requestName(moment) });
+    moment.rig.conversation.noteFault(instance.name, 'evicted', EVICTED({ request: requestName(moment) }));
     const sinceMs = moment.rig.now();
     await instance.evict();
     release();
@@ -28,7 +40,7 @@ export const evict: FaultDefinition = {
     applies: ({ hasGroup }) => hasGroup,
     start: ({ onInstance }) =>
       onInstance((instance, stage) => {
-        stage.note(instance, 'evicted', { type: 'evicted' });
+        stage.note(instance, 'evicted', EVICTED({}));
         void instance.evict();
       }),
   },

@@ -1,14 +1,23 @@
 /** A service needs no timeout to pass: in the end the connection closes, as it does after TCP keepalives. */
 import { eventsOf } from '../judge/history.ts';
+import { sentence } from '../phrases/sentence.ts';
 import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import { stageOf } from './conditions/stage.ts';
 import { firstCalls } from './outage.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { hold, noteFailure, requestName, withTraffic } from './steps.ts';
 
+const HUNG_UP = sentence('hung-up', {
+  en: () => ['The connection closed, and the request was not processed.', 'connection closed'],
+  zh: () => ['连接断开，该请求没有被处理。', '连接断开'],
+});
+
 export const hang: FaultDefinition = {
   description: 'A request gets no response, while its partition keeps receiving messages.',
   queueDescription: 'A request gets no response, while the queue keeps receiving messages.',
+  details: 'Its connection closes after 12 s, or after 36 s if the service makes other calls meanwhile.',
+  titleZh: '调用没有响应',
+  sentences: [HUNG_UP],
   phase: 'waiting',
   cost: 15,
   confirms: 'overlap',
@@ -33,7 +42,7 @@ export const hang: FaultDefinition = {
       if (isConcurrent) await hold(moment, hasGivenUp, longMs - shortMs);
     });
     if (hasGivenUp() || !call.instance.isAlive) return;
-    noteFailure(moment, 'connection closed', { type: 'hung-up' });
+    noteFailure(moment, 'connection closed', HUNG_UP({}));
     call.abort!();
   },
 };

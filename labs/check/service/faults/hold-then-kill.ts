@@ -9,6 +9,8 @@ export const holdThenKill: FaultDefinition = {
   description: 'A request is delayed until the service has committed its message or marked it as sent. Then SIGKILL.',
   queueDescription:
     'A request is delayed until the service has acknowledged its message or marked it as sent. Then SIGKILL.',
+  details: 'The delay is at most 6 s.',
+  titleZh: '调用卡住时杀掉进程',
   phase: 'restart',
   cost: 8,
   confirms: 'early-acknowledgement',

@@ -1,6 +1,6 @@
 /** Starts and stops further instances of a service, for the faults that need two. */
-import type { Fact } from '../phrases/faults.en.ts';
 import type { When } from '../phrases/parts.ts';
+import type { Deed } from '../phrases/sentence.ts';
 import type { Instance } from '../rig/instance.ts';
 import {
   HEARTBEAT_WAIT_MS,
@@ -83,7 +83,7 @@ export async function workOf({ rig, profile }: Search, instance: Instance): Prom
   await rig.until(() => !instance.isReady || (isIdle() && hasHadTime()), TIMER_MS + 2 * profile.workMs);
 }
 
-export async function stopGracefully(search: Search, instance: Instance, fact: Fact): Promise<void> {
+export async function stopGracefully(search: Search, instance: Instance, fact: Deed): Promise<void> {
   search.rig.conversation.noteFault(instance.name, 'SIGTERM', fact);
   instance.signal('SIGTERM');
   await awaitExit(search, instance);
@@ -94,7 +94,7 @@ export async function restartUnaided(search: Search, meanwhile: () => Promise<vo
   const { rig } = search;
   const { conversation } = rig;
   const { groupStart, offsets } = conversation;
-  const fact: Fact = { type: 'signaled', signal: 'SIGTERM', when: { type: 'idle' } };
+  const fact: Deed = { type: 'signaled', signal: 'SIGTERM', when: { type: 'idle' } };
   await Promise.all(rig.running.map((instance) => stopGracefully(search, instance, fact)));
   await rig.until(() => rig.instances.length === 0, START_MS_MAX);
   await meanwhile();

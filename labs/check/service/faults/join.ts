@@ -1,3 +1,5 @@
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import type { Instance } from '../rig/instance.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { REACTION_MS, STEP_MS } from '../timing.ts';
@@ -7,10 +9,17 @@ import { withTraffic } from './steps.ts';
 
 const BUFFERED = 'buffered';
 
+const JOINED = sentence('joined', {
+  en: (_, c) => [`${c.who} ${c.hasQueues ? 'was consuming from the same queue' : 'joined the group'}.`, 'joins'],
+  zh: (_, c) => (c.hasQueues ? [t`${c.who}也在消费同一个队列。`, '开始消费'] : [t`${c.who}加入了消费者组。`, '加入组']),
+});
+
 export const join: FaultDefinition = {
   description:
     'A second instance joins the group, in the middle of a batch, during steady traffic or while records are buffered.',
   queueDescription: 'A second instance starts to consume the queue, in the middle of a batch or during steady traffic.',
+  titleZh: '新实例加入',
+  sentences: [JOINED],
   phase: 'waiting',
   cost: 20,
   standsFor: 'second instance',
@@ -74,6 +83,6 @@ async function joinWhileBuffered(scene: Scene): Promise<void> {
 
 async function joinSecond(scene: Scene, first: Instance): Promise<Instance> {
   const second = await startSecond(scene, first, ({ joinAtMs }) => joinAtMs !== null);
-  if (second.joinAtMs !== null) scene.rig.conversation.noteFault(second.name, 'joins', { type: 'joined' });
+  if (second.joinAtMs !== null) scene.rig.conversation.noteFault(second.name, 'joins', JOINED({}));
   return second;
 }

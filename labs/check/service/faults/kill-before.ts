@@ -5,6 +5,7 @@ import { isCommit, kill, killIfOvertaken, requestName } from './steps.ts';
 
 export const killBefore: FaultDefinition = {
   description: 'SIGKILL before a request reaches its destination.',
+  titleZh: '请求送达前杀掉进程',
   phase: 'restart',
   kills: 'at once',
   cost: 10,

@@ -3,6 +3,9 @@
 import { isToBroker } from '../broker-terms.ts';
 import { groupBy } from '../group-by.ts';
 import { eventsOf, type History } from '../judge/history.ts';
+import type { Cause } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import type { Call } from '../rig/conversation.ts';
 import { isHeld } from '../rig/readings.ts';
 import { OBSTACLES } from '../symptom.ts';
@@ -20,9 +23,18 @@ const EXITS_MAX = 3;
 /** A backoff grows by at most this factor. */
 const BACKOFF_GROWTH_MAX = 3;
 
+const FALLBACK_FAILED = sentence('fallback-failed', {
+  en: ({ to, cause }: { to: string; cause: Cause }, c) =>
+    c.failed(`That write to ${c.name(to)}`, cause, ', as did any further attempt.'),
+  zh: ({ to, cause }, c) => c.failed(t`这次对${c.name(to)}的写入`, cause, '，之后的重试也都会失败。'),
+});
+
 export const lastingError: FaultDefinition = {
   description: "One message's call fails every time, until the service gives up or has retried for long.",
+  details: 'See [the retry policy](check-faults.md#retry-policy).',
+  titleZh: '调用持续失败',
   variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside fails too." },
+  sentences: [FALLBACK_FAILED],
   phase: 'waiting',
   showsPolicy: true,
   cost: 20.1,
@@ -92,11 +104,7 @@ export function keepFailing(
     hasFallback = true;
     if (failure === undefined) return void proposeFaultsAt(write, moment);
     const to = isToBroker(write) ? write.label : write.channel;
-    stageOf(moment, { kind: FALLBACK }).note(write, failure.label, {
-      type: 'fallback-failed',
-      to,
-      cause: failure.cause,
-    });
+    stageOf(moment, { kind: FALLBACK }).note(write, failure.label, FALLBACK_FAILED({ to, cause: failure.cause }));
     Object.assign(budget, budgetOf(moment));
     return failure;
   };

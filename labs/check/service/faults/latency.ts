@@ -12,6 +12,8 @@ const SIZE_MAX = 2500;
 
 export const latency: FaultDefinition = {
   description: 'Every call is slow while the service drains a backlog.',
+  details: 'It adds 300 ms for 12 s, and the backlog has up to 2,500 messages.',
+  titleZh: '所有调用变慢',
   phase: 'waiting',
   cost: { runsWith: 'backlog' },
   weakerForms: ['slow-call', 'backlog'],

@@ -86,6 +86,8 @@ export type FaultKind = keyof typeof FAULTS;
 /** The steps of random plans, in the order of the list. */
 export const STEPS = Object.entries(FAULTS).flatMap(([kind, { step }]) => (step ? { kind, ...step } : []));
 
+export const SENTENCES = Object.values(FAULTS).flatMap(({ sentences = [] }) => sentences);
+
 export function kindsOn(broker: BrokerName): FaultKind[] {
   return (Object.keys(FAULTS) as FaultKind[]).filter((kind) => (FAULTS[kind].broker ?? broker) === broker);
 }

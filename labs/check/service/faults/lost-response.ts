@@ -10,6 +10,7 @@ export function takesEffect({ role, isInTransaction }: ObservedPoint): boolean {
 
 export const lostResponse: FaultDefinition = {
   description: 'A request is processed, and its response is lost.',
+  titleZh: '响应丢失',
   phase: 'no restart',
   cost: 4,
   picks: { rank: 60, count: 4 },

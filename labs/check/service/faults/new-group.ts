@@ -9,6 +9,7 @@ import type { Search } from './profile.ts';
 
 export const newGroup: FaultDefinition = {
   description: 'A request to a dependency fails before the group has committed any offset.',
+  titleZh: '新消费者组遇到调用失败',
   broker: KAFKA,
   phase: 'restart',
   cost: 3.8,

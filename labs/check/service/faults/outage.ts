@@ -1,4 +1,6 @@
 import { REGISTRY } from '../judge/history.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import type { Outage } from '../rig/conversation.ts';
 import { REACTION_MS, TIMER_MS } from '../timing.ts';
 import { unavailable } from './conditions/calls.ts';
@@ -50,13 +52,32 @@ function withoutCalls({ isFirst, search }: Points): Spot[] {
     .flatMap((name) => [...(name === REGISTRY ? [] : [underTraffic(name)]), { point: COLD, variant: name }]);
 }
 
+const OUTAGE = sentence('outage', {
+  en: ({ to, seconds, isCold }: { to: string; seconds: number; isCold?: boolean }, c) => [
+    `An outage of ${c.name(to)} began${isCold ? ` before the first message of ${c.who}` : ''}, and lasted ${seconds} s.`,
+    'outage',
+  ],
+  zh: ({ to, seconds, isCold }, c) => [
+    t`${isCold ? t`在${c.who}收到第一条消息之前，` : ''}${c.name(to)}开始不可用，持续${seconds}秒。`,
+    '依赖不可用',
+  ],
+});
+const AVAILABLE = sentence('available', {
+  en: ({ to }: { to: string }, c) => [`${c.name(to)} was available again.`, 'healed'],
+  zh: ({ to }, c) => [t`${c.name(to)}恢复可用。`, '依赖恢复'],
+});
+
 export const outage: FaultDefinition = {
   description: 'A dependency is down for --outage. An HTTP service responds with 503 at first.',
+  details:
+    'The default is 10 s, under steady traffic. The service may exit meanwhile. It needs no point, so it also hits a replication stream.',
+  titleZh: '依赖不可用',
+  sentences: [OUTAGE, AVAILABLE],
   phase: 'waiting',
   cost: 20,
   // A cold outage confirms a rule.
   isQuick: ({ point }) => point === COLD,
-  outlasts: 'outage',
+  outlasts: '--outage',
   points: (points) => [...firstCalls(points), ...withoutCalls(points)],
   withoutPoint: underTraffic,
   smallerSizes: () => [],
@@ -77,16 +98,11 @@ export const outage: FaultDefinition = {
     if (fault.point === COLD) conversation.noteHiddenFailures();
     const { name } = rig.runningOf(fault.service ?? '')[0] ?? rig.latest!;
     const down = beginOutage(scene, channel, 'down', () => true);
-    const fact = {
-      type: 'outage',
-      to: channel,
-      seconds: settings.outageMs / 1000,
-      isCold: fault.point === COLD,
-    } as const;
+    const fact = OUTAGE({ to: channel, seconds: settings.outageMs / 1000, isCold: fault.point === COLD });
     conversation.noteFault(name, 'outage', fact, { to: channel });
     scene.give(feed.create(size));
     await outlast(scene, down, () => {});
-    conversation.noteFault(name, 'healed', { type: 'available', to: channel });
+    conversation.noteFault(name, 'healed', AVAILABLE({ to: channel }));
     if (fault.point === COLD && down.failures.length === 0)
       scene.skip('The service did not try to connect during the outage.', true);
   },
@@ -101,7 +117,7 @@ export const outage: FaultDefinition = {
       protocol === 'http' ? 'unavailable' : 'down',
       (each) => each.service === instance.service,
     );
-    note(moment, 'outage', { type: 'outage', to: channel, seconds });
+    note(moment, 'outage', OUTAGE({ to: channel, seconds }));
     const isInMemory = (): boolean => instance.isAlive && (message?.forwardedTo.size ?? 0) <= forwarded;
     const forwarded = message?.forwardedTo.size ?? 0;
     const { named, selected } = rig.settings.faults;
@@ -121,7 +137,7 @@ export const outage: FaultDefinition = {
     await Promise.all([observe(), outlast(moment, down, () => setMode(moment, down, 'down'))]);
     // The rule for early acknowledgements needs a request that names its message.
     if (isInMemory() && message === null) propose('crash', 'hold-then-kill');
-    rig.conversation.noteFault(instance.name, 'healed', { type: 'available', to: channel });
+    rig.conversation.noteFault(instance.name, 'healed', AVAILABLE({ to: channel }));
   },
 
   step: {

@@ -1,5 +1,7 @@
 /** A second fault while a call keeps failing. An outage proposes the pairs that fit what the service did during it. */
 
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { REACTION_MS } from '../timing.ts';
 import { beginOutage } from './conditions/stage.ts';
@@ -17,9 +19,21 @@ const SECOND_FAULTS: Readonly<Record<string, readonly [kind: string, plugin: Fau
   crash: ['hold-then-kill', holdThenKill],
 };
 
+const CUT_OFF = sentence('cut-off', {
+  en: ({ to }: { to: string }, c) => [`Every request of ${c.who} to ${c.name(to)} began to fail.`, 'outage'],
+  zh: ({ to }, c) => [t`${c.who}发往${c.name(to)}的请求开始全部失败。`, '依赖连不上'],
+});
+const REACHABLE = sentence('reachable', {
+  en: ({ to }: { to: string }, c) => [`${c.name(to)} was reachable again.`, 'healed'],
+  zh: ({ to }, c) => [t`${c.name(to)}又能连上了。`, '依赖恢复'],
+});
+
 export const pair: FaultDefinition = {
   description: 'A shutdown, a rebalance or a crash while a call to a dependency keeps failing.',
   queueDescription: 'A shutdown, a second instance or a crash while a call to a dependency keeps failing.',
+  details: 'Tried if the outage showed a retry loop.',
+  titleZh: '两个故障叠加',
+  sentences: [CUT_OFF, REACHABLE],
   phase: 'waiting',
   cost: { runsWith: 'outage' },
   startsSecond: true,
@@ -46,10 +60,10 @@ export const pair: FaultDefinition = {
     const heal = (): Promise<void> =>
       (healed ??= nextFailure().then(() => {
         rig.conversation.outages.delete(outage);
-        if (instance.isAlive) rig.conversation.noteFault(instance.name, 'healed', { type: 'reachable', to: channel });
+        if (instance.isAlive) rig.conversation.noteFault(instance.name, 'healed', REACHABLE({ to: channel }));
       }));
     try {
-      note(moment, 'outage', { type: 'cut-off', to: channel });
+      note(moment, 'outage', CUT_OFF({ to: channel }));
       await nextFailure();
       if (!instance.isAlive) return moment.skip(OBSTACLES['exits-on-error'], true);
       const script = SECOND_FAULTS[fault.variant!]![1].inject!({ ...moment, request: 'failing' }) as Script;

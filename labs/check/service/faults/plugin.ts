@@ -17,6 +17,7 @@
  */
 import type { BrokerName } from '../broker-terms.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
+import type { Wording } from '../phrases/sentence.ts';
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -108,6 +109,12 @@ export type Script = (release: () => void) => Promise<void>;
 
 /** Everything that the engine knows about a kind of `list.ts`. */
 export interface FaultDefinition extends FaultPlugin {
+  /** Markdown that follows `description` in the manual. */
+  readonly details?: string;
+  /** A few words that name it in Chinese. */
+  readonly titleZh: string;
+  /** Those that its events use, so that a saved history can be told in each language. */
+  readonly sentences?: readonly Wording[];
   /**
    * The seconds that all its scenarios typically take for a correct service of the corpus. Work is divided by whole
    * seconds, and tenths only decide which of two kinds is placed first. A kind has no cost of its own if it `runsWith`
@@ -128,7 +135,7 @@ export interface FaultDefinition extends FaultPlugin {
   /** A service that promises nothing under one of these kinds promises nothing under this one either. */
   readonly weakerForms?: readonly string[];
   /** What a run waits for: a client's timeouts and retries, `--outage`, or a commit on a timer. */
-  readonly outlasts?: 'timeout' | 'outage' | 'timer';
+  readonly outlasts?: 'timeout' | '--outage' | 'timer';
   /** How far a client's backoff can grow during it. Default: `--outage` if it `outlasts` that, otherwise 0. */
   backoffMs?(settings: Settings): number;
   /** What a check tries, or demands, only if `--faults` allows a kind that stands for it. */

@@ -1,10 +1,12 @@
 /** Records that the service cannot process. It may skip or dead-letter them, but must process those around them. */
 import { KAFKA } from '../broker-terms.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 
 const RECORD = 'record';
 
-function giveAround(scene: Scene, type: 'poison' | 'tombstone', valueFor: (id: string) => Buffer | null): void {
+function giveAround(scene: Scene, said: typeof POISON, valueFor: (id: string) => Buffer | null): void {
   const { rig, feed } = scene;
   const messages = [feed.createIn(0), feed.createIn(0), feed.createIn(0)];
   const bad = messages[1]!;
@@ -12,20 +14,34 @@ function giveAround(scene: Scene, type: 'poison' | 'tombstone', valueFor: (id: s
   bad.isPoison = true;
   bad.records = [{ ...record, value: valueFor(bad.id) }];
   // A story about a queue follows the bad message itself.
-  const fact = { type, before: messages[2]!.id, ...(rig.rabbitmq && { id: bad.id }) };
-  rig.conversation.noteFault(rig.conversation.broker, type, fact);
+  const fact = { before: messages[2]!.id, ...(rig.rabbitmq && { id: bad.id }) };
+  rig.conversation.noteFault(rig.conversation.broker, said.type, said(fact));
   scene.give(messages);
 }
 
+const POISON = sentence('poison', {
+  en: ({ before, id }: { before: string; id?: string }, c) => [
+    `The ${c.hasQueues ? 'message' : 'record'} ${id ?? `before ${before}`} was text that cannot be parsed.`,
+    'poison',
+  ],
+  zh: ({ before, id }) => [
+    id === undefined ? t`${before}的前一条消息是无法解析的文本。` : t`消息${id}是无法解析的文本。`,
+    '坏消息',
+  ],
+});
+
 export const poison: FaultDefinition = {
   description: 'A message that cannot be parsed.',
+  details: 'Stopping there is a warning. Losing a valid message next to it fails the check.',
+  titleZh: '坏消息',
+  sentences: [POISON],
   phase: 'last',
   cost: 6.1,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: RECORD }] : []),
   smallerSizes: () => [],
 
   async load(scene) {
-    giveAround(scene, 'poison', (id) => Buffer.from(`not a message: ${id} {`));
+    giveAround(scene, POISON, (id) => Buffer.from(`not a message: ${id} {`));
     const { named, selected } = scene.rig.settings.faults;
     // A service that one bad record blocks needs no second.
     if (named.length > 0 ? !named.includes('tombstone') : selected.includes('tombstone'))
@@ -33,11 +49,21 @@ export const poison: FaultDefinition = {
   },
 };
 
+const TOMBSTONE = sentence('tombstone', {
+  en: ({ before }: { before: string }) => [
+    `The record before ${before} was a tombstone, which has no value.`,
+    'tombstone',
+  ],
+  zh: ({ before }) => [t`${before}的前一条是墓碑消息（tombstone），没有 value。`, '墓碑消息'],
+});
+
 export const tombstone: FaultDefinition = {
   ...poison,
   broker: KAFKA,
   description: 'A tombstone, which is a record without a value.',
+  titleZh: '墓碑消息',
+  sentences: [TOMBSTONE],
   cost: { runsWith: 'poison' },
   points: (points) => (points.search.rig.settings.faults.named.includes('tombstone') ? poison.points(points) : []),
-  load: async (scene) => giveAround(scene, 'tombstone', () => null),
+  load: async (scene) => giveAround(scene, TOMBSTONE, () => null),
 };

@@ -1,13 +1,24 @@
 import { KAFKA } from '../broker-terms.ts';
 import { RETRIABLE_ERRORS } from '../brokers/kafka/faults.ts';
+import type { Cause, RequestName } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { SHORT_HOLD_MS } from '../timing.ts';
 import { failingAtBroker } from './conditions/calls.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
 import { hold, isCommit, note, noteFailure, requestName } from './steps.ts';
 
+const FAILED_LATE = sentence('failed-late', {
+  en: ({ request, cause }: { request: RequestName; cause: Cause }, c) =>
+    c.failed(`${c.named(request)} was delayed, and then`, cause, '.'),
+  zh: ({ request, cause }, c) => c.failed(`${c.named(request)}被延迟，随后`, cause, '。'),
+});
+
 export const retriableError: FaultDefinition = {
   description: 'A commit or a Produce request gets a retriable error, at once or when later requests are in flight.',
+  details: 'The late error is tried with `--ordered`.',
+  titleZh: 'Kafka 返回可重试的错误',
+  sentences: [FAILED_LATE],
   broker: KAFKA,
   phase: 'no restart',
   cost: 2,
@@ -43,10 +54,6 @@ async function failLate(moment: Moment): Promise<void> {
   if (call.acks === 0) return moment.skip(OBSTACLES['no-acks'], true);
   await hold(moment, () => false, SHORT_HOLD_MS + profile.workMs);
   const error = RETRIABLE_ERRORS.Produce;
-  noteFailure(moment, error, {
-    type: 'failed-late',
-    request: requestName(moment),
-    cause: { type: 'error', text: error },
-  });
+  noteFailure(moment, error, FAILED_LATE({ request: requestName(moment), cause: { type: 'error', text: error } }));
   call.reject!(error);
 }

@@ -4,6 +4,8 @@ import { noteFailure, requestName } from './steps.ts';
 
 export const serverError: FaultDefinition = {
   description: 'A dependency responds once with one of its transient errors, such as a deadlock or HTTP 429.',
+  details: 'See [the errors](check-faults.md#errors-of-dependencies).',
+  titleZh: '依赖返回临时错误',
   phase: 'no restart',
   cost: 6,
   // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.

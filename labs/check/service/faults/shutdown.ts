@@ -9,6 +9,7 @@ function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultDefinition {
   return {
     description: `${signal} in the middle of a batch.`,
     queueDescription: `${signal} while messages are being processed.`,
+    titleZh: `收到 ${signal}`,
     phase: 'restart',
     cost: 4,
     points: ({ midBatch, acknowledged }) => (signal === 'SIGTERM' ? [...midBatch, ...acknowledged] : midBatch),

@@ -1,5 +1,7 @@
 /** mqlab creates an output topic with one partition, which keeps any records in order. A real one has several. */
 import { KAFKA } from '../broker-terms.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import { awaitEffects, readEffects } from '../rig/readings.ts';
 import { START_MS_MAX } from '../timing.ts';
 import { retire } from './instances.ts';
@@ -12,8 +14,21 @@ const STARTS = 2;
 const STARTS_WITHOUT_KEY = 6;
 const BATCHES = 2;
 
+const PARTITIONS_FACT = sentence('partitions', {
+  en: ({ topic, count }: { topic: string; count: number }) => [
+    `The topic ${topic} had ${count} partitions.`,
+    'partitions',
+  ],
+  zh: ({ topic, count }) => [t`topic ${topic}有${count}个分区。`, '多个分区'],
+});
+
 export const spread: FaultDefinition = {
   description: `The output topic has ${PARTITIONS} partitions. The records of one key must stay in one of them.`,
+  details:
+    'Tried with `--ordered`. Left out with `--partitions 1`, and for a topic that the service reads or creates with ' +
+    'one partition.',
+  titleZh: '输出到多个分区',
+  sentences: [PARTITIONS_FACT],
   broker: KAFKA,
   phase: 'waiting',
   cost: 1,
@@ -30,7 +45,7 @@ export const spread: FaultDefinition = {
       const count = await cluster.partitionCount(topic);
       const wanted = conversation.traits.createdTopics.get(topic) === 1 ? 1 : Math.max(count, PARTITIONS);
       if (wanted > count) await cluster.admin.createPartitions(cluster.nameOf(topic), wanted);
-      if (wanted > 1) conversation.noteFault(KAFKA, 'partitions', { type: 'partitions', topic, count: wanted });
+      if (wanted > 1) conversation.noteFault(KAFKA, 'partitions', PARTITIONS_FACT({ topic, count: wanted }));
     }
     for (let starts = 0; starts < (await startsOf(scene)); starts++) {
       for (const instance of rig.running) await retire(scene, instance);

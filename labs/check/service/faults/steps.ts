@@ -1,7 +1,7 @@
 /** The steps that several faults share, and what they record for the story. */
 import { isToBroker } from '../broker-terms.ts';
-import type { Fact } from '../phrases/faults.en.ts';
 import type { RequestName, When } from '../phrases/parts.ts';
+import type { Deed } from '../phrases/sentence.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -35,12 +35,12 @@ export function during(moment: Moment, isStill = false): When | undefined {
   return { type: request === 'held' ? 'pending' : 'failing', request: requestName(moment), isStill };
 }
 
-export function note({ rig, call }: Moment, label: string, what: Fact | string): void {
+export function note({ rig, call }: Moment, label: string, what: Deed): void {
   rig.conversation.noteFault(call.instance.name, label, what);
 }
 
 /** Records a fault that the service sees as a failed call. A dependency's proxy notes the failed messages itself. */
-export function noteFailure(moment: Moment, label: string, what: Fact | string, closesConnection = false): void {
+export function noteFailure(moment: Moment, label: string, what: Deed, closesConnection = false): void {
   const { rig, call } = moment;
   note(moment, label, what);
   if (!isToBroker(call)) return;

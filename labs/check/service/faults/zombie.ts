@@ -1,4 +1,7 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
+import type { When } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
 import type { Instance } from '../rig/instance.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import type { Heal, Stage } from './conditions/condition.ts';
@@ -9,9 +12,29 @@ import { during, requestName } from './steps.ts';
 
 const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
 
+const PAUSED = sentence('paused', {
+  en: ({ when }: { when?: When | undefined }, c) => [
+    `${c.who} was paused${c.timed(when)}, and ${c.hasQueues ? 'RabbitMQ closed its connection' : 'lost its partitions'}.`,
+    'paused',
+  ],
+  zh: ({ when }, c) => [
+    c.timed(c.hasQueues ? '被暂停，RabbitMQ 因此关闭了它的连接' : '被暂停，并因此失去了分区', when),
+    '暂停',
+  ],
+});
+const RESUMED = sentence('resumed', {
+  en: ({ hasRequest }: { hasRequest?: boolean }, c) => [
+    `${c.who} resumed${hasRequest ? ', and its request went out' : ''}.`,
+    'resumes',
+  ],
+  zh: ({ hasRequest }, c) => [t`${c.who}恢复运行${hasRequest ? '，把之前的请求发了出去' : ''}。`, '恢复运行'],
+});
+
 export const zombie: FaultDefinition = {
   description: 'The instance is paused, loses its partitions to a second one, and resumes.',
   queueDescription: 'The instance is paused, loses its connection and its messages to a second one, and resumes.',
+  titleZh: '实例假死后恢复',
+  sentences: [PAUSED, RESUMED],
   phase: 'restart',
   cost: 12,
   startsSecond: true,
@@ -35,7 +58,7 @@ export const zombie: FaultDefinition = {
     instance.signal('SIGSTOP');
     const when =
       request === 'held' ? ({ type: 'before-sending', request: requestName(moment) } as const) : during(moment);
-    rig.conversation.noteFault(instance.name, 'paused', { type: 'paused', when });
+    rig.conversation.noteFault(instance.name, 'paused', PAUSED({ when }));
     const isInHiddenCall = request === 'none' && hasUnknownStore(moment, instance);
     const unblock = isInHiddenCall || holdsSqliteLock(moment, instance) ? excuseBlockedBy(moment, instance) : undefined;
     try {
@@ -49,7 +72,7 @@ export const zombie: FaultDefinition = {
       instance.signal('SIGCONT');
       unblock?.();
     }
-    rig.conversation.noteFault(instance.name, 'resumes', { type: 'resumed', hasRequest: request === 'held' });
+    rig.conversation.noteFault(instance.name, 'resumes', RESUMED({ hasRequest: request === 'held' }));
   },
 
   step: {
@@ -66,13 +89,13 @@ function pause(scene: Scene, instance: Instance, stage: Stage): Heal {
   const hasDatabase = [...scene.rig.conversation.traits.protocols.values()].some((each) => !/^http/.test(each));
   const mayHoldLock = hasDatabase || hasUnknownStore(scene, instance) || holdsSqliteLock(scene, instance);
   const unblock = mayHoldLock ? excuseBlockedBy(scene, instance) : undefined;
-  stage.note(instance, 'paused', { type: 'paused' });
+  stage.note(instance, 'paused', PAUSED({}));
   void instance.evict();
   return () => {
     unblock?.();
     if (!instance.isAlive) return;
     excuseResumed(scene, instance);
     instance.signal('SIGCONT');
-    stage.note(instance, 'resumes', { type: 'resumed' });
+    stage.note(instance, 'resumes', RESUMED({}));
   };
 }

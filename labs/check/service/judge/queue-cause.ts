@@ -1,5 +1,4 @@
 /** The causes that only a queue has. `cause.ts` asks here first, and translates its own cause if there is none. */
-import type { Fact } from '../phrases/faults.en.ts';
 import { isAnonymous, isCall } from './failed-calls.ts';
 import { type Event, eventsOf, finalReadOf, type History } from './history.ts';
 import type { Finding } from './verdict.ts';
@@ -115,7 +114,7 @@ function stuck(history: History, id: string): QueueCause | undefined {
 }
 
 /** The faults that end a consumer, a channel or a connection to RabbitMQ. */
-const ENDINGS: readonly Fact['type'][] = [
+const ENDINGS = [
   'consumer-cancelled',
   'channel-closed',
   'connection-forced',

@@ -1,6 +1,6 @@
 /**
- * The English sentence of each fault event. An entry defines a `Fact`: its key is the `type`, and its first parameter
- * has the other fields. `faults.zh.ts` does not compile without the same entry.
+ * The English sentences that several faults share. An entry defines a `Fact`: its key is the `type`, and its first
+ * parameter has the other fields. `faults.zh.ts` does not compile without the same entry.
  */
 import { titleOf } from '../broker-terms.ts';
 import type { Cast, Cause, NamedError, Phrase, RequestName, When } from './parts.ts';
@@ -94,6 +94,13 @@ function failed(subject: string, cause: Cause, end: string): Phrase {
   return [`${subject} ${predicate}${end}`, label];
 }
 
+export type PartsEn = ReturnType<typeof partsEn>;
+
+/** What the sentence of a kind is built from. */
+export function partsEn(cast: Cast) {
+  return { ...cast, failed, named: (of: RequestName) => named(of, cast), timed: (when?: When) => timed(when, cast) };
+}
+
 type None = Record<never, never>;
 type Timed = { when?: When | undefined };
 type About = { request: RequestName };
@@ -120,32 +127,15 @@ export const FAULTS_EN = {
     `${c.who} got ${signal}${timed(when, c)}.`,
     signal,
   ],
-  left: (_: None, c: Cast): Phrase => [`${c.who} got SIGTERM${c.hasQueues ? '' : ' and left the group'}.`, 'SIGTERM'],
   stopped: (_: None, c: Cast): Phrase => [`${c.who} exited.`, 'stopped'],
   exited: ({ code, signal }: { code: number | null; signal: string | null }, c: Cast): Phrase => [
     signal === null ? `${c.who} exited with code ${code}.` : `${c.who} was ended by ${signal}.`,
     'exit',
   ],
-  paused: ({ when }: Timed, c: Cast): Phrase => [
-    `${c.who} was paused${timed(when, c)}, and ${c.hasQueues ? 'RabbitMQ closed its connection' : 'lost its partitions'}.`,
-    'paused',
-  ],
-  resumed: ({ hasRequest }: { hasRequest?: boolean }, c: Cast): Phrase => [
-    `${c.who} resumed${hasRequest ? ', and its request went out' : ''}.`,
-    'resumes',
-  ],
-  evicted: ({ request }: Partial<About>, c: Cast): Phrase => [
-    `${c.who} was removed from the group${request ? ` just before ${named(request, c)}` : ''}.`,
-    'evicted',
-  ],
   rebalanced: (_: None, _c: Cast): Phrase => ['The group began to rebalance.', 'rebalance'],
   'killed-between-writes': ({ id }: { id: string }, c: Cast): Phrase => [
     `${c.who} was killed (SIGKILL) between two of its database writes for ${id}.`,
     'SIGKILL',
-  ],
-  joined: (_: None, c: Cast): Phrase => [
-    `${c.who} ${c.hasQueues ? 'was consuming from the same queue' : 'joined the group'}.`,
-    'joins',
   ],
   'gave-up': ({ to }: To, c: Cast): Phrase => [
     `${c.who} closed its connection to ${c.name(to)} without a response.`,
@@ -154,14 +144,8 @@ export const FAULTS_EN = {
 
   // Requests that fail.
   failed: ({ request, cause }: Failed, c: Cast): Phrase => failed(named(request, c), cause, '.'),
-  rejected: ({ request, cause }: Failed, c: Cast): Phrase =>
-    failed(named(request, c), cause, '. It was not processed.'),
   'kept-failing': ({ request, cause }: Failed, c: Cast): Phrase =>
     failed(named(request, c), cause, ', and kept failing.'),
-  'failed-late': ({ request, cause }: Failed, c: Cast): Phrase =>
-    failed(`${named(request, c)} was delayed, and then`, cause, '.'),
-  'fallback-failed': ({ to, cause }: To & { cause: Cause }, c: Cast): Phrase =>
-    failed(`That write to ${c.name(to)}`, cause, ', as did any further attempt.'),
   'hang-then-errors': (
     { id, hangSeconds, seconds }: Seconds & { id: string; hangSeconds: number },
     _c: Cast,
@@ -178,10 +162,6 @@ export const FAULTS_EN = {
     `That error cannot be injected into this request, so the connection to ${c.name(to)} closed instead.`,
     'connection closed',
   ],
-  'leader-change': ({ request, acks }: About & { acks: number }, c: Cast): Phrase => [
-    `The partition got a new leader, and ${named(request, c)} ${acks === -1 ? 'got NOT_LEADER_OR_FOLLOWER' : `had acks=${acks}, and was lost with the old leader`}.`,
-    'leader change',
-  ],
 
   // Requests that are slow.
   delayed: ({ request, ms }: About & { ms?: number }, c: Cast): Phrase => [
@@ -192,33 +172,18 @@ export const FAULTS_EN = {
     `${named(request, c)} was delayed, and so were those after it.`,
     'delayed',
   ],
-  overtaken: ({ request, id }: About & { id: string }, c: Cast): Phrase => [
-    `${named(request, c)} was delayed, and another caller sent ${id}.`,
-    'delayed',
-  ],
   arrived: ({ after }: { after?: string | undefined }, _c: Cast): Phrase => [
     `The delayed request arrived${after === undefined ? '' : ` after ${after} had taken effect`}.`,
     'arrives',
   ],
   'all-arrived': (_: None, _c: Cast): Phrase => ['The delayed requests arrived.', 'arrives'],
   'no-response': ({ request }: About, c: Cast): Phrase => [`There was no response to ${named(request, c)}.`, 'delayed'],
-  'hung-up': (_: None, _c: Cast): Phrase => [
-    'The connection closed, and the request was not processed.',
-    'connection closed',
-  ],
   'slow-calls': ({ ms, size }: { ms: number; size: number }, _c: Cast): Phrase => [
     `Every call took ${ms} ms longer, during a backlog of ${size} messages.`,
     'slow calls',
   ],
 
   // Outages.
-  outage: ({ to, seconds, isCold }: To & Seconds & { isCold?: boolean }, c: Cast): Phrase => [
-    `An outage of ${c.name(to)} began${isCold ? ` before the first message of ${c.who}` : ''}, and lasted ${seconds} s.`,
-    'outage',
-  ],
-  available: ({ to }: To, c: Cast): Phrase => [`${c.name(to)} was available again.`, 'healed'],
-  'cut-off': ({ to }: To, c: Cast): Phrase => [`Every request of ${c.who} to ${c.name(to)} began to fail.`, 'outage'],
-  reachable: ({ to }: To, c: Cast): Phrase => [`${c.name(to)} was reachable again.`, 'healed'],
   'outage-began': ({ to }: To, c: Cast): Phrase => [
     `An outage of ${c.name(to)} began. It refused connections, so attempts during it are not shown.`,
     'outage',
@@ -232,15 +197,6 @@ export const FAULTS_EN = {
     `The outage of the ${isCoordinator ? 'coordinator' : 'broker'} ended.`,
     'healed',
   ],
-  'broker-down': ({ seconds }: Seconds, _c: Cast): Phrase => [
-    `The broker was unreachable for ${seconds} s.`,
-    'broker down',
-  ],
-  'no-coordinator': (_: None, _c: Cast): Phrase => ['The broker was back, but had no coordinator.', 'no coordinator'],
-  'coordinator-back': ({ seconds }: Seconds, _c: Cast): Phrase => [
-    `After ${seconds} s, the coordinator was available again.`,
-    'healed',
-  ],
 
   // RabbitMQ.
   'connection-forced': ({ when }: Timed, c: Cast): Phrase => [
@@ -251,72 +207,20 @@ export const FAULTS_EN = {
     `RabbitMQ closed a channel of ${c.who} (${text})${timed(when, c)}.`,
     'channel closed',
   ],
-  'consumer-cancelled': (_: None, c: Cast): Phrase => [
-    `RabbitMQ cancelled the consumer of ${c.who} (basic.cancel).`,
-    'basic.cancel',
-  ],
-  'ack-lost': ({ request }: About, c: Cast): Phrase => [
-    `The connection broke before ${named(request, c)} arrived.`,
-    'ack lost',
-  ],
-  'confirm-lost': ({ request }: About, c: Cast): Phrase => [
-    `${named(request, c)} arrived, and the connection broke before any response.`,
-    'connection closed',
-  ],
   unroutable: ({ request, isMandatory }: About & { isMandatory: boolean }, c: Cast): Phrase => [
     `No queue was bound for ${named(request, c)}, so RabbitMQ ${isMandatory ? 'returned' : 'dropped'} the message.`,
     'unroutable',
   ],
-  blocked: ({ request }: About, c: Cast): Phrase => [
-    `RabbitMQ blocked the connection of ${c.who}, and did not read ${named(request, c)}.`,
-    'blocked',
-  ],
-  unblocked: (_: None, _c: Cast): Phrase => ['RabbitMQ unblocked the connection.', 'unblocked'],
-  'broker-stopping': (_: None, _c: Cast): Phrase => [
-    'RabbitMQ closed all connections for a clean shutdown.',
-    'shutdown',
-  ],
-  'broker-restarted': (_: None, _c: Cast): Phrase => ['RabbitMQ restarted.', 'restart'],
 
   // Topics and their records.
-  aborted: ({ id }: { id: string }, _c: Cast): Phrase => [
-    `${id} was written in a transaction that was aborted.`,
-    'aborted',
-  ],
-  poison: ({ before, id }: { before: string; id?: string }, c: Cast): Phrase => [
-    `The ${c.hasQueues ? 'message' : 'record'} ${id ?? `before ${before}`} was text that cannot be parsed.`,
-    'poison',
-  ],
-  tombstone: ({ before }: { before: string }, _c: Cast): Phrase => [
-    `The record before ${before} was a tombstone, which has no value.`,
-    'tombstone',
-  ],
   'bad-record': ({ id, isTombstone }: { id: string; isTombstone: boolean }, c: Cast): Phrase =>
     isTombstone
       ? [`The record ${id} had no value.`, 'tombstone']
       : [`The ${c.hasQueues ? 'message' : 'record'} ${id} was not JSON.`, 'poison'],
-  'new-partition': ({ partition, count }: { partition: string; count: number }, _c: Cast): Phrase => [
-    `${partition} was added, and got ${count} messages.`,
-    'new partition',
-  ],
-  partitions: ({ topic, count }: { topic: string; count: number }, _c: Cast): Phrase => [
-    `The topic ${topic} had ${count} partitions.`,
-    'partitions',
-  ],
-  downtime: (_: None, _c: Cast): Phrase => ['Messages arrived while the service was down.', 'downtime'],
   'new-group': (_: None, _c: Cast): Phrase => [
     'The group had no committed offset, as at its first start.',
     'new group',
   ],
-  copies: (_: None, c: Cast): Phrase => [
-    `The ${c.hasQueues ? 'publisher' : 'producer'} sent its last messages again.`,
-    'copies',
-  ],
-  backlog: ({ size }: { size: number }, _c: Cast): Phrase => [
-    `A backlog of about ${size} messages built up.`,
-    'backlog',
-  ],
-  'normal-traffic': (_: None, _c: Cast): Phrase => ['The traffic returned to normal.', 'normal traffic'],
 };
 
 export type FaultPhrases = typeof FAULTS_EN;

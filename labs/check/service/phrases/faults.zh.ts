@@ -1,4 +1,4 @@
-/** The Chinese sentence of each fault event. */
+/** The Chinese sentences that several faults share. */
 
 import { titleOf } from '../broker-terms.ts';
 import type { ERRORS, FaultPhrases } from './faults.en.ts';
@@ -91,6 +91,17 @@ function failed(subject: string, cause: Cause, end: string): Phrase {
   return [t`${subject}${predicate}${end}`, label];
 }
 
+export type PartsZh = ReturnType<typeof partsZh>;
+
+export function partsZh(cast: Cast) {
+  return {
+    ...cast,
+    failed,
+    named: (request: RequestName) => named(request, cast),
+    timed: (predicate: string, when?: When) => timed(predicate, when, cast),
+  };
+}
+
 const KILLED = '被强制杀掉（SIGKILL）';
 
 export const FAULTS_ZH: FaultPhrases = {
@@ -102,29 +113,17 @@ export const FAULTS_ZH: FaultPhrases = {
   'killed-overdue': ({ seconds }, c) => [t`${c.who}过了${seconds}秒还没退出，被强制杀掉。`, 'SIGKILL'],
   replaced: (_, c) => [t`${c.who}已被新实例取代，于是被停掉。`, 'SIGKILL'],
   signaled: ({ signal, when }, c) => [timed(`收到 ${signal}`, when, c), signal],
-  left: (_, c) => [t`${c.who}收到 SIGTERM${c.hasQueues ? '' : '，退出了消费者组'}。`, 'SIGTERM'],
   stopped: (_, c) => [t`${c.who}退出了。`, '已停止'],
   exited: ({ code, signal }, c) => [
     signal === null ? t`${c.who}退出了，退出码为${String(code)}。` : t`${c.who}被信号${signal}终止。`,
     '进程退出',
   ],
-  paused: ({ when }, c) => [
-    timed(c.hasQueues ? '被暂停，RabbitMQ 因此关闭了它的连接' : '被暂停，并因此失去了分区', when, c),
-    '暂停',
-  ],
-  resumed: ({ hasRequest }, c) => [t`${c.who}恢复运行${hasRequest ? '，把之前的请求发了出去' : ''}。`, '恢复运行'],
-  evicted: ({ request }, c) => [timed('被踢出消费者组', request && { type: 'before-arrival', request }, c), '被踢出组'],
   rebalanced: () => ['消费者组开始再平衡。', '再平衡'],
   'killed-between-writes': ({ id }, c) => [t`${c.who}在为${id}写数据库的两步之间${KILLED}。`, 'SIGKILL'],
-  joined: (_, c) =>
-    c.hasQueues ? [t`${c.who}也在消费同一个队列。`, '开始消费'] : [t`${c.who}加入了消费者组。`, '加入组'],
   'gave-up': ({ to }, c) => [t`${c.who}没等到响应，关闭了到${c.name(to)}的连接。`, '放弃等待'],
 
   failed: ({ request, cause }, c) => failed(named(request, c), cause, '。'),
-  rejected: ({ request, cause }, c) => failed(named(request, c), cause, '，对方没有处理它。'),
   'kept-failing': ({ request, cause }, c) => failed(named(request, c), cause, '，之后的重试也都会失败。'),
-  'failed-late': ({ request, cause }, c) => failed(`${named(request, c)}被延迟，随后`, cause, '。'),
-  'fallback-failed': ({ to, cause }, c) => failed(t`这次对${c.name(to)}的写入`, cause, '，之后的重试也都会失败。'),
   'hang-then-errors': ({ id, hangSeconds, seconds }) => [
     t`${hangSeconds}秒后连接断开，此后${seconds}秒内，${id}的所有调用都会失败。`,
     '持续报错',
@@ -132,68 +131,33 @@ export const FAULTS_ZH: FaultPhrases = {
   'writes-rejected': ({ id, seconds, error }) => [t`Kafka 连续${seconds}秒拒绝写入${id}，报错${error}。`, '写入被拒'],
   'errors-ended': () => ['故障结束，请求不再报错。', '故障结束'],
   'closed-instead': ({ to }, c) => [t`这个请求无法注入该错误，改为断开到${c.name(to)}的连接。`, '连接断开'],
-  'leader-change': ({ request, acks }, c) => [
-    t`分区切换了 leader，${named(request, c)}${acks === -1 ? '返回 NOT_LEADER_OR_FOLLOWER' : `用的是 acks=${acks}，消息随旧 leader 一起丢失`}。`,
-    'leader 切换',
-  ],
 
   delayed: ({ request, ms }, c) => [
     t`${named(request, c)}被延迟${ms === undefined ? '' : `了 ${ms} 毫秒`}。`,
     '请求被延迟',
   ],
   'all-delayed': ({ request }, c) => [t`${named(request, c)}被延迟，之后的请求也一样。`, '请求被延迟'],
-  overtaken: ({ request, id }, c) => [t`${named(request, c)}被延迟，期间另一个调用方发来了${id}。`, '请求被延迟'],
   arrived: ({ after }) => [
     after === undefined ? '被延迟的请求送达了。' : t`${after}生效之后，被延迟的请求才送达。`,
     '请求送达',
   ],
   'all-arrived': () => ['被延迟的请求都送达了。', '请求送达'],
   'no-response': ({ request }, c) => [t`${named(request, c)}一直没有响应。`, '没有响应'],
-  'hung-up': () => ['连接断开，该请求没有被处理。', '连接断开'],
   'slow-calls': ({ ms, size }) => [`积压了 ${size} 条消息，同时每次调用都慢了 ${ms} 毫秒。`, '调用变慢'],
 
-  outage: ({ to, seconds, isCold }, c) => [
-    t`${isCold ? t`在${c.who}收到第一条消息之前，` : ''}${c.name(to)}开始不可用，持续${seconds}秒。`,
-    '依赖不可用',
-  ],
-  available: ({ to }, c) => [t`${c.name(to)}恢复可用。`, '依赖恢复'],
-  'cut-off': ({ to }, c) => [t`${c.who}发往${c.name(to)}的请求开始全部失败。`, '依赖连不上'],
-  reachable: ({ to }, c) => [t`${c.name(to)}又能连上了。`, '依赖恢复'],
   'outage-began': ({ to }, c) => [t`${c.name(to)}开始不可用。它拒绝连接，所以这期间的请求不会列出。`, '不可用'],
   'outage-ended': ({ to }, c) => [t`${c.name(to)}恢复可用。`, '恢复'],
   'kafka-outage-began': ({ isCoordinator }) => [t`${isCoordinator ? '协调器' : 'broker'}开始不可用。`, '不可用'],
   'kafka-outage-ended': ({ isCoordinator }) => [t`${isCoordinator ? '协调器' : 'broker'}恢复可用。`, '恢复'],
-  'broker-down': ({ seconds }) => [`broker 连不上，持续 ${seconds} 秒。`, 'broker 连不上'],
-  'no-coordinator': () => ['broker 恢复了，但协调器还不可用。', '协调器不可用'],
-  'coordinator-back': ({ seconds }) => [`${seconds} 秒后，协调器恢复可用。`, '协调器恢复'],
 
   'connection-forced': ({ when }, c) => [timed('的连接被 RabbitMQ 关闭', when, c), '连接关闭'],
   'channel-closed': ({ text, when }, c) => [timed(`的一个信道被 RabbitMQ 关闭（${text}）`, when, c), '信道关闭'],
-  'consumer-cancelled': (_, c) => [t`RabbitMQ 取消了${c.who}的消费者（basic.cancel）。`, 'basic.cancel'],
-  'ack-lost': ({ request }, c) => [t`${named(request, c)}还没送达，连接就断了。`, '确认丢失'],
-  'confirm-lost': ({ request }, c) => [t`${named(request, c)}已送达，但还没收到响应，连接就断了。`, '连接断开'],
   unroutable: ({ request, isMandatory }, c) => [
     t`${named(request, c)}路由不到任何队列，RabbitMQ ${isMandatory ? '退回' : '丢弃'}了这条消息。`,
     '无法路由',
   ],
-  blocked: ({ request }, c) => [t`RabbitMQ 阻塞了${c.who}的连接，没有读取${named(request, c)}。`, '连接被阻塞'],
-  unblocked: () => ['RabbitMQ 解除了连接的阻塞。', '解除阻塞'],
-  'broker-stopping': () => ['RabbitMQ 准备正常停机，关闭了所有连接。', '停机'],
-  'broker-restarted': () => ['RabbitMQ 完成了重启。', '重启'],
 
-  aborted: ({ id }) => [t`${id}是在一个事务里写入的，该事务随后被中止。`, '事务中止'],
-  poison: ({ before, id }) => [
-    id === undefined ? t`${before}的前一条消息是无法解析的文本。` : t`消息${id}是无法解析的文本。`,
-    '坏消息',
-  ],
-  tombstone: ({ before }) => [t`${before}的前一条是墓碑消息（tombstone），没有 value。`, '墓碑消息'],
   'bad-record': ({ id, isTombstone }) =>
     isTombstone ? [t`消息${id}没有 value。`, '墓碑消息'] : [t`消息${id}不是 JSON。`, '坏消息'],
-  'new-partition': ({ partition, count }) => [t`新增了分区${partition}，并写入了${count}条消息。`, '新增分区'],
-  partitions: ({ topic, count }) => [t`topic ${topic}有${count}个分区。`, '多个分区'],
-  downtime: () => ['服务停机期间，有新消息写入。', '停机期间写入'],
   'new-group': () => ['消费者组没有已提交的 offset，和首次启动时一样。', '新消费者组'],
-  copies: () => ['生产者把最后几条消息又发了一遍。', '重复发送'],
-  backlog: ({ size }) => [`积压了大约 ${size} 条消息。`, '消息积压'],
-  'normal-traffic': () => ['流量恢复正常。', '流量恢复'],
 };

@@ -3,19 +3,27 @@
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import { EN, type Phrases } from './en.ts';
-import type { Fact } from './faults.en.ts';
+import { type Fact, partsEn } from './faults.en.ts';
+import { partsZh } from './faults.zh.ts';
 import type { Cast, Phrase } from './parts.ts';
+import type { Deed, Wording } from './sentence.ts';
 import { ZH } from './zh.ts';
 
 export const PHRASES: Readonly<Record<Language, Phrases>> = { en: EN, zh: ZH };
 
 /** Returns undefined for a fact that a later release has saved. */
-export function phraseOf(fact: Fact, cast: Cast, { faults }: Phrases): Phrase | undefined {
-  if (!Object.hasOwn(faults, fact.type)) return undefined;
-  return (faults[fact.type] as (fact: Fact, cast: Cast) => Phrase)(fact, cast);
+export function phraseOf(fact: Fact, cast: Cast, lang: Language, own: readonly Wording[]): Phrase | undefined {
+  const wording = own.find(({ type }) => type === fact.type);
+  if (wording)
+    return lang === 'zh' ? wording.zh(fact as never, partsZh(cast)) : wording.en(fact as never, partsEn(cast));
+  const { faults } = PHRASES[lang];
+  return Object.hasOwn(faults, fact.type) ? faults[fact.type](fact as never, cast) : undefined;
 }
 
-/** The `text` of a fault event. */
-export function englishOf(fact: Fact, who: string, broker: BrokerName = KAFKA): string {
-  return EN.grammar.sentence(phraseOf(fact, { who, name: String, hasQueues: broker !== KAFKA }, EN)![0]);
+/** What a fault event keeps. */
+export function recordOf(deed: Deed, who: string, broker: BrokerName = KAFKA): { text: string; fact?: Fact } {
+  if (typeof deed === 'string') return { text: deed };
+  const [fact, own] = 'wording' in deed ? [deed.fact, [deed.wording]] : [deed, []];
+  const [text] = phraseOf(fact, { who, name: String, hasQueues: broker !== KAFKA }, 'en', own)!;
+  return { text: EN.grammar.sentence(text), fact };
 }

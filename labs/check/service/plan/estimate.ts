@@ -15,7 +15,7 @@ export function secondsLeftOf(faults: readonly Fault[], { rig, profile }: Search
     const { phase, beforeTimer } = pluginOf(kind);
     const awaitsCommit = point.startsWith('OffsetCommit') && !profile.commitsPromptly && beforeTimer === undefined;
     const usualMs = outlasts === 'timer' || awaitsCommit ? TIMER_MS : phase === 'waiting' ? HEARTBEAT_WAIT_MS : 0;
-    const waitMs = outlasts === 'outage' ? rig.settings.outageMs : usualMs;
+    const waitMs = outlasts === '--outage' ? rig.settings.outageMs : usualMs;
     return RUN_MS + 3 * profile.workMs + waitMs + (phase === 'no restart' ? 0 : rig.startMs);
   };
   return Math.round(faults.reduce((sum, fault) => sum + msOf(fault), 0) / 1000);

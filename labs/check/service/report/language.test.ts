@@ -1,10 +1,12 @@
 import { readdirSync } from 'node:fs';
 import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { expect, test } from 'vitest';
+import { SENTENCES } from '../faults/list.ts';
 import { brokerIn, type Event, eventsOf } from '../judge/history.ts';
 import { sightingsIn } from '../judge/sightings.ts';
 import { FAULTS_EN, type Fact, namedError } from '../phrases/faults.en.ts';
-import { englishOf, PHRASES, phraseOf } from '../phrases/phrases.ts';
+import { phraseOf, recordOf } from '../phrases/phrases.ts';
+import type { Deed } from '../phrases/sentence.ts';
 import type { ServiceResult, StoryLine } from '../result.ts';
 import type { SavedHistory } from '../saved/format.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
@@ -98,9 +100,13 @@ test('the English sentence of a saved fact is the one that was saved with it', (
   const faults = runs.flatMap(({ events }) =>
     eventsOf(events, 'fault').map((each) => ({ ...each, broker: brokerIn(events) })),
   );
+  const deedOf = (fact: Fact): Deed => {
+    const wording = SENTENCES.find(({ type }) => type === fact.type);
+    return wording ? { fact, wording } : fact;
+  };
   const told = faults.filter(({ fact }) => fact !== undefined);
   expect(told.length).toBeGreaterThan(50);
-  expect(told.map(({ fact, process, broker }) => englishOf(fact!, process, broker))).toEqual(
+  expect(told.map(({ fact, process, broker }) => recordOf(deedOf(fact!), process, broker).text)).toEqual(
     told.map(({ text }) => text),
   );
 });
@@ -116,7 +122,13 @@ test.for([
   expect(storyIn(without('node-saga'), 'zh').map(({ text }) => text)).toContain('shipping 1 exited with code 1.');
 });
 
-test.for(Object.keys(FAULTS_EN))('the Chinese sentence of the fact %s has every value of the English one', (type) => {
+const FACT_TYPES = [...Object.keys(FAULTS_EN), ...SENTENCES.map(({ type }) => type)];
+
+test('no fact has two sentences', () => {
+  expect([...new Set(FACT_TYPES)]).toEqual(FACT_TYPES);
+});
+
+test.for(FACT_TYPES)('the Chinese sentence of the fact %s has every value of the English one', (type) => {
   const { name, text, shownCode: code } = namedError('deadlock', '901');
   const request = { type: 'call', to: 'DB902', id: 'id-903' };
   const fact = {
@@ -124,8 +136,8 @@ test.for(Object.keys(FAULTS_EN))('the Chinese sentence of the fact %s has every 
     ...{ id: 'id-904', before: 'id-905', after: 'id-906', to: 'DB907', topic: 't908', partition: 't-909' },
     ...{ seconds: 910, ms: 911, size: 912, count: 913, acks: 914, signal: 'SIG915' },
   } as Fact;
-  const [english, chinese] = [PHRASES.en, PHRASES.zh].map(
-    (each) => phraseOf(fact, { who: 'w916', name: String }, each)!,
+  const [english, chinese] = (['en', 'zh'] as const).map(
+    (each) => phraseOf(fact, { who: 'w916', name: String }, each, SENTENCES)!,
   );
   expect(chinese![0].match(/9\d\d/g)?.sort()).toEqual(english![0].match(/9\d\d/g)?.sort());
   expect(chinese![0]).toMatch(HAN);

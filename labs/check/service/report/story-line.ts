@@ -3,6 +3,7 @@
 import { type BrokerName, KAFKA } from '../broker-terms.ts';
 import { kafkaStepOf } from '../brokers/kafka/wording.ts';
 import { rabbitmqStepOf } from '../brokers/rabbitmq/wording.ts';
+import { SENTENCES } from '../faults/list.ts';
 import { isAnonymous } from '../judge/failed-calls.ts';
 import type { BrokerEvent, Event, RequestEvent } from '../judge/history.ts';
 import type { Phrase } from '../phrases/parts.ts';
@@ -93,7 +94,8 @@ export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice:
     case 'key-reused':
       return fault(calls.keyReused(who, event.by));
     case 'fault': {
-      const phrase = event.fact && phraseOf(event.fact, { who, hasQueues, name: (each) => voice.name(each) }, phrases);
+      const cast = { who, hasQueues, name: (each: string) => voice.name(each) };
+      const phrase = event.fact && phraseOf(event.fact, cast, voice.lang, SENTENCES);
       return phrase
         ? fault(phrase)
         : { ...fault([voice.renumbered(event.text), event.label]), isForeign: voice.lang !== 'en' };

@@ -111,7 +111,7 @@ export function limitsLine({
 }: ServiceResult): string {
   const outages = runs
     .flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : (definitionOf(kind) ?? [])))
-    .filter(({ outlasts }) => outlasts === 'outage');
+    .filter(({ outlasts }) => outlasts === '--outage');
   const isOfBroker = outages.length > 0 && outages.every(({ step }) => step?.family === 'broker');
   const scope = isOfBroker ? ' (of the broker only)' : '';
   return [

@@ -14,8 +14,8 @@ import { OldRequests } from '../brokers/kafka/old-requests.ts';
 import type { Ledger } from '../brokers/ledger.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
-import type { Fact } from '../phrases/faults.en.ts';
-import { englishOf } from '../phrases/phrases.ts';
+import { recordOf } from '../phrases/phrases.ts';
+import type { Deed } from '../phrases/sentence.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { Wire } from '../stores/wire.ts';
@@ -234,12 +234,9 @@ export class Conversation {
     return this.history.slice(this.history.findLastIndex((each) => each.atMs < atMs) + 1);
   }
 
-  /** Records a fault. A sentence in place of a fact is shown as it is in every language. */
-  noteFault(process: string, label: string, what: Fact | string, about: Partial<FaultEvent> = {}): void {
+  noteFault(process: string, label: string, what: Deed, about: Partial<FaultEvent> = {}): void {
     this.#hasFault = true;
-    const told =
-      typeof what === 'string' ? { text: what } : { text: englishOf(what, process, this.broker), fact: what };
-    this.note(process, { ...about, type: 'fault', label, ...told });
+    this.note(process, { ...about, type: 'fault', label, ...recordOf(what, process, this.broker) });
   }
 
   /**

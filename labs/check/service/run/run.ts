@@ -161,7 +161,7 @@ export function lastOutputOf({ latest }: Rig): string[] {
 function backoffMsOf({ kind, plan }: Fault, { settings }: Rig): number {
   if (plan !== undefined) return Math.max(SESSION_MS, durationOf(plan));
   const definition = definitionOf(kind);
-  return definition?.backoffMs?.(settings) ?? (definition?.outlasts === 'outage' ? settings.outageMs : 0);
+  return definition?.backoffMs?.(settings) ?? (definition?.outlasts === '--outage' ? settings.outageMs : 0);
 }
 
 function merged(earlier: Settled, later: Settled, search: Search): Settled {

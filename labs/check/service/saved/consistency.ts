@@ -3,10 +3,12 @@
  *
  * Invariant: every rule holds for whatever a check saves, whichever verdict it had.
  */
+
+import { SENTENCES } from '../faults/list.ts';
 import { eventsOf, type FaultEvent, type History, type Read, scenarioOf } from '../judge/history.ts';
 import { sightingsIn, weigh } from '../judge/sightings.ts';
 import { lacksEffect, tallyOf } from '../judge/tally.ts';
-import { PHRASES, phraseOf } from '../phrases/phrases.ts';
+import { phraseOf } from '../phrases/phrases.ts';
 import type { SavedHistory, SavedRun } from './saved-history.ts';
 
 /** Release f02b1aa8 recorded no further traffic in a run of this length. */
@@ -70,7 +72,7 @@ function flawOfTraffic(events: History, { messages }: Read): string | undefined 
 function flawOfFaults(events: History): string | undefined {
   const isIncomplete = ({ fact, text }: FaultEvent): boolean => {
     try {
-      const [sentence = ''] = (fact && phraseOf(fact, { who: '', name: String }, PHRASES.en)) ?? [];
+      const [sentence = ''] = (fact && phraseOf(fact, { who: '', name: String }, 'en', SENTENCES)) ?? [];
       return /undefined|\[object /.test(sentence) && !/undefined|\[object /.test(text);
     } catch {
       return true;

@@ -2,7 +2,8 @@
  * A condition is a fault that lasts until it is healed. It acts only through a `Stage`, and healing removes only what
  * it added, so any number of conditions can overlap.
  */
-import type { Fact } from '../../phrases/faults.en.ts';
+
+import type { Deed } from '../../phrases/sentence.ts';
 import type { Call, Interceptor, Outage } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
 
@@ -17,7 +18,7 @@ export interface Stage {
   delayRebalances(ms: number): Heal;
   delay(ms: number): Promise<void>;
   /** Records what happened to a call, to an instance, or to a whole channel. */
-  note(subject: Call | Instance | string, label: string, what: Fact | string): void;
+  note(subject: Call | Instance | string, label: string, what: Deed): void;
   /** Records that a call was made to fail. */
   noteFailure(call: Call): void;
 }

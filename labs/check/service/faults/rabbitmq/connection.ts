@@ -1,6 +1,9 @@
 /** RabbitMQ ends a connection, a channel or a consumer. The service must start a new one, or exit. */
 import { ACK, isPublish, RABBITMQ } from '../../broker-terms.ts';
 import { ACK_TIMEOUT } from '../../brokers/rabbitmq/replies.ts';
+import type { RequestName } from '../../phrases/parts.ts';
+import { sentence } from '../../phrases/sentence.ts';
+import { spaced as t } from '../../phrases/spaced.ts';
 import { OBSTACLES } from '../../symptom.ts';
 import { REACTION_MS, STEP_MS, TIMER_MS } from '../../timing.ts';
 import type { FaultDefinition, Moment, Scene } from '../plugin.ts';
@@ -26,6 +29,10 @@ async function outlastRecovery(moment: Moment): Promise<void> {
 
 export const connectionClose: FaultDefinition = {
   description: 'RabbitMQ closes the connection, as it does when a node shuts down.',
+  details:
+    'The error is `CONNECTION_FORCED`. A handler waits for up to 6 s, until the service consumes again. It finds ' +
+    'a missing recovery, and an ack with a stale delivery tag.',
+  titleZh: '连接被关闭',
   broker: RABBITMQ,
   phase: 'no restart',
   cost: { inPlaceOf: 'new-group' },
@@ -75,6 +82,8 @@ export const connectionClose: FaultDefinition = {
 export const channelClose: FaultDefinition = {
   description:
     'RabbitMQ closes a channel with an error, as after the acknowledgement timeout or a change of permissions.',
+  details: 'A publisher gets `ACCESS_REFUSED`. It finds a client that recovers only its connection.',
+  titleZh: '信道被关闭',
   broker: RABBITMQ,
   phase: 'no restart',
   cost: { inPlaceOf: 'add-partition' },
@@ -105,8 +114,16 @@ export const channelClose: FaultDefinition = {
   },
 };
 
+const CONSUMER_CANCELLED = sentence('consumer-cancelled', {
+  en: (_, c) => [`RabbitMQ cancelled the consumer of ${c.who} (basic.cancel).`, 'basic.cancel'],
+  zh: (_, c) => [t`RabbitMQ 取消了${c.who}的消费者（basic.cancel）。`, 'basic.cancel'],
+});
+
 export const cancel: FaultDefinition = {
   description: "RabbitMQ cancels the consumer with basic.cancel, as when the queue's node fails.",
+  details: 'It finds a consumer that stays up and idle.',
+  titleZh: '消费者被取消',
+  sentences: [CONSUMER_CANCELLED],
   broker: RABBITMQ,
   phase: 'no restart',
   cost: { inPlaceOf: 'evict' },
@@ -119,7 +136,7 @@ export const cancel: FaultDefinition = {
     const [instance] = rig.runningOf(fault.service ?? '');
     if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
     if (rig.rabbitmq!.proxyOf(instance).cancelConsumers())
-      rig.conversation.noteFault(instance.name, 'basic.cancel', { type: 'consumer-cancelled' });
+      rig.conversation.noteFault(instance.name, 'basic.cancel', CONSUMER_CANCELLED({}));
     else scene.skip('The service polls with basic.get, so it has no consumer to cancel.', true);
     await rig.wait(STEP_MS);
     scene.give(feed.create(size));
@@ -132,13 +149,24 @@ export const cancel: FaultDefinition = {
     start: ({ onInstance, rig }) =>
       onInstance((instance, stage) => {
         if (rig.rabbitmq!.proxyOf(instance).cancelConsumers())
-          stage.note(instance, 'basic.cancel', { type: 'consumer-cancelled' });
+          stage.note(instance, 'basic.cancel', CONSUMER_CANCELLED({}));
       }),
   },
 };
 
+const ACK_LOST = sentence('ack-lost', {
+  en: ({ request }: { request: RequestName }, c) => [
+    `The connection broke before ${c.named(request)} arrived.`,
+    'ack lost',
+  ],
+  zh: ({ request }, c) => [t`${c.named(request)}还没送达，连接就断了。`, '确认丢失'],
+});
+
 export const lostAck: FaultDefinition = {
   description: 'The connection breaks before an acknowledgement reaches RabbitMQ.',
+  details: 'It finds a handler that is not idempotent.',
+  titleZh: '消费确认丢失',
+  sentences: [ACK_LOST],
   broker: RABBITMQ,
   phase: 'no restart',
   cost: { inPlaceOf: 'evict' },
@@ -146,17 +174,29 @@ export const lostAck: FaultDefinition = {
   points: ({ commits }) => commits.filter(({ point }) => point.startsWith(ACK)),
 
   inject(moment) {
-    moment.rig.conversation.noteFault(moment.call.instance.name, 'ack lost', {
-      type: 'ack-lost',
-      request: requestName(moment),
-    });
+    moment.rig.conversation.noteFault(
+      moment.call.instance.name,
+      'ack lost',
+      ACK_LOST({ request: requestName(moment) }),
+    );
     noteClosed(moment);
     return 'disconnect';
   },
 };
 
+const CONFIRM_LOST = sentence('confirm-lost', {
+  en: ({ request }: { request: RequestName }, c) => [
+    `${c.named(request)} arrived, and the connection broke before any response.`,
+    'connection closed',
+  ],
+  zh: ({ request }, c) => [t`${c.named(request)}已送达，但还没收到响应，连接就断了。`, '连接断开'],
+});
+
 export const lostConfirm: FaultDefinition = {
   description: 'RabbitMQ stores a message, and the connection breaks before its confirm arrives.',
+  details: 'It finds a publisher that hangs, or duplicates.',
+  titleZh: '发布确认丢失',
+  sentences: [CONFIRM_LOST],
   broker: RABBITMQ,
   phase: 'no restart',
   cost: { inPlaceOf: 'spread' },
@@ -164,7 +204,7 @@ export const lostConfirm: FaultDefinition = {
   points: ({ produces }) => produces,
 
   inject(moment) {
-    noteFailure(moment, 'connection closed', { type: 'confirm-lost', request: requestName(moment) });
+    noteFailure(moment, 'connection closed', CONFIRM_LOST({ request: requestName(moment) }));
     noteClosed(moment);
     return 'drop-response';
   },

@@ -1,5 +1,8 @@
 /** RabbitMQ does not store a message. Only a publisher that waits for the confirm, and looks at it, can know. */
 import { RABBITMQ } from '../../broker-terms.ts';
+import type { RequestName } from '../../phrases/parts.ts';
+import { sentence } from '../../phrases/sentence.ts';
+import { spaced as t } from '../../phrases/spaced.ts';
 import { REACTION_MS } from '../../timing.ts';
 import { failingAtBroker } from '../conditions/calls.ts';
 import type { FaultDefinition } from '../plugin.ts';
@@ -9,6 +12,8 @@ import { noteClosed } from './connection.ts';
 export const nack: FaultDefinition = {
   description:
     'RabbitMQ cannot store a message, as when its queue is full or has no leader. A confirm is a basic.nack.',
+  details: 'It finds a publisher that does not wait for the confirm, or does not check it.',
+  titleZh: 'RabbitMQ 未能保存消息',
   broker: RABBITMQ,
   phase: 'no restart',
   cost: { inPlaceOf: 'leader-change' },
@@ -26,6 +31,8 @@ export const nack: FaultDefinition = {
 
 export const unroutable: FaultDefinition = {
   description: 'No queue is bound for a message, as while a consumer replaces its binding. RabbitMQ still confirms it.',
+  details: 'A `mandatory` message is returned. It finds an ignored return.',
+  titleZh: '消息无法路由',
   broker: RABBITMQ,
   phase: 'last',
   cost: { inPlaceOf: 'aborted' },
@@ -39,9 +46,24 @@ export const unroutable: FaultDefinition = {
   },
 };
 
+const BLOCKED = sentence('blocked', {
+  en: ({ request }: { request: RequestName }, c) => [
+    `RabbitMQ blocked the connection of ${c.who}, and did not read ${c.named(request)}.`,
+    'blocked',
+  ],
+  zh: ({ request }, c) => [t`RabbitMQ 阻塞了${c.who}的连接，没有读取${c.named(request)}。`, '连接被阻塞'],
+});
+const UNBLOCKED = sentence('unblocked', {
+  en: () => ['RabbitMQ unblocked the connection.', 'unblocked'],
+  zh: () => ['RabbitMQ 解除了连接的阻塞。', '解除阻塞'],
+});
+
 export const blocked: FaultDefinition = {
   description:
     'A resource alarm blocks the connection for half of --outage. If the publisher does not wait, it then closes.',
+  details: 'It finds messages that exist only in a buffer.',
+  titleZh: '连接被阻塞',
+  sentences: [BLOCKED, UNBLOCKED],
   broker: RABBITMQ,
   phase: 'waiting',
   cost: { inPlaceOf: 'retriable-error' },
@@ -56,7 +78,7 @@ export const blocked: FaultDefinition = {
     const isRelayed = rig.routine.isDeferred && rig.routine.writeCount > 0;
     const hasLetGo = (): boolean =>
       isOvertaken(moment) && (!isRelayed || moment.message!.writes.some(({ atMs }) => atMs > sinceMs));
-    note(moment, 'blocked', { type: 'blocked', request: requestName(moment) });
+    note(moment, 'blocked', BLOCKED({ request: requestName(moment) }));
     // A client may reject messages while it is blocked.
     noteClosed(moment);
     proxy.setBlocked(true);
@@ -68,7 +90,7 @@ export const blocked: FaultDefinition = {
       note(moment, 'connection closed', { type: 'connection-forced', when: { type: 'before-delayed' } });
       proxy.forceClose();
     } else {
-      note(moment, 'arrives', { type: 'unblocked' });
+      note(moment, 'arrives', UNBLOCKED({}));
       proxy.setBlocked(false);
     }
   },

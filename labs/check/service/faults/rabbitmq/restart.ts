@@ -1,12 +1,25 @@
 /** The only fault that is not played by the proxy. Which messages survive is read from the server. */
 import { RABBITMQ } from '../../broker-terms.ts';
+import { sentence } from '../../phrases/sentence.ts';
 import { awaitEffects } from '../../rig/readings.ts';
 import { SESSION_MS, STEP_MS } from '../../timing.ts';
 import { beginOutage } from '../conditions/stage.ts';
 import type { FaultDefinition } from '../plugin.ts';
 
+const BROKER_STOPPING = sentence('broker-stopping', {
+  en: () => ['RabbitMQ closed all connections for a clean shutdown.', 'shutdown'],
+  zh: () => ['RabbitMQ 准备正常停机，关闭了所有连接。', '停机'],
+});
+const BROKER_RESTARTED = sentence('broker-restarted', {
+  en: () => ['RabbitMQ restarted.', 'restart'],
+  zh: () => ['RabbitMQ 完成了重启。', '重启'],
+});
+
 export const brokerRestart: FaultDefinition = {
   description: 'RabbitMQ shuts down cleanly and starts again, while messages wait in its queues.',
+  details: 'mqlab then reads the queues. It finds a queue that is not durable, and transient messages.',
+  titleZh: 'RabbitMQ 重启',
+  sentences: [BROKER_STOPPING, BROKER_RESTARTED],
   broker: RABBITMQ,
   phase: 'waiting',
   cost: { inPlaceOf: 'denied' },
@@ -32,7 +45,7 @@ export const brokerRestart: FaultDefinition = {
       await awaitEffects(rig, batch, profile.stuckMs);
       await rig.wait(STEP_MS);
     }
-    conversation.noteFault(RABBITMQ, 'connection closed', { type: 'broker-stopping' });
+    conversation.noteFault(RABBITMQ, 'connection closed', BROKER_STOPPING({}));
     for (const instance of rig.running) broker.proxyOf(instance).forceClose();
     const outage = beginOutage(scene, RABBITMQ, 'down', () => true);
     try {
@@ -40,7 +53,7 @@ export const brokerRestart: FaultDefinition = {
       await rig.until(() => !feed.isBusy, profile.stuckMs);
       let isOver = false;
       const restarted = broker
-        .restart(() => conversation.noteFault(RABBITMQ, 'restart', { type: 'broker-restarted' }))
+        .restart(() => conversation.noteFault(RABBITMQ, 'restart', BROKER_RESTARTED({})))
         .finally(() => (isOver = true));
       await Promise.all([restarted, rig.until(() => isOver, rig.settings.timeLimitMs)]);
     } finally {

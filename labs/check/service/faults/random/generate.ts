@@ -38,7 +38,7 @@ function planOf(kinds: readonly string[], bounds: Bounds): fc.Arbitrary<Plan> {
     const { step, outlasts } = definitionOf(kind)!;
     const msMax = step!.isLong ? outageMsMax : stepMsMax;
     // Each kind recurs throughout the plan, but an outage leaves time for the others.
-    const length = outlasts === 'outage' ? 1 : Math.max(STEPS_PER_KIND, Math.round(planMs / msMax / 2));
+    const length = outlasts === '--outage' ? 1 : Math.max(STEPS_PER_KIND, Math.round(planMs / msMax / 2));
     return Array.from({ length }, (_, at) => stepOf(kind, (at * planMs) / length, ((at + 1) * planMs) / length, msMax));
   });
   const loads = STEPS.flatMap(({ kind, isLoad }) => (isLoad && bounds.kinds.includes(kind) ? kind : []));

@@ -13,6 +13,8 @@ type Definitions = (kind: string) => FaultDefinition | undefined;
 /** @param definitionOf Gives the steps. The list of kinds has this one too, so it cannot be imported here. */
 export const randomOf = (definitionOf: Definitions): FaultDefinition => ({
   description: 'Faults start and end at random, and overlap, while two instances get steady traffic.',
+  details: 'See [random faults](check-faults.md#random-faults).',
+  titleZh: '随机故障组合',
   phase: 'waiting',
   cost: 21,
   plans: PLANS_PER_SEED,
@@ -56,7 +58,7 @@ async function play(plan: Plan, scene: Scene, fleet: Fleet, definitionOf: Defini
         if ((hitAtMs.has(step) ? nowMs - hitAtMs.get(step)! : planMs - step.atMs) < step.forMs) continue;
         active.delete(step);
         heal();
-        if (definitionOf(step.kind)!.outlasts === 'outage')
+        if (definitionOf(step.kind)!.outlasts === '--outage')
           profile.limits.outageMs = Math.max(profile.limits.outageMs, step.forMs);
       }
       for (const step of waiting) {
