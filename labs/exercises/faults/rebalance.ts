@@ -11,7 +11,7 @@ import { stageOf } from '../../check/service/faults/conditions/stage.ts';
 import { type FaultPlugin, isWorkload, type Scene } from '../../check/service/faults/plugin.ts';
 import { FULL_SIZE, isWork, messageMsOf } from '../../check/service/faults/profile.ts';
 import { requestName, withTraffic } from '../../check/service/faults/steps.ts';
-import type { Member } from '../../check/service/rig/cluster.ts';
+import type { Member } from '../../check/service/brokers/kafka/cluster.ts';
 import { HANDLER_SILENCE_MS, REACTION_MS, SESSION_MS } from '../../check/service/timing.ts';
 import { attemptsOf } from './steps.ts';
 

@@ -7,11 +7,11 @@
 
 import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { type BrokerName, COMMIT_APIS, KAFKA } from '../broker-terms.ts';
-import type { Action } from '../brokers/action.ts';
+import type { Action } from './action.ts';
 import type { KafkaTraits } from '../brokers/kafka/host.ts';
-import { Offsets } from '../brokers/kafka/offsets.ts';
+import { Offsets } from './offsets.ts';
 import { OldRequests } from '../brokers/kafka/old-requests.ts';
-import type { Ledger } from '../brokers/ledger.ts';
+import type { Ledger } from './ledger.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import { recordOf } from '../phrases/phrases.ts';

@@ -1,6 +1,6 @@
 /** Encodes the records of a check, and runs the Schema Registry for them. Codecs are loaded only if they are used. */
 import type { Formats } from '../codecs/formats.ts';
-import type { Outgoing } from './cluster.ts';
+import type { Outgoing } from '../brokers/kafka/cluster.ts';
 import type { Conversation } from './conversation.ts';
 import { uses } from './environment.ts';
 import type { PlainRecord } from './messages.ts';

@@ -6,7 +6,7 @@ import { type Event, type EventData, eventsOf, type History } from '../judge/his
 import { withoutRepeats } from '../judge/repeats.ts';
 import { optionsFor } from '../test/checks.ts';
 import { Conversation } from './conversation.ts';
-import { commandEffects } from './effects.ts';
+import { commandEffects } from './given-effects.ts';
 import { EVENTS_MAX } from './history-bound.ts';
 import type { Messages } from './messages.ts';
 

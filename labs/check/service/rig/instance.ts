@@ -4,7 +4,7 @@ import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { CLOCK, type Clock } from '../clock.ts';
 import { MEMBER_SILENCE_MS } from '../timing.ts';
-import type { Cluster, Member } from './cluster.ts';
+import type { Cluster, Member } from '../brokers/kafka/cluster.ts';
 import type { Addresses } from './environment.ts';
 import type { Processes } from './real/processes.ts';
 

@@ -1,5 +1,5 @@
 /** Records what the rig knows as the `read` events of a history. It decides nothing. */
-import { slotOf } from '../brokers/place.ts';
+import { slotOf } from '../rig/place.ts';
 import type { ServiceState, Wait } from '../judge/context.ts';
 import type { EffectReading, MessageState, Read } from '../judge/history.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';

@@ -1,6 +1,6 @@
 /** Brings the service up for the first time, and gives it its first messages. */
 
-import { type Place, placeOf } from '../brokers/place.ts';
+import { type Place, placeOf } from '../rig/place.ts';
 import { FULL_SIZE, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { eventsOf } from '../judge/history.ts';
 import { usesPort } from '../rig/environment.ts';

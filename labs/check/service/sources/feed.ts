@@ -4,9 +4,9 @@ import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/real/processes.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CommandSource } from './command.ts';
-import { QueueSource } from './queue.ts';
+import { QueueSource } from '../brokers/rabbitmq/input.ts';
 import type { Source } from './source.ts';
-import { TopicSource } from './topic.ts';
+import { TopicSource } from '../brokers/kafka/input.ts';
 
 const MESSAGES_PER_LANE = 3;
 

@@ -4,7 +4,7 @@ import type { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn, type RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import type { RequestOf } from '@mqlab/core/protocol/schema.ts';
-import type { Place } from '../place.ts';
+import type { Place } from '../../rig/place.ts';
 import type { Conversation, Message } from './host.ts';
 
 const PARTITIONS_MAX = 10_000;

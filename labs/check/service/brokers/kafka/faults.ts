@@ -7,7 +7,7 @@ import type { Clock } from '@mqlab/core/ports/clock.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { COMMIT_APIS, KAFKA } from '../../broker-terms.ts';
 import type { PublishedEvent } from '../../judge/history.ts';
-import type { Action } from '../action.ts';
+import type { Action } from '../../rig/action.ts';
 import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './bodies.ts';
 import type { Conversation, Instance, Message } from './host.ts';
 

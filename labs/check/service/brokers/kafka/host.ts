@@ -2,9 +2,9 @@
 import type { Translator } from '@mqlab/core/faults/proxy/translator.ts';
 import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import type { EventData } from '../../judge/history.ts';
-import type { Action } from '../action.ts';
-import type { Placed } from '../ledger.ts';
-import type { GroupUser, Offsets } from './offsets.ts';
+import type { Action } from '../../rig/action.ts';
+import type { Placed } from '../../rig/ledger.ts';
+import type { GroupUser, Offsets } from '../../rig/offsets.ts';
 import type { OldRequests } from './old-requests.ts';
 
 export interface Message extends Placed {

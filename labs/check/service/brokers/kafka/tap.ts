@@ -16,7 +16,7 @@ import type { OffsetFetch } from '@mqlab/core/protocol/messages/09-offset-fetch.
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import type { Api, RequestOf, ResponseOf } from '@mqlab/core/protocol/schema.ts';
 import { FETCH_WAIT_MS_MAX, HEARTBEAT_MS_MAX } from '../../timing.ts';
-import { laneOf, type Place } from '../place.ts';
+import { laneOf, type Place } from '../../rig/place.ts';
 import {
   batchesOf,
   type CommitRequest,

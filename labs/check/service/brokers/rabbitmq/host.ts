@@ -2,8 +2,8 @@
 import type { Clock } from '../../clock.ts';
 import type { EventData } from '../../judge/history.ts';
 import type { Fact } from '../../phrases/faults.en.ts';
-import type { Action } from '../action.ts';
-import type { Placed } from '../ledger.ts';
+import type { Action } from '../../rig/action.ts';
+import type { Placed } from '../../rig/ledger.ts';
 
 export interface Message extends Placed {
   readonly forwardedTo: Set<string>;

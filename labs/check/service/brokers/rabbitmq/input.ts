@@ -1,95 +1,132 @@
-/** Chooses the queue that gets mqlab's messages, and the exchange and routing key with which they arrive. */
-import { hasDeadLetterName } from '../../judge/dead-letter-topics.ts';
+/** Publishes persistent messages to the queue that the service consumes, and waits for their confirms. */
+
+import { RABBITMQ } from '../../broker-terms.ts';
+import type { Outgoing } from './admin.ts';
+import type { Envelope } from './queues.ts';
+import { REPLY } from './replies.ts';
+import { groupBy } from '../../group-by.ts';
 import { CheckSetupError } from '../../result.ts';
-import type { Binding, Route, Topology } from './topology.ts';
+import type { Message, PlainRecord } from '../../rig/messages.ts';
+import type { RabbitMq } from './broker.ts';
+import type { Rig } from '../../rig/rig.ts';
+import type { Source } from '../../sources/source.ts';
 
-export interface InputOptions {
-  readonly queue?: string | undefined;
-  readonly exchange?: string | undefined;
-  readonly routingKey?: string | undefined;
+/** A header with one of these names, in any spelling, sets that property of the message instead. */
+const PROPERTIES = ['contentType', 'contentEncoding', 'messageId', 'correlationId', 'replyTo', 'type', 'appId'];
+
+interface Item {
+  readonly message: Message;
+  readonly record: PlainRecord;
 }
 
-export interface Input {
-  readonly route: Route;
-  /** The consumed queues that the route reaches. */
-  readonly queues: readonly string[];
-  /** For people. */
-  readonly text: string;
-}
+export class QueueSource implements Source {
+  readonly isLog = true;
+  readonly lanes = 1;
+  readonly lastFailure = null;
+  readonly #rig: Rig;
+  readonly #broker: RabbitMq;
+  readonly #written = new WeakSet<PlainRecord>();
 
-/** Takes the place of a wildcard in a binding. */
-const WORD = 'mqlab';
-
-/**
- * @param consumed The queues that the service consumes.
- * @throws CheckSetupError if the choice is not clear, or if the options contradict the service's bindings.
- */
-export function chooseInput(
-  topology: Topology,
-  consumed: readonly string[],
-  given: InputOptions,
-  service: string,
-): Input {
-  const inputs = (given.queue === undefined ? candidatesOf(topology, consumed) : [given.queue]).map((queue) => {
-    const route = routeTo(queue, topology, given);
-    const reached = topology.route(route).filter((each) => consumed.includes(each));
-    return { queue, route, reached };
-  });
-  const matching = inputs.filter(({ queue, reached }) => reached.includes(queue));
-  const choices = matching.length > 0 && (given.exchange ?? given.routingKey) !== undefined ? matching : inputs;
-  const chosen = choices.find(({ queue, reached }) =>
-    choices.every((each) => [queue, ...reached].includes(each.queue)),
-  );
-  if (chosen === undefined) {
-    const names = choices.map(({ queue }) => queue).join(', ');
-    throw new CheckSetupError(`${service} consumes the queues ${names}. Choose the one to publish to with --queue.`);
+  constructor(rig: Rig, broker: RabbitMq) {
+    this.#rig = rig;
+    this.#broker = broker;
   }
-  const { queue, route, reached } = chosen;
-  const keys = topology.bindingsOf(queue).flatMap((each) => (each.exchange === route.exchange ? each.routingKey : []));
-  if (!reached.includes(queue) && keys.length > 0)
-    throw new CheckSetupError(
-      `--routing-key ${route.routingKey}: the exchange ${route.exchange} does not route it to the queue ${queue}, which is bound with ${keys.map((key) => `"${key}"`).join(', ')}.`,
-    );
-  const queues = [...new Set([queue, ...reached])];
-  const through = route.exchange === '' ? 'the default exchange' : `the exchange ${route.exchange}`;
-  const isGuess = given.routingKey === undefined && (keys.length > 1 || keys.some((key) => /[*#]/.test(key)));
-  const text = `The queue ${queues.join(' and the queue ')}, from ${through} with the routing key "${route.routingKey}".`;
-  return { route, queues, text: isGuess ? `${text} For another key, add --routing-key.` : text };
+
+  async give(messages: readonly Message[]): Promise<void> {
+    const items = messages.flatMap((message) => message.records.map((record) => ({ message, record })));
+    const { host } = this.#broker;
+    const queuesOf = ({ record }: Item): string[] => host.inputQueuesFor(this.#routeOf(record));
+    for (const own of groupBy(items, (item) => queuesOf(item).join('\n')).values())
+      await this.#publish(queuesOf(own[0]!), own);
+    this.#rig.conversation.touch(messages);
+  }
+
+  isDeclaredDone(message: Message): boolean {
+    return this.#rig.conversation.isCommitted(message);
+  }
+
+  skipBacklog(): Promise<void> {
+    return this.#broker.skipBacklog();
+  }
+
+  #routeOf({ step }: PlainRecord): Pick<Envelope, 'exchange' | 'routingKey' | 'headers'> {
+    const input = this.#broker.host.input!;
+    return { ...input, routingKey: step.routingKey ?? input.routingKey };
+  }
+
+  async #publish(queues: readonly string[], items: readonly Item[]): Promise<void> {
+    const { conversation } = this.#rig;
+    const { queues: ledger, admin } = this.#broker.host;
+    const exchange = await this.#exchangeFor(queues, items);
+    const outgoing: Outgoing[] = [];
+    for (const item of items) outgoing.push(await this.#encode(item, exchange ?? ''));
+    // A delivery can come before the confirm.
+    const copies = items.map(({ message, record }, at) => {
+      const { body, options } = outgoing[at]!;
+      const text = conversation.decode(body);
+      const envelope = {
+        ...this.#routeOf(record),
+        headers: options.headers,
+        text: `${text} ${message.id}`,
+        body: text,
+        ttlMs: undefined,
+        isPersistent: true,
+      };
+      for (const queue of queues) ledger.addInput(queue);
+      const placed = queues.length > 0 ? queues : [[...ledger.inputs].at(-1)!.replace(/^queue /, '')];
+      const own = placed.map((queue) => ledger.place(message, queue, envelope));
+      for (const records of ledger.recordsOf(own))
+        conversation.note(RABBITMQ, { type: 'stored', ...records, isCopy: this.#written.has(record) });
+      this.#written.add(record);
+      return own;
+    });
+    if (exchange === undefined) ledger.remove(copies.flat(), 'no-queue');
+    const accepted = exchange === undefined ? [] : await admin.publish(outgoing).catch(cannotPublish);
+    items.forEach(({ message }, at) => {
+      // A full queue can reject a message, which its publisher then knows.
+      if (accepted[at] === false) for (const copy of copies[at]!) ledger.forget(copy);
+      else message.isAcknowledged = true;
+    });
+  }
+
+  /** Undefined if no queue exists. Only the service's own connection can bind an exclusive queue. */
+  async #exchangeFor(queues: readonly string[], items: readonly Item[]): Promise<string | undefined> {
+    const { topology, provisioner, input } = this.#broker.host;
+    const isDirect =
+      input!.exchange === '' && items.every(({ record }) => `${queues}` === this.#routeOf(record).routingKey);
+    if (queues.length === 0) return undefined;
+    if (isDirect || queues.some((each) => topology.queues.get(each)?.isExclusive)) return input!.exchange;
+    return provisioner
+      .entranceTo(queues)
+      .catch((error) => (error.code === REPLY.notFound ? undefined : cannotPublish(error)));
+  }
+
+  async #encode({ message, record }: Item, exchange: string): Promise<Outgoing> {
+    const { value } = await this.#rig.encoding.encode(record, 0);
+    const { routingKey, headers: matching } = this.#routeOf(record);
+    const headers: Record<string, unknown> = { ...matching };
+    const properties: Record<string, string> = {};
+    for (const header of record.headers) {
+      const property = PROPERTIES.find((each) => each.toLowerCase() === header.key.replace(/[-_]/g, '').toLowerCase());
+      if (property !== undefined) properties[property] = header.value.toString();
+      // A service may expect the type in either place.
+      if (property === undefined || property === 'type') headers[header.key] = header.value.toString();
+    }
+    const { steps, schema, encode } = this.#rig.settings;
+    const isEncoded = (record.step.schema ?? schema ?? encode) !== undefined;
+    const contentType = isEncoded
+      ? 'application/octet-stream'
+      : /^\s*[[{]/.test(message.value)
+        ? 'application/json'
+        : 'text/plain';
+    const messageId = steps.length > 1 ? `${message.id}/${steps.indexOf(record.step) + 1}` : message.id;
+    const options = { persistent: true, contentType, messageId, ...properties, headers };
+    // The proxy recognizes a message by its id, which an encoding can hide.
+    if (isEncoded && !JSON.stringify(options).includes(message.id)) headers['mqlab-id'] = message.id;
+    return { exchange, routingKey, body: Buffer.from(value ?? ''), options };
+  }
 }
 
-/** Leaves out the queues for replies, dead letters and retries, unless there are no others. */
-function candidatesOf(topology: Topology, consumed: readonly string[]): readonly string[] {
-  const isReply = (queue: string): boolean =>
-    queue.startsWith('amq.rabbitmq.') ||
-    (topology.queues.get(queue)?.isExclusive === true && topology.bindingsOf(queue).length === 0);
-  const reaches = (from: string, to: string): boolean => topology.reach([from], routeTo(from, topology, {})).has(to);
-  const isDownstream = (queue: string): boolean =>
-    consumed.some((each) => reaches(each, queue) && !reaches(queue, each));
-  const isNamed = (queue: string): boolean => hasDeadLetterName(queue) || /retry/i.test(queue);
-  return [isReply, isDownstream, isNamed].reduce(
-    (left, isSecondary) => (left.every(isSecondary) ? left : left.filter((each) => !isSecondary(each))),
-    consumed,
-  );
-}
-
-function routeTo(queue: string, topology: Topology, { exchange, routingKey }: InputOptions): Route {
-  const returns = [...topology.queues.values()].map(({ table }) => table['x-dead-letter-exchange']);
-  const routeOf = (binding: Binding): Route => ({
-    exchange: binding.exchange,
-    routingKey: routingKey ?? keyFor(binding, topology),
-    headers: Object.fromEntries(Object.entries(binding.table).filter(([name]) => !name.startsWith('x-'))),
-  });
-  const routes = topology
-    .bindingsOf(queue)
-    .filter((each) => each.exchange === (exchange ?? each.exchange))
-    // The exchange through which retries return is not the way in.
-    .toSorted((a, b) => Number(returns.includes(a.exchange)) - Number(returns.includes(b.exchange)))
-    .map(routeOf);
-  const direct = { exchange: exchange ?? '', routingKey: routingKey ?? queue, headers: {} };
-  return routes.find((each) => topology.route(each).includes(queue)) ?? routes[0] ?? direct;
-}
-
-function keyFor({ exchange, routingKey }: Binding, topology: Topology): string {
-  if ((topology.typeOf(exchange) ?? 'topic') !== 'topic') return routingKey;
-  return routingKey.replace(/(?<=^|\.)[*#](?=\.|$)/g, WORD);
+function cannotPublish({ message }: Error): never {
+  throw new CheckSetupError(`--broker: mqlab cannot publish its messages. ${message}`);
 }

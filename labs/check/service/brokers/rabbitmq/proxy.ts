@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
-import { laneOf } from '../place.ts';
+import { laneOf } from '../../rig/place.ts';
 import type { Client } from './channel.ts';
 import { Link } from './link.ts';
 import { ACK_TIMEOUT, REPLY } from './replies.ts';

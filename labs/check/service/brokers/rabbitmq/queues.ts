@@ -6,8 +6,8 @@
  */
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
 import type { Acknowledgement, Departure, Records } from '../../judge/history.ts';
-import type { Ledger, Placed } from '../ledger.ts';
-import { laneOf, type Place } from '../place.ts';
+import type { Ledger, Placed } from '../../rig/ledger.ts';
+import { laneOf, type Place } from '../../rig/place.ts';
 import type { Conversation, Instance, Message } from './host.ts';
 import type { Route, Topology } from './topology.ts';
 

@@ -17,7 +17,7 @@ import { REGISTRY } from '../../judge/history.ts';
 import { fillCommand } from '../../shell/fill-command.ts';
 import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../../timing.ts';
 import type { Broker } from '../broker.ts';
-import type { Cluster } from '../cluster.ts';
+import type { Cluster } from '../../brokers/kafka/cluster.ts';
 import type { Conversation } from '../conversation.ts';
 import {
   addressesOf,
@@ -29,7 +29,7 @@ import {
   usesPort,
 } from '../environment.ts';
 import { Instance } from '../instance.ts';
-import { kafkaBroker } from '../kafka.ts';
+import { kafkaBroker } from '../../brokers/kafka/broker.ts';
 import type { Service, Settings } from '../setup.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
 import type { Processes } from './processes.ts';

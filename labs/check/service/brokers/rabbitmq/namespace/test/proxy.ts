@@ -2,7 +2,7 @@
 import { Conversation } from '../../../../rig/conversation.ts';
 import { Instance } from '../../../../rig/instance.ts';
 import { Messages } from '../../../../rig/messages.ts';
-import { RabbitMq } from '../../../../rig/rabbitmq.ts';
+import { RabbitMq } from '../../broker.ts';
 import { settingsOf } from '../../../../setup/settings.ts';
 
 export async function openProxy(url: string, leaseMs?: number) {

@@ -1,7 +1,7 @@
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { expect, test } from 'vitest';
-import { settingsOf } from '../setup/settings.ts';
-import { Rig } from './rig.ts';
+import { settingsOf } from '../../setup/settings.ts';
+import { Rig } from '../../rig/rig.ts';
 
 test.for(['the embedded broker', '--bootstrap-server'])(
   'declared topics get their partitions and configs with %s',

@@ -2,14 +2,14 @@
 import { KafkaProxy } from '@mqlab/core/faults/proxy/kafka-proxy.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { KafkaFaults } from '../brokers/kafka/faults.ts';
-import { KafkaTap } from '../brokers/kafka/tap.ts';
-import type { Broker } from './broker.ts';
+import { KafkaFaults } from './faults.ts';
+import { KafkaTap } from './tap.ts';
+import type { Broker } from '../../rig/broker.ts';
 import type { Cluster } from './cluster.ts';
-import type { Conversation } from './conversation.ts';
-import { topicEffects } from './effects.ts';
-import { placeholdersOf } from './environment.ts';
-import type { Settings } from './setup.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import { topicEffects } from '../../rig/given-effects.ts';
+import { placeholdersOf } from '../../rig/environment.ts';
+import type { Settings } from '../../rig/setup.ts';
 
 export function kafkaBroker(cluster: Cluster, settings: Settings, { decode }: Pick<Conversation, 'decode'>): Broker {
   return {

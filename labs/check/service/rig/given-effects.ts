@@ -3,7 +3,7 @@
 import { recordText } from '../brokers/kafka/bodies.ts';
 import { CLOCK } from '../clock.ts';
 import { CALL_MS_MAX } from '../timing.ts';
-import type { Cluster } from './cluster.ts';
+import type { Cluster } from '../brokers/kafka/cluster.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
 import { type CommandResult, lastOutputOf } from './real/processes.ts';
 

@@ -1,11 +1,11 @@
 /** Writes messages to the topics that the service consumes. */
 
-import { laneOf } from '../brokers/place.ts';
-import { groupBy } from '../group-by.ts';
-import type { Message, PlainRecord } from '../rig/messages.ts';
-import type { Rig } from '../rig/rig.ts';
-import { STEP_MS } from '../timing.ts';
-import type { Source } from './source.ts';
+import { laneOf } from '../../rig/place.ts';
+import { groupBy } from '../../group-by.ts';
+import type { Message, PlainRecord } from '../../rig/messages.ts';
+import type { Rig } from '../../rig/rig.ts';
+import { STEP_MS } from '../../timing.ts';
+import type { Source } from '../../sources/source.ts';
 
 interface Item {
   readonly message: Message;

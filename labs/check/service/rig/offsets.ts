@@ -1,11 +1,11 @@
 /** Where the messages are in each topic, and how far each consumer group has committed. */
 
-import { KAFKA } from '../../broker-terms.ts';
-import type { Clock } from '../../clock.ts';
-import type { Records } from '../../judge/history.ts';
-import { MEMBER_SILENCE_MS } from '../../timing.ts';
-import type { Ledger, Placed, Reader } from '../ledger.ts';
-import { laneOf, type Place } from '../place.ts';
+import { KAFKA } from '../broker-terms.ts';
+import type { Clock } from '../clock.ts';
+import type { Records } from '../judge/history.ts';
+import { MEMBER_SILENCE_MS } from '../timing.ts';
+import type { Ledger, Placed, Reader } from './ledger.ts';
+import { laneOf, type Place } from './place.ts';
 
 export interface GroupUser {
   readonly service: string;

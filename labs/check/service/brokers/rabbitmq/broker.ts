@@ -5,22 +5,22 @@
  */
 
 import { resolve } from 'node:path';
-import { queueNamed, RABBITMQ } from '../broker-terms.ts';
-import { explainConnection, GUEST } from '../brokers/rabbitmq/address.ts';
-import { audit } from '../brokers/rabbitmq/audit.ts';
-import { createDefinitions, type Definitions, readDefinitions } from '../brokers/rabbitmq/definitions.ts';
-import { chooseInput } from '../brokers/rabbitmq/input.ts';
-import { openNamespace } from '../brokers/rabbitmq/namespace/namespace.ts';
-import { AmqpProxy } from '../brokers/rabbitmq/proxy.ts';
-import type { Copy } from '../brokers/rabbitmq/queues.ts';
-import { type OwnServer, startOwnServer } from '../brokers/rabbitmq/server.ts';
-import { VirtualHost } from '../brokers/rabbitmq/virtual-host.ts';
-import type { Broker, BrokerProxy } from './broker.ts';
-import type { Conversation } from './conversation.ts';
-import type { EffectSource } from './effect-source.ts';
-import { placeholdersOf } from './environment.ts';
-import type { Instance } from './instance.ts';
-import type { Settings } from './setup.ts';
+import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
+import { explainConnection, GUEST } from './address.ts';
+import { audit } from './audit.ts';
+import { createDefinitions, type Definitions, readDefinitions } from './definitions.ts';
+import { chooseInput } from './choose-input.ts';
+import { openNamespace } from './namespace/namespace.ts';
+import { AmqpProxy } from './proxy.ts';
+import type { Copy } from './queues.ts';
+import { type OwnServer, startOwnServer } from './server.ts';
+import { VirtualHost } from './virtual-host.ts';
+import type { Broker, BrokerProxy } from '../../rig/broker.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { EffectSource } from '../../rig/effect-source.ts';
+import { placeholdersOf } from '../../rig/environment.ts';
+import type { Instance } from '../../rig/instance.ts';
+import type { Settings } from '../../rig/setup.ts';
 
 const ISOLATED =
   'On your server, the check has its own queues and exchanges. Yours with the same names are not touched.';

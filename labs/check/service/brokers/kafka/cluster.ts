@@ -17,12 +17,12 @@ import type { Translator } from '@mqlab/core/faults/proxy/translator.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { type RealPorts, realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
-import { namespaceTranslator } from '../../../kit/targets/namespace.ts';
-import type { TopicOptions } from '../options.ts';
-import { CheckSetupError } from '../result.ts';
-import { CALL_MS_MAX } from '../timing.ts';
-import type { PlainRecord } from './messages.ts';
-import type { Settings } from './setup.ts';
+import { namespaceTranslator } from '../../../../kit/targets/namespace.ts';
+import type { TopicOptions } from '../../options.ts';
+import { CheckSetupError } from '../../result.ts';
+import { CALL_MS_MAX } from '../../timing.ts';
+import type { PlainRecord } from '../../rig/messages.ts';
+import type { Settings } from '../../rig/setup.ts';
 
 /** The cluster's default. */
 const DEFAULT_REPLICATION = -1;
