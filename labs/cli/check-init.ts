@@ -117,7 +117,7 @@ export async function writeConfig(
   const head = [`yaml-language-server: $schema=./${schema.path}`, ...lines].map((line) => `# ${line}\n`).join('');
   writeFileSync(
     DEFAULT_CONFIG,
-    `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(settings.rabbitmq !== undefined)}`,
+    `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(!settings.brokerDefinition.capabilities.includes('groups'))}`,
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);

@@ -1,6 +1,6 @@
 // Renders the manual page from the recorded checks.
 import type { ViolationKind } from '../harness/run-check.ts';
-import { FAULT_KINDS, type FaultKind } from '../service/plan/fault.ts';
+import { FAULT_KINDS, type FaultKind } from '../service/deprecated/fault.ts';
 import { policyText } from '../service/report/wording.ts';
 import type { Role } from './clients.ts';
 import { renderRabbitmq } from './rabbitmq/page.ts';

@@ -20,7 +20,7 @@ export const ACK = 'basic.ack';
 /** The requests by which a service tells the broker that it is done with a message. */
 export const COMMIT_APIS: readonly string[] = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', ACK];
 
-export function isBroker(name: string): name is BrokerName {
+export function isBroker(name: string): boolean {
   return name === KAFKA || name === RABBITMQ;
 }
 
@@ -59,4 +59,14 @@ export function titleOf(destination: string): string {
 /** The destination that an effect is, if it is one. */
 export function destinationIn(title: string): string | undefined {
   return brokerOf(title) === RABBITMQ ? title : /^topic (.*)/s.exec(title)?.[1];
+}
+
+/** A topic of Kafka Streams that holds state, and no message that is still to be processed. */
+export function isChangelog(topic: string): boolean {
+  return topic.endsWith('-changelog');
+}
+
+/** A topic that a framework keeps for itself. */
+export function isInternal(topic: string): boolean {
+  return isChangelog(topic) || topic.endsWith('-repartition') || topic.startsWith('_');
 }

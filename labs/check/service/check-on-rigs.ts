@@ -36,7 +36,7 @@ export async function checkOnRigs(
       await search.search(only, soakMs);
     } catch (error) {
       if (!(error instanceof CheckSetupError)) throw error;
-      const notes = [...found, ...(search.rig.rabbitmq?.notes ?? [])].map((text) => `Found: ${text}`);
+      const notes = [...found, ...(search.rig.broker.notes ?? [])].map((text) => `Found: ${text}`);
       const full = new CheckSetupError([error.message, ...notes].join('\n'), error);
       throw rigs.reduce<unknown>((masked, { masks }) => maskedError(masked, masks), full);
     } finally {

@@ -1,7 +1,7 @@
 // The rules, the lasting faults and the random plans, each on a service whose bug needs it.
 import { describe, test } from 'vitest';
 import { checkService } from './check-service.ts';
-import { FAULT_KINDS } from './plan/fault.ts';
+import { FAULT_KINDS } from './deprecated/fault.ts';
 import { optionsFor } from './test/checks.ts';
 
 const OUTPUT = { effects: undefined, effectsTopic: 'events', ordered: true, expect: 'at-least-once' } as object;

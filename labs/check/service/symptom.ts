@@ -28,6 +28,12 @@ export type Symptom =
   | { readonly type: 'late' | 'unpublished'; readonly seconds: number }
   | { readonly type: 'unreadable' | 'incomplete' | 'logs-errors' | 'no-commit' };
 
+/** A problem for the user, and what it is as data. */
+export interface Problem {
+  readonly text: string;
+  readonly symptom?: Symptom | undefined;
+}
+
 /** What a check is doing. `fault` is a name such as `kill-after@REDIS_ADDR#1`, or `none`. */
 export type Activity =
   | { readonly type: 'starting-broker' | 'starting' | 'baseline' }

@@ -6,7 +6,7 @@ import { PUBLISH, RABBITMQ } from '../../check/service/broker-terms.ts';
 import { type Condition, under } from '../../check/service/faults/conditions/condition.ts';
 import { stageOf } from '../../check/service/faults/conditions/stage.ts';
 import type { FaultPlugin, Moment } from '../../check/service/faults/plugin.ts';
-import { nack, unroutable } from '../../check/service/faults/rabbitmq/publishing.ts';
+import { nack, unroutable } from '../../check/service/faults/publishing.ts';
 import { eventsOf } from '../../check/service/judge/history.ts';
 import { WORST_CASE } from '../catalog.ts';
 import { awaitRetry, endure, isCutShort } from './steps.ts';

@@ -2,16 +2,18 @@
  * A rebalance in the middle of a batch. The instance stays a member, so its commit is accepted, unlike after `evict`.
  * The checker's `join` would start a second instance, which the tickets do not have.
  */
+
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { JoinGroup } from '@mqlab/core/protocol/messages/11-join-group.ts';
+import type { KafkaBroker } from '../../check/service/brokers/kafka/broker.ts';
+import type { Member } from '../../check/service/brokers/kafka/cluster.ts';
 import { CLOSED, errorsOf, failing, quietlySlow } from '../../check/service/faults/conditions/calls.ts';
 import { under } from '../../check/service/faults/conditions/condition.ts';
 import { stageOf } from '../../check/service/faults/conditions/stage.ts';
 import { type FaultPlugin, isWorkload, type Scene } from '../../check/service/faults/plugin.ts';
 import { FULL_SIZE, isWork, messageMsOf } from '../../check/service/faults/profile.ts';
 import { requestName, withTraffic } from '../../check/service/faults/steps.ts';
-import type { Member } from '../../check/service/brokers/kafka/cluster.ts';
 import { HANDLER_SILENCE_MS, REACTION_MS, SESSION_MS } from '../../check/service/timing.ts';
 import { attemptsOf } from './steps.ts';
 
@@ -51,14 +53,15 @@ export const rebalance: FaultPlugin = {
 /** Returns when the instance has had time for its next heartbeat, and for a retry after that. */
 async function disturb(scene: Scene): Promise<void> {
   const { rig } = scene;
-  const members = rig.running.flatMap((each) => [...each.members.values()]);
+  const { cluster } = rig.broker as KafkaBroker;
+  const members = rig.running.flatMap((each) => [...cluster.sessionOf(each).members.values()]);
   rig.conversation.noteFault('Kafka', 'rebalance', { type: 'rebalanced' });
   for (const member of new Map(members.map((each) => [each.groupId, each])).values()) await visit(scene, member);
   await rig.wait(REACTION_MS);
 }
 
 async function visit({ rig }: Scene, member: Member): Promise<void> {
-  const { cluster } = rig;
+  const { cluster } = rig.broker as KafkaBroker;
   // A KIP-848 group revokes only the partitions that move.
   if (member.type !== 'Classic') return cluster.evict(member);
   const groupId = cluster.nameOf(member.groupId);

@@ -1,10 +1,11 @@
 /** A client hides retriable errors from the service for minutes. A missing ACL reaches its code. */
-import { DENIED } from '../../check/service/brokers/kafka/faults.ts';
+
 import { failing } from '../../check/service/faults/conditions/calls.ts';
 import { under } from '../../check/service/faults/conditions/condition.ts';
 import { stageOf } from '../../check/service/faults/conditions/stage.ts';
 import { denialOf } from '../../check/service/faults/denied.ts';
 import type { FaultPlugin, Scene } from '../../check/service/faults/plugin.ts';
+import { DENIED } from '../../check/service/rig/action.ts';
 import type { Call } from '../../check/service/rig/conversation.ts';
 import type { Message } from '../../check/service/rig/messages.ts';
 import { WORST_CASE } from '../catalog.ts';

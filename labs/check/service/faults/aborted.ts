@@ -1,4 +1,3 @@
-import { KAFKA } from '../broker-terms.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import { STEP_MS } from '../timing.ts';
@@ -16,7 +15,7 @@ export const aborted: FaultDefinition = {
     'Tried if named, or if the service uses `read_committed` or transactions.',
   titleZh: '事务中止',
   sentences: [ABORTED],
-  broker: KAFKA,
+  needs: ['transactions'],
   phase: 'last',
   cost: 1,
   smallerSizes: () => [],
@@ -40,7 +39,7 @@ export const aborted: FaultDefinition = {
     await rig.wait(STEP_MS);
     const [message, after] = [feed.createIn(0), feed.createIn(0)];
     Object.assign(message, { isPoison: true, isAborted: true });
-    rig.conversation.noteFault(KAFKA, 'aborted', ABORTED({ id: message.id }));
+    rig.conversation.noteFault(rig.conversation.broker, 'aborted', ABORTED({ id: message.id }));
     scene.give([message]);
     // A commit can reach the end of the partition only if a record follows the abort marker.
     scene.give([after]);

@@ -1,5 +1,4 @@
-import { KAFKA } from '../broker-terms.ts';
-import { isChangelog } from '../brokers/kafka/bodies.ts';
+import { isChangelog } from '../broker-terms.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import type { Interceptor } from '../rig/conversation.ts';
@@ -22,7 +21,7 @@ export const addPartition: FaultDefinition = {
   description: 'The topic gets another partition, and records arrive there before the group notices.',
   titleZh: '新增分区',
   sentences: [NEW_PARTITION],
-  broker: KAFKA,
+  needs: ['partitions'],
   phase: 'last',
   cost: 3.1,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'topic' }] : []),
@@ -38,11 +37,12 @@ export const addPartition: FaultDefinition = {
 
   async load(scene) {
     const { rig, feed, profile } = scene;
-    const { conversation, cluster } = rig;
+    const { conversation, broker } = rig;
     const topic = rig.settings.topic!;
-    const partition = await cluster.addPartition(topic);
+    const partition = await broker.partitions!.count(topic);
+    await broker.partitions!.grow(topic, partition + 1);
     conversation.noteFault(
-      KAFKA,
+      conversation.broker,
       'new partition',
       NEW_PARTITION({ partition: `${topic}-${partition}`, count: MESSAGES }),
     );

@@ -62,7 +62,7 @@ export const brokerOutage: FaultDefinition = {
       'down',
       ({ service }) => service === call.instance.service,
     );
-    const hasCoordinator = rig.rabbitmq === undefined;
+    const hasCoordinator = rig.supports('groups');
     note(moment, 'broker down', BROKER_DOWN({ seconds: outageMs / (hasCoordinator ? 2000 : 1000) }));
     release();
     if (!hasCoordinator) {
@@ -80,7 +80,7 @@ export const brokerOutage: FaultDefinition = {
     );
     const seconds = Math.round((rig.now() - backAtMs) / 1000);
     rig.conversation.noteFault(call.instance.name, 'healed', COORDINATOR_BACK({ seconds }));
-    for (const instance of rig.running) instance.expireSilentMembers();
+    for (const instance of rig.running) instance.session.onOutageEnded?.();
   },
 
   step: {
@@ -89,7 +89,7 @@ export const brokerOutage: FaultDefinition = {
     isLong: true,
     quick: [0.7, 0.3],
     start({ rig, feed, choice }) {
-      const hasCoordinator = rig.rabbitmq === undefined && feed.source.isLog;
+      const hasCoordinator = rig.supports('groups') && feed.source.isLog;
       return unavailable(rig.conversation.broker, choice % 2 === 0 || !hasCoordinator ? 'down' : 'unavailable');
     },
   },

@@ -3,9 +3,8 @@
  * The service may stop on it, and is then restarted. It must not carry on without the messages.
  */
 
-import { KAFKA } from '../broker-terms.ts';
-import { DENIED } from '../brokers/kafka/faults.ts';
 import type { Cause, RequestName } from '../phrases/parts.ts';
+import { DENIED } from '../rig/action.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { OBSTACLES } from '../symptom.ts';
@@ -27,7 +26,7 @@ export const denied: FaultDefinition = {
   details: "It hits a Produce request, a commit or one partition's fetch. The service may stop, but not skip messages.",
   titleZh: '权限被拒',
   variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside is denied." },
-  broker: KAFKA,
+  needs: ['permissions'],
   phase: 'last',
   cost: 8,
   // A client retries transient Produce errors by itself, so only a denial shows whether the service checks its sends.
@@ -48,8 +47,8 @@ export const denied: FaultDefinition = {
   },
 };
 
-export function denialOf({ protocol }: Call): Failure {
-  return protocol === 'kafka' ? { action: 'denied', label: DENIED, cause: DENIAL } : CLOSED;
+export function denialOf({ reject }: Call): Failure {
+  return reject !== undefined ? { action: 'denied', label: DENIED, cause: DENIAL } : CLOSED;
 }
 
 async function denyOnce(moment: Moment, release: () => void): Promise<void> {
@@ -59,7 +58,7 @@ async function denyOnce(moment: Moment, release: () => void): Promise<void> {
     note(moment, DENIED, { type: 'failed', request: requestName(moment), cause: DENIAL });
     // The client may reject later sends by itself.
     rig.conversation.noteHiddenFailures();
-    call.reject!(DENIED);
+    call.reject!('denied');
     release();
   } else if (!(await denyNext(moment, release))) {
     return moment.skip(`The service sent no ${fault.variant} request in time.`, true);

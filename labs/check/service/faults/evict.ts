@@ -1,4 +1,3 @@
-import { KAFKA } from '../broker-terms.ts';
 import type { RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
@@ -17,7 +16,7 @@ export const evict: FaultDefinition = {
   description: 'The member is removed from the group while its commit is in flight.',
   titleZh: '被踢出消费者组',
   sentences: [EVICTED],
-  broker: KAFKA,
+  needs: ['groups'],
   phase: 'no restart',
   cost: 2,
   picks: { rank: 80, count: 1 },

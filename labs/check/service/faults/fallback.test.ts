@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { kafka } from '../brokers/kafka/definition.ts';
 import { fallbacksOf, proposeFaultsAt } from './fallback.ts';
 import { selectionOf } from './selection.ts';
 
@@ -29,7 +30,7 @@ test.for([
 ] as const)('only a selected fault that fits the fallback is proposed (%#)', ([faults, call, expected]) => {
   const kinds: string[] = [];
   const propose = ({ kind }: { kind: string }) => kinds.push(kind);
-  const rig = { settings: { faults: selectionOf(faults) } };
+  const rig = { settings: { faults: selectionOf(faults, kafka) } };
   proposeFaultsAt(call as never, { rig, propose, fault: { kind: 'lasting-error' } } as never);
   expect(kinds).toEqual(expected);
 });

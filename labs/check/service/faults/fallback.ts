@@ -2,8 +2,7 @@
  * A fallback is a write that the service makes for a message only after a failure: to a dead-letter topic, a retry
  * topic or a table of failures. The run without faults never shows it, so it has no point of its own.
  */
-import { isPublish, isToBroker } from '../broker-terms.ts';
-import { isChangelog } from '../brokers/kafka/bodies.ts';
+import { isChangelog, isPublish, isToBroker } from '../broker-terms.ts';
 import type { Call } from '../rig/conversation.ts';
 import type { Selector } from './conditions/calls.ts';
 import type { Moment } from './plugin.ts';
@@ -25,6 +24,6 @@ export function fallbacksOf({ profile, message }: Moment): Selector {
 export function proposeFaultsAt({ protocol, acks }: Call, { rig, fault, propose }: Moment): void {
   propose({ ...fault, variant: FALLBACK });
   // Most clients retry a transient error for minutes, so only a permanent one reaches the service's code.
-  if (protocol === 'kafka' && acks !== 0 && rig.settings.faults.selected.includes('denied'))
+  if (isToBroker({ protocol }) && acks !== 0 && rig.settings.faults.selected.includes('denied'))
     propose({ ...fault, kind: 'denied', variant: FALLBACK });
 }

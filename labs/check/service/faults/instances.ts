@@ -31,15 +31,15 @@ export async function startSecond(
   if (second.joinAtMs === null) {
     const reason =
       second.exit === null
-        ? `A second instance did not ${rig.rabbitmq ? 'consume' : 'join the group'} within ${Math.round(msMax / 1000)} s.`
+        ? `A second instance did not ${rig.settings.brokerDefinition.hints.join} within ${Math.round(msMax / 1000)} s.`
         : exitOf(second);
     if (second.exit !== null) profile.singleInstance.set(first.service, { reason, isFenced: false });
     // A paused instance can hold a lock that the second needs in order to start.
     scene.skip(reason, second.exit !== null || first.isPaused);
     return second;
   }
-  await rig.until(() => second.members.size > 0 || !second.isAlive, SHORT_HOLD_MS);
-  if (second.sharesIdentityWith(first)) {
+  await rig.until(() => second.session.isMember || !second.isAlive, SHORT_HOLD_MS);
+  if (second.session.identities?.some((id) => first.session.identities?.includes(id))) {
     const reason = 'Instances share a group.instance.id or transactional.id, so each fences the one before.';
     profile.singleInstance.set(first.service, { reason, isFenced: true });
   }

@@ -27,7 +27,7 @@ export const join: FaultDefinition = {
   // A rebalance may move either partition, so it starts while both have work left.
   hitsAnyMessage: true,
   points({ hasGroup, midBatch, isFirst, search }) {
-    const isBuffering = isFirst && search.rig.rabbitmq === undefined && search.profile.bufferMs >= STEP_MS;
+    const isBuffering = isFirst && search.rig.supports('groups') && search.profile.bufferMs >= STEP_MS;
     return hasGroup ? [...(isBuffering ? [{ point: BUFFERED }] : []), ...midBatch, { point: TRAFFIC }] : [];
   },
   // The outcome depends on which partition moves.

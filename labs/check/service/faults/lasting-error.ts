@@ -87,7 +87,7 @@ export function keepFailing(
 ): Failure['action'] {
   const { rig, call } = moment;
   if (call.acks === 0) {
-    moment.skip(OBSTACLES[call.protocol === 'amqp' ? 'no-confirms' : 'no-acks'], true);
+    moment.skip(OBSTACLES[moment.rig.supports('confirms') ? 'no-confirms' : 'no-acks'], true);
     return 'pass';
   }
   const { action, label, cause } = transientFailureOf(call);

@@ -1,4 +1,3 @@
-import { KAFKA } from '../broker-terms.ts';
 import type { RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
@@ -21,7 +20,7 @@ export const leaderChange: FaultDefinition = {
   details: 'Any other request gets `NOT_LEADER_OR_FOLLOWER`.',
   titleZh: 'leader 切换',
   sentences: [LEADER_CHANGE],
-  broker: KAFKA,
+  needs: ['partitions'],
   phase: 'no restart',
   cost: 1,
   picks: { rank: 20, count: 1 },

@@ -1,10 +1,12 @@
 /** Every kind of fault. Within a phase, the search tries them in this order. */
-import type { BrokerName } from '../broker-terms.ts';
+import type { BrokerDefinition } from '../rig/broker.ts';
 import { aborted } from './aborted.ts';
 import { addPartition } from './add-partition.ts';
 import { backlog } from './backlog.ts';
 import { brokerOutage } from './broker-outage.ts';
+import { brokerRestart } from './broker-restart.ts';
 import { concurrent } from './concurrent.ts';
+import { cancel, channelClose, connectionClose, lostAck, lostConfirm } from './connection.ts';
 import { denied } from './denied.ts';
 import { dependencyError } from './dependency-error.ts';
 import { downtime } from './downtime.ts';
@@ -25,9 +27,7 @@ import { outage } from './outage.ts';
 import { pair } from './pair.ts';
 import type { FaultDefinition, FaultPlugin } from './plugin.ts';
 import { poison, tombstone } from './poison.ts';
-import { cancel, channelClose, connectionClose, lostAck, lostConfirm } from './rabbitmq/connection.ts';
-import { blocked, nack, unroutable } from './rabbitmq/publishing.ts';
-import { brokerRestart } from './rabbitmq/restart.ts';
+import { blocked, nack, unroutable } from './publishing.ts';
 import { randomOf } from './random/random.ts';
 import { retriableError } from './retriable-error.ts';
 import { serverError } from './server-error.ts';
@@ -88,8 +88,10 @@ export const STEPS = Object.entries(FAULTS).flatMap(([kind, { step }]) => (step 
 
 export const SENTENCES = Object.values(FAULTS).flatMap(({ sentences = [] }) => sentences);
 
-export function kindsOn(broker: BrokerName): FaultKind[] {
-  return (Object.keys(FAULTS) as FaultKind[]).filter((kind) => (FAULTS[kind].broker ?? broker) === broker);
+export function kindsOn({ capabilities }: BrokerDefinition): FaultKind[] {
+  return (Object.keys(FAULTS) as FaultKind[]).filter((kind) =>
+    (FAULTS[kind].needs ?? []).every((each) => capabilities.includes(each)),
+  );
 }
 
 /** The run without a fault. */

@@ -14,9 +14,11 @@ export const lostResponse: FaultDefinition = {
   phase: 'no restart',
   cost: 4,
   picks: { rank: 60, count: 4 },
-  // On RabbitMQ, `lost-confirm` and `lost-ack` are those of the broker.
-  points: ({ work, calls, commits, search }) =>
-    search.rig.rabbitmq === undefined ? [...work.filter(takesEffect), ...commits] : calls.filter(takesEffect),
+  // Where they apply, `lost-confirm` and `lost-ack` lose the responses of the broker.
+  points: ({ work, calls, commits, search: { rig } }) => [
+    ...(rig.supports('confirms') ? calls : work).filter(takesEffect),
+    ...(rig.supports('acknowledgements') ? [] : commits),
+  ],
 
   inject(moment) {
     const fact = { type: 'failed', request: requestName(moment), cause: { type: 'response-lost' } } as const;

@@ -1,6 +1,5 @@
 /** A service that returns to its committed offset after a failure has none at its first start, or once it has expired. */
 
-import { KAFKA } from '../broker-terms.ts';
 import { HEARTBEAT_WAIT_MS, START_MS_MAX } from '../timing.ts';
 import { dependencyError } from './dependency-error.ts';
 import { retire } from './instances.ts';
@@ -10,7 +9,7 @@ import type { Search } from './profile.ts';
 export const newGroup: FaultDefinition = {
   description: 'A request to a dependency fails before the group has committed any offset.',
   titleZh: '新消费者组遇到调用失败',
-  broker: KAFKA,
+  needs: ['groups'],
   phase: 'restart',
   cost: 3.8,
   hitsAnyMessage: true,
@@ -25,18 +24,13 @@ export const newGroup: FaultDefinition = {
   /** Deletes the offsets, and the records that a new group would otherwise process again. */
   async prepare(search) {
     const { rig } = search;
-    const { cluster, conversation } = rig;
-    const { offsets, traits } = conversation;
+    const { broker, conversation } = rig;
+    const { offsets } = conversation;
     for (const instance of rig.running) await retire(search, instance);
     await rig.until(() => rig.instances.length === 0, START_MS_MAX);
     const ends = offsets.ends.filter(({ topic }) => offsets.inputs.has(topic));
-    const named = ends.map(({ topic, partition, offset }) => ({
-      topic: cluster.nameOf(topic),
-      partition,
-      beforeOffset: offset,
-    }));
-    await cluster.admin.deleteRecords(named);
-    for (const group of traits.groups) await cluster.admin.deleteConsumerGroupOffsetsEach(cluster.nameOf(group), named);
+    await broker.partitions!.truncate(ends);
+    await broker.groups!.deleteOffsets(ends);
     conversation.groupStart &&= new Map();
     await rig.supervise();
     await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
@@ -46,7 +40,7 @@ export const newGroup: FaultDefinition = {
   },
 
   inject(moment) {
-    moment.rig.conversation.noteFault(KAFKA, 'new group', { type: 'new-group' });
+    moment.rig.conversation.noteFault(moment.rig.conversation.broker, 'new group', { type: 'new-group' });
     return dependencyError.inject!(moment);
   },
 };

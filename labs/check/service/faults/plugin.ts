@@ -15,9 +15,10 @@
  * Invariant: a fault does only what can happen in production, heals before it ends, and bounds every wait. A correct
  * service passes whether or not a wait ends early.
  */
-import type { BrokerName } from '../broker-terms.ts';
+
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { Wording } from '../phrases/sentence.ts';
+import type { Capability } from '../rig/capabilities.ts';
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
@@ -161,7 +162,7 @@ export interface FaultDefinition extends FaultPlugin {
 /** A kind of scenario. A fault that can overlap with others is a `Condition`, which a scenario starts and heals. */
 export interface FaultPlugin extends Applicability, RunSetup {
   readonly description: string;
-  /** For RabbitMQ, if the description has Kafka's words. */
+  /** For a broker without `groups`, if the description speaks of groups or partitions. */
   readonly queueDescription?: string;
   readonly phase: Phase;
   points(points: Points): readonly Spot[];
@@ -173,8 +174,8 @@ export interface FaultPlugin extends Applicability, RunSetup {
 
 /** For a kind that cannot always be tried. */
 interface Applicability {
-  /** Default: both. */
-  readonly broker?: BrokerName;
+  /** It applies only to a broker that has all of these. */
+  readonly needs?: readonly Capability[];
   /** The workload to try in its place if the service does not reach the point again. */
   withoutPoint?(channel: string): Spot;
   /** Why it does not apply to this service, although it has points. */

@@ -1,5 +1,4 @@
 /** Records that the service cannot process. It may skip or dead-letter them, but must process those around them. */
-import { KAFKA } from '../broker-terms.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
@@ -14,7 +13,7 @@ function giveAround(scene: Scene, said: typeof POISON, valueFor: (id: string) =>
   bad.isPoison = true;
   bad.records = [{ ...record, value: valueFor(bad.id) }];
   // A story about a queue follows the bad message itself.
-  const fact = { before: messages[2]!.id, ...(rig.rabbitmq && { id: bad.id }) };
+  const fact = { before: messages[2]!.id, ...(rig.supports('acknowledgements') && { id: bad.id }) };
   rig.conversation.noteFault(rig.conversation.broker, said.type, said(fact));
   scene.give(messages);
 }
@@ -59,7 +58,7 @@ const TOMBSTONE = sentence('tombstone', {
 
 export const tombstone: FaultDefinition = {
   ...poison,
-  broker: KAFKA,
+  needs: ['tombstones'],
   description: 'A tombstone, which is a record without a value.',
   titleZh: '墓碑消息',
   sentences: [TOMBSTONE],

@@ -1,5 +1,3 @@
-import { KAFKA } from '../broker-terms.ts';
-import { RETRIABLE_ERRORS } from '../brokers/kafka/faults.ts';
 import type { Cause, RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { OBSTACLES } from '../symptom.ts';
@@ -19,7 +17,7 @@ export const retriableError: FaultDefinition = {
   details: 'The late error is tried with `--ordered`.',
   titleZh: 'Kafka 返回可重试的错误',
   sentences: [FAILED_LATE],
-  broker: KAFKA,
+  needs: ['retriable-errors'],
   phase: 'no restart',
   cost: 2,
   picks: { rank: 150, count: 2 },
@@ -32,7 +30,7 @@ export const retriableError: FaultDefinition = {
 
   inject(moment) {
     if (moment.fault.variant === 'late') return () => failLate(moment);
-    const error = RETRIABLE_ERRORS[isCommit(moment) ? 'commit' : 'Produce'];
+    const error = moment.call.retriableError!;
     (isCommit(moment) ? note : noteFailure)(moment, error, {
       type: 'failed',
       request: requestName(moment),
@@ -53,7 +51,7 @@ async function failLate(moment: Moment): Promise<void> {
   const { call, profile } = moment;
   if (call.acks === 0) return moment.skip(OBSTACLES['no-acks'], true);
   await hold(moment, () => false, SHORT_HOLD_MS + profile.workMs);
-  const error = RETRIABLE_ERRORS.Produce;
+  const error = call.retriableError!;
   noteFailure(moment, error, FAILED_LATE({ request: requestName(moment), cause: { type: 'error', text: error } }));
-  call.reject!(error);
+  call.reject!('error');
 }

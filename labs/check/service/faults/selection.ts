@@ -1,12 +1,13 @@
 /** Which kinds of fault `--faults` selects. */
-import { type BrokerName, KAFKA } from '../broker-terms.ts';
+
 import { CheckSetupError } from '../result.ts';
+import type { BrokerDefinition } from '../rig/broker.ts';
 import type { Settings } from '../rig/setup.ts';
 import { ADDED_FAULTS, definitionOf, FAULTS, kindsOn } from './list.ts';
 import { RANDOM } from './random/plan.ts';
 
 /** @throws CheckSetupError */
-export function selectionOf(given: string | readonly string[], broker: BrokerName = KAFKA): Settings['faults'] {
+export function selectionOf(given: string | readonly string[], broker: BrokerDefinition): Settings['faults'] {
   const names = [given].flat().flatMap((each) => each.split(/[\s,]+/).filter((name) => name !== ''));
   const named = names.filter((name) => !name.startsWith('-')).flatMap((name) => kindsOf(name, broker));
   // Leaving out a kind of the other broker changes nothing.
@@ -26,12 +27,12 @@ export function combining(combined: readonly string[]): Pick<Settings['faults'],
 }
 
 /** `kill` stands for every kind with that word in its name. */
-function kindsOf(name: string, broker: BrokerName): string[] {
+function kindsOf(name: string, broker: BrokerDefinition): string[] {
   const kinds = kindsOn(broker);
   if (ADDED_FAULTS.has(name)) return [name];
   const exact = kinds.filter((kind) => kind === name || `${kind}s` === name);
   const found = exact.length > 0 ? exact : kinds.filter((kind) => kind.split('-').includes(name));
-  const why = Object.hasOwn(FAULTS, name) ? `it does not apply to ${broker}. Expected` : 'expected';
+  const why = Object.hasOwn(FAULTS, name) ? `it does not apply to ${broker.name}. Expected` : 'expected';
   if (found.length === 0) throw new CheckSetupError(`--faults ${name}: ${why} some of ${kinds.join(', ')}`);
   return found;
 }

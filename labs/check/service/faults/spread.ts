@@ -1,5 +1,4 @@
 /** mqlab creates an output topic with one partition, which keeps any records in order. A real one has several. */
-import { KAFKA } from '../broker-terms.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import { awaitEffects, readEffects } from '../rig/readings.ts';
@@ -29,7 +28,7 @@ export const spread: FaultDefinition = {
     'one partition.',
   titleZh: '输出到多个分区',
   sentences: [PARTITIONS_FACT],
-  broker: KAFKA,
+  needs: ['partitions'],
   phase: 'waiting',
   cost: 1,
   confirms: 'unkeyed-output',
@@ -40,12 +39,13 @@ export const spread: FaultDefinition = {
 
   async load(scene) {
     const { rig, feed, profile, size, batch } = scene;
-    const { cluster, conversation } = rig;
+    const { broker, conversation } = rig;
     for (const topic of outputsOf(scene)) {
-      const count = await cluster.partitionCount(topic);
+      const count = await broker.partitions!.count(topic);
       const wanted = conversation.traits.createdTopics.get(topic) === 1 ? 1 : Math.max(count, PARTITIONS);
-      if (wanted > count) await cluster.admin.createPartitions(cluster.nameOf(topic), wanted);
-      if (wanted > 1) conversation.noteFault(KAFKA, 'partitions', PARTITIONS_FACT({ topic, count: wanted }));
+      if (wanted > count) await broker.partitions!.grow(topic, wanted);
+      if (wanted > 1)
+        conversation.noteFault(conversation.broker, 'partitions', PARTITIONS_FACT({ topic, count: wanted }));
     }
     for (let starts = 0; starts < (await startsOf(scene)); starts++) {
       for (const instance of rig.running) await retire(scene, instance);

@@ -1,5 +1,4 @@
 /** What a history records besides the traffic: the scenario, the service's habits, and how long mqlab waited. */
-import type { BrokerName } from '../broker-terms.ts';
 import type { Acceptance } from './accepted.ts';
 
 export interface ScenarioEvent {
@@ -35,7 +34,7 @@ export interface Promises {
 /** What the run without faults, and the service's requests, showed about it. */
 export interface Habits {
   /** Default: Kafka. */
-  readonly broker?: BrokerName;
+  readonly broker?: string;
   /** Messages come from `--send`. */
   readonly isProducer: boolean;
   readonly commitsOnTimer: boolean;

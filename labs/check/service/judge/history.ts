@@ -6,7 +6,7 @@
  * - Events are only appended. The last `read` counts, and also covers the messages of earlier runs.
  */
 
-import { type BrokerName, KAFKA } from '../broker-terms.ts';
+import { KAFKA } from '../broker-terms.ts';
 import type { Guarantee } from '../options.ts';
 import type { Fact } from '../phrases/faults.en.ts';
 import type { Acknowledgement, Departure } from '../phrases/parts.ts';
@@ -217,7 +217,7 @@ export function scenarioOf(history: History): ScenarioEvent {
   return scenario;
 }
 
-export function brokerIn(history: History): BrokerName {
+export function brokerIn(history: History): string {
   return eventsOf(history, 'scenario').at(-1)?.habits.broker ?? KAFKA;
 }
 

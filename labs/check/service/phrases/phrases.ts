@@ -1,7 +1,7 @@
 /** The phrase table of each language, and the sentence of a fault in one of them. */
 
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { type BrokerName, KAFKA } from '../broker-terms.ts';
+import { KAFKA } from '../broker-terms.ts';
 import { EN, type Phrases } from './en.ts';
 import { type Fact, partsEn } from './faults.en.ts';
 import { partsZh } from './faults.zh.ts';
@@ -21,7 +21,7 @@ export function phraseOf(fact: Fact, cast: Cast, lang: Language, own: readonly W
 }
 
 /** What a fault event keeps. */
-export function recordOf(deed: Deed, who: string, broker: BrokerName = KAFKA): { text: string; fact?: Fact } {
+export function recordOf(deed: Deed, who: string, broker: string = KAFKA): { text: string; fact?: Fact } {
   if (typeof deed === 'string') return { text: deed };
   const [fact, own] = 'wording' in deed ? [deed.fact, [deed.wording]] : [deed, []];
   const [text] = phraseOf(fact, { who, name: String, hasQueues: broker !== KAFKA }, 'en', own)!;

@@ -1,7 +1,7 @@
 /** Lists every scenario for the points of the baseline, in the order of the search, and says what is left out. */
 
 import { randomInt } from 'node:crypto';
-import { ACK, COMMIT_APIS, isToBroker } from '../broker-terms.ts';
+import { COMMIT_APIS, isToBroker } from '../broker-terms.ts';
 import { ADDED_FAULTS, FAULTS, kindsOn, pluginOf } from '../faults/list.ts';
 import { PHASES, type Points, type Spot, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { isWork, type Search } from '../faults/profile.ts';
@@ -27,7 +27,7 @@ export function enumerate(search: Search): Enumeration {
   const { services, faults: chosen } = search.rig.settings;
   const byService = services.map(({ name }) => ({ service: name, points: pointsOf(search, name) }));
   const added = [...ADDED_FAULTS].filter(([kind]) => chosen.named.includes(kind));
-  const own = kindsOn(search.rig.conversation.broker).map((kind) => [kind, FAULTS[kind]] as const);
+  const own = kindsOn(search.rig.settings.brokerDefinition).map((kind) => [kind, FAULTS[kind]] as const);
   const all: (Listed & { rank: number })[] = byService.flatMap(({ service, points }) =>
     [...own, ...added].flatMap(([kind, plugin]) =>
       plugin.points(points).map(({ point, isAtEnd, variant, phase = plugin.phase }: Spot) => ({
@@ -99,14 +99,15 @@ function pointsOf(search: Search, service: string): Points {
   const isFirst = service === rig.settings.services[0]!.name;
   const own = profile.points.filter((each) => each.service === service);
   const isConsumer = traits.consumers.has(service);
-  const hasGroup = isConsumer && traits.members.has(service) && rig.rabbitmq?.hasSharedInput !== false;
-  const hasCommits = rig.rabbitmq === undefined ? hasGroup : isConsumer && !rig.rabbitmq.host.habits.hasAutoAck;
+  const { acknowledgements } = rig.broker;
+  const hasGroup = isConsumer && traits.members.has(service) && acknowledgements?.isShared !== false;
+  const hasCommits = acknowledgements === undefined ? hasGroup : isConsumer && !acknowledgements.isAutomatic;
   const work = own.filter(isWork);
   const seenCommits = own.filter(({ channel }) => COMMIT_APIS.includes(channel));
   const commitsOnTimer =
     hasCommits && (seenCommits.length === 0 || (!profile.commitsPromptly && rig.settings.services.length === 1));
   // The baseline does not wait for an automatic commit.
-  const unseen = { point: `${rig.rabbitmq === undefined ? 'OffsetCommit' : ACK}#1` };
+  const unseen = { point: `${rig.settings.brokerDefinition.requests.commit}#1` };
   const commits: readonly Spot[] = seenCommits.length > 0 || !hasCommits ? seenCommits : [unseen];
   const timed = (shares: readonly number[]): Spot[] =>
     isConsumer && work.length === 0 ? shares.map((each) => ({ point: TIMED + each })) : [];
@@ -136,10 +137,7 @@ function blindSpotsOf({ work, calls, isConsumer, hasGroup, search }: Points): st
     !isConsumer &&
       calls.length === 0 &&
       'No fault was injected between the steps of the service that do not go to the broker. Add --dependency.',
-    !hasGroup &&
-      (search.rig.rabbitmq === undefined
-        ? `Rebalances and zombies: ${isConsumer ? 'the service uses no consumer group' : 'one instance of a producer is checked'}.`
-        : `A second instance: ${isConsumer ? 'each has its own exclusive queue' : 'one instance of a publisher is checked'}.`),
+    !hasGroup && search.rig.settings.brokerDefinition.hints.alone(isConsumer),
   ];
   return texts.flatMap((text) => text || []);
 }

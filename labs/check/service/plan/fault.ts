@@ -1,6 +1,6 @@
 /** The scenarios of the search, and their names. `../faults/plugin.ts` explains the points. */
 import { brokerOf, KAFKA, PUBLISH } from '../broker-terms.ts';
-import { definitionOf, FAULTS, type FaultKind, kindsOn } from '../faults/list.ts';
+import { definitionOf } from '../faults/list.ts';
 import type { Scenario } from '../faults/plugin.ts';
 import type { CallEvent } from '../judge/failed-calls.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
@@ -11,11 +11,6 @@ export { COMMIT_APIS } from '../rig/conversation.ts';
 export { ACKNOWLEDGED } from '../sources/source.ts';
 
 export type Fault = Scenario;
-
-/** The description of each kind on Kafka. Programs pass its keys as `faults`, so it has none of RabbitMQ's. */
-export const FAULT_KINDS = Object.fromEntries(
-  kindsOn(KAFKA).map((kind) => [kind, FAULTS[kind].description]),
-) as Readonly<Record<FaultKind, string>>;
 
 export const NO_FAULT: Fault = { kind: 'none', point: '' };
 

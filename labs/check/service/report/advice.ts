@@ -3,7 +3,6 @@
  *
  * Invariant: the corpus has a pair for each entry: a service that fails with it, and the same service after following it.
  */
-import type { BrokerName } from '../broker-terms.ts';
 import type { Cause } from '../judge/cause.ts';
 import { ruleOf } from './rules.ts';
 
@@ -230,7 +229,7 @@ export const ADVICE: readonly Advice[] = ROWS.map(([id, client, causes, fix]) =>
 const CLAIMED_ATTEMPTS: Readonly<Record<string, number>> = { 'spring-error-handler': 10 };
 
 /** @param attempts How often the service tried the message. If that contradicts the advice, the general rule applies. */
-export function fixOf(cause: Cause, client: string | undefined, attempts?: number, broker?: BrokerName): string {
+export function fixOf(cause: Cause, client: string | undefined, attempts?: number, broker?: string): string {
   const advice = ADVICE.find((each) => each.client === client && each.causes.includes(cause));
   const claimed = advice && CLAIMED_ATTEMPTS[advice.id];
   const isContradicted = claimed !== undefined && attempts !== undefined && attempts !== claimed;

@@ -1,7 +1,7 @@
 /** Builds the result from a finished search. It is masked as a whole. */
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import { type BrokerName, isToBroker, KAFKA } from '../broker-terms.ts';
+import { isToBroker } from '../broker-terms.ts';
 import { POLL_RECORDS } from '../faults/backlog.ts';
 import { retiresGracefully } from '../faults/instances.ts';
 import { definitionOf, kindsOn, pluginOf } from '../faults/list.ts';
@@ -92,7 +92,7 @@ export function resultOf(
   const messageMs = messageMsOf(jobs.find((job) => job.profile.limits.backlog === backlog)!.profile);
   const { pollIntervalMs } = rig.conversation.traits;
   const smallBacklog =
-    rig.rabbitmq === undefined && backlog > 0 && backlog <= POLL_RECORDS
+    rig.supports('groups') && backlog > 0 && backlog <= POLL_RECORDS
       ? [
           `A backlog of over ${POLL_RECORDS} messages, the default of max.poll.records: at ${Math.round(messageMs)} ms per message, it was scaled to ${backlog} messages.`,
         ]
@@ -147,7 +147,7 @@ export function resultOf(
     ),
     discovered: [
       ...discovered,
-      ...(rig.rabbitmq?.notes ?? []),
+      ...(rig.broker.notes ?? []),
       ...new Set(all((job) => job.rig.deadLetters.guesses)),
       ...timerHintOf(profile),
     ],
@@ -155,7 +155,7 @@ export function resultOf(
     ordered: settings.ordered ?? false,
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
     client: client?.title ?? null,
-    ...(rig.rabbitmq && { broker: rig.rabbitmq.title }),
+    ...(rig.broker.title && { broker: rig.broker.title }),
     reason: violations.length > 0 || interruption === null ? null : interruption,
     ...(violations.length === 0 && reasonIdOf(search)),
     ...(search.endedBy === 'time-limit' && { hasTimedOut: true }),
@@ -163,7 +163,7 @@ export function resultOf(
     runs: faults.map(({ fault, outcome, reason, ms }) => ({
       fault: faultName(fault),
       kind: fault.kind,
-      description: descriptionOf(fault, rig.conversation.broker),
+      description: descriptionOf(fault, rig),
       outcome,
       ...(reason !== undefined && outcome === 'untried' && { reason, reasonId: obstacleOf(reason) }),
       seconds: secondsOf(ms),
@@ -176,7 +176,7 @@ export function resultOf(
     outOfReach: [...search.outOfReach, ...smallBacklog, ...new Set(excused.flatMap(maskedLossOf))],
     time: {
       ...{ startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
-      ...(rig.rabbitmq?.serverMs && { server: secondsOf(rig.rabbitmq.serverMs) }),
+      ...(rig.broker.serverMs && { server: secondsOf(rig.broker.serverMs) }),
     },
     starts: sum((job) => job.rig.starts),
     exits: sum((job) => job.rig.exits),
@@ -196,7 +196,9 @@ function obstacleOf(reason: string): Obstacle | undefined {
 function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, seen: readonly Subject[]): AcceptResult[] {
   const { replay, faults } = rig.settings;
   const hasAllFaults =
-    leftOut.length === 0 && replay === undefined && faults.selected.length === kindsOn(rig.conversation.broker).length;
+    leftOut.length === 0 &&
+    replay === undefined &&
+    faults.selected.length === kindsOn(rig.settings.brokerDefinition).length;
   const isComplete = hasAllFaults && found.size === 0 && interruption === null;
   const effects = judgedNames(rig);
   const statusOf = (entry: AcceptEntry): AcceptResult['status'] => {
@@ -226,9 +228,9 @@ function maskedLossOf({ kind, effect, isAnonymous }: Finding): string[] {
   return [`A loss only in ${effect}, under a fault that also duplicates there. In a sum, the two cancel out.`];
 }
 
-function descriptionOf({ kind, variant = '', plan }: Fault, broker: BrokerName): string {
+function descriptionOf({ kind, variant = '', plan }: Fault, rig: FaultSearch['rig']): string {
   const plugin = pluginOf(kind);
-  const description = (broker === KAFKA ? undefined : plugin.queueDescription) ?? plugin.description;
+  const description = (rig.supports('groups') ? undefined : plugin.queueDescription) ?? plugin.description;
   if (plan !== undefined)
     return `${plan.instances > 1 ? description : 'Faults overlap while one instance gets steady traffic.'} This plan: ${[...new Set(plan.steps.map((each) => each.kind))].join(', ')}.`;
   return definitionOf(kind)?.variantDescriptions?.[variant] ?? description;

@@ -1,5 +1,5 @@
 /** The words for each cause, and its general fix. A rule names no API: advice that does is in `advice.ts`. */
-import { type BrokerName, KAFKA } from '../broker-terms.ts';
+import { KAFKA } from '../broker-terms.ts';
 import type { Cause } from '../judge/cause.ts';
 import { QUEUE_RULES, SHARED_RULES } from './queue-rules.ts';
 import { ATOMIC, IDEMPOTENT, LONGER, type Rule } from './rule-parts.ts';
@@ -14,7 +14,7 @@ const IN_TURN = 'Process the messages of one key in turn, for example with one w
 const BAD_RECORD =
   'Catch the error for that one record, send it to a dead-letter topic, and commit past it. Decode records where you can catch the error.';
 
-export function ruleOf(cause: Cause, broker: BrokerName = KAFKA): Rule {
+export function ruleOf(cause: Cause, broker: string = KAFKA): Rule {
   return (broker === KAFKA ? undefined : SHARED_RULES[cause]) ?? RULES[cause];
 }
 

@@ -1,6 +1,6 @@
 /** Words one step of a story. */
 
-import { type BrokerName, KAFKA } from '../broker-terms.ts';
+import { KAFKA } from '../broker-terms.ts';
 import { kafkaStepOf } from '../brokers/kafka/wording.ts';
 import { rabbitmqStepOf } from '../brokers/rabbitmq/wording.ts';
 import { SENTENCES } from '../faults/list.ts';
@@ -26,7 +26,7 @@ export interface Step {
   readonly hasEnded: boolean;
   /** Several groups read one topic. */
   readonly hasGroups: boolean;
-  readonly broker: BrokerName;
+  readonly broker: string;
 }
 
 export interface Line extends StoryLine {

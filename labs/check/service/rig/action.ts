@@ -18,3 +18,7 @@ export type Action =
   | 'unroutable'
   | TransientError
   | Promise<void>;
+
+/** The errors that a broker with `permissions` gives for `denied`, and one with `connections` for a slow consumer. */
+export const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
+export const ACK_TIMEOUT = 'PRECONDITION_FAILED - delivery acknowledgement timed out';

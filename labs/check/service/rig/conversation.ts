@@ -5,13 +5,7 @@
  * point, and the interceptors decide what happens to it.
  */
 
-import type { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { type BrokerName, COMMIT_APIS, KAFKA } from '../broker-terms.ts';
-import type { Action } from './action.ts';
-import type { KafkaTraits } from '../brokers/kafka/host.ts';
-import { Offsets } from './offsets.ts';
-import { OldRequests } from '../brokers/kafka/old-requests.ts';
-import type { Ledger } from './ledger.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import { recordOf } from '../phrases/phrases.ts';
@@ -20,16 +14,19 @@ import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { Wire } from '../stores/wire.ts';
 import { isErrorLine, shortLogLine } from '../text/log-line.ts';
+import type { Action } from './action.ts';
 import { Excuses } from './excuses.ts';
 import { EVENTS_MAX, makeRoom } from './history-bound.ts';
 import type { Instance } from './instance.ts';
+import type { Ledger } from './ledger.ts';
 import type { Message, Messages } from './messages.ts';
+import { Offsets } from './offsets.ts';
 
 const FAILURES_MAX = 5000;
 const LOG_LINES_MAX = 300;
 const LOG_CHARACTERS_MAX = 1000;
 
-export { type Action, COMMIT_APIS, KAFKA };
+export { type Action, COMMIT_APIS };
 
 export interface Call {
   readonly instance: Instance;
@@ -49,8 +46,10 @@ export interface Call {
   /** For a Produce request. A `basic.publish` has 0 without confirms, and otherwise -1. */
   readonly acks?: number;
   readonly isMandatory?: boolean;
-  /** Makes a Produce request that is held fail when it is released. */
-  reject?(error: keyof typeof ErrorCode): void;
+  /** The name of the error with which the broker responds to the action `error`. */
+  readonly retriableError?: string;
+  /** Makes a Produce request that is held fail when it is released, as that action would. */
+  reject?(action: 'error' | 'denied'): void;
   /** Closes the connection of a held request to a dependency. The request never arrives. */
   abort?(): void;
 }
@@ -73,7 +72,27 @@ export function noteFailure(outage: Outage | undefined, instance: Instance): voi
 }
 
 /** What the service revealed about itself. */
-export interface Traits extends KafkaTraits {
+export interface Traits {
+  readonly clientNames: Set<string>;
+  readonly groups: Set<string>;
+  readonly requestedTopics: Set<string>;
+  readonly fetchedTopics: Set<string>;
+  readonly producedTopics: Set<string>;
+  /** The number of partitions of each topic that it created, or that `topics` declares with a number. */
+  readonly createdTopics: Map<string, number>;
+  readonly apis: Set<string>;
+  /** The services that have joined a group, and those that have fetched. */
+  readonly members: Set<string>;
+  readonly consumers: Set<string>;
+  /** Of its last Produce request. */
+  producer: { readonly acks: number; readonly isIdempotent: boolean; readonly isTransactional: boolean } | null;
+  /** It asked for the end of the topic in order to start there. */
+  startsAtEnd: boolean;
+  startsAtBeginning: boolean;
+  /** It fetches an input topic with `isolation.level=read_uncommitted`. */
+  readsUncommitted: boolean;
+  /** The time after which the group drops a member that is still at work on one poll. */
+  pollIntervalMs: number;
   /** The dependencies whose requests or responses contain ids. */
   readonly readableDependencies: Set<string>;
   /** The dependencies that it reads while it has no message, or from which it learns of messages. */
@@ -91,9 +110,11 @@ export interface Traits extends KafkaTraits {
 
 export class Conversation {
   readonly messages: Messages;
-  /** For the code that is specific to Kafka, where it is also the ledger. */
+  /** The ledger of a broker with partitions. It stays empty if the broker sets another. */
   readonly offsets: Offsets<Message>;
   ledger: Ledger;
+  /** The name of the broker. */
+  broker: string = KAFKA;
   readonly clock: Clock;
   readonly wire: Wire;
   readonly traits: Traits = {
@@ -119,7 +140,7 @@ export class Conversation {
     readsUncommitted: false,
     pollIntervalMs: Number.POSITIVE_INFINITY,
   };
-  readonly oldRequests = new OldRequests();
+  /** By id, for requests that do not name their topics. */
   readonly topicNames = new Map<string, string>();
   /** The first failure applies. Without one, the call waits until every hold has ended. */
   readonly interceptors = new Set<Interceptor>();
@@ -152,7 +173,8 @@ export class Conversation {
   /** Called for each HTTP request that a dependency has accepted. */
   onHttpCall: (channel: string, shape: string, text: string, key?: string) => void = () => {};
   /** Called for each message in a Produce request that goes to the broker. */
-  onProduce: (instance: Instance, topic: string, message: Message) => void = () => {};
+  onProduce: (instance: Pick<Instance, 'name' | 'service' | 'isSignaled'>, topic: string, message: Message) => void =
+    () => {};
   history: Event[] = [];
   /** What the current run had too much of, so that it cannot be judged. */
   overflow: string | null = null;
@@ -196,10 +218,6 @@ export class Conversation {
   /** The first input topic: the message at each offset of each partition. */
   get log(): (Message | undefined)[][] {
     return this.offsets.partitionsOf(this.#topic);
-  }
-
-  get broker(): BrokerName {
-    return this.ledger.broker;
   }
 
   now(): number {

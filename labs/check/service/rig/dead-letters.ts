@@ -1,7 +1,6 @@
 /** Observes how the service uses each topic that it writes, and marks the messages that are dead letters. */
 
-import { brokerOf, KAFKA, titleOf } from '../broker-terms.ts';
-import { isInternal } from '../brokers/kafka/bodies.ts';
+import { brokerOf, isInternal, KAFKA, titleOf } from '../broker-terms.ts';
 import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
 import { hasFailedCall } from '../judge/failed-calls.ts';
 import type { Conversation } from './conversation.ts';

@@ -1,10 +1,14 @@
 /** Encodes the records of a check, and runs the Schema Registry for them. Codecs are loaded only if they are used. */
 import type { Formats } from '../codecs/formats.ts';
-import type { Outgoing } from '../brokers/kafka/cluster.ts';
 import type { Conversation } from './conversation.ts';
 import { uses } from './environment.ts';
 import type { PlainRecord } from './messages.ts';
 import type { Settings, Step } from './setup.ts';
+
+export interface Outgoing extends Pick<PlainRecord, 'value' | 'headers'> {
+  readonly key: string | Buffer | null;
+  readonly partition: number;
+}
 
 export interface Encoding {
   readonly registryUrl: string | undefined;

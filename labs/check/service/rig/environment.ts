@@ -1,9 +1,8 @@
 /** Passes addresses to the user's commands, in environment variables and in place of `{NAME}`. */
-import { BROKER_VARIABLES, KAFKA, RABBITMQ } from '../broker-terms.ts';
 import type { Dependency } from '../dependency-address.ts';
 import type { Service, Settings } from './setup.ts';
 
-/** By placeholder: `bootstrap` or `amqp`, `port`, `dir`, `closed`, `http`, `registry`, and the name of each dependency. */
+/** By placeholder: the broker's, `port`, `dir`, `closed`, `http`, `registry`, and the name of each dependency. */
 export type Addresses = Readonly<Record<string, string>>;
 
 /** As in `spring-boot:run`. It halves the CPU time of a start, and an instance rarely lives long enough to need C2. */
@@ -35,15 +34,14 @@ export function placeholdersOf(name: string, address: string): Addresses {
 }
 
 export function environmentOf(settings: Settings, addresses: Addresses, service?: Service): NodeJS.ProcessEnv {
-  const { bootstrap, amqp } = addresses;
+  const { placeholder, variables } = settings.brokerDefinition.address;
   const env = service?.env ?? settings.env ?? {};
   return {
     ...process.env,
     // Output that is still in a buffer would be lost with the process.
     PYTHONUNBUFFERED: '1',
     ...(service !== undefined && { JAVA_TOOL_OPTIONS: process.env.JAVA_TOOL_OPTIONS ?? QUICK_JVM_START }),
-    ...Object.fromEntries(bootstrap === undefined ? [] : BROKER_VARIABLES[KAFKA].map((name) => [name, bootstrap])),
-    ...Object.fromEntries(amqp === undefined ? [] : BROKER_VARIABLES[RABBITMQ].map((name) => [name, amqp])),
+    ...Object.fromEntries(placeholder in addresses ? variables.map((name) => [name, addresses[placeholder]]) : []),
     ...Object.fromEntries(settings.dependencies.map(({ name }) => [name, addresses[name]])),
     ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, substitute(value, addresses)])),
   };

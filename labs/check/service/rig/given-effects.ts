@@ -1,17 +1,7 @@
-/** The places where the effects of messages can be seen. Each returns all effects so far, oldest first. */
+/** The effects that the user lists with a command or a function. Each returns all effects so far, oldest first. */
 
-import { recordText } from '../brokers/kafka/bodies.ts';
-import { CLOCK } from '../clock.ts';
-import { CALL_MS_MAX } from '../timing.ts';
-import type { Cluster } from '../brokers/kafka/cluster.ts';
-import { CollectedEffects, type EffectSource } from './effect-source.ts';
+import type { EffectSource } from './effect-source.ts';
 import { type CommandResult, lastOutputOf } from './real/processes.ts';
-
-export { CollectedEffects, type Effect, type EffectSource } from './effect-source.ts';
-export { httpEffects } from './real/http-stub.ts';
-
-const READ_COMMITTED = 1;
-const LATEST_TIMESTAMP = -1;
 
 export function commandEffects(
   run: () => Promise<CommandResult>,
@@ -45,42 +35,5 @@ export function functionEffects(read: () => Iterable<unknown> | Promise<Iterable
       const found = await read();
       return [...(typeof found === 'string' ? found.split('\n') : found)].map((each) => ({ text: textOf(each) }));
     },
-  };
-}
-
-/** Returns everything up to the last stable offset. */
-export function topicEffects(cluster: Cluster, name: string, decode: (bytes: Buffer) => string = String): EffectSource {
-  const topic = cluster.nameOf(name);
-  const reader = cluster.newReader();
-  const effects = new CollectedEffects('--effects-topic');
-  return {
-    flag: effects.flag,
-    name: `topic ${name}`,
-    unit: 'record',
-    read: async () => {
-      // The service may add partitions.
-      const [described] = await cluster.admin.describeTopics([topic]);
-      const partitions = described!.partitions.map(({ index }) => ({ topic, partition: index }));
-      if (partitions.length !== reader.assignment().length) reader.assign(partitions);
-      const queries = partitions.map((each) => ({ ...each, timestamp: LATEST_TIMESTAMP }));
-      const ends = await cluster.admin.listOffsets(queries, READ_COMMITTED);
-      const deadlineMs = CLOCK.real() + CALL_MS_MAX;
-      for (const each of partitions) {
-        while ((await reader.position(each)) < ends.get(`${topic}-${each.partition}`)!.offset) {
-          if (CLOCK.real() > deadlineMs) throw new Error(`timed out while reading ${name}`);
-          for (const record of await reader.poll(20)) {
-            const [key, value] = [record.key, record.value].map((part) => (part === null ? '' : decode(part)));
-            effects.add({
-              text: recordText({ ...record, key, value }),
-              partition: record.partition,
-              key: key!,
-              value: value!,
-            });
-          }
-        }
-      }
-      return effects.read();
-    },
-    close: () => reader.close({ timeoutMs: 0 }),
   };
 }

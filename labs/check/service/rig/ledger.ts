@@ -1,5 +1,4 @@
 /** Where the messages are in the broker, and which of them the service has finished. Each broker has one. */
-import type { BrokerName } from '../broker-terms.ts';
 import type { Place } from './place.ts';
 
 export interface Placed {
@@ -13,7 +12,6 @@ export interface Reader {
 }
 
 export interface Ledger {
-  readonly broker: BrokerName;
   /** The destinations that mqlab writes to. */
   readonly inputs: ReadonlySet<string>;
   /** The inputs, and the destinations through which a message passes without faults. */

@@ -8,10 +8,10 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import { type InputRecord, readInput } from '../../../kit/records-file/input.ts';
-import type { Place } from './place.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Lens } from '../stores/collection.ts';
 import { IdPattern, similarId } from './id-pattern.ts';
+import type { Place } from './place.ts';
 import { fieldsOf, fill, withId } from './real/templates.ts';
 import type { Settings, Step } from './setup.ts';
 

@@ -1,6 +1,5 @@
 /** Where the messages are in each topic, and how far each consumer group has committed. */
 
-import { KAFKA } from '../broker-terms.ts';
 import type { Clock } from '../clock.ts';
 import type { Records } from '../judge/history.ts';
 import { MEMBER_SILENCE_MS } from '../timing.ts';
@@ -15,7 +14,6 @@ export interface GroupUser {
 }
 
 export class Offsets<Message extends Placed> implements Ledger {
-  readonly broker = KAFKA;
   /** The topics that mqlab writes to. */
   readonly inputs: ReadonlySet<string>;
   /** The inputs, and the topics through which a message passes without faults. */
@@ -66,7 +64,7 @@ export class Offsets<Message extends Placed> implements Ledger {
     );
   }
 
-  /** Kafka routes nothing by itself. */
+  /** A log routes nothing by itself. */
   roleOf(): undefined {}
 
   /** Whether the service commits the offset of its last record, and not the next one. */

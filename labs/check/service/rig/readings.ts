@@ -1,6 +1,6 @@
 /** Reads the effects, and finds the messages that they belong to. */
 
-import { isChangelog } from '../brokers/kafka/bodies.ts';
+import { isChangelog } from '../broker-terms.ts';
 import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
 import * as tally from '../judge/tally.ts';
@@ -24,7 +24,7 @@ export interface Readings extends ReadonlyMap<EffectSource, Reading> {
 
 export async function readEffects(rig: Rig): Promise<Readings> {
   const readings = new Map<EffectSource, Reading>();
-  await rig.broker.refresh();
+  await rig.broker.refresh?.();
   await rig.stores?.refresh();
   for (const source of rig.sources) readings.set(source, await readingOf(source, rig));
   await rig.readDeadLetters();

@@ -1,7 +1,7 @@
 /**
  * Everything around the service for the length of one check: the broker, the effects, and the instances.
  *
- *     instance ──▶ Kafka or AMQP proxy ──▶ mqlab's broker or a test server
+ *     instance ──▶ the broker's proxy ──▶ mqlab's broker or a test server
  *              └─▶ TCP proxy per dependency ──▶ database or downstream service
  *
  * Invariant: every wait goes through `tick`, which enforces the time limit and accounts for the time.
@@ -9,7 +9,6 @@
 
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { KAFKA, RABBITMQ } from '../broker-terms.ts';
 import { CLOCK, type Clock, withoutStarvation } from '../clock.ts';
 import { dependencyProblem } from '../discovery/brokers/sentences.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
@@ -21,18 +20,16 @@ import { fillCommand } from '../shell/fill-command.ts';
 import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts } from './accounts.ts';
 import type { Broker } from './broker.ts';
-import { Cluster } from '../brokers/kafka/cluster.ts';
+import type { Capability } from './capabilities.ts';
 import { Conversation } from './conversation.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
-import { commandEffects, functionEffects } from './given-effects.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
 import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
+import { commandEffects, functionEffects } from './given-effects.ts';
 import { HttpRoutes } from './http-routes.ts';
 import type { Instance } from './instance.ts';
-import { createTopics, kafkaBroker } from '../brokers/kafka/broker.ts';
 import { Messages } from './messages.ts';
-import type { RabbitMq } from '../brokers/rabbitmq/broker.ts';
 import { openCommandProxy } from './real/command-proxy.ts';
 import { serveFixedPort, servePort } from './real/fixed-ports.ts';
 import { passGate } from './real/gate.ts';
@@ -72,10 +69,6 @@ export class Rig implements Surroundings {
   readonly instances: Instance[] = [];
   readonly spentMs = { startup: 0, faults: 0 };
   broker!: Broker;
-  /** One of these two is set, for the code that is specific to that broker. */
-  cluster!: Cluster;
-  /** @internal */
-  rabbitmq: RabbitMq | undefined;
   encoding!: Encoding;
   /** Set if mqlab finds the effects by itself. */
   stores: Stores | undefined;
@@ -116,6 +109,7 @@ export class Rig implements Surroundings {
       settings.send === undefined ? inputs.flatMap((each) => each || []) : [],
       clock,
     );
+    this.conversation.broker = settings.brokerDefinition.name;
     this.deadLetters = new DeadLetters(settings, this.conversation);
     this.conversation.onProduce = (instance, topic, message) => this.deadLetters.onProduce(instance, topic, message);
     this.accounts = new Accounts(settings.ignore);
@@ -157,6 +151,15 @@ export class Rig implements Surroundings {
   /** Whether every service has an instance that can take messages. */
   get isUp(): boolean {
     return this.settings.services.every(({ name }) => this.runningOf(name).some(({ isReady }) => isReady));
+  }
+
+  /** @deprecated Use `broker`. */
+  get cluster(): unknown {
+    return Reflect.get(this.broker, 'cluster');
+  }
+
+  supports(capability: Capability): boolean {
+    return this.settings.brokerDefinition.capabilities.includes(capability);
   }
 
   now(): number {
@@ -201,10 +204,10 @@ export class Rig implements Surroundings {
     this.requireRunning();
     if (now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
     const { latest } = this;
-    const rejection = this.rabbitmq?.host.rejection;
+    const { rejection } = this.broker;
     if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);
     for (const [name, broker] of this.conversation.traits.brokerDependencies)
-      throw new CheckSetupError(dependencyProblem(name, broker, this.rabbitmq === undefined ? KAFKA : RABBITMQ));
+      throw new CheckSetupError(dependencyProblem(name, broker, this.conversation.broker));
     // An outage delays a start.
     if (latest?.readyAtMs && !latest.isDelayed)
       this.startMs = Math.max(this.startMs, latest.readyAtMs - latest.startedAtMs);
@@ -333,13 +336,10 @@ export class Rig implements Surroundings {
     this.#closers.push(closed.close);
     this.encoding = await openEncoding(settings, conversation);
     this.#closers.push(() => this.encoding.close());
-    if (settings.rabbitmq === undefined) this.cluster = await Cluster.open(settings);
-    else this.rabbitmq = await (await import('../brokers/rabbitmq/broker.ts')).RabbitMq.open(settings, conversation);
-    this.broker = this.rabbitmq ?? kafkaBroker(this.cluster, settings, conversation);
+    this.broker = await settings.brokerDefinition.open(settings, conversation);
     this.#closers.push(() => this.broker.close());
     // Registered after the cluster's resources, so the service stops before its topics are deleted.
     this.#cleanup = registerCleanup({ run: () => this.#close(), leftovers: () => null });
-    if (this.rabbitmq === undefined) await createTopics(this.cluster, settings, conversation);
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
     if ([settings.seed, settings.reset, settings.setup, settings.effects].some((each) => typeof each === 'string')) {
       const proxy = await openCommandProxy(this);
@@ -354,14 +354,15 @@ export class Rig implements Surroundings {
     this.#tickAtMs = this.clock.real();
   }
 
-  /** A Kafka client only bootstraps there. An AMQP client stays, so its connection goes to its own proxy. */
+  /** A client that stays at this address needs the proxy of its own instance. */
   #serveBrokerPort(port: number): Promise<() => void> {
-    if (this.settings.rabbitmq === undefined) return relayPort(port, () => this.running.at(-1)?.addresses.bootstrap);
+    const { name, address } = this.settings.brokerDefinition;
+    if (address.isBootstrap) return relayPort(port, () => this.running.at(-1)?.addresses[address.placeholder]);
     const addressFor = (): Address | undefined => {
-      const own = (this.running.at(-1)?.addresses ?? this.#commandAddresses)['amqp.port'];
+      const own = (this.running.at(-1)?.addresses ?? this.#commandAddresses)[`${address.placeholder}.port`];
       return own === undefined ? undefined : { host: '127.0.0.1', port: Number(own) };
     };
-    return servePort(`--port ${port}`, { name: RABBITMQ, port, addressFor }, this);
+    return servePort(`--port ${port}`, { name, port, addressFor }, this);
   }
 
   async #openEffects(): Promise<void> {

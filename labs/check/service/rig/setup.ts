@@ -1,8 +1,9 @@
 /** The validated options of a check. `../setup/settings.ts` builds them. */
-import type { AmqpAddress } from '../brokers/rabbitmq/address.ts';
+
 import type { Dependency } from '../dependency-address.ts';
 import type { Setting } from '../discovery/application.ts';
 import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
+import type { BrokerDefinition } from './broker.ts';
 
 export interface Service {
   /** Empty if it is the only one. */
@@ -64,8 +65,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly partitions: number;
   readonly topics?: readonly TopicOptions[];
   readonly steps: readonly Step[];
-  /** Set if the broker is RabbitMQ. It has an address if the server is the user's. */
-  readonly rabbitmq?: { readonly address: AmqpAddress | undefined };
+  /** The broker that `broker` names, or one that a caller inside mqlab gives to `settingsOf`. */
+  readonly brokerDefinition: BrokerDefinition;
   readonly dependencies: readonly Dependency[];
   readonly effectsStdout: RegExp | undefined;
   /** mqlab finds the effects by itself. */
@@ -105,6 +106,7 @@ export function optionsIn({
   configured,
   command,
   effectsStdout,
+  brokerDefinition,
   ...others
 }: Settings): ServiceCheck {
   return {

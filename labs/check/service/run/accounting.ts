@@ -4,8 +4,7 @@
  * Invariant: each topic, HTTP route, dependency and target in a store is an effect, or has a row in `rig.accounts`.
  */
 
-import { titleOf } from '../broker-terms.ts';
-import { isInternal } from '../brokers/kafka/bodies.ts';
+import { isInternal, titleOf } from '../broker-terms.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import type { Rig } from '../rig/rig.ts';
 import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';

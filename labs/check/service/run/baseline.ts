@@ -4,11 +4,12 @@
  * Invariant: at least one message has had all of its effects. If others have not, the run has violations.
  */
 
-import { isChangelog } from '../brokers/kafka/bodies.ts';
+import { isChangelog } from '../broker-terms.ts';
 import { FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import { routineOf, worksAfterCommit } from '../judge/holding.ts';
 import { NO_FAULT } from '../plan/fault.ts';
+import { CheckSetupError } from '../result.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
 import { appliedOf, awaitEffects, lacksEffect, readEffects } from '../rig/readings.ts';
@@ -24,7 +25,7 @@ import { lastOutputOf, markBadRecords, type Run } from './run.ts';
 import { type Settled, Settling } from './settle.ts';
 import { giveBatch, start } from './start.ts';
 import { observeIdleStores } from './stillness.ts';
-import { checkOldRequests, noteOffsetReset } from './warnings.ts';
+import { noteOffsetReset } from './warnings.ts';
 
 export { isWork };
 
@@ -86,7 +87,7 @@ export async function baseline(search: Search): Promise<Run> {
   conversation.interceptors.delete(record);
   learnHabits(search, batch, calls);
   rig.deadLetters.isBaseline = false;
-  checkOldRequests(search);
+  if (rig.broker.incompatibility !== undefined) throw new CheckSetupError(rig.broker.incompatibility);
 
   const isStrict = settings.strict && !isAccepted({ kind: 'offset-reset' }, settings.accept);
   if (skipped !== null && isStrict && skippedRun?.sightings.length) return skippedRun;

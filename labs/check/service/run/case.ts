@@ -1,6 +1,6 @@
 /** Completes the history of a run with its reads and its scenario, so that `../judge/` needs nothing else. */
 
-import { isPublish, KAFKA } from '../broker-terms.ts';
+import { isPublish, isToBroker, KAFKA } from '../broker-terms.ts';
 import { definitionOf } from '../faults/list.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
@@ -62,7 +62,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
   const { traits, broker } = rig.conversation;
   const work = profile.points.filter(isWork);
   const produces = work.filter(({ channel }) => isPublish(channel));
-  const hasDatabase = work.some(({ protocol }) => !['kafka', 'amqp', 'http', 'http2'].includes(protocol));
+  const hasDatabase = work.some((each) => !isToBroker(each) && !['http', 'http2'].includes(each.protocol));
   return {
     type: 'scenario',
     process: 'mqlab',

@@ -2,7 +2,6 @@
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { titleOf } from '../broker-terms.ts';
-import { OLD_REQUEST_FIX } from '../brokers/kafka/old-requests.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
@@ -12,10 +11,10 @@ import type { Message } from '../rig/messages.ts';
 import { appliedOf } from '../rig/readings.ts';
 import { lastOutputOf } from '../rig/real/processes.ts';
 import type { Rig } from '../rig/rig.ts';
-import type { Symptom } from '../symptom.ts';
+import type { Problem, Symptom } from '../symptom.ts';
 import { shortLogLine } from '../text/log-line.ts';
 import type { Settled } from './settle.ts';
-import { bypassesOf, oldRequestProblem, optionalOldRequests } from './warnings.ts';
+import { bypassesOf } from './warnings.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
 const ERROR_LINES_SHOWN = 4;
@@ -26,44 +25,17 @@ const ERROR = /error|exception|fatal|panic|traceback|failed/i;
 const STACK_FRAME = /^\s+(at |\.\.\. \d+)/;
 /** The error of Spring Kafka's JSON deserializer. */
 const NO_TYPE_HEADER = /No type information in headers/;
-/** By a line in the output of a service that did not start. The first is only for Kafka. */
-const START_HINTS = [
-  [
-    /unknown.?topic|topic.{0,80}(not (present|found|exist)|missing)/i,
-    'If it needs a topic to exist, add --create-topic NAME.',
-  ],
-  [
-    /^(?=.*refused).*\b(5432|3306|6379|27017|1433)\b/i,
-    'For a hard-coded database address, add --dependency-port NAME=PORT.',
-  ],
+/** In the output of a service that did not start. */
+const HARD_CODED_DATABASE = [
+  /^(?=.*refused).*\b(5432|3306|6379|27017|1433)\b/i,
+  'For a hard-coded database address, add --dependency-port NAME=PORT.',
 ] as const;
-
-const KAFKA_ADDRESS = {
-  given:
-    "If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it gets the broker's address in KAFKA_BOOTSTRAP_SERVERS. For another variable, add --env NAME={bootstrap}. For a config file, use --template.",
-  needed:
-    'If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it must use the address in KAFKA_BOOTSTRAP_SERVERS, without TLS or SASL. Pass {bootstrap} in an argument, with --env NAME={bootstrap} or in a --template. If the address is hard-coded, add --port 9092.',
-};
-const AMQP_HINT =
-  'It gets the URL in AMQP_URL, RABBITMQ_URL and SPRING_RABBITMQ_ADDRESSES. For other variables, add --env NAME={amqp}, or use {amqp.host} and {amqp.port}. If the address is hard-coded, add --port 5672.';
-const AMQP_ADDRESS = { given: AMQP_HINT, needed: AMQP_HINT };
-
-/** Whether the service's first fetch left out the messages that were already there. */
-export function isSkippingBacklog({ latest, conversation }: Rig): boolean {
-  return conversation.firstDeliveryAtMs === null && [...latest!.positions.values()].some((offset) => offset > 0);
-}
 
 /** A sentence to append to the advice for a bypass, if a proxy can listen on that address. */
 export function hardCodedHint(address: string, name = 'NAME'): string {
   const [, host = '', port] = /^(.*):(\d+)$/.exec(address) ?? [];
   if (!isLoopbackHost(host)) return '';
   return ` If the address is hard-coded, move the test database to another port, and add --dependency-port ${name}=${port}.`;
-}
-
-/** A problem for the user, and what it is as data. */
-export interface Problem {
-  readonly text: string;
-  readonly symptom?: Symptom | undefined;
 }
 
 export function explainStart(rig: Rig): string {
@@ -78,7 +50,7 @@ export function startError(rig: Rig): CheckSetupError {
   const remark = isStillStarting(instance, rig.now())
     ? ` It was still printing after ${START_MS_MAX / 1000} s, the limit for a start. If it is only slow, check it on a less busy machine.`
     : '';
-  const hints = START_HINTS.slice(rig.rabbitmq === undefined ? 0 : 1).flatMap(([sign, hint]) =>
+  const hints = [...(rig.settings.brokerDefinition.hints.start ?? []), HARD_CODED_DATABASE].flatMap(([sign, hint]) =>
     instance.output.some((line) => sign.test(line)) ? hint : [],
   );
   const { text, symptom } = startProblem(rig, instance);
@@ -93,14 +65,13 @@ export function isStillStarting(
 }
 
 function startProblem(rig: Rig, instance: Instance): Problem {
-  const { settings, cluster, conversation } = rig;
-  const { topic, send } = settings;
-  const { apis, groups, requestedTopics } = conversation.traits;
+  const { settings, broker, conversation } = rig;
+  const { send, brokerDefinition } = settings;
+  const { apis } = conversation.traits;
   const { exit, child } = instance;
   const service = instance.service || settings.service;
-  const addressing = rig.rabbitmq === undefined ? KAFKA_ADDRESS : AMQP_ADDRESS;
-  if (rig.rabbitmq === undefined && cluster.rejection !== null)
-    return { text: `${service} cannot be checked with --bootstrap-server. ${cluster.rejection}.` };
+  const addressing = brokerDefinition.hints.address;
+  if (broker.refusal) return { text: `${service} ${broker.refusal}.` };
   if (instance.startError !== undefined)
     return {
       text: `${service} did not start: it ${exit}. Check the command after --.`,
@@ -119,7 +90,7 @@ function startProblem(rig: Rig, instance: Instance): Problem {
         symptom: exited,
       };
     return {
-      text: `${service} did not start: it ${exit} before it connected to ${conversation.broker}. ${addressing.given}`,
+      text: `${service} did not start: it ${exit} before it connected to ${conversation.broker}. ${addressing.exited}`,
       symptom: exited,
     };
   }
@@ -127,47 +98,11 @@ function startProblem(rig: Rig, instance: Instance): Problem {
     return { text: `${service} never listened on the port that it got as {port}.`, symptom: { type: 'not-listening' } };
   if (apis.size === 0) {
     return {
-      text: `${service} never connected to ${conversation.broker}. ${addressing.needed}`,
+      text: `${service} never connected to ${conversation.broker}. ${addressing.silent}`,
       symptom: { type: 'not-connected' },
     };
   }
-  if (rig.rabbitmq !== undefined) {
-    const others = [...rig.rabbitmq.host.queues.consumed];
-    const { queue } = settings;
-    if (queue === undefined || others.length === 0)
-      return {
-        text: `${service} connected to RabbitMQ, but consumed no queue. For a publisher, use --send.`,
-        ...(queue !== undefined && { symptom: { type: 'not-subscribed', topic: queue, others } }),
-      };
-    return {
-      text: `${service} never consumed the queue ${queue}. It consumes ${others.slice(0, 5).join(', ')}. Is --queue right?`,
-      symptom: { type: 'not-subscribed', topic: queue, others },
-    };
-  }
-  if (apis.has('ShareGroupHeartbeat'))
-    return {
-      text: `${service} uses a share group, which mqlab check does not support.`,
-      symptom: { type: 'share-group' },
-    };
-  if (isSkippingBacklog(rig))
-    return {
-      text: `${service} started at an offset that it has stored itself. Clear its stored offsets with --reset.`,
-      symptom: { type: 'stored-offsets' },
-    };
-  if (topic === undefined)
-    return { text: `${service} connected to Kafka, but read no topic. For a producer, use --send.` };
-  const others = [...requestedTopics].filter((name) => name !== topic && name !== settings.effectsTopic);
-  const hint = others.length > 0 ? `It asked for ${others.slice(0, 5).join(', ')}. Is --topic right?` : '';
-  if (groups.size === 0 || !requestedTopics.has(topic)) {
-    return {
-      text: `${service} connected to Kafka, but never subscribed to ${topic}. ${hint || 'Is --topic right?'}`,
-      symptom: { type: 'not-subscribed', topic, others },
-    };
-  }
-  return {
-    text: `${service} joined group ${[...groups].join(', ')}, but never fetched from ${topic}. ${hint}`,
-    symptom: { type: 'not-fetching', topic, others },
-  };
+  return broker.whyNotConsuming?.(service, rig) ?? { text: `${service} connected, but consumed nothing.` };
 }
 
 export async function explainEffects(
@@ -212,7 +147,7 @@ export function noEffectsError(search: Search, batch: readonly Message[], found:
           : dependencies.length + sqlite.length === 0
             ? 'Name its database with --dependency NAME=ADDRESS or --sqlite FILE, or list the effects with --effects.'
             : 'If it needs existing rows, add them with --seed.';
-    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a ${rig.rabbitmq === undefined ? 'topic' : 'queue'} or an HTTP call. ${where} ${formatHint(search, batch)}`;
+    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a ${rig.settings.brokerDefinition.hints.destination} or an HTTP call. ${where} ${formatHint(search, batch)}`;
   };
   return setupError(rig, failureOf(search, batch) ?? { text: problem() });
 }
@@ -320,7 +255,7 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
       };
     }
   }
-  if (feed.source.isLog && rig.rabbitmq === undefined && rig.latest!.positions.size < partitions)
+  if (feed.source.isLog && rig.supports('partitions') && rig.latest!.positions.size < partitions)
     return {
       text: `${service} does not read every partition, so it never processes the messages of the others. That is a bug unless the real topic has one partition, or other instances read the rest. To check the partition that it reads, add --partitions 1.`,
     };
@@ -344,13 +279,15 @@ export function setupError(
   const short = (line: string): string => shortLogLine(line, 2 * LINE_CHARACTERS_SHOWN);
   const [earlier, latest] = [errors.slice(-ERROR_LINES_SHOWN).map(short), last.map(short)];
   const shown = (lines: readonly string[]): string[] => lines.map((line) => `  | ${line}`);
-  const oldRequest = oldRequestProblem(rig);
+  const { incompatibility, clues = [] } = rig.broker;
   const message = [
-    oldRequest ?? text.trim(),
-    ...[rig.rabbitmq?.host.lastError ?? []].flat().map((each) => `RabbitMQ's last error was: ${each}`),
-    ...optionalOldRequests(rig).map((each) => `${each} That may be the reason. ${OLD_REQUEST_FIX}`),
+    incompatibility ?? text.trim(),
+    ...clues,
     ...(earlier.length === 0 ? [] : ['Its output has these errors:', ...shown(earlier)]),
     ...(latest.length === 0 ? ['The service printed nothing.'] : ['Its output ended with:', ...shown(latest)]),
   ].join('\n');
-  return new CheckSetupError(message, { symptom: oldRequest ? undefined : symptom, output: [...earlier, ...latest] });
+  return new CheckSetupError(message, {
+    symptom: incompatibility ? undefined : symptom,
+    output: [...earlier, ...latest],
+  });
 }

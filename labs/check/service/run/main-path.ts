@@ -4,8 +4,7 @@
  */
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import { destinationIn, KAFKA, PUBLISH, titleOf } from '../broker-terms.ts';
-import { isInternal } from '../brokers/kafka/bodies.ts';
+import { destinationIn, isInternal, titleOf } from '../broker-terms.ts';
 import { restartUnaided } from '../faults/instances.ts';
 import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { alwaysRejected, destinationOf } from '../judge/failed-calls.ts';
@@ -16,17 +15,18 @@ import { nameOf } from '../rig/effect-source.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
+import type { Problem } from '../symptom.ts';
 import { isErrorLine } from '../text/log-line.ts';
-import { effectsError, latenessError, type Problem, setupError } from './explain-setup.ts';
+import { effectsError, latenessError, setupError } from './explain-setup.ts';
 
 /** The names by which `--ignore` accepts a service that commits nothing, or logs an error for each message. */
 const NO_COMMIT = 'no-commit';
 const LOGGED_ERRORS = 'logged-errors';
 const UNKNOWN_TOPIC = /unknown.?topic|topic.{0,80}not (present|found|exist)/i;
-const CREATE_TOPIC = ' If it needs an output topic to exist, add --create-topic NAME, or "topics" in mqlab.yaml.';
 
 function topicHintOf({ rig }: Search): string {
-  return rig.conversation.broker === KAFKA ? CREATE_TOPIC : '';
+  const { missingOutput } = rig.settings.brokerDefinition.hints;
+  return missingOutput === undefined ? '' : ` ${missingOutput}`;
 }
 
 function isPublished({ forwardedTo, places }: Message): boolean {
@@ -103,14 +103,12 @@ function rejectedStep({ rig: { conversation, settings } }: Search, batch: readon
   if (call === undefined) return undefined;
   const name = `errors of ${destinationOf(call)}`;
   if (isIgnored(name, settings)) return undefined;
-  const api = conversation.broker === KAFKA ? 'Produce' : PUBLISH;
+  const { requests, hints } = settings.brokerDefinition;
+  const api = requests.publish;
   const [what, hint] =
     call.type === 'request'
       ? [`"${call.label}"`, 'It may need a migration, existing rows (--seed) or another --message.']
-      : [
-          `the ${api} request`,
-          conversation.broker === KAFKA ? CREATE_TOPIC.trim() : 'Check its exchange and routing key.',
-        ];
+      : [`the ${api} request`, hints.rejectedOutput];
   return {
     text: `one step of ${settings.service} fails for every message: ${what} to ${destinationOf(call)} got ${call.outcome}. ${hint} If that is intended, add --ignore ${shellWord(name)}.`,
     symptom: {
@@ -146,10 +144,10 @@ async function missingCommit(search: Search, batch: readonly Message[]): Promise
   const { members, clientNames } = conversation.traits;
   const hasCommitted = (): boolean => conversation.commitAtMs !== null;
   if (!feed.source.isLog || members.size === 0 || hasCommitted() || isIgnored(NO_COMMIT, settings)) return undefined;
-  if (rig.rabbitmq !== undefined) {
+  if (rig.supports('acknowledgements')) {
     if (await rig.until(hasCommitted, Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs))) return undefined;
     return {
-      text: `${settings.service} acknowledged no message, so RabbitMQ keeps them all, and delivers them again after every restart. Send basic.ack for each message when its work has finished.`,
+      text: `${settings.service} ${settings.brokerDefinition.hints.unacknowledged ?? 'acknowledged no message.'}`,
       symptom: { type: 'no-commit' },
     };
   }

@@ -1,10 +1,11 @@
 /** Records what the rig knows as the `read` events of a history. It decides nothing. */
-import { slotOf } from '../rig/place.ts';
+
 import type { ServiceState, Wait } from '../judge/context.ts';
 import type { EffectReading, MessageState, Read } from '../judge/history.ts';
 import { nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
+import { slotOf } from '../rig/place.ts';
 import { appliedOf, hasEffect, isInRetryTopic, lacksEffect, type Readings } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 

@@ -123,7 +123,7 @@ export class Settling {
       workMs: 1.2 * profile.workMs,
       commitMs: profile.commitsPromptly ? RETRY_MS : 0,
       held: !profile.waitsForHeld ? 'ignore' : awaitsHeld ? 'await' : 'leave',
-      ...(rig.rabbitmq !== undefined && profile.commitsPromptly && { awaitsAcknowledgements: true }),
+      ...(rig.supports('acknowledgements') && profile.commitsPromptly && { awaitsAcknowledgements: true }),
       ignoresTotals,
     };
   }

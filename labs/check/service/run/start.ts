@@ -1,17 +1,16 @@
 /** Brings the service up for the first time, and gives it its first messages. */
 
-import { type Place, placeOf } from '../rig/place.ts';
 import { FULL_SIZE, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { eventsOf } from '../judge/history.ts';
 import { usesPort } from '../rig/environment.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
+import { type Place, placeOf } from '../rig/place.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
 import {
   CONNECT_MS_MAX,
   CONSUMER_SILENCE_MS,
-  HANDLER_SILENCE_MS,
   JOIN_MS_MAX,
   PROBE_INTERVAL_MS,
   SILENCE_MS_MAX,
@@ -50,8 +49,8 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     (error: unknown) => (error instanceof TimeLimitError ? Promise.reject(error) : false),
   );
   await avoidEarlierIds(rig);
-  if (rig.rabbitmq !== undefined) {
-    await startOnQueues(search);
+  if (!rig.supports('groups')) {
+    await startWithoutOffsets(rig);
     return { batch: await giveFirst(search, isReset), skipped: null };
   }
   // A consumer must find messages that were written while it was down, unless they need something that it creates.
@@ -96,26 +95,18 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
   }
 }
 
-/** A queue has no start position. What the service declares and consumes shows where its messages go. */
-async function startOnQueues({ rig, feed }: Search): Promise<void> {
-  const { host } = rig.rabbitmq!;
-  const { traits } = rig.conversation;
+/** Without a start position, nothing can be given before the service has shown where its messages go. */
+async function startWithoutOffsets(rig: Rig): Promise<void> {
+  const { broker, conversation } = rig;
+  const { encryptedDependencies } = conversation.traits;
   for (let attempt = 1; ; attempt++) {
-    const encrypted = traits.encryptedDependencies.size;
+    const encrypted = encryptedDependencies.size;
     if (await startServices(rig)) break;
-    const canAdapt = host.passive === 'refused' || traits.encryptedDependencies.size > encrypted;
+    const canAdapt = broker.adapt?.() || encryptedDependencies.size > encrypted;
     if (!canAdapt || attempt === ATTEMPTS_MAX) throw startError(rig);
-    if (host.passive === 'refused') host.passive = 'create';
     await restartBeyond(rig, []);
   }
-  host.passive = 'create';
-  if (!feed.source.isLog) return;
-  // It may consume several queues, one after the other.
-  const isSettled = (): boolean =>
-    rig.running.every(({ joinAtMs }) => rig.now() - (joinAtMs ?? 0) > HANDLER_SILENCE_MS);
-  await rig.until(isSettled, CONSUMER_SILENCE_MS);
-  if (!rig.isUp || host.queues.consumed.size === 0) throw startError(rig);
-  await rig.rabbitmq!.chooseInput(rig.running);
+  if ((await broker.chooseInput?.(rig)) === false) throw startError(rig);
 }
 
 async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
@@ -209,19 +200,16 @@ function positionsAfterStored({ stores, settings, conversation: { offsets } }: R
 
 /** A service that keeps offsets in its database remembers an earlier check. The new topic is made to start there. */
 async function restartBeyond(rig: Rig, positions: readonly Place[]): Promise<void> {
-  const { cluster, conversation } = rig;
+  const { broker, conversation } = rig;
   if (positions.some(({ offset }) => offset > FILLER_RECORDS_MAX)) throw startError(rig);
   for (const instance of rig.running) instance.kill();
   await rig.until(() => rig.instances.length === 0, START_MS_MAX);
   for (const { topic, partition, offset } of positions) {
     const log = conversation.offsets.logOf(topic, partition);
     const length = Math.max(0, offset - log.length);
-    await cluster.produce(
-      topic,
-      Array.from({ length }, () => ({ key: '', value: '', headers: [], partition })),
-    );
+    await broker.partitions!.pad(topic, partition, length);
     log.length += length;
-    await cluster.admin.deleteRecords([{ topic: cluster.nameOf(topic), partition, beforeOffset: log.length }]);
+    await broker.partitions!.truncate([{ topic, partition, offset: log.length }]);
   }
   if (conversation.groupStart !== null) startGroupAtEnds(rig);
   conversation.traits.startsAtEnd = false;

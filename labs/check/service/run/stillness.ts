@@ -1,8 +1,7 @@
 /** Watches the stores, topics and HTTP calls before their effects are known, and tells when nothing changes any more. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
-import { titleOf } from '../broker-terms.ts';
-import { isChangelog, isInternal } from '../brokers/kafka/bodies.ts';
+import { isChangelog, isInternal, titleOf } from '../broker-terms.ts';
 import { quietMsOf, type Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import type { EffectSource } from '../rig/effect-source.ts';

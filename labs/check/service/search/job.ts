@@ -15,7 +15,6 @@ import { baseline } from '../run/baseline.ts';
 import { Bypasses } from '../run/bypasses.ts';
 import { isStrictAbout } from '../run/case.ts';
 import { fullSizeOf, type Run, run, UnreadableError } from '../run/run.ts';
-import { noteOldRequests, noteTransient } from '../run/warnings.ts';
 import { Feed } from '../sources/feed.ts';
 import type { Activity } from '../symptom.ts';
 import { Examiner } from './examiner.ts';
@@ -97,7 +96,7 @@ export class Job implements Search {
 
   suspicionsOf({ history }: Run): Suspicion[] {
     // Concurrent work is safe if no acknowledgement covers another message.
-    const isCumulative = this.rig.rabbitmq?.host.habits.hasMultipleAck ?? true;
+    const isCumulative = this.rig.broker.acknowledgements?.isCumulative ?? true;
     const all = [...this.profile.suspicions.splice(0), ...suspicionsOf(history)];
     return all.filter(({ rule }) => rule !== 'overlap' || isCumulative);
   }
@@ -110,8 +109,7 @@ export class Job implements Search {
   finish(hasFaults: boolean): string | undefined {
     if (!this.#hasAccounted && hasFaults) accountForWrites(this.rig);
     const gap = this.#bypasses.report();
-    noteOldRequests(this);
-    noteTransient(this);
+    this.profile.warnings.push(...(this.rig.broker.warnings ?? []));
     return gap;
   }
 

@@ -33,7 +33,6 @@ import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
 import { type Run, UnreadableError } from '../run/run.ts';
-import { oldRequestProblem } from '../run/warnings.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
@@ -203,7 +202,7 @@ export class FaultSearch implements Search {
    */
   #ending(): string | null {
     if (this.#stop === undefined) {
-      const gaps = this.jobs.map(({ profile, rig }) => profile.gap ?? oldRequestProblem(rig));
+      const gaps = this.jobs.map(({ profile, rig }) => profile.gap ?? rig.broker.incompatibility);
       return gaps.find((each) => each !== undefined) ?? this.#coverageGap();
     }
     const { cause, job } = this.#stop;

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { refusalOf } from '../brokers/rabbitmq/address.ts';
+import { refusalOf, serverOf } from '../brokers/rabbitmq/address.ts';
+import { FAULT_KINDS } from '../deprecated/fault.ts';
 import { fromCompose } from '../discovery/compose/compose.ts';
 import { FAULTS, kindsOn } from '../faults/list.ts';
 import { type Cause, ON_QUEUES } from '../judge/cause.ts';
-import { FAULT_KINDS } from '../plan/fault.ts';
 import { RULES, ruleOf } from '../report/rules.ts';
 import { extractSecrets } from '../secrets/extract.ts';
 import { directoryFor } from '../test/checks.ts';
@@ -46,7 +46,7 @@ test.for([
   ['amqp://app:p%2Fw@[::1]:5673/%2F', { host: '::1', port: 5673, username: 'app', password: 'p/w', vhost: '/' }],
   ['amqp://app:p@w@mq/test?heartbeat=5', { host: 'mq', port: 5672, username: 'app', password: 'p@w', vhost: 'test' }],
 ] as const)('%s is parsed as RabbitMQ clients parse it', ([broker, address]) => {
-  expect(settingsOf({ ...valid, broker }).rabbitmq).toEqual({ address });
+  expect(serverOf(settingsOf({ ...valid, broker }).broker)).toEqual(address);
 });
 
 test('a word in --faults selects only the kinds of the broker in use', () => {
@@ -123,6 +123,8 @@ const OF_KAFKA: readonly Cause[] = [
 test("no cause, fix or description of a fault has Kafka's words on RabbitMQ", () => {
   const causes = (Object.keys(RULES) as Cause[]).filter((each) => !OF_KAFKA.includes(each));
   const rules = causes.flatMap((each) => ruleOf(ON_QUEUES[each] ?? each, 'RabbitMQ').slice(1));
-  const faults = kindsOn('RabbitMQ').map((kind) => FAULTS[kind].queueDescription ?? FAULTS[kind].description);
+  const faults = kindsOn(settingsOf(valid).brokerDefinition).map(
+    (kind) => FAULTS[kind].queueDescription ?? FAULTS[kind].description,
+  );
   expect([...rules, ...faults].filter((text) => KAFKA_WORDS.test(text))).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /** Validates `--broker` and the options that belong to one broker. */
 import { namesRabbitmq, queueNamed } from '../broker-terms.ts';
-import { parseAmqpUrl } from '../brokers/rabbitmq/address.ts';
+import { serverOf } from '../brokers/rabbitmq/address.ts';
 import { KAFKA_OPTIONS } from '../kafka-options.ts';
 import type { ServiceCheck } from '../options.ts';
 import type { Settings } from '../rig/setup.ts';
@@ -38,8 +38,8 @@ export function rabbitmqSettingsOf(options: ServiceCheck): Partial<Settings> | u
       Buffer.byteLength(text) > NAME_BYTES_MAX || (text === '' && /queue/i.test(key));
     if ([options[key] ?? []].flat().some(isInvalid)) fail(`${own}: expected a name of up to ${NAME_BYTES_MAX} bytes`);
   }
+  serverOf(broker);
   return {
-    rabbitmq: { address: name === 'rabbitmq' ? undefined : parseAmqpUrl(broker.trim()) },
     partitions: 1,
     deadLetterTopics: [deadLetterQueue].flat().map(queueNamed),
     ...(effectsQueue !== undefined && { effectsTopic: queueNamed(effectsQueue) }),

@@ -4,7 +4,6 @@
  * Invariant: the service does not start while its configuration names a database that is not on loopback, unless the
  * user has named the effects.
  */
-import { KAFKA, RABBITMQ } from '../broker-terms.ts';
 import { parseDependency } from '../dependency-address.ts';
 import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
@@ -50,7 +49,8 @@ export async function discover(ofAll: ServiceCheck, isComplete = false): Promise
   const known = merged(options, discovered);
   found.push(...previewGate(settingsOf(known, false)));
   // A check finds its queue when it starts the service.
-  const isTopicKnown = (given.topic ?? given.send ?? given.rabbitmq) !== undefined;
+  const isTopicKnown =
+    (given.topic ?? given.send) !== undefined || !given.brokerDefinition.capabilities.includes('groups');
   const { startsAtEnd, ...subscribed } = isTopicKnown
     ? { startsAtEnd: false }
     : await fromSubscription(known, configured, found);
@@ -88,7 +88,7 @@ async function fromConfiguration(
 ): Promise<ServiceCheck & { readerEnv: Record<string, string> }> {
   const named = options.dependencies ?? {};
   const isAdding = isComplete || Object.keys(named).length + settings.sqlite.length === 0;
-  const defaults = defaultVariables(settings.rabbitmq === undefined ? KAFKA : RABBITMQ);
+  const defaults = defaultVariables(settings.brokerDefinition.address);
   const result = {
     dependencies: {} as Record<string, string>,
     sqlite: [] as string[],
@@ -193,7 +193,7 @@ async function fromSubscription(
     if (topics.length > 1)
       fail(`${rig.settings.service} reads ${topics.join(', ')}. Choose the one to write to with --topic.`);
     const [topic] = topics as [string];
-    const count = traits.apis.has('CreateTopics') ? await rig.cluster.partitionCount(topic) : 1;
+    const count = traits.apis.has('CreateTopics') ? await rig.broker.partitions!.count(topic) : 1;
     found.push(
       `The topic ${topic} in the service's subscription${count > 1 ? `, created with ${count} partitions` : ''}.`,
     );

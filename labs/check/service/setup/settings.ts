@@ -5,11 +5,12 @@ import { resolve } from 'node:path';
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { isLanguage, languages } from '@mqlab/reports/language/languages.ts';
-import { KAFKA, RABBITMQ } from '../broker-terms.ts';
+import { BROKERS } from '../brokers/list.ts';
 import { parseDependency } from '../dependency-address.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
 import type { Guarantee, ServiceCheck, StepOptions, TopicOptions } from '../options.ts';
+import type { BrokerDefinition } from '../rig/broker.ts';
 import { uses } from '../rig/environment.ts';
 import type { Service, Settings, Step } from '../rig/setup.ts';
 import { DEFAULT_OUTAGE_MS } from '../timing.ts';
@@ -31,10 +32,14 @@ const ID = /\{(id|uuid|n)\}/;
 const CONTAINER =
   /^(sudo )?(\S*\/)?(docker|podman|nerdctl)(-compose| compose| container)?( -\S+( \S+)?)* (run|up|start|exec)\b/;
 
-/** @param needsTopic False while the topic is still to be discovered. */
-export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
+/**
+ * @param needsTopic False while the topic is still to be discovered.
+ * @param broker Takes the place of the one that the options name. It need not be in `../brokers/list.ts`.
+ */
+export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: BrokerDefinition): Settings {
   checkTypes(options);
   const ofRabbitmq = rabbitmqSettingsOf(options);
+  const brokerDefinition = broker ?? BROKERS[ofRabbitmq === undefined ? 0 : 1];
   const { send, port, effectsTopic, effectsStdout } = options;
   const topic = options.topic ?? options.sequence?.[0]?.topic;
   const topics = declaredTopics(options.topics);
@@ -85,13 +90,14 @@ export function settingsOf(options: ServiceCheck, needsTopic = true): Settings {
     ignore: listOf(options.ignore),
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
-    faults: selectionOf(options.faults ?? [], ofRabbitmq === undefined ? KAFKA : RABBITMQ),
+    faults: selectionOf(options.faults ?? [], brokerDefinition),
     timeLimitMs: millisecondsOf('--time-limit', options.timeLimit ?? '30m'),
     stuckTimeoutMs: millisecondsOf('--stuck-timeout', options.stuckTimeout ?? 20),
     outageMs: millisecondsOf('--outage', options.outage ?? DEFAULT_OUTAGE_MS / 1000),
     soakMs: options.soak === undefined ? 0 : millisecondsOf('--soak', options.soak),
     lateTimeoutMs: millisecondsOf('--late-timeout', options.lateTimeout ?? 90),
     ...ofRabbitmq,
+    brokerDefinition,
   };
 }
 

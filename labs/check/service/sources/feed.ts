@@ -4,9 +4,7 @@ import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/real/processes.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CommandSource } from './command.ts';
-import { QueueSource } from '../brokers/rabbitmq/input.ts';
-import type { Source } from './source.ts';
-import { TopicSource } from '../brokers/kafka/input.ts';
+import { brokerSource, type Source } from './source.ts';
 
 const MESSAGES_PER_LANE = 3;
 
@@ -23,8 +21,7 @@ export class Feed {
   constructor(rig: Rig) {
     const { send } = rig.settings;
     this.#rig = rig;
-    if (send !== undefined) this.source = new CommandSource(rig, send);
-    else this.source = rig.rabbitmq === undefined ? new TopicSource(rig) : new QueueSource(rig, rig.rabbitmq);
+    this.source = send === undefined ? brokerSource(rig) : new CommandSource(rig, send);
   }
 
   get lastFailure(): CommandResult | null {

@@ -1,6 +1,8 @@
-/** How a service gets its messages. `topic.ts`, `queue.ts` and `command.ts` are the ways. */
+/** How a service gets its messages. They come from the broker, or from a caller (`command.ts`). */
+
 import type { Message } from '../rig/messages.ts';
 import type { CommandResult } from '../rig/real/processes.ts';
+import type { Rig } from '../rig/rig.ts';
 
 export interface Source {
   /** Messages wait in the broker, until the service commits or acknowledges them. */
@@ -19,3 +21,15 @@ export interface Source {
 
 /** The point of the moment at which a caller has its acknowledgement. */
 export const ACKNOWLEDGED = 'acknowledged#1';
+
+export function brokerSource(rig: Rig): Source {
+  const input = rig.broker.inputOf(rig);
+  return {
+    isLog: true,
+    lanes: rig.settings.partitions,
+    lastFailure: null,
+    give: (messages) => input.give(messages),
+    isDeclaredDone: (message) => rig.conversation.isCommitted(message),
+    skipBacklog: () => input.skipBacklog(),
+  };
+}

@@ -4,8 +4,9 @@ import type { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn, type RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import type { RequestOf } from '@mqlab/core/protocol/schema.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { Message } from '../../rig/messages.ts';
 import type { Place } from '../../rig/place.ts';
-import type { Conversation, Message } from './host.ts';
 
 const PARTITIONS_MAX = 10_000;
 
@@ -31,9 +32,9 @@ export interface GroupOffset extends Place {
 }
 
 /** The messages in the records that a Produce request has for one partition, by position. */
-interface ProducedPartition<M> {
+interface ProducedPartition {
   readonly partition: number;
-  readonly messages: readonly (readonly M[])[];
+  readonly messages: readonly (readonly Message[])[];
 }
 
 export function topicOf({ name, topic, topicId = '' }: NamedTopic, { topicNames }: Conversation): string {
@@ -53,14 +54,14 @@ export function recordText(
   return [...parts, ...record.headers.map(({ value }) => value)].map((part) => part ?? '').join(' ');
 }
 
-export function producedIn<M extends Message>(
+export function producedIn(
   { topicData }: ProduceRequest,
-  conversation: Conversation<M>,
+  conversation: Conversation,
 ): {
   readonly topic: string;
-  readonly messages: M[];
+  readonly messages: Message[];
   readonly batches: RecordBatch[];
-  readonly partitions: ProducedPartition<M>[];
+  readonly partitions: ProducedPartition[];
 }[] {
   return topicData.map((entry) => {
     const partitions = entry.partitionData.map(({ index, records }) => ({
@@ -76,7 +77,7 @@ export function producedIn<M extends Message>(
   });
 }
 
-function messagesIn<M extends Message>(batches: readonly RecordBatch[], { messages, decode }: Conversation<M>): M[][] {
+function messagesIn(batches: readonly RecordBatch[], { messages, decode }: Conversation): Message[][] {
   try {
     return batches.flatMap((batch) => [...recordsOf(batch)].map((record) => messages.in(recordText(record, decode))));
   } catch {
@@ -94,14 +95,4 @@ export function offsetsIn(request: CommitRequest, conversation: Conversation, on
       .filter(({ partitionIndex }) => partitionIndex >= 0 && partitionIndex < PARTITIONS_MAX)
       .map((each) => ({ group: request.groupId, topic, partition: each.partitionIndex, offset: each.committedOffset }));
   });
-}
-
-/** A topic of Kafka Streams that holds state, and no message that is still to be processed. */
-export function isChangelog(topic: string): boolean {
-  return topic.endsWith('-changelog');
-}
-
-/** A topic that a framework keeps for itself. */
-export function isInternal(topic: string): boolean {
-  return isChangelog(topic) || topic.endsWith('-repartition') || topic.startsWith('_');
 }

@@ -1,40 +1,129 @@
 /** Kafka as the broker of a check. */
+
 import { KafkaProxy } from '@mqlab/core/faults/proxy/kafka-proxy.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { KafkaFaults } from './faults.ts';
-import { KafkaTap } from './tap.ts';
-import type { Broker } from '../../rig/broker.ts';
-import type { Cluster } from './cluster.ts';
+import type { Warning } from '../../result.ts';
+import type { Broker, BrokerProxy, Input, Session } from '../../rig/broker.ts';
+import type { Groups, Partitions } from '../../rig/capabilities.ts';
 import type { Conversation } from '../../rig/conversation.ts';
-import { topicEffects } from '../../rig/given-effects.ts';
+import type { EffectSource } from '../../rig/effect-source.ts';
 import { placeholdersOf } from '../../rig/environment.ts';
+import type { Instance } from '../../rig/instance.ts';
+import type { Place } from '../../rig/place.ts';
+import type { Rig } from '../../rig/rig.ts';
 import type { Settings } from '../../rig/setup.ts';
+import { Cluster } from './cluster.ts';
+import { topicEffects } from './effects.ts';
+import { whyNotConsuming } from './explain.ts';
+import { KafkaFaults } from './faults.ts';
+import { TopicInput } from './input.ts';
+import { OldRequests } from './old-requests.ts';
+import { KafkaTap } from './tap.ts';
 
-export function kafkaBroker(cluster: Cluster, settings: Settings, { decode }: Pick<Conversation, 'decode'>): Broker {
-  return {
-    async openProxy(instance, conversation) {
-      const ports = realPorts();
-      const faults = new KafkaFaults(ports.clock, instance, conversation);
-      const tap = new KafkaTap({ settings, cluster, conversation, instance, faults });
-      const { bootstrap, ports: clusterPorts } = cluster;
-      const proxy = await KafkaProxy.start({ ports, clusterPorts, bootstrap, engine: faults.engine, translator: tap });
-      return {
-        addresses: placeholdersOf('bootstrap', addressText(proxy.address)),
-        ports: [proxy.address, ...proxy.brokers().map(({ address }) => address)].map(({ port }) => port),
-        writes: tap.writes,
-        disconnect: () => proxy.links.breakAll(),
-        close: () => proxy.close(),
-      };
+export class KafkaBroker implements Broker {
+  readonly cluster: Cluster;
+  readonly whyNotConsuming = whyNotConsuming;
+  readonly partitions: Partitions = {
+    count: (topic) => this.cluster.partitionCount(topic),
+    grow: (topic, count) => this.cluster.grow(topic, count),
+    pad: async (topic, partition, length) => {
+      await this.cluster.produce(
+        topic,
+        Array.from({ length }, () => ({ key: '', value: '', headers: [], partition })),
+      );
     },
-    effectsOf: (topic) => topicEffects(cluster, topic, decode),
-    refresh: async () => {},
-    close: () => cluster.close(),
+    truncate: async (starts) => void (await this.cluster.admin.deleteRecords(this.#named(starts))),
   };
+  readonly groups: Groups = {
+    deleteOffsets: async (partitions) => {
+      const { cluster } = this;
+      for (const group of this.#conversation.traits.groups)
+        await cluster.admin.deleteConsumerGroupOffsetsEach(cluster.nameOf(group), this.#named(partitions));
+    },
+  };
+  readonly #settings: Settings;
+  readonly #conversation: Conversation;
+  readonly #oldRequests = new OldRequests();
+
+  constructor(cluster: Cluster, settings: Settings, conversation: Conversation) {
+    this.cluster = cluster;
+    this.#settings = settings;
+    this.#conversation = conversation;
+  }
+
+  /** @throws CheckSetupError */
+  static async open(settings: Settings, conversation: Conversation): Promise<KafkaBroker> {
+    const cluster = await Cluster.open(settings);
+    await createTopics(cluster, settings, conversation).catch(async (error: unknown) => {
+      await cluster.close();
+      throw error;
+    });
+    return new KafkaBroker(cluster, settings, conversation);
+  }
+
+  get refusal(): string | null {
+    const { rejection } = this.cluster;
+    return rejection === null ? null : `cannot be checked with --bootstrap-server. ${rejection}`;
+  }
+
+  get incompatibility(): string | undefined {
+    return this.#oldRequests.problemOf(this.#settings.service, this.#conversation.traits.apis);
+  }
+
+  get clues(): string[] {
+    return this.#oldRequests.cluesOf(this.#settings.service, this.#conversation.traits.apis);
+  }
+
+  get warnings(): Warning[] {
+    return this.#oldRequests.warningsOf(this.#settings.service, this.#conversation.traits.apis);
+  }
+
+  async openProxy(instance: Instance, conversation: Conversation): Promise<BrokerProxy> {
+    const { cluster } = this;
+    const ports = realPorts();
+    const faults = new KafkaFaults(ports.clock, instance, conversation);
+    // The client of a `--seed` command is not the service's.
+    const oldRequests = conversation === this.#conversation ? this.#oldRequests : undefined;
+    const tap = new KafkaTap({ settings: this.#settings, cluster, conversation, instance, faults, oldRequests });
+    const { bootstrap, ports: clusterPorts } = cluster;
+    const proxy = await KafkaProxy.start({ ports, clusterPorts, bootstrap, engine: faults.engine, translator: tap });
+    return {
+      addresses: placeholdersOf('bootstrap', addressText(proxy.address)),
+      ports: [proxy.address, ...proxy.brokers().map(({ address }) => address)].map(({ port }) => port),
+      writes: tap.writes,
+      disconnect: () => proxy.links.breakAll(),
+      close: () => proxy.close(),
+    };
+  }
+
+  sessionOf(instance: Instance): Session {
+    return this.cluster.sessionOf(instance);
+  }
+
+  inputOf(rig: Rig): Input {
+    return new TopicInput(rig, this.cluster);
+  }
+
+  effectsOf(topic: string): EffectSource {
+    return topicEffects(this.cluster, topic, this.#conversation.decode);
+  }
+
+  close(): Promise<void> {
+    return this.cluster.close();
+  }
+
+  #named(places: readonly Place[]): { topic: string; partition: number; beforeOffset: number }[] {
+    return places.map(({ topic, partition, offset }) => ({
+      topic: this.cluster.nameOf(topic),
+      partition,
+      beforeOffset: offset,
+    }));
+  }
 }
 
 /** Creates the topics that the options name. */
-export async function createTopics(cluster: Cluster, settings: Settings, conversation: Conversation): Promise<void> {
+async function createTopics(cluster: Cluster, settings: Settings, conversation: Conversation): Promise<void> {
   const { topic, effectsTopic, partitions, topics: declared = [] } = settings;
   const topics = new Map([...conversation.offsets.inputs].map((each) => [each, partitions]));
   if (topic !== undefined) topics.set(topic, partitions);

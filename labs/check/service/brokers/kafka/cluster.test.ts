@@ -1,7 +1,8 @@
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { expect, test } from 'vitest';
-import { settingsOf } from '../../setup/settings.ts';
 import { Rig } from '../../rig/rig.ts';
+import { settingsOf } from '../../setup/settings.ts';
+import type { KafkaBroker } from './broker.ts';
 
 test.for(['the embedded broker', '--bootstrap-server'])(
   'declared topics get their partitions and configs with %s',
@@ -17,7 +18,7 @@ test.for(['the embedded broker', '--bootstrap-server'])(
     const topics = ['orders:3', 'audit', { name: 'invoices', configs: { 'cleanup.policy': 'compact' } }, 'invoices:4'];
     const rig = await Rig.open(settingsOf({ ...options, topics }));
     try {
-      const { cluster } = rig;
+      const { cluster } = rig.broker as KafkaBroker;
       expect(await Promise.all(['orders', 'audit', 'invoices'].map((name) => cluster.partitionCount(name)))).toEqual([
         3, 1, 4,
       ]);

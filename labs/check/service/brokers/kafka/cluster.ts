@@ -20,9 +20,11 @@ import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { namespaceTranslator } from '../../../../kit/targets/namespace.ts';
 import type { TopicOptions } from '../../options.ts';
 import { CheckSetupError } from '../../result.ts';
-import { CALL_MS_MAX } from '../../timing.ts';
-import type { PlainRecord } from '../../rig/messages.ts';
+import type { Outgoing } from '../../rig/encoding.ts';
+import type { Instance } from '../../rig/instance.ts';
 import type { Settings } from '../../rig/setup.ts';
+import { CALL_MS_MAX } from '../../timing.ts';
+import { KafkaSession, type Member } from './session.ts';
 
 /** The cluster's default. */
 const DEFAULT_REPLICATION = -1;
@@ -31,17 +33,7 @@ const EMBEDDED_SETTINGS = { 'offsets.topic.num.partitions': 1, 'transaction.stat
 /** One batch holds a backlog, so that the service gets it in one Fetch response. */
 const BATCH_BYTES = 900_000;
 
-export interface Outgoing extends Pick<PlainRecord, 'value' | 'headers'> {
-  readonly key: string | Buffer | null;
-  readonly partition: number;
-}
-
-export interface Member {
-  readonly groupId: string;
-  readonly type: 'Classic' | 'Consumer';
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-}
+export type { Member, Outgoing };
 
 export class Cluster {
   readonly ports: RealPorts;
@@ -54,6 +46,7 @@ export class Cluster {
   readonly #resources: ClusterResources | undefined;
   #producer: Producer;
   readonly #topics = new Set<string>();
+  readonly #sessions = new WeakMap<Instance, KafkaSession>();
   readonly #stop: () => Promise<void>;
 
   private constructor(servers: string, ports: RealPorts, stop: () => Promise<void>, resources?: ClusterResources) {
@@ -103,14 +96,16 @@ export class Cluster {
     return described!.partitions.length;
   }
 
-  /** Adds a partition, and returns its index. */
-  async addPartition(name: string): Promise<number> {
-    const count = await this.partitionCount(name);
-    await this.admin.createPartitions(this.nameOf(name), count + 1);
+  async grow(name: string, count: number): Promise<void> {
+    await this.admin.createPartitions(this.nameOf(name), count);
     // The producer would notice only with its next metadata refresh.
     await this.#producer.close();
     this.#producer = this.#newProducer();
-    return count;
+  }
+
+  sessionOf(instance: Instance): KafkaSession {
+    if (!this.#sessions.has(instance)) this.#sessions.set(instance, new KafkaSession(this, instance));
+    return this.#sessions.get(instance)!;
   }
 
   nameOf(name: string): string {

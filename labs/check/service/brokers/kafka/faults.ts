@@ -7,12 +7,13 @@ import type { Clock } from '@mqlab/core/ports/clock.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { COMMIT_APIS, KAFKA } from '../../broker-terms.ts';
 import type { PublishedEvent } from '../../judge/history.ts';
-import type { Action } from '../../rig/action.ts';
+import { type Action, DENIED } from '../../rig/action.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { Instance } from '../../rig/instance.ts';
+import type { Message } from '../../rig/messages.ts';
 import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './bodies.ts';
-import type { Conversation, Instance, Message } from './host.ts';
 
 export const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORDINATOR_LOAD_IN_PROGRESS' } as const;
-export const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
 
 /** The requests that only a coordinator serves. */
 const COORDINATOR_APIS =
@@ -101,10 +102,12 @@ export class KafkaFaults {
     const points = conversation.pointsOf(api, messages, instance.service);
     if (api !== 'Fetch') conversation.touch(COMMIT_APIS.includes(api) ? [] : messages);
     const acks = api === 'Produce' ? (body.acks as number) : -1;
-    const reject = (error: keyof typeof ErrorCode): void => {
-      this.unstoredWrite = ErrorCode[error];
+    const retriableError = RETRIABLE_ERRORS[api === 'Produce' ? api : 'commit'];
+    const reject = (action: 'error' | 'denied'): void => {
+      this.unstoredWrite = ErrorCode[action === 'denied' ? DENIED : retriableError];
     };
-    const action = conversation.call({ instance, channel: api, label, points, protocol: 'kafka', acks, reject });
+    const call = { instance, channel: api, label, points, acks, retriableError, reject };
+    const action = conversation.call({ ...call, protocol: 'kafka' });
     if (api === 'Produce' && (action === 'error' || (action === 'leader-change' && acks === -1)))
       this.outcomeNoterFor(messages)(action === 'error' ? RETRIABLE_ERRORS.Produce : 'NOT_LEADER_OR_FOLLOWER');
     if (api === 'Produce' && action === 'denied') this.outcomeNoterFor(messages)(DENIED);

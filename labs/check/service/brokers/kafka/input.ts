@@ -1,27 +1,27 @@
 /** Writes messages to the topics that the service consumes. */
 
-import { laneOf } from '../../rig/place.ts';
+import { KAFKA } from '../../broker-terms.ts';
 import { groupBy } from '../../group-by.ts';
+import type { Input } from '../../rig/broker.ts';
 import type { Message, PlainRecord } from '../../rig/messages.ts';
+import { laneOf } from '../../rig/place.ts';
 import type { Rig } from '../../rig/rig.ts';
 import { STEP_MS } from '../../timing.ts';
-import type { Source } from '../../sources/source.ts';
+import type { Cluster } from './cluster.ts';
 
 interface Item {
   readonly message: Message;
   readonly record: PlainRecord;
 }
 
-export class TopicSource implements Source {
-  readonly isLog = true;
-  readonly lanes: number;
-  readonly lastFailure = null;
+export class TopicInput implements Input {
   readonly #rig: Rig;
+  readonly #cluster: Cluster;
   readonly #written = new WeakSet<Item['record']>();
 
-  constructor(rig: Rig) {
+  constructor(rig: Rig, cluster: Cluster) {
     this.#rig = rig;
-    this.lanes = rig.settings.partitions;
+    this.#cluster = cluster;
   }
 
   /** Kafka orders records only within a topic, so a step in another topic waits until the one before is processed. */
@@ -41,13 +41,9 @@ export class TopicSource implements Source {
     for (const message of messages) message.isAcknowledged = true;
   }
 
-  isDeclaredDone(message: Message): boolean {
-    return this.#rig.conversation.isCommitted(message);
-  }
-
   async skipBacklog(): Promise<void> {
-    const { conversation, cluster } = this.#rig;
-    const { offsets, traits } = conversation;
+    const cluster = this.#cluster;
+    const { offsets, traits } = this.#rig.conversation;
     for (const group of traits.groups) {
       // A group that has never committed may read any input.
       const own = offsets.ends.filter(({ topic }) => {
@@ -61,14 +57,14 @@ export class TopicSource implements Source {
   }
 
   async #write(topic: string, items: readonly Item[]): Promise<void> {
-    const { cluster, conversation, encoding } = this.#rig;
+    const { conversation, encoding } = this.#rig;
     const records = [];
     for (const { message, record } of items) records.push(await encoding.encode(record, message.partition));
-    const offsets = await cluster[items[0]!.message.isAborted ? 'produceAborted' : 'produce'](topic, records);
+    const offsets = await this.#cluster[items[0]!.message.isAborted ? 'produceAborted' : 'produce'](topic, records);
     items.forEach(({ message, record }, at) => {
       const place = { topic, partition: message.partition, offset: offsets[at]! };
       conversation.offsets.place(message, place);
-      conversation.note('Kafka', {
+      conversation.note(KAFKA, {
         type: 'stored',
         ...laneOf(place),
         records: [{ id: message.id, position: place.offset }],

@@ -50,5 +50,5 @@ test('a removed version of CreateTopics is optional', () => {
   const old = new OldRequests();
   old.onRejected(19, 0);
   expect(old.problemOf('app', new Set())).toBeUndefined();
-  expect(old.optionalOf('app', new Set())).toEqual([expect.stringContaining('CreateTopics v0')]);
+  expect(old.cluesOf('app', new Set())).toEqual([expect.stringContaining('CreateTopics v0')]);
 });

@@ -2,8 +2,10 @@
  * Requests in versions that Kafka 4.0 removed (KIP-896). The broker closes the connection for them. A client may hide
  * that, and a service that can never commit cannot lose a message, so it would pass.
  */
+
 import { OffsetCommit } from '@mqlab/core/protocol/messages/08-offset-commit.ts';
 import { apiOf } from '@mqlab/core/protocol/messages/all.ts';
+import type { Warning } from '../../result.ts';
 
 /** A service can do its work without the administrative APIs. */
 const OPTIONAL = /^(Create|Delete|Describe|(Incremental)?Alter|Elect|Renew|Expire|List(?!Offsets))/;
@@ -49,7 +51,7 @@ export function upgradedCommit(frame: Buffer): Buffer | undefined {
   return upgraded;
 }
 
-export const OLD_REQUEST_FIX = "Raise the Kafka version in its client's settings, or upgrade the client.";
+const OLD_REQUEST_FIX = "Raise the Kafka version in its client's settings, or upgrade the client.";
 
 export class OldRequests {
   hasUpgradedCommit = false;
@@ -67,8 +69,27 @@ export class OldRequests {
     return sentence && `${sentence} ${OLD_REQUEST_FIX}`;
   }
 
+  cluesOf(service: string, accepted: ReadonlySet<string>): string[] {
+    return this.#optionalOf(service, accepted).map((each) => `${each} That may be the reason. ${OLD_REQUEST_FIX}`);
+  }
+
+  warningsOf(service: string, accepted: ReadonlySet<string>): Warning[] {
+    const upgraded = {
+      text: `${service} commits with OffsetCommit v1, which Kafka 4.0 removed. The check accepted it, as Kafka 3 does.`,
+      fix: 'Upgrade its Kafka client before you upgrade the cluster.',
+    };
+    const optional = this.#optionalOf(service, accepted).map((each) => ({
+      text: `${each} The service continued without it.`,
+      fix: OLD_REQUEST_FIX,
+    }));
+    return [...optional, ...(this.hasUpgradedCommit ? [upgraded] : [])].map((each) => ({
+      kind: 'old-client',
+      ...each,
+    }));
+  }
+
   /** One sentence for each rejected request that the service may not need. */
-  optionalOf(service: string, accepted: ReadonlySet<string>): string[] {
+  #optionalOf(service: string, accepted: ReadonlySet<string>): string[] {
     return this.#sentences(service, (name) => !accepted.has(name) && OPTIONAL.test(name));
   }
 

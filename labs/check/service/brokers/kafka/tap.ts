@@ -15,22 +15,26 @@ import type { OffsetCommit } from '@mqlab/core/protocol/messages/08-offset-commi
 import type { OffsetFetch } from '@mqlab/core/protocol/messages/09-offset-fetch.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import type { Api, RequestOf, ResponseOf } from '@mqlab/core/protocol/schema.ts';
-import { FETCH_WAIT_MS_MAX, HEARTBEAT_MS_MAX } from '../../timing.ts';
+import { isChangelog } from '../../broker-terms.ts';
+import { DENIED } from '../../rig/action.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { Instance } from '../../rig/instance.ts';
 import { laneOf, type Place } from '../../rig/place.ts';
+import { FETCH_WAIT_MS_MAX, HEARTBEAT_MS_MAX } from '../../timing.ts';
 import {
   batchesOf,
   type CommitRequest,
   type GroupOffset,
-  isChangelog,
   offsetsIn,
   type ProduceRequest,
   producedIn,
   recordText,
   topicOf,
 } from './bodies.ts';
-import { DENIED, type KafkaFaults } from './faults.ts';
-import type { Cluster, Conversation, Instance } from './host.ts';
-import { upgradedCommit } from './old-requests.ts';
+import type { Cluster } from './cluster.ts';
+import type { KafkaFaults } from './faults.ts';
+import { OldRequests, upgradedCommit } from './old-requests.ts';
+import type { KafkaSession } from './session.ts';
 
 const LATEST_TIMESTAMP = -1;
 const EARLIEST_TIMESTAMP = -2;
@@ -46,6 +50,7 @@ export interface TapParts {
   readonly conversation: Conversation;
   readonly instance: Instance;
   readonly faults: KafkaFaults;
+  readonly oldRequests?: OldRequests | undefined;
 }
 
 export class KafkaTap implements Translator {
@@ -54,6 +59,8 @@ export class KafkaTap implements Translator {
   readonly #parts: TapParts;
   readonly #conversation: Conversation;
   readonly #instance: Instance;
+  readonly #session: KafkaSession;
+  readonly #oldRequests: OldRequests;
   readonly #fetched = new Set<string>();
   readonly #apis = new Set<string>();
   readonly #offsetsInTransaction: GroupOffset[] = [];
@@ -62,6 +69,8 @@ export class KafkaTap implements Translator {
     this.#parts = parts;
     this.#conversation = parts.conversation;
     this.#instance = parts.instance;
+    this.#session = parts.cluster.sessionOf(parts.instance);
+    this.#oldRequests = parts.oldRequests ?? new OldRequests();
     parts.faults.onMetadata = (body) => this.#createTopics(body as RequestOf<typeof Metadata>);
   }
 
@@ -71,12 +80,12 @@ export class KafkaTap implements Translator {
 
   upgrade(frame: Buffer): Buffer {
     const upgraded = upgradedCommit(frame);
-    if (upgraded !== undefined) this.#conversation.oldRequests.hasUpgradedCommit = true;
+    if (upgraded !== undefined) this.#oldRequests.hasUpgradedCommit = true;
     return upgraded ?? frame;
   }
 
   onRejected(apiKey: number, version: number): void {
-    this.#conversation.oldRequests.onRejected(apiKey, version);
+    this.#oldRequests.onRejected(apiKey, version);
     this.#parts.cluster.namespace?.onRejected(apiKey, version);
   }
 
@@ -97,8 +106,8 @@ export class KafkaTap implements Translator {
     this.#conversation.traits.apis.add(api.name);
     if (this.#apis.size < this.#apis.add(api.name).size) this.#instance.signAtMs = this.#conversation.now();
     if (typeof request.groupId === 'string') this.#conversation.offsets.onGroup(request.groupId, this.#instance);
-    if (typeof request.memberId === 'string') this.#instance.heardAtMs.set(request.memberId, this.#conversation.now());
-    if (typeof request.transactionalId === 'string') this.#instance.transactionalIds.add(request.transactionalId);
+    if (typeof request.memberId === 'string') this.#session.heardAtMs.set(request.memberId, this.#conversation.now());
+    if (typeof request.transactionalId === 'string') this.#session.transactionalIds.add(request.transactionalId);
     return this.#follower(api.name, request as never) as ((response: Body) => void) | undefined;
   }
 
@@ -164,7 +173,7 @@ export class KafkaTap implements Translator {
     const groupInstanceId = (request.groupInstanceId ?? request.instanceId ?? null) as string | null;
     const onMember = (memberId: unknown): void => {
       const type = isClassic ? 'Classic' : 'Consumer';
-      if (memberId) this.#instance.onMember({ groupId, type, memberId: memberId as string, groupInstanceId });
+      if (memberId) this.#session.onMember({ groupId, type, memberId: memberId as string, groupInstanceId });
     };
     traits.groups.add(groupId);
     for (const { name } of (request.protocols ?? []) as { name: string }[]) traits.clientNames.add(`assignor ${name}`);

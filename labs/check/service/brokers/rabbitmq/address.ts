@@ -86,3 +86,8 @@ async function firstBytesOf({ host, port }: Address): Promise<Buffer | string> {
     socket.destroy();
   }
 }
+
+/** The user's server, if `--broker` names one. @throws CheckSetupError */
+export function serverOf(broker = ''): AmqpAddress | undefined {
+  return broker.trim().toLowerCase() === 'rabbitmq' ? undefined : parseAmqpUrl(broker.trim());
+}

@@ -1,6 +1,7 @@
 /** Compares the ledger with the lengths of the real queues, which is all that AMQP tells without taking a message. */
+
+import type { Conversation } from '../../rig/conversation.ts';
 import { RETRY_MS, SHORT_HOLD_MS, TIMER_MS } from '../../timing.ts';
-import type { Conversation } from './host.ts';
 import type { Copy } from './queues.ts';
 import type { VirtualHost } from './virtual-host.ts';
 

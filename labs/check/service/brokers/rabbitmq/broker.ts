@@ -6,21 +6,27 @@
 
 import { resolve } from 'node:path';
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
-import { explainConnection, GUEST } from './address.ts';
+import type { Warning } from '../../result.ts';
+import type { Broker, BrokerProxy, Input, Session } from '../../rig/broker.ts';
+import type { Acknowledgements, Connections, Restart } from '../../rig/capabilities.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { EffectSource } from '../../rig/effect-source.ts';
+import { placeholdersOf } from '../../rig/environment.ts';
+import type { Instance } from '../../rig/instance.ts';
+import type { Rig } from '../../rig/rig.ts';
+import type { Settings } from '../../rig/setup.ts';
+import type { Problem } from '../../symptom.ts';
+import { CONSUMER_SILENCE_MS, HANDLER_SILENCE_MS } from '../../timing.ts';
+import { explainConnection, GUEST, serverOf } from './address.ts';
 import { audit } from './audit.ts';
-import { createDefinitions, type Definitions, readDefinitions } from './definitions.ts';
 import { chooseInput } from './choose-input.ts';
+import { createDefinitions, type Definitions, readDefinitions } from './definitions.ts';
+import { QueueInput } from './input.ts';
 import { openNamespace } from './namespace/namespace.ts';
 import { AmqpProxy } from './proxy.ts';
 import type { Copy } from './queues.ts';
 import { type OwnServer, startOwnServer } from './server.ts';
 import { VirtualHost } from './virtual-host.ts';
-import type { Broker, BrokerProxy } from '../../rig/broker.ts';
-import type { Conversation } from '../../rig/conversation.ts';
-import type { EffectSource } from '../../rig/effect-source.ts';
-import { placeholdersOf } from '../../rig/environment.ts';
-import type { Instance } from '../../rig/instance.ts';
-import type { Settings } from '../../rig/setup.ts';
 
 const ISOLATED =
   'On your server, the check has its own queues and exchanges. Yours with the same names are not touched.';
@@ -31,6 +37,12 @@ export class RabbitMq implements Broker {
   readonly host: VirtualHost;
   /** The time that its own server has taken to start and to restart, in real milliseconds. */
   serverMs = 0;
+  readonly connections: Connections = {
+    close: (instance) => this.#proxyOf(instance).forceClose(),
+    timeOutChannels: (instance) => this.#proxyOf(instance).timeOutChannels(),
+    cancelConsumers: (instance) => this.#proxyOf(instance).cancelConsumers(),
+    setBlocked: (instance, isBlocked) => this.#proxyOf(instance).setBlocked(isBlocked),
+  };
   readonly #server: OwnServer | undefined;
   readonly #stop: () => Promise<void>;
   readonly #settings: Settings;
@@ -55,7 +67,7 @@ export class RabbitMq implements Broker {
   static async open(settings: Settings, conversation: Conversation, leaseMs?: number): Promise<RabbitMq> {
     const { clock } = conversation;
     const beganMs = clock.real();
-    const given = settings.rabbitmq!.address;
+    const given = serverOf(settings.broker);
     const definitions =
       settings.definitions === undefined
         ? undefined
@@ -81,9 +93,23 @@ export class RabbitMq implements Broker {
     return broker;
   }
 
-  /** The server is the user's. */
-  get isShared(): boolean {
-    return this.#server === undefined;
+  get rejection(): string | null {
+    return this.host.rejection;
+  }
+
+  get clues(): string[] {
+    return [this.host.lastError ?? []].flat().map((each) => `RabbitMQ's last error was: ${each}`);
+  }
+
+  /** Only a restart would turn this into a loss, and mqlab does not restart the user's server. */
+  get warnings(): Warning[] {
+    const { faults, expect, service } = this.#settings;
+    const isPromised = faults.selected.includes('broker-restart') && expect !== 'at-most-once';
+    if (this.#server !== undefined || !this.#looksTransient || !isPromised) return [];
+    const text = `${service} uses a queue that is not durable, or publishes transient messages. A restart of RabbitMQ would lose them.`;
+    const fix =
+      'Declare durable queues, and publish persistent messages (delivery mode 2). To test a restart, use --broker rabbitmq.';
+    return [{ kind: 'transient', text, fix }];
   }
 
   get title(): string {
@@ -99,27 +125,61 @@ export class RabbitMq implements Broker {
     return [
       this.#inputText ?? [],
       [...provisioner.notes],
-      this.isShared ? [ISOLATED, ...(hasGaps ? [FOR_GAPS] : [])].join(' ') : [],
+      this.#server === undefined ? [ISOLATED, ...(hasGaps ? [FOR_GAPS] : [])].join(' ') : [],
       policies.length > 0 ? `The policies in --definitions (${policies.join(', ')}) do not apply. ${FOR_POLICY}` : [],
       queues.hasAssumedPolicy ? assumption : [],
     ].flat();
   }
 
-  /** Whether the declarations suggest that a restart would lose a message. */
-  get looksTransient(): boolean {
+  get restart(): Restart {
+    const { host } = this;
+    const { fetchedTopics } = this.#conversation.traits;
+    return {
+      obstacle: this.#server ? null : 'mqlab does not restart your server. To try it, use --broker rabbitmq.',
+      looksTransient: this.#looksTransient,
+      drainOutputs: () => host.discard(host.queues.copiesIn().filter(({ topic }) => !fetchedTopics.has(topic))),
+      run: (onRestarted) => this.#restart(onRestarted),
+    };
+  }
+
+  get #looksTransient(): boolean {
     const { habits, topology, queues } = this.host;
     const isUsed = (name: string): boolean =>
       queues.pipeline.has(queueNamed(name)) || queues.outputs.has(queueNamed(name));
     return habits.hasTransientOutput || [...topology.queues].some(([name, queue]) => isUsed(name) && !queue.isDurable);
   }
 
-  /** Whether several instances would share the messages. Each has its own exclusive queue. */
-  get hasSharedInput(): boolean {
-    const { topology, queues } = this.host;
-    return ![...topology.queues].some(([name, queue]) => queue.isExclusive && queues.inputs.has(queueNamed(name)));
+  get acknowledgements(): Acknowledgements {
+    const { topology, queues, habits } = this.host;
+    const isOwn = [...topology.queues].some(
+      ([name, queue]) => queue.isExclusive && queues.inputs.has(queueNamed(name)),
+    );
+    return { isAutomatic: habits.hasAutoAck, isCumulative: habits.hasMultipleAck, isShared: !isOwn };
   }
 
-  proxyOf(instance: Instance): AmqpProxy {
+  whyNotConsuming(service: string): Problem {
+    const others = [...this.host.queues.consumed];
+    const { queue } = this.#settings;
+    if (queue === undefined || others.length === 0)
+      return {
+        text: `${service} connected to RabbitMQ, but consumed no queue. For a publisher, use --send.`,
+        ...(queue !== undefined && { symptom: { type: 'not-subscribed', topic: queue, others } }),
+      };
+    return {
+      text: `${service} never consumed the queue ${queue}. It consumes ${others.slice(0, 5).join(', ')}. Is --queue right?`,
+      symptom: { type: 'not-subscribed', topic: queue, others },
+    };
+  }
+
+  sessionOf(instance: Instance): Session {
+    return { evict: async () => this.#proxyOf(instance).disconnect() };
+  }
+
+  inputOf(rig: Rig): Input {
+    return new QueueInput(rig, this.host);
+  }
+
+  #proxyOf(instance: Instance): AmqpProxy {
     return this.#proxies.get(instance)!;
   }
 
@@ -130,7 +190,6 @@ export class RabbitMq implements Broker {
     const readiness = isCalled ? 'none' : services.length === 1 ? 'input' : 'any';
     const proxy = await AmqpProxy.open({ host: this.host, conversation, instance, readiness });
     this.#proxies.set(instance, proxy);
-    instance.endSession = () => proxy.disconnect();
     return {
       addresses: placeholdersOf('amqp', `amqp://guest:guest@127.0.0.1:${proxy.port}`),
       ports: [proxy.port],
@@ -155,15 +214,26 @@ export class RabbitMq implements Broker {
     return audit(this.host, this.#conversation);
   }
 
-  /**
-   * Chooses the input from what the running instances consume.
-   * @throws CheckSetupError
-   */
-  async chooseInput(instances: readonly Instance[]): Promise<void> {
+  adapt(): boolean {
+    if (this.host.passive !== 'refused') return false;
+    this.host.passive = 'create';
+    return true;
+  }
+
+  /** What the running instances declare and consume shows where their messages come from. */
+  async chooseInput(rig: Rig): Promise<boolean> {
     const { host } = this;
-    const { services, service, steps } = this.#settings;
+    const { services, service, steps, send } = this.#settings;
+    host.passive = 'create';
+    if (send !== undefined) return true;
+    // It may consume several queues, one after the other.
+    const isSettled = (): boolean =>
+      rig.running.every(({ joinAtMs }) => rig.now() - (joinAtMs ?? 0) > HANDLER_SILENCE_MS);
+    await rig.until(isSettled, CONSUMER_SILENCE_MS);
+    if (!rig.isUp || host.queues.consumed.size === 0) return false;
+    const instances = rig.running;
     const consumedBy = (some: readonly Instance[]): string[] => [
-      ...new Set(some.flatMap((each) => this.proxyOf(each).queues)),
+      ...new Set(some.flatMap((each) => this.#proxyOf(each).queues)),
     ];
     const first = consumedBy(instances.filter((each) => each.service === services[0]!.name));
     const given = { ...this.#settings, routingKey: this.#settings.routingKey ?? steps[0]!.routingKey };
@@ -180,27 +250,11 @@ export class RabbitMq implements Broker {
     // The service may publish a retry to where the message came from.
     if (route.exchange !== '' && !reached.includes(queues[0]!))
       await host.bindInput({ exchange: route.exchange, routingKey: route.routingKey, table: {}, to: queues[0]! });
-  }
-
-  /** Empties the queues that the service consumes, while no instance runs. */
-  async skipBacklog(): Promise<void> {
-    const { queues } = this.host;
-    const copies = [...this.#conversation.traits.fetchedTopics].flatMap((each) => queues.copiesIn(each));
-    for (const queue of new Set(copies.map((each) => each.queue))) await this.host.clear(queue);
-    for (const copy of copies) queues.forget(copy);
-  }
-
-  /** Does what the consumers of the service's outputs would have done by now. */
-  async drainOutputs(): Promise<void> {
-    const { queues } = this.host;
-    const { fetchedTopics } = this.#conversation.traits;
-    const copies = queues.copiesIn().filter(({ topic }) => !fetchedTopics.has(topic));
-    for (const queue of new Set(copies.map((each) => each.queue))) await this.host.clear(queue);
-    for (const copy of copies) queues.forget(copy);
+    return true;
   }
 
   /** Restarts its own server while no instance is connected, and reads which messages the queues still have. */
-  async restart(onRestarted: () => void): Promise<void> {
+  async #restart(onRestarted: () => void): Promise<void> {
     const { host } = this;
     const { queues, topology } = host;
     const { clock } = this.#conversation;

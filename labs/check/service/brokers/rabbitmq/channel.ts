@@ -1,5 +1,6 @@
 /** What the two halves of a channel have in common. `link.ts` creates them. */
-import type { Conversation, Instance } from './host.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { Instance } from '../../rig/instance.ts';
 import type { VirtualHost } from './virtual-host.ts';
 
 export interface Client {

@@ -1,15 +1,15 @@
 /** Publishes persistent messages to the queue that the service consumes, and waits for their confirms. */
 
 import { RABBITMQ } from '../../broker-terms.ts';
+import { groupBy } from '../../group-by.ts';
+import { CheckSetupError } from '../../result.ts';
+import type { Input } from '../../rig/broker.ts';
+import type { Message, PlainRecord } from '../../rig/messages.ts';
+import type { Rig } from '../../rig/rig.ts';
 import type { Outgoing } from './admin.ts';
 import type { Envelope } from './queues.ts';
 import { REPLY } from './replies.ts';
-import { groupBy } from '../../group-by.ts';
-import { CheckSetupError } from '../../result.ts';
-import type { Message, PlainRecord } from '../../rig/messages.ts';
-import type { RabbitMq } from './broker.ts';
-import type { Rig } from '../../rig/rig.ts';
-import type { Source } from '../../sources/source.ts';
+import type { VirtualHost } from './virtual-host.ts';
 
 /** A header with one of these names, in any spelling, sets that property of the message instead. */
 const PROPERTIES = ['contentType', 'contentEncoding', 'messageId', 'correlationId', 'replyTo', 'type', 'appId'];
@@ -19,44 +19,37 @@ interface Item {
   readonly record: PlainRecord;
 }
 
-export class QueueSource implements Source {
-  readonly isLog = true;
-  readonly lanes = 1;
-  readonly lastFailure = null;
+export class QueueInput implements Input {
   readonly #rig: Rig;
-  readonly #broker: RabbitMq;
+  readonly #host: VirtualHost;
   readonly #written = new WeakSet<PlainRecord>();
 
-  constructor(rig: Rig, broker: RabbitMq) {
+  constructor(rig: Rig, host: VirtualHost) {
     this.#rig = rig;
-    this.#broker = broker;
+    this.#host = host;
   }
 
   async give(messages: readonly Message[]): Promise<void> {
     const items = messages.flatMap((message) => message.records.map((record) => ({ message, record })));
-    const { host } = this.#broker;
-    const queuesOf = ({ record }: Item): string[] => host.inputQueuesFor(this.#routeOf(record));
+    const queuesOf = ({ record }: Item): string[] => this.#host.inputQueuesFor(this.#routeOf(record));
     for (const own of groupBy(items, (item) => queuesOf(item).join('\n')).values())
       await this.#publish(queuesOf(own[0]!), own);
     this.#rig.conversation.touch(messages);
   }
 
-  isDeclaredDone(message: Message): boolean {
-    return this.#rig.conversation.isCommitted(message);
-  }
-
   skipBacklog(): Promise<void> {
-    return this.#broker.skipBacklog();
+    const { fetchedTopics } = this.#rig.conversation.traits;
+    return this.#host.discard([...fetchedTopics].flatMap((each) => this.#host.queues.copiesIn(each)));
   }
 
   #routeOf({ step }: PlainRecord): Pick<Envelope, 'exchange' | 'routingKey' | 'headers'> {
-    const input = this.#broker.host.input!;
+    const input = this.#host.input!;
     return { ...input, routingKey: step.routingKey ?? input.routingKey };
   }
 
   async #publish(queues: readonly string[], items: readonly Item[]): Promise<void> {
     const { conversation } = this.#rig;
-    const { queues: ledger, admin } = this.#broker.host;
+    const { queues: ledger, admin } = this.#host;
     const exchange = await this.#exchangeFor(queues, items);
     const outgoing: Outgoing[] = [];
     for (const item of items) outgoing.push(await this.#encode(item, exchange ?? ''));
@@ -91,7 +84,7 @@ export class QueueSource implements Source {
 
   /** Undefined if no queue exists. Only the service's own connection can bind an exclusive queue. */
   async #exchangeFor(queues: readonly string[], items: readonly Item[]): Promise<string | undefined> {
-    const { topology, provisioner, input } = this.#broker.host;
+    const { topology, provisioner, input } = this.#host;
     const isDirect =
       input!.exchange === '' && items.every(({ record }) => `${queues}` === this.#routeOf(record).routingKey);
     if (queues.length === 0) return undefined;

@@ -3,10 +3,11 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
+import { ACK_TIMEOUT } from '../../rig/action.ts';
 import { laneOf } from '../../rig/place.ts';
 import type { Client } from './channel.ts';
 import { Link } from './link.ts';
-import { ACK_TIMEOUT, REPLY } from './replies.ts';
+import { REPLY } from './replies.ts';
 import type { Session } from './session.ts';
 
 const CONNECTIONS_MAX = 1000;

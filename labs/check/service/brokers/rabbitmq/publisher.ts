@@ -6,6 +6,7 @@
 
 import { PUBLISH } from '../../broker-terms.ts';
 import type { PublishedEvent } from '../../judge/history.ts';
+import type { Call } from '../../rig/conversation.ts';
 import { type Channel, whenCommitted } from './channel.ts';
 import { type Command, methodFrame, withMethod } from './frames.ts';
 import type { MethodOf } from './methods.ts';
@@ -59,7 +60,7 @@ export class Publisher {
     if (messages.length > 0) conversation.touch(messages);
     if (messages.length > 0 && !envelope.isPersistent && !destinations.every(([, queue]) => host.isQuorum(queue)))
       host.habits.hasTransientOutput = true;
-    const call = {
+    const call: Call = {
       ...{ instance, channel: PUBLISH, protocol: 'amqp', acks: isAnswered ? -1 : 0, isMandatory: method.mandatory },
       label: destinations.map(([destination]) => destination).join(', '),
       points: conversation.pointsOf(PUBLISH, messages, instance.service),

@@ -6,9 +6,11 @@
  */
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
 import type { Acknowledgement, Departure, Records } from '../../judge/history.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { Instance } from '../../rig/instance.ts';
 import type { Ledger, Placed } from '../../rig/ledger.ts';
+import type { Message } from '../../rig/messages.ts';
 import { laneOf, type Place } from '../../rig/place.ts';
-import type { Conversation, Instance, Message } from './host.ts';
 import type { Route, Topology } from './topology.ts';
 
 export interface Envelope extends Route {
@@ -32,7 +34,7 @@ export interface Copy extends Place {
   /** When RabbitMQ first reported its queue as empty since then. */
   missedAtMs?: number | undefined;
   deliveries: number;
-  holder?: Instance;
+  holder?: Holder;
 }
 
 /** These are RabbitMQ's decision, which the service has configured. The message needs no other excuse. */
@@ -41,7 +43,6 @@ const LIMITS: readonly Departure[] = ['expired', 'delivery-limit', 'overflow'];
 const DEFAULT_DELIVERY_LIMIT = 20;
 
 export class Queues implements Ledger {
-  readonly broker = RABBITMQ;
   readonly inputs = new Set<string>();
   readonly pipeline = new Set<string>();
   /** By destination, what the service has published and what RabbitMQ has dead-lettered, in order. */
@@ -108,7 +109,7 @@ export class Queues implements Ledger {
     messages: readonly Message[],
     [destination, queue]: readonly [string, string],
     envelope: Envelope,
-    by: Instance | undefined,
+    by: Holder | undefined,
   ): Copy[] {
     const conversation = this.#conversation;
     conversation.traits.producedTopics.add(destination);
@@ -134,7 +135,7 @@ export class Queues implements Ledger {
     }
   }
 
-  deliver(message: Message, queue: string, envelope: Envelope, holder: Instance): Copy {
+  deliver(message: Message, queue: string, envelope: Envelope, holder: Holder): Copy {
     const ready = (): Copy[] => (message.places as Copy[]).filter((each) => each.isReady && !this.isPast(each));
     const own = (): Copy | undefined => ready().find((each) => each.queue === queue);
     const waiting = own() ?? ready().find((each) => this.#topology.reach([each.queue], each.envelope).has(queue));
@@ -143,7 +144,7 @@ export class Queues implements Ledger {
     return Object.assign(copy, { isReady: false, missedAtMs: undefined, deliveries: copy.deliveries + 1, holder });
   }
 
-  acknowledge(copies: readonly Copy[], by: Acknowledgement, { name }: Instance): void {
+  acknowledge(copies: readonly Copy[], by: Acknowledgement, { name }: Holder): void {
     const conversation = this.#conversation;
     if (copies.length === 0) return;
     conversation.commitAtMs = conversation.now();
@@ -156,7 +157,7 @@ export class Queues implements Ledger {
   }
 
   /** @param by Undefined if its channel has closed. */
-  requeue(copies: readonly Copy[], by?: Instance): void {
+  requeue(copies: readonly Copy[], by?: Holder): void {
     const open = copies.filter((each) => !this.isPast(each));
     for (const copy of open) Object.assign(copy, { isReady: true, readyAtMs: this.#conversation.now() });
     this.#noteMoved(open, by === undefined ? 'unacknowledged' : 'requeued', [], by?.name);
@@ -235,7 +236,6 @@ export class Queues implements Ledger {
 }
 
 /** Stands for the consumer of a copy that was never delivered. */
-const UNKNOWN: Instance = {
-  ...{ name: RABBITMQ, service: '', isAlive: false, isSignaled: false },
-  ...{ positions: new Map(), signAtMs: 0, joinAtMs: null },
-};
+const UNKNOWN: Holder = { name: RABBITMQ, service: '', isAlive: false, isSignaled: false };
+
+type Holder = Pick<Instance, 'name' | 'service' | 'isAlive' | 'isSignaled'>;

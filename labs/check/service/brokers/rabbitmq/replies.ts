@@ -10,5 +10,4 @@ export const REPLY = {
   preconditionFailed: 406,
 } as const;
 
-export const ACK_TIMEOUT = 'PRECONDITION_FAILED - delivery acknowledgement timed out';
 export const FORCED = "CONNECTION_FORCED - broker forced connection closure with reason 'shutdown'";

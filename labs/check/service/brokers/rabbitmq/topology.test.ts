@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Table } from './fields.ts';
 import { chooseInput } from './choose-input.ts';
+import type { Table } from './fields.ts';
 import { Topology } from './topology.ts';
 
 /** A binding is `EXCHANGE KEY QUEUE`. An exchange is named after its type. */

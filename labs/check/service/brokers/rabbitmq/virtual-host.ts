@@ -1,13 +1,14 @@
 /** What the proxies of one check share: the topology, and the messages in it. Nothing in it is anyone else's. */
 import { queueNamed } from '../../broker-terms.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { Message } from '../../rig/messages.ts';
 import type { AmqpAddress } from './address.ts';
 import { Admin } from './admin.ts';
 import { tableOf } from './fields.ts';
 import type { Content } from './frames.ts';
-import type { Conversation, Message } from './host.ts';
 import type { Method } from './methods.ts';
 import { Provisioner } from './provisioner.ts';
-import { type Envelope, Queues } from './queues.ts';
+import { type Copy, type Envelope, Queues } from './queues.ts';
 import { Refusal } from './refusal.ts';
 import { type Binding, type Route, Topology } from './topology.ts';
 
@@ -43,6 +44,12 @@ export class VirtualHost {
   /** A quorum queue stores every message, whatever its delivery mode. */
   isQuorum(queue: string): boolean {
     return this.topology.queues.get(queue)?.table['x-queue-type'] === 'quorum';
+  }
+
+  /** Empties the queues of these copies, while no instance consumes them. */
+  async discard(copies: readonly Copy[]): Promise<void> {
+    for (const queue of new Set(copies.map((each) => each.queue))) await this.clear(queue);
+    for (const copy of copies) this.queues.forget(copy);
   }
 
   envelopeOf({ exchange, routingKey }: Omit<Route, 'headers'>, { properties, body: bytes }: Content): Envelope {

@@ -4,7 +4,7 @@
  * Invariant: the value decides. A name only adds a setting whose value cannot tell, such as a host without a port.
  */
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { BROKER_VARIABLES, type BrokerName, KAFKA, RABBITMQ } from '../../broker-terms.ts';
+import { type BrokerName, KAFKA, RABBITMQ } from '../../broker-terms.ts';
 import { groupBy } from '../../group-by.ts';
 import { isDatabaseName } from '../addresses.ts';
 import { type Setting, variableOf } from '../application.ts';
@@ -69,8 +69,14 @@ export function overridesOf(redirects: readonly Redirect[]): (Redirect & { reado
 }
 
 /** The variables that every service of a check on this broker gets. */
-export function defaultVariables(broker: BrokerName): Readonly<Record<string, string>> {
-  return Object.fromEntries(BROKER_VARIABLES[broker].map((name) => [name, `{${PROXIES[broker]}}`]));
+export function defaultVariables({
+  placeholder,
+  variables,
+}: {
+  readonly placeholder: string;
+  readonly variables: readonly string[];
+}): Readonly<Record<string, string>> {
+  return Object.fromEntries(variables.map((name) => [name, `{${placeholder}}`]));
 }
 
 /** What the names of a host and of its port have in common. */

@@ -23,7 +23,7 @@ export function givenProblem({ setting: { name }, broker }: Redirect, own: Broke
     : `${name} in ${GIVEN} is an address of ${broker}, but this check uses ${own}. Either ${switchTo(broker)}, or use ${clear}.`;
 }
 
-export function dependencyProblem(name: string, broker: BrokerName, own: BrokerName): string {
+export function dependencyProblem(name: string, broker: BrokerName, own: string): string {
   const fix =
     broker === own
       ? `Replace it with --env ${name}={${PROXIES[own]}}`

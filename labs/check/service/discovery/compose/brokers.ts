@@ -1,9 +1,9 @@
 /** Chooses the broker of a check from a Compose project, and keeps the project's own brokers out of `mqlab.yaml`. */
 
-import { KAFKA, namesRabbitmq, RABBITMQ } from '../../broker-terms.ts';
+import { BROKER_VARIABLES, KAFKA, namesRabbitmq, RABBITMQ } from '../../broker-terms.ts';
 import { KAFKA_OPTIONS } from '../../kafka-options.ts';
 import type { ServiceCheck } from '../../options.ts';
-import { CLOSED, isOnlyProxy } from '../brokers/mentions.ts';
+import { CLOSED, isOnlyProxy, PROXIES } from '../brokers/mentions.ts';
 import { defaultVariables, overridesOf, type Redirect } from '../brokers/redirects.ts';
 import { redirectedLine } from '../brokers/sentences.ts';
 import { ENVIRONMENT } from '../variables.ts';
@@ -37,7 +37,7 @@ export function pointAtProxy(
   given: object,
 ): string[] {
   const broker = namesRabbitmq(options.broker) ? RABBITMQ : KAFKA;
-  const defaults = defaultVariables(broker);
+  const defaults = defaultVariables({ placeholder: PROXIES[broker], variables: BROKER_VARIABLES[broker] });
   const overrides = overridesOf(redirects).filter(
     ({ setting: { name, origin }, value }) =>
       Object.hasOwn(own, name) || (!Object.hasOwn(given, name) && origin !== ENVIRONMENT && isOnlyProxy(value)),

@@ -1,7 +1,6 @@
 /** The conditions that act on requests. */
 
-import { COMMIT_APIS, isBroker, isPublish, isToBroker } from '../../broker-terms.ts';
-import { RETRIABLE_ERRORS } from '../../brokers/kafka/faults.ts';
+import { COMMIT_APIS, isPublish, isToBroker } from '../../broker-terms.ts';
 import type { Fact } from '../../phrases/faults.en.ts';
 import type { Cause, RequestName } from '../../phrases/parts.ts';
 import { transientErrorsOf } from '../../protocols/transient-errors.ts';
@@ -31,14 +30,14 @@ export const RESPONSE_LOST: Failure = {
 };
 
 /** The errors with which the server itself can respond to a call. */
-export function errorsOf(call: Pick<Call, 'channel' | 'protocol' | 'role' | 'isInTransaction' | 'acks'>): Failure[] {
-  if (call.protocol === 'amqp') {
+export function errorsOf(
+  call: Pick<Call, 'channel' | 'protocol' | 'role' | 'isInTransaction' | 'acks' | 'retriableError'>,
+): Failure[] {
+  const { retriableError: label } = call;
+  if (label !== undefined) return [{ action: 'error', label, cause: { type: 'error', text: label } }];
+  if (isToBroker(call)) {
     const cause = { type: 'not-stored', hasConfirms: call.acks !== 0 } as const;
     return isPublish(call.channel) ? [{ action: 'error', label: 'not stored', cause }] : [];
-  }
-  if (call.protocol === 'kafka') {
-    const label = RETRIABLE_ERRORS[call.channel === 'Produce' ? 'Produce' : 'commit'];
-    return [{ action: 'error', label, cause: { type: 'error', text: label } }];
   }
   return transientErrorsOf(call).map((error) => ({
     action: error,
@@ -99,16 +98,17 @@ export function held(hits: Selector): Condition {
 
 export function unavailable(channel: string, mode: Outage['mode']): Condition {
   const [isCoordinator, to] = [mode !== 'down', channel];
-  const [began, ended]: [Fact, Fact] = isBroker(channel)
-    ? [
-        { type: 'kafka-outage-began', isCoordinator },
-        { type: 'kafka-outage-ended', isCoordinator },
-      ]
-    : [
-        { type: 'outage-began', to },
-        { type: 'outage-ended', to },
-      ];
   return (stage) => {
+    const [began, ended]: [Fact, Fact] =
+      channel === stage.broker
+        ? [
+            { type: 'kafka-outage-began', isCoordinator },
+            { type: 'kafka-outage-ended', isCoordinator },
+          ]
+        : [
+            { type: 'outage-began', to },
+            { type: 'outage-ended', to },
+          ];
     stage.note(channel, 'outage', began);
     const heal = stage.cutOff(channel, mode);
     return () => {

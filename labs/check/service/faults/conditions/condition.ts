@@ -11,6 +11,8 @@ export type Heal = () => void;
 export type Condition = (stage: Stage) => Heal;
 
 export interface Stage {
+  /** The broker's channel. */
+  readonly broker: string;
   /** Decides what happens to calls. */
   intercept(interceptor: Interceptor): Heal;
   /** Fails every request and connection on a channel. */

@@ -1,5 +1,5 @@
 /** The stage of a real run. */
-import { isBroker, isPublish, KAFKA } from '../../broker-terms.ts';
+import { isPublish } from '../../broker-terms.ts';
 import type { FaultEvent } from '../../judge/history.ts';
 import type { Call, Outage } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
@@ -14,6 +14,7 @@ export function stageOf(scene: Scene, tags: Pick<FaultEvent, 'kind' | 'step'> = 
   const isOwn = ({ service }: Instance): boolean => service === (fault.service ?? '');
   const aboutOf = ({ channel, points }: Call) => ({ to: channel, ids: [...points.keys()].map(({ id }) => id) });
   return {
+    broker: conversation.broker,
     intercept(interceptor) {
       const own: typeof interceptor = (call) => (isOwn(call.instance) ? interceptor(call) : 'pass');
       conversation.interceptors.add(own);
@@ -23,7 +24,7 @@ export function stageOf(scene: Scene, tags: Pick<FaultEvent, 'kind' | 'step'> = 
       const outage = beginOutage(scene, channel, mode, isOwn);
       return () => {
         conversation.outages.delete(outage);
-        if (channel === KAFKA) for (const instance of rig.running) instance.expireSilentMembers();
+        if (channel === conversation.broker) for (const instance of rig.running) instance.session.onOutageEnded?.();
       };
     },
     delayRebalances(ms) {
@@ -55,7 +56,7 @@ export function beginOutage(
 ): Outage {
   const outage: Outage = { channel, mode, affects, failures: [] };
   search.rig.conversation.outages.add(outage);
-  if (isBroker(channel) && search.profile.points.some((each) => isPublish(each.channel)))
+  if (channel === search.rig.conversation.broker && search.profile.points.some((each) => isPublish(each.channel)))
     search.rig.conversation.noteHiddenFailures();
   setMode(search, outage, mode);
   return outage;

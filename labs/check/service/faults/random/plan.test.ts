@@ -1,5 +1,6 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect, test } from 'vitest';
+import { kafka } from '../../brokers/kafka/definition.ts';
 import { parseToken, tokenOf } from '../../setup/token.ts';
 import { STEPS } from '../list.ts';
 import { selectionOf } from '../selection.ts';
@@ -53,9 +54,9 @@ test('every step has its own one-digit code, and the released codes keep their k
 });
 
 test('plans and stronger faults leave out what --faults leaves out', () => {
-  expect(selectionOf('random,sigterm').combined).toEqual(['random', 'sigterm']);
-  expect(selectionOf('random').combined).toContain('kill-after');
-  expect(selectionOf('random,-kill').combined).not.toContain('kill-after');
-  expect(selectionOf('-outage').selected).not.toContain('lasting-error');
-  expect(selectionOf('lasting-error,-outage').selected).toEqual(['lasting-error']);
+  expect(selectionOf('random,sigterm', kafka).combined).toEqual(['random', 'sigterm']);
+  expect(selectionOf('random', kafka).combined).toContain('kill-after');
+  expect(selectionOf('random,-kill', kafka).combined).not.toContain('kill-after');
+  expect(selectionOf('-outage', kafka).selected).not.toContain('lasting-error');
+  expect(selectionOf('lasting-error,-outage', kafka).selected).toEqual(['lasting-error']);
 });

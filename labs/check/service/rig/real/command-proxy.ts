@@ -6,7 +6,7 @@ import { Messages } from '../messages.ts';
 import type { Surroundings } from './launch.ts';
 
 /** It translates and creates what an instance's proxy does, but reports to a separate conversation. */
-export async function openCommandProxy({ settings, cluster, broker, processes }: Surroundings): Promise<BrokerProxy> {
+export async function openCommandProxy({ settings, broker, processes }: Surroundings): Promise<BrokerProxy> {
   const conversation = new Conversation(await Messages.open(settings), settings.partitions, []);
-  return broker!.openProxy(new Instance('Command', cluster, processes), conversation);
+  return broker.openProxy(new Instance('Command', broker, processes), conversation);
 }

@@ -95,7 +95,11 @@ function inspectAll(
   // The user's other commands may name the test broker themselves, but `--send` may be the producer under test.
   const commands = inspect({ command: send ?? [], cwd, env }, settings, inherited, known);
   const sent = redirectsOf(
-    argumentsOf(wordsOf(send ?? [], cwd), { ...inherited, ...defaultVariables(known.own), ...commands.env }),
+    argumentsOf(wordsOf(send ?? [], cwd), {
+      ...inherited,
+      ...defaultVariables(settings.brokerDefinition.address),
+      ...commands.env,
+    }),
     known,
   );
   const ofDependencies = dependencies.flatMap(({ name, text, product, addresses }) => {
@@ -127,7 +131,7 @@ function inspect(program: Program, settings: Settings, inherited: NodeJS.Process
     return { candidates, redirects: redirectsOf(candidates, known) };
   };
   const before = read(given);
-  const defaults = defaultVariables(known.own);
+  const defaults = defaultVariables(settings.brokerDefinition.address);
   const isGiven = ({ setting }: Redirect): boolean => Object.hasOwn(given, setting.name);
   const overrides = overridesOf(before.redirects).filter(
     (each) => isGiven(each) || defaults[each.setting.name] !== each.value,

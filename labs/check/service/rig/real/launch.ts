@@ -17,7 +17,6 @@ import { REGISTRY } from '../../judge/history.ts';
 import { fillCommand } from '../../shell/fill-command.ts';
 import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../../timing.ts';
 import type { Broker } from '../broker.ts';
-import type { Cluster } from '../../brokers/kafka/cluster.ts';
 import type { Conversation } from '../conversation.ts';
 import {
   addressesOf,
@@ -29,7 +28,6 @@ import {
   usesPort,
 } from '../environment.ts';
 import { Instance } from '../instance.ts';
-import { kafkaBroker } from '../../brokers/kafka/broker.ts';
 import type { Service, Settings } from '../setup.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
 import type { Processes } from './processes.ts';
@@ -42,9 +40,7 @@ const LINE_CHARACTERS_MAX = 16 * 1024;
 
 export interface Surroundings {
   readonly settings: Settings;
-  readonly cluster: Cluster;
-  /** Default: `cluster`. */
-  readonly broker?: Broker;
+  readonly broker: Broker;
   readonly conversation: Conversation;
   readonly processes: Processes;
   readonly httpPort: number | undefined;
@@ -67,8 +63,8 @@ export async function launch(
   around: Surroundings,
   service: Service = around.settings.services[0]!,
 ): Promise<Instance> {
-  const { settings, cluster, processes } = around;
-  const instance = new Instance(name, cluster, processes, service.name, around.conversation.clock);
+  const { settings, broker, processes } = around;
+  const instance = new Instance(name, broker, processes, service.name, around.conversation.clock);
   const proxies = await openProxies(instance, service, around);
   const { addresses } = instance;
   const { command } = service;
@@ -100,11 +96,8 @@ export async function launch(
 
 /** Sets the addresses of the instance. */
 async function openProxies(instance: Instance, service: Service, around: Surroundings): Promise<Proxies> {
-  const { settings, cluster, conversation, httpPort, closedPort, registryUrl } = around;
-  const broker = await (around.broker ?? kafkaBroker(cluster, settings, conversation)).openProxy(
-    instance,
-    conversation,
-  );
+  const { settings, conversation, httpPort, closedPort, registryUrl } = around;
+  const broker = await around.broker.openProxy(instance, conversation);
   const proxies: (Relay & { readonly name: string })[] = [];
   const portFor = async (name: string, address: Address): Promise<number> => {
     proxies.push(await DependencyProxy.open({ name, address, instance, conversation }));

@@ -2,14 +2,14 @@
 import { Conversation } from '../../../../rig/conversation.ts';
 import { Instance } from '../../../../rig/instance.ts';
 import { Messages } from '../../../../rig/messages.ts';
-import { RabbitMq } from '../../broker.ts';
 import { settingsOf } from '../../../../setup/settings.ts';
+import { RabbitMq } from '../../broker.ts';
 
 export async function openProxy(url: string, leaseMs?: number) {
   const settings = settingsOf({ broker: url, command: ['unused'], effects: () => [] });
   const conversation = new Conversation(await Messages.open(settings), 1, []);
   const broker = await RabbitMq.open(settings, conversation, leaseMs);
-  const proxy = await broker.openProxy(new Instance('Program', undefined as never, undefined as never), conversation);
+  const proxy = await broker.openProxy(new Instance('Program', broker, undefined as never), conversation);
   return { url: proxy.addresses.amqp!, host: broker.host, close: () => proxy.close().then(() => broker.close()) };
 }
 

@@ -1,20 +1,19 @@
-/** RabbitMQ does not store a message. Only a publisher that waits for the confirm, and looks at it, can know. */
-import { RABBITMQ } from '../../broker-terms.ts';
-import type { RequestName } from '../../phrases/parts.ts';
-import { sentence } from '../../phrases/sentence.ts';
-import { spaced as t } from '../../phrases/spaced.ts';
-import { REACTION_MS } from '../../timing.ts';
-import { failingAtBroker } from '../conditions/calls.ts';
-import type { FaultDefinition } from '../plugin.ts';
-import { hold, isOvertaken, note, noteFailure, requestName, withTraffic } from '../steps.ts';
+/** The broker does not store a message. Only a publisher that waits for the confirm, and looks at it, can know. */
+import type { RequestName } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
+import { REACTION_MS } from '../timing.ts';
+import { failingAtBroker } from './conditions/calls.ts';
 import { noteClosed } from './connection.ts';
+import type { FaultDefinition } from './plugin.ts';
+import { hold, isOvertaken, note, noteFailure, requestName, withTraffic } from './steps.ts';
 
 export const nack: FaultDefinition = {
   description:
     'RabbitMQ cannot store a message, as when its queue is full or has no leader. A confirm is a basic.nack.',
   details: 'It finds a publisher that does not wait for the confirm, or does not check it.',
   titleZh: 'RabbitMQ 未能保存消息',
-  broker: RABBITMQ,
+  needs: ['confirms'],
   phase: 'no restart',
   cost: { inPlaceOf: 'leader-change' },
   picks: { rank: 30, count: 1 },
@@ -33,7 +32,7 @@ export const unroutable: FaultDefinition = {
   description: 'No queue is bound for a message, as while a consumer replaces its binding. RabbitMQ still confirms it.',
   details: 'A `mandatory` message is returned. It finds an ignored return.',
   titleZh: '消息无法路由',
-  broker: RABBITMQ,
+  needs: ['routing'],
   phase: 'last',
   cost: { inPlaceOf: 'aborted' },
   isQuick: () => true,
@@ -64,7 +63,7 @@ export const blocked: FaultDefinition = {
   details: 'It finds messages that exist only in a buffer.',
   titleZh: '连接被阻塞',
   sentences: [BLOCKED, UNBLOCKED],
-  broker: RABBITMQ,
+  needs: ['connections'],
   phase: 'waiting',
   cost: { inPlaceOf: 'retriable-error' },
   points: ({ produces }) => produces.slice(0, 1),
@@ -72,7 +71,7 @@ export const blocked: FaultDefinition = {
 
   inject: (moment) => async () => {
     const { rig, call } = moment;
-    const proxy = rig.rabbitmq!.proxyOf(call.instance);
+    const connections = rig.broker.connections!;
     const sinceMs = rig.now();
     // A relay starts when the caller has its acknowledgement. A write shows that it has let go of the message.
     const isRelayed = rig.routine.isDeferred && rig.routine.writeCount > 0;
@@ -81,17 +80,17 @@ export const blocked: FaultDefinition = {
     note(moment, 'blocked', BLOCKED({ request: requestName(moment) }));
     // A client may reject messages while it is blocked.
     noteClosed(moment);
-    proxy.setBlocked(true);
+    connections.setBlocked(call.instance, true);
     await withTraffic(moment, () =>
       hold(moment, () => hasLetGo() && rig.now() - sinceMs > REACTION_MS, rig.settings.outageMs / 2),
     );
     if (!call.instance.isAlive) return;
     if (hasLetGo()) {
       note(moment, 'connection closed', { type: 'connection-forced', when: { type: 'before-delayed' } });
-      proxy.forceClose();
+      connections.close(call.instance);
     } else {
       note(moment, 'arrives', UNBLOCKED({}));
-      proxy.setBlocked(false);
+      connections.setBlocked(call.instance, false);
     }
   },
 };

@@ -1,13 +1,13 @@
-/** RabbitMQ ends a connection, a channel or a consumer. The service must start a new one, or exit. */
-import { ACK, isPublish, RABBITMQ } from '../../broker-terms.ts';
-import { ACK_TIMEOUT } from '../../brokers/rabbitmq/replies.ts';
-import type { RequestName } from '../../phrases/parts.ts';
-import { sentence } from '../../phrases/sentence.ts';
-import { spaced as t } from '../../phrases/spaced.ts';
-import { OBSTACLES } from '../../symptom.ts';
-import { REACTION_MS, STEP_MS, TIMER_MS } from '../../timing.ts';
-import type { FaultDefinition, Moment, Scene } from '../plugin.ts';
-import { during, hold, noteFailure, requestName } from '../steps.ts';
+/** The broker ends a connection, a channel or a consumer. The service must start a new one, or exit. */
+import { isPublish } from '../broker-terms.ts';
+import type { RequestName } from '../phrases/parts.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { spaced as t } from '../phrases/spaced.ts';
+import { ACK_TIMEOUT } from '../rig/action.ts';
+import { OBSTACLES } from '../symptom.ts';
+import { REACTION_MS, STEP_MS, TIMER_MS } from '../timing.ts';
+import type { FaultDefinition, Moment, Scene } from './plugin.ts';
+import { during, hold, noteFailure, requestName } from './steps.ts';
 
 const IDLE = 'idle';
 const NO_CONSUMER = 'The service had no consumer.';
@@ -33,7 +33,7 @@ export const connectionClose: FaultDefinition = {
     'The error is `CONNECTION_FORCED`. A handler waits for up to 6 s, until the service consumes again. It finds ' +
     'a missing recovery, and an ack with a stale delivery tag.',
   titleZh: '连接被关闭',
-  broker: RABBITMQ,
+  needs: ['connections'],
   phase: 'no restart',
   cost: { inPlaceOf: 'new-group' },
   picks: { rank: 110, count: 2 },
@@ -47,7 +47,7 @@ export const connectionClose: FaultDefinition = {
       when: during(moment),
     });
     noteClosed(moment);
-    if (!rig.rabbitmq!.proxyOf(call.instance).forceClose()) return moment.skip('The service had no connection.');
+    if (!rig.broker.connections!.close(call.instance)) return moment.skip('The service had no connection.');
     await outlastRecovery(moment);
   },
 
@@ -56,7 +56,7 @@ export const connectionClose: FaultDefinition = {
     const [instance] = rig.runningOf(fault.service ?? '');
     if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
     noteClosed(scene);
-    if (rig.rabbitmq!.proxyOf(instance).forceClose())
+    if (rig.broker.connections!.close(instance))
       rig.conversation.noteFault(instance.name, 'connection closed', {
         type: 'connection-forced',
         when: { type: IDLE },
@@ -74,7 +74,7 @@ export const connectionClose: FaultDefinition = {
       scene.onInstance((instance, stage) => {
         stage.note(instance, 'connection closed', { type: 'connection-forced' });
         noteClosed(scene);
-        scene.rig.rabbitmq!.proxyOf(instance).forceClose();
+        scene.rig.broker.connections!.close(instance);
       }),
   },
 };
@@ -84,7 +84,7 @@ export const channelClose: FaultDefinition = {
     'RabbitMQ closes a channel with an error, as after the acknowledgement timeout or a change of permissions.',
   details: 'A publisher gets `ACCESS_REFUSED`. It finds a client that recovers only its connection.',
   titleZh: '信道被关闭',
-  broker: RABBITMQ,
+  needs: ['connections'],
   phase: 'no restart',
   cost: { inPlaceOf: 'add-partition' },
   picks: { rank: 130, count: 1 },
@@ -108,7 +108,7 @@ export const channelClose: FaultDefinition = {
     }
     return async () => {
       note(ACK_TIMEOUT);
-      if (!rig.rabbitmq!.proxyOf(call.instance).timeOutChannels()) return moment.skip(NO_CONSUMER);
+      if (!rig.broker.connections!.timeOutChannels(call.instance)) return moment.skip(NO_CONSUMER);
       await outlastRecovery(moment);
     };
   },
@@ -124,7 +124,7 @@ export const cancel: FaultDefinition = {
   details: 'It finds a consumer that stays up and idle.',
   titleZh: '消费者被取消',
   sentences: [CONSUMER_CANCELLED],
-  broker: RABBITMQ,
+  needs: ['connections'],
   phase: 'no restart',
   cost: { inPlaceOf: 'evict' },
   picks: { rank: 120, count: 1 },
@@ -135,7 +135,7 @@ export const cancel: FaultDefinition = {
     const { rig, feed, fault, size } = scene;
     const [instance] = rig.runningOf(fault.service ?? '');
     if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
-    if (rig.rabbitmq!.proxyOf(instance).cancelConsumers())
+    if (rig.broker.connections!.cancelConsumers(instance))
       rig.conversation.noteFault(instance.name, 'basic.cancel', CONSUMER_CANCELLED({}));
     else scene.skip('The service polls with basic.get, so it has no consumer to cancel.', true);
     await rig.wait(STEP_MS);
@@ -148,7 +148,7 @@ export const cancel: FaultDefinition = {
     applies: ({ isConsumer }) => isConsumer,
     start: ({ onInstance, rig }) =>
       onInstance((instance, stage) => {
-        if (rig.rabbitmq!.proxyOf(instance).cancelConsumers())
+        if (rig.broker.connections!.cancelConsumers(instance))
           stage.note(instance, 'basic.cancel', CONSUMER_CANCELLED({}));
       }),
   },
@@ -167,11 +167,11 @@ export const lostAck: FaultDefinition = {
   details: 'It finds a handler that is not idempotent.',
   titleZh: '消费确认丢失',
   sentences: [ACK_LOST],
-  broker: RABBITMQ,
+  needs: ['acknowledgements'],
   phase: 'no restart',
   cost: { inPlaceOf: 'evict' },
   picks: { rank: 90, count: 1 },
-  points: ({ commits }) => commits.filter(({ point }) => point.startsWith(ACK)),
+  points: ({ commits }) => commits,
 
   inject(moment) {
     moment.rig.conversation.noteFault(
@@ -197,7 +197,7 @@ export const lostConfirm: FaultDefinition = {
   details: 'It finds a publisher that hangs, or duplicates.',
   titleZh: '发布确认丢失',
   sentences: [CONFIRM_LOST],
-  broker: RABBITMQ,
+  needs: ['confirms'],
   phase: 'no restart',
   cost: { inPlaceOf: 'spread' },
   picks: { rank: 100, count: 1 },

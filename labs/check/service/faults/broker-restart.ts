@@ -1,10 +1,9 @@
 /** The only fault that is not played by the proxy. Which messages survive is read from the server. */
-import { RABBITMQ } from '../../broker-terms.ts';
-import { sentence } from '../../phrases/sentence.ts';
-import { awaitEffects } from '../../rig/readings.ts';
-import { SESSION_MS, STEP_MS } from '../../timing.ts';
-import { beginOutage } from '../conditions/stage.ts';
-import type { FaultDefinition } from '../plugin.ts';
+import { sentence } from '../phrases/sentence.ts';
+import { awaitEffects } from '../rig/readings.ts';
+import { SESSION_MS, STEP_MS } from '../timing.ts';
+import { beginOutage } from './conditions/stage.ts';
+import type { FaultDefinition } from './plugin.ts';
 
 const BROKER_STOPPING = sentence('broker-stopping', {
   en: () => ['RabbitMQ closed all connections for a clean shutdown.', 'shutdown'],
@@ -20,24 +19,23 @@ export const brokerRestart: FaultDefinition = {
   details: 'mqlab then reads the queues. It finds a queue that is not durable, and transient messages.',
   titleZh: 'RabbitMQ 重启',
   sentences: [BROKER_STOPPING, BROKER_RESTARTED],
-  broker: RABBITMQ,
+  needs: ['restart'],
   phase: 'waiting',
   cost: { inPlaceOf: 'denied' },
   backoffMs: () => SESSION_MS,
   picks: { rank: 180, count: 1 },
   // A restart takes long, so it comes early only if the declarations suggest a loss.
   points: ({ isFirst, search }) =>
-    isFirst ? [{ point: 'server', phase: search.rig.rabbitmq!.looksTransient ? 'restart' : 'waiting' }] : [],
-  whyLeftOut: ({ rig }) =>
-    rig.rabbitmq!.isShared ? 'mqlab does not restart your server. To try it, use --broker rabbitmq.' : null,
+    isFirst ? [{ point: 'server', phase: search.rig.broker.restart!.looksTransient ? 'restart' : 'waiting' }] : [],
+  whyLeftOut: ({ rig }) => rig.broker.restart!.obstacle,
   size: () => 1,
   smallerSizes: () => [],
 
   async load(scene) {
     const { rig, feed, profile, batch } = scene;
     const { conversation } = rig;
-    const broker = rig.rabbitmq!;
-    await broker.drainOutputs();
+    const { connections, restart } = rig.broker;
+    await restart!.drainOutputs();
     // What the service publishes for this one waits for a consumer.
     if (!feed.source.isLog || conversation.traits.producedTopics.size > 0) {
       scene.give([feed.createIn(0)]);
@@ -45,15 +43,15 @@ export const brokerRestart: FaultDefinition = {
       await awaitEffects(rig, batch, profile.stuckMs);
       await rig.wait(STEP_MS);
     }
-    conversation.noteFault(RABBITMQ, 'connection closed', BROKER_STOPPING({}));
-    for (const instance of rig.running) broker.proxyOf(instance).forceClose();
-    const outage = beginOutage(scene, RABBITMQ, 'down', () => true);
+    conversation.noteFault(conversation.broker, 'connection closed', BROKER_STOPPING({}));
+    for (const instance of rig.running) connections!.close(instance);
+    const outage = beginOutage(scene, conversation.broker, 'down', () => true);
     try {
       if (feed.source.isLog) scene.give([feed.createIn(0)]);
       await rig.until(() => !feed.isBusy, profile.stuckMs);
       let isOver = false;
-      const restarted = broker
-        .restart(() => conversation.noteFault(RABBITMQ, 'restart', BROKER_RESTARTED({})))
+      const restarted = restart!
+        .run(() => conversation.noteFault(conversation.broker, 'restart', BROKER_RESTARTED({})))
         .finally(() => (isOver = true));
       await Promise.all([restarted, rig.until(() => isOver, rig.settings.timeLimitMs)]);
     } finally {

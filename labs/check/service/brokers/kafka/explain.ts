@@ -1,0 +1,38 @@
+/** Says why a service that has connected to Kafka does not consume its topic. */
+import type { Rig } from '../../rig/rig.ts';
+import type { Problem } from '../../symptom.ts';
+
+/** Whether the service's first fetch left out the messages that were already there. */
+export function isSkippingBacklog({ latest, conversation }: Rig): boolean {
+  return conversation.firstDeliveryAtMs === null && [...latest!.positions.values()].some((offset) => offset > 0);
+}
+
+export function whyNotConsuming(service: string, rig: Rig): Problem {
+  const { settings } = rig;
+  const { topic } = settings;
+  const { apis, groups, requestedTopics } = rig.conversation.traits;
+  if (apis.has('ShareGroupHeartbeat'))
+    return {
+      text: `${service} uses a share group, which mqlab check does not support.`,
+      symptom: { type: 'share-group' },
+    };
+  if (isSkippingBacklog(rig))
+    return {
+      text: `${service} started at an offset that it has stored itself. Clear its stored offsets with --reset.`,
+      symptom: { type: 'stored-offsets' },
+    };
+  if (topic === undefined)
+    return { text: `${service} connected to Kafka, but read no topic. For a producer, use --send.` };
+  const others = [...requestedTopics].filter((name) => name !== topic && name !== settings.effectsTopic);
+  const hint = others.length > 0 ? `It asked for ${others.slice(0, 5).join(', ')}. Is --topic right?` : '';
+  if (groups.size === 0 || !requestedTopics.has(topic)) {
+    return {
+      text: `${service} connected to Kafka, but never subscribed to ${topic}. ${hint || 'Is --topic right?'}`,
+      symptom: { type: 'not-subscribed', topic, others },
+    };
+  }
+  return {
+    text: `${service} joined group ${[...groups].join(', ')}, but never fetched from ${topic}. ${hint}`,
+    symptom: { type: 'not-fetching', topic, others },
+  };
+}
