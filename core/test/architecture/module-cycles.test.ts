@@ -3,11 +3,17 @@ import { importsOf, isTest, sourceFiles, targetOf } from './source-files.ts';
 
 /** The modules of these directories (their subdirectories and files) have no import cycles, including type imports. */
 const DIRECTORIES = ['core/broker', 'core/cli', 'bench', 'reports', 'labs', 'labs/kit', 'labs/check/service'];
+/** It runs whole checks, so it is a module above the engine and not a part of `rig`. */
+const SIMULATED_RIG = 'labs/check/service/rig/simulated/';
 
 type Arrows = ReadonlyMap<string, ReadonlySet<string>>;
 
 function modulesOf(directory: string): Arrows {
-  const moduleOf = (path: string): string => path.slice(directory.length + 1).split('/')[0]!;
+  const moduleOf = (path: string): string =>
+    path
+      .slice(directory.length + 1)
+      .replace(/^rig\/simulated/, 'simulated')
+      .split('/')[0]!;
   const arrows = new Map<string, Set<string>>();
   for (const file of sourceFiles()) {
     if (!file.path.startsWith(`${directory}/`) || isTest(file.path) || /testing/.test(file.path)) continue;
@@ -36,6 +42,13 @@ function cyclic(arrows: Arrows): string[] {
 
 test.each(DIRECTORIES)('the modules of %s have no import cycle', (directory) => {
   expect(cyclic(modulesOf(directory))).toEqual([]);
+});
+
+test('only tests import the simulated rig, so the installed package does not have it', () => {
+  const importers = sourceFiles()
+    .filter(({ path }) => !isTest(path) && !path.startsWith(SIMULATED_RIG))
+    .filter((file) => importsOf(file).some((each) => targetOf(file, each)?.startsWith(SIMULATED_RIG)));
+  expect(importers.map(({ path }) => path)).toEqual([]);
 });
 
 test('the module cycle detector reports the modules that are in a cycle or depend on one', () => {

@@ -2,4 +2,4 @@
 export { topicEffects } from '../brokers/kafka/effects.ts';
 export { CollectedEffects, type Effect, type EffectSource } from '../rig/effect-source.ts';
 export { commandEffects, functionEffects } from '../rig/given-effects.ts';
-export { httpEffects } from '../rig/real/http-stub.ts';
+export { httpEffects } from '../rig/http-stub.ts';

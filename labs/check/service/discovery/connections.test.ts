@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { bypassingConnections } from './connections.ts';
+import { Connections } from './connections.ts';
 
 test.runIf(process.platform === 'linux')(
-  'bypassingConnections() lists the outgoing TCP connections of a process’s descendants, except to allowed ports',
+  'bypassing() lists the outgoing TCP connections of a process’s descendants, except to allowed ports',
   async () => {
     const servers = [createServer(), createServer()].map((server) => server.listen(0, '127.0.0.1'));
     await Promise.all(servers.map((server) => once(server, 'listening')));
@@ -24,10 +24,10 @@ test.runIf(process.platform === 'linux')(
       for (const server of servers) server.close();
     });
     await once(incoming, 'connect');
-    await expect.poll(() => bypassingConnections(shell.pid!, new Set([allowed!]))).toEqual([`127.0.0.1:${other}`]);
+    await expect.poll(() => new Connections(shell.pid!).bypassing(new Set([allowed!]))).toEqual([`127.0.0.1:${other}`]);
   },
 );
 
-test('bypassingConnections() returns nothing for a process that does not exist', () => {
-  expect(bypassingConnections(2 ** 30, new Set())).toEqual([]);
+test('bypassing() returns nothing for a process that does not exist', () => {
+  expect(new Connections(2 ** 30).bypassing(new Set())).toEqual([]);
 });

@@ -8,13 +8,6 @@ const STATE = { established: '01', connecting: '02', listening: '0A' } as const;
 const DATABASE_SOCKET = /PGSQL|mysql|maria|redis|valkey|mongo/i;
 const COMMAND_MS_MAX = 5000;
 
-/** The remote `HOST:PORT` of each established outgoing TCP connection of a process and its descendants. */
-export function bypassingConnections(pid: number, allowedPorts: ReadonlySet<number>): string[] {
-  const connections = new Connections(pid);
-  connections.look(false);
-  return [...connections.remotes].filter((each) => !allowedPorts.has(portOf(each))).sort();
-}
-
 export function portOf(address: string): number {
   return Number(address.slice(address.lastIndexOf(':') + 1));
 }
@@ -31,6 +24,12 @@ export class Connections {
   constructor(pid: number) {
     this.#pid = pid;
     this.#family = familyOf(pid);
+  }
+
+  /** Takes a look, and returns the remotes that have none of these ports. */
+  bypassing(allowedPorts: ReadonlySet<number>): string[] {
+    this.look(false);
+    return [...this.remotes].filter((each) => !allowedPorts.has(portOf(each))).sort();
   }
 
   /** @param isComplete Also finds new child processes, and sockets that were not yet connected at an earlier look. */

@@ -7,8 +7,6 @@ import { resolve } from 'node:path';
 import type { Event } from '../judge/history.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import { descendantsOf } from '../rig/real/processes.ts';
-import { mayHoldSqliteLock } from '../stores/sqlite/locks.ts';
 import { REACTION_MS } from '../timing.ts';
 import { isWork, type Search } from './profile.ts';
 
@@ -18,9 +16,8 @@ export function hasUnknownStore({ rig: { settings }, profile }: Search, { servic
   return !isVisible && (settings.sqlite.length === 0 || settings.effects !== undefined);
 }
 
-export function holdsSqliteLock({ rig: { settings } }: Search, { child: { pid } }: Instance): boolean {
-  if (pid === undefined) return false;
-  return settings.sqlite.some((file) => mayHoldSqliteLock([pid, ...descendantsOf(pid)], resolve(settings.cwd, file)));
+export function holdsSqliteLock({ rig: { settings, machine } }: Search, { child }: Instance): boolean {
+  return settings.sqlite.some((file) => machine.mayHoldSqliteLock(child, resolve(settings.cwd, file)));
 }
 
 /** The locks of a paused instance can fail the calls of the others, until the returned function is called. */

@@ -1,6 +1,5 @@
 /** Lists every scenario for the points of the baseline, in the order of the search, and says what is left out. */
 
-import { randomInt } from 'node:crypto';
 import { COMMIT_APIS, isToBroker } from '../broker-terms.ts';
 import { ADDED_FAULTS, FAULTS, kindsOn, pluginOf } from '../faults/list.ts';
 import { PHASES, type Points, type Spot, TIMED, TRAFFIC } from '../faults/plugin.ts';
@@ -81,7 +80,7 @@ export function* soakFaults(search: Search, untilMs: number): Generator<Fault> {
   const { rig } = search;
   for (let isFirst = true; ; ) {
     for (const stretch of SOAK_STRETCHES) {
-      const seed = randomInt(DEFAULT_SEED + 1, SEED_MAX);
+      const seed = DEFAULT_SEED + 1 + rig.machine.random.integer(SEED_MAX - DEFAULT_SEED - 1);
       const plans = rig.settings.services.flatMap(({ name }) =>
         randomFaults(pointsOf(search, name), name, seed, stretch),
       );

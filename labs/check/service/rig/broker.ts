@@ -3,7 +3,7 @@
  *
  * Invariant: the engine asks what a broker can do, never which one it is.
  */
-import type { Socket } from 'node:net';
+import type { Socket } from '../network.ts';
 import type { Warning } from '../result.ts';
 import type { Problem } from '../symptom.ts';
 import type { Abilities, Capability } from './capabilities.ts';

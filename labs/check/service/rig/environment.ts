@@ -33,14 +33,19 @@ export function placeholdersOf(name: string, address: string): Addresses {
   return { [name]: address, [`${name}.host`]: host!, [`${name}.port`]: port! };
 }
 
-export function environmentOf(settings: Settings, addresses: Addresses, service?: Service): NodeJS.ProcessEnv {
+export function environmentOf(
+  settings: Settings,
+  addresses: Addresses,
+  service?: Service,
+  inherited = process.env,
+): NodeJS.ProcessEnv {
   const { placeholder, variables } = settings.brokerDefinition.address;
   const env = service?.env ?? settings.env ?? {};
   return {
-    ...process.env,
+    ...inherited,
     // Output that is still in a buffer would be lost with the process.
     PYTHONUNBUFFERED: '1',
-    ...(service !== undefined && { JAVA_TOOL_OPTIONS: process.env.JAVA_TOOL_OPTIONS ?? QUICK_JVM_START }),
+    ...(service !== undefined && { JAVA_TOOL_OPTIONS: inherited.JAVA_TOOL_OPTIONS ?? QUICK_JVM_START }),
     ...Object.fromEntries(placeholder in addresses ? variables.map((name) => [name, addresses[placeholder]]) : []),
     ...Object.fromEntries(settings.dependencies.map(({ name }) => [name, addresses[name]])),
     ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, substitute(value, addresses)])),

@@ -1,7 +1,7 @@
 /** The effects that the user lists with a command or a function. Each returns all effects so far, oldest first. */
 
 import type { EffectSource } from './effect-source.ts';
-import { type CommandResult, lastOutputOf } from './real/processes.ts';
+import { type CommandResult, lastOutputOf } from './machine.ts';
 
 export function commandEffects(
   run: () => Promise<CommandResult>,

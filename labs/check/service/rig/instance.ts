@@ -1,11 +1,10 @@
-/** One process of the service: what is known about it, and what can be done to it. `launch.ts` starts it. */
+/** One process of the service: what is known about it, and what can be done to it. `launcher.ts` starts it. */
 
-import type { ChildProcess } from 'node:child_process';
-import type { Socket } from 'node:net';
 import { CLOCK, type Clock } from '../clock.ts';
+import type { Socket } from '../network.ts';
 import type { Session, Sessions } from './broker.ts';
 import type { Addresses } from './environment.ts';
-import type { Processes } from './real/processes.ts';
+import type { Child, Processes } from './machine.ts';
 
 export class Instance {
   readonly name: string;
@@ -44,7 +43,7 @@ export class Instance {
   startError: string | undefined;
   /** These five are set when it is launched. */
   addresses!: Addresses;
-  child!: ChildProcess;
+  child!: Child;
   /** Closes its connections to a dependency, or to the broker. */
   disconnect!: (channel: string) => void;
   /** Hands a connection to its proxy for a dependency, or for the broker. */

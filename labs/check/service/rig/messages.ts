@@ -5,15 +5,16 @@
  * reset between them.
  */
 
-import { randomInt, randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
+import type { Random } from '@mqlab/core/ports/random.ts';
+import { realRandom } from '@mqlab/core/ports/real/random.ts';
 import { type InputRecord, readInput } from '../../../kit/records-file/input.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Lens } from '../stores/collection.ts';
 import { IdPattern, similarId } from './id-pattern.ts';
 import type { Place } from './place.ts';
-import { fieldsOf, fill, withId } from './real/templates.ts';
 import type { Settings, Step } from './setup.ts';
+import { fieldsOf, fill, withId } from './templates.ts';
 
 /** A record before it is encoded. A `Buffer` or null is written as it is. */
 export interface PlainRecord {
@@ -73,6 +74,7 @@ export class Messages implements Lens {
   defaultKey = '{id}';
   readonly #settings: Settings;
   readonly #input: readonly InputRecord[];
+  readonly #random: Random;
   readonly #byId = new Map<string, Message>();
   readonly #pattern = new IdPattern();
   readonly #counts: number[] = [];
@@ -81,7 +83,8 @@ export class Messages implements Lens {
   #number: number | undefined;
   #inputAt = 0;
 
-  private constructor(settings: Settings, input: readonly InputRecord[]) {
+  private constructor(settings: Settings, input: readonly InputRecord[], random: Random) {
+    this.#random = random;
     this.#settings = settings;
     this.#input = input;
     this.#number = settings.lastNumber;
@@ -92,13 +95,11 @@ export class Messages implements Lens {
     this.entities = new Set(records.flatMap((each) => varying.flatMap((field) => each[field] ?? [])));
   }
 
-  static async open(settings: Settings): Promise<Messages> {
+  static async open(settings: Settings, random: Random = realRandom()): Promise<Messages> {
     const { input, id, cwd } = settings;
-    if (input === undefined) return new Messages(settings, []);
-    return new Messages(
-      settings,
-      await readInput({ file: resolve(cwd, input), key: id!, recordsMax: INPUT_RECORDS_MAX }),
-    );
+    const file =
+      input === undefined ? undefined : { file: resolve(cwd, input), key: id!, recordsMax: INPUT_RECORDS_MAX };
+    return new Messages(settings, file === undefined ? [] : await readInput(file), random);
   }
 
   get lastNumber(): number | undefined {
@@ -135,7 +136,7 @@ export class Messages implements Lens {
       uuid: `00000000-0000-4000-8000-${String(customer).padStart(12, '0')}`,
     });
     const records = steps.map((step): PlainRecord => {
-      const uuid = isUuid && !this.#templates.includes('{id}') ? id : randomUUID();
+      const uuid = isUuid && !this.#templates.includes('{id}') ? id : this.#newUuid();
       const values = {
         ...(record && { ...fieldsOf(record), record }),
         id,
@@ -215,9 +216,15 @@ export class Messages implements Lens {
   #nextNumber(): number {
     const { reset, isAutomatic, job = 1 } = this.#settings;
     const own = (job - 1) * IDS_PER_JOB;
-    if (isAutomatic || this.#format === 'number') this.#number ??= own + randomInt(10_000, 90_000) * 10_000;
-    else this.#number ??= own + (reset === undefined || this.#input.length > 0 ? randomInt(10, 100) * 10_000 : 0);
+    const between = (min: number, max: number): number => (min + this.#random.integer(max - min)) * 10_000;
+    if (isAutomatic || this.#format === 'number') this.#number ??= own + between(10_000, 90_000);
+    else this.#number ??= own + (reset === undefined || this.#input.length > 0 ? between(10, 100) : 0);
     return ++this.#number;
+  }
+
+  #newUuid(): string {
+    const digits = this.#random.uuid().toString('hex');
+    return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
   }
 
   /** Whether the id is a message's, or was in the effects before the check. */
@@ -227,7 +234,7 @@ export class Messages implements Lens {
 
   #newId(): string {
     const format = this.#format;
-    if (format === 'uuid') return randomUUID();
+    if (format === 'uuid') return this.#newUuid();
     let id: string;
     do id = (format === 'number' ? '{n}' : format).replaceAll('{n}', String(this.#nextNumber()));
     while (this.isUsed(id));

@@ -8,8 +8,7 @@
  */
 
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import type { Address } from '@mqlab/core/ports/network.ts';
-import { CLOCK, type Clock, withoutStarvation } from '../clock.ts';
+import type { Clock } from '../clock.ts';
 import { dependencyProblem } from '../discovery/brokers/sentences.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import type { AcceptEntry } from '../options.ts';
@@ -21,6 +20,7 @@ import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts } from './accounts.ts';
 import type { Broker } from './broker.ts';
 import type { Capability } from './capabilities.ts';
+import { openCommandProxy } from './command-proxy.ts';
 import { Conversation } from './conversation.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
@@ -28,15 +28,13 @@ import { type Encoding, openEncoding } from './encoding.ts';
 import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
 import { commandEffects, functionEffects } from './given-effects.ts';
 import { HttpRoutes } from './http-routes.ts';
+import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
+import { HTTP_CHANNEL, launch, type Surroundings } from './launcher.ts';
+import { type CommandResult, lastOutputOf, type Machine, type Processes } from './machine.ts';
 import { Messages } from './messages.ts';
-import { openCommandProxy } from './real/command-proxy.ts';
-import { serveFixedPort, servePort } from './real/fixed-ports.ts';
-import { passGate } from './real/gate.ts';
-import { type HttpStub, httpEffects } from './real/http-stub.ts';
-import { HTTP_CHANNEL, launch, type Surroundings } from './real/launch.ts';
-import { type CommandResult, lastOutputOf, Processes } from './real/processes.ts';
-import { checkReachable, openRelay, relayPort } from './real/sockets.ts';
+import { REAL_MACHINE } from './real/machine.ts';
+import { openRelay } from './relay.ts';
 import { optionsIn, type Settings } from './setup.ts';
 import type { Stores } from './stores.ts';
 import { Totals } from './totals.ts';
@@ -55,6 +53,7 @@ export class InterruptedError extends Error {
 export class Rig implements Surroundings {
   readonly settings: Settings;
   readonly conversation: Conversation;
+  readonly machine: Machine;
   readonly processes: Processes;
   readonly deadLetters: DeadLetters;
   /** The effects that contain ids, and those that do not. */
@@ -81,6 +80,8 @@ export class Rig implements Surroundings {
   starts = 0;
   exits = 0;
   commandsRunning = 0;
+  /** The broker's addresses for the user's commands. */
+  commandAddresses: Addresses = {};
   /** The longest time that an instance took to become ready. */
   startMs = 0;
   /** With `--send` and no `{port}`: how long the first instance took to accept a message. */
@@ -95,9 +96,11 @@ export class Rig implements Surroundings {
   #cleanup: RegisteredCleanup | undefined;
   #tickAtMs: number;
   #isInterrupted = false;
-  #commandAddresses: Addresses = {};
 
-  private constructor(settings: Settings, messages: Messages, clock: Clock) {
+  private constructor(settings: Settings, messages: Messages, machine: Machine) {
+    const clock = machine.startClock();
+    this.#closers.push(clock.stop);
+    this.machine = machine;
     this.clock = clock;
     this.startedAtMs = clock.real();
     this.#tickAtMs = this.startedAtMs;
@@ -114,17 +117,14 @@ export class Rig implements Surroundings {
     this.conversation.onProduce = (instance, topic, message) => this.deadLetters.onProduce(instance, topic, message);
     this.accounts = new Accounts(settings.ignore);
     this.httpRoutes = new HttpRoutes(messages);
-    this.processes = new Processes(settings.cwd);
-    this.conversation.masker = maskerOf(optionsIn(settings), process.env, settings.configured);
+    this.processes = machine.openProcesses(settings.cwd);
+    this.conversation.masker = maskerOf(optionsIn(settings), machine.env, settings.configured);
   }
 
   /** @throws CheckSetupError, also if a service could reach a real broker. */
-  static async open(given: Settings, clock: Clock = CLOCK): Promise<Rig> {
-    const settings = await passGate(given);
-    const messages = await Messages.open(settings);
-    const own = withoutStarvation(clock);
-    const rig = new Rig(settings, messages, own);
-    rig.#closers.push(own.stop);
+  static async open(given: Settings, machine: Machine = REAL_MACHINE): Promise<Rig> {
+    const settings = await machine.admit(given);
+    const rig = new Rig(settings, await Messages.open(settings, machine.random), machine);
     await rig.#open().catch(async (error: unknown) => {
       await rig.close();
       throw error;
@@ -246,11 +246,11 @@ export class Rig implements Surroundings {
   runCommand(command: string, instance?: Instance, timeoutMs = COMMAND_MS_MAX, id?: string): Promise<CommandResult> {
     const direct = this.settings.dependencies.map((dependency) => addressesOf(dependency));
     // A `--send` command names its instance. It may be the producer under test, so it uses that instance's proxy.
-    const own = instance?.addresses ?? { ...this.latest?.addresses, ...this.#commandAddresses };
+    const own = instance?.addresses ?? { ...this.latest?.addresses, ...this.commandAddresses };
     const addresses: Addresses = Object.assign({}, own, ...direct);
     const leftMs = this.startedAtMs + this.settings.timeLimitMs - this.clock.real();
     const filled = fillCommand(command, addresses, id);
-    const env = { ...environmentOf(this.settings, addresses), ...filled.env };
+    const env = { ...environmentOf(this.settings, addresses, undefined, this.machine.env), ...filled.env };
     const result = this.processes.run(filled.command, env, Math.max(1000, Math.min(timeoutMs, leftMs)));
     this.commandsRunning++;
     return result.finally(() => this.commandsRunning--);
@@ -323,15 +323,11 @@ export class Rig implements Surroundings {
   }
 
   async #open(): Promise<void> {
-    const { settings, conversation } = this;
-    const { port, dependencies, dependencyPorts = {} } = settings;
-    await Promise.all(dependencies.map(checkReachable));
-    for (const { name, requiresTls } of dependencies)
+    const { settings, conversation, machine } = this;
+    for (const { name, requiresTls } of settings.dependencies)
       if (requiresTls) conversation.traits.encryptedDependencies.add(name);
-    if (port !== undefined) this.#closers.push(await this.#serveBrokerPort(port));
-    for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
-      this.#closers.push(await serveFixedPort(each, dependencyPorts[each.name]!, this));
-    const closed = await openRelay(0, () => undefined);
+    await machine.serveFixedPorts(this, (close) => this.#closers.push(close));
+    const closed = await openRelay(machine.network, () => undefined);
     this.closedPort = closed.port;
     this.#closers.push(closed.close);
     this.encoding = await openEncoding(settings, conversation);
@@ -343,7 +339,7 @@ export class Rig implements Surroundings {
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
     if ([settings.seed, settings.reset, settings.setup, settings.effects].some((each) => typeof each === 'string')) {
       const proxy = await openCommandProxy(this);
-      this.#commandAddresses = {
+      this.commandAddresses = {
         ...proxy.addresses,
         ...placeholdersOf('closed', `127.0.0.1:${closed.port}`),
         ...(this.registryUrl && placeholdersOf('registry', this.registryUrl)),
@@ -352,17 +348,6 @@ export class Rig implements Surroundings {
     }
     await this.#openEffects();
     this.#tickAtMs = this.clock.real();
-  }
-
-  /** A client that stays at this address needs the proxy of its own instance. */
-  #serveBrokerPort(port: number): Promise<() => void> {
-    const { name, address } = this.settings.brokerDefinition;
-    if (address.isBootstrap) return relayPort(port, () => this.running.at(-1)?.addresses[address.placeholder]);
-    const addressFor = (): Address | undefined => {
-      const own = (this.running.at(-1)?.addresses ?? this.#commandAddresses)[`${address.placeholder}.port`];
-      return own === undefined ? undefined : { host: '127.0.0.1', port: Number(own) };
-    };
-    return servePort(`--port ${port}`, { name, port, addressFor }, this);
   }
 
   async #openEffects(): Promise<void> {
@@ -376,6 +361,8 @@ export class Rig implements Surroundings {
     if (effectsHttp || stubs !== undefined || services.some((service) => uses('http', service))) {
       this.http = await httpEffects(conversation.messages, {
         stubs,
+        network: this.machine.network,
+        clock: this.clock,
         decode: conversation.decode,
         onCall: (route, text, key) => effectsHttp || this.httpRoutes.add(route, text, key),
         onKeyReused: (messages, { id: by }) =>
@@ -387,7 +374,7 @@ export class Rig implements Surroundings {
     conversation.onHttpCall = (channel, shape, text, key) =>
       channel !== HTTP_CHANNEL && this.httpRoutes.add(`${channel} ${shape}`, text, key);
     if (!settings.isAutomatic) return;
-    this.stores = await (await import('./stores.ts')).Stores.open(settings, conversation);
+    this.stores = await (await import('./stores.ts')).Stores.open(settings, conversation, this.machine);
     this.#closers.push(() => this.stores!.close());
   }
 

@@ -13,9 +13,10 @@ import {
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
+import type { Machine } from './machine.ts';
 import type { Message } from './messages.ts';
-import { fieldsOf } from './real/templates.ts';
 import type { Settings } from './setup.ts';
+import { fieldsOf } from './templates.ts';
 import type { Total } from './totals.ts';
 
 export class Stores {
@@ -37,9 +38,9 @@ export class Stores {
   }
 
   /** @throws CheckSetupError if a store cannot be read. */
-  static async open(settings: Settings, conversation: Conversation): Promise<Stores> {
+  static async open(settings: Settings, conversation: Conversation, machine: Machine): Promise<Stores> {
     const { dependencies, sqlite, readers = {}, cwd, services, readerEnv } = settings;
-    const env = Object.assign({}, readerEnv, process.env, ...services.toReversed().map((each) => each.env));
+    const env = Object.assign({}, readerEnv, machine.env, ...services.toReversed().map((each) => each.env));
     const targets: StoreTarget[] = [
       // The service's credentials must not override those of a reader.
       ...dependencies.map(({ name, text, database }) => ({
@@ -47,6 +48,7 @@ export class Stores {
         database,
         text: readers[name] ?? text,
         env: name in readers ? {} : env,
+        open: machine.openStore,
       })),
       ...sqlite.map((path) => ({ name: path, text: resolve(cwd, path), kind: 'sqlite' as const, env })),
     ];

@@ -7,7 +7,7 @@
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Dependency } from '../dependency-address.ts';
-import { Connections, portOf } from '../discovery/connections.ts';
+import { type Connections, portOf } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Instance } from '../rig/instance.ts';
@@ -35,7 +35,8 @@ export class Bypasses {
   }
 
   start(): void {
-    const { clock } = this.#search.rig;
+    const { clock, machine } = this.#search.rig;
+    if (machine.connectionsOf === undefined) return;
     const [beganMs, realMs] = [clock.now(), clock.real()];
     const isBusy = this.#isEager && beganMs - this.#search.rig.conversation.activeAtMs < STEP_MS;
     const isDue = beganMs - this.#lookedAtMs > BYPASS_INTERVAL_MS;
@@ -94,12 +95,12 @@ export class Bypasses {
   }
 
   #look(findsChildren: boolean): void {
-    this.#lookedAtMs = this.#search.rig.clock.now();
-    for (const instance of this.#search.rig.running) {
-      const { pid } = instance.child;
-      if (pid === undefined) continue;
-      if (!this.#watched.has(instance)) this.#watched.set(instance, new Connections(pid));
-      this.#watched.get(instance)!.look(findsChildren);
+    const { clock, machine, running } = this.#search.rig;
+    this.#lookedAtMs = clock.now();
+    for (const instance of running) {
+      const connections = this.#watched.get(instance) ?? machine.connectionsOf?.(instance.child);
+      connections?.look(findsChildren);
+      if (connections !== undefined) this.#watched.set(instance, connections);
     }
   }
 

@@ -1,6 +1,5 @@
 /** The warnings that need no fault. */
 
-import { bypassingConnections } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
 
 export function noteOffsetReset({ rig, profile }: Search): void {
@@ -23,9 +22,5 @@ export function noteOffsetReset({ rig, profile }: Search): void {
 export function bypassesOf({ rig }: Search): string[] {
   const own = rig.running.flatMap(({ ports, addresses }) => [...ports, Number(addresses.port)]);
   const allowed = new Set([...own, rig.settings.port ?? 0]);
-  return [
-    ...new Set(
-      rig.running.flatMap(({ child }) => (child.pid === undefined ? [] : bypassingConnections(child.pid, allowed))),
-    ),
-  ];
+  return [...new Set(rig.running.flatMap(({ child }) => rig.machine.connectionsOf?.(child)?.bypassing(allowed) ?? []))];
 }

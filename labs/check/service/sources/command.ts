@@ -1,8 +1,8 @@
 /** Hands messages to the service through the `--send` command. Its exit code is the acknowledgement. */
 
 import type { Instance } from '../rig/instance.ts';
+import type { CommandResult } from '../rig/machine.ts';
 import type { Message } from '../rig/messages.ts';
-import type { CommandResult } from '../rig/real/processes.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CALL_MS_MAX } from '../timing.ts';
 import { ACKNOWLEDGED, type Source } from './source.ts';

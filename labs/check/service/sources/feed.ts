@@ -1,7 +1,7 @@
 /** Creates messages, and gives them to the service through its source, in order and in the background. */
 
+import type { CommandResult } from '../rig/machine.ts';
 import type { Message } from '../rig/messages.ts';
-import type { CommandResult } from '../rig/real/processes.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CommandSource } from './command.ts';
 import { brokerSource, type Source } from './source.ts';

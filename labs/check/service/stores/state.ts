@@ -30,6 +30,8 @@ export interface StoreTarget {
   readonly kind?: 'sqlite' | ProtocolName;
   /** The service's environment, for credentials that are not in the string. */
   readonly env: Record<string, string | undefined>;
+  /** Default: the reader of its kind of server. */
+  readonly open?: ((login: Login) => Promise<Store>) | undefined;
 }
 
 interface Source {
@@ -181,7 +183,10 @@ export class State {
   }
 }
 
-async function connect({ name, text, kind, env, database }: StoreTarget, cwd: string): Promise<Source | undefined> {
+async function connect(
+  { name, text, kind, env, database, open }: StoreTarget,
+  cwd: string,
+): Promise<Source | undefined> {
   if (kind === 'sqlite' || (kind === undefined && /^[^:=]*\.(db|sqlite3?)$/i.test(text))) {
     const given = resolve(cwd, text);
     // The log is next to the file that a link points to.
@@ -220,7 +225,7 @@ async function connect({ name, text, kind, env, database }: StoreTarget, cwd: st
         databases,
         place,
         secrets,
-        store: await (await READERS[server]()).open(login),
+        store: await (open ?? (await READERS[server]()).open)(login),
       };
     } catch (error) {
       failure ??= explain({ names: [name], place, secrets }, error);

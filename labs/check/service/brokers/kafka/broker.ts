@@ -123,7 +123,11 @@ export class KafkaBroker implements Broker {
 }
 
 /** Creates the topics that the options name. */
-async function createTopics(cluster: Cluster, settings: Settings, conversation: Conversation): Promise<void> {
+export async function createTopics(
+  cluster: Pick<Cluster, 'prepare'>,
+  settings: Settings,
+  conversation: Conversation,
+): Promise<void> {
   const { topic, effectsTopic, partitions, topics: declared = [] } = settings;
   const topics = new Map([...conversation.offsets.inputs].map((each) => [each, partitions]));
   if (topic !== undefined) topics.set(topic, partitions);

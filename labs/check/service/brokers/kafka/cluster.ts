@@ -22,6 +22,7 @@ import type { TopicOptions } from '../../options.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Outgoing } from '../../rig/encoding.ts';
 import type { Instance } from '../../rig/instance.ts';
+import type { Place } from '../../rig/place.ts';
 import type { Settings } from '../../rig/setup.ts';
 import { CALL_MS_MAX } from '../../timing.ts';
 import { KafkaSession, type Member } from './session.ts';
@@ -135,6 +136,12 @@ export class Cluster {
     } finally {
       await producer.close({ timeoutMs: 0 });
     }
+  }
+
+  /** Has no effect on a group with members. */
+  async setOffsets(group: string, places: readonly Place[]): Promise<void> {
+    const named = places.map((each) => ({ ...each, topic: this.nameOf(each.topic) }));
+    await this.admin.alterConsumerGroupOffsets(this.nameOf(group), named).catch(() => {});
   }
 
   newReader(): Consumer<Buffer, Buffer> {

@@ -22,7 +22,7 @@ const COORDINATOR_APIS =
 type Decision = Action | 'no-coordinator';
 type Applied = Exclude<Decision, Promise<void>> | 'hold';
 
-const RULES: readonly (readonly [Applied, RuleInput])[] = [
+export const RULES: readonly (readonly [Applied, RuleInput])[] = [
   ['hold', { action: 'hold' }],
   ['drop-response', { action: 'drop-response' }],
   ['disconnect', { action: 'disconnect' }],
@@ -56,7 +56,7 @@ export class KafkaFaults {
     // An error rule for every API also turns fetch sessions off, so each Fetch request shows its offsets.
     for (const [applied, rule] of RULES) {
       this.engine.add({ ...rule, times: 'always' }, ({ api }, body) => {
-        const action = this.#actionFor(api, body!);
+        const action = this.actionFor(api, body!);
         return applied === (action instanceof Promise ? 'hold' : action);
       });
     }
@@ -82,7 +82,8 @@ export class KafkaFaults {
     };
   }
 
-  #actionFor(api: string, body: Body): Decision {
+  /** Decides once for each request. */
+  actionFor(api: string, body: Body): Decision {
     if (!this.#actions.has(body)) this.#actions.set(body, this.#decide(api, body));
     return this.#actions.get(body)!;
   }

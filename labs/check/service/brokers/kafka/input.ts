@@ -14,12 +14,14 @@ interface Item {
   readonly record: PlainRecord;
 }
 
+type Writer = Pick<Cluster, 'produce' | 'produceAborted' | 'setOffsets'>;
+
 export class TopicInput implements Input {
   readonly #rig: Rig;
-  readonly #cluster: Cluster;
+  readonly #cluster: Writer;
   readonly #written = new WeakSet<Item['record']>();
 
-  constructor(rig: Rig, cluster: Cluster) {
+  constructor(rig: Rig, cluster: Writer) {
     this.#rig = rig;
     this.#cluster = cluster;
   }
@@ -42,7 +44,6 @@ export class TopicInput implements Input {
   }
 
   async skipBacklog(): Promise<void> {
-    const cluster = this.#cluster;
     const { offsets, traits } = this.#rig.conversation;
     for (const group of traits.groups) {
       // A group that has never committed may read any input.
@@ -50,8 +51,7 @@ export class TopicInput implements Input {
         const groups = offsets.groupsOf(topic);
         return groups.includes(group) || (groups.length === 0 && offsets.inputs.has(topic));
       });
-      const named = own.map((end) => ({ ...end, topic: cluster.nameOf(end.topic) }));
-      await cluster.admin.alterConsumerGroupOffsets(cluster.nameOf(group), named).catch(() => {});
+      await this.#cluster.setOffsets(group, own);
       for (const end of own) offsets.commit(group, end);
     }
   }

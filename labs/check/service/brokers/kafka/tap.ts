@@ -46,7 +46,7 @@ type Follower = ((response: never) => void) | undefined;
 
 export interface TapParts {
   readonly settings: { readonly send?: unknown; readonly services: readonly { readonly name: string }[] };
-  readonly cluster: Cluster;
+  readonly cluster: Pick<Cluster, 'sessionOf' | 'createOnDemand'> & Partial<Pick<Cluster, 'namespace'>>;
   readonly conversation: Conversation;
   readonly instance: Instance;
   readonly faults: KafkaFaults;

@@ -18,6 +18,8 @@ export interface QueueState {
   readonly consumerCount: number;
 }
 
+export type Dial = (options: Options.Connect, socketOptions: object) => Promise<ChannelModel>;
+
 const HEARTBEAT_SECONDS = 60;
 
 export class Admin {
@@ -25,12 +27,14 @@ export class Admin {
   version = '';
   readonly #address: AmqpAddress;
   readonly #clock: Clock;
+  readonly #dial: Dial;
   #connection: ChannelModel | undefined;
   #channel: ConfirmChannel | undefined;
   #last: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
-  constructor(address: AmqpAddress, clock: Clock) {
+  constructor(address: AmqpAddress, clock: Clock, dial: Dial = connect) {
+    this.#dial = dial;
     this.#clock = clock;
     this.#address = address;
   }
@@ -116,7 +120,7 @@ export class Admin {
 
   async #connect(): Promise<ChannelModel> {
     const { host: hostname, port, username, password, vhost } = this.#address;
-    const connection = await connect(
+    const connection = await this.#dial(
       { hostname, port, username, password, vhost: encodeURIComponent(vhost), heartbeat: HEARTBEAT_SECONDS },
       { timeout: CONNECT_MS_MAX, noDelay: true, clientProperties: { connection_name: 'mqlab check' } },
     );

@@ -52,13 +52,13 @@ export class RabbitMq implements Broker {
   #inputText: string | undefined;
   #definitions: Definitions | undefined;
 
-  private constructor(settings: Settings, conversation: Conversation, place: OwnServer | Omit<OwnServer, 'restart'>) {
+  constructor(settings: Settings, conversation: Conversation, place: OwnServer | Omit<OwnServer, 'restart'>) {
     this.#policyQueue = [settings.deadLetterQueue].flat()[0];
     this.#settings = settings;
     this.#conversation = conversation;
     this.#server = 'restart' in place ? place : undefined;
     this.#stop = place.stop;
-    this.host = new VirtualHost(place.address, conversation, this.#policyQueue);
+    this.host = new VirtualHost(place, conversation, this.#policyQueue);
     conversation.ledger = this.host.queues;
     if (settings.queue !== undefined && settings.send === undefined) this.host.queues.addInput(settings.queue);
   }

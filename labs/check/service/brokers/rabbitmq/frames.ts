@@ -105,7 +105,7 @@ export function methodFrame(channel: number, method: Known): Buffer {
   return frameOf(METHOD, channel, encodeMethod(method));
 }
 
-function frameOf(type: number, channel: number, payload: Buffer): Buffer {
+export function frameOf(type: number, channel: number, payload: Buffer): Buffer {
   const head = Buffer.alloc(HEAD_BYTES, type);
   head.writeUInt16BE(channel, 1);
   head.writeUInt32BE(payload.length, 3);

@@ -7,7 +7,7 @@
  * - The connection to RabbitMQ ends with the closing handshake, so RabbitMQ has processed whatever was forwarded.
  */
 
-import { connect, type Socket } from 'node:net';
+import type { Socket } from '../../network.ts';
 import { CONNECT_MS_MAX, HANDLER_SILENCE_MS, TICK_MS } from '../../timing.ts';
 import { refusalOf } from './address.ts';
 import type { Client } from './channel.ts';
@@ -39,10 +39,9 @@ export class Link {
   #isCut = false;
 
   constructor(client: Socket, parts: Client) {
-    const { host, port } = parts.host.address;
     this.#parts = parts;
     this.#client = client;
-    this.#server = connect({ host, port, noDelay: true, autoSelectFamily: true });
+    this.#server = parts.host.network.connect(parts.host.address);
     const [requests, responses] = [new CommandReader(), new CommandReader()];
     let header: Buffer | undefined = Buffer.alloc(0);
     client.on('data', (chunk: Buffer) =>

@@ -1,8 +1,7 @@
 /** The port at which one instance reaches RabbitMQ, and the faults that act on all of its connections. */
 
-import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
+import type { Listener, Socket } from '../../network.ts';
 import { ACK_TIMEOUT } from '../../rig/action.ts';
 import { laneOf } from '../../rig/place.ts';
 import type { Client } from './channel.ts';
@@ -19,25 +18,23 @@ export interface ProxyParts extends Omit<Client, 'onConsumers'> {
 
 export class AmqpProxy {
   readonly #parts: ProxyParts;
-  readonly #server: Server;
   readonly #links = new Set<Link>();
   /** Also those of links that have ended, until the service closes them. */
   readonly #sockets = new Set<Socket>();
+  #server!: Listener;
 
   private constructor(parts: ProxyParts) {
     this.#parts = parts;
-    this.#server = createServer({ noDelay: true }, (socket) => this.accept(socket));
-    this.#server.maxConnections = CONNECTIONS_MAX;
   }
 
   static async open(parts: ProxyParts): Promise<AmqpProxy> {
     const proxy = new AmqpProxy(parts);
-    await once(proxy.#server.listen(0, '127.0.0.1'), 'listening');
+    proxy.#server = await parts.host.network.listen((each) => proxy.accept(each), { connectionsMax: CONNECTIONS_MAX });
     return proxy;
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+    return this.#server.port;
   }
 
   /** The queues that the instance consumes. */

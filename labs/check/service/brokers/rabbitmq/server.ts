@@ -8,7 +8,8 @@ import { epmdCommand, findRabbitmq, nodeCommand } from '@mqlab/bench/peers/rabbi
 import { type RunningServer, type ServerCommand, startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { CheckSetupError } from '../../result.ts';
-import { type AmqpAddress, GUEST } from './address.ts';
+import { GUEST } from './address.ts';
+import type { Site } from './virtual-host.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
 /** A start takes about 10 s of CPU time, which a busy CI runner spreads over minutes. */
@@ -16,8 +17,7 @@ export const SERVER_START_MS_MAX = 300_000;
 const NOT_INSTALLED =
   '--broker rabbitmq: rabbitmq-server is not on the PATH. Install it (apt-get install rabbitmq-server, or brew install rabbitmq), or give a test server as --broker amqp://USER:PASSWORD@HOST:PORT/VHOST.';
 
-export interface OwnServer {
-  readonly address: AmqpAddress;
+export interface OwnServer extends Site {
   /** A clean shutdown, and a start on the same data. */
   restart(): Promise<void>;
   stop(): Promise<void>;

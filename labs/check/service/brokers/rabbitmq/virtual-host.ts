@@ -1,9 +1,10 @@
 /** What the proxies of one check share: the topology, and the messages in it. Nothing in it is anyone else's. */
 import { queueNamed } from '../../broker-terms.ts';
+import { NETWORK, type Network } from '../../network.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { Message } from '../../rig/messages.ts';
 import type { AmqpAddress } from './address.ts';
-import { Admin } from './admin.ts';
+import { Admin, type Dial } from './admin.ts';
 import { tableOf } from './fields.ts';
 import type { Content } from './frames.ts';
 import type { Method } from './methods.ts';
@@ -12,8 +13,16 @@ import { type Copy, type Envelope, Queues } from './queues.ts';
 import { Refusal } from './refusal.ts';
 import { type Binding, type Route, Topology } from './topology.ts';
 
+/** Where a virtual host is, and how to reach it if that is not the real network. */
+export interface Site {
+  readonly address: AmqpAddress;
+  readonly network?: Network;
+  readonly dial?: Dial;
+}
+
 export class VirtualHost {
   readonly address: AmqpAddress;
+  readonly network: Network;
   readonly admin: Admin;
   readonly topology = new Topology();
   readonly queues: Queues;
@@ -33,10 +42,11 @@ export class VirtualHost {
   readonly #conversation: Conversation;
   readonly #missed = new Set<string>();
 
-  constructor(address: AmqpAddress, conversation: Conversation, policyQueue?: string) {
+  constructor({ address, network = NETWORK, dial }: Site, conversation: Conversation, policyQueue?: string) {
     this.address = address;
+    this.network = network;
     this.#conversation = conversation;
-    this.admin = new Admin(address, conversation.clock);
+    this.admin = new Admin(address, conversation.clock, dial);
     this.queues = new Queues(conversation, this.topology, policyQueue);
     this.provisioner = new Provisioner(this.admin, this.topology);
   }

@@ -6,13 +6,15 @@
  */
 
 import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Dependency } from '../../dependency-address.ts';
 import { holdsSocket, peerInode } from '../../discovery/connections.ts';
+import { NETWORK } from '../../network.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Instance } from '../instance.ts';
-import { splice } from './sockets.ts';
+import { openRelay, splice } from '../relay.ts';
+import type { Rig } from '../rig.ts';
 
 const NO_IPV6 = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
 
@@ -22,6 +24,28 @@ export interface Clients {
   readonly running: readonly Client[];
   /** The number of the user's commands, such as `--seed`, that are running. They may have the same address built in. */
   readonly commandsRunning: number;
+}
+
+export async function serveFixedPorts(rig: Rig, onClose: (close: () => void) => void): Promise<void> {
+  const { port, dependencies, dependencyPorts = {} } = rig.settings;
+  if (port !== undefined) onClose(await serveBrokerPort(port, rig));
+  for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
+    onClose(await serveFixedPort(each, dependencyPorts[each.name]!, rig));
+}
+
+/** A client that stays at this address needs the proxy of its own instance. */
+async function serveBrokerPort(port: number, rig: Rig): Promise<() => void> {
+  const { name, address } = rig.settings.brokerDefinition;
+  const addressFor = (): Address | undefined => {
+    const own = (rig.running.at(-1)?.addresses ?? rig.commandAddresses)[`${address.placeholder}.port`];
+    return own === undefined ? undefined : { host: '127.0.0.1', port: Number(own) };
+  };
+  if (!address.isBootstrap) return servePort(`--port ${port}`, { name, port, addressFor }, rig);
+  const target = (): string | undefined => rig.running.at(-1)?.addresses[address.placeholder];
+  const { close } = await openRelay(NETWORK, target, port).catch((error: Error) => {
+    throw new CheckSetupError(`--port ${port}: cannot listen on it (${error.message}). Stop the program that uses it.`);
+  });
+  return close;
 }
 
 /** Returns a function that stops it. */
@@ -40,11 +64,7 @@ interface Served {
   addressFor(): Address | undefined;
 }
 
-export async function servePort(
-  flag: string,
-  { name, port, addressFor }: Served,
-  clients: Clients,
-): Promise<() => void> {
+async function servePort(flag: string, { name, port, addressFor }: Served, clients: Clients): Promise<() => void> {
   const servers: Server[] = [];
   const direct = new Set<Socket>();
   const onConnection = (socket: Socket): void => {
@@ -55,7 +75,7 @@ export async function servePort(
     const address = clients.commandsRunning === 0 ? undefined : addressFor();
     if (owner !== undefined) owner.accept(name, socket);
     else if (address === undefined) socket.resetAndDestroy();
-    else splice(socket, connect({ ...address, noDelay: true, autoSelectFamily: true }), direct);
+    else splice(socket, NETWORK.connect(address), direct);
   };
   const close = (): void => {
     for (const server of servers) server.close();

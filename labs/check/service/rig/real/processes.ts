@@ -6,28 +6,16 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
+import type * as machine from '../machine.ts';
+import type { CommandResult } from '../machine.ts';
 
 /** Each line of its input lists the current groups. */
 const WATCHDOG = 'while read -r line; do groups=$line; done; for each in $groups; do kill -s KILL -- "-$each"; done';
 const OUTPUT_CHARACTERS_MAX = 64 * 1024 * 1024;
-const SHOWN_CHARACTERS_MAX = 500;
 
-export interface CommandResult {
-  /** Null if the command was killed at the time limit or could not start. */
-  readonly exitCode: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-  /** The end of `stdout` may be missing. */
-  readonly isTruncated?: boolean;
-}
+export type { CommandResult };
 
-/** The end of what a failed command printed. */
-export function lastOutputOf({ stdout, stderr }: CommandResult, mask: (text: string) => string): string {
-  // Masking sees more than is shown, so that it finds a secret that crosses the cut.
-  return mask((stderr || stdout).trim().slice(-20 * SHOWN_CHARACTERS_MAX)).slice(-SHOWN_CHARACTERS_MAX);
-}
-
-export class Processes {
+export class Processes implements machine.Processes {
   readonly #cwd: string;
   readonly #running = new Map<ChildProcess, Promise<void>>();
   readonly #watchdog: ChildProcess | null = null;
@@ -40,7 +28,6 @@ export class Processes {
     this.#watchdog.stdin!.on('error', () => {});
   }
 
-  /** A string is run by the shell. Children that are left when its output closes are killed. */
   start(command: string | readonly string[], env: NodeJS.ProcessEnv, cwd = this.#cwd): ChildProcess {
     if (this.#isClosed) throw new Error('The check has ended');
     const options = { cwd, env, detached: platformHas('process-groups') };
@@ -62,7 +49,6 @@ export class Processes {
     return child;
   }
 
-  /** Runs a shell command to its end. */
   async run(command: string, env: NodeJS.ProcessEnv, timeoutMs: number): Promise<CommandResult> {
     const child = this.start(command, env);
     const output = { stdout: '', stderr: '' };
@@ -97,7 +83,6 @@ export class Processes {
     }
   }
 
-  /** SIGKILL. A daemon that escaped cannot keep the output open. */
   kill(child: ChildProcess): void {
     this.signal(child, 'SIGKILL');
     setTimeout(() => {

@@ -4,9 +4,9 @@ import { eventsOf } from '../../judge/history.ts';
 import { transientErrorsOf } from '../../protocols/transient-errors.ts';
 import { settingsOf } from '../../setup/settings.ts';
 import { Conversation } from '../conversation.ts';
+import { DependencyProxy } from '../dependency-proxy.ts';
 import type { Instance } from '../instance.ts';
 import { Messages } from '../messages.ts';
-import { DependencyProxy } from '../real/dependency-proxy.ts';
 
 export async function proxied(serverUrl: string) {
   const messages = await Messages.open(settingsOf({ command: 'x', topic: 'orders', effectsHttp: true }));

@@ -1,6 +1,6 @@
 /** Fills the placeholders of messages and of stub responses. */
 import { parse, stringify } from 'lossless-json';
-import { literal } from '../id-pattern.ts';
+import { literal } from './id-pattern.ts';
 
 /** Text in braces that is no placeholder stays. Inside a JSON string, a value is escaped. */
 export function fill(template: string, values: Readonly<Record<string, string | undefined>>): string {

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import type { ServiceCheck } from '../../options.ts';
-import { settingsOf } from '../../setup/settings.ts';
-import { Messages } from '../messages.ts';
+import type { ServiceCheck } from '../options.ts';
+import { settingsOf } from '../setup/settings.ts';
 import { httpEffects } from './http-stub.ts';
+import { Messages } from './messages.ts';
 
 async function open(stubs?: ServiceCheck['stubs']) {
   const messages = await Messages.open(settingsOf({ command: 'x', topic: 'orders', effectsHttp: true }));

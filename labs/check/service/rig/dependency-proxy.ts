@@ -10,19 +10,19 @@
  * - Bytes pass unchanged, except for injected errors, HTTP's Host header and PostgreSQL's optional TLS negotiation.
  */
 
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { brokerGreetedBy } from '../../protocols/broker-greeting.ts';
-import { newDecoder } from '../../protocols/detect.ts';
-import { withHost } from '../../protocols/http.ts';
-import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../../protocols/http-errors.ts';
-import type { Request, TransientError } from '../../protocols/protocol.ts';
-import { isEncryptionRequest } from '../../stores/postgresql/decoder.ts';
-import { noteFailure } from '../conversation.ts';
-import { type Channel, DependencyCalls, type LastAnchor } from '../dependency-calls.ts';
+import type { Clock } from '../clock.ts';
+import { type Listener, NETWORK, type Network, type Socket } from '../network.ts';
+import { brokerGreetedBy } from '../protocols/broker-greeting.ts';
+import { newDecoder } from '../protocols/detect.ts';
+import { withHost } from '../protocols/http.ts';
+import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../protocols/http-errors.ts';
+import type { Request, TransientError } from '../protocols/protocol.ts';
+import { isEncryptionRequest } from '../stores/postgresql/decoder.ts';
+import { noteFailure } from './conversation.ts';
+import { type Channel, DependencyCalls, type LastAnchor } from './dependency-calls.ts';
 
 /** Clients write the parts of a pipeline or of an opaque request separately. */
 const GATHER_MS = 2;
@@ -43,45 +43,46 @@ const UNAVAILABLE = 503;
 
 interface Route extends Channel {
   readonly address: Address;
+  /** Default: the real one. */
+  readonly network?: Network;
 }
 
 export class DependencyProxy {
   readonly name: string;
   readonly #route: Route;
-  readonly #server: Server;
   readonly #clients = new Set<Socket>();
+  readonly #shared: LastAnchor = {};
+  #listener!: Listener;
 
   private constructor(route: Route) {
-    const { name, instance, conversation } = route;
-    const shared: LastAnchor = {};
-    this.name = name;
+    this.name = route.name;
     this.#route = route;
-    this.#server = createServer({ noDelay: true, allowHalfOpen: true }, (client) => {
-      client.on('error', () => {});
-      const outage = conversation.outageOf(name, instance);
-      if (outage?.mode === 'down') {
-        noteFailure(outage, instance);
-        conversation.excusesOf(instance).onUnreachable(name);
-        return void client.resetAndDestroy();
-      }
-      this.#clients.add(client.once('close', () => this.#clients.delete(client)));
-      new ProxiedConnection(route, client, shared).start();
-    });
   }
 
   static async open(route: Route): Promise<DependencyProxy> {
     const proxy = new DependencyProxy(route);
-    await once(proxy.#server.listen(0, '127.0.0.1'), 'listening');
+    proxy.#listener = await (route.network ?? NETWORK).listen((client) => proxy.accept(client), {
+      allowHalfOpen: true,
+    });
     return proxy;
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+    return this.#listener.port;
   }
 
-  /** Serves a connection that has arrived on another port. */
+  /** Also for a connection that has arrived on another port. */
   accept(client: Socket): void {
-    this.#server.emit('connection', client);
+    const { name, instance, conversation } = this.#route;
+    client.on('error', () => {});
+    const outage = conversation.outageOf(name, instance);
+    if (outage?.mode === 'down') {
+      noteFailure(outage, instance);
+      conversation.excusesOf(instance).onUnreachable(name);
+      return void client.resetAndDestroy();
+    }
+    this.#clients.add(client.once('close', () => this.#clients.delete(client)));
+    new ProxiedConnection(this.#route, client, this.#shared).start();
   }
 
   /** Closes the connections. New ones are accepted. */
@@ -96,13 +97,14 @@ export class DependencyProxy {
   }
 
   close(): void {
-    this.#server.close();
+    this.#listener.close();
     for (const client of this.#clients) client.destroy();
   }
 }
 
 class ProxiedConnection {
   readonly #route: Route;
+  readonly #clock: Clock;
   readonly #client: Socket;
   readonly #decoder = newDecoder((text) => this.#route.conversation.mask(text));
   readonly #calls: DependencyCalls;
@@ -112,18 +114,19 @@ class ProxiedConnection {
   #state: 'idle' | 'gathering' | 'holding' | 'closed' = 'idle';
   /** `declined` means that the client has just been told that the server has no TLS. */
   #start: 'new' | 'declined' | 'started' = 'new';
-  #incomplete: NodeJS.Timeout | undefined;
+  #cancelFlush: (() => void) | undefined;
   #awaitsResponse = false;
   /** The forwarded requests whose responses may be incomplete. */
   #forwarded: Request[] = [];
   /** Set while responses are dropped. It tells the client when they are over. */
   #endDrop: (() => void) | undefined;
-  #dropTimer: NodeJS.Timeout | undefined;
+  #cancelDrop: (() => void) | undefined;
   /** The first bytes, while they may still become a request for encryption. */
   #undecided: Buffer | null = null;
 
   constructor(route: Route, client: Socket, shared: LastAnchor) {
     this.#route = route;
+    this.#clock = route.conversation.clock;
     this.#client = client;
     this.#calls = new DependencyCalls(route, this.#decoder, shared);
   }
@@ -138,7 +141,8 @@ class ProxiedConnection {
   }
 
   #connect(): void {
-    this.#server = connect({ ...this.#route.address, noDelay: true, autoSelectFamily: true })
+    this.#server = (this.#route.network ?? NETWORK)
+      .connect(this.#route.address)
       .on('error', () => {})
       .on('data', (chunk: Buffer) => this.#onResponseBytes(chunk))
       .on('drain', () => this.#client.resume())
@@ -151,7 +155,7 @@ class ProxiedConnection {
   #onRequestBytes(received: Buffer): void {
     if (this.#state === 'closed') return;
     const chunk = this.#undecided === null ? received : Buffer.concat([this.#undecided, received]);
-    clearTimeout(this.#incomplete);
+    this.#cancelFlush?.();
     this.#undecided = null;
     if (this.#start !== 'started' && ENCRYPTION_REQUEST_START.subarray(0, chunk.length).equals(chunk)) {
       this.#undecided = chunk;
@@ -181,7 +185,7 @@ class ProxiedConnection {
   #flushLater(): void {
     const waitMs = this.#decoder.protocol.startsWith('http') ? INCOMPLETE_HTTP_MS_MAX : INCOMPLETE_MS_MAX;
     // The rest of a request cannot arrive while the proxy does not read.
-    this.#incomplete = setTimeout(() => (this.#client.isPaused() ? this.#flushLater() : this.#flush()), waitMs).unref();
+    this.#cancelFlush = this.#clock.after(waitMs, () => (this.#client.isPaused() ? this.#flushLater() : this.#flush()));
   }
 
   #flush(): void {
@@ -204,7 +208,7 @@ class ProxiedConnection {
     if (this.#state !== 'idle' || this.#queued.length === 0) return;
     this.#state = 'gathering';
     if (FRAMED.includes(this.#decoder.protocol)) this.#dispatch();
-    else setTimeout(() => this.#dispatch(), GATHER_MS);
+    else this.#clock.after(GATHER_MS, () => this.#dispatch());
   }
 
   #dispatch(): void {
@@ -318,7 +322,7 @@ class ProxiedConnection {
 
   #closeServer(): void {
     this.#state = 'closed';
-    clearTimeout(this.#incomplete);
+    this.#cancelFlush?.();
     this.#server.destroy();
   }
 
@@ -330,7 +334,7 @@ class ProxiedConnection {
     this.#forwarded = this.#forwarded.filter((request) => this.#decoder.awaits(request));
     this.#awaitsResponse = this.#forwarded.length > 0;
     if (this.#endDrop !== undefined) {
-      if (this.#awaitsResponse) this.#dropTimer ??= setTimeout(this.#endDrop, DROP_MS_MAX).unref();
+      if (this.#awaitsResponse) this.#cancelDrop ??= this.#clock.after(DROP_MS_MAX, this.#endDrop);
       else this.#closeServer();
     } else if (this.#state === 'closed' && !this.#awaitsResponse) this.#server.end();
   }
@@ -346,13 +350,13 @@ class ProxiedConnection {
       if (!instance.isSignaled) this.#calls.onBreak(this.#queued);
     }
     // Bytes that were sent before the close still arrive, unless they are held.
-    clearTimeout(this.#incomplete);
+    this.#cancelFlush?.();
     this.#flush();
     this.#dispatch();
     this.#state = 'closed';
     this.#calls.onClientClose();
     // Some servers cancel a request when the connection closes.
     if (!this.#awaitsResponse) this.#server.end();
-    setTimeout(() => this.#server.destroy(), LINGER_MS).unref();
+    this.#clock.after(LINGER_MS, () => this.#server.destroy());
   }
 }

@@ -6,18 +6,14 @@
  * therefore never waits for a session or transaction timeout.
  */
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { REGISTRY } from '../../judge/history.ts';
-import { fillCommand } from '../../shell/fill-command.ts';
-import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../../timing.ts';
-import type { Broker } from '../broker.ts';
-import type { Conversation } from '../conversation.ts';
+import { REGISTRY } from '../judge/history.ts';
+import { fillCommand } from '../shell/fill-command.ts';
+import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts';
+import type { Broker } from './broker.ts';
+import type { Conversation } from './conversation.ts';
+import { DependencyProxy } from './dependency-proxy.ts';
 import {
   addressesOf,
   environmentOf,
@@ -26,12 +22,11 @@ import {
   substitute,
   uses,
   usesPort,
-} from '../environment.ts';
-import { Instance } from '../instance.ts';
-import type { Service, Settings } from '../setup.ts';
-import { DependencyProxy } from './dependency-proxy.ts';
-import type { Processes } from './processes.ts';
-import { openRelay, type Relay } from './sockets.ts';
+} from './environment.ts';
+import { Instance } from './instance.ts';
+import type { Machine, Processes } from './machine.ts';
+import { openRelay, type Relay } from './relay.ts';
+import type { Service, Settings } from './setup.ts';
 
 /** The name of the dependency at `{http}`. */
 export const HTTP_CHANNEL = 'downstream';
@@ -42,6 +37,7 @@ export interface Surroundings {
   readonly settings: Settings;
   readonly broker: Broker;
   readonly conversation: Conversation;
+  readonly machine: Machine;
   readonly processes: Processes;
   readonly httpPort: number | undefined;
   /** A port that resets every connection, in place of a broker that the check does not use. */
@@ -75,7 +71,7 @@ export async function launch(
         : { command: command.map((word) => substitute(word, addresses)), env: {} };
     instance.child = processes.start(
       filled.command,
-      { ...environmentOf(settings, addresses, service), ...filled.env },
+      { ...environmentOf(settings, addresses, service, around.machine.env), ...filled.env },
       service.cwd,
     );
   } catch (error) {
@@ -96,16 +92,17 @@ export async function launch(
 
 /** Sets the addresses of the instance. */
 async function openProxies(instance: Instance, service: Service, around: Surroundings): Promise<Proxies> {
-  const { settings, conversation, httpPort, closedPort, registryUrl } = around;
+  const { settings, conversation, machine, httpPort, closedPort, registryUrl } = around;
+  const { network } = machine;
   const broker = await around.broker.openProxy(instance, conversation);
   const proxies: (Relay & { readonly name: string })[] = [];
   const portFor = async (name: string, address: Address): Promise<number> => {
-    proxies.push(await DependencyProxy.open({ name, address, instance, conversation }));
+    proxies.push(await DependencyProxy.open({ name, address, instance, conversation, network }));
     return proxies.at(-1)!.port;
   };
   const addresses: Record<string, string> = {
     ...broker.addresses,
-    port: String((await freePorts(1))[0]),
+    port: String(await machine.freePort()),
   };
   for (const dependency of settings.dependencies) {
     const own: number[] = [];
@@ -118,7 +115,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   if (registryUrl !== undefined) {
     // Clients cache its responses, so its requests are neither fault points nor effects.
     const { host } = new URL(registryUrl);
-    const relay = await openRelay(0, () => {
+    const relay = await openRelay(network, () => {
       conversation.noteFailure(REGISTRY, instance);
       return conversation.outageOf(REGISTRY, instance) ? undefined : host;
     });
@@ -129,10 +126,10 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
     Object.assign(addresses, placeholdersOf('closed', `127.0.0.1:${closedPort}`));
     instance.ports.add(closedPort);
   }
-  if (uses('dir', service)) addresses.dir = await mkdtemp(join(tmpdir(), 'mqlab-instance-'));
-  for (const [name, text] of Object.entries(service.templates ?? {})) {
-    await writeFile(join(addresses.dir!, name), substitute(text, addresses));
-  }
+  const directory = uses('dir', service) ? await machine.newDirectory() : undefined;
+  if (directory !== undefined) addresses.dir = directory.path;
+  for (const [name, text] of Object.entries(service.templates ?? {}))
+    await directory!.write(name, substitute(text, addresses));
   instance.addresses = addresses;
   for (const port of [...broker.ports, ...proxies.map((each) => each.port)]) instance.ports.add(port);
   for (const port of Object.values(settings.dependencyPorts ?? {})) instance.ports.add(port);
@@ -150,7 +147,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   const close = async (): Promise<void> => {
     for (const proxy of proxies) proxy.close();
     await broker.close();
-    if (addresses.dir !== undefined) await rm(addresses.dir, { recursive: true, force: true, maxRetries: 3 });
+    await directory?.remove();
   };
   return { writes: broker.writes, close };
 }
@@ -200,10 +197,10 @@ function readLines(stream: NodeJS.ReadableStream, onLine: (line: string) => void
 }
 
 /** Without `{port}`, only a successful `--send` command shows that the service is up. */
-async function awaitPort(instance: Instance, service: Service, { conversation }: Surroundings): Promise<void> {
+async function awaitPort(instance: Instance, service: Service, { conversation, machine }: Surroundings): Promise<void> {
   const isOpen = (): Promise<boolean> =>
     new Promise((resolve) => {
-      const socket = connect({ host: 'localhost', port: Number(instance.addresses.port), autoSelectFamily: true });
+      const socket = machine.network.connect({ host: 'localhost', port: Number(instance.addresses.port) });
       socket.on('error', () => resolve(false)).on('connect', () => resolve(Boolean(socket.destroy())));
     });
   while (instance.isAlive && usesPort(service) && !(await isOpen())) await instance.clock.sleep(READ_INTERVAL_MS_MIN);

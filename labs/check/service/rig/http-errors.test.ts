@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { proxied } from '../test/proxied.ts';
+import { proxied } from './test/proxied.ts';
 
 async function open() {
   const counts = { served: 0, effects: 0 };

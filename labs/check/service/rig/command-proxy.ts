@@ -1,9 +1,9 @@
 /** The way to the broker for `--seed`, `--reset` and `--effects`. Their traffic gets no faults, and is not the service's. */
-import type { BrokerProxy } from '../broker.ts';
-import { Conversation } from '../conversation.ts';
-import { Instance } from '../instance.ts';
-import { Messages } from '../messages.ts';
-import type { Surroundings } from './launch.ts';
+import type { BrokerProxy } from './broker.ts';
+import { Conversation } from './conversation.ts';
+import { Instance } from './instance.ts';
+import type { Surroundings } from './launcher.ts';
+import { Messages } from './messages.ts';
 
 /** It translates and creates what an instance's proxy does, but reports to a separate conversation. */
 export async function openCommandProxy({ settings, broker, processes }: Surroundings): Promise<BrokerProxy> {

@@ -5,12 +5,12 @@ import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import { hasLease } from '../../judge/holding.ts';
-import { settingsOf } from '../../setup/settings.ts';
-import { type Action, type Call, Conversation } from '../conversation.ts';
-import type { Instance } from '../instance.ts';
-import { Messages } from '../messages.ts';
+import { hasLease } from '../judge/holding.ts';
+import { settingsOf } from '../setup/settings.ts';
+import { type Action, type Call, Conversation } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
+import type { Instance } from './instance.ts';
+import { Messages } from './messages.ts';
 
 const PATIENT = { timeout: 20_000, interval: 5 };
 

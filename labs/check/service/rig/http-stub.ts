@@ -2,19 +2,18 @@
  * The downstream service at `{http}`. It speaks HTTP/1.1 and cleartext HTTP/2, and accepts every request unless a stub
  * says otherwise. Like a payment API, it ignores a repeated `Idempotency-Key`.
  */
-import { once } from 'node:events';
 import { createServer as createHttp1, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createHttp2, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
-import type { StubOptions } from '../../options.ts';
-import { searchable, textInCharset } from '../../protocols/http-message.ts';
-import { readingsOf } from '../../protocols/http-readings.ts';
-import { CollectedEffects, type EffectSource } from '../effect-source.ts';
-import { effectTextOf } from '../http-effect.ts';
-import { literal } from '../id-pattern.ts';
-import type { Message, Messages } from '../messages.ts';
+import { CLOCK, type Clock } from '../clock.ts';
+import { NETWORK, type Network, type Socket } from '../network.ts';
+import type { StubOptions } from '../options.ts';
+import { searchable, textInCharset } from '../protocols/http-message.ts';
+import { readingsOf } from '../protocols/http-readings.ts';
+import { CollectedEffects, type EffectSource } from './effect-source.ts';
+import { effectTextOf } from './http-effect.ts';
+import { literal } from './id-pattern.ts';
+import type { Message, Messages } from './messages.ts';
 import { fieldsOf, fill } from './templates.ts';
 
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
@@ -28,6 +27,9 @@ type Response = ServerResponse | Http2ServerResponse;
 
 export interface StubParts {
   readonly stubs?: Readonly<Record<string, StubOptions>> | undefined;
+  /** Default: the real ones. */
+  readonly network?: Network;
+  readonly clock?: Clock;
   decode?(bytes: Buffer): string;
   /** Called for each request that changes something. `route` is its method and its path without ids. */
   onCall?(route: string, text: string, key?: string): void;
@@ -85,7 +87,7 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
     // A lookup that a stub serves is not an effect.
     if (status < 400 && !(at >= 0 && isRead(request))) record(request, recorded);
     stub.peak = Math.max(stub.peak, ++inFlight);
-    if (delay > 0) await sleep(delay);
+    if (delay > 0) await (parts.clock ?? CLOCK).sleep(delay);
     inFlight--;
     if (isGrpc) {
       (response as ServerResponse)
@@ -105,7 +107,10 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
     (response as ServerResponse).writeHead(status, { 'content-length': Buffer.byteLength(text) }).end(text);
   };
 
-  const listener = await listen((request, response) => void serve(request, response).catch(() => response.destroy()));
+  const listener = await listen(
+    parts.network ?? NETWORK,
+    (request, response) => void serve(request, response).catch(() => response.destroy()),
+  );
   const { flag, name, unit } = effects;
   const stub: HttpStub = { flag, name, unit, ...listener, peak: 0, problem: null, read: () => effects.read() };
   return stub;
@@ -134,13 +139,14 @@ function isRead({ method }: Request): boolean {
 
 /** Tells the two versions of HTTP apart by the first bytes of a connection. */
 async function listen(
+  network: Network,
   serve: (request: Request, response: Response) => void,
 ): Promise<Pick<HttpStub, 'port' | 'close'>> {
   // An idle connection that closes is a fault, and faults are injected only on purpose.
   const http1 = createHttp1({ keepAliveTimeout: 0 }, serve);
   const http2 = createHttp2(serve).on('sessionError', () => {});
   const sockets = new Set<Socket>();
-  const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
+  const onConnection = (socket: Socket): void => {
     sockets.add(socket.on('error', () => {}).once('close', () => sockets.delete(socket)));
     const route = (): void => {
       const start = socket.read(HTTP2_START.length) as Buffer | null;
@@ -149,13 +155,13 @@ async function listen(
       (start.toString() === HTTP2_START ? http2 : http1).emit('connection', socket);
     };
     socket.on('readable', route).on('end', socket.destroy);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  };
+  const server = await network.listen(onConnection, { allowHalfOpen: true });
   const close = async (): Promise<void> => {
     server.close();
     for (const socket of sockets) socket.destroy();
   };
-  return { port: (server.address() as AddressInfo).port, close };
+  return { port: server.port, close };
 }
 
 async function bodyOf(request: Request): Promise<Buffer> {

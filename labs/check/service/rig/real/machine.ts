@@ -1,0 +1,37 @@
+/** The machine on which mqlab runs. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { realRandom } from '@mqlab/core/ports/real/random.ts';
+import { CLOCK, withoutStarvation } from '../../clock.ts';
+import { Connections } from '../../discovery/connections.ts';
+import { NETWORK } from '../../network.ts';
+import { mayHoldSqliteLock } from '../../stores/sqlite/locks.ts';
+import type { Machine } from '../machine.ts';
+import { serveFixedPorts } from './fixed-ports.ts';
+import { passGate } from './gate.ts';
+import { descendantsOf, Processes } from './processes.ts';
+import { checkReachable } from './sockets.ts';
+
+export const REAL_MACHINE: Machine = {
+  network: NETWORK,
+  random: realRandom(),
+  env: process.env,
+  async admit(given) {
+    const settings = await passGate(given);
+    await Promise.all(settings.dependencies.map(checkReachable));
+    return settings;
+  },
+  startClock: () => withoutStarvation(CLOCK),
+  openProcesses: (cwd) => new Processes(cwd),
+  freePort: async () => (await freePorts(1))[0]!,
+  async newDirectory() {
+    const path = await mkdtemp(join(tmpdir(), 'mqlab-instance-'));
+    const remove = (): Promise<void> => rm(path, { recursive: true, force: true, maxRetries: 3 });
+    return { path, write: (name, text) => writeFile(join(path, name), text), remove };
+  },
+  serveFixedPorts,
+  connectionsOf: ({ pid }) => (pid === undefined ? undefined : new Connections(pid)),
+  mayHoldSqliteLock: ({ pid }, file) => pid !== undefined && mayHoldSqliteLock([pid, ...descendantsOf(pid)], file),
+};

@@ -1,0 +1,35 @@
+/** Relays connections without reading them. */
+import { addressOf } from '@mqlab/core/client/client-config.ts';
+import type { Listener, Network, Socket } from '../network.ts';
+
+export interface Relay extends Listener {
+  /** Closes the connections. New ones are accepted. */
+  disconnect(): void;
+}
+
+/** Relays each connection to the address that `target` returns at that time, or resets it if there is none. */
+export async function openRelay(network: Network, target: () => string | undefined, port = 0): Promise<Relay> {
+  const sockets = new Set<Socket>();
+  const onConnection = (client: Socket): void => {
+    const address = target();
+    if (address === undefined) client.on('error', () => {}).resetAndDestroy();
+    else splice(client, network.connect(addressOf(address)), sockets);
+  };
+  const listener = await network.listen(onConnection, { port });
+  const disconnect = (): void => {
+    for (const socket of sockets) socket.destroy();
+  };
+  const close = (): void => {
+    listener.close();
+    disconnect();
+  };
+  return { port: listener.port, disconnect, close };
+}
+
+/** Copies the bytes in both directions. Each socket is in `open` until it closes. */
+export function splice(client: Socket, server: Socket, open: Set<Socket>): void {
+  for (const [from, to] of [[client, server] as const, [server, client] as const]) {
+    open.add(from.on('error', () => to.destroy()).on('close', () => open.delete(from)));
+    from.pipe(to);
+  }
+}
