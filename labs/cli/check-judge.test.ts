@@ -52,7 +52,7 @@ test.for([
 test('a history that takes too long to judge is rejected', (context) => {
   const saved: SavedHistory = JSON.parse(RELEASED);
   const long = JSON.stringify({ ...saved, runs: Array(1000).fill(saved.runs[0]) });
-  expect(() => judgmentOf(fileWith(context, long), undefined, 1)).toThrow(/saved\.json could not be judged within/);
+  expect(() => judgmentOf(fileWith(context, long), undefined, {}, 1)).toThrow(/saved\.json could not be judged within/);
 });
 
 test('a directory, a pipe or a device is not opened', (context) => {

@@ -7,29 +7,36 @@ import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
-import { field, hanging, violationLines } from '../check/service/report/summary.ts';
+import { field, hanging, table, unjudgedBlock, violationLines } from '../check/service/report/summary.ts';
+import { effectColumns, rowsOf } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
+import type { Choices } from '../check/service/saved/choices.ts';
 import { HISTORY_BYTES_MAX, parseHistory } from '../check/service/saved/format.ts';
 import { type Judgment, judgeAgain } from '../check/service/saved/judge-again.ts';
 
 /** Some rules take quadratic time, which only a history that no check has written makes long. */
 const JUDGE_MS_MAX = 60_000;
 
-export function judgeFile(file: string, isJson: boolean, lang?: string): Judgment['verdict'] {
-  const judgment = judgmentOf(file, lang === undefined ? undefined : oneOf('--lang', lang, languages));
-  if (isJson) sayJson(judgment);
+const NOT_REPEATED =
+  'This violation was not repeated, because the check had other guarantees. A live check repeats it, and gives a replay token.';
+
+export type JudgeFlags = Choices & { readonly json?: boolean | undefined; readonly lang?: string | undefined };
+
+export function judgeFile(file: string, { json, lang, ...choices }: JudgeFlags): Judgment['verdict'] {
+  const judgment = judgmentOf(file, lang === undefined ? undefined : oneOf('--lang', lang, languages), choices);
+  if (json) sayJson(judgment);
   else for (const line of linesOf(judgment)) say(line);
   return judgment.verdict;
 }
 
 /** @throws UsageError or CheckSetupError for any file that has no verdict, because exit code 1 would mean FAIL. */
-export function judgmentOf(file: string, lang?: Language, msMax = JUDGE_MS_MAX): Judgment {
+export function judgmentOf(file: string, lang?: Language, choices: Choices = {}, msMax = JUDGE_MS_MAX): Judgment {
   if (!isFile(file))
     throw new UsageError(`--judge: ${file} is not a file. Name the check-history.json beside a report.`);
   const text = readText('--judge', file, HISTORY_BYTES_MAX);
   try {
     // Only a script can be given a timeout that interrupts synchronous code.
-    const judge = (): Judgment => judgeAgain(parseHistory(text, file), lang);
+    const judge = (): Judgment => judgeAgain(parseHistory(text, file), lang, choices);
     return runInNewContext('judge()', { judge }, { timeout: msMax });
   } catch (error) {
     if (error instanceof CheckSetupError) throw error;
@@ -56,10 +63,18 @@ function linesOf(judgment: Judgment): string[] {
     `${verdict.toUpperCase()}  `,
     `The saved runs of ${service} show no ${accepted.length > 0 ? 'new ' : ''}violation. ${remark}`.trim(),
   );
+  const notJudged = judgment.notJudged.map((each) => ({ ...each, expected: 'not judged' }));
+  const rows = rowsOf([...judgment.effects, ...notJudged], verdict !== 'pass');
+  const storyOf = (each: Judgment['violations'][number]): string[] => [
+    ...violationLines(judgment, each),
+    ...(each.isRepeated === false ? ['', hanging('', NOT_REPEATED)] : []),
+  ];
   const blocks = [
-    ...(violations.length > 0 ? violations.map((each) => violationLines(judgment, each)) : [[headline]]),
-    ...(accepted.length > 0 ? [accepted] : []),
+    ...(violations.length > 0 ? violations.map(storyOf) : [[headline]]),
+    rows.length === 0 ? [] : table([effectColumns(judgment), ...rows]),
+    accepted,
+    unjudgedBlock(judgment),
     ...warnings.map(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
   ];
-  return blocks.flatMap((block, at) => (at === 0 ? block : ['', ...block]));
+  return blocks.filter(({ length }) => length > 0).flatMap((block, at) => (at === 0 ? block : ['', ...block]));
 }

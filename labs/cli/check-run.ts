@@ -19,7 +19,7 @@ import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { sealedText } from '../check/service/saved/format.ts';
 import { withOptionsKey } from '../check/service/setup/token.ts';
 import { cacheOptions } from './check-cache.ts';
-import { judgeFile } from './check-judge.ts';
+import { type JudgeFlags, judgeFile } from './check-judge.ts';
 import { type CheckFlags, type Output, optionsOf } from './check-options.ts';
 import { outputFile } from './output-file.ts';
 
@@ -32,7 +32,7 @@ const PIPE_INTERVAL_MS = 15_000;
 export async function runCheck(words: readonly string[], flags: CheckFlags): Promise<void> {
   if (flags.judge !== undefined) {
     if (words.length > 0) throw new UsageError('--judge cannot be used with a command');
-    process.exitCode = EXIT_CODES[judgeFile(flags.judge, flags.json === true, flags.lang)];
+    process.exitCode = EXIT_CODES[judgeFile(flags.judge, flags as JudgeFlags)];
     return;
   }
   if (flags.example && words.length > 0) throw new UsageError('--example cannot be used with a command');

@@ -161,9 +161,12 @@ export function checkCommand(): Command {
         ...ofService.map(({ long }) => long!),
       ),
       ...ofService,
-      flag('--judge <file>', 'Judge a saved check-history.json again, without running the service').not(
+      flag(
+        '--judge <file>',
+        'Judge a saved check-history.json again, without running the service. Accepts --expect and --ignore',
+      ).not(
         '--example',
-        ...ofService.map(({ long }) => long!),
+        ...ofService.map(({ long }) => long!).filter((each) => each !== '--expect' && each !== '--ignore'),
       ),
       flag('--print-schema', 'Print the JSON Schema of mqlab.yaml, for an editor').not(
         '--example',

@@ -1,6 +1,9 @@
 /** What a search has covered, whether that is enough for a pass, and what each effect was seen to guarantee. */
+
 import type { EffectResult, TriedFault } from '../result.ts';
+import type { Deviation } from './evidence.ts';
 import type { EffectReading } from './history.ts';
+import type { Sighting } from './sightings.ts';
 import type { Finding } from './verdict.ts';
 
 export interface Outcome {
@@ -38,10 +41,11 @@ export function coverageOf(outcomes: readonly Outcome[]): Coverage {
 export function guaranteesOf(
   effects: readonly Pick<EffectReading, 'name' | 'guarantee' | 'perMessage'>[],
   violations: readonly Shown[],
-  deviations: readonly Finding[],
+  deviations: readonly (Pick<Finding, 'kind' | 'effect'> & Pick<Deviation, 'excuse'>)[],
 ): EffectResult[] {
   return effects.map(({ name, guarantee: expected, perMessage }) => {
-    const has = (kind: string): boolean => deviations.some((each) => each.effect === name && each.kind === kind);
+    const has = (kind: string): boolean =>
+      deviations.some((each) => each.effect === name && each.kind === kind && each.excuse !== 'warning');
     // A service that is stuck has none of its effects.
     const broken = violations.filter(({ effect, kind }) => effect === name || kind === 'stuck');
     const kinds = [...new Set(broken.map(({ kind }) => kind))];
@@ -57,6 +61,16 @@ export function guaranteesOf(
           : allowed;
     return { name, perMessage, expected, observed };
   });
+}
+
+/** The findings of violations, each with the message that its story is about. */
+export function brokenBy(sightings: readonly Sighting[]): Finding[] {
+  return sightings.flatMap(({ findings, id }) =>
+    findings.map((each) => ({
+      ...each,
+      ids: each.isAnonymous && each.ids.length > 1 ? each.ids : [each.ids.includes(id) ? id : each.ids[0]!],
+    })),
+  );
 }
 
 function violationText({ kind, ids, actual, expected, isAnonymous, isAccepted }: Shown): string {

@@ -163,6 +163,8 @@ export interface ReadEvent {
   /** In the order in which they were given. */
   readonly messages: readonly MessageState[];
   readonly effects: readonly EffectReading[];
+  /** The effects that were read and not judged. A read that ends a wait for a batch leaves them out. */
+  readonly setAside?: readonly EffectReading[];
   readonly service: ServiceState;
   readonly wait?: Wait | undefined;
 }

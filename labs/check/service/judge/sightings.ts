@@ -43,7 +43,11 @@ export function isAbsence({ kind, finding }: Sighting): boolean {
 
 /** Returns one sighting per kind, most severe first. */
 export function sightingsOf(history: History, promises: Promises, lastId?: string): Sighting[] {
-  return [...groupBy(violationsOf(history, promises), ({ kind }) => kind)].map(([kind, findings]) => {
+  return sightingsFrom(violationsOf(history, promises), history, lastId);
+}
+
+export function sightingsFrom(all: readonly Finding[], history: History, lastId?: string): Sighting[] {
+  return [...groupBy(all, ({ kind }) => kind)].map(([kind, findings]) => {
     // An effect that names its message tells a better story.
     const rank = ({ isAnonymous, effect }: Finding): number =>
       2 * Number(BOOKKEEPING.test(wordsOf(effect ?? ''))) + Number(isAnonymous ?? false);

@@ -95,8 +95,11 @@ export function isExcused({ deadLetter, hasFailedCall, isPoison }: MessageState)
 }
 
 function isForbidden({ kind, effect }: Finding, history: History): boolean {
-  const { guarantee } = finalReadOf(history).effects.find(({ name }) => name === effect)!;
-  return guarantee !== (kind === 'duplicated' ? 'at-least-once' : kind === 'lost' ? 'at-most-once' : null);
+  return !allows(finalReadOf(history).effects.find(({ name }) => name === effect)!.guarantee, kind);
+}
+
+export function allows(guarantee: EffectReading['guarantee'], kind: ViolationKind): boolean {
+  return guarantee === (kind === 'duplicated' ? 'at-least-once' : kind === 'lost' ? 'at-most-once' : null);
 }
 
 function findingOf(kind: ViolationKind, effect: ByIdReading, messages: readonly JudgedMessage[]): Finding[] {

@@ -8,14 +8,12 @@ import { definitionOf, kindsOn, pluginOf } from '../faults/list.ts';
 import { messageMsOf, type Profile } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
-import { coverageOf, guaranteesOf } from '../judge/coverage.ts';
+import { brokenBy, coverageOf, guaranteesOf } from '../judge/coverage.ts';
 import { bySeverity, type Finding } from '../judge/verdict.ts';
 import type { AcceptEntry } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
 import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
-import { nameOf, perMessageOf } from '../rig/effect-source.ts';
-import { guaranteeOf } from '../rig/expectations.ts';
-import { judgedNames } from '../run/accounting.ts';
+import { expectedOf, judgedEffects, judgedNames } from '../run/accounting.ts';
 import type { Confirmed } from '../search/confirm.ts';
 import type { Job } from '../search/job.ts';
 import type { FaultSearch } from '../search/search.ts';
@@ -71,22 +69,6 @@ export function resultOf(
   const warned = all(({ examiner }) => examiner.warned).map(
     (each): Warning => ({ ...warningOf(each.sighting, client?.name), replay: violationOf(each).replay }),
   );
-  const effects = [
-    ...rig.sources.map((each) => ({
-      name: nameOf(each),
-      perMessage: perMessageOf(each),
-      lenient: each.allowsDuplicates,
-    })),
-    ...rig.totals.effects.map(({ name, perMessage, allowsDuplicates }) => ({
-      name,
-      perMessage,
-      lenient: allowsDuplicates,
-    })),
-  ].map(({ name, perMessage, lenient }) => ({
-    name,
-    perMessage,
-    guarantee: guaranteeOf(name, settings, lenient),
-  }));
   const { tried, total } = coverageOf(faults);
   const backlog = most((job) => job.profile.limits.backlog);
   const messageMs = messageMsOf(jobs.find((job) => job.profile.limits.backlog === backlog)!.profile);
@@ -100,15 +82,7 @@ export function resultOf(
   const totalMs = rig.clock.real() - rig.startedAtMs;
   const startup = sum((job) => job.rig.spentMs.startup) / jobs.length;
   const inFaults = sum((job) => job.rig.spentMs.faults) / jobs.length;
-  const broken = confirmed.flatMap(({ sighting }) =>
-    sighting.findings.map((each) => ({
-      ...each,
-      ids:
-        each.isAnonymous && each.ids.length > 1
-          ? each.ids
-          : [each.ids.find((id) => id === sighting.id) ?? each.ids[0]!],
-    })),
-  );
+  const broken = brokenBy(confirmed.map(({ sighting }) => sighting));
   const noted = [...new Map(all((job) => job.profile.warnings).map((each) => [each.text, each])).values()];
   const failsOnWarning = settings.strict === true && noted.some(isNew);
   const warnings = [...noted, ...warned];
@@ -127,9 +101,9 @@ export function resultOf(
     deadLetters: deadLetters.length,
     badDeadLetters: deadLetters.filter(({ isPoison, isAborted }) => isPoison && !isAborted).length,
     effects: guaranteesOf(
-      effects,
+      judgedEffects(rig).map((each) => expectedOf(each, rig)),
       [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
-      all(({ examiner }) => examiner.deviations.values()),
+      all(({ examiner }) => examiner.evidence.deviations),
     ),
     unjudged: rig.accounts.rows,
     retries: all(({ policies }) => policies.values()),

@@ -49,7 +49,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
     tableLines(result),
     acceptanceLines(result).map(([label, text]) => hanging(label.padEnd(STATUS_WIDTH), text)),
     [...retryLines(result), ...exitLines(result)].map((text) => hanging('', text)),
-    unjudgedLines(result).map(([status, text]) => hanging(status.padEnd(STATUS_WIDTH), text)),
+    unjudgedBlock(result),
     warnings.flatMap(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
     nextLines(result),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],
@@ -115,7 +115,15 @@ function nextLines(result: ServiceResult): string[] {
 
 function tableLines(result: ServiceResult): string[] {
   if (result.effects.length === 0 || result.faults.tried + result.violations.length === 0) return [];
-  const rows = [effectColumns(result), ...effectRows(result)].map((row) => row.map(visibleName));
+  return table([effectColumns(result), ...effectRows(result)]);
+}
+
+export function unjudgedBlock(result: Pick<ServiceResult, 'unjudged'>): string[] {
+  return unjudgedLines(result).map(([status, text]) => hanging(status.padEnd(STATUS_WIDTH), text));
+}
+
+export function table(cells: readonly (readonly string[])[]): string[] {
+  const rows = cells.map((row) => row.map(visibleName));
   const widths = rows[0]!.map((_, at) => Math.max(...rows.map((row) => widthOf(row[at]!))));
   return rows.map((row) =>
     row

@@ -6,7 +6,7 @@ import { definitionOf } from '../faults/list.ts';
 import { groupBy } from '../group-by.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { isFaultless as onlyLoads } from '../plan/fault.ts';
-import type { RetryPolicy, ServiceResult, Violation } from '../result.ts';
+import type { EffectResult, RetryPolicy, ServiceResult, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
 
@@ -162,12 +162,16 @@ export function exitLines({ exits = 0, violations }: ServiceResult): string[] {
   ];
 }
 
-export function effectColumns({ sequenceLength }: ServiceResult): string[] {
+export function effectColumns({ sequenceLength }: Pick<ServiceResult, 'sequenceLength'>): string[] {
   return ['Effect', sequenceLength === undefined ? 'Per message' : 'Per sequence', 'Expected', 'Under faults'];
 }
 
 export function effectRows({ effects, verdict, faults, leftOut = [] }: ServiceResult): string[][] {
-  const isPartial = verdict !== 'pass' && faults.tried < faults.total + leftOut.length;
+  return rowsOf(effects, verdict !== 'pass' && faults.tried < faults.total + leftOut.length);
+}
+
+/** @param isPartial Not every fault was tried. */
+export function rowsOf(effects: readonly Record<keyof EffectResult, string>[], isPartial: boolean): string[][] {
   return effects.map(({ name, perMessage, expected, observed }) => [
     name,
     perMessage,
@@ -177,7 +181,7 @@ export function effectRows({ effects, verdict, faults, leftOut = [] }: ServiceRe
 }
 
 /** One line for each reason why something is not judged. */
-export function unjudgedLines({ unjudged = [] }: ServiceResult): [status: string, text: string][] {
+export function unjudgedLines({ unjudged = [] }: Pick<ServiceResult, 'unjudged'>): [status: string, text: string][] {
   return [...groupBy(unjudged, ({ status, reason, isGuess }) => `${status} ${reason} ${isGuess}`).values()].map(
     (rows) => {
       const { name, status, reason, isGuess } = rows[0]!;

@@ -1,11 +1,32 @@
 /** What the service writes and mqlab does not judge, each with its reason. */
+
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { UnjudgedWrite } from '../result.ts';
 import type { Masked } from '../stores/effect.ts';
+import type { EffectSource } from './effect-source.ts';
 import { names } from './expectations.ts';
+import type { Total } from './totals.ts';
 
 export const IGNORED = 'left out by --ignore';
 const NAMES_SHOWN_MAX = 12;
+
+/** An effect that is read with the others, so that the history has it. */
+export interface SetAside {
+  readonly effect: EffectSource | Total;
+  /** `--expect` would judge it: with its exact name, which overrules a guess, or with any pattern that matches it. */
+  readonly judgedIf?: 'named' | 'matched';
+  /** A collection that is set aside as a whole. Naming one of its effects judges all of them. */
+  readonly group?: string;
+}
+
+export function gapOf(rows: readonly UnjudgedWrite[]): string | null {
+  const all = rows.filter(({ status }) => status === 'unaccounted').map(({ name }) => name);
+  if (all.length === 0) return null;
+  const shown = all.slice(0, NAMES_SHOWN_MAX);
+  const more = all.length > shown.length ? ` and ${all.length - shown.length} more` : '';
+  const flags = shown.map((name) => `--ignore ${shellQuoted(name)}`).join(' ');
+  return `The service writes to ${shown.join(', ')}${more}, which mqlab cannot judge. If a lost or duplicated write there does no harm, add ${flags}.`;
+}
 
 export class Accounts {
   readonly #ignore: readonly string[];
@@ -29,12 +50,7 @@ export class Accounts {
 
   /** Why a pass is inconclusive, or null. */
   get gap(): string | null {
-    const all = this.rows.filter(({ status }) => status === 'unaccounted').map(({ name }) => name);
-    if (all.length === 0) return null;
-    const shown = all.slice(0, NAMES_SHOWN_MAX);
-    const more = all.length > shown.length ? ` and ${all.length - shown.length} more` : '';
-    const flags = shown.map((name) => `--ignore ${shellQuoted(name)}`).join(' ');
-    return `The service writes to ${shown.join(', ')}${more}, which mqlab cannot judge. If a lost or duplicated write there does no harm, add ${flags}.`;
+    return gapOf(this.rows);
   }
 
   has(name: string): boolean {

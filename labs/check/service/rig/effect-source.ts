@@ -79,10 +79,10 @@ export class CollectedEffects implements EffectSource {
   }
 }
 
-export function nameOf(source: EffectSource): string {
-  return source.name ?? source.flag;
+export function nameOf(source: EffectSource | { readonly name: string }): string {
+  return source.name ?? (source as EffectSource).flag;
 }
 
-export function perMessageOf({ perMessage, countPerMessage = 1, unit = 'line' }: EffectSource): string {
+export function perMessageOf({ perMessage, countPerMessage = 1, unit = 'line' }: Partial<EffectSource>): string {
   return perMessage ?? `+${counted(countPerMessage, unit)}`;
 }

@@ -1,8 +1,13 @@
 /** Applies `--expect` and `--ignore` to the effects. */
-import type { Guarantee } from '../options.ts';
+import type { Guarantee, ServiceCheck } from '../options.ts';
+import { CheckSetupError, type UnjudgedWrite } from '../result.ts';
 import type { EffectSource } from './effect-source.ts';
 import { literal } from './id-pattern.ts';
-import type { Settings } from './setup.ts';
+
+export const GUARANTEES: readonly Guarantee[] = ['exactly-once', 'at-least-once', 'at-most-once'];
+
+/** By name or pattern. `*` stands for all effects. */
+type Expectations = ReadonlyMap<string, Guarantee>;
 
 /** `accounts` also names `accounts.balance` and `accounts (sum)`, and `invoices` also names `topic invoices`. */
 export function names(pattern: string, name: string): boolean {
@@ -12,14 +17,54 @@ export function names(pattern: string, name: string): boolean {
   ).test(name);
 }
 
-export function isIgnored(name: string, { ignore }: Settings): boolean {
+export function isIgnored(name: string, { ignore }: { readonly ignore: readonly string[] }): boolean {
   return ignore.some((pattern) => names(pattern, name));
 }
 
-export function guaranteeOf(name: string, settings: Settings, lenient?: EffectSource['allowsDuplicates']): Guarantee {
-  const named = [...settings.expectations].findLast(([pattern]) => pattern !== '*' && names(pattern, name));
-  if (named !== undefined) return named[1];
-  const { expect, expectations } = settings;
-  const isLenient = lenient === 'default' && !expectations.has('*');
-  return isLenient && expect === 'exactly-once' ? 'at-least-once' : expect;
+/** @throws CheckSetupError */
+export function expectationsOf(given: NonNullable<ServiceCheck['expect']>): Expectations {
+  const texts =
+    typeof given === 'string' || Array.isArray(given)
+      ? [given].flat()
+      : Object.entries(given).map((pair) => pair.join('='));
+  return new Map(
+    texts.map((text: string) => {
+      const [, name = '*', guarantee] = /^(?:(.+)=)?(.*)$/s.exec(text)!;
+      if (!GUARANTEES.includes(guarantee as Guarantee))
+        throw new CheckSetupError(
+          `--expect ${text}: expected ${GUARANTEES.join(', ')}, or NAME=GUARANTEE for one effect`,
+        );
+      return [name.trim(), guarantee as Guarantee];
+    }),
+  );
+}
+
+export function guaranteeOf(
+  name: string,
+  { expectations }: { readonly expectations: Expectations },
+  lenient?: EffectSource['allowsDuplicates'],
+): Guarantee {
+  const named = [...expectations].findLast(([pattern]) => pattern !== '*' && names(pattern, name));
+  return named?.[1] ?? expectations.get('*') ?? (lenient === 'default' ? 'at-least-once' : 'exactly-once');
+}
+
+/**
+ * @param hint Follows the error for a pattern that matches nothing.
+ * @throws CheckSetupError if no effect is judged, or a pattern of `--expect` names none of them.
+ */
+export function checkNamed(
+  patterns: readonly string[],
+  judged: readonly string[],
+  unjudged: readonly UnjudgedWrite[],
+  hint = '',
+): void {
+  if (judged.length === 0) throw new CheckSetupError('--ignore leaves no effect to judge');
+  const unknown = patterns.find((pattern) => pattern !== '*' && !judged.some((name) => names(pattern, name)));
+  if (unknown === undefined) return;
+  const row = unjudged.find(({ name }) => names(unknown, name));
+  const advice = row?.isGuess && row.name !== unknown ? ' To overrule that guess, give its full name.' : '';
+  const problem = row
+    ? `${row.name} cannot be judged (${row.reason}).${advice}`
+    : `there is no such effect. The effects are ${judged.join(', ')}.`;
+  throw new CheckSetupError(`--expect ${unknown}: ${problem}${hint}`);
 }

@@ -9,7 +9,7 @@ import { counted, type Effect, type EffectSource, nameOf } from './effect-source
 import { guaranteeOf } from './expectations.ts';
 import type { Message } from './messages.ts';
 import type { Rig } from './rig.ts';
-import type { Total } from './totals.ts';
+import { isTotal, type Total } from './totals.ts';
 
 const TEXT_CHARACTERS_MAX = 80;
 
@@ -20,6 +20,8 @@ export interface Readings extends ReadonlyMap<EffectSource, Reading> {
   /** How much each total has grown since its checkpoint. */
   readonly growth?: ReadonlyMap<Total, number>;
   readonly shortfall?: tally.Shortfall;
+  /** The same for the effects that are not judged. */
+  readonly setAside?: Readings;
 }
 
 export async function readEffects(rig: Rig): Promise<Readings> {
@@ -27,14 +29,32 @@ export async function readEffects(rig: Rig): Promise<Readings> {
   await rig.broker.refresh?.();
   await rig.stores?.refresh();
   for (const source of rig.sources) readings.set(source, await readingOf(source, rig));
+  const setAside = await readSetAside(rig);
   await rig.readDeadLetters();
   for (const total of rig.totals.effects) await total.refresh?.();
-  const growth = rig.totals.growth();
+  const growth = new Map(rig.totals.effects.map((each) => [each, rig.totals.growthOf(each)]));
   const sums = [...growth]
     .filter(([{ name }]) => guaranteeOf(name, rig.settings) !== 'at-most-once')
     .map(([total, actual]) => ({ actual, error: total.error?.(), amountOf: total.amountOf }));
   const shortfall = tally.shortfallOf(sums, [...rig.totals.open], tallyOf(readings, rig));
-  return Object.assign(readings, { growth, shortfall });
+  return Object.assign(readings, { growth, shortfall, setAside });
+}
+
+/** One that cannot be read is left out from then on, because it must not end the check. */
+async function readSetAside(rig: Rig): Promise<Readings> {
+  const [readings, growth] = [new Map<EffectSource, Reading>(), new Map<Total, number>()];
+  for (const each of [...rig.setAside]) {
+    const { effect } = each;
+    try {
+      if (isTotal(effect)) {
+        await effect.refresh?.();
+        growth.set(effect, rig.totals.growthOf(effect));
+      } else readings.set(effect, await readingOf(effect, rig));
+    } catch {
+      if (rig.setAside.includes(each)) rig.setAside.splice(rig.setAside.indexOf(each), 1);
+    }
+  }
+  return Object.assign(readings, { growth });
 }
 
 export async function readingOf(source: EffectSource, { conversation }: Rig): Promise<Reading> {

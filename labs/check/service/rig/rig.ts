@@ -17,7 +17,7 @@ import { type Masks, masked } from '../secrets/data.ts';
 import { maskerOf } from '../secrets/sources.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
-import { Accounts } from './accounts.ts';
+import { Accounts, type SetAside } from './accounts.ts';
 import type { Broker } from './broker.ts';
 import type { Capability } from './capabilities.ts';
 import { openCommandProxy } from './command-proxy.ts';
@@ -58,7 +58,8 @@ export class Rig implements Surroundings {
   readonly deadLetters: DeadLetters;
   /** The effects that contain ids, and those that do not. */
   readonly sources: EffectSource[] = [];
-  readonly totals = new Totals();
+  readonly setAside: SetAside[] = [];
+  readonly totals = new Totals(this.setAside);
   readonly accounts: Accounts;
   readonly httpRoutes: HttpRoutes;
   readonly clock: Clock;
@@ -270,14 +271,15 @@ export class Rig implements Surroundings {
     return this.prepare('--reset', this.settings.reset);
   }
 
-  /** Stops judging some effects, and returns their names. */
-  dropEffects(isDropped: (name: string) => boolean): string[] {
-    const drop = <T>(list: T[], nameIn: (each: T) => string): string[] =>
+  /** Sets some effects aside, and returns their names. */
+  dropEffects(isDropped: (name: string) => boolean, judgedIf?: SetAside['judgedIf']): string[] {
+    const drop = <T extends SetAside['effect']>(list: T[]): T[] =>
       list
-        .splice(0, list.length, ...list.filter((each) => !isDropped(nameIn(each))))
-        .map(nameIn)
-        .filter(isDropped);
-    return [...drop(this.sources, nameOf), ...drop(this.totals.effects, ({ name }) => name)];
+        .splice(0, list.length, ...list.filter((each) => !isDropped(nameOf(each))))
+        .filter((each) => isDropped(nameOf(each)));
+    const dropped = [...drop(this.sources), ...drop(this.totals.effects)];
+    this.setAside.push(...dropped.map((effect) => ({ effect, ...(judgedIf && { judgedIf }) })));
+    return dropped.map(nameOf);
   }
 
   /** Hides passwords in text that is shown to people. */
@@ -296,7 +298,7 @@ export class Rig implements Surroundings {
 
   /** The entries of `accept`. One may name an effect as the report shows it, with a secret masked. */
   get accept(): AcceptEntry[] {
-    const names = [...this.sources.map(nameOf), ...this.totals.effects.map(({ name }) => name)];
+    const names = [...this.sources, ...this.totals.effects].map(nameOf);
     return (this.settings.accept ?? []).map((entry) => {
       const [name, other] = names.filter((each) => each === entry.effect || this.masks.name(each) === entry.effect);
       return name === undefined || other !== undefined ? entry : { ...entry, effect: name };

@@ -19,6 +19,9 @@ import type { Settings } from './setup.ts';
 import { fieldsOf } from './templates.ts';
 import type { Total } from './totals.ts';
 
+/** Each is measured in every read. */
+const OVERRULED_MAX = 32;
+
 export class Stores {
   /** The dependencies that are not a store that mqlab can read. */
   readonly unread: readonly string[];
@@ -27,6 +30,8 @@ export class Stores {
   /** Every message so far. */
   readonly subjects: Message[] = [];
   latest: Snapshot = { collections: [] };
+  /** The further effects that there would be if `--expect` overruled every guess. */
+  overruled: readonly StateEffect[] = [];
   readonly #state: State;
   readonly #lens: Lens;
   #learned: (Learned & { readonly batches: readonly Batch[] }) | undefined;
@@ -62,6 +67,13 @@ export class Stores {
 
   learn(batches: readonly Batch[], options: LearnOptions): Learned {
     this.#learned = { ...learn(batches, options), batches };
+    const { effects, masked } = this.#learned;
+    const isListed = ({ name, collection }: StateEffect): boolean =>
+      masked.some((row) => row.name === name || row.name === collection);
+    this.overruled = learn(batches, { ...options, isExpected: () => true })
+      .effects.filter(({ name }) => effects.every((each) => each.name !== name))
+      .sort((a, b) => Number(isListed(b)) - Number(isListed(a)))
+      .slice(0, OVERRULED_MAX);
     return this.#learned;
   }
 

@@ -21,22 +21,36 @@ export interface Total {
   value(): number;
 }
 
+export function isTotal(effect: object): effect is Total {
+  return 'amountOf' in effect;
+}
+
 export class Totals {
   readonly effects: Total[] = [];
+  readonly #setAside: readonly { readonly effect: object }[];
   /** The messages since the checkpoint. */
   readonly open = new Set<Message>();
   /** Earlier messages that had neither an acknowledgement nor an effect. They may still arrive. */
   readonly dormant = new Set<Message>();
   readonly #origins = new Map<Total, number>();
 
-  /** How much each total has grown since the checkpoint. */
-  growth(): Map<Total, number> {
-    return new Map(this.effects.map((each) => [each, each.value() - (this.#origins.get(each) ?? 0)]));
+  constructor(setAside: readonly { readonly effect: object }[]) {
+    this.#setAside = setAside;
+  }
+
+  /** Including those that are set aside. */
+  get all(): Total[] {
+    return [...this.effects, ...this.#setAside.map(({ effect }) => effect).filter(isTotal)];
+  }
+
+  /** How much a total has grown since the checkpoint. */
+  growthOf(total: Total): number {
+    return total.value() - (this.#origins.get(total) ?? 0);
   }
 
   /** Starts counting from the latest snapshot. */
   checkpoint(hasEffect: (message: Message) => boolean): void {
-    for (const each of this.effects) this.#origins.set(each, each.value());
+    for (const each of this.all) this.#origins.set(each, each.value());
     for (const message of [...this.open, ...this.dormant]) {
       if (message.isAcknowledged || hasEffect(message)) this.dormant.delete(message);
       else this.dormant.add(message);

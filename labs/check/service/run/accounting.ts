@@ -5,16 +5,31 @@
  */
 
 import { isInternal, titleOf } from '../broker-terms.ts';
-import { nameOf } from '../rig/effect-source.ts';
+import type { EffectReading } from '../judge/history.ts';
+import { type EffectSource, nameOf, perMessageOf } from '../rig/effect-source.ts';
+import { guaranteeOf } from '../rig/expectations.ts';
 import type { Rig } from '../rig/rig.ts';
+import type { Total } from '../rig/totals.ts';
 import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';
 import { type Learned, merged, setAside, unaccounted } from '../stores/effect.ts';
 import { isWritten } from '../stores/wire.ts';
 
 const NOT_LISTED = 'mqlab judges only the effects that you list';
 
-export function judgedNames({ sources, totals }: Rig): string[] {
-  return [...sources.map(nameOf), ...totals.effects.map(({ name }) => name)];
+export function judgedEffects({ sources, totals }: Rig): (EffectSource | Total)[] {
+  return [...sources, ...totals.effects];
+}
+
+export function judgedNames(rig: Rig): string[] {
+  return judgedEffects(rig).map(nameOf);
+}
+
+export function expectedOf(
+  effect: EffectSource | Total,
+  { settings }: Rig,
+): Pick<EffectReading, 'name' | 'guarantee' | 'perMessage'> {
+  const name = nameOf(effect);
+  return { name, guarantee: guaranteeOf(name, settings, effect.allowsDuplicates), perMessage: perMessageOf(effect) };
 }
 
 /** Why a topic is not an output of the service, if it is not. */

@@ -11,6 +11,7 @@ import { nameOf } from '../rig/effect-source.ts';
 import { OverflowError } from '../rig/history-bound.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
+import { judgedEffects } from './accounting.ts';
 import { readOf } from './observe.ts';
 import type { Settled } from './settle.ts';
 
@@ -72,10 +73,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
     setup: {
       services: rig.settings.services.length,
       hasEffectsCommand: rig.settings.effects !== undefined,
-      bookkeeping: [
-        ...rig.sources.filter((each) => each.isBookkeeping).map(nameOf),
-        ...rig.totals.effects.filter((each) => each.isBookkeeping).map(({ name }) => name),
-      ],
+      bookkeeping: judgedEffects(rig).flatMap((each) => (each.isBookkeeping ? nameOf(each) : [])),
     },
     fault: {
       name: faultName(fault),

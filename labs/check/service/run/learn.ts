@@ -10,11 +10,13 @@ import type { Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { CheckSetupError } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
-import { isIgnored, names } from '../rig/expectations.ts';
+import type { EffectSource } from '../rig/effect-source.ts';
+import { checkNamed, isIgnored, names } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import { readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
-import { collectionIn, setAside, unaccounted, usageIn } from '../stores/effect.ts';
+import { isTotal, type Total } from '../rig/totals.ts';
+import { collectionIn, type Learned, setAside, unaccounted, usageIn } from '../stores/effect.ts';
 import { type Batch, measure, type StateEffect } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
 import { type Collection, changedBetween, type Snapshot, type Subject } from '../stores/state.ts';
@@ -101,12 +103,26 @@ async function learnStores(search: Search, watch: Stillness, batches: readonly O
   });
   accounts.add(masked);
   const isOwn = await ownEffectFilter(search, watch);
-  for (const effect of effects) {
+  const problemOf = (effect: StateEffect): Learned | undefined => {
     const { name, kind, collection, isRunningAmount } = effect;
-    if (!isOwn(effect)) accounts.add(setAside(name, 'written by the setup').masked);
-    else if (kind !== 'total') rig.sources.push(stores.sourceOf(effect));
-    else if (isRunningAmount || !watch.noisy.has(collection)) rig.totals.effects.push(stores.totalOf(effect));
-    else accounts.add(unaccounted(name, 'its table also changes while there is no message').masked);
+    if (!isOwn(effect)) return setAside(name, 'written by the setup');
+    if (kind !== 'total' || isRunningAmount || !watch.noisy.has(collection)) return undefined;
+    return unaccounted(name, 'its table also changes while there is no message');
+  };
+  const readerOf = (effect: StateEffect): EffectSource | Total =>
+    effect.kind === 'total' ? stores.totalOf(effect) : stores.sourceOf(effect);
+  for (const effect of effects) {
+    const [problem, reader] = [problemOf(effect), readerOf(effect)];
+    if (problem !== undefined) {
+      accounts.add(problem.masked);
+      rig.setAside.push({ effect: reader });
+    } else if (isTotal(reader)) rig.totals.effects.push(reader);
+    else rig.sources.push(reader);
+  }
+  for (const effect of stores.overruled.filter((each) => problemOf(each) === undefined)) {
+    const { store, collection } = effect;
+    const { isShortLived } = collectionIn(stores.latest, store, collection).schema;
+    rig.setAside.push({ effect: readerOf(effect), judgedIf: 'named', ...(isShortLived && { group: collection }) });
   }
 }
 
@@ -139,22 +155,13 @@ function typicalOf(batches: readonly Batch[], { settings }: Rig): readonly Batch
 export function checkExpectations(search: Search): void {
   const { accounts, settings } = search.rig;
   dropIgnored(search);
-  const all = judgedNames(search.rig);
-  if (all.length === 0) throw new CheckSetupError('--ignore leaves no effect to judge');
-  const unknown = [...settings.expectations.keys()].find(
-    // The service may write a topic only under faults, so the end of the search checks those.
-    (pattern) =>
-      pattern !== '*' && !/^(topic|queue|exchange) [^*]+$/.test(pattern) && !all.some((name) => names(pattern, name)),
-  );
-  const row = accounts.rows.find(({ name }) => unknown !== undefined && names(unknown, name));
-  if (row !== undefined)
-    throw new CheckSetupError(`--expect ${unknown}: ${row.name} cannot be judged (${row.reason}).`);
-  if (unknown !== undefined)
-    throw new CheckSetupError(`--expect ${unknown}: there is no such effect. The effects are ${all.join(', ')}.`);
+  // The service may write a topic only under faults, so the end of the search checks those.
+  const patterns = [...settings.expectations.keys()].filter((each) => !/^(topic|queue|exchange) [^*]+$/.test(each));
+  checkNamed(patterns, judgedNames(search.rig), accounts.rows);
 }
 
 function dropIgnored({ rig }: Search): void {
-  for (const name of rig.dropEffects((each) => isIgnored(each, rig.settings)))
+  for (const name of rig.dropEffects((each) => isIgnored(each, rig.settings), 'matched'))
     rig.accounts.add(setAside(name, IGNORED).masked);
 }
 

@@ -2,12 +2,11 @@
 
 import type { ServiceState, Wait } from '../judge/context.ts';
 import type { EffectReading, MessageState, Read } from '../judge/history.ts';
-import { nameOf, perMessageOf } from '../rig/effect-source.ts';
-import { guaranteeOf } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import { slotOf } from '../rig/place.ts';
 import { appliedOf, hasEffect, isInRetryTopic, lacksEffect, type Readings } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
+import { expectedOf } from './accounting.ts';
 
 export function idsOf(messages: Iterable<{ readonly id: string }>): string[] {
   return [...messages].map(({ id }) => id);
@@ -21,35 +20,35 @@ export function readOf(
   wait?: Wait,
   atMs = rig.now(),
 ): Read {
-  const { settings, totals } = rig;
+  const { totals } = rig;
   const counted = [...totals.open, ...[...totals.dormant].filter((each) => hasEffect(each, readings, rig))];
-  const byId = [...readings].map(([source, reading]): EffectReading => {
-    const present = messages.filter((message) => reading.has(message));
-    return {
-      kind: source.isValue ? 'value' : 'keyed',
-      name: nameOf(source),
-      guarantee: guaranteeOf(nameOf(source), settings, source.allowsDuplicates),
-      perMessage: perMessageOf(source),
-      byId: Object.fromEntries(present.map((message) => [message.id, appliedOf(message, source, reading, rig)])),
-    };
-  });
-  const sums = [...(readings.growth ?? [])].map(
-    ([total, actual]): EffectReading => ({
-      kind: 'total',
-      name: total.name,
-      guarantee: guaranteeOf(total.name, settings, total.allowsDuplicates),
-      perMessage: total.perMessage,
-      actual,
-      error: total.error?.(),
-      amounts: Object.fromEntries(counted.map((message) => [message.id, total.amountOf(message)])),
+  const effectsIn = (part: Readings): EffectReading[] => [
+    ...[...part].map(([source, reading]): EffectReading => {
+      const present = messages.filter((message) => reading.has(message));
+      return {
+        kind: source.isValue ? 'value' : 'keyed',
+        ...expectedOf(source, rig),
+        byId: Object.fromEntries(present.map((message) => [message.id, appliedOf(message, source, reading, rig)])),
+      };
     }),
-  );
-  const states = messages.map((each) => stateOf(each, readings, rig));
-  const effects = [...byId, ...sums];
-  return { type: 'read', process: 'mqlab', atMs, messages: states, effects, service: serviceOf(rig), wait };
+    ...[...(part.growth ?? [])].map(
+      ([total, actual]): EffectReading => ({
+        kind: 'total',
+        ...expectedOf(total, rig),
+        actual,
+        error: total.error?.(),
+        amounts: Object.fromEntries(counted.map((message) => [message.id, total.amountOf(message)])),
+      }),
+    ),
+  ];
+  const others = wait?.kind === 'batch' || wait?.kind === 'probes' ? undefined : readings.setAside;
+  const setAside = others === undefined ? [] : effectsIn(others);
+  const states = messages.map((each) => stateOf(each, readings, rig, others));
+  const effects = { effects: effectsIn(readings), ...(setAside.length > 0 && { setAside }) };
+  return { type: 'read', process: 'mqlab', atMs, messages: states, ...effects, service: serviceOf(rig), wait };
 }
 
-function stateOf(message: Message, readings: Readings, rig: Rig): MessageState {
+function stateOf(message: Message, readings: Readings, rig: Rig, setAside?: Readings): MessageState {
   const { conversation } = rig;
   const { ledger } = conversation;
   const {
@@ -64,7 +63,8 @@ function stateOf(message: Message, readings: Readings, rig: Rig): MessageState {
     deadLetter,
   } = message;
   const inputs = message.places.filter(({ topic }) => ledger.inputs.has(topic));
-  const mayBeMissing = readings.shortfall?.withHeld || lacksEffect(message, readings, rig);
+  const mayBeMissing =
+    readings.shortfall?.withHeld || [readings, setAside].some((each) => each && lacksEffect(message, each, rig));
   return {
     ...{ id, key, lane, seenAtMs, isAcknowledged, hasFailedCall, isPoison, isAborted },
     places: inputs.map(slotOf),

@@ -285,7 +285,7 @@ export async function recover(search: Search): Promise<void> {
 
 /** Forgets what is outstanding in the totals, after a violation has been examined. */
 export async function startOver({ rig }: Search): Promise<void> {
-  if (rig.totals.effects.length === 0) return;
+  if (rig.totals.all.length === 0) return;
   const readings = await readEffects(rig).catch((error: Error) => {
     throw new UnreadableError(error.message);
   });

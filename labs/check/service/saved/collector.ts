@@ -5,97 +5,96 @@
  */
 
 import { isAccepted } from '../judge/accepted.ts';
-import { eventsOf, type History, type MessageState, type ReadEvent, scenarioOf } from '../judge/history.ts';
+import { bounded, distinct, type KeptRun, trimmed } from '../judge/evidence.ts';
+import { scenarioOf } from '../judge/history.ts';
 import { sightingsIn, toleratedAs } from '../judge/sightings.ts';
-import type { Mask } from '../protocols/text.ts';
 import { clientOf } from '../report/clients.ts';
 import type { AcceptResult, Warning } from '../result.ts';
+import { expectedOf, judgedEffects } from '../run/accounting.ts';
 import type { Job } from '../search/job.ts';
-import { type Masks, masked } from '../secrets/data.ts';
-import { type SavedHistory, type SavedRun, SCHEMA } from './format.ts';
+import { type SavedHistory, type SavedRun, SCHEMA, type Summary } from './saved-history.ts';
 
-/** For the runs that the report does not show. */
-export const OTHER_CHARACTERS_MAX = 2_000_000;
 const WARNINGS_MAX = 50;
 
 export class HistoryCollector {
   #head = { service: '', client: null as string | null, isStrict: false };
+  #summary: Summary | undefined;
   #warnings: Warning[] = [];
   readonly #shown = new Map<string, SavedRun>();
-  readonly #others: { readonly events: History; readonly characters: number }[] = [];
+  #others: KeptRun[] = [];
 
-  add({ rig, profile, examiner }: Job): void {
-    const mask = rig.masks;
-    const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
-    this.#head = {
-      service: mask.name(rig.settings.service),
-      client: client && mask.name(client.name),
-      isStrict: rig.settings.strict === true,
-    };
+  add(job: Job): void {
+    const { rig, profile, examiner } = job;
     const isNew = (kind: string): boolean => !isAccepted({ kind }, rig.settings.accept);
-    const added = masked(
-      profile.warnings.filter(({ kind }) => isNew(kind)),
-      mask,
-    ).filter(({ text }) => !this.#warnings.some((each) => each.text === text));
-    this.#warnings = [...this.#warnings, ...added].slice(0, WARNINGS_MAX);
     const warned = examiner.warned
       .filter(({ sighting }) => isNew(toleratedAs(sighting)!))
       .map((each) => [scenarioOf(each.sighting.history).fault.name, each] as const);
-    for (const [key, { sighting, reproduced, attempts }] of [...examiner.found, ...warned]) {
-      const { kind, isLasting, history } = sighting;
-      this.#shown.set(key, {
-        repeats: { kind, reproduced, attempts, isLasting },
-        events: masked(trimmed(history), mask),
-      });
-    }
-    for (const history of examiner.histories) this.addOther(history, mask);
-  }
-
-  addOther(history: History, mask: Mask | Masks): void {
-    const events = masked(trimmed(history), mask);
-    const characters = JSON.stringify(events).length;
-    const others = this.#others;
-    // A history without a run cannot be judged, so one is kept whatever its size.
-    if (characters <= OTHER_CHARACTERS_MAX || others.length === 0) others.push({ events, characters });
-    while (others.length > 1 && others.reduce((sum, each) => sum + each.characters, 0) > OTHER_CHARACTERS_MAX)
-      others.shift();
+    const confirmed = [...examiner.found, ...warned];
+    // One call gives an effect the same masked name everywhere.
+    const { summary, shown, others, warnings, ...head } = rig.masked({
+      summary: summaryOf(job),
+      service: rig.settings.service,
+      client: clientOf(rig.conversation.traits.clientNames, rig.framework)?.name ?? null,
+      isStrict: rig.settings.strict === true,
+      warnings: profile.warnings.filter(({ kind }) => isNew(kind)),
+      shown: confirmed.map(([, { sighting, reproduced, attempts }]): SavedRun => {
+        const { kind, isLasting, history } = sighting;
+        const ids = sightingsIn(history).flatMap(({ findings }) => findings.flatMap((each) => each.ids));
+        return { repeats: { kind, reproduced, attempts, isLasting }, events: trimmed(history, ids) };
+      }),
+      others: examiner.evidence.runs,
+    });
+    this.#head = head;
+    this.#summary = merged(this.#summary ?? summary, summary);
+    this.#warnings = uniqueBy('text', [...this.#warnings, ...warnings]).slice(0, WARNINGS_MAX);
+    for (const [at, [key]] of confirmed.entries()) this.#shown.set(key, shown[at]!);
+    this.#others = bounded([...this.#others, ...others]);
   }
 
   /** @param gap The `reason` of the result. */
   saved(gap: string | null, accepted: readonly AcceptResult[] = []): SavedHistory {
-    const runs = [...this.#shown.values(), ...this.#others.map(({ events }) => ({ events }))];
     return {
       schema: SCHEMA,
       ...this.#head,
       gap,
       warnings: this.#warnings,
       ...(accepted.length > 0 && { accepted }),
-      runs,
+      ...(this.#summary && { summary: this.#summary }),
+      runs: [...this.#shown.values(), ...this.#others],
     };
   }
 }
 
-/** Leaves out the messages of earlier runs that play no part in this one. */
-function trimmed(history: History): History {
-  const named = new Set([
-    ...sightingsIn(history).flatMap(({ findings }) => findings.flatMap(({ ids }) => ids)),
-    ...eventsOf(history, 'read').flatMap(({ wait }) => wait?.ids ?? []),
-  ]);
-  const isPlain = ({ id, isEarlier }: MessageState, { effects }: ReadEvent): boolean =>
-    isEarlier === true &&
-    !named.has(id) &&
-    effects.every((each) => each.kind !== 'total' || !Object.hasOwn(each.amounts, id));
-  return history.map((event) => {
-    if (event.type !== 'read') return event;
-    const messages = event.messages.filter((each) => !isPlain(each, event));
-    const effects = event.effects.map((each) =>
-      each.kind === 'total'
-        ? each
-        : {
-            ...each,
-            byId: Object.fromEntries(messages.flatMap(({ id }) => (each.byId[id] ? [[id, each.byId[id]]] : []))),
-          },
-    );
-    return { ...event, messages, effects };
-  });
+function summaryOf({ rig, examiner }: Job): Summary {
+  const { expectations, ignore, faults, sequence } = rig.settings;
+  return {
+    expectations: [...expectations].map(([name, guarantee]) => ({ name, guarantee })),
+    ignore,
+    faults: faults.named,
+    ...(sequence && { sequenceLength: sequence.length }),
+    effects: judgedEffects(rig).map((each) => expectedOf(each, rig)),
+    setAside: rig.setAside.map(({ effect, ...choice }) => ({ ...expectedOf(effect, rig), ...choice })),
+    unjudged: rig.accounts.rows,
+    deviations: examiner.evidence.deviations,
+  };
+}
+
+/** Each search learns for itself. An effect that one of them did not read cannot be judged over all of their runs. */
+function merged(a: Summary, b: Summary): Summary {
+  const unjudged = [...a.unjudged, ...b.unjudged];
+  return {
+    ...a,
+    effects: uniqueBy('name', [...a.effects, ...b.effects]),
+    setAside: a.setAside.flatMap((each) => {
+      const other = b.setAside.find(({ name }) => name === each.name);
+      return other === undefined ? [] : other.judgedIf === undefined ? other : each;
+    }),
+    unjudged: uniqueBy('name', [...unjudged.filter(({ status }) => status === 'unaccounted'), ...unjudged]),
+    deviations: distinct([...a.deviations, ...b.deviations]),
+  };
+}
+
+/** The first of each stays. */
+function uniqueBy<T>(key: keyof T, all: readonly T[]): T[] {
+  return all.filter((each, at) => all.findIndex((other) => other[key] === each[key]) === at);
 }

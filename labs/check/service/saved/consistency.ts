@@ -5,6 +5,7 @@
  */
 
 import { SENTENCES } from '../faults/list.ts';
+import { concluded, effectFindingsIn, isAlike, readingsIn } from '../judge/deviations.ts';
 import { eventsOf, type FaultEvent, type History, type Read, scenarioOf } from '../judge/history.ts';
 import { sightingsIn, weigh } from '../judge/sightings.ts';
 import { lacksEffect, tallyOf } from '../judge/tally.ts';
@@ -25,7 +26,24 @@ export function flawOfContent(saved: SavedHistory, keepsFindings: boolean): read
     const flaw = flawOfRun(run);
     if (flaw !== undefined) return [`runs.${at}.events`, flaw];
   }
-  return keepsFindings ? flawOfFindings(saved) : undefined;
+  return flawOfSummary(saved) ?? (keepsFindings ? flawOfFindings(saved) : undefined);
+}
+
+/** A summary that lacks an effect or a deviation would give a pass under a stricter guarantee. */
+function flawOfSummary({ summary, runs }: SavedHistory): readonly [string, string] | undefined {
+  const readings = runs.flatMap(({ events }) => eventsOf(events, 'read'));
+  const shown = runs.flatMap(({ deviations = [] }) => deviations);
+  if (summary === undefined)
+    return shown.length > 0 || readings.some(({ setAside }) => setAside) ? ['summary', 'It is missing'] : undefined;
+  const listed = [...summary.effects, ...summary.setAside, ...summary.unjudged].map(({ name }) => name);
+  const unlisted = readings.flatMap(({ effects }) => effects).find(({ name }) => !listed.includes(name));
+  if (unlisted !== undefined) return ['summary.effects', `${unlisted.name} is missing`];
+  // The repeats of a violation are not summarized, and a later read may have refuted a loss.
+  const duplicates = runs
+    .flatMap(({ events, repeats }) => (repeats ? [] : effectFindingsIn(concluded(events))))
+    .filter(({ kind }) => kind === 'duplicated');
+  const missing = [...shown, ...duplicates].find((each) => !summary.deviations.some(isAlike(each)));
+  return missing && ['summary.deviations', `A run shows "${missing.kind}" in ${missing.effect}, which is missing`];
 }
 
 function flawOfRun({ events, repeats }: SavedRun): string | undefined {
@@ -47,11 +65,11 @@ function hasFiredIn({ wait }: Read): boolean {
 }
 
 function flawOfRead(read: Read): string | undefined {
-  const { messages, effects, wait } = read;
+  const { messages, wait } = read;
   const ids = new Set(messages.map(({ id }) => id));
   if (ids.size < messages.length) return 'A read lists a message twice';
   if (ids.size === 0 && hasFiredIn(read)) return 'A read has no messages';
-  const applied = effects.flatMap((each) => (each.kind === 'total' ? [] : Object.keys(each.byId)));
+  const applied = readingsIn([read]).flatMap((each) => (each.kind === 'total' ? [] : Object.keys(each.byId)));
   // If a fault is skipped, a part of its batch may never be sent.
   const awaited = wait?.kind === 'batch' ? [] : wait?.ids;
   const unknown = [...applied, ...(awaited ?? [])].find((id) => !ids.has(id));

@@ -40,8 +40,9 @@ export function historyText({ runs, ...head }: SavedHistory): string {
  */
 export function sealedText(saved: SavedHistory, bytesMax = WRITTEN_BYTES_MAX): string {
   const sized = saved.runs.map((run) => ({ run, bytes: bytesOf(run) }));
-  // The largest of the runs that are not shown is dropped first.
-  const dropped = sized.toSorted((a, b) => Number(!b.run.repeats) - Number(!a.run.repeats) || b.bytes - a.bytes);
+  // Of the runs that matter least, the largest is dropped first.
+  const worthOf = ({ repeats, deviations }: SavedRun): number => (repeats ? 2 : deviations ? 1 : 0);
+  const dropped = sized.toSorted((a, b) => worthOf(a.run) - worthOf(b.run) || b.bytes - a.bytes);
   for (let count = 0; ; count++) {
     const left = new Set(dropped.slice(count).map(({ run }) => run));
     if (dropped.slice(count).reduce((sum, { bytes }) => sum + bytes, 0) > bytesMax) continue;

@@ -1,14 +1,32 @@
 /** The content of the history file that is saved beside a report. `labs/docs/check-history.md` describes it. */
-import type { History } from '../judge/history.ts';
-import type { AcceptResult, Violation, Warning } from '../result.ts';
+import type { Deviation, KeptRun } from '../judge/evidence.ts';
+import type { EffectReading } from '../judge/history.ts';
+import type { AcceptResult, UnjudgedWrite, Violation, Warning } from '../result.ts';
+import type { SetAside } from '../rig/accounts.ts';
 
 export const FAMILY = 'mqlab.check-history/';
 export const SCHEMA = `${FAMILY}1`;
 
-export interface SavedRun {
+export interface SavedRun extends KeptRun {
   /** For a run that the report shows: what was looked for in its repeats, and what they gave. */
   readonly repeats?: Pick<Violation, 'kind' | 'reproduced' | 'attempts'> & { readonly isLasting?: boolean | undefined };
-  readonly events: History;
+}
+
+export type Expected = Pick<EffectReading, 'name' | 'perMessage' | 'guarantee'>;
+export type SavedSetAside = Expected & Omit<SetAside, 'effect'>;
+
+/** What the service writes, over all runs of the check, including those that are not saved. */
+export interface Summary {
+  /** The `--expect`, `--ignore` and `--faults` of the check. The name `*` stands for all effects. */
+  readonly expectations: readonly Pick<Expected, 'name' | 'guarantee'>[];
+  readonly ignore: readonly string[];
+  readonly faults: readonly string[];
+  readonly sequenceLength?: number;
+  readonly effects: readonly Expected[];
+  /** The effects that every run read, and did not judge. */
+  readonly setAside: readonly SavedSetAside[];
+  readonly unjudged: readonly UnjudgedWrite[];
+  readonly deviations: readonly Deviation[];
 }
 
 export interface SavedHistory {
@@ -23,5 +41,7 @@ export interface SavedHistory {
   readonly warnings: readonly Warning[];
   /** For display. Each run records what was accepted in it. */
   readonly accepted?: readonly AcceptResult[];
+  /** Absent in a history of an earlier release. */
+  readonly summary?: Summary;
   readonly runs: readonly SavedRun[];
 }

@@ -6,7 +6,6 @@ import { keyed } from '../judge/test/histories.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { violationLine } from '../report/wording.ts';
 import { masked } from '../secrets/data.ts';
-import { HistoryCollector, OTHER_CHARACTERS_MAX } from './collector.ts';
 import { historyText, parseHistory, type SavedHistory } from './format.ts';
 import { judgeAgain } from './judge-again.ts';
 import { DIRECTORY, kept, resultOf } from './test/kept.ts';
@@ -121,23 +120,6 @@ test('masking keeps the verdict, even if a password is a word of the format or h
     expect(JSON.stringify(runs)).not.toMatch(/order-\d/);
     expect(judgeAgain({ ...saved, runs }).verdict).toBe(judgeAgain(saved).verdict);
   }
-});
-
-test('the collector keeps the latest runs up to a fixed size', () => {
-  const collector = new HistoryCollector();
-  const { events } = kept('node-retry-topic').runs[0]!;
-  for (let atMs = 0; atMs < 30; atMs++)
-    collector.addOther([{ type: 'log', process: 'A', atMs, line: 'x'.repeat(200_000) }, ...events], String);
-  const text = historyText(collector.saved(null));
-  expect(text.length).toBeLessThan(1.01 * OTHER_CHARACTERS_MAX);
-  expect(parseHistory(text, 'file').runs.at(-1)!.events[0]!.atMs).toBe(29);
-});
-
-test('the collector keeps one run if all of them are too large', () => {
-  const collector = new HistoryCollector();
-  const large = { type: 'log', process: 'A', atMs: 0, line: 'x'.repeat(OTHER_CHARACTERS_MAX) } as const;
-  for (let at = 0; at < 3; at++) collector.addOther([large, ...kept('node-retry-topic').runs[0]!.events], String);
-  expect(collector.saved(null).runs).toHaveLength(1);
 });
 
 test.for<[string, (text: string) => string, RegExp]>([

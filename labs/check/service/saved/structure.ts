@@ -3,8 +3,10 @@
  *
  * Invariant: a field is required only if release f02b1aa8 always wrote it. Unknown fields are allowed.
  */
+
 import * as v from 'valibot';
 import type { Acknowledgement, Departure } from '../judge/history.ts';
+import { GUARANTEES } from '../rig/expectations.ts';
 
 const text = v.string();
 const name = v.pipe(text, v.nonEmpty());
@@ -61,11 +63,8 @@ const TRAFFIC = [
   event('concurrency', { peak: count, ids: texts }),
 ];
 
-const named = {
-  name: text,
-  perMessage: text,
-  guarantee: v.picklist(['exactly-once', 'at-least-once', 'at-most-once']),
-};
+const guarantee = v.picklist(GUARANTEES);
+const named = { name: text, perMessage: text, guarantee };
 const applied = object({
   ...{ times: amount, position: v.optional(number), isScattered: maybe },
   ...all(v.optional(text), 'actual lane key'),
@@ -74,6 +73,21 @@ const EFFECT = v.variant('kind', [
   object({ kind: v.picklist(['keyed', 'value']), ...named, byId: byId(applied) }),
   object({ kind: v.literal('total'), ...named, actual: amount, error: v.optional(amount), amounts: byId(amount) }),
 ]);
+
+const deviation = {
+  ...{ kind: v.picklist(['lost', 'aborted', 'duplicated', 'reordered']), effect: name },
+  excuse: v.optional(v.picklist(['accepted', 'warning', 'copy'])),
+};
+const SUMMARY = object({
+  ...{ expectations: v.array(object({ name, guarantee })), ignore: texts, faults: texts },
+  ...{ sequenceLength: v.optional(count), effects: v.array(object(named)), deviations: v.array(object(deviation)) },
+  setAside: v.array(
+    object({ ...named, judgedIf: v.optional(v.picklist(['named', 'matched'])), group: v.optional(text) }),
+  ),
+  unjudged: v.array(
+    object({ name: text, status: v.picklist(['set-aside', 'unaccounted']), reason: name, isGuess: maybe }),
+  ),
+});
 
 function readOf(flag: v.GenericSchema) {
   const message = object({
@@ -108,7 +122,8 @@ function readOf(flag: v.GenericSchema) {
     ...{ routine, polled: texts, readyAtMs: number },
     ...all(flag, 'isProducer isSequence hasFetched hasCommitted tracksOutput'),
   });
-  return event('read', { messages: v.array(message), effects: v.array(EFFECT), service, wait: v.optional(wait) });
+  const effects = { effects: v.array(EFFECT), setAside: v.optional(v.array(EFFECT)) };
+  return event('read', { messages: v.array(message), ...effects, service, wait: v.optional(wait) });
 }
 
 function scenarioOf(flag: v.GenericSchema) {
@@ -135,11 +150,13 @@ function scenarioOf(flag: v.GenericSchema) {
 function fileOf(flag: v.GenericSchema) {
   const repeats = object({ kind: name, reproduced: count, attempts: count, isLasting: maybe });
   const events = v.array(v.variant('type', [...TRAFFIC, readOf(flag), scenarioOf(flag)]));
+  const deviations = v.array(object({ ...deviation, ids: texts, isSure: flag }));
   return object({
     ...{ service: text, client: v.nullable(text), isStrict: flag, gap: v.nullable(name) },
     warnings: v.array(object({ kind: name, text, fix: text })),
     accepted: v.optional(v.array(object({ kind: name, reason: text, status: name, faults: v.optional(texts) }))),
-    runs: v.array(object({ repeats: v.optional(repeats), events })),
+    summary: v.optional(SUMMARY),
+    runs: v.array(object({ repeats: v.optional(repeats), deviations: v.optional(deviations), events })),
   });
 }
 

@@ -15,11 +15,12 @@ import { unaccounted } from '../stores/effect.ts';
 import { isInDoubt } from '../stores/learn.ts';
 
 /** Whether a sighting rests only on effects whose expectation may be wrong. */
-export function isDoubtful({ rig: { stores, totals } }: Search, { findings }: Sighting): boolean {
-  return findings.every(({ effect: name, kind }: Finding) => {
-    const effect = stores?.effects.find((each) => each.name === name);
+export function isDoubtful({ rig }: Search, { findings }: Pick<Sighting, 'findings'>): boolean {
+  const { stores, totals } = rig;
+  return findings.every(({ effect: name, kind }) => {
+    const effect = stores && [...stores.effects, ...stores.overruled].find((each) => each.name === name);
     if (effect !== undefined) return isInDoubt(effect, kind, stores!.latest);
-    return kind === 'lost' && totals.effects.some((each) => each.name === name && each.isTentative);
+    return kind === 'lost' && totals.all.some((each) => each.name === name && each.isTentative);
   });
 }
 

@@ -4,6 +4,7 @@ import { definitionOf, pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import type { FinalWait } from '../judge/context.ts';
+import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
 import { firstNewShortfall } from '../judge/shortfall.ts';
 import {
@@ -17,7 +18,7 @@ import {
   toleratedAs,
   weigh,
 } from '../judge/sightings.ts';
-import { acceptedFindingsOf, deviationsOf, type Finding } from '../judge/verdict.ts';
+import { acceptedFindingsOf, type Finding } from '../judge/verdict.ts';
 import { outcomeOfWait } from '../judge/waiting.ts';
 import type { EarlyFinding } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
@@ -25,7 +26,7 @@ import type { TriedFault, ViolationKind, Warning } from '../result.ts';
 import type { Message } from '../rig/messages.ts';
 import { isMissing, type Readings, readEffects } from '../rig/readings.ts';
 import { judgedNames } from '../run/accounting.ts';
-import { promisesOf, promisesUnder } from '../run/case.ts';
+import { promisesUnder } from '../run/case.ts';
 import { idsOf, readOf } from '../run/observe.ts';
 import { type Run, startOver, UnreadableError } from '../run/run.ts';
 import { withReads } from '../run/settle.ts';
@@ -36,14 +37,10 @@ import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.
 import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { shrink } from './shrink.ts';
 
-/** The events and message states in `Examiner.histories`. */
-const KEPT_ENTRIES_MAX = 50_000;
-
 type Report = (activity: Activity, finding?: EarlyFinding) => void;
 
 export class Examiner {
-  /** Of the latest runs that were examined. */
-  readonly histories: History[] = [];
+  readonly evidence: Evidence;
   /** By kind of violation, and with `--all` by its cause too. */
   readonly found = new Map<string, Confirmed>();
   /** The runs whose violations are only warnings. */
@@ -52,8 +49,6 @@ export class Examiner {
   readonly outcomes = new Map<string, TriedFault['outcome']>();
   /** One example of each kind, effect and kind of fault that was accepted, or overlooked after its kind had been found. */
   readonly excused = new Map<string, Finding & { readonly under: string }>();
-  /** One example of each way in which an effect differed from exactly once. */
-  readonly deviations = new Map<string, Finding>();
   /** Messages before this position in `feed.sent` have been examined. */
   since = 0;
   /** How long the final reads waited for messages that were held. */
@@ -69,6 +64,7 @@ export class Examiner {
 
   constructor(search: Search, report: Report) {
     this.#announcer = new Announcer((finding) => report({ type: 'examining', kind: finding.kind }, finding));
+    this.evidence = new Evidence(finalLimitsOf(search));
     this.#search = search;
     this.#report = report;
   }
@@ -108,8 +104,6 @@ export class Examiner {
       profile.lossGraceMs = Math.max(profile.lossGraceMs, 0.5 * profile.stuckMs);
       if (run.sightings.length === 0) await startOver(this.#search);
     }
-    const deviations = weigh(run.sightings).warning === undefined ? deviationsOf(run.history, promisesOf(rig)) : [];
-    for (const each of deviations) this.deviations.set(`${each.kind} ${each.effect}`, each);
     return this.#pursueAll(run, previous);
   }
 
@@ -186,10 +180,9 @@ export class Examiner {
   /** The service is left alone meanwhile, because a restart would reset its timers. */
   async #awaitPending(): Promise<{ readings: Readings; wait: FinalWait; missing: Message[] }> {
     const { rig } = this.#search;
-    const { lateTimeoutMs, stuckTimeoutMs } = rig.settings;
     const beganMs = rig.now();
     const pending = [...this.#pending.keys()];
-    const limits = { lateMs: lateTimeoutMs, graceMs: Math.min(lateTimeoutMs, 0.3 * stuckTimeoutMs) };
+    const limits = finalLimitsOf(this.#search);
     const wait = { kind: 'final', ids: idsOf(pending), beganAtMs: beganMs, limits } as const;
     for (let isFirst = true; ; isFirst = false) {
       const atMs = rig.now();
@@ -205,7 +198,7 @@ export class Examiner {
         this.lateMs = Math.max(this.lateMs, waitedMs);
         return { readings, wait, missing };
       }
-      if (isFirst) this.#report({ type: 'waiting', seconds: lateTimeoutMs / 1000 });
+      if (isFirst) this.#report({ type: 'waiting', seconds: limits.lateMs / 1000 });
       await rig.supervise();
       await rig.wait(READ_INTERVAL_MS_MAX);
     }
@@ -222,8 +215,10 @@ export class Examiner {
       const isInDoubt = isDoubtful(search, sighting);
       if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
       if (await this.#pursue({ run, sighting, reproduced: 0, attempts: 0 }, previous, later)) {
-        if (!isMinor(sighting.kind) || search.rig.settings.replay !== undefined || search.rig.settings.isBrief)
+        if (!isMinor(sighting.kind) || search.rig.settings.replay !== undefined || search.rig.settings.isBrief) {
+          this.#keep(run.history);
           return true;
+        }
         search.profile.overlooked = [...(search.profile.overlooked ?? []), sighting.kind];
       }
       if (!search.rig.settings.all && !isInDoubt && this.found.has(sighting.kind)) break;
@@ -235,7 +230,8 @@ export class Examiner {
       if (!this.outcomes.has(faultName(run.fault)))
         this.outcomes.set(faultName(run.fault), isKnown ? 'accepted' : 'warning');
       for (const message of run.batch) this.#pending.delete(message);
-    } else this.#keep([...run.history, ...later]);
+    }
+    this.#keep([...run.history, ...later]);
     if (run.sightings.length > 0 || isDisturbed) await this.#moveOn();
     return false;
   }
@@ -273,9 +269,8 @@ export class Examiner {
     const { rig } = this.#search;
     const effects = finalReadOf(history).effects.flatMap(({ name }) => (judgedNames(rig).includes(name) ? [] : name));
     const withdrawn: Event = { type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects };
-    this.histories.push(effects.length === 0 ? history : [...history, withdrawn]);
-    const add = (sum: number, each: History): number => sum + each.length + finalReadOf(each).messages.length;
-    while (this.histories.length > 1 && this.histories.reduce(add, 0) > KEPT_ENTRIES_MAX) this.histories.shift();
+    const isInDoubt = (finding: Finding): boolean => isDoubtful(this.#search, { findings: [finding] });
+    this.evidence.add(effects.length === 0 ? history : [...history, withdrawn], isInDoubt);
   }
 
   /**
@@ -344,6 +339,11 @@ export class Examiner {
       this.found.set(each.kind, { run, sighting: each, reproduced: 0, attempts: 0 });
     return true;
   }
+}
+
+function finalLimitsOf({ rig: { settings } }: Search): FinalWait['limits'] {
+  const { lateTimeoutMs, stuckTimeoutMs } = settings;
+  return { lateMs: lateTimeoutMs, graceMs: Math.min(lateTimeoutMs, 0.3 * stuckTimeoutMs) };
 }
 
 function excusedIn({ history }: Run): Finding[] {

@@ -13,7 +13,8 @@ export interface Masks {
 
 /** Their values are words of a format. A password that contains one is not revealed by it. */
 const KEYWORD_FIELDS = new Set(
-  'type kind kinds guarantee held expect expected status causeId reasonId warning question replay faults'.split(' '),
+  `type kind kinds guarantee held expect expected status causeId reasonId warning question replay faults
+  excuse judgedIf`.split(/\s+/),
 );
 /** They quote the service. Nothing compares them. */
 const PROSE_FIELDS = new Set(

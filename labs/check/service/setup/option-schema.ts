@@ -4,11 +4,11 @@
  * It has the keys and their types. `settings.ts` checks ranges and combinations, with errors that name the flag. The
  * limits in `metadata` are for editors and the reference.
  */
+
 import { languages } from '@mqlab/reports/language/languages.ts';
 import * as v from 'valibot';
 import type {
   AcceptEntry,
-  Guarantee,
   SecretsOrigin,
   ServiceCheck,
   ServiceOptions,
@@ -16,10 +16,10 @@ import type {
   StubOptions,
   TopicOptions,
 } from '../options.ts';
+import { GUARANTEES } from '../rig/expectations.ts';
 import { HAS_EFFECT } from './accept.ts';
 import { PROFILES } from './depth.ts';
 
-export const GUARANTEES: readonly Guarantee[] = ['exactly-once', 'at-least-once', 'at-most-once'];
 /** The largest value of each option that is a positive integer. */
 export const INTEGERS_MAX = { port: 65_535, partitions: 16, keys: 1000, minConcurrency: 1000, jobs: 16 } as const;
 export const TOPIC_PARTITIONS_MAX = 1000;

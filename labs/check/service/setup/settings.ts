@@ -9,16 +9,17 @@ import { BROKERS } from '../brokers/list.ts';
 import { parseDependency } from '../dependency-address.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
-import type { Guarantee, ServiceCheck, StepOptions, TopicOptions } from '../options.ts';
+import type { ServiceCheck, StepOptions, TopicOptions } from '../options.ts';
 import type { BrokerDefinition } from '../rig/broker.ts';
 import { uses } from '../rig/environment.ts';
+import { expectationsOf, GUARANTEES } from '../rig/expectations.ts';
 import type { Service, Settings, Step } from '../rig/setup.ts';
 import { DEFAULT_OUTAGE_MS } from '../timing.ts';
 import { checkAccept } from './accept.ts';
 import { rabbitmqSettingsOf } from './broker-options.ts';
 import { withTemplates } from './config-templates.ts';
 import { depthOf } from './depth.ts';
-import { GUARANTEES, INTEGERS_MAX, TOPIC_PARTITIONS_MAX } from './option-schema.ts';
+import { INTEGERS_MAX, TOPIC_PARTITIONS_MAX } from './option-schema.ts';
 import { checkTypes, fail } from './option-types.ts';
 import { serviceName } from './service-name.ts';
 
@@ -247,21 +248,6 @@ function checkStubs({ stubs = {}, minConcurrency }: ServiceCheck, services: read
   ) {
     fail('The service is not told the address of the stubs. Add --env NAME={http}.');
   }
-}
-
-function expectationsOf(given: NonNullable<ServiceCheck['expect']>): Map<string, Guarantee> {
-  const texts =
-    typeof given === 'string' || Array.isArray(given)
-      ? [given].flat()
-      : Object.entries(given).map((pair) => pair.join('='));
-  return new Map(
-    texts.map((text: string) => {
-      const [, name = '*', guarantee] = /^(?:(.+)=)?(.*)$/s.exec(text)!;
-      if (!GUARANTEES.includes(guarantee as Guarantee))
-        fail(`--expect ${text}: expected ${GUARANTEES.join(', ')}, or NAME=GUARANTEE for one effect`);
-      return [name.trim(), guarantee as Guarantee];
-    }),
-  );
 }
 
 function checkInteger(flag: string, value: number, max: number): void {
