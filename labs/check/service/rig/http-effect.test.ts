@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { newDecoder } from '../protocols/detect.ts';
 import { settingsOf } from '../setup/settings.ts';
+import { newDecoder } from '../stores/detect.ts';
 import { effectTextOf } from './http-effect.ts';
 import { Messages } from './messages.ts';
 

@@ -3,8 +3,8 @@
 import { COMMIT_APIS, isPublish, isToBroker } from '../../broker-terms.ts';
 import type { Fact } from '../../phrases/faults.en.ts';
 import type { Cause, RequestName } from '../../phrases/parts.ts';
-import { transientErrorsOf } from '../../protocols/transient-errors.ts';
 import type { Action, Call, Outage } from '../../rig/conversation.ts';
+import { transientErrorsOf } from '../../stores/transient-errors.ts';
 import { isWork } from '../profile.ts';
 import type { Condition, Stage } from './condition.ts';
 

@@ -1,8 +1,8 @@
 /** A dependency proxy in front of a test's server, with one message whose calls the test can fail. */
 import { onTestFinished } from 'vitest';
 import { eventsOf } from '../../judge/history.ts';
-import { transientErrorsOf } from '../../protocols/transient-errors.ts';
 import { settingsOf } from '../../setup/settings.ts';
+import { transientErrorsOf } from '../../stores/transient-errors.ts';
 import { Conversation } from '../conversation.ts';
 import { DependencyProxy } from '../dependency-proxy.ts';
 import type { Instance } from '../instance.ts';

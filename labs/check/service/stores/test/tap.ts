@@ -1,7 +1,7 @@
 /** A proxy without faults, which reports the requests to a store as those of the dependency `DB`. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { newDecoder } from '../../protocols/detect.ts';
+import { newDecoder } from '../detect.ts';
 import type { Wire } from '../wire.ts';
 
 export async function tap(address: string, wire: Wire): Promise<Disposable & { readonly url: string }> {

@@ -1,6 +1,7 @@
 /** The errors that each kind of server returns under a passing condition, such as a failover or a deadlock. */
+
+import { canFail, type Role, type TransientError } from '../protocols/protocol.ts';
 import { PROTOCOLS } from './detect.ts';
-import { canFail, type Role, type TransientError } from './protocol.ts';
 
 export type { TransientError };
 

@@ -4,10 +4,10 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isEncryptionRequest } from '../stores/postgresql/decoder.ts';
+import { withHost } from '../protocols/http.ts';
+import { FRAME_BYTES_MAX, type Request, type Response } from '../protocols/protocol.ts';
 import { newDecoder } from './detect.ts';
-import { withHost } from './http.ts';
-import { FRAME_BYTES_MAX, type Request, type Response } from './protocol.ts';
+import { isEncryptionRequest } from './postgresql/decoder.ts';
 
 type Chunk = readonly [isFromClient: boolean, bytes: Buffer];
 

@@ -6,13 +6,9 @@
  * - The requests that are returned, followed by the pending bytes, equal the client's input.
  */
 
-import { mongodb } from '../stores/mongodb/decoder.ts';
-import { mysql } from '../stores/mysql/decoder.ts';
-import { postgresql } from '../stores/postgresql/decoder.ts';
-import { redis } from '../stores/redis/decoder.ts';
-import { http } from './http.ts';
-import { http2 } from './http2.ts';
-import { OpaqueSession, tcp, tls } from './opaque.ts';
+import { http } from '../protocols/http.ts';
+import { http2 } from '../protocols/http2.ts';
+import { OpaqueSession, tcp, tls } from '../protocols/opaque.ts';
 import {
   checkedSize,
   type Decoder,
@@ -22,8 +18,12 @@ import {
   type Response,
   type Session,
   type TransientError,
-} from './protocol.ts';
-import type { Mask } from './text.ts';
+} from '../protocols/protocol.ts';
+import type { Mask } from '../protocols/text.ts';
+import { mongodb } from './mongodb/decoder.ts';
+import { mysql } from './mysql/decoder.ts';
+import { postgresql } from './postgresql/decoder.ts';
+import { redis } from './redis/decoder.ts';
 
 /** To add a protocol, add its file to this list. */
 export const PROTOCOLS: readonly Protocol[] = [postgresql, mysql, redis, http, http2, mongodb, tls];
