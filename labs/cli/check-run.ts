@@ -56,6 +56,7 @@ async function runExample(flags: CheckFlags): Promise<void> {
   });
   tell('The example consumes orders and calls a payment API. It does not wait for the call before it polls again.\n');
   const buggy = await check(of(new URL('../check/service/example/billing.ts', import.meta.url), 1), flags, 'check');
+  if (STOPPED.aborted) return;
   tell(
     '\nThe fixed version waits for each call and commits afterward. A pass takes longer, because every fault is tried.\n',
   );

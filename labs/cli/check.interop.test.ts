@@ -12,7 +12,8 @@ const FILE_SERVICE = ['--topic', 'orders', '--effects', 'cat effects', '--', pro
 
 function start(cwd: string, ...args: string[]) {
   const env = { ...process.env, XDG_CACHE_HOME: join(cwd, 'cache') };
-  const child = spawn(process.execPath, [MAIN, 'check', '--out', 'out', ...args], { cwd, env });
+  const out = args.includes('--judge') ? [] : ['--out', 'out'];
+  const child = spawn(process.execPath, [MAIN, 'check', ...out, ...args], { cwd, env });
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (text) => void (output[name] += text));
   return { child, done: once(child, 'close').then(([code]) => ({ code, ...output })) };
@@ -93,9 +94,9 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     await vi.waitFor(() => context.expect(pids.filter(isRunning)).toEqual([]), { timeout: 5000 });
   });
 
-  test('exits with 130 and kills the service’s processes on Ctrl-C during an injected downstream outage', async (context) => {
+  test('on Ctrl-C during an outage, kills the processes of every job, reports what was tried and exits with 130', async (context) => {
     const cwd = directoryFor(context);
-    const flags = ['--topic', 'orders', '--env', 'URL={http}', '--faults', 'outage', '--outage', '60'];
+    const flags = ['--topic', 'orders', '--env', 'URL={http}', '--faults', 'outage', '--outage', '60', '--jobs', '2'];
     const { child, done } = start(
       cwd,
       ...flags,
@@ -109,7 +110,10 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     );
     await vi.waitUntil(() => existsSync(join(cwd, 'failures')), { timeout: 150_000 });
     child.kill('SIGINT');
-    context.expect((await done).code).toBe(130);
+    const { code, stdout } = await done;
+    context.expect([code, stdout]).toEqual([130, context.expect.stringMatching(/^INCONCLUSIVE[\s\S]*was interrupted/)]);
+    context.expect(readFileSync(join(cwd, 'out/check.md'), 'utf8')).toMatch(/outage@downstream.*ended before it/);
+    context.expect((await start(cwd, '--judge', 'out/check-history.json').done).code).toBe(3);
     const pids = readFileSync(join(cwd, 'pids'), 'utf8').trim().split('\n');
     await vi.waitFor(() => context.expect(pids.filter(isRunning)).toEqual([]), { timeout: 5000 });
   });

@@ -80,7 +80,7 @@ async function runChecks(submission: Submission, command: readonly string[], scr
   const given = { command, cwd, lang, storyNames: storyNamesOf(exercise, lang), onProgress, ...(broker && { broker }) };
   const results: ServiceResult[] = [];
   for (const [at, check] of exercise.checks.entries()) {
-    const result = await runCheck(exercise, check, join(scratch, `shop-${at}.db`), given);
+    const result = await runCheck(exercise, check, join(scratch, `shop-${at}`), given);
     const failure = failureOf(result, exercise, lang);
     if (failure !== null) return failure;
     results.push(result);

@@ -38,7 +38,8 @@ export function errorReasonOf({ message, symptom, output }: CheckSetupError, exe
       ? withoutOptions(message.split('\n')[0]!)
       : ((isOnRabbitmq(exercise) ? RABBITMQ_WORDS[lang].symptom(symptom) : undefined) ??
         words.symptom(symptom, (name) => names.get(name) ?? name).trim());
-  if (output === undefined) return [problem, ...message.split('\n').slice(1)].join('\n');
+  const details = message.split('\n').filter((line, at) => at > 0 && !line.includes('--jobs'));
+  if (output === undefined) return [problem, ...details].join('\n');
   const shown = output.length === 0 ? [words.noOutput] : [words.lastOutput, ...output.map((line) => `  | ${line}`)];
   return [problem, ...shown].join('\n');
 }

@@ -1,38 +1,61 @@
 /** Runs one check of an exercise with the engine of `mqlab check`. */
+import { availableParallelism } from 'node:os';
 import { DatabaseSync } from 'node:sqlite';
 import { queueNamed } from '../check/service/broker-terms.ts';
 import { checkAndCollect } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
-import type { ServiceResult } from '../check/service/result.ts';
+import { CheckSetupError, type ServiceResult } from '../check/service/result.ts';
 import { SqliteCopy } from '../check/service/stores/sqlite/copy.ts';
-import type { Check, Exercise } from './catalog.ts';
+import { type Check, type Exercise, isOnRabbitmq } from './catalog.ts';
 import { addTicketFaults } from './faults/list.ts';
 
 const ENV = { NODE_NO_WARNINGS: '1', KAFKAJS_NO_PARTITIONER_WARNING: '1' };
+const JOBS_MAX = 4;
 const STUCK_SECONDS = 10;
 /** A random plan is as long as the checker's outage. */
 const PLAN_SECONDS = 4;
 
 /**
- * @param file The service's database, which must not exist yet.
+ * @param stem The path of the service's databases, without their ending. None of them may exist yet.
  * @param given The command, the broker, and how to report.
  */
 export async function runCheck(
+  exercise: Exercise,
+  check: Check,
+  stem: string,
+  given: ServiceCheck,
+): Promise<ServiceResult> {
+  // Each job would start its own RabbitMQ, which takes longer than it saves.
+  const hasOwnServer = isOnRabbitmq(exercise) && given.broker === undefined;
+  const jobs = hasOwnServer ? 1 : Math.min(JOBS_MAX, 2 * availableParallelism(), check.faults.length);
+  try {
+    return await checkOn(jobs, exercise, check, stem, given);
+  } catch (error) {
+    if (jobs === 1 || !(error instanceof CheckSetupError)) throw error;
+    // A service may exit only because another job's instance has its port or its file.
+    if (error.symptom !== undefined && error.symptom.type !== 'exited') throw error;
+    return checkOn(1, exercise, check, `${stem}-alone`, given);
+  }
+}
+
+async function checkOn(
+  jobs: number,
   { table, deadLetterTopic, deadLetterQueue }: Exercise,
   { overlapping, ...check }: Check,
-  file: string,
+  stem: string,
   given: ServiceCheck,
 ): Promise<ServiceResult> {
   addTicketFaults();
-  const copy = new SqliteCopy(file);
+  const copies = Array.from({ length: jobs }, (_, at) => new SqliteCopy(`${stem}-${at + 1}.db`));
   const options: ServiceCheck = {
     ...check,
     ...given,
+    jobs,
     ...(overlapping && { faults: [...check.faults, 'random'], outage: PLAN_SECONDS }),
     // The option `deadLetterQueue` would stand for a policy, and excuse a queue without a dead-letter exchange.
     deadLetterTopic,
-    env: { ...ENV, ...check.env, DATABASE_FILE: file },
-    effects: table === undefined ? undefined : () => idsIn(copy, table),
+    env: { ...ENV, ...check.env, DATABASE_FILE: `${stem}-{job}.db` },
+    effects: table === undefined ? undefined : (job = 1) => idsIn(copies[job - 1]!, table),
     // Every check starts empty. With a reset, the ids count from order-1.
     reset: () => {},
     strict: true,
@@ -53,7 +76,7 @@ export async function runCheck(
         value === String(original.value ?? ''),
     });
   } finally {
-    copy.close();
+    for (const copy of copies) copy.close();
   }
 }
 

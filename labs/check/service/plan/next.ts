@@ -4,7 +4,7 @@
  * between starts and waits.
  *
  * Invariants:
- * - A job ends only when no scenario is open to it, and only after a final read.
+ * - A job ends only when no scenario is open to it. Unless the check has failed, a final read comes first.
  * - A final read also comes before a job's first fault of the last phase, which can leave the service unable to finish
  *   what it holds.
  * - Before either, messages have shown that the service works after the job's last fault.
@@ -45,6 +45,7 @@ export function nextStep(plan: CheckPlan, job: number, singles: SingleInstance =
   const { repeat, isUnprobed, hasRead } = plan.duties[job] ?? {};
   if (repeat !== undefined) return [runOf(plan, job, repeat === 'retry'), plan];
   const entry = choose(plan, job);
+  if (entry === undefined && plan.endsAt !== undefined) return [{ type: 'end' }, plan];
   if (entry === undefined || (isLast(entry) && !isLast(currentOf(plan, job)))) {
     if (isUnprobed) return [{ type: 'probe' }, withDuties(plan, job, {})];
     if (!hasRead) return [{ type: 'final-read' }, withDuties(plan, job, { hasRead: true })];
@@ -63,7 +64,7 @@ export function hasWork(plan: CheckPlan, job: number): boolean {
 }
 
 function choose(plan: CheckPlan, job: number): Attempted | undefined {
-  const open = plan.open.filter((each) => (each.job ?? job) === job);
+  const open = plan.open.filter((each) => (each.job ?? job) === job && each.rank < (plan.endsAt ?? Infinity));
   if (job % 2 === 1) return open[0];
   // A random plan takes the size of its backlog from an earlier measurement.
   const isLong = ({ fault: { kind, plan: steps } }: Attempted): boolean =>

@@ -34,6 +34,8 @@ export interface Attempted {
   readonly ms: number;
   /** The job that has taken it, or the only one that may. */
   readonly job?: number | undefined;
+  /** Its place in the order in which a single job would take the scenarios. */
+  readonly rank: number;
   readonly tries: number;
   /** It is still tried after a duplicate has been found. */
   readonly isQuick: boolean;
@@ -64,6 +66,8 @@ export interface CheckPlan {
   readonly overlooked: readonly ViolationKind[];
   /** The destinations that are called after an acknowledgement, where a kill for that has been tried or is next. */
   readonly deferred: readonly string[];
+  /** The rank of the earliest scenario that has shown a violation which ends the search. */
+  readonly endsAt?: number;
   /** By the number of a job. */
   readonly duties: Readonly<Record<number, Duties>>;
 }
@@ -98,7 +102,7 @@ export function planOf(
   const own = isQuick ? quick : faults.filter((each) => part === undefined || shardOf(each, part.count) === part.index);
   const listed: CheckPlan = {
     ...emptyPlan(view),
-    open: own.map((fault) => untried(fault, quick.includes(fault))),
+    open: own.map((fault, rank) => ({ ...untried(fault, quick.includes(fault)), rank })),
     leftOut: faults.filter((each) => !own.includes(each)),
     reserve: quick.filter((each) => !own.includes(each)),
   };
@@ -115,7 +119,7 @@ export function replayOf(view: View, fault: Fault): CheckPlan {
 }
 
 export function withScenario(plan: CheckPlan, fault: Fault, job: number): CheckPlan {
-  return { ...plan, open: [...plan.open, untried(fault, false, job)] };
+  return { ...plan, open: [...plan.open, { ...untried(fault, false, job), rank: entriesOf(plan).length }] };
 }
 
 /** Takes in the run of the scenario that the job took last. */
@@ -154,7 +158,22 @@ export function overlooking(before: CheckPlan, job: number, kinds: readonly Viol
   const at = plan.open.findLastIndex(isPick) + 1;
   // Later in the search, the single faults have covered most of a plan.
   const added = at > 0 || isPick(currentOf(plan, job)) ? plan.reserve.map((each) => untried(each, true, job)) : [];
-  return { ...plan, isQuick: true, open: plan.open.toSpliced(at, 0, ...added) };
+  // A single job would have tried the earlier ones by now.
+  const open = plan.open.map((each) => (each.rank < rankOf(plan, job) ? { ...each, isQuick: true } : each));
+  return inserted({ ...plan, isQuick: true, open }, at, added, job);
+}
+
+/**
+ * The job has confirmed a violation that ends the search. The scenarios before it are still tried, so that the result
+ * does not depend on which job was faster.
+ */
+export function endedBy(plan: CheckPlan, job: number): CheckPlan {
+  return { ...plan, endsAt: Math.min(plan.endsAt ?? Infinity, rankOf(plan, job)) };
+}
+
+/** That of the scenario that the job took last. The run without faults comes before all. */
+export function rankOf(plan: CheckPlan, job: number | undefined): number {
+  return plan.taken.findLast((each) => each.job === job)?.rank ?? -1;
 }
 
 export function entriesOf({ taken, open }: CheckPlan): Attempted[] {
@@ -188,11 +207,11 @@ export function substituted(plan: CheckPlan, entry: Attempted): CheckPlan | unde
   const substitute = spot ? { ...fault, isAtEnd: false, ...spot } : undefined;
   if (substitute === undefined || isListed(plan, substitute)) return undefined;
   const taken = plan.taken.filter((each) => each !== entry);
-  return { ...plan, taken, open: [untried(substitute, isQuick, job), ...plan.open] };
+  return { ...plan, taken, open: [{ ...untried(substitute, isQuick, job), rank: entry.rank }, ...plan.open] };
 }
 
 function untried(fault: Fault, isQuick = false, job?: number): Attempted {
-  return { fault, outcome: 'untried', ms: 0, tries: 0, isQuick, job };
+  return { fault, outcome: 'untried', ms: 0, rank: 0, tries: 0, isQuick, job };
 }
 
 function isListed(plan: CheckPlan, fault: Fault): boolean {
@@ -211,16 +230,24 @@ function followUp(first: CheckPlan, suspicions: readonly Suspicion[], job?: numb
 function confirming(plan: CheckPlan, suspicion: Suspicion, job: number | undefined): CheckPlan {
   const listed = entriesOf(plan).find(({ fault }) => confirms(fault, suspicion));
   if (listed !== undefined)
-    return plan.open.includes(listed) ? atFront(plan, listed, { ...listed, isQuick: true }) : plan;
+    return plan.open.includes(listed) ? atFront(plan, listed, { ...listed, isQuick: true }, job) : plan;
   // The quick profile confirms every rule, also with a scenario that it would otherwise leave out.
   const needed = plan.view.isQuick ? plan.leftOut.find((each) => confirms(each, suspicion)) : undefined;
   if (needed === undefined) return plan;
   const leftOut = plan.leftOut.filter((each) => each !== needed);
-  return { ...plan, leftOut, open: [untried(needed, true, job), ...plan.open] };
+  return inserted({ ...plan, leftOut }, 0, [untried(needed, true, job)], job);
 }
 
-function atFront(plan: CheckPlan, entry: Attempted, changed: Attempted): CheckPlan {
-  return { ...plan, open: [changed, ...plan.open.filter((each) => each !== entry)] };
+function atFront(plan: CheckPlan, entry: Attempted, changed: Attempted, job: number | undefined): CheckPlan {
+  return inserted({ ...plan, open: plan.open.filter((each) => each !== entry) }, 0, [changed], job);
+}
+
+/** At the front, they rank directly after the job's own scenario. */
+function inserted(plan: CheckPlan, at: number, entries: readonly Attempted[], job: number | undefined): CheckPlan {
+  const after = plan.open[at - 1]?.rank ?? rankOf(plan, job);
+  const before = Math.min(after + 1, ...entriesOf(plan).flatMap(({ rank }) => (rank > after ? rank : [])));
+  const ranked = entries.map((each) => ({ ...each, rank: (after + before) / 2 }));
+  return { ...plan, open: plan.open.toSpliced(at, 0, ...ranked) };
 }
 
 /** A proposal comes next on the same job, unless its kind belongs to the last phase and that has not begun. */
@@ -228,7 +255,7 @@ function propose(plan: CheckPlan, proposer: Attempted, fault: Fault): CheckPlan 
   if (isListed(plan, fault)) return plan;
   const isOfLastPhase = isLast(untried(fault));
   const at = isOfLastPhase && !isLast(proposer) ? plan.open.findLastIndex((each) => !isLast(each)) + 1 : 0;
-  return { ...plan, open: plan.open.toSpliced(at, 0, untried(fault, !isOfLastPhase, proposer.job)) };
+  return inserted(plan, at, [untried(fault, !isOfLastPhase, proposer.job)], proposer.job);
 }
 
 /** Some clients double their backoff with every failure until they restart. A kill that is due anyway comes next. */
@@ -240,5 +267,5 @@ function resetBackoff(plan: CheckPlan, job: number, startMs: number): CheckPlan 
   const isGrowing = third > BACKOFF_GROWTH * second && second > BACKOFF_GROWTH * first;
   if (!isGrowing || third < BACKOFF_MS_MIN + startMs || !isBrief(plan.open[0])) return plan;
   const kill = plan.open.find((each) => pluginOf(each.fault.kind).kills === 'at once' && (each.job ?? job) === job);
-  return kill === undefined ? plan : atFront(plan, kill, { ...kill, job });
+  return kill === undefined ? plan : atFront(plan, kill, { ...kill, job }, job);
 }

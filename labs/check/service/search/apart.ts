@@ -43,5 +43,5 @@ export function errorOfJob(error: unknown, { number }: Pick<Job, 'number'>): unk
   if (!(error instanceof CheckSetupError)) return error;
   const hint =
     'If the check works with --jobs 1, the jobs have something in common or lack it. Each needs its own databases with the same tables, its own files ({dir} or {job}) and its own port ({port}).';
-  return new CheckSetupError(`Job ${number}: ${error.message}\n${hint}`, error);
+  return new CheckSetupError(`${error.message}\nThis happened in job ${number}. ${hint}`, error);
 }

@@ -163,10 +163,10 @@ export class Examiner {
     return dropped.flatMap(([, { run, sighting }]) => (sighting.kind === 'stuck' ? run.fault : []));
   }
 
-  /** Of two jobs that have found the same thing, the one with more repeats keeps it. */
+  /** Gives up what another job has found too, unless only this one could repeat it. */
   yieldTo(other: Examiner): void {
     for (const [key, { run, sighting, reproduced }] of other === this ? [] : this.found) {
-      if ((other.found.get(key)?.reproduced ?? -1) < reproduced) continue;
+      if ((other.found.get(key)?.reproduced ?? -1) < Math.min(1, reproduced)) continue;
       this.found.delete(key);
       this.#overlook(sighting.findings, run.fault);
     }

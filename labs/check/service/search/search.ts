@@ -1,6 +1,6 @@
 /**
- * Carries out the plan on one or more jobs. It stops at the first violation that can be repeated, or with `--all` keeps
- * one for each cause.
+ * Carries out the plan on one or more jobs. It stops at the earliest violation that can be repeated, or with `--all`
+ * keeps one for each cause.
  *
  * Invariants:
  * - Every scenario is either tried, or listed with the reason why it was not.
@@ -21,9 +21,11 @@ import {
   afterRun,
   type CheckPlan,
   emptyPlan,
+  endedBy,
   entriesOf,
   overlooking,
   planOf,
+  rankOf,
   replayOf,
   withScenario,
 } from '../plan/plan.ts';
@@ -41,9 +43,6 @@ import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
 
 export type { Attempted };
-
-/** A job has confirmed the violation that ends the search. */
-const FOUND = Symbol('found');
 
 export class FaultSearch implements Search {
   readonly jobs: readonly Job[];
@@ -140,7 +139,8 @@ export class FaultSearch implements Search {
         isOver = await this.#carryOut(job, step);
       }
       job.examiner.settle();
-      this.#stopAll(FOUND, job);
+      this.#plan = endedBy(this.#plan, job.number);
+      for (const each of this.jobs) if (this.#isSpare(each)) each.rig.interrupt();
     });
   }
 
@@ -176,7 +176,14 @@ export class FaultSearch implements Search {
 
   /** The first error stops every job. Those that follow are its consequences. */
   async #onEach(jobs: readonly Job[], work: (job: Job) => Promise<void>): Promise<void> {
-    await Promise.all(jobs.map((job) => work(job).catch((error: unknown) => this.#stopAll(error, job))));
+    const onError = (job: Job, error: unknown): unknown =>
+      this.#isSpare(job) ? job.examiner.dropUnconfirmed(true) : this.#stopAll(error, job);
+    await Promise.all(jobs.map((job) => work(job).catch((error: unknown) => onError(job, error))));
+  }
+
+  /** Whether a single job would have ended the search before this one's scenario. */
+  #isSpare({ number }: Job): boolean {
+    return rankOf(this.#plan, number) >= (this.#plan.endsAt ?? Infinity);
   }
 
   #stopAll(cause: unknown, job?: Job): void {
@@ -187,7 +194,13 @@ export class FaultSearch implements Search {
   #conclude(isComplete: boolean): void {
     const { jobs, rig } = this;
     const ending = this.#ending();
-    for (const { examiner } of jobs.toReversed()) for (const other of jobs) examiner.yieldTo(other.examiner);
+    const latestFirst = jobs.toSorted(
+      (a, b) => rankOf(this.#plan, b.number) - rankOf(this.#plan, a.number) || b.number - a.number,
+    );
+    for (const { examiner, number } of latestFirst) {
+      if (rig.settings.isBrief && rankOf(this.#plan, number) > (this.#plan.endsAt ?? Infinity)) examiner.found.clear();
+      for (const other of jobs) examiner.yieldTo(other.examiner);
+    }
     if (isComplete && this.leftOut.length === 0 && this.found.size === 0 && ending === null)
       this.#checkExpectedTopics();
     const bypasses = new Set(jobs.map((job) => job.finish(this.faults.length > 0)));
@@ -202,14 +215,11 @@ export class FaultSearch implements Search {
    */
   #ending(): string | null {
     if (this.#stop === undefined) {
+      if (this.#plan.endsAt !== undefined) return null;
       const gaps = this.jobs.map(({ profile, rig }) => profile.gap ?? rig.broker.incompatibility);
       return gaps.find((each) => each !== undefined) ?? this.#coverageGap();
     }
     const { cause, job } = this.#stop;
-    if (cause === FOUND) {
-      for (const { examiner } of this.jobs) examiner.dropUnconfirmed(true);
-      return null;
-    }
     const stalls = this.jobs
       .flatMap(({ examiner }) => examiner.dropUnconfirmed())
       .map((each) => ` A stall after ${faultName(each)} was not confirmed.`)

@@ -43,7 +43,7 @@ function usesJobs({ jobs, dependencies, sqlite }: ServiceCheck): boolean {
  * @throws CheckSetupError if two jobs would share something.
  */
 export function settingsOfJobs(options: ServiceCheck, settingsOf: (own: ServiceCheck) => Settings): Settings[] {
-  const all = Array.from({ length: jobCountOf(options) }, (_, at): Settings => {
+  const all = Array.from({ length: Math.max(1, jobCountOf(options)) }, (_, at): Settings => {
     const settings = settingsOf(optionsOfJob(options, at + 1));
     const fill = (text: string): string => (usesJobs(options) ? text.replace(PLACEHOLDER, String(at + 1)) : text);
     const services = settings.services.map((service) => {

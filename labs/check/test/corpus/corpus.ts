@@ -10,7 +10,7 @@ import { ADVICE } from '../../service/report/advice.ts';
 import { historyText, parseHistory } from '../../service/saved/format.ts';
 import { judgeAgain } from '../../service/saved/judge-again.ts';
 import type { Service } from './rows/row.ts';
-import { type OpenStore, Stores, whyNoProgram, whyNoStore } from './stores.ts';
+import { OF_ONE_JOB, type OpenStore, Stores, whyNoProgram, whyNoStore } from './stores.ts';
 
 export interface CorpusResult extends CheckOutcome {
   readonly name: string;
@@ -29,6 +29,8 @@ export interface CheckOptions {
   readonly state?: boolean;
   /** Gives a service on RabbitMQ its own server, even if its row can share one. */
   readonly ownServer?: boolean;
+  /** For a row whose store can be divided. */
+  readonly jobs?: number;
   readonly flags?: readonly string[];
   readonly onOutput?: (text: string) => void;
   /** The `mqlab.js` of another checkout. */
@@ -77,11 +79,12 @@ export class Corpus {
     const { name, expected, checks = 1 } = service;
     const directory = mkdtempSync(join(this.#directory, `${name}-`));
     const broker = await this.#brokerFlags(service, options);
-    const store = service.store && (await this.stores.open(service.store, directory, !service.isListed));
+    const jobs = OF_ONE_JOB.includes(service.store) ? 1 : (options.jobs ?? 1);
+    const store = service.store && (await this.stores.open(service.store, directory, !service.isListed, jobs));
     try {
       if (store !== undefined) await options.prepare?.(store);
       for (let left = checks; ; left--) {
-        const flags = [...broker, ...flagsOf(service, store, options)];
+        const flags = [...broker, ...flagsOf(service, store, options), ...(jobs > 1 ? ['--jobs', String(jobs)] : [])];
         const outcome = await runCheck(flags, command, directory, options.onOutput, options.launcher);
         // An earlier release saves no history.
         const mismatch =

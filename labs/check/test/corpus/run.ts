@@ -9,7 +9,7 @@ import { SERVICES } from './services.ts';
 import { yieldTable } from './yield.ts';
 
 const USAGE = `Usage: run.ts [NAME-PATTERN...] [--only bugs|correct|ci] [--quick] [--state] [--repeat N] [--parallel N]
-              [--own-server] [--verbose] [--summary FILE] [-- CHECK FLAGS]`;
+              [--jobs N] [--own-server] [--verbose] [--summary FILE] [-- CHECK FLAGS]`;
 
 const NAME_WIDTH = Math.max(...SERVICES.map(({ name }) => name.length));
 
@@ -31,11 +31,12 @@ function readArguments(argv: readonly string[]) {
         'own-server': { type: 'boolean' },
         repeat: { type: 'string', default: '1' },
         parallel: { type: 'string', default: '1' },
+        jobs: { type: 'string', default: '1' },
         verbose: { type: 'boolean' },
         summary: { type: 'string' },
       },
     });
-    for (const flag of ['repeat', 'parallel'] as const) {
+    for (const flag of ['repeat', 'parallel', 'jobs'] as const) {
       if (!/^[1-9]\d*$/.test(values[flag])) usageError(`--${flag} must be a positive integer, got ${values[flag]}`);
     }
     if (![undefined, 'bugs', 'correct', 'ci'].includes(values.only)) {
@@ -85,7 +86,14 @@ try {
   const { quick, state, checkFlags, 'own-server': ownServer } = options;
   await inParallel(checks, Number(options.parallel), async (service) => {
     if (interrupted) return;
-    const result = await corpus.check(service, { quick, state, ownServer, flags: checkFlags, onOutput });
+    const result = await corpus.check(service, {
+      quick,
+      state,
+      ownServer,
+      jobs: Number(options.jobs),
+      flags: checkFlags,
+      onOutput,
+    });
     if ('missing' in result) return console.log(`${service.name.padEnd(NAME_WIDTH)} skipped: ${result.missing}`);
     results.push(result);
     console.log(describe(result));

@@ -61,6 +61,9 @@ export function whyNoStore(store: Store): string | null {
   return whyNoPostgres() ?? whyNoProgram('psql');
 }
 
+/** The address of these has no place for a job's number. */
+export const OF_ONE_JOB: readonly (Store | undefined)[] = ['redis-address', 'ledger'];
+
 export class Stores {
   #postgres: Promise<PostgresServer> | undefined;
   #mariadb: Promise<MariadbServer> | undefined;
@@ -70,49 +73,54 @@ export class Stores {
   /**
    * @param directory The check's working directory.
    * @param isEmpty Leaves out the tables, for a service that creates its own.
+   * @param jobs With more than one, the flags have `{job}` in place of each job's number.
    */
-  async open(store: Store, directory: string, isEmpty: boolean): Promise<OpenStore> {
-    switch (store) {
-      case 'redis-address':
-      case 'redis-url':
-        return openRedis(store);
-      case 'sqlite':
-        return openSqlite(join(directory, 'billing.db'), isEmpty);
-      case 'mariadb':
-        return this.#openMariadb();
-      case 'mongodb':
-        return this.#openMongo();
-      case 'ledger':
-        return openLedger();
-      case 'postgres':
-      case 'jdbc':
-      case 'spring-datasource':
-        return this.#openPostgres(store, isEmpty);
+  async open(store: Store, directory: string, isEmpty: boolean, jobs = 1): Promise<OpenStore> {
+    if (store === 'redis-address' || store === 'redis-url') return openRedis(store, jobs > 1 ? '{job}' : '0');
+    if (store === 'ledger') return openLedger();
+    const stem = `billing_${++this.#databases}_job`;
+    const opened: OpenStore[] = [];
+    for (let job = 1; job <= jobs; job++) {
+      const name = stem + job;
+      if (store === 'sqlite') opened.push(openSqlite(join(directory, `${name}.db`), isEmpty));
+      else if (store === 'mariadb') opened.push(await this.#openMariadb(name));
+      else if (store === 'mongodb') opened.push(await this.#openMongo(name));
+      else opened.push(await this.#openPostgres(name, store, isEmpty));
     }
+    const [{ flags, address, scripts }] = opened as [OpenStore];
+    const general = (text: string): string => (jobs > 1 ? text.replaceAll(`${stem}1`, `${stem}{job}`) : text);
+    return {
+      flags: flags.map(general),
+      address,
+      ...(scripts && { scripts: { effects: general(scripts.effects), reset: general(scripts.reset) } }),
+      close: async () => void (await Promise.all(opened.map((each) => each.close()))),
+    };
   }
 
   async close(): Promise<void> {
     await Promise.allSettled([this.#postgres, this.#mariadb, this.#mongo].map(async (each) => (await each)?.stop()));
   }
 
-  async #openMariadb(): Promise<OpenStore> {
+  async #openMariadb(name: string): Promise<OpenStore> {
     const server = await (this.#mariadb ??= startMariadb());
-    const name = `billing_${++this.#databases}`;
     const connection = await mysql.createConnection(server.url);
     await connection.query(`CREATE DATABASE ${name}`).finally(() => connection.end());
     const address = new URL(name, server.url).href;
     return { flags: ['--dependency', `DATABASE_URL=${address}`], address, close: async () => {} };
   }
 
-  async #openMongo(): Promise<OpenStore> {
+  async #openMongo(name: string): Promise<OpenStore> {
     const server = await (this.#mongo ??= startMongo());
-    const address = new URL(`billing_${++this.#databases}`, server.url).href;
+    const address = new URL(name, server.url).href;
     return { flags: ['--dependency', `MONGODB_URL=${address}`], address, close: async () => {} };
   }
 
-  async #openPostgres(form: 'postgres' | 'jdbc' | 'spring-datasource', isEmpty: boolean): Promise<OpenStore> {
+  async #openPostgres(
+    name: string,
+    form: 'postgres' | 'jdbc' | 'spring-datasource',
+    isEmpty: boolean,
+  ): Promise<OpenStore> {
     const server = await (this.#postgres ??= startPostgres());
-    const name = `billing_${++this.#databases}`;
     const url = new URL(name, server.url);
     await execute(server.url, `CREATE DATABASE ${name}`);
     if (!isEmpty) await execute(url.href, schema('serial'));
@@ -137,12 +145,13 @@ export async function execute(connectionString: string, sql: string): Promise<vo
   await client.query(sql).finally(() => client.end());
 }
 
-async function openRedis(form: 'redis-address' | 'redis-url'): Promise<OpenStore> {
+async function openRedis(form: 'redis-address' | 'redis-url', database: string): Promise<OpenStore> {
   const { port, url, stop } = await startRedis();
+  const cli = `redis-cli -p ${port} -n ${database}`;
   return {
-    flags: ['--dependency', form === 'redis-url' ? `REDIS_URL=${url}/0` : `REDIS_ADDR=127.0.0.1:${port}`],
+    flags: ['--dependency', form === 'redis-url' ? `REDIS_URL=${url}/${database}` : `REDIS_ADDR=127.0.0.1:${port}`],
     address: url,
-    scripts: { effects: `redis-cli -p ${port} lrange payments 0 -1`, reset: `redis-cli -p ${port} flushall` },
+    scripts: { effects: `${cli} lrange payments 0 -1`, reset: `${cli} flushdb` },
     close: stop,
   };
 }
