@@ -1,5 +1,5 @@
 /**
- * The names by which the engine refers to either broker.
+ * The terms for brokers in saved histories and replay tokens. A released term keeps its meaning.
  *
  * A destination is where a message is published or consumed. On Kafka it is the name of a topic. On RabbitMQ it is
  * `queue NAME` or `exchange NAME`, which no topic can be called.
@@ -8,21 +8,16 @@
 export const KAFKA = 'Kafka';
 export const RABBITMQ = 'RabbitMQ';
 export type BrokerName = typeof KAFKA | typeof RABBITMQ;
+/** The broker of a history that names none. */
+export const IMPLIED_BROKER: string = KAFKA;
 
-/** The variables in which every service gets the address of the broker's proxy. */
-export const BROKER_VARIABLES: Readonly<Record<BrokerName, readonly string[]>> = {
-  [KAFKA]: ['KAFKA_BOOTSTRAP_SERVERS', 'SPRING_KAFKA_BOOTSTRAP_SERVERS'],
-  [RABBITMQ]: ['AMQP_URL', 'RABBITMQ_URL', 'SPRING_RABBITMQ_ADDRESSES'],
-};
+const PROTOCOLS = ['kafka', 'amqp'] as const;
+export type BrokerProtocol = (typeof PROTOCOLS)[number];
 
 export const PUBLISH = 'basic.publish';
 export const ACK = 'basic.ack';
 /** The requests by which a service tells the broker that it is done with a message. */
 export const COMMIT_APIS: readonly string[] = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', ACK];
-
-export function isBroker(name: string): boolean {
-  return name === KAFKA || name === RABBITMQ;
-}
 
 /** Whether the value of `--broker` selects RabbitMQ. */
 export function namesRabbitmq(broker = ''): boolean {
@@ -31,7 +26,7 @@ export function namesRabbitmq(broker = ''): boolean {
 
 /** Whether a call goes to the broker, and not to a dependency. */
 export function isToBroker({ protocol }: { readonly protocol: string }): boolean {
-  return protocol === 'kafka' || protocol === 'amqp';
+  return PROTOCOLS.some((each) => each === protocol);
 }
 
 export function isPublish(channel: string | undefined): boolean {
@@ -47,18 +42,19 @@ export function queueNamed(name: string): string {
   return `queue ${name}`;
 }
 
-export function brokerOf(destination: string): BrokerName {
-  return /^(queue|exchange) /.test(destination) ? RABBITMQ : KAFKA;
+/** Whether a destination is a queue or an exchange, and not a topic. */
+export function isQueued(destination: string): boolean {
+  return /^(queue|exchange) /.test(destination);
 }
 
 /** A destination as an effect and in a sentence, such as `topic invoices` or `queue invoices`. */
 export function titleOf(destination: string): string {
-  return brokerOf(destination) === KAFKA ? `topic ${destination}` : destination;
+  return isQueued(destination) ? destination : `topic ${destination}`;
 }
 
 /** The destination that an effect is, if it is one. */
 export function destinationIn(title: string): string | undefined {
-  return brokerOf(title) === RABBITMQ ? title : /^topic (.*)/s.exec(title)?.[1];
+  return isQueued(title) ? title : /^topic (.*)/s.exec(title)?.[1];
 }
 
 /** A topic of Kafka Streams that holds state, and no message that is still to be processed. */

@@ -6,12 +6,12 @@ import { beginOutage } from './conditions/stage.ts';
 import type { FaultDefinition } from './plugin.ts';
 
 const BROKER_STOPPING = sentence('broker-stopping', {
-  en: () => ['RabbitMQ closed all connections for a clean shutdown.', 'shutdown'],
-  zh: () => ['RabbitMQ 准备正常停机，关闭了所有连接。', '停机'],
+  en: (_, c) => [`${c.broker} closed all connections for a clean shutdown.`, 'shutdown'],
+  zh: (_, c) => [`${c.broker} 准备正常停机，关闭了所有连接。`, '停机'],
 });
 const BROKER_RESTARTED = sentence('broker-restarted', {
-  en: () => ['RabbitMQ restarted.', 'restart'],
-  zh: () => ['RabbitMQ 完成了重启。', '重启'],
+  en: (_, c) => [`${c.broker} restarted.`, 'restart'],
+  zh: (_, c) => [`${c.broker} 完成了重启。`, '重启'],
 });
 
 export const brokerRestart: FaultDefinition = {

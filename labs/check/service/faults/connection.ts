@@ -115,8 +115,8 @@ export const channelClose: FaultDefinition = {
 };
 
 const CONSUMER_CANCELLED = sentence('consumer-cancelled', {
-  en: (_, c) => [`RabbitMQ cancelled the consumer of ${c.who} (basic.cancel).`, 'basic.cancel'],
-  zh: (_, c) => [t`RabbitMQ 取消了${c.who}的消费者（basic.cancel）。`, 'basic.cancel'],
+  en: (_, c) => [`${c.broker} cancelled the consumer of ${c.who} (basic.cancel).`, 'basic.cancel'],
+  zh: (_, c) => [t`${c.broker} 取消了${c.who}的消费者（basic.cancel）。`, 'basic.cancel'],
 });
 
 export const cancel: FaultDefinition = {

@@ -47,14 +47,14 @@ export const unroutable: FaultDefinition = {
 
 const BLOCKED = sentence('blocked', {
   en: ({ request }: { request: RequestName }, c) => [
-    `RabbitMQ blocked the connection of ${c.who}, and did not read ${c.named(request)}.`,
+    `${c.broker} blocked the connection of ${c.who}, and did not read ${c.named(request)}.`,
     'blocked',
   ],
-  zh: ({ request }, c) => [t`RabbitMQ 阻塞了${c.who}的连接，没有读取${c.named(request)}。`, '连接被阻塞'],
+  zh: ({ request }, c) => [t`${c.broker} 阻塞了${c.who}的连接，没有读取${c.named(request)}。`, '连接被阻塞'],
 });
 const UNBLOCKED = sentence('unblocked', {
-  en: () => ['RabbitMQ unblocked the connection.', 'unblocked'],
-  zh: () => ['RabbitMQ 解除了连接的阻塞。', '解除阻塞'],
+  en: (_, c) => [`${c.broker} unblocked the connection.`, 'unblocked'],
+  zh: (_, c) => [`${c.broker} 解除了连接的阻塞。`, '解除阻塞'],
 });
 
 export const blocked: FaultDefinition = {

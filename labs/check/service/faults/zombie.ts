@@ -14,11 +14,11 @@ const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
 
 const PAUSED = sentence('paused', {
   en: ({ when }: { when?: When | undefined }, c) => [
-    `${c.who} was paused${c.timed(when)}, and ${c.hasQueues ? 'RabbitMQ closed its connection' : 'lost its partitions'}.`,
+    `${c.who} was paused${c.timed(when)}, and ${c.hasQueues ? `${c.broker} closed its connection` : 'lost its partitions'}.`,
     'paused',
   ],
   zh: ({ when }, c) => [
-    c.timed(c.hasQueues ? '被暂停，RabbitMQ 因此关闭了它的连接' : '被暂停，并因此失去了分区', when),
+    c.timed(c.hasQueues ? `被暂停，${c.broker} 因此关闭了它的连接` : '被暂停，并因此失去了分区', when),
     '暂停',
   ],
 });

@@ -1,16 +1,39 @@
-/** Infers the likely cause of a violation from its history. `report/` has the words for each cause. */
+/** Infers the likely cause of a violation from its history. `../brokers/` has the words for each cause. */
 
-import { destinationIn, isPublish, RABBITMQ } from '../broker-terms.ts';
+import { destinationIn, isPublish } from '../broker-terms.ts';
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isErased } from './erasure.ts';
 import { isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
-import { type QueueCause, queueCauseOf } from './queue-cause.ts';
 import type { Finding } from './verdict.ts';
 
 export type { Habits };
+
+/** The causes that only a broker with queues has. Its own `causeOf` infers them. */
+export type QueueCause =
+  | 'automatic-ack'
+  | 'early-ack'
+  | 'multiple-ack'
+  | 'skipped-redelivery'
+  | 'rejected'
+  | 'no-dead-letter-route'
+  | 'delivery-limit'
+  | 'expired'
+  | 'temporary-queue'
+  | 'purged'
+  | 'transient-queue'
+  | 'transient-message'
+  | 'no-confirms'
+  | 'ignored-confirm'
+  | 'not-mandatory'
+  | 'ignored-return'
+  | 'no-recovery'
+  | 'stale-ack'
+  | 'ignored-cancel'
+  | 'never-settled'
+  | 'requeue-loop';
 
 export type Cause =
   | QueueCause
@@ -123,34 +146,11 @@ const SHUTDOWNS = ['sigterm', 'sigint'];
 const CRASH_LOOP_EXITS = 3;
 const POLLS_MIN = 3;
 
-/** On a queue, the causes that are about commits and rebalances come down to these. */
-export const ON_QUEUES: Readonly<Partial<Record<Cause, Cause>>> = {
-  'commit-first': 'early-ack',
-  'out-of-order-commit': 'early-ack',
-  'rebalance-commit': 'early-ack',
-  'shutdown-commit': 'early-ack',
-  'auto-commit': 'early-ack',
-  'early-commit': 'early-ack',
-  'unawaited-produce': 'early-ack',
-  'skipped-on-shutdown': 'skipped',
-  'dropped-poll': 'skipped',
-  'passed-uncommitted': 'never-settled',
-  'producer-retry': 'republished',
-  'kept-buffer': 'redelivered',
-  'poll-interval': 'redelivered',
-  'stopped-after-rebalance': 'stopped',
-  'left-paused': 'stopped',
-};
-/** An outbox explains these better than the confirm that its relay did not check. */
-const OF_OUTBOXES: readonly Cause[] = ['dual-write', 'retry-conflict', 'failed-fallback', 'unawaited-relay'];
-
-export function causeOf(given: Case): Cause {
+/** @param correct The broker's own view. It gets the part of the history that concerns the message. */
+export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Cause): Cause {
   const own = narrowed(given);
   const general = generalCauseOf(given, factsOf(own));
-  if (given.habits.broker !== RABBITMQ) return general;
-  const specific = queueCauseOf(own.history, given.id, given.finding);
-  const isOutweighed = specific === 'ignored-confirm' && OF_OUTBOXES.includes(general);
-  return (isOutweighed ? undefined : specific) ?? ON_QUEUES[general] ?? general;
+  return correct?.(general, { ...given, history: own.history }) ?? general;
 }
 
 function generalCauseOf(given: Case, facts: Facts): Cause {

@@ -6,7 +6,7 @@
  * - Events are only appended. The last `read` counts, and also covers the messages of earlier runs.
  */
 
-import { KAFKA } from '../broker-terms.ts';
+import { IMPLIED_BROKER } from '../broker-terms.ts';
 import type { Guarantee } from '../options.ts';
 import type { Fact } from '../phrases/faults.en.ts';
 import type { Acknowledgement, Departure } from '../phrases/parts.ts';
@@ -220,7 +220,7 @@ export function scenarioOf(history: History): ScenarioEvent {
 }
 
 export function brokerIn(history: History): string {
-  return eventsOf(history, 'scenario').at(-1)?.habits.broker ?? KAFKA;
+  return eventsOf(history, 'scenario').at(-1)?.habits.broker ?? IMPLIED_BROKER;
 }
 
 export function slotsOf({ source, lane, records }: Records, ids: readonly string[]): Slot[] {

@@ -2,7 +2,6 @@
 import { groupBy } from '../group-by.ts';
 import type { ViolationKind, Warning } from '../result.ts';
 import { wordsOf } from '../text/words.ts';
-import { type Cause, causeOf } from './cause.ts';
 import { eventsOf, finalReadOf, type History, scenarioOf } from './history.ts';
 import { type Finding, type Promises, violationsOf } from './verdict.ts';
 
@@ -62,11 +61,6 @@ export function sightingsFrom(all: readonly Finding[], history: History, lastId?
 export function sightingsIn(history: History): Sighting[] {
   const { promises, target } = scenarioOf(history);
   return sightingsOf(history, promises, target);
-}
-
-export function causeIn(sighting: Sighting): Cause {
-  const { fault, habits } = scenarioOf(sighting.history);
-  return causeOf({ ...sighting, fault, habits });
 }
 
 export function warningKindOf(faultKind: string): Warning['kind'] | undefined {

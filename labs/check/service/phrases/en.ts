@@ -1,9 +1,8 @@
 /** The English words of a violation. This table determines the type, so `zh.ts` does not compile without an entry. */
-import { brokerOf, KAFKA, titleOf } from '../broker-terms.ts';
+import { isQueued, titleOf } from '../broker-terms.ts';
 import type { ViolationKind } from '../kinds.ts';
 import { FAULTS_EN } from './faults.en.ts';
 import type { Phrase } from './parts.ts';
-import { RABBITMQ_EN } from './rabbitmq.en.ts';
 
 type Ids = readonly string[];
 /** Undefined if there was no response. Empty if it cannot be read, or if it has its own step. */
@@ -30,14 +29,10 @@ const VERBS: Readonly<Record<ViolationKind, string>> = {
   slow: 'drained a backlog too slowly, from',
 };
 
-const all = (ids: Ids): string => ids.join(' and ');
+export const all = (ids: Ids): string => ids.join(' and ');
 const times = (count: number): string => (count === 2 ? 'twice' : `${count} times`);
-const offsetsOf = (offsets: readonly number[]): string =>
-  `offset${offsets.length === 1 ? '' : 's'} ${offsets.join(', ')}`;
-const resultOf = (outcome: Outcome): string =>
+export const resultOf = (outcome: Outcome): string =>
   outcome === undefined ? ' (no response)' : outcome && ` (result: ${outcome})`;
-const commitOf = (offset: number, partition: string, group: string | undefined): string =>
-  `offset ${offset} of ${partition}${group === undefined ? '' : ` for group ${group}`}`;
 
 export const EN = {
   faults: FAULTS_EN,
@@ -60,35 +55,6 @@ export const EN = {
     /** The label of the last step. */
     gist: (outcome: string): string => outcome,
   },
-
-  kafka: {
-    stored: (ids: Ids, partition: string, offsets: readonly number[]): Phrase => [
-      `${all(ids)} was written to ${partition} again, at ${offsetsOf(offsets)}.`,
-      `${all(ids)} stored again`,
-    ],
-    fetched: (who: string, ids: Ids, partition: string, offsets: readonly number[]): Phrase => [
-      `${who} fetched ${all(ids)} from ${partition} (${offsetsOf(offsets)}).`,
-      `fetch ${all(ids)}`,
-    ],
-    resumed: (who: string, partition: string, offset: number): Phrase => [
-      `${who} resumed ${partition} at offset ${offset}.`,
-      `resume at offset ${offset}`,
-    ],
-    committed: (who: string, offset: number, partition: string, group: string | undefined): Phrase => [
-      `${who} committed ${commitOf(offset, partition, group)}.`,
-      `commit ${offset}`,
-    ],
-    committedLate: (offset: number, partition: string, group: string | undefined): Phrase => [
-      `The broker stored its commit of ${commitOf(offset, partition, group)}.`,
-      `commit ${offset}`,
-    ],
-    published: (who: string, ids: Ids, topic: string, outcome: Outcome): Phrase => [
-      `${who} sent ${all(ids)} to topic ${topic}${resultOf(outcome)}.`,
-      `Produce ${all(ids)}`,
-    ],
-  },
-
-  rabbitmq: RABBITMQ_EN,
 
   calls: {
     /** @param ids Empty if the label is enough. */
@@ -144,7 +110,7 @@ export const EN = {
     missing: (id: string, place: string): string => `${id} never appeared in ${place}.`,
     crashLoop: (id: string, exits: number): string => `The service exited ${exits} times and never got past ${id}.`,
     allDeadLetters: (seconds: number, topic: string): string =>
-      `For ${seconds} s after the fault, every new message${brokerOf(topic) === KAFKA ? ' of the partition' : ''} went to ${topic}.`,
+      `For ${seconds} s after the fault, every new message${!isQueued(topic) ? ' of the partition' : ''} went to ${topic}.`,
     unsettled: (id: string, seconds: number): string => `${id} was still unacknowledged after ${seconds} s.`,
     stall: (id: string, seconds: number, isAfterFault: boolean): string =>
       `The service made no progress on ${id}${isAfterFault ? ', which was sent after the fault had ended,' : ''} for ${seconds} s.`,

@@ -70,14 +70,14 @@ function timed(when: When | undefined, cast: Cast): string {
 }
 
 /** A predicate for the request, and a label. */
-function failure(cause: Cause): Phrase {
+function failure(cause: Cause, c: Cast): Phrase {
   switch (cause.type) {
     case 'closed':
       return ['failed, because the connection closed', 'connection closed'];
     case 'response-lost':
       return ['was processed, but the response was lost', 'response lost'];
     case 'not-stored':
-      return cause.hasConfirms ? ['got a basic.nack', 'basic.nack'] : ['was dropped by RabbitMQ', 'not stored'];
+      return cause.hasConfirms ? ['got a basic.nack', 'basic.nack'] : [`was dropped by ${c.broker}`, 'not stored'];
     case 'status':
       return [`got HTTP ${cause.status}`, `HTTP ${cause.status}`];
     case 'error':
@@ -89,8 +89,8 @@ function labelOf({ name, text }: NamedError): string {
   return name ?? text;
 }
 
-function failed(subject: string, cause: Cause, end: string): Phrase {
-  const [predicate, label] = failure(cause);
+function failed(subject: string, cause: Cause, end: string, c: Cast): Phrase {
+  const [predicate, label] = failure(cause, c);
   return [`${subject} ${predicate}${end}`, label];
 }
 
@@ -98,7 +98,12 @@ export type PartsEn = ReturnType<typeof partsEn>;
 
 /** What the sentence of a kind is built from. */
 export function partsEn(cast: Cast) {
-  return { ...cast, failed, named: (of: RequestName) => named(of, cast), timed: (when?: When) => timed(when, cast) };
+  return {
+    ...cast,
+    failed: (subject: string, cause: Cause, end: string) => failed(subject, cause, end, cast),
+    named: (of: RequestName) => named(of, cast),
+    timed: (when?: When) => timed(when, cast),
+  };
 }
 
 type None = Record<never, never>;
@@ -143,9 +148,9 @@ export const FAULTS_EN = {
   ],
 
   // Requests that fail.
-  failed: ({ request, cause }: Failed, c: Cast): Phrase => failed(named(request, c), cause, '.'),
+  failed: ({ request, cause }: Failed, c: Cast): Phrase => failed(named(request, c), cause, '.', c),
   'kept-failing': ({ request, cause }: Failed, c: Cast): Phrase =>
-    failed(named(request, c), cause, ', and kept failing.'),
+    failed(named(request, c), cause, ', and kept failing.', c),
   'hang-then-errors': (
     { id, hangSeconds, seconds }: Seconds & { id: string; hangSeconds: number },
     _c: Cast,
@@ -153,8 +158,8 @@ export const FAULTS_EN = {
     `After ${hangSeconds} s the connection closed, and every call for ${id} then failed for ${seconds} s.`,
     'errors',
   ],
-  'writes-rejected': ({ id, seconds, error }: Seconds & { id: string; error: string }, _c: Cast): Phrase => [
-    `Kafka rejected every write of ${id} for ${seconds} s, with ${error}.`,
+  'writes-rejected': ({ id, seconds, error }: Seconds & { id: string; error: string }, c: Cast): Phrase => [
+    `${c.broker} rejected every write of ${id} for ${seconds} s, with ${error}.`,
     'writes rejected',
   ],
   'errors-ended': (_: None, _c: Cast): Phrase => ['The errors ended.', 'healed'],
@@ -200,15 +205,15 @@ export const FAULTS_EN = {
 
   // RabbitMQ.
   'connection-forced': ({ when }: Timed, c: Cast): Phrase => [
-    `RabbitMQ closed the connection of ${c.who}${timed(when, c)}.`,
+    `${c.broker} closed the connection of ${c.who}${timed(when, c)}.`,
     'connection closed',
   ],
   'channel-closed': ({ text, when }: Timed & { text: string }, c: Cast): Phrase => [
-    `RabbitMQ closed a channel of ${c.who} (${text})${timed(when, c)}.`,
+    `${c.broker} closed a channel of ${c.who} (${text})${timed(when, c)}.`,
     'channel closed',
   ],
   unroutable: ({ request, isMandatory }: About & { isMandatory: boolean }, c: Cast): Phrase => [
-    `No queue was bound for ${named(request, c)}, so RabbitMQ ${isMandatory ? 'returned' : 'dropped'} the message.`,
+    `No queue was bound for ${named(request, c)}, so ${c.broker} ${isMandatory ? 'returned' : 'dropped'} the message.`,
     'unroutable',
   ],
 

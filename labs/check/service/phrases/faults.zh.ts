@@ -3,7 +3,6 @@
 import { titleOf } from '../broker-terms.ts';
 import type { ERRORS, FaultPhrases } from './faults.en.ts';
 import type { Cast, Cause, Phrase, RequestName, When } from './parts.ts';
-import { placeOf } from './rabbitmq.zh.ts';
 import { spaced as t } from './spaced.ts';
 
 const ERROR_NAMES = new Map(
@@ -19,6 +18,11 @@ const ERROR_NAMES = new Map(
     'write-conflict': '写冲突',
   } satisfies typeof ERRORS),
 );
+
+/** The name of a destination such as `queue orders`. */
+export function placeOf(destination: string): string {
+  return destination.replace(/^queue /, '队列 ').replace(/^exchange /, '交换机 ');
+}
 
 function named(request: RequestName, { name }: Cast): string {
   switch (request.type) {
@@ -68,14 +72,14 @@ function clauseOf(when: When, cast: Cast): string {
 }
 
 /** A predicate for the request, and a label. */
-function failure(cause: Cause): Phrase {
+function failure(cause: Cause, c: Cast): Phrase {
   switch (cause.type) {
     case 'closed':
       return ['因连接断开而失败', '连接断开'];
     case 'response-lost':
       return ['已被处理，但响应丢了', '响应丢失'];
     case 'not-stored':
-      return cause.hasConfirms ? ['收到了 basic.nack', 'basic.nack'] : ['被 RabbitMQ 丢弃', '未保存'];
+      return cause.hasConfirms ? ['收到了 basic.nack', 'basic.nack'] : [`被 ${c.broker} 丢弃`, '未保存'];
     case 'status':
       return [`返回 HTTP ${cause.status}`, `HTTP ${cause.status}`];
     case 'error': {
@@ -86,8 +90,8 @@ function failure(cause: Cause): Phrase {
   }
 }
 
-function failed(subject: string, cause: Cause, end: string): Phrase {
-  const [predicate, label] = failure(cause);
+function failed(subject: string, cause: Cause, end: string, c: Cast): Phrase {
+  const [predicate, label] = failure(cause, c);
   return [t`${subject}${predicate}${end}`, label];
 }
 
@@ -96,7 +100,7 @@ export type PartsZh = ReturnType<typeof partsZh>;
 export function partsZh(cast: Cast) {
   return {
     ...cast,
-    failed,
+    failed: (subject: string, cause: Cause, end: string) => failed(subject, cause, end, cast),
     named: (request: RequestName) => named(request, cast),
     timed: (predicate: string, when?: When) => timed(predicate, when, cast),
   };
@@ -122,13 +126,16 @@ export const FAULTS_ZH: FaultPhrases = {
   'killed-between-writes': ({ id }, c) => [t`${c.who}在为${id}写数据库的两步之间${KILLED}。`, 'SIGKILL'],
   'gave-up': ({ to }, c) => [t`${c.who}没等到响应，关闭了到${c.name(to)}的连接。`, '放弃等待'],
 
-  failed: ({ request, cause }, c) => failed(named(request, c), cause, '。'),
-  'kept-failing': ({ request, cause }, c) => failed(named(request, c), cause, '，之后的重试也都会失败。'),
+  failed: ({ request, cause }, c) => failed(named(request, c), cause, '。', c),
+  'kept-failing': ({ request, cause }, c) => failed(named(request, c), cause, '，之后的重试也都会失败。', c),
   'hang-then-errors': ({ id, hangSeconds, seconds }) => [
     t`${hangSeconds}秒后连接断开，此后${seconds}秒内，${id}的所有调用都会失败。`,
     '持续报错',
   ],
-  'writes-rejected': ({ id, seconds, error }) => [t`Kafka 连续${seconds}秒拒绝写入${id}，报错${error}。`, '写入被拒'],
+  'writes-rejected': ({ id, seconds, error }, c) => [
+    t`${c.broker} 连续${seconds}秒拒绝写入${id}，报错${error}。`,
+    '写入被拒',
+  ],
   'errors-ended': () => ['故障结束，请求不再报错。', '故障结束'],
   'closed-instead': ({ to }, c) => [t`这个请求无法注入该错误，改为断开到${c.name(to)}的连接。`, '连接断开'],
 
@@ -150,10 +157,10 @@ export const FAULTS_ZH: FaultPhrases = {
   'kafka-outage-began': ({ isCoordinator }) => [t`${isCoordinator ? '协调器' : 'broker'}开始不可用。`, '不可用'],
   'kafka-outage-ended': ({ isCoordinator }) => [t`${isCoordinator ? '协调器' : 'broker'}恢复可用。`, '恢复'],
 
-  'connection-forced': ({ when }, c) => [timed('的连接被 RabbitMQ 关闭', when, c), '连接关闭'],
-  'channel-closed': ({ text, when }, c) => [timed(`的一个信道被 RabbitMQ 关闭（${text}）`, when, c), '信道关闭'],
+  'connection-forced': ({ when }, c) => [timed(`的连接被 ${c.broker} 关闭`, when, c), '连接关闭'],
+  'channel-closed': ({ text, when }, c) => [timed(`的一个信道被 ${c.broker} 关闭（${text}）`, when, c), '信道关闭'],
   unroutable: ({ request, isMandatory }, c) => [
-    t`${named(request, c)}路由不到任何队列，RabbitMQ ${isMandatory ? '退回' : '丢弃'}了这条消息。`,
+    t`${named(request, c)}路由不到任何队列，${c.broker} ${isMandatory ? '退回' : '丢弃'}了这条消息。`,
     '无法路由',
   ],
 

@@ -1,8 +1,9 @@
 /** The data that several phrases share. It is saved in histories, so a released `type` must keep its meaning. */
+import type { BrokerProtocol } from '../broker-terms.ts';
 
 /** A request, as a sentence refers to it. `id` is the message that it is for. */
 export type RequestName =
-  | { readonly type: 'kafka' | 'amqp'; readonly api: string; readonly id?: string | undefined }
+  | { readonly type: BrokerProtocol; readonly api: string; readonly id?: string | undefined }
   | { readonly type: 'call'; readonly to: string; readonly id?: string | undefined }
   /** It has no id, and is known by its first word, such as `COMMIT`. */
   | { readonly type: 'statement'; readonly to: string; readonly label: string }
@@ -28,7 +29,7 @@ export interface NamedError {
 /** How a request failed. */
 export type Cause =
   | { readonly type: 'closed' | 'response-lost' }
-  /** RabbitMQ dropped a published message. */
+  /** The broker dropped a published message. */
   | { readonly type: 'not-stored'; readonly hasConfirms: boolean }
   | { readonly type: 'status'; readonly status: number }
   | ({ readonly type: 'error'; readonly isAfterWork?: boolean | undefined } & NamedError);
@@ -57,12 +58,17 @@ export type Departure =
 /** A sentence of a story, and a few words for its row in the diagram. */
 export type Phrase = [text: string, label: string];
 
+export interface BrokerCast {
+  /** Its name. */
+  readonly broker: string;
+  /** It has no consumer groups, so a sentence speaks of queues and acknowledgements. */
+  readonly hasQueues?: boolean;
+}
+
 /** The names that a phrase uses. */
-export interface Cast {
+export interface Cast extends BrokerCast {
   /** The process of the event. */
   readonly who: string;
-  /** The broker is RabbitMQ. */
-  readonly hasQueues?: boolean;
   /** What the story calls a dependency. */
   name(dependency: string): string;
 }

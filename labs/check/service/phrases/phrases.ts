@@ -1,11 +1,10 @@
 /** The phrase table of each language, and the sentence of a fault in one of them. */
 
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { KAFKA } from '../broker-terms.ts';
 import { EN, type Phrases } from './en.ts';
 import { type Fact, partsEn } from './faults.en.ts';
 import { partsZh } from './faults.zh.ts';
-import type { Cast, Phrase } from './parts.ts';
+import type { BrokerCast, Cast, Phrase } from './parts.ts';
 import type { Deed, Wording } from './sentence.ts';
 import { ZH } from './zh.ts';
 
@@ -21,9 +20,9 @@ export function phraseOf(fact: Fact, cast: Cast, lang: Language, own: readonly W
 }
 
 /** What a fault event keeps. */
-export function recordOf(deed: Deed, who: string, broker: string = KAFKA): { text: string; fact?: Fact } {
+export function recordOf(deed: Deed, who: string, broker: BrokerCast): { text: string; fact?: Fact } {
   if (typeof deed === 'string') return { text: deed };
   const [fact, own] = 'wording' in deed ? [deed.fact, [deed.wording]] : [deed, []];
-  const [text] = phraseOf(fact, { who, name: String, hasQueues: broker !== KAFKA }, 'en', own)!;
+  const [text] = phraseOf(fact, { who, name: String, ...broker }, 'en', own)!;
   return { text: EN.grammar.sentence(text), fact };
 }

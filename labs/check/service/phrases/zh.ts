@@ -1,9 +1,8 @@
 /** The Chinese words of a violation. */
-import { brokerOf, KAFKA, titleOf } from '../broker-terms.ts';
+import { isQueued, titleOf } from '../broker-terms.ts';
 import type { ViolationKind } from '../kinds.ts';
 import type { Phrases } from './en.ts';
-import { FAULTS_ZH } from './faults.zh.ts';
-import { placeOf, RABBITMQ_ZH } from './rabbitmq.zh.ts';
+import { FAULTS_ZH, placeOf } from './faults.zh.ts';
 import { spaced as t } from './spaced.ts';
 
 /** The units in which stores and decoders count, in the singular and the plural. */
@@ -47,11 +46,9 @@ function amountOf(text: string): string {
   return unit === undefined || Number.isNaN(Number(words.at(-2))) ? text : words.with(-1, unit).join(' ');
 }
 
-const all = (ids: readonly string[]): string => ids.join(' 和 ');
-const resultOf = (outcome: string | undefined): string =>
+export const all = (ids: readonly string[]): string => ids.join(' 和 ');
+export const resultOf = (outcome: string | undefined): string =>
   outcome === undefined ? '（没有响应）' : outcome && `（结果：${amountOf(outcome)}）`;
-const commitOf = (offset: number, partition: string, group: string | undefined): string =>
-  t`${partition}的 offset ${offset}${group === undefined ? '' : `（消费者组 ${group}）`}`;
 const sumOf = (place: string, actual: string, who: string, expected: string): string =>
   t`${place}变化了${amountOf(actual)}。没有故障时，${who}应使它变化${amountOf(expected)}。`;
 const unknownIn = (kind: ViolationKind): string => `只看总数，无法判断是哪一条${kind === 'lost' ? '丢了' : '重复了'}。`;
@@ -71,35 +68,6 @@ export const ZH: Phrases = {
     omitted: (count) => `中间省略 ${count} 步。`,
     gist: (outcome) => outcome.split('。')[0]!,
   },
-
-  kafka: {
-    stored: (ids, partition, offsets) => [
-      t`${all(ids)}被再次写入${partition}（offset ${offsets.join('、')}）。`,
-      '消息重复写入',
-    ],
-    fetched: (who, ids, partition, offsets) => [
-      t`${who}从${partition}拉取到${all(ids)}（offset ${offsets.join('、')}）。`,
-      t`拉取${ids.join('、')}`,
-    ],
-    resumed: (who, partition, offset) => [
-      t`${who}从 offset ${offset}开始消费${partition}。`,
-      `从 offset ${offset} 开始`,
-    ],
-    committed: (who, offset, partition, group) => [
-      t`${who}提交了${commitOf(offset, partition, group)}。`,
-      `提交 offset ${offset}`,
-    ],
-    committedLate: (offset, partition, group) => [
-      t`broker 保存了它此前发出的提交：${commitOf(offset, partition, group)}。`,
-      `提交 offset ${offset}`,
-    ],
-    published: (who, ids, topic, outcome) => [
-      t`${who}把${all(ids)}发送到 topic ${topic}${resultOf(outcome)}。`,
-      t`发送${ids.join('、')}`,
-    ],
-  },
-
-  rabbitmq: RABBITMQ_ZH,
 
   calls: {
     request: (who, label, ids, to, outcome) => [
@@ -146,7 +114,7 @@ export const ZH: Phrases = {
     missing: (id, place) => t`${id}始终没有出现在${place}中。`,
     crashLoop: (id, exits) => t`服务退出了${exits}次，始终卡在${id}。`,
     allDeadLetters: (seconds, topic) =>
-      t`故障后的${seconds}秒里，${brokerOf(topic) === KAFKA ? '该分区的' : ''}新消息全都进了${placeOf(topic)}。`,
+      t`故障后的${seconds}秒里，${!isQueued(topic) ? '该分区的' : ''}新消息全都进了${placeOf(topic)}。`,
     unsettled: (id, seconds) => t`过了${seconds}秒，${id}仍未被确认。`,
     stall: (id, seconds, isAfterFault) =>
       t`${id}等了${seconds}秒，始终没有进展。${isAfterFault ? '这条消息是故障结束后才发送的。' : ''}`,

@@ -1,5 +1,5 @@
 /** The scenarios of the search, and their names. `../faults/plugin.ts` explains the points. */
-import { brokerOf, KAFKA, PUBLISH } from '../broker-terms.ts';
+import { isQueued, PUBLISH } from '../broker-terms.ts';
 import { definitionOf } from '../faults/list.ts';
 import type { Scenario } from '../faults/plugin.ts';
 import type { CallEvent } from '../judge/failed-calls.ts';
@@ -36,5 +36,5 @@ export function confirms({ kind, point }: Fault, { rule, call }: Suspicion): boo
 
 export function channelTo(call: CallEvent): string {
   if (call.type === 'request') return call.to;
-  return brokerOf(call.to) === KAFKA ? 'Produce' : PUBLISH;
+  return isQueued(call.to) ? PUBLISH : 'Produce';
 }

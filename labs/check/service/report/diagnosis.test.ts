@@ -3,10 +3,9 @@ import { causeOf, type Habits } from '../judge/cause.ts';
 import type { EventData } from '../judge/history.ts';
 import { mustRepeat, sightingsOf } from '../judge/sightings.ts';
 import { history, keyed, message, stallAt, total } from '../judge/test/histories.ts';
-import { fixOf } from './advice.ts';
+import { fixOf, RULES } from './advice.ts';
 import { clientOf } from './clients.ts';
 import { explained } from './explain.ts';
-import { RULES } from './rules.ts';
 import { storyOf } from './story.ts';
 import { violationLine } from './wording.ts';
 

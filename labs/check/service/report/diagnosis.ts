@@ -1,25 +1,24 @@
 /** Words the likely cause of a violation and its fix. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
-import { KAFKA } from '../broker-terms.ts';
+import { causeIn } from '../brokers/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { type Cause, isTopic } from '../judge/cause.ts';
-import { finalReadOf, scenarioOf } from '../judge/history.ts';
+import { brokerIn, finalReadOf, scenarioOf } from '../judge/history.ts';
 import { attemptsOf } from '../judge/policy.ts';
-import { causeIn, type Sighting } from '../judge/sightings.ts';
+import type { Sighting } from '../judge/sightings.ts';
 import type { Violation } from '../result.ts';
 import { scenarioFor } from '../run/case.ts';
 import type { Run } from '../run/run.ts';
-import { fixOf } from './advice.ts';
+import { fixOf, ruleOf } from './advice.ts';
 import type { Client } from './clients.ts';
-import { type Question, ruleOf } from './rules.ts';
 
-export { QUESTIONS } from './rules.ts';
+export { QUESTIONS } from './advice.ts';
 
 /** The fixes for these causes deduplicate by id. */
 const BY_ID: readonly Cause[] = ['marked-early', 'no-deduplication', 'redelivered', 'repeated-call', 'two-instances'];
 
-type Diagnosis = Pick<Violation, 'cause' | 'causeId' | 'fix'> & { readonly question: Question };
+type Diagnosis = Pick<Violation, 'cause' | 'causeId' | 'fix'> & { readonly question: string };
 
 interface Evidence {
   readonly sighting: Sighting;
@@ -38,7 +37,7 @@ export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis
 export function diagnosisOf(sighting: Sighting, client: string | undefined): Diagnosis {
   const causeId = causeIn(sighting);
   const { fault, habits, setup } = scenarioOf(sighting.history);
-  const { broker = KAFKA } = habits;
+  const broker = brokerIn(sighting.history);
   const [question, cause] = ruleOf(causeId, broker);
   const { effect } = sighting.finding;
   const isBookkeeping = sighting.kind !== 'lost' && effect !== null && setup.bookkeeping.includes(effect);

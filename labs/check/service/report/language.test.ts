@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { expect, test } from 'vitest';
+import { brokerNamed } from '../brokers/list.ts';
 import { SENTENCES } from '../faults/list.ts';
 import { brokerIn, type Event, eventsOf } from '../judge/history.ts';
 import { sightingsIn } from '../judge/sightings.ts';
@@ -8,6 +9,7 @@ import { FAULTS_EN, type Fact, namedError } from '../phrases/faults.en.ts';
 import { phraseOf, recordOf } from '../phrases/phrases.ts';
 import type { Deed } from '../phrases/sentence.ts';
 import type { ServiceResult, StoryLine } from '../result.ts';
+import { castOf } from '../rig/broker.ts';
 import type { SavedHistory } from '../saved/format.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
 import { DIRECTORY, kept } from '../saved/test/kept.ts';
@@ -106,9 +108,9 @@ test('the English sentence of a saved fact is the one that was saved with it', (
   };
   const told = faults.filter(({ fact }) => fact !== undefined);
   expect(told.length).toBeGreaterThan(50);
-  expect(told.map(({ fact, process, broker }) => recordOf(deedOf(fact!), process, broker).text)).toEqual(
-    told.map(({ text }) => text),
-  );
+  expect(
+    told.map(({ fact, process, broker }) => recordOf(deedOf(fact!), process, castOf(brokerNamed(broker))).text),
+  ).toEqual(told.map(({ text }) => text));
 });
 
 test.for([
@@ -137,7 +139,7 @@ test.for(FACT_TYPES)('the Chinese sentence of the fact %s has every value of the
     ...{ seconds: 910, ms: 911, size: 912, count: 913, acks: 914, signal: 'SIG915' },
   } as Fact;
   const [english, chinese] = (['en', 'zh'] as const).map(
-    (each) => phraseOf(fact, { who: 'w916', name: String }, each, SENTENCES)!,
+    (each) => phraseOf(fact, { who: 'w916', broker: 'w917', name: String }, each, SENTENCES)!,
   );
   expect(chinese![0].match(/9\d\d/g)?.sort()).toEqual(english![0].match(/9\d\d/g)?.sort());
   expect(chinese![0]).toMatch(HAN);

@@ -1,9 +1,9 @@
 import MarkdownIt from 'markdown-it';
 import { expect, test } from 'vitest';
+import { QUESTIONS } from './advice.ts';
 import { backgroundOf } from './background.ts';
 import { markdownOf } from './markdown.ts';
 import { reportFiles } from './report.ts';
-import { QUESTIONS } from './rules.ts';
 import { HOSTILE, resultWith } from './test/results.ts';
 
 const summaryWith = (text: string) => reportFiles(resultWith('fail', text), 'check').get('check.md')!;

@@ -1,9 +1,10 @@
 /** The last sentence of a story: what the final read showed. */
 
-import { RABBITMQ } from '../broker-terms.ts';
-import { brokerIn, eventsOf, finalReadOf } from '../judge/history.ts';
+import { brokerNamed } from '../brokers/list.ts';
+import { brokerIn, eventsOf, finalReadOf, type History } from '../judge/history.ts';
 import { unfinishedOf } from '../judge/progress.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
+import { castOf } from '../rig/broker.ts';
 import type { Voice } from './voice.ts';
 
 const CRASH_LOOP_EXITS = 2;
@@ -42,10 +43,14 @@ export function outcomeOf(sighting: Sighting, voice: Voice): string {
   const { deadLetter } = messages.find((each) => each.id === id) ?? {};
   if (deadLetter !== undefined) return outcomes.deadLetter(id, deadLetter);
   if (eventsOf(history, 'fault').some(({ fact }) => fact?.type === 'bad-record' && fact.id === id))
-    return brokerIn(history) === RABBITMQ ? outcomes.notKeptInQueue(id) : outcomes.notKept(id);
+    return hasQueues(history) ? outcomes.notKeptInQueue(id) : outcomes.notKept(id);
   const present = effects.find((each) => each.kind !== 'total' && (each.byId[id]?.times ?? 0) > 0);
   if (present !== undefined) return outcomes.partial(id, placeOf(present.name, voice), placeOf(effect, voice));
   return outcomes.missing(id, given ?? (FLAGS.has(effect) ? outcomes.effects : effect));
+}
+
+function hasQueues(history: History): boolean | undefined {
+  return castOf(brokerNamed(brokerIn(history))).hasQueues;
 }
 
 function placeOf(effect: string, voice: Voice): string {
@@ -61,6 +66,6 @@ function stallOf({ id, history }: Sighting, { phrases: { outcomes } }: Voice): s
   if (exits >= CRASH_LOOP_EXITS) return outcomes.crashLoop(id, exits);
   if (deadLetter !== undefined) return outcomes.allDeadLetters(seconds, deadLetter);
   const last = history.findLast((each) => 'records' in each && each.records.some((record) => record.id === id));
-  if (brokerIn(history) === RABBITMQ && last?.type === 'delivered') return outcomes.unsettled(id, seconds);
+  if (hasQueues(history) && last?.type === 'delivered') return outcomes.unsettled(id, seconds);
   return outcomes.stall(id, seconds, isProbe && history.some(({ type }) => type === 'fault'));
 }

@@ -1,14 +1,13 @@
 /** Words one step of a story. */
 
-import { KAFKA } from '../broker-terms.ts';
-import { kafkaStepOf } from '../brokers/kafka/wording.ts';
-import { rabbitmqStepOf } from '../brokers/rabbitmq/wording.ts';
+import { BROKERS, brokerNamed } from '../brokers/list.ts';
 import { SENTENCES } from '../faults/list.ts';
 import { isAnonymous } from '../judge/failed-calls.ts';
-import type { BrokerEvent, Event, RequestEvent } from '../judge/history.ts';
+import type { BrokerEvent, Event, PublishedEvent, RequestEvent } from '../judge/history.ts';
 import type { Phrase } from '../phrases/parts.ts';
 import { phraseOf } from '../phrases/phrases.ts';
 import type { StoryLine } from '../result.ts';
+import { castOf } from '../rig/broker.ts';
 import { CALLER, type Voice } from './voice.ts';
 
 interface LateResponse
@@ -48,11 +47,11 @@ export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice:
     isFault: false,
   });
   const fault = (phrase: Phrase): Line => ({ ...line(phrase), isFault: true });
-  const hasQueues = broker !== KAFKA;
-  const stepOf = (each: BrokerEvent): Phrase =>
-    hasQueues || each.type === 'moved'
-      ? rabbitmqStepOf(each, who, phrases)
-      : kafkaStepOf(each, { who, hasEnded, hasGroups }, phrases);
+  const listed = brokerNamed(broker);
+  const { hasQueues } = castOf(listed);
+  // A broker that is not in the list may have the events of any.
+  const stepOf = (each: BrokerEvent | PublishedEvent): Phrase =>
+    [listed, ...BROKERS].map((one) => one.stepOf(each, { who, hasEnded, hasGroups }, voice.lang)).find(Boolean)!;
   const own = (some: readonly string[]): string[] => [...new Set(some.filter((id) => ids.includes(id)))];
   switch (event.type) {
     case 'stored':
@@ -64,7 +63,7 @@ export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice:
       const records = event.records.filter(({ id }) => ids.includes(id));
       const step = line(stepOf({ ...event, records }), event.process === broker ? undefined : broker);
       if (!hasQueues) return step;
-      // RabbitMQ pushes its deliveries, and an automatic acknowledgement is not a frame.
+      // A queue pushes its deliveries, and an automatic acknowledgement is not a frame.
       if (event.type === 'delivered') return { ...step, lanes: { from: broker, to: who } };
       return event.type === 'acknowledged' && event.by === 'auto' ? { ...step, lanes: { from: broker } } : step;
     }
@@ -81,10 +80,7 @@ export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice:
       return line(calls.response(dependency, event.label, who, event.outcome), who, dependency);
     }
     case 'published':
-      return line(
-        phrases[hasQueues ? 'rabbitmq' : 'kafka'].published(who, own(event.ids), event.to, event.outcome),
-        broker,
-      );
+      return line(stepOf({ ...event, ids: own(event.ids) }), broker);
     case 'send':
       return line(calls.send(event.id), voice.name(event.to));
     case 'sent':
@@ -94,7 +90,7 @@ export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice:
     case 'key-reused':
       return fault(calls.keyReused(who, event.by));
     case 'fault': {
-      const cast = { who, hasQueues, name: (each: string) => voice.name(each) };
+      const cast = { who, broker, hasQueues, name: (each: string) => voice.name(each) };
       const phrase = event.fact && phraseOf(event.fact, cast, voice.lang, SENTENCES);
       return phrase
         ? fault(phrase)

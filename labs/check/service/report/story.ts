@@ -1,6 +1,5 @@
 /** Tells the steps of a history that concern one message. Every sentence stands for an observed event. */
 
-import { isBroker } from '../broker-terms.ts';
 import { blockerOf } from '../judge/blocker.ts';
 import { isAnonymous, isRejected } from '../judge/failed-calls.ts';
 import { focused } from '../judge/focus.ts';
@@ -53,7 +52,8 @@ export function storyOf(sighting: Sighting, _run?: unknown, telling: Telling = {
 
 /** An excerpt of the service's output from the moment of the fault. */
 export function logOf({ history, id }: Sighting): string[] {
-  const sufferer = eventsOf(history, 'fault').find(({ process }) => !isBroker(process))?.process;
+  const broker = brokerIn(history);
+  const sufferer = eventsOf(history, 'fault').find(({ process }) => process !== broker)?.process;
   return excerptOf(eventsOf(history, 'log'), id, sufferer);
 }
 

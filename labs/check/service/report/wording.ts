@@ -212,9 +212,10 @@ export function jobsLines({ jobs, violations }: ServiceResult): string[] {
     : [`${jobs} side by side. The parts of the time are their means.${[...new Set(where)].join('')}`];
 }
 
-export function timeLine({ seconds, time, starts }: ServiceResult): string {
+export function timeLine({ seconds, time, starts, broker = '' }: ServiceResult): string {
   const count = starts === 1 ? '1 start' : `${starts} starts`;
-  const server = time.server === undefined ? '' : `. The total includes ${time.server} s for RabbitMQ's starts`;
+  const server =
+    time.server === undefined ? '' : `. The total includes ${time.server} s for ${broker.split(' ')[0]}'s starts`;
   return `${seconds} s: ${time.startup} s for ${count} of the service, ${time.faults} s for delays and outages, ${time.other} s for processing and for reading the effects${server}`;
 }
 

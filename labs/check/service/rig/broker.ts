@@ -3,7 +3,9 @@
  *
  * Invariant: the engine asks what a broker can do, never which one it is.
  */
+
 import type { Socket } from '../network.ts';
+import type { BrokerCast } from '../phrases/parts.ts';
 import type { Warning } from '../result.ts';
 import type { Problem } from '../symptom.ts';
 import type { Abilities, Capability } from './capabilities.ts';
@@ -135,4 +137,9 @@ export interface BrokerProxy {
   accept?(socket: Socket): void;
   disconnect(): void;
   close(): Promise<void>;
+}
+
+/** How the sentence of a fault refers to a broker. */
+export function castOf({ name, capabilities }: BrokerDefinition): BrokerCast {
+  return { broker: name, hasQueues: !capabilities.includes('groups') };
 }

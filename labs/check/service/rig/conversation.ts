@@ -5,9 +5,10 @@
  * point, and the interceptors decide what happens to it.
  */
 
-import { type BrokerName, COMMIT_APIS, KAFKA } from '../broker-terms.ts';
+import { type BrokerName, type BrokerProtocol, COMMIT_APIS, IMPLIED_BROKER } from '../broker-terms.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
+import type { BrokerCast } from '../phrases/parts.ts';
 import { recordOf } from '../phrases/phrases.ts';
 import type { Deed } from '../phrases/sentence.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
@@ -37,7 +38,7 @@ export interface Call {
   /** The fault point that this call is for each message. */
   readonly points: ReadonlyMap<Message, string>;
   /** `unknown` is a call that is not a request, such as a delivery. */
-  readonly protocol: ProtocolName | 'kafka' | 'amqp' | 'unknown';
+  readonly protocol: ProtocolName | BrokerProtocol | 'unknown';
   /** For a request to a dependency. */
   readonly role?: Role;
   readonly shape?: string;
@@ -113,8 +114,7 @@ export class Conversation {
   /** The ledger of a broker with partitions. It stays empty if the broker sets another. */
   readonly offsets: Offsets<Message>;
   ledger: Ledger;
-  /** The name of the broker. */
-  broker: string = KAFKA;
+  cast: BrokerCast = { broker: IMPLIED_BROKER };
   readonly clock: Clock;
   readonly wire: Wire;
   readonly traits: Traits = {
@@ -220,6 +220,11 @@ export class Conversation {
     return this.offsets.partitionsOf(this.#topic);
   }
 
+  /** The name of the broker. */
+  get broker(): string {
+    return this.cast.broker;
+  }
+
   now(): number {
     return this.clock.now();
   }
@@ -254,7 +259,7 @@ export class Conversation {
 
   noteFault(process: string, label: string, what: Deed, about: Partial<FaultEvent> = {}): void {
     this.#hasFault = true;
-    this.note(process, { ...about, type: 'fault', label, ...recordOf(what, process, this.broker) });
+    this.note(process, { ...about, type: 'fault', label, ...recordOf(what, process, this.cast) });
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Observes how the service uses each topic that it writes, and marks the messages that are dead letters. */
 
-import { brokerOf, isInternal, KAFKA, titleOf } from '../broker-terms.ts';
+import { isInternal, titleOf } from '../broker-terms.ts';
 import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
 import { hasFailedCall } from '../judge/failed-calls.ts';
 import type { Conversation } from './conversation.ts';
@@ -33,7 +33,7 @@ export class DeadLetters {
       const [sign, title] = [this.#signOf(topic), titleOf(topic)];
       if (sign === null) {
         return isRoutine && hasDeadLetterName(topic)
-          ? `The ${title} is an output, because every message reaches it without faults. If it holds dead letters, add --dead-letter-${brokerOf(topic) === KAFKA ? title : topic.replace(/^exchange .*/s, 'queue NAME')}.`
+          ? `The ${title} is an output, because every message reaches it without faults. If it holds dead letters, add --dead-letter-${title.replace(/^exchange .*/s, 'queue NAME')}.`
           : [];
       }
       const why =

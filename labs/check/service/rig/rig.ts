@@ -19,6 +19,7 @@ import { fillCommand } from '../shell/fill-command.ts';
 import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts, type SetAside } from './accounts.ts';
 import type { Broker } from './broker.ts';
+import { castOf } from './broker.ts';
 import type { Capability } from './capabilities.ts';
 import { openCommandProxy } from './command-proxy.ts';
 import { Conversation } from './conversation.ts';
@@ -113,7 +114,7 @@ export class Rig implements Surroundings {
       settings.send === undefined ? inputs.flatMap((each) => each || []) : [],
       clock,
     );
-    this.conversation.broker = settings.brokerDefinition.name;
+    this.conversation.cast = castOf(settings.brokerDefinition);
     this.deadLetters = new DeadLetters(settings, this.conversation);
     this.conversation.onProduce = (instance, topic, message) => this.deadLetters.onProduce(instance, topic, message);
     this.accounts = new Accounts(settings.ignore);

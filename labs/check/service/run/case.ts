@@ -1,6 +1,6 @@
 /** Completes the history of a run with its reads and its scenario, so that `../judge/` needs nothing else. */
 
-import { isPublish, isToBroker, KAFKA } from '../broker-terms.ts';
+import { IMPLIED_BROKER, isPublish, isToBroker } from '../broker-terms.ts';
 import { definitionOf } from '../faults/list.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
@@ -81,7 +81,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
       isAtProduce: isPublish(channelOf(fault.point)),
     },
     habits: {
-      ...(broker !== KAFKA && { broker }),
+      ...(broker !== IMPLIED_BROKER && { broker }),
       isProducer: !feed.source.isLog,
       commitsOnTimer: !profile.commitsPromptly,
       commitsOffsetsInTransaction: traits.apis.has('TxnOffsetCommit'),

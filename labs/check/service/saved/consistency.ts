@@ -90,7 +90,7 @@ function flawOfTraffic(events: History, { messages }: Read): string | undefined 
 function flawOfFaults(events: History): string | undefined {
   const isIncomplete = ({ fact, text }: FaultEvent): boolean => {
     try {
-      const [sentence = ''] = (fact && phraseOf(fact, { who: '', name: String }, 'en', SENTENCES)) ?? [];
+      const [sentence = ''] = (fact && phraseOf(fact, { who: '', broker: '', name: String }, 'en', SENTENCES)) ?? [];
       return /undefined|\[object /.test(sentence) && !/undefined|\[object /.test(text);
     } catch {
       return true;

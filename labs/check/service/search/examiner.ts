@@ -1,5 +1,6 @@
 /** Gathers the further evidence that the sightings of a run need, by later reads and repeats, and keeps the results. */
 
+import { causeIn } from '../brokers/list.ts';
 import { definitionOf, pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
@@ -8,7 +9,6 @@ import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
 import { firstNewShortfall } from '../judge/shortfall.ts';
 import {
-  causeIn,
   isAbsence,
   isMinor,
   mayBeUnreadOutput,

@@ -2,13 +2,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { refusalOf, serverOf } from '../brokers/rabbitmq/address.ts';
+import { ON_QUEUES } from '../brokers/rabbitmq/cause.ts';
 import { FAULT_KINDS } from '../deprecated/fault.ts';
-import { fromCompose } from '../discovery/compose/compose.ts';
 import { FAULTS, kindsOn } from '../faults/list.ts';
-import { type Cause, ON_QUEUES } from '../judge/cause.ts';
-import { RULES, ruleOf } from '../report/rules.ts';
+import type { Cause } from '../judge/cause.ts';
+import { RULES, ruleOf } from '../report/advice.ts';
 import { extractSecrets } from '../secrets/extract.ts';
 import { directoryFor } from '../test/checks.ts';
+import { fromCompose } from './compose.ts';
 import { discover } from './discover.ts';
 import { settingsOf } from './settings.ts';
 

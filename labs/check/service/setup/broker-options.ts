@@ -1,57 +1,34 @@
 /** Validates `--broker` and the options that belong to one broker. */
-import { namesRabbitmq, queueNamed } from '../broker-terms.ts';
-import { serverOf } from '../brokers/rabbitmq/address.ts';
-import { KAFKA_OPTIONS } from '../kafka-options.ts';
+import { BROKERS, brokerSelectedBy } from '../brokers/list.ts';
+import type { ListedBroker } from '../brokers/listed.ts';
 import type { ServiceCheck } from '../options.ts';
-import type { Settings } from '../rig/setup.ts';
 import { fail } from './option-types.ts';
 
-const NAME_BYTES_MAX = 255;
-const OF_RABBITMQ = [
-  ['queue', '--queue'],
-  ['exchange', '--exchange'],
-  ['routingKey', '--routing-key'],
-  ['effectsQueue', '--effects-queue'],
-  ['deadLetterQueue', '--dead-letter-queue'],
-] as const;
-
-/** The settings that differ for RabbitMQ, or undefined for Kafka. @throws CheckSetupError */
-export function rabbitmqSettingsOf(options: ServiceCheck): Partial<Settings> | undefined {
-  const { broker = 'kafka', sequence = [], setup, effectsQueue, deadLetterQueue = [] } = options;
+/** @throws CheckSetupError if there is no such broker, or if an option belongs to another one. */
+export function brokerFor(options: ServiceCheck): ListedBroker {
+  const { broker, sequence = [], setup } = options;
   const steps = [...sequence, ...(typeof setup === 'object' ? [setup] : [])];
-  const name = broker.trim().toLowerCase();
-  if (name === 'kafka') {
-    const flags = [...OF_RABBITMQ, ['definitions', '--definitions'] as const];
-    const given = flags.find(([key]) => options[key] !== undefined)?.[1];
-    const flag =
-      given ?? (steps.some(({ routingKey }) => routingKey !== undefined) ? '"routingKey" in a step' : undefined);
-    return flag === undefined ? undefined : fail(`${flag} needs --broker rabbitmq or --broker URL`);
+  const chosen = brokerSelectedBy(broker) ?? fail(`--broker: ${unsupported(broker!.trim().toLowerCase())}`);
+  for (const other of BROKERS.filter((each) => each !== chosen)) {
+    const flag = flagOf(other, options);
+    const isInStep = steps.some((step) => other.options.stepKeys.some((key) => step[key] !== undefined));
+    if (flag !== undefined || isInStep) fail(other.options.misplaced(flag, chosen));
   }
-  if (!namesRabbitmq(name)) fail(`--broker: ${unsupported(name)}`);
-  const [, flag, other] = KAFKA_OPTIONS.find(([key]) => options[key] !== undefined) ?? [];
-  if (flag !== undefined)
-    fail(`${flag} applies only to Kafka.${other === undefined ? '' : ` For RabbitMQ, use ${other}.`}`);
-  if (steps.some((step) => (step.topic ?? step.key) !== undefined))
-    fail('"topic" and "key" in a step apply only to Kafka. For RabbitMQ, use "routingKey".');
-  for (const [key, own] of OF_RABBITMQ) {
-    const isInvalid = (text: string): boolean =>
-      Buffer.byteLength(text) > NAME_BYTES_MAX || (text === '' && /queue/i.test(key));
-    if ([options[key] ?? []].flat().some(isInvalid)) fail(`${own}: expected a name of up to ${NAME_BYTES_MAX} bytes`);
-  }
-  serverOf(broker);
-  return {
-    partitions: 1,
-    deadLetterTopics: [deadLetterQueue].flat().map(queueNamed),
-    ...(effectsQueue !== undefined && { effectsTopic: queueNamed(effectsQueue) }),
-  };
+  return chosen;
+}
+
+/** The first of a broker's own flags that is given. */
+export function flagOf({ options: { flags } }: ListedBroker, options: ServiceCheck): string | undefined {
+  return Object.entries(flags).find(([key]) => options[key as keyof ServiceCheck] !== undefined)?.[1];
 }
 
 /** A URL may have a password, so only its scheme is repeated. */
 function unsupported(name: string): string {
-  const allowed = 'Expected kafka, rabbitmq or amqp://USER:PASSWORD@HOST:PORT/VHOST';
+  const all = BROKERS.map(({ options }) => options);
+  const forms = all.flatMap((each) => each.forms);
+  const allowed = `Expected ${forms.slice(0, -1).join(', ')} or ${forms.at(-1)}`;
   const scheme = /^[\w.+-]*/.exec(name)![0];
   if (scheme.includes('rocketmq')) return `RocketMQ is not supported. ${allowed}`;
-  if (scheme.includes('stream')) return `RabbitMQ streams are not supported, only queues over AMQP 0-9-1. ${allowed}`;
-  if (/^amqp.?1/.test(scheme)) return `AMQP 1.0 is not supported, only AMQP 0-9-1. ${allowed}`;
-  return `${allowed}. For your own Kafka cluster, use --bootstrap-server.`;
+  const [why] = all.flatMap((each) => each.whyUnsupported?.(scheme) ?? []);
+  return why ? `${why} ${allowed}` : [`${allowed}.`, ...all.flatMap(({ hint }) => hint ?? [])].join(' ');
 }

@@ -4,6 +4,7 @@
  * Invariant: the service does not start while its configuration names a database that is not on loopback, unless the
  * user has named the effects.
  */
+import { BROKERS } from '../brokers/list.ts';
 import { parseDependency } from '../dependency-address.ts';
 import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
@@ -20,6 +21,10 @@ import { optionsOfJob, settingsOfJobs } from './jobs.ts';
 import { fail } from './option-types.ts';
 import { PARTITIONS_MAX, settingsOf } from './settings.ts';
 
+/** The placeholder for a host or a port that is not a broker's. */
+const DEPENDENCY_PART = new RegExp(
+  String.raw`\{(?!(?:${BROKERS.map(({ address }) => address.placeholder).join('|')})\.)([\w.]+)\.(host|port)\}`,
+);
 /** A service may subscribe to its topics one after the other. */
 const SUBSCRIPTIONS_MS = 1000;
 const SECONDARY_TOPIC = /retry|-repartition$|^_/i;
@@ -127,7 +132,7 @@ async function fromConfiguration(
       renamed.set(name, unique);
     }
     const isUsable = ([name, value]: [string, string]): boolean => {
-      const dependency = /\{(?!(?:amqp|bootstrap)\.)([\w.]+)\.(host|port)\}/.exec(value)?.[1];
+      const dependency = DEPENDENCY_PART.exec(value)?.[1];
       // A host or port that the user has set is the database itself, and must lead to its proxy.
       if (dependency !== undefined && renamed.has(dependency)) return true;
       return (

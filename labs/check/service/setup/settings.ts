@@ -5,7 +5,6 @@ import { resolve } from 'node:path';
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { isLanguage, languages } from '@mqlab/reports/language/languages.ts';
-import { BROKERS } from '../brokers/list.ts';
 import { parseDependency } from '../dependency-address.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
@@ -16,7 +15,7 @@ import { expectationsOf, GUARANTEES } from '../rig/expectations.ts';
 import type { Service, Settings, Step } from '../rig/setup.ts';
 import { DEFAULT_OUTAGE_MS } from '../timing.ts';
 import { checkAccept } from './accept.ts';
-import { rabbitmqSettingsOf } from './broker-options.ts';
+import { brokerFor } from './broker-options.ts';
 import { withTemplates } from './config-templates.ts';
 import { depthOf } from './depth.ts';
 import { INTEGERS_MAX, TOPIC_PARTITIONS_MAX } from './option-schema.ts';
@@ -39,8 +38,9 @@ const CONTAINER =
  */
 export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: BrokerDefinition): Settings {
   checkTypes(options);
-  const ofRabbitmq = rabbitmqSettingsOf(options);
-  const brokerDefinition = broker ?? BROKERS[ofRabbitmq === undefined ? 0 : 1];
+  const listed = brokerFor(options);
+  const ofBroker = listed.options.settingsOf?.(options);
+  const brokerDefinition = broker ?? listed;
   const { send, port, effectsTopic, effectsStdout } = options;
   const topic = options.topic ?? options.sequence?.[0]?.topic;
   const topics = declaredTopics(options.topics);
@@ -48,7 +48,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
   const cwd = directoryOf(options.cwd ?? '.');
   checkVariables('--env', options.env);
   const services = withTemplates(servicesOf(options, cwd), [options.template ?? []].flat(), cwd);
-  if (needsTopic && (topic ?? send ?? ofRabbitmq) === undefined) {
+  if (needsTopic && (topic ?? send) === undefined && brokerDefinition.capabilities.includes('groups')) {
     fail('--topic is required: the topic that the service consumes. For a producer, use --send.');
   }
   const steps = stepsOf(options, topic ?? '');
@@ -97,7 +97,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
     outageMs: millisecondsOf('--outage', options.outage ?? DEFAULT_OUTAGE_MS / 1000),
     soakMs: options.soak === undefined ? 0 : millisecondsOf('--soak', options.soak),
     lateTimeoutMs: millisecondsOf('--late-timeout', options.lateTimeout ?? 90),
-    ...ofRabbitmq,
+    ...ofBroker,
     brokerDefinition,
   };
 }

@@ -1,17 +1,23 @@
 /** What is known about Kafka before a cluster is opened. */
-import { BROKER_VARIABLES, KAFKA } from '../../broker-terms.ts';
-import type { BrokerDefinition } from '../../rig/broker.ts';
+
+import { KAFKA } from '../../broker-terms.ts';
+import type { ListedBroker } from '../listed.ts';
+import { ADVICE } from './advice.ts';
+import { clientOf } from './clients.ts';
+import { options } from './options.ts';
+import { RULES } from './rules.ts';
+import { stepOf } from './story.ts';
 
 const ELSE = 'If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it';
 const CREATE_OUTPUT = 'If it needs an output topic to exist, add --create-topic NAME, or "topics" in mqlab.yaml.';
 
-export const kafka: BrokerDefinition = {
+export const kafka: ListedBroker = {
   name: KAFKA,
   capabilities: ['groups', 'partitions', 'retriable-errors', 'permissions', 'transactions', 'tombstones'],
   requests: { publish: 'Produce', commit: 'OffsetCommit' },
   address: {
     placeholder: 'bootstrap',
-    variables: BROKER_VARIABLES[KAFKA],
+    variables: ['KAFKA_BOOTSTRAP_SERVERS', 'SPRING_KAFKA_BOOTSTRAP_SERVERS'],
     isBootstrap: true,
   },
   hints: {
@@ -32,5 +38,10 @@ export const kafka: BrokerDefinition = {
     alone: (isConsumer) =>
       `Rebalances and zombies: ${isConsumer ? 'the service uses no consumer group' : 'one instance of a producer is checked'}.`,
   },
+  options,
+  stepOf,
+  rules: RULES,
+  advice: ADVICE,
+  clientOf,
   open: async (settings, conversation) => (await import('./broker.ts')).KafkaBroker.open(settings, conversation),
 };

@@ -1,5 +1,4 @@
 /** The records of a topic as effects. */
-import { CLOCK } from '../../clock.ts';
 import { CollectedEffects, type EffectSource } from '../../rig/effect-source.ts';
 import { CALL_MS_MAX } from '../../timing.ts';
 import { recordText } from './bodies.ts';
@@ -24,10 +23,10 @@ export function topicEffects(cluster: Cluster, name: string, decode: (bytes: Buf
       if (partitions.length !== reader.assignment().length) reader.assign(partitions);
       const queries = partitions.map((each) => ({ ...each, timestamp: LATEST_TIMESTAMP }));
       const ends = await cluster.admin.listOffsets(queries, READ_COMMITTED);
-      const deadlineMs = CLOCK.real() + CALL_MS_MAX;
+      const deadlineMs = cluster.ports.clock.monotonic() + CALL_MS_MAX;
       for (const each of partitions) {
         while ((await reader.position(each)) < ends.get(`${topic}-${each.partition}`)!.offset) {
-          if (CLOCK.real() > deadlineMs) throw new Error(`timed out while reading ${name}`);
+          if (cluster.ports.clock.monotonic() > deadlineMs) throw new Error(`timed out while reading ${name}`);
           for (const record of await reader.poll(20)) {
             const [key, value] = [record.key, record.value].map((part) => (part === null ? '' : decode(part)));
             effects.add({

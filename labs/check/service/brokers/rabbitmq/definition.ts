@@ -1,17 +1,24 @@
 /** What is known about RabbitMQ before a server is opened. */
-import { ACK, BROKER_VARIABLES, PUBLISH, RABBITMQ } from '../../broker-terms.ts';
-import type { BrokerDefinition } from '../../rig/broker.ts';
+
+import { ACK, PUBLISH, RABBITMQ } from '../../broker-terms.ts';
+import type { ListedBroker } from '../listed.ts';
+import { ADVICE } from './advice.ts';
+import { causeOf } from './cause.ts';
+import { clientOf } from './clients.ts';
+import { options } from './options.ts';
+import { RULES } from './rules.ts';
+import { stepOf } from './story.ts';
 
 const ADDRESS =
   'It gets the URL in AMQP_URL, RABBITMQ_URL and SPRING_RABBITMQ_ADDRESSES. For other variables, add --env NAME={amqp}, or use {amqp.host} and {amqp.port}. If the address is hard-coded, add --port 5672.';
 
-export const rabbitmq: BrokerDefinition = {
+export const rabbitmq: ListedBroker = {
   name: RABBITMQ,
   capabilities: ['acknowledgements', 'connections', 'restart', 'confirms', 'routing'],
   requests: { publish: PUBLISH, commit: ACK },
   address: {
     placeholder: 'amqp',
-    variables: BROKER_VARIABLES[RABBITMQ],
+    variables: ['AMQP_URL', 'RABBITMQ_URL', 'SPRING_RABBITMQ_ADDRESSES'],
     isBootstrap: false,
   },
   hints: {
@@ -24,5 +31,11 @@ export const rabbitmq: BrokerDefinition = {
     alone: (isConsumer) =>
       `A second instance: ${isConsumer ? 'each has its own exclusive queue' : 'one instance of a publisher is checked'}.`,
   },
+  options,
+  stepOf,
+  causeOf,
+  rules: RULES,
+  advice: ADVICE,
+  clientOf,
   open: async (settings, conversation) => (await import('./broker.ts')).RabbitMq.open(settings, conversation),
 };

@@ -8,7 +8,7 @@ import { type Candidate, COMMAND } from './sources.ts';
 const GIVEN = '--env or "env"';
 
 /** @param group Redirects with the same origin and the same target. */
-export function redirectedLine(group: readonly Redirect[], isGiven: boolean, own: BrokerName): string {
+export function redirectedLine(group: readonly Redirect[], isGiven: boolean, own: string): string {
   const { broker, value = '', setting } = group[0]!;
   const names = [...new Set(group.map((each) => each.setting.name))].join(', ');
   const subject = `An address of ${broker} in ${names} (${isGiven ? GIVEN : setting.origin}).`;

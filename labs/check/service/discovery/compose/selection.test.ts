@@ -1,8 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose's interpolation has the same syntax.
 // The expected values are those of `docker compose config` in Compose 5.5.1.
 import { expect, type TestContext, test } from 'vitest';
+import { fromCompose } from '../../setup/compose.ts';
 import { directoryWith } from '../../test/checks.ts';
-import { fromCompose } from './compose.ts';
 import { readProject } from './project.ts';
 import { selectProject } from './selection.ts';
 

@@ -1,6 +1,6 @@
 /** The conditions that act on requests. */
 
-import { COMMIT_APIS, isPublish, isToBroker } from '../../broker-terms.ts';
+import { type BrokerProtocol, COMMIT_APIS, isPublish, isToBroker } from '../../broker-terms.ts';
 import type { Fact } from '../../phrases/faults.en.ts';
 import type { Cause, RequestName } from '../../phrases/parts.ts';
 import type { Action, Call, Outage } from '../../rig/conversation.ts';
@@ -135,6 +135,6 @@ function subjectOf(call: Call): RequestName {
 
 export function nameOfCall({ protocol, channel }: Call, id: string | undefined): RequestName {
   return isToBroker({ protocol })
-    ? { type: protocol as 'kafka' | 'amqp', api: channel, id }
+    ? { type: protocol as BrokerProtocol, api: channel, id }
     : { type: 'call', to: channel, id };
 }

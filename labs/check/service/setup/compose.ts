@@ -7,20 +7,20 @@
 import { relative, resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
-import { parseDependency } from '../../dependency-address.ts';
-import type { SecretsOrigin, ServiceCheck } from '../../options.ts';
-import { CheckSetupError } from '../../result.ts';
-import { isDatabaseName } from '../addresses.ts';
-import { type Discovered, discoverDependencies, requireLoopback } from '../discover.ts';
-import { ENVIRONMENT, wordsOf } from '../variables.ts';
-import { pointAtProxy, usesOnlyRabbitmq } from './brokers.ts';
-import { problemOf } from './interpolate.ts';
-import { Network } from './network.ts';
-import { readProject, withService } from './project.ts';
-import { productIn, roleOf, serviceNamed, serviceOf } from './roles.ts';
-import { requireKnownSettings, selectProject } from './selection.ts';
-import type { ComposeService } from './service.ts';
-import { Translation } from './translation.ts';
+import { parseDependency } from '../dependency-address.ts';
+import { isDatabaseName } from '../discovery/addresses.ts';
+import { problemOf } from '../discovery/compose/interpolate.ts';
+import { Network } from '../discovery/compose/network.ts';
+import { readProject, withService } from '../discovery/compose/project.ts';
+import { productIn, roleOf, serviceNamed, serviceOf } from '../discovery/compose/roles.ts';
+import { requireKnownSettings, selectProject } from '../discovery/compose/selection.ts';
+import type { ComposeService } from '../discovery/compose/service.ts';
+import { Translation } from '../discovery/compose/translation.ts';
+import { type Discovered, discoverDependencies, requireLoopback } from '../discovery/discover.ts';
+import { ENVIRONMENT, wordsOf } from '../discovery/variables.ts';
+import type { SecretsOrigin, ServiceCheck } from '../options.ts';
+import { CheckSetupError } from '../result.ts';
+import { otherBrokerOf, pointAtProxy } from './compose-broker.ts';
 
 /** These describe the image, and would break a process on the host. */
 const OF_IMAGE = /^(PATH|HOME|HOSTNAME|PWD|TMPDIR|JAVA_HOME|CLASSPATH|PYTHONPATH|NODE_PATH|GOPATH|LD_\w+)$/;
@@ -91,11 +91,13 @@ export async function fromCompose(
       projects: [project],
     });
   const asGiven = await discoverWith(options);
-  const isSwitched = usesOnlyRabbitmq(options, project, asGiven.brokers, own);
-  const chosen = isSwitched ? { ...options, broker: 'rabbitmq' } : options;
-  if (isSwitched)
-    notes.push(`RabbitMQ is the only broker of the service. The check starts its own, and does not use the container.`);
-  const { brokers } = isSwitched ? await discoverWith(chosen) : asGiven;
+  const other = otherBrokerOf(options, project, asGiven.brokers, own);
+  const chosen = other ? { ...options, broker: other.options.forms[0]! } : options;
+  if (other)
+    notes.push(
+      `${other.name} is the only broker of the service. The check starts its own, and does not use the container.`,
+    );
+  const { brokers } = other ? await discoverWith(chosen) : asGiven;
   notes.push(...pointAtProxy(own, brokers, chosen, given));
   const discovered = await discoverWith(chosen);
   const network = new Network(project, service);
@@ -118,7 +120,7 @@ export async function fromCompose(
     if (placeholder === '{registry}' && !env[name]?.includes('{')) env[name] = placeholder;
   }
   failWith(title, translation.problems);
-  if (service === undefined && Object.keys({ ...dependencies, ...env }).length === 0 && !isSwitched) return undefined;
+  if (service === undefined && Object.keys({ ...dependencies, ...env }).length === 0 && !other) return undefined;
   if (service !== undefined) notes.push(...freeOwnPort(service, env));
   if (service !== undefined && options.dependencies === undefined) {
     const found = discovered.dependencies.filter(({ isLoopback }) => isLoopback);

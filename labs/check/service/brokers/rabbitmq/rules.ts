@@ -1,7 +1,6 @@
-/** The words for each cause on RabbitMQ, and its general fix. A cause that is not here has those of `rules.ts`. */
-import type { Cause } from '../judge/cause.ts';
-import type { QueueCause } from '../judge/queue-cause.ts';
-import { ATOMIC, IDEMPOTENT, LONGER, type Rule } from './rule-parts.ts';
+/** The words for each cause on RabbitMQ, and its general fix. A cause that is not here has those of `../rules.ts`. */
+import type { Cause, QueueCause } from '../../judge/cause.ts';
+import { ATOMIC, IDEMPOTENT, LONGER, type Rule } from '../rules.ts';
 
 const CONFIRMS =
   'Turn on publisher confirms, and wait for the confirm of each message before you acknowledge its caller or its delivery. After a basic.nack or a closed channel, publish it again or report the failure.';
@@ -13,7 +12,7 @@ const RETURNS =
   'Publish with mandatory=true, and treat a basic.return as a failure. It arrives before the confirm of its message.';
 const BAD_MESSAGE = 'Catch the error for that one message, and reject it without requeue, to a dead-letter exchange.';
 
-export const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
+const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
   'automatic-ack': [
     'rabbitmq',
     'The consumer uses automatic acknowledgement, so RabbitMQ deletes a message when it sends it, before any work.',
@@ -121,8 +120,8 @@ export const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
   ],
 };
 
-/** The causes that both brokers have, where the words of `rules.ts` are Kafka's. */
-export const SHARED_RULES: Readonly<Partial<Record<Cause, Rule>>> = {
+/** The causes that both brokers have, but in other words. */
+const SHARED_RULES: Readonly<Partial<Record<Cause, Rule>>> = {
   'key-reused': [
     'consume-once',
     'Two different messages have the same idempotency key, so the second was ignored.',
@@ -261,3 +260,5 @@ export const SHARED_RULES: Readonly<Partial<Record<Cause, Rule>>> = {
     'Raise the prefetch count, process the deliveries concurrently, and acknowledge each by itself.',
   ],
 };
+
+export const RULES = { ...QUEUE_RULES, ...SHARED_RULES };

@@ -1,30 +1,8 @@
-/** The causes that only a queue has. `cause.ts` asks here first, and translates its own cause if there is none. */
-import { isAnonymous, isCall } from './failed-calls.ts';
-import { type Event, eventsOf, finalReadOf, type History } from './history.ts';
-import type { Finding } from './verdict.ts';
-
-export type QueueCause =
-  | 'automatic-ack'
-  | 'early-ack'
-  | 'multiple-ack'
-  | 'skipped-redelivery'
-  | 'rejected'
-  | 'no-dead-letter-route'
-  | 'delivery-limit'
-  | 'expired'
-  | 'temporary-queue'
-  | 'purged'
-  | 'transient-queue'
-  | 'transient-message'
-  | 'no-confirms'
-  | 'ignored-confirm'
-  | 'not-mandatory'
-  | 'ignored-return'
-  | 'no-recovery'
-  | 'stale-ack'
-  | 'ignored-cancel'
-  | 'never-settled'
-  | 'requeue-loop';
+/** The causes that only a queue has. If none of them applies, the judge's general cause is translated. */
+import type { Case, Cause, QueueCause } from '../../judge/cause.ts';
+import { isAnonymous, isCall } from '../../judge/failed-calls.ts';
+import { type Event, eventsOf, finalReadOf, type History } from '../../judge/history.ts';
+import type { Finding } from '../../judge/verdict.ts';
 
 /** By the reason for which a message left its last queue. */
 const DEPARTURES: Readonly<Record<string, QueueCause>> = {
@@ -45,7 +23,34 @@ const LOOP_REQUEUES_MIN = 5;
 const DELIVERIES_MAX = 50;
 const STALE_TAG = /unknown delivery tag/;
 
-export function queueCauseOf(history: History, id: string, finding: Finding): QueueCause | undefined {
+/** On a queue, the causes that are about commits and rebalances come down to these. */
+export const ON_QUEUES: Readonly<Partial<Record<Cause, Cause>>> = {
+  'commit-first': 'early-ack',
+  'out-of-order-commit': 'early-ack',
+  'rebalance-commit': 'early-ack',
+  'shutdown-commit': 'early-ack',
+  'auto-commit': 'early-ack',
+  'early-commit': 'early-ack',
+  'unawaited-produce': 'early-ack',
+  'skipped-on-shutdown': 'skipped',
+  'dropped-poll': 'skipped',
+  'passed-uncommitted': 'never-settled',
+  'producer-retry': 'republished',
+  'kept-buffer': 'redelivered',
+  'poll-interval': 'redelivered',
+  'stopped-after-rebalance': 'stopped',
+  'left-paused': 'stopped',
+};
+/** An outbox explains these better than the confirm that its relay did not check. */
+const OF_OUTBOXES: readonly Cause[] = ['dual-write', 'retry-conflict', 'failed-fallback', 'unawaited-relay'];
+
+export function causeOf(general: Cause, { history, id, finding }: Case): Cause {
+  const specific = queueCauseOf(history, id, finding);
+  const isOutweighed = specific === 'ignored-confirm' && OF_OUTBOXES.includes(general);
+  return (isOutweighed ? undefined : specific) ?? ON_QUEUES[general] ?? general;
+}
+
+function queueCauseOf(history: History, id: string, finding: Finding): QueueCause | undefined {
   if (finding.kind === 'lost') return lost(history, id, finding);
   return finding.kind === 'stuck' ? stuck(history, id) : undefined;
 }

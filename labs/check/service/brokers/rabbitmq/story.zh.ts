@@ -1,14 +1,9 @@
 /** The Chinese sentences for what happens in RabbitMQ. */
-import type { Departure, Phrase } from './parts.ts';
-import type { RABBITMQ_EN } from './rabbitmq.en.ts';
-import { spaced as t } from './spaced.ts';
-
-const all = (ids: readonly string[]): string => ids.join(' 和 ');
-
-/** The name of a destination such as `queue orders`. */
-export function placeOf(destination: string): string {
-  return destination.replace(/^queue /, '队列 ').replace(/^exchange /, '交换机 ');
-}
+import { placeOf } from '../../phrases/faults.zh.ts';
+import type { Departure, Phrase } from '../../phrases/parts.ts';
+import { spaced as t } from '../../phrases/spaced.ts';
+import { all } from '../../phrases/zh.ts';
+import type { EN } from './story.en.ts';
 
 function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue: string): Phrase {
   switch (reason) {
@@ -41,7 +36,7 @@ function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue:
   }
 }
 
-export const RABBITMQ_ZH: typeof RABBITMQ_EN = {
+export const ZH: typeof EN = {
   stored: (ids, queue) => [t`${all(ids)}被再次发布到${placeOf(queue)}。`, '消息重复发布'],
   delivered: (who, ids, queue, isRedelivered) => [
     t`${who}从${placeOf(queue)}收到${all(ids)}${isRedelivered ? '，消息带有 redelivered 标记' : ''}。`,

@@ -2,8 +2,8 @@
 // The expected values of interpolation, env files and numbers are those of `docker compose config`.
 import { join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
-import type { ServiceCheck } from '../../options.ts';
-import { directoryWith } from '../../test/checks.ts';
+import type { ServiceCheck } from '../options.ts';
+import { directoryWith } from '../test/checks.ts';
 import { fromCompose } from './compose.ts';
 
 const INFRASTRUCTURE = `services:

@@ -1,9 +1,8 @@
-/** The English sentences for what happens in RabbitMQ. `rabbitmq.zh.ts` does not compile without the same entries. */
-import type { Acknowledgement, Departure, Phrase } from './parts.ts';
+/** The English sentences for what happens in RabbitMQ. `story.zh.ts` does not compile without the same entries. */
+import { all } from '../../phrases/en.ts';
+import type { Acknowledgement, Departure, Phrase } from '../../phrases/parts.ts';
 
 type Ids = readonly string[];
-
-const all = (ids: Ids): string => ids.join(' and ');
 
 /** What RabbitMQ did if no queue got the message, why it left the queue, and a label. */
 function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue: string): Phrase {
@@ -40,7 +39,7 @@ function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue:
   }
 }
 
-export const RABBITMQ_EN = {
+export const EN = {
   stored: (ids: Ids, queue: string): Phrase => [
     `${all(ids)} was published to ${queue} again.`,
     `${all(ids)} published again`,

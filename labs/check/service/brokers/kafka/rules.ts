@@ -1,10 +1,6 @@
-/** The words for each cause, and its general fix. A rule names no API: advice that does is in `advice.ts`. */
-import { KAFKA } from '../broker-terms.ts';
-import type { Cause } from '../judge/cause.ts';
-import { QUEUE_RULES, SHARED_RULES } from './queue-rules.ts';
-import { ATOMIC, IDEMPOTENT, LONGER, type Rule } from './rule-parts.ts';
-
-export { QUESTIONS, type Question } from './rule-parts.ts';
+/** The words for each cause on Kafka, and its general fix. A cause that is not here has those of `../rules.ts`. */
+import type { Cause, QueueCause } from '../../judge/cause.ts';
+import { ATOMIC, type GENERAL_RULES, IDEMPOTENT, LONGER, type Rule } from '../rules.ts';
 
 const RETRY =
   'Retry the failed call until it succeeds, seek back to its message, or exit without committing. Skipping one commit is not enough, because the next one covers it. Send a message that cannot succeed to a dead-letter topic.';
@@ -14,21 +10,11 @@ const IN_TURN = 'Process the messages of one key in turn, for example with one w
 const BAD_RECORD =
   'Catch the error for that one record, send it to a dead-letter topic, and commit past it. Decode records where you can catch the error.';
 
-export function ruleOf(cause: Cause, broker: string = KAFKA): Rule {
-  return (broker === KAFKA ? undefined : SHARED_RULES[cause]) ?? RULES[cause];
-}
-
-export const RULES: Readonly<Record<Cause, Rule>> = {
-  ...QUEUE_RULES,
+export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GENERAL_RULES>, Rule>> = {
   'weak-acks': [
     'lost',
     'The producer does not use acks=all, so a record counts as sent before it is replicated.',
     'Make the producer wait for all in-sync replicas (acks=all).',
-  ],
-  erased: [
-    'lost',
-    'The write succeeded, but a new instance then dropped or emptied tables, as a schema script does that runs at every start.',
-    'Create the schema with migrations that keep existing data. If only the test configuration recreates it, turn that off for the check.',
   ],
   'key-reused': [
     'consume-once',
@@ -44,11 +30,6 @@ export const RULES: Readonly<Record<Cause, Rule>> = {
     'keeps-failing',
     'The message was moved to a topic that the service does not read.',
     'Consume that topic again. If it is a dead-letter topic, name it with --dead-letter-topic.',
-  ],
-  'marked-early': [
-    'consume-once',
-    'The message was marked as processed before its work was done, so a retry or a redelivery found that mark and skipped the rest.',
-    ATOMIC,
   ],
   'resumed-late': [
     'lost',
@@ -66,11 +47,6 @@ export const RULES: Readonly<Record<Cause, Rule>> = {
     'Start at the earliest offset if there is no committed one (auto.offset.reset=earliest).',
   ],
   'poison-batch': ['keeps-failing', 'The service gave up on valid messages together with the bad record.', BAD_RECORD],
-  'failed-schema-lookup': [
-    'keeps-failing',
-    'The service could not get a schema, and skipped a valid message as if it were a bad record.',
-    'Retry or exit if the Schema Registry is unreachable. A deserializer may wrap that error in the exception for bad data, so check its cause.',
-  ],
   'gave-up': [
     'keeps-failing',
     'The errors outlasted the retries, and the service committed past the message without completing it.',
@@ -191,21 +167,6 @@ export const RULES: Readonly<Record<Cause, Rule>> = {
     'The service had acknowledged the message, but kept nothing from which to send it again when Kafka did not get it.',
     'Wait for the result of each send and check it. Acknowledge the caller only after that.',
   ],
-  'overlapping-sends': [
-    'lost',
-    'Concurrent sends interfered with each other, for example by sharing a sequence number or a buffer.',
-    'Do not share per-message state between callers. If the client library does, upgrade it, or send one batch at a time.',
-  ],
-  'late-commit': [
-    'dual-write',
-    'The relay moved past the event before its transaction had committed. Sequence numbers and timestamps are not in commit order.',
-    'Select the events that are not yet marked as sent, not those after the last sequence number or timestamp.',
-  ],
-  'no-deduplication': [
-    'consume-once',
-    'The service does not recognize the message by its id before this write, so a second copy takes effect again.',
-    ATOMIC,
-  ],
   'producer-retry': [
     'stored-twice',
     'The producer retried without idempotence after a lost response.',
@@ -250,16 +211,6 @@ export const RULES: Readonly<Record<Cause, Rule>> = {
     'consume-once',
     'The message was redelivered because its offset was not committed, and the handler is not idempotent.',
     IDEMPOTENT,
-  ],
-  'repeated-call': [
-    'consume-once',
-    'The service repeated a call whose outcome it did not know, and the call is not idempotent.',
-    IDEMPOTENT,
-  ],
-  'stale-overwrite': [
-    'order',
-    'An older message of the entity was processed again, and overwrote newer state.',
-    'Store a version or a rank of the state with the entity, and ignore a message that is not newer. Compare and write in one atomic step.',
   ],
   'overtaken-produce': [
     'order',
@@ -317,25 +268,10 @@ export const RULES: Readonly<Record<Cause, Rule>> = {
     'The service keeps trying the message, and its calls succeed, but it never does the work. It may be waiting for a lock or a claim that the interrupted attempt left behind.',
     'Give the lock an expiry, because the partition is blocked for as long as it is held. If it has one, set --stuck-timeout above it, or shorten it for the check.',
   ],
-  hung: [
-    'keeps-failing',
-    'Without any fault, the service kept running but stopped processing. A call or a worker may hang, or an error may have ended its loop.',
-    `Take a thread dump, or read its log, to see where it waits. Give calls a timeout, and exit when the consumer has stopped. ${LONGER}`,
-  ],
-  stopped: [
-    'keeps-failing',
-    'After the fault, the service was running, but processed no more messages.',
-    `Reconnect and retry, or exit when the consumer has stopped, so that the service is restarted. Give calls a timeout, and locks an expiry. ${LONGER}`,
-  ],
   'stopped-producer': [
     'lost',
     'After the fault, the service was running, but published no more messages.',
     `Replace a producer or a connection that an error has left unusable, such as after a failed transaction, or exit so that the service is restarted. ${LONGER}`,
-  ],
-  'late-relay': [
-    'dual-write',
-    'Without any fault, the service acknowledged the message but did not publish it in time.',
-    "Shorten the relay's polling interval for the check, or raise --stuck-timeout and --late-timeout.",
   ],
   sequential: [
     'piled-up',

@@ -1,29 +1,32 @@
 /** Chooses the broker of a check from a Compose project, and keeps the project's own brokers out of `mqlab.yaml`. */
 
-import { BROKER_VARIABLES, KAFKA, namesRabbitmq, RABBITMQ } from '../../broker-terms.ts';
-import { KAFKA_OPTIONS } from '../../kafka-options.ts';
-import type { ServiceCheck } from '../../options.ts';
-import { CLOSED, isOnlyProxy, PROXIES } from '../brokers/mentions.ts';
-import { defaultVariables, overridesOf, type Redirect } from '../brokers/redirects.ts';
-import { redirectedLine } from '../brokers/sentences.ts';
-import { ENVIRONMENT } from '../variables.ts';
-import type { Project } from './project.ts';
-import { brokerIn } from './roles.ts';
+import { BROKERS, brokerSelectedBy, DEFAULT_BROKER } from '../brokers/list.ts';
+import type { ListedBroker } from '../brokers/listed.ts';
+import { CLOSED, isOnlyProxy } from '../discovery/brokers/mentions.ts';
+import { defaultVariables, overridesOf, type Redirect } from '../discovery/brokers/redirects.ts';
+import { redirectedLine } from '../discovery/brokers/sentences.ts';
+import type { Project } from '../discovery/compose/project.ts';
+import { brokerIn } from '../discovery/compose/roles.ts';
+import { ENVIRONMENT } from '../discovery/variables.ts';
+import type { ServiceCheck } from '../options.ts';
+import { flagOf } from './broker-options.ts';
 
 /**
+ * The service's only broker, unless that is the default or the options have chosen one.
  * The service's settings decide, and without any, the containers. The shell's variables say nothing about the project.
  * @param own The variables that Compose gives to the service.
  */
-export function usesOnlyRabbitmq(
+export function otherBrokerOf(
   options: ServiceCheck,
   project: Project,
   redirects: readonly Redirect[],
   own: object,
-): boolean {
+): ListedBroker | undefined {
   const named = redirects.filter(({ setting }) => setting.origin !== ENVIRONMENT || Object.hasOwn(own, setting.name));
   const brokers = named.length > 0 ? named.map(({ broker }) => broker) : project.services.map(brokerIn);
-  const isChosen = options.broker !== undefined || KAFKA_OPTIONS.some(([key]) => options[key] !== undefined);
-  return !isChosen && brokers.includes(RABBITMQ) && !brokers.includes(KAFKA);
+  const isChosen = options.broker !== undefined || flagOf(DEFAULT_BROKER, options) !== undefined;
+  const [only, second] = BROKERS.filter(({ name }) => brokers.some((each) => each === name));
+  return isChosen || second !== undefined || only === DEFAULT_BROKER ? undefined : only;
 }
 
 /**
@@ -36,8 +39,8 @@ export function pointAtProxy(
   options: ServiceCheck,
   given: object,
 ): string[] {
-  const broker = namesRabbitmq(options.broker) ? RABBITMQ : KAFKA;
-  const defaults = defaultVariables({ placeholder: PROXIES[broker], variables: BROKER_VARIABLES[broker] });
+  const broker = brokerSelectedBy(options.broker) ?? DEFAULT_BROKER;
+  const defaults = defaultVariables(broker.address);
   const overrides = overridesOf(redirects).filter(
     ({ setting: { name, origin }, value }) =>
       Object.hasOwn(own, name) || (!Object.hasOwn(given, name) && origin !== ENVIRONMENT && isOnlyProxy(value)),
@@ -52,5 +55,5 @@ export function pointAtProxy(
       ...each,
       setting: { ...each.setting, origin: each.setting.origin.replace(ENVIRONMENT, 'Compose') },
     }))
-    .map((each) => redirectedLine([each], false, broker));
+    .map((each) => redirectedLine([each], false, broker.name));
 }

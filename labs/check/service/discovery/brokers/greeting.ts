@@ -1,5 +1,5 @@
 /** Recognizes the first bytes that a client sends to a broker. */
-import { type BrokerName, KAFKA, RABBITMQ } from '../broker-terms.ts';
+import { type BrokerName, KAFKA, RABBITMQ } from '../../broker-terms.ts';
 
 const [METADATA, API_VERSIONS] = [3, 18];
 /** The API key, the API version, the correlation id and the length of the client id. */

@@ -1,0 +1,39 @@
+/** Recognizes a Kafka client, and the framework that owns its loop, from what the service sent. */
+import type { ListedBroker } from '../listed.ts';
+
+const JAVA = 'the Java client';
+
+/** The pattern is matched against the software name in ApiVersions, the client ids and the assignors. */
+const KNOWN: readonly (readonly [pattern: RegExp, name: string])[] = [
+  [/^software confluent-kafka-python/, 'confluent-kafka-python'],
+  [/^software confluent-kafka-go/, 'confluent-kafka-go'],
+  [/^software confluent-kafka-dotnet/, 'Confluent.Kafka for .NET'],
+  [/^software confluent-kafka-javascript/, '@confluentinc/kafka-javascript'],
+  [/^software \S*(rdkafka|confluent-kafka)/, 'librdkafka'],
+  [/^software apache-kafka-java/, JAVA],
+  [/^software kgo/, 'franz-go'],
+  [/^(software )?sarama/, 'sarama'],
+  [/segmentio\/kafka-go/, 'kafka-go'],
+  [/^(software )?aiokafka/, 'aiokafka'],
+  [/^(software )?kafka-python/, 'kafka-python'],
+  [/^software \S*platformatic/, '@platformatic/kafka'],
+  [/^(kafkajs$|nestjs-|assignor RoundRobinAssigner)/, 'kafkajs'],
+];
+
+export const clientOf: ListedBroker['clientOf'] = (signs, framework) => {
+  const software = signs.find((sign) => sign.startsWith('software '))?.split(' ');
+  const version = /unknown|dev/i.test(software?.[2] ?? '') ? undefined : software?.[2];
+  // The software name is more reliable than a client id, which the service may set.
+  const candidates = software === undefined ? signs : [software.join(' ')];
+  const library = KNOWN.find(([pattern]) => candidates.some((sign) => pattern.test(sign)))?.[1] ?? software?.[1];
+  if (library === undefined) return undefined;
+  const isNest = library === 'kafkajs' && (framework === 'nest' || signs.some((sign) => sign.startsWith('nestjs-')));
+  const javaOwner = signs.some((sign) => sign === 'assignor stream' || sign.includes('-StreamThread-'))
+    ? 'Kafka Streams'
+    : framework === 'spring'
+      ? 'Spring Kafka'
+      : signs.some((sign) => sign.startsWith('kafka-consumer-'))
+        ? 'SmallRye Reactive Messaging'
+        : undefined;
+  return { library, version, owner: isNest ? 'NestJS' : library === JAVA ? javaOwner : undefined };
+};

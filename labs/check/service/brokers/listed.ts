@@ -1,0 +1,65 @@
+/** What a broker in `list.ts` has besides its definition: its options, and its part in explaining a violation. */
+import type { Language } from '@mqlab/reports/language/languages.ts';
+import type { Case, Cause } from '../judge/cause.ts';
+import type { BrokerEvent, PublishedEvent } from '../judge/history.ts';
+import type { ServiceCheck, StepOptions } from '../options.ts';
+import type { Phrase } from '../phrases/parts.ts';
+import type { BrokerDefinition } from '../rig/broker.ts';
+import type { Settings } from '../rig/setup.ts';
+import type { Rule } from './rules.ts';
+
+export interface ListedBroker extends BrokerDefinition {
+  readonly options: BrokerOptions;
+  /** Words an event for a story, unless it has no events of that type. */
+  stepOf(event: BrokerEvent | PublishedEvent, teller: Teller, lang: Language): Phrase | undefined;
+  /** Corrects the cause that the judge has inferred for a log with committed offsets. */
+  causeOf?(general: Cause, given: Case): Cause;
+  /** They take the place of those in `rules.ts`. */
+  readonly rules: Readonly<Partial<Record<Cause, Rule>>>;
+  /** Invariant: for each entry, the corpus has a service that fails with it, and the same service after following it. */
+  readonly advice: readonly Advice[];
+  /**
+   * Recognizes the client, and the framework that owns its loop.
+   * @param signs The `clientNames` that its proxy has collected.
+   * @param framework What the service's log shows.
+   */
+  clientOf(signs: readonly string[], framework: 'spring' | 'nest' | undefined): KnownClient | undefined;
+}
+
+export interface BrokerOptions {
+  /** The forms of `--broker` that select it. The first is its plain name. */
+  readonly forms: readonly string[];
+  isSelectedBy(broker: string): boolean;
+  /** The options that only it has, each with its flag. */
+  readonly flags: Readonly<Partial<Record<keyof ServiceCheck, string>>>;
+  /** The same for the keys of a step. */
+  readonly stepKeys: readonly (keyof StepOptions)[];
+  /** By the flag of another broker, what to use in its place. */
+  readonly counterparts?: Readonly<Record<string, string>>;
+  /** The error for one of its options in a check of another broker. Without a flag, it is the key of a step. */
+  misplaced(flag: string | undefined, chosen: ListedBroker): string;
+  /** For a `--broker` that no broker accepts: why a relative of this one is not supported. */
+  whyUnsupported?(scheme: string): string | undefined;
+  /** For any other such value. */
+  readonly hint?: string;
+  /** Validates its options, and returns the settings that follow from them. @throws CheckSetupError */
+  settingsOf?(options: ServiceCheck): Partial<Settings>;
+}
+
+export interface Teller {
+  readonly who: string;
+  /** The process had ended when the broker handled its request. */
+  readonly hasEnded: boolean;
+  /** Several groups read one topic. */
+  readonly hasGroups: boolean;
+}
+
+/** A fix that names a client's API. The corpus refers to it by its id. `client` is an owner or a library. */
+export type Advice = readonly [id: string, client: string, causes: readonly Cause[], fix: string];
+
+export interface KnownClient {
+  readonly library: string;
+  readonly version: string | undefined;
+  /** The framework that drives the library, so that advice for the library would not apply. */
+  readonly owner: string | undefined;
+}

@@ -1,0 +1,68 @@
+/** The words for the causes that are the same on every broker. A rule names no API: a broker's `advice` does. */
+import type { Cause } from '../judge/cause.ts';
+
+/** `question` is the page of the study guide that a diagnosis links to. */
+export type Rule = readonly [question: string, cause: string, fix: string];
+
+export const ATOMIC =
+  'Record the id and do the work in one atomic step, such as a transaction with a unique key on the id, or a Redis script.';
+export const IDEMPOTENT = `${ATOMIC} For an HTTP call, send the id as an Idempotency-Key. If duplicates are acceptable, use --expect NAME=at-least-once.`;
+export const LONGER = 'If it only needs longer, raise --stuck-timeout.';
+
+export const GENERAL_RULES = {
+  erased: [
+    'lost',
+    'The write succeeded, but a new instance then dropped or emptied tables, as a schema script does that runs at every start.',
+    'Create the schema with migrations that keep existing data. If only the test configuration recreates it, turn that off for the check.',
+  ],
+  'marked-early': [
+    'consume-once',
+    'The message was marked as processed before its work was done, so a retry or a redelivery found that mark and skipped the rest.',
+    ATOMIC,
+  ],
+  'failed-schema-lookup': [
+    'keeps-failing',
+    'The service could not get a schema, and skipped a valid message as if it were a bad record.',
+    'Retry or exit if the Schema Registry is unreachable. A deserializer may wrap that error in the exception for bad data, so check its cause.',
+  ],
+  'overlapping-sends': [
+    'lost',
+    'Concurrent sends interfered with each other, for example by sharing a sequence number or a buffer.',
+    'Do not share per-message state between callers. If the client library does, upgrade it, or send one batch at a time.',
+  ],
+  'late-commit': [
+    'dual-write',
+    'The relay moved past the event before its transaction had committed. Sequence numbers and timestamps are not in commit order.',
+    'Select the events that are not yet marked as sent, not those after the last sequence number or timestamp.',
+  ],
+  'no-deduplication': [
+    'consume-once',
+    'The service does not recognize the message by its id before this write, so a second copy takes effect again.',
+    ATOMIC,
+  ],
+  'repeated-call': [
+    'consume-once',
+    'The service repeated a call whose outcome it did not know, and the call is not idempotent.',
+    IDEMPOTENT,
+  ],
+  'stale-overwrite': [
+    'order',
+    'An older message of the entity was processed again, and overwrote newer state.',
+    'Store a version or a rank of the state with the entity, and ignore a message that is not newer. Compare and write in one atomic step.',
+  ],
+  hung: [
+    'keeps-failing',
+    'Without any fault, the service kept running but stopped processing. A call or a worker may hang, or an error may have ended its loop.',
+    `Take a thread dump, or read its log, to see where it waits. Give calls a timeout, and exit when the consumer has stopped. ${LONGER}`,
+  ],
+  stopped: [
+    'keeps-failing',
+    'After the fault, the service was running, but processed no more messages.',
+    `Reconnect and retry, or exit when the consumer has stopped, so that the service is restarted. Give calls a timeout, and locks an expiry. ${LONGER}`,
+  ],
+  'late-relay': [
+    'dual-write',
+    'Without any fault, the service acknowledged the message but did not publish it in time.',
+    "Shorten the relay's polling interval for the check, or raise --stuck-timeout and --late-timeout.",
+  ],
+} satisfies Partial<Record<Cause, Rule>>;
