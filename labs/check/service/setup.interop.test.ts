@@ -4,12 +4,12 @@ import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { describe, expect, test } from 'vitest';
 import { freePorts } from '../../../core/local-cluster/free-ports.ts';
 import { checkService } from './check-service.ts';
-import { parseDependency } from './dependency-address.ts';
 import { clientOf } from './report/clients.ts';
 import { QUESTIONS } from './report/diagnosis.ts';
 import { requestLabel } from './rig/request-label.ts';
 import { settingsOf } from './setup/settings.ts';
 import { parseToken, tokenOf } from './setup/token.ts';
+import { parseDependency } from './stores/address.ts';
 import { optionsFor, SERVICE } from './test/checks.ts';
 
 const valid = { command: ['python', 'app/billing.py'], topic: 'orders', effectsHttp: true };

@@ -1,5 +1,5 @@
 /** Decides what a setting is the address of, from its name and its value. */
-import { parseDependency } from '../dependency-address.ts';
+import { parseDependency } from '../stores/address.ts';
 
 export type Meaning =
   | { readonly kind: 'database' | 'service'; readonly hosts: readonly string[]; readonly isLoopback: boolean }

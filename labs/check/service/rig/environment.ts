@@ -1,5 +1,5 @@
 /** Passes addresses to the user's commands, in environment variables and in place of `{NAME}`. */
-import type { Dependency } from '../dependency-address.ts';
+import type { Dependency } from '../stores/address.ts';
 import type { Service, Settings } from './setup.ts';
 
 /** By placeholder: the broker's, `port`, `dir`, `closed`, `http`, `registry`, and the name of each dependency. */

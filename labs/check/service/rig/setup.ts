@@ -1,8 +1,8 @@
 /** The validated options of a check. `../setup/settings.ts` builds them. */
 
-import type { Dependency } from '../dependency-address.ts';
 import type { Setting } from '../discovery/application.ts';
 import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
+import type { Dependency } from '../stores/address.ts';
 import type { BrokerDefinition } from './broker.ts';
 
 export interface Service {

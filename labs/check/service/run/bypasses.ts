@@ -6,11 +6,11 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
-import type { Dependency } from '../dependency-address.ts';
 import { type Connections, portOf } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Instance } from '../rig/instance.ts';
+import type { Dependency } from '../stores/address.ts';
 import { BYPASS_INTERVAL_MS, STEP_MS } from '../timing.ts';
 import { hardCodedHint } from './explain-setup.ts';
 

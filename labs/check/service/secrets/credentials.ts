@@ -1,6 +1,7 @@
 /** Finds the parts of a text that its syntax or its name declares as a password, even if they look like plain words. */
-import { parseDependency } from '../dependency-address.ts';
+
 import { isSecretName, mentionsSecret, secretSpans } from '../protocols/masking.ts';
+import { parseDependency } from '../stores/address.ts';
 import { literal } from '../text/words.ts';
 import { isLocalPath, isTechnical } from './harmless.ts';
 import type { TextPlace } from './option-texts.ts';

@@ -7,7 +7,6 @@
 import { relative, resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
-import { parseDependency } from '../dependency-address.ts';
 import { isDatabaseName } from '../discovery/addresses.ts';
 import { problemOf } from '../discovery/compose/interpolate.ts';
 import { Network } from '../discovery/compose/network.ts';
@@ -20,6 +19,7 @@ import { type Discovered, discoverDependencies, requireLoopback } from '../disco
 import { ENVIRONMENT, wordsOf } from '../discovery/variables.ts';
 import type { SecretsOrigin, ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
+import { parseDependency } from '../stores/address.ts';
 import { otherBrokerOf, pointAtProxy } from './compose-broker.ts';
 
 /** These describe the image, and would break a process on the host. */

@@ -5,7 +5,6 @@
  * user has named the effects.
  */
 import { BROKERS } from '../brokers/list.ts';
-import { parseDependency } from '../dependency-address.ts';
 import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from '../discovery/discover.ts';
@@ -17,6 +16,7 @@ import { Rig } from '../rig/rig.ts';
 import type { Settings } from '../rig/setup.ts';
 import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
+import { parseDependency } from '../stores/address.ts';
 import { optionsOfJob, settingsOfJobs } from './jobs.ts';
 import { fail } from './option-types.ts';
 import { PARTITIONS_MAX, settingsOf } from './settings.ts';

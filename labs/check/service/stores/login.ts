@@ -1,7 +1,7 @@
 /** Works out which store a dependency is, and the credentials that are not in its connection string. */
 import { connect } from 'node:net';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import type { Dependency } from '../dependency-address.ts';
+import type { Dependency } from './address.ts';
 import type { Login } from './store.ts';
 
 export const SERVERS = ['postgresql', 'mysql', 'redis', 'mongodb'] as const;

@@ -5,8 +5,8 @@ import { networkInterfaces } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { expect, test } from 'vitest';
-import { parseDependency } from '../../dependency-address.ts';
 import type { Socket } from '../../network.ts';
+import { parseDependency } from '../../stores/address.ts';
 import { type Clients, serveFixedPort } from './fixed-ports.ts';
 
 const hosts = ['127.0.0.1', ...(networkInterfaces().lo?.some(({ address }) => address === '::1') ? ['::1'] : [])];

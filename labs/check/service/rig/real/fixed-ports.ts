@@ -8,10 +8,10 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import type { Dependency } from '../../dependency-address.ts';
 import { holdsSocket, peerInode } from '../../discovery/connections.ts';
 import { NETWORK } from '../../network.ts';
 import { CheckSetupError } from '../../result.ts';
+import type { Dependency } from '../../stores/address.ts';
 import type { Instance } from '../instance.ts';
 import { openRelay, splice } from '../relay.ts';
 import type { Rig } from '../rig.ts';

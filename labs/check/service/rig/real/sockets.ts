@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import type { Dependency } from '../../dependency-address.ts';
 import { CheckSetupError } from '../../result.ts';
+import type { Dependency } from '../../stores/address.ts';
 import { CONNECT_MS_MAX } from '../../timing.ts';
 
 /** One of several hosts is enough. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDependency } from './dependency-address.ts';
+import { parseDependency } from './address.ts';
 
 // The string, its addresses, and the string with the ports 1 and 2. `~` stands for 127.0.0.1.
 test.for([

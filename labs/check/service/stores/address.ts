@@ -4,7 +4,7 @@
  * Invariants: every host of the string is replaced, and no error contains a part of the string.
  */
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { CheckSetupError } from './result.ts';
+import { CheckSetupError } from '../result.ts';
 
 export interface Dependency {
   /** The environment variable in which the service gets the address. */
