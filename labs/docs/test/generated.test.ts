@@ -1,9 +1,11 @@
 // Generates the pages that repeat what the code defines. `npm run docs` updates them.
+
 import { commandsOf } from '@mqlab/core/cli/kit/command-set.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Argument, Command, Option } from 'commander';
 import { expect, test } from 'vitest';
-import { FAULTS } from '../../check/service/faults/list.ts';
+import { BROKERS } from '../../check/service/brokers/list.ts';
+import { FAULTS, kindsOn } from '../../check/service/faults/list.ts';
 import { allCommands } from '../../cli/all-commands.ts';
 import { loadMutation, mutationNames } from '../../kit/mutations/mutation.ts';
 import { labNames, loadLab } from '../../kit/registry.ts';
@@ -87,7 +89,10 @@ may also be a list of \`NAME=VALUE\`. In the tables, \`[]\` stands for an item o
 });
 
 test('check-fault-kinds.md matches the definitions of the faults', async () => {
-  const byBroker = Map.groupBy(Object.entries(FAULTS), ([, { broker }]) => broker);
+  const byBroker = Map.groupBy(Object.entries(FAULTS), ([kind]) => {
+    const names = BROKERS.flatMap((broker) => (kindsOn(broker).some((each) => each === kind) ? broker.name : []));
+    return names.length === BROKERS.length ? undefined : names.join(' and ');
+  });
   const page = [
     NOTICE,
     '# List of faults',

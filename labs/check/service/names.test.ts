@@ -1,0 +1,96 @@
+/** The engine asks a broker or a store for a capability, never for its name. Comments and tests may use the names. */
+import { globSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import { describe, expect, test } from 'vitest';
+
+/** Without `text`, the whole file is exempt. */
+interface Exception {
+  readonly why: string;
+  readonly files: RegExp;
+  readonly text?: RegExp;
+}
+
+interface Family {
+  readonly names: RegExp;
+  /** Their directories and their list. */
+  readonly home: RegExp;
+  readonly exceptions: readonly Exception[];
+}
+
+const FAMILIES: Readonly<Record<string, Family>> = {
+  brokers: {
+    names: /kafka|rabbit|amqp/i,
+    home: /^brokers\/(kafka\/|rabbitmq\/|list\.ts)/,
+    exceptions: [
+      {
+        why: 'A released import, an example or a simulation is for one broker',
+        files: /^(deprecated|example|rig\/simulated)\//,
+      },
+      {
+        why: 'The gate must know the address of every broker, whichever one a check uses',
+        files: /^discovery\/(brokers\/|compose\/roles|application|discover\.)|^stores\/address/,
+      },
+      { why: 'Saved histories and replay tokens have these terms', files: /^broker-terms/ },
+      {
+        why: 'Saved histories have these types',
+        files: /^(phrases|faults)\//,
+        text: /'kafka-outage-\w+'|case '(kafka|amqp)'/g,
+      },
+      { why: 'The help for an option names its broker', files: /^setup\/option-schema/ },
+      {
+        why: 'So does the help for a fault',
+        files: /^faults\//,
+        text: /^ {2}(description|details|titleZh):.*?['`],$/gms,
+      },
+      {
+        why: "A service's framework or column can have the name",
+        files: /^(faults|rig|stores)\//,
+        text: /Kafka Streams|springframework\S+|\(kafka \)/g,
+      },
+      { why: 'The masking of secrets must know every URL scheme', files: /^secrets\//, text: /\|amqp\b/g },
+    ],
+  },
+};
+
+const SOURCES = globSync('**/*.ts', { cwd: import.meta.dirname })
+  .map((path) => path.replaceAll(sep, '/'))
+  .filter((path) => !/\btest\b/.test(path))
+  .map((path) => ({ path, text: readFileSync(join(import.meta.dirname, path), 'utf8') }));
+
+/** The lines of code that have a name, each after its path. */
+function mentionsIn(sources: typeof SOURCES, { names, home, exceptions }: Family): string[] {
+  return sources.flatMap(({ path, text }) => {
+    if (home.test(path)) return [];
+    const code = exceptions
+      .filter(({ files }) => files.test(path))
+      .reduce(
+        (rest, each) => (each.text ? rest.replace(each.text, '') : ''),
+        text.replace(/^ *\/\*.*?\*\/|(^| )\/\/ [^\n]*/gms, ''),
+      );
+    return code.split('\n').flatMap((line) => (names.test(line) ? `${path}: ${line.trim()}` : []));
+  });
+}
+
+describe.for(Object.entries(FAMILIES))('the names of %s', ([, family]) => {
+  test('occur only in their directories and their list', () => {
+    expect(mentionsIn(SOURCES, family)).toEqual([]);
+  });
+
+  test('have no exception that is not needed', () => {
+    const without = (one: Exception): Family => ({
+      ...family,
+      exceptions: family.exceptions.filter((each) => each !== one),
+    });
+    expect(family.exceptions.filter((each) => mentionsIn(SOURCES, without(each)).length === 0)).toEqual([]);
+  });
+});
+
+test.for([
+  ["import { x } from '../brokers/kafka/tap.ts';", 1],
+  ['if (broker === RABBITMQ) return;', 1],
+  ["const url = 'amqp://localhost'; // A comment.", 1],
+  ["  description: 'RabbitMQ restarts.',\n  points: ({ rig }) => rig.kafka,", 1],
+  ['/**\n * On Kafka.\n */\nrun(); // On RabbitMQ.', 0],
+] as const)('%j has %i lines of code with the name of a broker', ([text, count]) => {
+  expect(mentionsIn([{ path: 'faults/new.ts', text }], FAMILIES.brokers!)).toHaveLength(count);
+});
