@@ -8,11 +8,10 @@ import { readConfig } from '../check/service/discovery/config-file.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
 import { named } from '../check/service/secrets/classify.ts';
 import { Masker } from '../check/service/secrets/masker.ts';
-import { INTEGERS_MAX, KEYS_OF_FLAGS } from '../check/service/setup/option-schema.ts';
+import { alternativeFor, object, type Type } from '../check/service/setup/option.ts';
+import { OPTIONS, optionOf } from '../check/service/setup/option-table.ts';
 
 export const DEFAULT_CONFIG = 'mqlab.yaml';
-/** The keys whose entries can be written as NAME=VALUE. */
-export const PAIRS = ['dependencies', 'dependencyPorts', 'headers', 'env', 'readers', 'configs'];
 
 export function existingConfig(): string | undefined {
   return [DEFAULT_CONFIG, 'mqlab.yml'].find((name) => existsSync(name));
@@ -20,8 +19,8 @@ export function existingConfig(): string | undefined {
 
 /** Keys may be written as options (`effectsTopic`) or as flags (`effects-topic`). */
 export function keyOf(spelling: string): string {
-  const camel = spelling.replace(/[-_](\w)/g, (_, letter: string) => letter.toUpperCase());
-  return Object.hasOwn(KEYS_OF_FLAGS, camel) ? KEYS_OF_FLAGS[camel as keyof typeof KEYS_OF_FLAGS] : camel;
+  const camel = (name: string): string => name.replace(/[-_](\w)/g, (_, letter: string) => letter.toUpperCase());
+  return OPTIONS.find(([, { flag }]) => flag && camel(flag.slice(2)) === camel(spelling))?.[0] ?? camel(spelling);
 }
 
 /** Commands run in the file's directory. */
@@ -36,36 +35,43 @@ export function fileOptions(path: string): Record<string, unknown> {
   }
   const options: Record<string, unknown> = Object.fromEntries(entries.map(([key, value]) => [keyOf(key), value]));
   const cwd = resolve(dirname(path), String(options.cwd ?? '.'));
-  for (const name of ['commandConfig', 'out', 'junit'].filter((each) => options[each] !== undefined)) {
+  for (const [name] of OPTIONS.filter(([key, option]) => option.path === 'process' && options[key] !== undefined)) {
     const value = options[name];
     if (typeof value !== 'string') throw new UsageError(`--config ${path}: "${name}" must be a path`);
     options[name] = resolve(cwd, value);
   }
-  const { setup, sequence, topics, services, stubs } = options;
-  const parts = [options, setup, sequence, topics, Object.values(services ?? {}), Object.values(stubs ?? {})];
-  for (const part of parts.flat().filter(isJsonObject) as Record<string, unknown>[]) {
-    if (typeof part.message === 'object') part.message = jsonText(part.message);
-    // Only text keeps the digits of a number such as 1.10.
-    if (part.body && jsonText(part.body) !== JSON.stringify(part.body)) part.body = jsonText(part.body);
-    if (Array.isArray(part.command)) part.command = part.command.map(textOf);
-    for (const name of [...Object.keys(INTEGERS_MAX), 'status', 'delay'])
-      if (typeof part[name] === 'string' && /^[1-9]\d*$/.test(part[name])) part[name] = Number(part[name]);
-    for (const name of PAIRS) {
-      if (part[name] === null) delete part[name];
-      else if (part[name] !== undefined) part[name] = pairsIn(`--config ${path}: ${name}`, name, part[name]);
-    }
-  }
-  return { ...options, cwd };
+  return { ...(converted(object(Object.fromEntries(OPTIONS)), options, path, '') as object), cwd };
 }
 
-/** The value of one of `PAIRS`, from an object or from NAME=VALUE texts. */
-export function pairsIn(where: string, key: string, value: unknown): unknown {
-  const pairs = typeof value === 'string' || Array.isArray(value) ? pairsOf(where, key, [value].flat()) : value;
+/** The value in the form of the API. One of a wrong type is returned as it is, for `checkTypes` to reject. */
+function converted(type: Type, value: unknown, path: string, key: string): unknown {
+  if (type.spelling === 'pairs') return pairsIn(`--config ${path}: ${key}`, type, value);
+  if (type.spelling === 'json' && typeof value === 'object') return jsonText(value);
+  // Only text keeps the digits of a number such as 1.10.
+  if (type.kind === 'any') return value && jsonText(value) !== JSON.stringify(value) ? jsonText(value) : value;
+  if (type.kind === 'number' && typeof value === 'string' && /^[1-9]\d*$/.test(value)) return Number(value);
+  const { item, fields, spelling } = alternativeFor(type, value) ?? {};
+  if (Array.isArray(value) && item)
+    return value.map((each) => (spelling ? textOf(each) : converted(item, each, path, key)));
+  if (!isJsonObject(value) || !(item ?? fields)) return value;
+  const entries = Object.entries(value).flatMap(([name, each]) => {
+    const own = item ?? fields![name]?.type;
+    const isEmpty = each === null && fields && (own ?? optionOf(name)?.type)?.spelling === 'pairs';
+    return isEmpty ? [] : [[name, own === undefined ? each : converted(own, each, path, name)]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** A map from an object or from NAME=VALUE texts. */
+export function pairsIn(where: string, { item }: Type, value: unknown): unknown {
+  const ports = item!.range;
+  const example = ports ? 'DATABASE_URL=5432' : 'REDIS_ADDR=127.0.0.1:6379';
+  const pairs = typeof value === 'string' || Array.isArray(value) ? pairsOf(where, example, [value].flat()) : value;
   if (!isJsonObject(pairs)) return pairs;
   const convert = (name: string, each: unknown): unknown => {
-    if (key !== 'dependencyPorts') return textOf(each);
+    if (ports === undefined) return textOf(each);
     if (!/^\d+$/.test(String(each))) throw new UsageError(`${where} ${name}: expected only a port, such as 5432`);
-    return wholeNumber(`${where} ${name}`, String(each), 1, INTEGERS_MAX.port);
+    return wholeNumber(`${where} ${name}`, String(each), ...ports);
   };
   return Object.fromEntries(Object.entries(pairs).map(([name, each]) => [name, convert(name, each)]));
 }
@@ -74,8 +80,7 @@ function textOf(value: unknown): unknown {
   return ['number', 'boolean'].includes(typeof value) ? String(value) : value;
 }
 
-function pairsOf(where: string, key: string, texts: readonly unknown[]): Record<string, string> {
-  const example = key === 'dependencyPorts' ? 'DATABASE_URL=5432' : 'REDIS_ADDR=127.0.0.1:6379';
+function pairsOf(where: string, example: string, texts: readonly unknown[]): Record<string, string> {
   const pairs = new Map<string, string>();
   for (const text of texts) {
     if (typeof text === 'object')

@@ -3,30 +3,19 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
-import { INTEGERS_MAX, type KEYS_OF_FLAGS } from '../check/service/setup/option-schema.ts';
+import { flagOf, type OptionKey, type Output, optionOf } from '../check/service/setup/option-table.ts';
 import { checkTypes } from '../check/service/setup/option-types.ts';
 import { savedOptions } from './check-cache.ts';
-import { existingConfig, fileOptions, keyOf, PAIRS, pairsIn } from './check-file.ts';
+import { existingConfig, fileOptions, keyOf, pairsIn } from './check-file.ts';
 
 export { saveOptions } from './check-cache.ts';
 export { DEFAULT_CONFIG } from './check-file.ts';
 
-type Integer = keyof typeof INTEGERS_MAX;
-type Repeated = keyof typeof KEYS_OF_FLAGS;
-type Plain = Omit<ServiceCheck, Integer | (typeof KEYS_OF_FLAGS)[Repeated] | 'env' | 'command' | 'cwd' | 'onProgress'>;
+export type { Output };
 
-/** Where the result goes. */
-export interface Output {
-  readonly out?: string | undefined;
-  readonly junit?: string | undefined;
-  readonly json?: boolean | undefined;
-}
-
-export interface CheckFlags
-  extends Plain,
-    Output,
-    Partial<Record<Integer, string>>,
-    Partial<Record<Repeated | 'env', readonly string[]>> {
+/** A flag has its option's name, unless the table gives it another. Its value is still a text, or a list of them. */
+export interface CheckFlags extends Output, Pick<ServiceCheck, 'lang' | 'replay' | 'expect' | 'ignore'> {
+  readonly [flag: string]: unknown;
   readonly config?: string;
   readonly example?: boolean;
   readonly judge?: string;
@@ -51,25 +40,20 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
   const base: ServiceCheck = saved ?? (file === undefined ? {} : fileOptions(file));
   checkTypes(base, true);
   const options: Record<string, unknown> = { cwd: process.cwd(), ...base };
-  for (const [name, value] of Object.entries(given)) {
-    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    const key = keyOf(name);
-    if (PAIRS.includes(key)) options[key] = Object.assign({}, options[key], pairsIn(flag, key, value));
-    else if (key === 'topics') options.topics = [base.topics ?? [], value].flat();
-    else if (name in INTEGERS_MAX) options[name] = wholeNumber(flag, value as string, 1, INTEGERS_MAX[name as Integer]);
-    else options[name] = value;
-  }
   // A path in a flag is relative to the current directory, also with a config file elsewhere.
   const isElsewhere = options.cwd !== process.cwd();
-  if (given.input !== undefined) options.input = init ? given.input : resolve(given.input);
-  for (const name of ['schema', 'definitions'] as const) {
-    if (given[name] !== undefined && isElsewhere) options[name] = resolve(given[name]);
+  for (const [name, value] of Object.entries(given)) {
+    const key = keyOf(name) as OptionKey;
+    const { type, isAdded, path } = optionOf(key) ?? {};
+    if (type?.spelling === 'pairs') options[key] = Object.assign({}, options[key], pairsIn(flagOf(key), type, value));
+    else if (type?.range) options[key] = wholeNumber(flagOf(key), value as string, ...type.range);
+    else if (isAdded) options[key] = [options[key] ?? [], value].flat();
+    else if (path === 'check' && isElsewhere)
+      options[key] = Array.isArray(value) ? value.map((each) => resolve(each)) : resolve(value as string);
+    else options[key] = value;
   }
-  for (const name of ['sqlite', 'template'] as const) {
-    if (given[name] !== undefined && isElsewhere) options[name] = [given[name]].flat().map((path) => resolve(path));
-  }
+  if (given.input !== undefined && !init) options.input = resolve(given.input as string);
   if (given.expect !== undefined) options.expect = expectationsOf(base.expect, [given.expect as string[]].flat());
-  if (given.ignore !== undefined) options.ignore = [base.ignore ?? [], given.ignore].flat();
   if (options.commandConfig !== undefined && options.bootstrapServer === undefined && sampleFrom === undefined) {
     throw new UsageError('--command-config needs --bootstrap-server');
   }

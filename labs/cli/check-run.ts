@@ -17,6 +17,7 @@ import { commandName } from '../check/service/report/wording.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { sealedText } from '../check/service/saved/format.ts';
+import { givenOrDefault } from '../check/service/setup/option-table.ts';
 import { withOptionsKey } from '../check/service/setup/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { type JudgeFlags, judgeFile } from './check-judge.ts';
@@ -79,7 +80,8 @@ function check(options: ServiceCheck, output: Output, name: string): Promise<Ser
 }
 
 async function checkAndReport(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
-  const { out = 'mqlab-reports', junit, json } = output;
+  const { junit, json } = output;
+  const out = givenOrDefault(output, 'out');
   const historyPath = `${name}-history.json`;
   checkReportPaths(out, [...reportPaths(name), historyPath]);
   const writeJunit = junit === undefined ? undefined : outputFile(junit, 'junit');

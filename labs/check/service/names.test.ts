@@ -36,7 +36,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         files: /^(phrases|faults)\//,
         text: /'kafka-outage-\w+'|case '(kafka|amqp)'/g,
       },
-      { why: 'The help for an option names its broker', files: /^setup\/option-schema/ },
+      { why: 'The help for an option names its broker', files: /^setup\/option-table/ },
       {
         why: 'So does the help for a fault',
         files: /^faults\//,

@@ -73,7 +73,7 @@ errors go to stderr. The installed package writes reports to \`mqlab-reports\` i
   await expect(`${page.join('\n\n')}\n`).toMatchFileSnapshot('../commands.md');
 });
 
-test('check-keys.md and mqlab.schema.json match the schema of the options', async () => {
+test('check-keys.md and mqlab.schema.json match the table of options', async () => {
   const page = [
     NOTICE,
     '# Keys of mqlab.yaml',

@@ -30,9 +30,7 @@ export interface BrokerOptions {
   /** The forms of `--broker` that select it. The first is its plain name. */
   readonly forms: readonly string[];
   isSelectedBy(broker: string): boolean;
-  /** The options that only it has, each with its flag. */
-  readonly flags: Readonly<Partial<Record<keyof ServiceCheck, string>>>;
-  /** The same for the keys of a step. */
+  /** The keys of a step that only it has. `setup/option-table.ts` marks its other options. */
   readonly stepKeys: readonly (keyof StepOptions)[];
   /** By the flag of another broker, what to use in its place. */
   readonly counterparts?: Readonly<Record<string, string>>;

@@ -120,7 +120,7 @@ export class Messages implements Lens {
   }
 
   next(partition: number): Message {
-    const { steps, ordered, keys = 1, partitions } = this.#settings;
+    const { steps, ordered, keys, partitions } = this.#settings;
     const input = this.#input[this.#inputAt++ % this.#input.length];
     const id = input === undefined ? this.#newId() : this.#idFor(input.key);
     const record = input && withId(input.value, this.#settings.id!, input.key, id);

@@ -63,6 +63,7 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly services: readonly Service[];
   readonly cwd: string;
   readonly partitions: number;
+  readonly keys: number;
   readonly topics?: readonly TopicOptions[];
   readonly steps: readonly Step[];
   /** The broker that `broker` names, or one that a caller inside mqlab gives to `settingsOf`. */

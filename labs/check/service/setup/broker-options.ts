@@ -2,6 +2,7 @@
 import { BROKERS, brokerSelectedBy } from '../brokers/list.ts';
 import type { ListedBroker } from '../brokers/listed.ts';
 import type { ServiceCheck } from '../options.ts';
+import { flagOf, OPTIONS } from './option-table.ts';
 import { fail } from './option-types.ts';
 
 /** @throws CheckSetupError if there is no such broker, or if an option belongs to another one. */
@@ -10,7 +11,7 @@ export function brokerFor(options: ServiceCheck): ListedBroker {
   const steps = [...sequence, ...(typeof setup === 'object' ? [setup] : [])];
   const chosen = brokerSelectedBy(broker) ?? fail(`--broker: ${unsupported(broker!.trim().toLowerCase())}`);
   for (const other of BROKERS.filter((each) => each !== chosen)) {
-    const flag = flagOf(other, options);
+    const flag = ownFlagOf(other, options);
     const isInStep = steps.some((step) => other.options.stepKeys.some((key) => step[key] !== undefined));
     if (flag !== undefined || isInStep) fail(other.options.misplaced(flag, chosen));
   }
@@ -18,8 +19,10 @@ export function brokerFor(options: ServiceCheck): ListedBroker {
 }
 
 /** The first of a broker's own flags that is given. */
-export function flagOf({ options: { flags } }: ListedBroker, options: ServiceCheck): string | undefined {
-  return Object.entries(flags).find(([key]) => options[key as keyof ServiceCheck] !== undefined)?.[1];
+export function ownFlagOf({ name }: ListedBroker, options: ServiceCheck): string | undefined {
+  const [key] =
+    OPTIONS.find(([each, { only }]) => only === name && options[each as keyof ServiceCheck] !== undefined) ?? [];
+  return key && flagOf(key);
 }
 
 /** A URL may have a password, so only its scheme is repeated. */

@@ -9,7 +9,7 @@ import type { Project } from '../discovery/compose/project.ts';
 import { brokerIn } from '../discovery/compose/roles.ts';
 import { ENVIRONMENT } from '../discovery/variables.ts';
 import type { ServiceCheck } from '../options.ts';
-import { flagOf } from './broker-options.ts';
+import { ownFlagOf } from './broker-options.ts';
 
 /**
  * The service's only broker, unless that is the default or the options have chosen one.
@@ -24,7 +24,7 @@ export function otherBrokerOf(
 ): ListedBroker | undefined {
   const named = redirects.filter(({ setting }) => setting.origin !== ENVIRONMENT || Object.hasOwn(own, setting.name));
   const brokers = named.length > 0 ? named.map(({ broker }) => broker) : project.services.map(brokerIn);
-  const isChosen = options.broker !== undefined || flagOf(DEFAULT_BROKER, options) !== undefined;
+  const isChosen = options.broker !== undefined || ownFlagOf(DEFAULT_BROKER, options) !== undefined;
   const [only, second] = BROKERS.filter(({ name }) => brokers.some((each) => each === name));
   return isChosen || second !== undefined || only === DEFAULT_BROKER ? undefined : only;
 }

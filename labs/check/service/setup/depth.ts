@@ -3,12 +3,10 @@ import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Settings } from '../rig/setup.ts';
 
-export const PROFILES = ['quick', 'default'] as const;
 const SHARDS_MAX = 16;
 
 /** A replay runs one fault, so it ignores these options. */
-export function depthOf({ profile = 'default', shard, replay }: ServiceCheck): Pick<Settings, 'isQuick' | 'part'> {
-  if (!PROFILES.includes(profile)) throw new CheckSetupError(`--profile ${profile}: expected ${PROFILES.join(' or ')}`);
+export function depthOf({ profile, shard, replay }: ServiceCheck): Pick<Settings, 'isQuick' | 'part'> {
   if (replay !== undefined) return {};
   if (shard === undefined) return { isQuick: profile === 'quick' };
   const [, index = 0, count = 0] = (/^\s*(\d+)\s*\/\s*(\d+)\s*$/.exec(shard) ?? []).map(Number);

@@ -18,8 +18,9 @@ import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
 import { parseDependency } from '../stores/address.ts';
 import { optionsOfJob, settingsOfJobs } from './jobs.ts';
+import { PARTITIONS_MAX } from './option-table.ts';
 import { fail } from './option-types.ts';
-import { PARTITIONS_MAX, settingsOf } from './settings.ts';
+import { settingsOf } from './settings.ts';
 
 /** The placeholder for a host or a port that is not a broker's. */
 const DEPENDENCY_PART = new RegExp(

@@ -6,6 +6,7 @@
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Settings } from '../rig/setup.ts';
+import { givenOrDefault } from './option-table.ts';
 
 const PLACEHOLDER = /(?<!\$)\{job\}/g;
 /** The options that lead to the state of a job. */
@@ -15,8 +16,8 @@ const KEYS = [
 ];
 
 /** A replay runs one fault, so it needs one job. */
-export function jobCountOf({ jobs = 1, replay }: ServiceCheck): number {
-  return replay === undefined ? jobs : 1;
+export function jobCountOf(options: ServiceCheck): number {
+  return options.replay === undefined ? givenOrDefault(options, 'jobs') : 1;
 }
 
 export function optionsOfJob(options: ServiceCheck, job: number): ServiceCheck {

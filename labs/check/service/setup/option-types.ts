@@ -1,24 +1,13 @@
 /**
- * Checks the options against `option-schema.ts`, and words the first problem.
+ * Checks the options against `option-table.ts`, and words the first problem.
  *
  * Invariant: an error quotes no text value, because any of them can be a password.
  */
 import { nearestName } from '@mqlab/core/config/config-definition.ts';
-import * as v from 'valibot';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
-import { optionsSchema } from './option-schema.ts';
-
-/** The fields by which valibot's schemas contain others. */
-interface Node {
-  readonly type: string;
-  readonly wrapped?: Node;
-  readonly pipe?: readonly Node[];
-  readonly options?: readonly Node[];
-  readonly entries?: Readonly<Record<string, Node>>;
-  readonly item?: Node;
-  readonly value?: Node;
-}
+import { alternativeFor, alternativesOf, key, object, type Type } from './option.ts';
+import { flagOf, GROUPS, OPTIONS } from './option-table.ts';
 
 /** What other tools call a key. */
 const SYNONYMS = new Map([
@@ -34,45 +23,54 @@ export function fail(message: string): never {
 
 /** @param hasOutput Also allows `out`, `junit` and `json`. */
 export function checkTypes(options: ServiceCheck, hasOutput = false): void {
-  const schema = optionsSchema(hasOutput);
-  let issue: v.GenericIssue | undefined = v.safeParse(schema, options, { abortEarly: true }).issues?.[0];
-  if (issue === undefined) return;
-  const path: v.IssuePathItem[] = [];
-  // In a union, the alternative of the right type has the problem further down.
-  for (; issue !== undefined; issue = issue.issues?.find((each) => each.path)) path.push(...(issue.path ?? []));
-  const last = path.at(-1) ?? fail('The options must be an object');
-  const name = path.map(({ key }) => (typeof key === 'number' ? key + 1 : shownKey(String(key)))).join('.');
-  const allowed = schemasAt(schema, path);
-  if (allowed.length > 0)
-    fail(`Option "${name}": expected ${allowed.map(typeName).join(' or ')}, got ${shownValue(last.value)}`);
-  const keys = schemasAt(schema, path.slice(0, -1)).flatMap(({ entries = {} }) => Object.keys(entries));
-  const nearest = nearestName(SYNONYMS.get(String(last.key)) ?? String(last.key), keys);
-  fail(
-    `Unknown option "${name}"${nearest === null ? `; the options are ${keys.join(', ')}` : `. Did you mean "${nearest}"?`}`,
-  );
+  const fields = Object.fromEntries(OPTIONS.filter(([name]) => hasOutput || !(name in GROUPS.Output)));
+  const type = object(hasOutput ? fields : { ...fields, onProgress: key({ kind: 'function' }, '') });
+  if (alternativeFor(type, options) === undefined) fail('The options must be an object');
+  checkType(type, options, []);
 }
 
-function schemasAt(root: Node, path: readonly v.IssuePathItem[]): Node[] {
-  const childOf = ({ item, value, entries = {} }: Node, key: unknown): Node | undefined =>
-    typeof key === 'number' ? item : (value ?? new Map(Object.entries(entries)).get(String(key)));
-  return path.reduce(
-    (nodes, { key }) => nodes.flatMap((node) => childOf(node, key) ?? []).flatMap(alternativesOf),
-    alternativesOf(root),
-  );
+/** Checks the options that are an integer, or one of some names. */
+export function checkValues(options: ServiceCheck): void {
+  for (const [name, { type }] of OPTIONS) {
+    const value = options[name as keyof ServiceCheck];
+    if (value === undefined) continue;
+    if (type.range) checkInteger(flagOf(name), value as number, ...type.range);
+    if (type.names?.includes(value as string) === false)
+      fail(`${flagOf(name)} ${value}: expected ${type.names.join(' or ')}`);
+  }
 }
 
-function alternativesOf(node: Node): Node[] {
-  const inner = node.wrapped ? [node.wrapped] : (node.pipe ?? node.options);
-  return inner?.flatMap(alternativesOf) ?? (['custom', 'description', 'metadata'].includes(node.type) ? [] : [node]);
+export function checkInteger(where: string, value: number, min: number, max: number): void {
+  if (!Number.isInteger(value) || value < min || value > max)
+    fail(`${where} ${value}: expected an integer from ${min} to ${max}`);
 }
 
-function typeName({ type, item, entries }: Node): string {
-  if (item !== undefined)
-    return `list of ${alternativesOf(item)
-      .map((each) => (each.entries ? 'objects' : `${each.type}s`))
+function checkType(type: Type, value: unknown, path: readonly string[]): void {
+  const expected = alternativesOf(type).map(typeName).join(' or ');
+  const { kind, item, fields } =
+    alternativeFor(type, value) ?? fail(`Option "${path.join('.')}": expected ${expected}, got ${shownValue(value)}`);
+  if (item !== undefined) {
+    const entries = kind === 'list' ? (value as unknown[]).entries() : Object.entries(value as object);
+    for (const [at, each] of entries)
+      checkType(item, each, [...path, typeof at === 'number' ? `${at + 1}` : shownKey(at)]);
+  }
+  if (fields === undefined) return;
+  const [given, keys] = [value as Record<string, unknown>, Object.keys(fields)];
+  for (const name of keys) if (given[name] !== undefined) checkType(fields[name]!.type, given[name], [...path, name]);
+  const unknown = Object.keys(given).find((name) => !keys.includes(name));
+  if (unknown === undefined) return;
+  const nearest = nearestName(SYNONYMS.get(unknown) ?? unknown, keys);
+  const hint = nearest === null ? `; the options are ${keys.join(', ')}` : `. Did you mean "${nearest}"?`;
+  fail(`Unknown option "${[...path, shownKey(unknown)].join('.')}"${hint}`);
+}
+
+function typeName({ kind, item, fields }: Type): string {
+  if (kind === 'list')
+    return `list of ${alternativesOf(item!)
+      .map((each) => `${each.kind}s`)
       .join(' or ')}`;
-  if (entries !== undefined) return `an object with ${Object.keys(entries).join(', ')}`;
-  return type === 'record' ? 'object' : type === 'boolean' ? 'boolean (true or false)' : type;
+  if (fields !== undefined) return `an object with ${Object.keys(fields).join(', ')}`;
+  return kind === 'map' ? 'object' : kind === 'boolean' ? 'boolean (true or false)' : kind;
 }
 
 /** Without a space after the colon, YAML reads the value as a part of the key. */

@@ -4,7 +4,6 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
-import { isLanguage, languages } from '@mqlab/reports/language/languages.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
 import type { ServiceCheck, StepOptions, TopicOptions } from '../options.ts';
@@ -13,20 +12,25 @@ import { uses } from '../rig/environment.ts';
 import { expectationsOf, GUARANTEES } from '../rig/expectations.ts';
 import type { Service, Settings, Step } from '../rig/setup.ts';
 import { parseDependency } from '../stores/address.ts';
-import { DEFAULT_OUTAGE_MS } from '../timing.ts';
 import { checkAccept } from './accept.ts';
 import { brokerFor } from './broker-options.ts';
 import { withTemplates } from './config-templates.ts';
 import { depthOf } from './depth.ts';
-import { INTEGERS_MAX, TOPIC_PARTITIONS_MAX } from './option-schema.ts';
-import { checkTypes, fail } from './option-types.ts';
+import {
+  flagOf,
+  givenOrDefault,
+  type OptionKey,
+  PARTITIONS_MAX,
+  PORT_MAX,
+  TOPIC_PARTITIONS_MAX,
+} from './option-table.ts';
+import { checkInteger, checkTypes, checkValues, fail } from './option-types.ts';
 import { serviceName } from './service-name.ts';
 
 export type { Settings };
 
 export { GUARANTEES };
 
-export const PARTITIONS_MAX = INTEGERS_MAX.partitions;
 const VARIABLE = /^[A-Za-z_][\w.]*$/;
 const ID = /\{(id|uuid|n)\}/;
 const CONTAINER =
@@ -41,10 +45,11 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
   const listed = brokerFor(options);
   const ofBroker = listed.options.settingsOf?.(options);
   const brokerDefinition = broker ?? listed;
-  const { send, port, effectsTopic, effectsStdout } = options;
+  const { send, effectsTopic, effectsStdout } = options;
   const topic = options.topic ?? options.sequence?.[0]?.topic;
   const topics = declaredTopics(options.topics);
-  const { partitions = Math.min(topics.find(({ name }) => name === topic)?.partitions ?? 2, PARTITIONS_MAX) } = options;
+  const declared = topics.find(({ name }) => name === topic) ?? {};
+  const { partitions = Math.min(givenOrDefault(declared, 'partitions'), PARTITIONS_MAX) } = options;
   const cwd = directoryOf(options.cwd ?? '.');
   checkVariables('--env', options.env);
   const services = withTemplates(servicesOf(options, cwd), [options.template ?? []].flat(), cwd);
@@ -59,14 +64,9 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
   if (send === undefined && topic !== undefined && topic === effectsTopic)
     fail('--effects-topic must differ from --topic');
   checkMessages(options, steps);
-  if (port !== undefined) checkInteger('--port', port, INTEGERS_MAX.port);
-  checkInteger('--partitions', partitions, PARTITIONS_MAX);
-  if (options.keys !== undefined) checkInteger('--keys', options.keys, INTEGERS_MAX.keys);
-  if (options.jobs !== undefined) checkInteger('--jobs', options.jobs, INTEGERS_MAX.jobs);
+  checkValues(options);
   checkStubs(options, services);
   checkAccept(options.accept);
-  if (options.lang !== undefined && !isLanguage(options.lang))
-    fail(`--lang ${options.lang}: expected ${languages.join(' or ')}`);
   if (options.topicPrefix !== undefined) checkedTopicPrefix(options.topicPrefix);
   checkVariables('--dependency', options.dependencies);
   checkVariables('--reader', options.readers);
@@ -88,15 +88,16 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
     ...{ services, cwd, partitions, topics, steps, expectations, sqlite, deadLetterTopics },
     isAutomatic: sqlite.length > 0 || !(hasEffects(options) || isOutputGiven),
     expect: expectations.get('*') ?? 'exactly-once',
+    keys: givenOrDefault(options, 'keys'),
     ignore: listOf(options.ignore),
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
     faults: selectionOf(options.faults ?? [], brokerDefinition),
-    timeLimitMs: millisecondsOf('--time-limit', options.timeLimit ?? '30m'),
-    stuckTimeoutMs: millisecondsOf('--stuck-timeout', options.stuckTimeout ?? 20),
-    outageMs: millisecondsOf('--outage', options.outage ?? DEFAULT_OUTAGE_MS / 1000),
-    soakMs: options.soak === undefined ? 0 : millisecondsOf('--soak', options.soak),
-    lateTimeoutMs: millisecondsOf('--late-timeout', options.lateTimeout ?? 90),
+    timeLimitMs: millisecondsOf(options, 'timeLimit'),
+    stuckTimeoutMs: millisecondsOf(options, 'stuckTimeout'),
+    outageMs: millisecondsOf(options, 'outage'),
+    soakMs: options.soak === undefined ? 0 : millisecondsOf(options, 'soak'),
+    lateTimeoutMs: millisecondsOf(options, 'lateTimeout'),
     ...ofBroker,
     brokerDefinition,
   };
@@ -175,7 +176,7 @@ function declaredTopics(given: ServiceCheck['topics'] = []): TopicOptions[] {
     const { name, partitions = 1 } = topic;
     if (!name) fail('Each entry of "topics" needs a "name"');
     checkTopics('--create-topic', [name]);
-    checkInteger(`--create-topic ${name}, partitions`, partitions, TOPIC_PARTITIONS_MAX);
+    checkInteger(`--create-topic ${name}, partitions`, partitions, 1, TOPIC_PARTITIONS_MAX);
     topics.set(name, { ...topics.get(name), ...topic });
   }
   return [...topics.values()];
@@ -189,7 +190,7 @@ function checkDependencyPorts(
   const taken = new Set([port]);
   const all = Object.entries(dependencies).map(([name, text]) => parseDependency(name, text));
   for (const [name, fixed] of Object.entries(dependencyPorts)) {
-    checkInteger(`--dependency-port ${name}`, fixed, INTEGERS_MAX.port);
+    checkInteger(`--dependency-port ${name}`, fixed, 1, PORT_MAX);
     const flag = `--dependency-port ${name}=${fixed}`;
     if (isComplete && !Object.hasOwn(dependencies, name))
       fail(`${flag}: expected the name of a dependency. Add --dependency ${name}=ADDRESS for the test database.`);
@@ -237,22 +238,15 @@ function checkStubs({ stubs = {}, minConcurrency }: ServiceCheck, services: read
   for (const [route, { status = 200, delay = 0 }] of Object.entries(stubs)) {
     if (!/^([A-Za-z]+ +)?\/\S*$/.test(route.trim()))
       fail(`stubs.${route}: expected a route such as "POST /charges" or "GET /users/{user}"`);
-    if (!Number.isInteger(status) || status < 200 || status > 599)
-      fail(`stubs.${route}.status ${status}: expected an integer from 200 to 599`);
+    checkInteger(`stubs.${route}.status`, status, 200, 599);
     if (!(delay >= 0 && delay <= 10_000)) fail(`stubs.${route}.delay ${delay}: expected 0 to 10000 milliseconds`);
   }
-  if (minConcurrency !== undefined) checkInteger('--min-concurrency', minConcurrency, INTEGERS_MAX.minConcurrency);
   if (
     (minConcurrency !== undefined || Object.keys(stubs).length > 0) &&
     !services.some((service) => uses('http', service))
   ) {
     fail('The service is not told the address of the stubs. Add --env NAME={http}.');
   }
-}
-
-function checkInteger(flag: string, value: number, max: number): void {
-  if (!Number.isInteger(value) || value < 1 || value > max)
-    fail(`${flag} ${value}: expected an integer from 1 to ${max}`);
 }
 
 function checkVariables(flag: string, variables: object = {}): void {
@@ -271,7 +265,7 @@ function patternOf(text: string): RegExp {
   }
 }
 
-function millisecondsOf(flag: string, given: number | string): number {
-  const text = String(given);
-  return durationSeconds(flag, /^[\d.]+$/.test(text) && Number(text) > 0 ? `${text}s` : text) * 1000;
+function millisecondsOf(options: ServiceCheck, key: OptionKey): number {
+  const text = String(givenOrDefault(options, key));
+  return durationSeconds(flagOf(key), /^[\d.]+$/.test(text) && Number(text) > 0 ? `${text}s` : text) * 1000;
 }

@@ -4,19 +4,6 @@ import type { BrokerOptions } from '../listed.ts';
 export const options: BrokerOptions = {
   forms: ['kafka'],
   isSelectedBy: (broker) => broker === 'kafka',
-  flags: {
-    topic: '--topic',
-    effectsTopic: '--effects-topic',
-    deadLetterTopic: '--dead-letter-topic',
-    bootstrapServer: '--bootstrap-server',
-    key: '--key',
-    keyFormat: '--key-format',
-    topics: '--create-topic',
-    partitions: '--partitions',
-    existingGroup: '--existing-group',
-    commandConfig: '--command-config',
-    topicPrefix: '--topic-prefix',
-  },
   stepKeys: ['topic', 'key'],
   hint: 'For your own Kafka cluster, use --bootstrap-server.',
 

@@ -16,7 +16,6 @@ const NAMES = {
 export const options: BrokerOptions = {
   forms: ['rabbitmq', 'amqp://USER:PASSWORD@HOST:PORT/VHOST'],
   isSelectedBy: namesRabbitmq,
-  flags: { ...NAMES, definitions: '--definitions' },
   stepKeys: ['routingKey'],
   counterparts: {
     '--topic': NAMES.queue,
