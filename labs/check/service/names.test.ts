@@ -1,7 +1,8 @@
-/** The engine asks a broker or a store for a capability, never for its name. Comments and tests may use the names. */
+/** The engine asks a broker, a store or a fault for a property, never for its name. Comments and tests may use names. */
 import { globSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { FAULTS } from './faults/list.ts';
 
 /** Without `text`, the whole file is exempt. */
 interface Exception {
@@ -48,6 +49,31 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         text: /Kafka Streams|springframework\S+|\(kafka \)/g,
       },
       { why: 'The masking of secrets must know every URL scheme', files: /^secrets\//, text: /\|amqp\b/g },
+    ],
+  },
+  faults: {
+    names: new RegExp(`'(${Object.keys(FAULTS).join('|')})'`),
+    home: /^faults\//,
+    exceptions: [
+      {
+        why: 'A rule for a cause may name a kind in a saved history, and ignores any other',
+        files: /^judge\/|\/cause\.ts$/,
+      },
+      { why: 'Saved facts and their labels can have the name of a kind', files: /^phrases\// },
+      { why: 'A simulation has the words of its protocol, and the bugs of each kind', files: /^rig\/simulated\// },
+      {
+        why: 'So can an action of a proxy, and a kind of finding',
+        files: /^(brokers|rig|saved|report)\/|^(kinds|setup\/accept)\.ts/,
+        text: /'(denied|leader-change|unroutable|poison|tombstone|add-partition|aborted)'/g,
+      },
+      { why: 'A broker warns of what its own fault would show', files: /^brokers\//, text: /'broker-restart'/g },
+      { why: 'A wait can leave held messages', files: /^(run\/settle|saved\/structure)/, text: /'leave'/g },
+      { why: 'It asks which faults a saved check had', files: /^saved\/choices/, text: /'duplicate'/g },
+      {
+        why: 'An option and a duration',
+        files: /^(rig\/setup|setup\/settings|timing)/,
+        text: /'(outage|hang|random)'/g,
+      },
     ],
   },
 };
