@@ -67,11 +67,10 @@ export class Producer {
     const acks = this.#acks;
     const identity = acks === -1 && { producerId: this.#producerId, producerEpoch: 0, baseSequence: this.#sequence++ };
     const records = buildBatch({ ...identity, records: batch });
-    // The proxy may change a request, so each attempt has its own.
-    const request = () => ({ acks, topicData: [{ name, partitionData: [{ index, records }] }] });
-    if (acks === 0) return this.#client.send('Produce', request());
+    const request = { acks, topicData: [{ name, partitionData: [{ index, records }] }] };
+    if (acks === 0) return this.#client.send('Produce', request);
     await this.#client.retrying(async () => {
-      const { responses } = await this.#client.request('Produce', request());
+      const { responses } = await this.#client.request('Produce', request);
       const { errorCode } = responses[0]!.partitionResponses[0]!;
       if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
     }, this.#deliveryTimeoutMs);

@@ -33,7 +33,9 @@ export async function openProxy(
   const sockets = new Set<Socket>();
 
   /** Returns whether the connection serves further requests. */
-  const serve = async (socket: Socket, { api: name, body }: Request): Promise<boolean> => {
+  const serve = async (socket: Socket, { api: name, body: sent }: Request): Promise<boolean> => {
+    // A retry is another request, and the tap may change this one.
+    const body = { ...sent };
     const action = faults.actionFor(name, body);
     if (action instanceof Promise && !(await action.then(() => instance.isAlive && socket.writable))) return false;
     const rule = RULES.find(([applied, { api = name }]) => applied === action && api === name)?.[1];
