@@ -76,6 +76,20 @@ const FAMILIES: Readonly<Record<string, Family>> = {
       },
     ],
   },
+  stores: {
+    names: /postgres|pgsql|mysql|mariadb|mongo(?!ck)|(?<!a)redis|valkey|sqlite|\b(5432|3306|6379|27017)\b/i,
+    home: /^stores\/((postgresql|mysql|mongodb|redis|sqlite)\/|list\.ts)/,
+    exceptions: [
+      { why: 'A simulation is of one store', files: /^rig\/simulated\// },
+      { why: '`sqlite` is the name of a released option', files: /./, text: /(?<![\w/'])sqlite\b(?![/'])/g },
+      { why: 'The lists of options have that name as a key', files: /^setup\/|^rig\/setup/, text: /(?<!== )'sqlite'/g },
+      {
+        why: 'A sentence for people may give an example',
+        files: /./,
+        text: /\b(such as|or a|The|An) [^'`\n]*/g,
+      },
+    ],
+  },
 };
 
 const SOURCES = globSync('**/*.ts', { cwd: import.meta.dirname })
@@ -119,4 +133,14 @@ test.for([
   ['/**\n * On Kafka.\n */\nrun(); // On RabbitMQ.', 0],
 ] as const)('%j has %i lines of code with the name of a broker', ([text, count]) => {
   expect(mentionsIn([{ path: 'faults/new.ts', text }], FAMILIES.brokers!)).toHaveLength(count);
+});
+
+test.for([
+  ["import { x } from '../stores/sqlite/locks.ts';", 1],
+  ["if (protocol === 'redis' || port === 5432) return;", 1],
+  ["if (kind === 'sqlite') return;", 1],
+  ['const isMysql = true;', 1],
+  ["fail('expected a URL, such as postgres://localhost', settings.sqlite);", 0],
+] as const)('%j has %i lines of code with the name of a store', ([text, count]) => {
+  expect(mentionsIn([{ path: 'setup/new.ts', text }], FAMILIES.stores!)).toHaveLength(count);
 });

@@ -1,25 +1,24 @@
 /** Decides what a setting is the address of, from its name and its value. */
+
 import { parseDependency } from '../stores/address.ts';
+import { anyOf, type ServerStore } from '../stores/definition.ts';
+import { FILE_STORE, SERVERS } from '../stores/list.ts';
 
 export type Meaning =
   | { readonly kind: 'database' | 'service'; readonly hosts: readonly string[]; readonly isLoopback: boolean }
-  | { readonly kind: 'sqlite'; readonly path: string }
+  | { readonly kind: 'file'; readonly path: string }
   /** A database that no proxy can stand in front of. */
   | { readonly kind: 'unproxied'; readonly reason: string };
 
-const PRODUCTS: readonly (readonly [RegExp, string, number])[] = [
-  [/postgres|pgsql|(^|_)pg(_|$|host)/i, 'postgres', 5432],
-  [/mysql|mariadb/i, 'mysql', 3306],
-  [/redis|valkey/i, 'redis', 6379],
-  [/mongo/i, 'mongodb', 27017],
-  [/mssql|sql_?server/i, 'sqlserver', 1433],
+const PRODUCTS: readonly Pick<ServerStore, 'mentions' | 'schemes' | 'urlScheme' | 'port'>[] = [
+  ...SERVERS,
+  { mentions: /mssql|sql_?server/i, schemes: /mssql|sqlserver/, urlScheme: 'sqlserver', port: 1433 },
 ];
+const SCHEMES = anyOf(PRODUCTS.map(({ schemes }) => schemes));
+export const DATABASE_PORTS = PRODUCTS.map(({ port }) => port);
 const OTHER_STORES = 'oracle|cassandra|scylla|clickhouse|couch|cockroach|neo4j|elastic|opensearch|memcache|influx';
 const DATABASE_NAME = new RegExp(`(^|_)(DB|DATABASE|DATASOURCE|SQL)(_|$)|ConnectionString|${OTHER_STORES}`, 'i');
-const DATABASE_SCHEME = new RegExp(
-  `^(jdbc:|r2dbc:|[\\w+:.-]*(postgres|pgsql|mysql|mariadb|redis|valkey|mongodb|mssql|sqlserver|${OTHER_STORES})[\\w+]*:(//|host=))`,
-  'i',
-);
+const DATABASE_SCHEME = new RegExp(`^(jdbc:|r2dbc:|[\\w+:.-]*(${SCHEMES}|${OTHER_STORES})[\\w+]*:(//|host=))`, 'i');
 const DATABASE_SYNTAX =
   /@tcp\(|^(?=.*\b(host|server|data source)\s*=)(?=.*\b(dbname|database|initial catalog|user id|username|uid)\s*=)/i;
 /** Settings of tools, which the service does not use. */
@@ -28,9 +27,10 @@ const UNRELATED =
 const NOT_CALLED =
   /(^|_)(APP|PUBLIC|FRONTEND|CORS|ORIGINS?|REDIRECT|CALLBACK|SENTRY|ZIPKIN|JAEGER|OTLP|TRACING|MANAGEMENT|EUREKA|PROXY)_(BASE_)?(UR[LI]|DSN|ENDPOINT)$|^(BASE_)?URL$|CORS|ORIGIN|OTLP|ZIPKIN|EUREKA|OAUTH|OIDC|SWAGGER|SPRINGDOC/;
 
+/** @param text A name, or a port. */
 export function productOf(text: string): { readonly scheme: string; readonly port: number } | undefined {
-  const [, scheme, port] = PRODUCTS.find(([pattern, , port]) => pattern.test(text) || text === String(port)) ?? [];
-  return scheme === undefined ? undefined : { scheme, port: port! };
+  const found = PRODUCTS.find(({ mentions, port }) => mentions.test(text) || text === String(port));
+  return found && { scheme: found.urlScheme, port: found.port };
 }
 
 export function isDatabaseName(name: string): boolean {
@@ -44,15 +44,11 @@ export function isLoopbackHost(host: string): boolean {
 
 export function meaningOf(name: string, value: string): Meaning | undefined {
   if (UNRELATED.test(name)) return undefined;
-  const file =
-    /^(?:jdbc:sqlite:|sqlite3?(?:\+\w+)?:(?:\/\/\/?)?)(?:file:)?([^?]*)/i.exec(value) ??
-    /^(?:file:|Data Source=)?([^?;:=]+\.(?:db|sqlite3?))(?:[?;].*)?$/i.exec(value);
+  const path = FILE_STORE.pathIn(value);
   // A setting of a database server, such as POSTGRES_DB=shop.db, is not a file.
-  if (file !== null && (/sqlite/i.test(name + value) || (isDatabaseName(name) && productOf(name) === undefined))) {
-    return /^(:memory:)?$/.test(file[1]!)
-      ? { kind: 'unproxied', reason: 'is in memory' }
-      : { kind: 'sqlite', path: file[1]! };
-  }
+  const isFile = FILE_STORE.mentions.test(name + value) || (isDatabaseName(name) && productOf(name) === undefined);
+  if (path !== undefined && isFile)
+    return path === '' ? { kind: 'unproxied', reason: 'is in memory' } : { kind: 'file', path };
   if (/^(jdbc|r2dbc):(h2|hsqldb|derby|tc):(?!tcp:|hsql:|\/\/\w)/i.test(value))
     return { kind: 'unproxied', reason: 'is embedded in the service' };
   const isAddress = /^(\w+:\/\/|[\w.[\]:-]+:\d+(,|\/|$))/.test(value) && !/^\d+:\d+$/.test(value);

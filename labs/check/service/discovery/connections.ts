@@ -1,11 +1,12 @@
 /** Finds the connections of a service that do not go through mqlab. It needs Linux's /proc. */
+
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
+import { SERVERS } from '../stores/list.ts';
 
 const STATE = { established: '01', connecting: '02', listening: '0A' } as const;
-const DATABASE_SOCKET = /PGSQL|mysql|maria|redis|valkey|mongo/i;
 const COMMAND_MS_MAX = 5000;
 
 export function portOf(address: string): number {
@@ -70,7 +71,7 @@ export class Connections {
     );
     return table.split('\n').flatMap((line) => {
       const [, , , , path = '', , , peer = ''] = line.trim().split(/\s+/);
-      return inodes.has(peer) && DATABASE_SOCKET.test(path) ? path : [];
+      return inodes.has(peer) && SERVERS.some(({ mentions }) => mentions.test(path)) ? path : [];
     });
   }
 }

@@ -7,6 +7,7 @@
 import { resolve } from 'node:path';
 import { KAFKA } from '../broker-terms.ts';
 import { CheckSetupError } from '../result.ts';
+import { SERVERS } from '../stores/list.ts';
 import { isDatabaseName, isLoopbackHost, meaningOf, productOf } from './addresses.ts';
 import type { Application, Setting } from './application.ts';
 import { type BrokerOptions, KnownBrokers } from './brokers/known.ts';
@@ -52,8 +53,7 @@ export interface Launch extends Program {
 
 const REGISTRY = /SCHEMA_?REGISTRY(_(URL|URI|ENDPOINT))?$/;
 const CREDENTIAL = /(USER|USERNAME|PASSWORD|PASS|PWD|DATABASE|DB|NAME)$/;
-const SPRING_REDIS = ['SPRING_DATA_REDIS', 'SPRING_REDIS'];
-const SPRING_MONGODB = ['SPRING_DATA_MONGODB', 'SPRING_MONGODB'];
+const SPRING = SERVERS.flatMap(({ spring }) => spring ?? []);
 
 export async function discoverDependencies(launch: Launch): Promise<Discovered> {
   const { cwd, named = [], options = {} } = launch;
@@ -113,16 +113,13 @@ export function requireLoopback(found: Pick<Discovered, 'dependencies'> | readon
 
 /** Spring connects to localhost if a client is on the class path and no address is set. */
 function addSpringDefaults(settings: Map<string, Setting>, { libraries }: Application): void {
-  const has = (prefixes: readonly string[], suffixes: readonly string[]): boolean =>
-    prefixes.some((prefix) => suffixes.some((suffix) => settings.has(`${prefix}_${suffix}`)));
-  const add = (name: string, value: string): unknown =>
-    settings.set(name, { name, value, origin: "Spring's defaults" });
   const major = Number(/spring-boot-(\d)\.\d/.exec(libraries)?.[1] ?? 3);
-  const hasRedis = /spring-(boot-(starter-)?)?data-redis/.test(libraries) || has(SPRING_REDIS, ['PORT']);
-  if (hasRedis && !has(SPRING_REDIS, ['HOST', 'URL', 'CLUSTER_NODES', 'SENTINEL_NODES']))
-    add('SPRING_DATA_REDIS_HOST', 'localhost');
-  const hasMongo = /spring-(boot-(starter-)?)?data-mongodb/.test(libraries) || has(SPRING_MONGODB, ['PORT']);
-  if (hasMongo && !has(SPRING_MONGODB, ['HOST', 'URI'])) add(`${SPRING_MONGODB[major >= 4 ? 1 : 0]}_HOST`, 'localhost');
+  for (const { library, prefixes, addresses, prefixIn } of SPRING) {
+    const has = (suffix: string): boolean => prefixes.some((prefix) => settings.has(`${prefix}_${suffix}`));
+    if (addresses.some(has) || !(library.test(libraries) || has('PORT'))) continue;
+    const name = `${prefixIn?.(major) ?? prefixes[0]}_HOST`;
+    settings.set(name, { name, value: 'localhost', origin: "Spring's defaults" });
+  }
 }
 
 function addRegistry(found: Discovered, setting: Setting): boolean {
@@ -139,7 +136,7 @@ function addAddress(found: Discovered, setting: Setting, cwd: string): boolean {
   const meaning = meaningOf(name, value);
   if (meaning === undefined || (meaning.kind === 'service' && origin === ENVIRONMENT)) return false;
   if (/\$\{/.test(value)) found.notes.push(`${name} in ${origin} refers to a variable that is not set.`);
-  else if (meaning.kind === 'sqlite')
+  else if (meaning.kind === 'file')
     found.sqlite.push(...[resolve(cwd, meaning.path)].filter((path) => !found.sqlite.includes(path)));
   else if (meaning.kind === 'unproxied')
     found.notes.push(
@@ -165,8 +162,8 @@ function addHostAndPort(
   const { name: variable, value: host, origin } = setting;
   const [, prefix, separator] = /^(.+?)(_?)HOST(?:NAME)?$/.exec(variable) ?? [];
   if (prefix === undefined || !isDatabaseName(variable) || !/^[\w.:[\]-]+$/.test(host)) return false;
-  const spring = [SPRING_REDIS, SPRING_MONGODB].find((each) => each.includes(prefix));
-  const prefixes = spring === SPRING_REDIS ? spring : [prefix];
+  const spring = SPRING.find((each) => each.prefixes.includes(prefix));
+  const prefixes = spring === undefined || spring.prefixIn ? [prefix] : spring.prefixes;
   const sibling = (...suffixes: string[]): string | undefined =>
     prefixes.flatMap((each) => suffixes.map((suffix) => settings.get(each + separator + suffix)?.value)).find(Boolean);
   // Spring prefers a URL to the host and port.
@@ -180,7 +177,7 @@ function addHostAndPort(
     found.notes.push(`${variable} in ${origin} has no port. Name the database with --dependency ${prefix}=HOST:PORT.`);
     return true;
   }
-  const database = sibling('DATABASE', 'DB', 'DBNAME', 'NAME') ?? (spring === SPRING_MONGODB ? 'test' : undefined);
+  const database = sibling('DATABASE', 'DB', 'DBNAME', 'NAME') ?? spring?.database;
   const address = `${/^[^[]*:/.test(host) ? `[${host}]` : host}${port === undefined ? '' : `:${port}`}`;
   const text =
     product === undefined

@@ -16,8 +16,8 @@ export function hasUnknownStore({ rig: { settings }, profile }: Search, { servic
   return !isVisible && (settings.sqlite.length === 0 || settings.effects !== undefined);
 }
 
-export function holdsSqliteLock({ rig: { settings, machine } }: Search, { child }: Instance): boolean {
-  return settings.sqlite.some((file) => machine.mayHoldSqliteLock(child, resolve(settings.cwd, file)));
+export function holdsFileLock({ rig: { settings, machine } }: Search, { child }: Instance): boolean {
+  return settings.sqlite.some((file) => machine.mayHoldFileLock(child, resolve(settings.cwd, file)));
 }
 
 /** The locks of a paused instance can fail the calls of the others, until the returned function is called. */

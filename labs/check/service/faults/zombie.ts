@@ -6,7 +6,7 @@ import type { Instance } from '../rig/instance.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import type { Heal, Stage } from './conditions/condition.ts';
 import { startSecond, workOf } from './instances.ts';
-import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsSqliteLock } from './pause.ts';
+import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsFileLock } from './pause.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { during, requestName } from './steps.ts';
 
@@ -60,7 +60,7 @@ export const zombie: FaultDefinition = {
       request === 'held' ? ({ type: 'before-sending', request: requestName(moment) } as const) : during(moment);
     rig.conversation.noteFault(instance.name, 'paused', PAUSED({ when }));
     const isInHiddenCall = request === 'none' && hasUnknownStore(moment, instance);
-    const unblock = isInHiddenCall || holdsSqliteLock(moment, instance) ? excuseBlockedBy(moment, instance) : undefined;
+    const unblock = isInHiddenCall || holdsFileLock(moment, instance) ? excuseBlockedBy(moment, instance) : undefined;
     try {
       await instance.evict();
       // It cannot fetch while the paused instance has offsets in an open transaction.
@@ -87,7 +87,7 @@ function pause(scene: Scene, instance: Instance, stage: Stage): Heal {
   instance.signal('SIGSTOP');
   // Calls that wait for a lock in a database can use up a connection pool, which fails further calls unseen.
   const hasDatabase = [...scene.rig.conversation.traits.protocols.values()].some((each) => !/^http/.test(each));
-  const mayHoldLock = hasDatabase || hasUnknownStore(scene, instance) || holdsSqliteLock(scene, instance);
+  const mayHoldLock = hasDatabase || hasUnknownStore(scene, instance) || holdsFileLock(scene, instance);
   const unblock = mayHoldLock ? excuseBlockedBy(scene, instance) : undefined;
   stage.note(instance, 'paused', PAUSED({}));
   void instance.evict();

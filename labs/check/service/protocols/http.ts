@@ -31,6 +31,7 @@ interface Download {
 export const http: Protocol = {
   name: 'http',
   speaksFirst: 'client',
+  servesOneCaller: true,
   errors: HTTP_ERRORS,
   matches(bytes) {
     const start = bytes.toString('latin1', 0, 16);

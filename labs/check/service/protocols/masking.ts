@@ -10,7 +10,7 @@ const WORD = new RegExp(`(?:${SECRET})(?![a-z])`, 'i');
 const KNOWN_CHARACTERS_MIN = 4;
 
 /** The first group of each pattern stays. Repetitions are bounded, because a service can log lines of any length. */
-const PATTERNS: readonly RegExp[] = [
+export const PATTERNS: readonly RegExp[] = [
   // scheme://user:password@host
   /(:\/\/[^\s:/@;]{0,128}:)(?!\d{1,5}(?:[/;?,]|\s))\S{1,256}(?=@[\w[.-])/g,
   // user:password@tcp(host)
@@ -23,25 +23,18 @@ const PATTERNS: readonly RegExp[] = [
   ),
   // A JSON field inside a JSON string.
   new RegExp(String.raw`((?:${SECRET})\\":\s?\\")(?:[^"\\]|\\[^"])*`, 'gi'),
-  new RegExp(
-    String.raw`((?:${SECRET}|(?<![a-z])(?<=[_.])pass|REDISCLI_AUTH)(?:[_-]?key)?["'\x60]?(?: ?=>? ?|: ?))` +
-      String.raw`(?:${QUOTED}|\{[^}\n]{0,256}\}|[^\s;&,"']+)`,
-    'gi',
-  ),
+  passwordIn(`${SECRET}|(?<![a-z])(?<=[_.])pass`),
   new RegExp(String.raw`((?:^|\s)--[\w.-]{0,64}(?:${SECRET}|pass)\s+)(?!-)(?:${QUOTED}|\S+)`, 'gi'),
-  new RegExp(String.raw`(\b(?:mysql|mariadb)[\w-]*\s(?:[^|;&\n]{0,256}?\s)?-p)(?:${QUOTED}|\S+)`, 'g'),
-  new RegExp(String.raw`(\b(?:redis|valkey)-cli\s(?:[^|;&\n]{0,256}?\s)?-a\s+)(?:${QUOTED}|\S+)`, 'g'),
-  new RegExp(String.raw`(\bmongo(?:sh)?\s(?:[^|;&\n]{0,256}?\s)?-p\s+)(?:${QUOTED}|\S+)`, 'g'),
   /(\bcurl\s(?:[^|;&\n]{0,256}?\s)?(?:-u|--user)\s*["']?[^\s:]{1,128}:)[^\s"']+/g,
 ];
 
 /** @param known Passwords to mask wherever they stand as a word of their own. */
-export function maskSecrets(text: string, known: readonly string[] = []): string {
+export function maskSecrets(text: string, known: readonly string[] = [], patterns = PATTERNS): string {
   let masked = text;
   for (const secret of known.toSorted((a, b) => b.length - a.length)) {
     if (secret.length >= KNOWN_CHARACTERS_MIN) masked = masked.replace(literalPattern(secret), MASK);
   }
-  for (const pattern of PATTERNS) {
+  for (const pattern of patterns) {
     masked = masked.replace(pattern, (all, kept: string) => {
       const quote = /^["']/.exec(all.slice(kept.length))?.[0] ?? '';
       return `${kept}${quote}${MASK}${quote}`;
@@ -50,10 +43,17 @@ export function maskSecrets(text: string, known: readonly string[] = []): string
   return masked;
 }
 
-/** The start and the end of each text that `maskSecrets` recognizes by its syntax. */
-export function secretSpans(text: string): [number, number][] {
-  const matches = PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)]);
-  return matches.map(({ 0: all, 1: kept, index }) => [index + kept!.length, index + all.length]);
+/** Matches the value of a field or a variable whose name ends like this pattern. */
+export function passwordIn(name: string): RegExp {
+  return new RegExp(
+    String.raw`((?:${name})(?:[_-]?key)?["'\x60]?(?: ?=>? ?|: ?))(?:${QUOTED}|\{[^}\n]{0,256}\}|[^\s;&,"']+)`,
+    'gi',
+  );
+}
+
+/** Matches the value of a flag of a program. */
+export function passwordAfter(program: RegExp, flag: RegExp): RegExp {
+  return new RegExp(String.raw`(\b${program.source}\s(?:[^|;&\n]{0,256}?\s)?${flag.source})(?:${QUOTED}|\S+)`, 'g');
 }
 
 /** The password `postgres` is not masked in `postgresql` or `postgres://`, where the mask would give it away. */

@@ -2,7 +2,8 @@
 
 import type { Mask } from './text.ts';
 
-export type ProtocolName = 'postgresql' | 'mysql' | 'redis' | 'http' | 'http2' | 'mongodb' | 'tls' | 'tcp';
+/** `http`, `http2`, `tls`, `tcp`, or the name of a store. */
+export type ProtocolName = string;
 
 /**
  * What the strongest statement of a request does. `session` is startup, authentication, a ping, a setting, or a
@@ -103,6 +104,8 @@ export interface Replacement {
 
 export interface Decoder {
   readonly protocol: ProtocolName;
+  /** See `Protocol`. */
+  readonly servesOneCaller: boolean;
   /** Has an open transaction, as of the last response (Redis: after a MULTI request). */
   readonly inTransaction: boolean;
   /** Returns the complete requests, and keeps an incomplete rest. */
@@ -155,7 +158,15 @@ export interface Protocol {
   readonly speaksFirst: 'client' | 'server';
   /** The first that applies to a request is used for a call that keeps failing. */
   readonly errors?: readonly ListedError[];
+  /** A connection serves one caller, which waits for each response. Its failure concerns no other caller. */
+  readonly servesOneCaller?: true;
+  /** Its targets are keys, which may contain values. mqlab groups them into patterns. */
+  readonly hasKeys?: true;
+  /** A request for optional encryption, and the response after which the client continues without it. */
+  readonly encryption?: { matches(firstBytes: Buffer): Match; readonly refusal: string };
   matches(firstBytes: Buffer): Match;
+  /** The readable part of a request of this protocol on a connection that has become opaque. */
+  sketch?(text: string): string | undefined;
   /** @param mask For labels and outcomes. Default: it hides only what stands as a password. */
   open(mask?: Mask): Session;
 }

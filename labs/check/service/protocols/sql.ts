@@ -7,7 +7,14 @@ import { mentionsSecret } from './masking.ts';
 import { type Access, type Request, type Role, strongest } from './protocol.ts';
 import { LABEL_CHARACTERS_MAX, labelOf, type Mask } from './text.ts';
 
-export type Dialect = 'postgresql' | 'mysql';
+export interface Dialect {
+  /** Matches each literal, and in groups of these names each `comment`, quoted `name` and `parameter`. */
+  readonly tokens: RegExp;
+  /** A name without quotes stands for its lower case. */
+  readonly foldsNames?: true;
+  /** A statement can reach other databases, as `database.table`. */
+  readonly spansDatabases?: true;
+}
 
 export interface Statement {
   readonly sql: string;
@@ -25,21 +32,9 @@ export interface Statement {
 export type Value = { readonly text: string; readonly isNumber: boolean } | null;
 export type Description = Pick<Request, 'text' | 'label' | 'shape' | 'role' | 'targets' | 'accesses'>;
 
-const NUMBER = String.raw`(?<![\w$])(?:0x[\da-f]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?)\b`;
-const ESCAPED = String.raw`'(?:[^'\\]+|\\[^]|'')*(?:'|\\?$)`;
-const COMMENT = String.raw`/\*[^]*?(?:\*/|$)`;
-const TOKENS: Readonly<Record<Dialect, RegExp>> = {
-  postgresql: new RegExp(
-    String.raw`(?<comment>--.*|${COMMENT})|(?<name>"[^"]*")|(?<parameter>\$\d+)|` +
-      String.raw`\be${ESCAPED}|'(?:[^']+|'')*(?:'|$)|(?<tag>\$\w*\$)[^]*?(?:\k<tag>|$)|${NUMBER}`,
-    'gi',
-  ),
-  mysql: new RegExp(
-    String.raw`(?<comment>--\s.*|#.*|${COMMENT})|(?<name>\x60[^\x60]*\x60)|(?<parameter>\?)|` +
-      String.raw`(?:\b(?:x|_\w+ ?))?${ESCAPED}|${ESCAPED.replaceAll("'", '"')}|${NUMBER}`,
-    'gi',
-  ),
-};
+export const NUMBER = String.raw`(?<![\w$])(?:0x[\da-f]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?)\b`;
+export const ESCAPED = String.raw`'(?:[^'\\]+|\\[^]|'')*(?:'|\\?$)`;
+export const COMMENT = String.raw`/\*[^]*?(?:\*/|$)`;
 
 const BY_KEYWORD: readonly (readonly [RegExp, Role])[] = [
   [/^(commit|end|xa commit|prepare transaction)\b/, 'commit'],
@@ -76,7 +71,7 @@ const HARMLESS_CALLS = new Set(
   to_regtype to_regclass format_type`.split(/\s+/),
 );
 
-/** @param selected For MySQL: the database of unqualified tables. */
+/** @param selected The database of unqualified tables, if the dialect spans databases. */
 export function parseStatement(sql: string, dialect: Dialect, selected?: string): Statement {
   const parts: (string | number)[] = [''];
   let bare = '';
@@ -86,7 +81,7 @@ export function parseStatement(sql: string, dialect: Dialect, selected?: string)
     parts[parts.length - 1] += text;
     bare += bareText;
   };
-  for (const { 0: token, index, groups } of sql.matchAll(TOKENS[dialect])) {
+  for (const { 0: token, index, groups } of sql.matchAll(dialect.tokens)) {
     append(sql.slice(at, index));
     at = index + token.length;
     if (groups!.comment !== undefined) append(' ');
@@ -118,7 +113,7 @@ export function parseStatement(sql: string, dialect: Dialect, selected?: string)
 
 /** The statements of a query, without the empty ones. */
 export function splitStatements(sql: string, dialect: Dialect): Statement[] {
-  const masked = sql.replace(TOKENS[dialect], (token) => ' '.repeat(token.length));
+  const masked = sql.replace(dialect.tokens, (token) => ' '.repeat(token.length));
   return [...masked.matchAll(/[^;]+/g)]
     .map(({ 0: text, index }) => parseStatement(sql.slice(index, index + text.length), dialect))
     .filter(({ shape }) => shape !== '');
@@ -128,7 +123,7 @@ function accessesOf(statement: string, dialect: Dialect): Access[] {
   const role = roleOf(statement, dialect);
   const of = (kind: Access['kind'], name: string): Access => {
     const [database, table] = name.split('.');
-    return dialect === 'mysql' && table !== undefined ? { kind, database, name: table } : { kind, name };
+    return dialect.spansDatabases && table !== undefined ? { kind, database, name: table } : { kind, name };
   };
   if (/^notify /i.test(statement))
     return [{ kind: statement.includes(',') ? 'publish' : 'notify', name: statement.split(/[ ,]/)[1]! }];
@@ -138,7 +133,7 @@ function accessesOf(statement: string, dialect: Dialect): Access[] {
   const reads = tablesOf(statement, READ, dialect).map((name) => of('read', name));
   if (!/write|delete|unknown/.test(role)) return role === 'read' ? reads : [];
   // A routine or a joined table may be in another database. A table alias is harmless, because no database has its name.
-  const databases = dialect === 'mysql' ? tablesOf(statement, QUALIFIER, dialect) : [];
+  const databases = dialect.spansDatabases ? tablesOf(statement, QUALIFIER, dialect) : [];
   const others = [...new Set(databases)].map((database): Access => ({ kind: 'read', database, name: '' }));
   if (role === 'unknown') return [{ kind: 'script', name: '' }, ...others];
   // A statement with common table expressions has several writes.
@@ -189,7 +184,7 @@ function roleOf(statement: string, dialect: Dialect): Role {
 
 function tablesOf(statement: string, pattern: RegExp, dialect: Dialect): string[] {
   const unquote = (name: string): string =>
-    /^["`]/.test(name) ? name.slice(1, -1) : dialect === 'postgresql' ? name.toLowerCase() : name;
+    /^["`]/.test(name) ? name.slice(1, -1) : dialect.foldsNames ? name.toLowerCase() : name;
   return [...statement.matchAll(pattern)].map(([, name]) => name!.replace(new RegExp(IDENTIFIER, 'gu'), unquote));
 }
 

@@ -13,6 +13,7 @@ import { recordOf } from '../phrases/phrases.ts';
 import type { Deed } from '../phrases/sentence.ts';
 import type { ProtocolName, Role } from '../protocols/protocol.ts';
 import { Masker, type Vocabulary } from '../secrets/masker.ts';
+import { protocolNamed } from '../stores/list.ts';
 import { Wire } from '../stores/wire.ts';
 import { isErrorLine, shortLogLine } from '../text/log-line.ts';
 import type { Action } from './action.ts';
@@ -163,9 +164,9 @@ export class Conversation {
     idsIn: (text) => this.messages.find(text),
     names: () => {
       const { requestedTopics, producedTopics, groups, protocols } = this.traits;
-      // A Redis key can have any value in it.
+      // A key can have any value in it.
       const tables = this.wire.targets.flatMap(({ dependency, name }) =>
-        protocols.get(dependency) === 'redis' ? [] : name,
+        protocolNamed(protocols.get(dependency))?.hasKeys ? [] : name,
       );
       return [...requestedTopics, ...producedTopics, ...groups, ...tables];
     },

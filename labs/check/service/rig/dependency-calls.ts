@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { hasOverlap } from '../judge/failed-calls.ts';
 import type { RequestEvent } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
-import { type Decoder, type Request, type Response, type Role, WORK } from '../protocols/protocol.ts';
+import { type Decoder, type Request, type Response, type Role, strongest, WORK } from '../protocols/protocol.ts';
 import type { Action, Conversation } from './conversation.ts';
 import type { Excuses } from './excuses.ts';
 import { effectTextOf } from './http-effect.ts';
@@ -26,10 +26,6 @@ const WARM_UP_MS = 1000;
 const WRITES_MAX = 50;
 const UNCOMMITTED_MAX = 20_000;
 const PENDING_MAX = 50_000;
-/** In these protocols, a connection serves one caller at a time, and its failure concerns no other. */
-const UNSHARED = ['http', 'postgresql', 'mysql'];
-/** Weakest first. */
-const ROLES: readonly Role[] = ['session', 'begin', 'read', 'rollback', 'unknown', 'write', 'delete', 'commit'];
 const BOUNDARIES: readonly Role[] = ['begin', 'commit', 'rollback'];
 
 export interface Channel {
@@ -100,7 +96,7 @@ export class DependencyCalls {
     }
     conversation.traits.protocols.set(name, protocol);
     for (const each of all) if (this.#isOpaque || !each.expectsResponse) conversation.wire.note(name, protocol, each);
-    const role = ROLES.findLast((each) => all.some((request) => request.role === each))!;
+    const role = strongest(all.map((request) => request.role));
     const isLabeled =
       this.#isOpaque && (this.requested.length > 0 || conversation.traits.readableDependencies.has(name));
     const joined = isLabeled
@@ -179,14 +175,13 @@ export class DependencyCalls {
     excuses.onFailure([...new Set(owners.flat())]);
     // On a shared connection, a request without an id may be another caller's.
     const hasUnowned = requests.some(({ role }, at) => WORK.includes(role) && owners[at]!.length === 0);
-    if (hasUnowned && !UNSHARED.includes(this.#decoder.protocol) && hasOverlap(conversation.history, name))
-      excuses.onFailure([]);
+    if (hasUnowned && !this.#decoder.servesOneCaller && hasOverlap(conversation.history, name)) excuses.onFailure([]);
   }
 
   /** The connection is about to close, which fails its pending requests and the `queued` ones. */
   onBreak(queued: readonly Request[]): void {
     this.onFailure([...this.#pending, ...queued]);
-    if (!UNSHARED.includes(this.#decoder.protocol)) this.#excuses.onUnreachable(this.#channel.name);
+    if (!this.#decoder.servesOneCaller) this.#excuses.onUnreachable(this.#channel.name);
   }
 
   #transactionOf({ transactionId }: Request): unknown {
@@ -198,7 +193,7 @@ export class DependencyCalls {
     this.#pending.delete(request);
     if (endsTransaction) this.#excuses.onTransactionEnd(this.#transactionOf(request));
     // With autocommit off, only the response shows that a statement has begun a transaction.
-    else if (endsTransaction === false || (this.#decoder.inTransaction && UNSHARED.includes(this.#decoder.protocol)))
+    else if (endsTransaction === false || (this.#decoder.inTransaction && this.#decoder.servesOneCaller))
       this.#excuses.onCall(conversation.messages.in(request.text), this);
     if (!isError && request.role !== 'session' && conversation.outageOf(name, instance) === undefined)
       this.#excuses.onSuccess(name);

@@ -20,22 +20,18 @@ import { withHost } from '../protocols/http.ts';
 import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../protocols/http-errors.ts';
 import type { Request, TransientError } from '../protocols/protocol.ts';
 import { newDecoder } from '../stores/detect.ts';
-import { isEncryptionRequest } from '../stores/postgresql/decoder.ts';
+import { PROTOCOLS } from '../stores/list.ts';
 import { noteFailure } from './conversation.ts';
 import { type Channel, DependencyCalls, type LastAnchor } from './dependency-calls.ts';
 
 /** Clients write the parts of a pipeline or of an opaque request separately. */
 const GATHER_MS = 2;
-/** In these protocols, a client waits for each response. */
-const FRAMED = ['postgresql', 'mysql', 'http'];
 /** After this time, an incomplete request is passed on as it is. */
 const INCOMPLETE_MS_MAX = 2000;
 /** An HTTP client may compute a body while it sends it. */
 const INCOMPLETE_HTTP_MS_MAX = 10_000;
 /** A dropped response may be a stream without an end. The client is disconnected this long after its start. */
 const DROP_MS_MAX = 2000;
-/** SSLRequest and GSSENCRequest differ only in one more byte. */
-const ENCRYPTION_REQUEST_START = Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16]);
 const QUEUED_BYTES_MAX = 1024 * 1024;
 /** How long the dependency may work on the last request of a closed connection. */
 const LINGER_MS = 1000;
@@ -157,7 +153,8 @@ class ProxiedConnection {
     const chunk = this.#undecided === null ? received : Buffer.concat([this.#undecided, received]);
     this.#cancelFlush?.();
     this.#undecided = null;
-    if (this.#start !== 'started' && ENCRYPTION_REQUEST_START.subarray(0, chunk.length).equals(chunk)) {
+    const offers = this.#start === 'started' ? [] : PROTOCOLS.flatMap(({ encryption }) => encryption ?? []);
+    if (offers.some((each) => each.matches(chunk) === 'maybe')) {
       this.#undecided = chunk;
       return this.#flushLater();
     }
@@ -169,13 +166,10 @@ class ProxiedConnection {
       return void this.#client.destroy();
     }
     // A client that only prefers TLS then continues without it.
-    if (
-      this.#start !== 'started' &&
-      isEncryptionRequest(chunk) &&
-      !conversation.traits.encryptedDependencies.has(name)
-    ) {
+    const offer = offers.find((each) => each.matches(chunk) === 'yes');
+    if (offer !== undefined && !conversation.traits.encryptedDependencies.has(name)) {
       this.#start = 'declined';
-      return void this.#client.write('N');
+      return void this.#client.write(offer.refusal);
     }
     this.#start = 'started';
     this.#enqueue(this.#decoder.fromClient(chunk));
@@ -207,7 +201,7 @@ class ProxiedConnection {
     if (this.#queuedBytes > QUEUED_BYTES_MAX) this.#client.pause();
     if (this.#state !== 'idle' || this.#queued.length === 0) return;
     this.#state = 'gathering';
-    if (FRAMED.includes(this.#decoder.protocol)) this.#dispatch();
+    if (this.#decoder.servesOneCaller) this.#dispatch();
     else this.#clock.after(GATHER_MS, () => this.#dispatch());
   }
 

@@ -33,7 +33,7 @@ export interface Machine {
   readonly openStore?: (login: Login) => Promise<Store>;
   /** Absent if a process cannot bypass its proxies. Returns undefined if the process has not started. */
   readonly connectionsOf?: (child: Child) => Connections | undefined;
-  mayHoldSqliteLock(child: Child, file: string): boolean;
+  mayHoldFileLock(child: Child, file: string): boolean;
 }
 
 export interface Directory {

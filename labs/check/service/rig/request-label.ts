@@ -1,8 +1,8 @@
 /** Guesses a short label for a request that no decoder has parsed, such as a statement to Oracle or Cassandra. */
+import { PROTOCOLS } from '../stores/list.ts';
 
 const LABEL_CHARACTERS_MAX = 120;
 const HTTP_REQUEST = /^([A-Z]{3,7} [^\s?]+)\S* HTTP\/1\.[01]\r\n/;
-const REDIS_COMMAND = /^\*\d+\r\n\$/;
 /** A statement ends at the first binary byte. */
 const SQL =
   /(?:INSERT|UPDATE|DELETE|SELECT|MERGE|WITH|CALL)\s[\t\n\r -~]+|(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK)\b/gi;
@@ -16,7 +16,7 @@ export function requestLabel(request: string, mask: (text: string) => string = S
   const start = request.slice(0, 2000);
   const label =
     HTTP_REQUEST.exec(start)?.[1] ??
-    (REDIS_COMMAND.test(start) ? start.replace(/\r\n\*\d+\r\n/g, '; ').replace(/[*$]\d+\r\n/g, '') : undefined) ??
+    PROTOCOLS.map((each) => each.sketch?.(start)).find(Boolean) ??
     start.match(SQL)?.join('; ') ??
     '';
   const line = mask(label)

@@ -55,7 +55,7 @@ export class Stores {
         env: name in readers ? {} : env,
         open: machine.openStore,
       })),
-      ...sqlite.map((path) => ({ name: path, text: resolve(cwd, path), kind: 'sqlite' as const, env })),
+      ...sqlite.map((path) => ({ name: path, text: resolve(cwd, path), isFile: true, env })),
     ];
     return new Stores(await State.open(targets, cwd, conversation.messages, conversation.wire), conversation);
   }

@@ -2,7 +2,7 @@
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { titleOf } from '../broker-terms.ts';
-import { isLoopbackHost } from '../discovery/addresses.ts';
+import { DATABASE_PORTS, isLoopbackHost } from '../discovery/addresses.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import { nameOf } from '../rig/effect-source.ts';
@@ -27,7 +27,7 @@ const STACK_FRAME = /^\s+(at |\.\.\. \d+)/;
 const NO_TYPE_HEADER = /No type information in headers/;
 /** In the output of a service that did not start. */
 const HARD_CODED_DATABASE = [
-  /^(?=.*refused).*\b(5432|3306|6379|27017|1433)\b/i,
+  new RegExp(`^(?=.*refused).*\\b(${DATABASE_PORTS.join('|')})\\b`, 'i'),
   'For a hard-coded database address, add --dependency-port NAME=PORT.',
 ] as const;
 

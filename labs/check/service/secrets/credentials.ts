@@ -1,7 +1,8 @@
 /** Finds the parts of a text that its syntax or its name declares as a password, even if they look like plain words. */
 
-import { isSecretName, mentionsSecret, secretSpans } from '../protocols/masking.ts';
+import { isSecretName, mentionsSecret } from '../protocols/masking.ts';
 import { parseDependency } from '../stores/address.ts';
+import { secretSpans } from '../stores/masking.ts';
 import { literal } from '../text/words.ts';
 import { isLocalPath, isTechnical } from './harmless.ts';
 import type { TextPlace } from './option-texts.ts';

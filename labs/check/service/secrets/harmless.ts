@@ -1,5 +1,7 @@
 /** The allow-list: the forms of a configuration value that are plainly not a secret. */
+
 import { existsSync } from 'node:fs';
+import { FILE_STORE, SERVERS } from '../stores/list.ts';
 import { FRAGMENT_CHARACTERS } from './fragments.ts';
 import { isRandom, tokensOf } from './words.ts';
 
@@ -121,7 +123,7 @@ function isSetting(token: string): boolean {
 
 /** What follows the hosts of a URL, without the name of a database or a virtual host. */
 export function withoutDatabase(scheme: string, rest: string): string {
-  const hasDatabase =
-    /sql|postgres|maria|mongo|redis|valkey|amqp|^(jdbc|r2dbc):/i.test(scheme) && !/sqlite/i.test(scheme);
+  const isServer = /sql|amqp|^(jdbc|r2dbc):/i.test(scheme) || SERVERS.some(({ mentions }) => mentions.test(scheme));
+  const hasDatabase = isServer && !FILE_STORE.mentions.test(scheme);
   return hasDatabase ? rest.replace(/^\/[\w%.-]*(?=[?;]|$)/, '') : rest;
 }

@@ -12,7 +12,8 @@
  * Invariants: masked text is never forwarded, and never compared with the text of another message. Ids stay readable.
  */
 import querystring from 'node:querystring';
-import { MASK, maskSecrets } from '../protocols/masking.ts';
+import { MASK } from '../protocols/masking.ts';
+import { maskSecrets } from '../stores/masking.ts';
 import { literal } from '../text/words.ts';
 import { classify } from './classify.ts';
 import { ESCAPES, encodingsOf } from './encodings.ts';

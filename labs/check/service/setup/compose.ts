@@ -20,6 +20,7 @@ import { ENVIRONMENT, wordsOf } from '../discovery/variables.ts';
 import type { SecretsOrigin, ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { parseDependency } from '../stores/address.ts';
+import { SERVERS } from '../stores/list.ts';
 import { otherBrokerOf, pointAtProxy } from './compose-broker.ts';
 
 /** These describe the image, and would break a process on the host. */
@@ -133,7 +134,7 @@ export async function fromCompose(
   for (const [name, text] of Object.entries(dependencies)) {
     const { product, user } = parseDependency(name, text);
     if (
-      /^(postgresql|mysql)$/.test(product) &&
+      SERVERS.some((each) => each.name === product && each.needsUser) &&
       !user &&
       !Object.keys(discovered.readerEnv).some((each) => /USER/.test(each))
     )

@@ -4,12 +4,12 @@
  * Invariant: the service does not start while its configuration names a database that is not on loopback, unless the
  * user has named the effects.
  */
+
 import { BROKERS } from '../brokers/list.ts';
 import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from '../discovery/discover.ts';
 import type { ServiceCheck } from '../options.ts';
-import { maskSecrets } from '../protocols/masking.ts';
 import { previewGate } from '../rig/real/gate.ts';
 import { checkReachable } from '../rig/real/sockets.ts';
 import { Rig } from '../rig/rig.ts';
@@ -17,6 +17,8 @@ import type { Settings } from '../rig/setup.ts';
 import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
 import { parseDependency } from '../stores/address.ts';
+import { FILE_STORE } from '../stores/list.ts';
+import { maskSecrets } from '../stores/masking.ts';
 import { optionsOfJob, settingsOfJobs } from './jobs.ts';
 import { PARTITIONS_MAX } from './option-table.ts';
 import { fail } from './option-types.ts';
@@ -154,7 +156,7 @@ async function fromConfiguration(
       .map(([name, unique]) => [name, `{${unique}}`]);
     result.envs.set(service, Object.fromEntries([...env, ...aliases]));
     if (env.length > 0) found.push(`${service && `${service}: `}${env.map((pair) => pair.join('=')).join(', ')}.`);
-    for (const path of isAdding ? all.sqlite : []) found.push(`The SQLite database ${path}.`);
+    for (const path of isAdding ? all.sqlite : []) found.push(`The ${FILE_STORE.title} database ${path}.`);
     if (isAdding) result.sqlite.push(...all.sqlite);
     if (isAdding) found.push(...all.notes);
   }

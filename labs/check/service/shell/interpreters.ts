@@ -3,6 +3,8 @@
  *
  * Only a program's name tells that it runs its arguments. Any program that is not named here is taken to read data.
  */
+import type { Client } from '../stores/definition.ts';
+import { CLIENTS } from '../stores/list.ts';
 import { parseScript, type Quoting, type SimpleCommand, slotsIn, slotText, type Word } from './syntax.ts';
 
 export interface Route {
@@ -28,8 +30,7 @@ const EVALUATOR_PROGRAM = /^(trap|alias|let|watch|parallel|script|at)$/;
 const EVALUATOR_WITH_FLAG = /^(flock|runuser|sg|npx|npm)$/;
 /** What may precede a program without changing the variables that it inherits. */
 const PREFIX = /^(\w+=.*|exec|command|env|time|nohup|nice|setsid|busybox|timeout|[\d.]+[smh]?)$/s;
-const LANGUAGE = /^(node|bun|python[\d.]*|perl|ruby|php|mongo(sh)?)$/;
-const SQL_CLIENT = /^(psql|sqlite3|mysql|mariadb)$/;
+const LANGUAGE = /^(node|bun|python[\d.]*|perl|ruby|php)$/;
 
 /** @param text A script with the slots 0, 1, 2 and so on. */
 export function routesOf(text: string): Routes {
@@ -91,27 +92,33 @@ function shellCodeOf(name: string, rest: readonly Word[], isProgram: boolean): r
 
 function markSql({ words, redirections, pipesTo }: SimpleCommand, { bySlot }: Routes): void {
   const isPrinter = words.length > 0 && /^(echo|printf|cat)$/.test(nameOf(words[0]!));
-  const client = (isPrinter ? (pipesTo?.words ?? []) : words).map(nameOf).findLast((name) => SQL_CLIENT.test(name));
-  if (client === undefined) return;
-  const isMysql = client === 'mysql' || client === 'mariadb';
-  const token = isMysql
+  const programs = isPrinter ? (pipesTo?.words ?? []) : words;
+  const language = programs.map(languageOf).findLast((each) => each?.endsWith('sql'));
+  if (language === undefined) return;
+  const hasBackslashes = language === 'backslash-sql';
+  const token = hasBackslashes
     ? /-- .*|\/\*[\s\S]*?\*\/|(')(?:\\.|[^'\\])*'|(")(?:\\.|[^"\\])*"/g
     : /-- .*|\/\*[\s\S]*?\*\/|\bE(')(?:\\.|''|[^'\\])*'|(['"])[\s\S]*?\2/gi;
   for (const { text } of [...words, ...redirections]) {
     for (const [string, escaping, plain] of text.matchAll(token)) {
-      const characters = `${escaping ?? plain ?? ''}${isMysql || escaping ? '\\\\' : ''}`;
+      const characters = `${escaping ?? plain ?? ''}${hasBackslashes || escaping ? '\\\\' : ''}`;
       for (const slot of slotsIn(string)) bySlot[slot]!.sqlEscapes = new RegExp(`[${characters}]`, 'g');
     }
   }
 }
 
 function markLanguage({ words }: SimpleCommand, { bySlot }: Routes): void {
-  const at = words.findIndex((word) => LANGUAGE.test(nameOf(word)));
+  const at = words.findIndex((word) => LANGUAGE.test(nameOf(word)) || languageOf(word) === 'script');
   const flagAt = words.findIndex(({ text }, index) => index > at && /^(-[cepr]|--eval)$/.test(text));
   if (at === -1 || flagAt === -1) return;
   const code = words[flagAt + 1]?.text ?? '';
   // A value alone is the argument of a script's own flag.
   for (const slot of slotsIn(code)) if (code !== slotText(slot)) bySlot[slot]!.language = nameOf(words[at]!);
+}
+
+/** What the client of a store runs. */
+function languageOf(word: Word): Client['language'] {
+  return CLIENTS.find(({ names }) => names.test(nameOf(word)))?.language;
 }
 
 /** A program's name without its directory. */

@@ -3,6 +3,7 @@ import { deviationOf } from '../judge/total.ts';
 import { parseStatement } from '../protocols/sql.ts';
 import { Accounts } from '../rig/accounts.ts';
 import { collectionOf, type Schema } from './collection.ts';
+import { DIALECT } from './postgresql/dialect.ts';
 import { learnFrom, newLens, type Service, uuidOf } from './test/lens.ts';
 import { patternOf, usagesOf, Wire } from './wire.ts';
 
@@ -19,7 +20,7 @@ function learnOn(
   const lens = newLens();
   const wire = new Wire(lens);
   const snapshot = () => {
-    wire.note('', 'postgresql', parseStatement(sql, 'postgresql'));
+    wire.note('', 'postgresql', parseStatement(sql, DIALECT));
     const collections = Object.entries(db).map(([name, rows]) => collectionOf(name, rows, lens, schema));
     const usages = usagesOf(wire.targets, collections, {
       store: '',
@@ -140,7 +141,7 @@ test.for([
   ['select credit(1)', 'script'],
   ['create table t (n int)', ''],
 ])('the writes of %s are "%s"', ([sql, expected]) => {
-  const { accesses } = parseStatement(sql!, 'postgresql');
+  const { accesses } = parseStatement(sql!, DIALECT);
   expect(accesses.map(({ kind, name, increments = [] }) => `${kind} ${name} ${increments}`.trim()).join()).toBe(
     expected,
   );

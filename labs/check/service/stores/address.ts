@@ -3,8 +3,11 @@
  *
  * Invariants: every host of the string is replaced, and no error contains a part of the string.
  */
+
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { CheckSetupError } from '../result.ts';
+import type { Form, Product, Written } from './definition.ts';
+import { FILE_STORE, SERVERS } from './list.ts';
 
 export interface Dependency {
   /** The environment variable in which the service gets the address. */
@@ -32,35 +35,33 @@ export interface Dependency {
 }
 
 /** What one syntax reads from a string. */
-interface Parsed {
-  readonly form: 'url' | 'jdbc' | 'r2dbc' | 'go' | 'libpq' | 'ado' | 'list';
-  readonly scheme: string;
+interface Parsed extends Written {
   readonly hosts: readonly { readonly host: string; readonly port?: string }[];
   readonly user?: string;
   readonly password?: string;
   readonly rawPassword?: string;
   readonly database?: string;
-  readonly options: ReadonlyMap<string, string>;
   write(ports: readonly number[]): string;
 }
 
 const LOOPBACK = '127.0.0.1';
 const HOST = String.raw`(?:\[[\da-f:.]+\]|[\w.-]+)`;
 const HOSTS = String.raw`${HOST}(?::\d+)?(?:,${HOST}(?::\d+)?)*`;
-const PRODUCTS: readonly (readonly [RegExp, string, number])[] = [
-  [/postgres|pgsql|pgx/, 'postgresql', 5432],
-  [/mysql|mariadb/, 'mysql', 3306],
-  [/redis|valkey/, 'redis', 6379],
-  [/mongodb/, 'mongodb', 27017],
-  [/sqlserver|mssql/, 'sqlserver', 1433],
-  [/oracle/, 'oracle', 1521],
-  [/^amqps/, 'amqp', 5671],
-  [/^amqp/, 'amqp', 5672],
-  [/^nats/, 'nats', 4222],
-  [/^(https|wss)/, 'http', 443],
-  [/^(http|ws)/, 'http', 80],
+/** The stores, and what mqlab proxies without reading it. */
+export const PRODUCTS: readonly Product[] = [
+  ...SERVERS,
+  {
+    ...{ name: 'sqlserver', port: 1433, schemes: /sqlserver|mssql/ },
+    tlsAdvice: ({ form }) => (form === 'ado' ? 'set Encrypt=False' : 'set encrypt=false'),
+  },
+  { name: 'oracle', port: 1521, schemes: /oracle/, tlsSchemes: ['tcps'] },
+  { name: 'amqp', port: 5671, schemes: /^amqps/, tlsSchemes: ['amqps'] },
+  { name: 'amqp', port: 5672, schemes: /^amqp/ },
+  { name: 'nats', port: 4222, schemes: /^nats/ },
+  { name: 'http', port: 443, schemes: /^(https|wss)/, tlsSchemes: ['https', 'wss'] },
+  { name: 'http', port: 80, schemes: /^(http|ws)/ },
 ];
-const TLS_SCHEME = /(^|:)(rediss|valkeys|https|wss|amqps|r2dbcs|tcps)\b/;
+const TLS_SCHEME = new RegExp(`(^|:)(r2dbcs|${PRODUCTS.flatMap(({ tlsSchemes = [] }) => tlsSchemes).join('|')})\\b`);
 const TLS_OPTION = /^(ssl|tls|usessl|requiressl|encrypt|ssl[-_]?mode)$/;
 const TLS_VALUE = /^(true|1|yes|strict|mandatory|required?|verify.*|skip-verify)$/i;
 
@@ -68,16 +69,14 @@ export function parseDependency(name: string, text: string): Dependency {
   const fail = (reason: string): never => {
     throw new CheckSetupError(`--dependency ${name}: ${reason}`);
   };
-  if (/^mongodb\+srv:/i.test(text)) {
-    fail('a mongodb+srv URL finds its hosts in DNS, so they cannot be proxied. Use mongodb://HOST:PORT.');
-  }
+  for (const problem of PRODUCTS.flatMap((each) => each.whyUnproxied?.(text) ?? [])) fail(problem);
   const trimmed = text.trim();
   const parsed =
     parseOracle(trimmed) ?? parseUrl(trimmed) ?? parseGoDsn(trimmed) ?? parseList(trimmed) ?? parseKeywords(trimmed);
-  const [, product = '', defaultPort] = PRODUCTS.find(([pattern]) => pattern.test(parsed?.scheme ?? '')) ?? [];
+  const product = PRODUCTS.find(({ schemes }) => schemes.test(parsed?.scheme ?? ''));
   const addresses = (parsed?.hosts ?? []).map(({ host, port }) => ({
     host: host.replace(/^\[|\]$/g, ''),
-    port: Number(port || defaultPort),
+    port: Number(port || product?.port),
   }));
   const isValid = ({ host, port }: Address): boolean => /^[\w.:-]+$/.test(host) && port >= 1 && port <= 65_535;
   if (parsed === null || addresses.length === 0 || !addresses.every(isValid)) {
@@ -93,16 +92,14 @@ export function parseDependency(name: string, text: string): Dependency {
   const others = [...options].filter(([key]) => /password|secret|token/.test(key)).map(([, value]) => value);
   const withPorts = (ports: readonly number[]): string => {
     const result = parsed.write(ports);
-    // Otherwise the driver asks the server for the members of the replica set, and connects to them directly.
-    const isDirect = product === 'mongodb' && addresses.length === 1 && !options.has('loadbalanced');
-    return isDirect ? withDirectConnection(result) : result;
+    return (addresses.length === 1 && product?.pinned?.(result, parsed)) || result;
   };
   return {
     name,
     text,
     address: addresses[0]!,
     addresses,
-    product,
+    product: product?.name ?? '',
     user: parsed.user || option('user', 'username', 'userid', 'uid'),
     password,
     database:
@@ -117,28 +114,16 @@ export function parseDependency(name: string, text: string): Dependency {
   };
 }
 
-function tlsAdviceFor({ form, scheme }: Parsed, product: string): string {
-  const secure = TLS_SCHEME.exec(scheme)?.[2];
+function tlsAdviceFor(written: Written, product: Product | undefined): string {
+  const secure = TLS_SCHEME.exec(written.scheme)?.[2];
   if (secure !== undefined) return `use ${secure.slice(0, -1)}:// in place of ${secure}://`;
-  if (product === 'sqlserver') return form === 'ado' ? 'set Encrypt=False' : 'set encrypt=false';
-  if (form === 'ado') return product === 'mysql' ? 'set SslMode=None' : 'set SSL Mode=Disable';
-  if (product === 'postgresql') {
-    if (scheme.includes('asyncpg')) return 'set ssl=disable';
-    return form === 'r2dbc' ? 'set sslMode=disable' : 'set sslmode=disable';
-  }
-  if (product === 'mysql') {
-    if (form === 'go') return 'set tls=false';
-    if (form !== 'url') return scheme.includes('mariadb') ? 'set sslMode=disable' : 'set sslMode=DISABLED';
-    return scheme.includes('+') ? 'set ssl_disabled=true' : 'remove the ssl option, or set ssl-mode=DISABLED';
-  }
-  if (product === 'mongodb') return 'set tls=false';
-  return form === 'list' && product === 'redis' ? 'set ssl=false' : "turn off TLS in the service's client";
+  const general = written.form === 'ado' ? 'set SSL Mode=Disable' : "turn off TLS in the service's client";
+  return product?.tlsAdvice?.(written) ?? general;
 }
 
-function withDirectConnection(url: string): string {
-  if (/[?&]directConnection=/i.test(url)) return url.replace(/(?<=[?&]directConnection=)\w*/i, 'true');
-  if (url.includes('?')) return `${url}${/[?&]$/.test(url) ? '' : '&'}directConnection=true`;
-  return `${url}${/\/\/.*\//.test(url) ? '' : '/'}?directConnection=true`;
+/** The name of the product whose customary syntax this is, or an empty string. */
+function impliedBy(form: Form, options: Written['options']): string {
+  return PRODUCTS.find((each) => each.isImpliedBy?.({ form, options }))?.name ?? '';
 }
 
 function hostsOf(list: string): Parsed['hosts'] {
@@ -243,7 +228,16 @@ function parseGoDsn(text: string): Parsed | null {
   if (list === undefined) return null;
   const options = optionsOf(tail!, QUERY_PAIR, decoded);
   const write = (ports: readonly number[]): string => `${head}${proxied(ports)}${tail}`;
-  return { form: 'go', scheme: 'mysql', hosts: hostsOf(list), user, password, database, options, write };
+  return {
+    form: 'go',
+    scheme: impliedBy('go', options),
+    hosts: hostsOf(list),
+    user,
+    password,
+    database,
+    options,
+    write,
+  };
 }
 
 /** `host:6379`, `host:1521/service`, and StackExchange.Redis's `a:6379,b:6380,password=secret`. */
@@ -258,12 +252,13 @@ function parseList(text: string): Parsed | null {
     return items.map((item) => (isHost(item) ? proxied(left.splice(0, 1)) : item)).join(',') + (path?.[2] ?? '');
   };
   const hosts = hostsOf(items.filter(isHost).join(','));
-  return { form: 'list', scheme: options.size > 0 ? 'redis' : '', hosts, options, write };
+  return { form: 'list', scheme: impliedBy('list', options), hosts, options, write };
 }
 
 /** libpq's `host=a,b port=5432 dbname=shop`, ADO.NET's and ODBC's `Server=host,1433;Database=shop`, and PDO's DSNs. */
 function parseKeywords(text: string): Parsed | null {
-  const [prefix = '', driver] = /^(pgsql|mysql):/.exec(text) ?? [];
+  const driver = PRODUCTS.find(({ pdo }) => pdo !== undefined && text.startsWith(`${pdo}:`))?.pdo;
+  const prefix = driver === undefined ? '' : `${driver}:`;
   const body = text.slice(prefix.length);
   const isLibpq = prefix === '' && /^[a-z_]+\s*=/.test(body) && !/;\s*[\w ]+=/.test(body.replace(/'[^']*'/g, ''));
   const pair = isLibpq ? SPACE_PAIR : SEMICOLON_PAIR;
@@ -272,7 +267,8 @@ function parseKeywords(text: string): Parsed | null {
   if (hostKey === undefined) return null;
   const value = options.get(hostKey)!;
   const comma = /^(tcp:)?([\w.-]+|\(local\))(?:\\\w+)?\s*,\s*(\d+)$/i.exec(value);
-  const scheme = driver ?? (isLibpq ? 'postgresql' : comma === null ? productOfKeywords(options) : 'sqlserver');
+  const scheme =
+    driver ?? (isLibpq ? impliedBy('libpq', options) : comma === null ? productOfKeywords(options) : 'sqlserver');
   const path = /(?<=.)\/.*/.exec(value)?.[0] ?? '';
   const given = options.get('port')?.split(',') ?? [];
   const hosts = (
@@ -281,9 +277,10 @@ function parseKeywords(text: string): Parsed | null {
     host: /^(\.|\(local\))$/.test(host) ? 'localhost' : host,
     port: port ?? given[index] ?? given[0],
   }));
-  if (/\.(db|sqlite3?)$/i.test(value) && given.length === 0) return null;
+  if (FILE_STORE.extension.test(value) && given.length === 0) return null;
   const write = (ports: readonly number[]): string => {
-    const isInline = !isLibpq && (path !== '' || /:\d/.test(value) || (ports.length > 1 && scheme === 'postgresql'));
+    const isList = ports.length > 1 && PRODUCTS.some((each) => each.name === scheme && each.listsPortsInline);
+    const isInline = !isLibpq && (path !== '' || /:\d/.test(value) || isList);
     const hasPortKey = options.has('port') || (!isInline && scheme !== 'sqlserver');
     const values = new Map([[hostKey, isInline ? proxied(ports) + path : ports.map(() => LOOPBACK).join(',')]]);
     if (scheme === 'sqlserver' && !hasPortKey) values.set(hostKey, `${comma?.[1] ?? ''}${LOOPBACK},${ports[0]}`);
@@ -307,10 +304,7 @@ function parseKeywords(text: string): Parsed | null {
 function productOfKeywords(options: ReadonlyMap<string, string>): string {
   const driver = options.get('driver')?.toLowerCase().replaceAll(' ', '');
   if (driver !== undefined) return driver;
-  const byPort = PRODUCTS.find(([, , port]) => String(port) === options.get('port'))?.[1];
-  if (byPort !== undefined) return byPort;
-  if (options.has('host') || options.has('username')) return 'postgresql';
-  if (options.has('uid') || options.has('user')) return 'mysql';
-  if (options.has('port')) return '';
+  const named = PRODUCTS.find(({ port }) => String(port) === options.get('port'))?.name ?? impliedBy('ado', options);
+  if (named !== '' || options.has('port')) return named;
   return /.\/./.test(options.get('datasource') ?? '') && options.has('userid') ? 'oracle' : 'sqlserver';
 }

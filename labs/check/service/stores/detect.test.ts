@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { withHost } from '../protocols/http.ts';
 import { FRAME_BYTES_MAX, type Request, type Response } from '../protocols/protocol.ts';
 import { newDecoder } from './detect.ts';
-import { isEncryptionRequest } from './postgresql/decoder.ts';
+import { protocolNamed } from './list.ts';
 
 type Chunk = readonly [isFromClient: boolean, bytes: Buffer];
 
@@ -202,7 +202,7 @@ test('TLS is recognized, also when PostgreSQL or MySQL negotiates it', () => {
     [false, greeting],
     [true, Buffer.from('20000001000a'.padEnd(72, '0'), 'hex')],
   ];
-  expect(isEncryptionRequest(sslRequest[1])).toBe(true);
+  expect(protocolNamed('postgresql')!.encryption!.matches(sslRequest[1])).toBe('yes');
   for (const start of [[], [sslRequest, [false, Buffer.from('S')] as const], mysql]) {
     expect(decode([...start, hello]).decoder.protocol).toBe('tls');
   }

@@ -6,9 +6,7 @@
  * - The requests that are returned, followed by the pending bytes, equal the client's input.
  */
 
-import { http } from '../protocols/http.ts';
-import { http2 } from '../protocols/http2.ts';
-import { OpaqueSession, tcp, tls } from '../protocols/opaque.ts';
+import { OpaqueSession, tcp } from '../protocols/opaque.ts';
 import {
   checkedSize,
   type Decoder,
@@ -20,13 +18,8 @@ import {
   type TransientError,
 } from '../protocols/protocol.ts';
 import type { Mask } from '../protocols/text.ts';
-import { mongodb } from './mongodb/decoder.ts';
-import { mysql } from './mysql/decoder.ts';
-import { postgresql } from './postgresql/decoder.ts';
-import { redis } from './redis/decoder.ts';
+import { PROTOCOLS, protocolNamed } from './list.ts';
 
-/** To add a protocol, add its file to this list. */
-export const PROTOCOLS: readonly Protocol[] = [postgresql, mysql, redis, http, http2, mongodb, tls];
 /** Bounds of the requests that wait for a response. */
 const OUTSTANDING_MAX = 50_000;
 const OUTSTANDING_BYTES_MAX = 64 * 1024 * 1024;
@@ -51,6 +44,10 @@ class DetectingDecoder implements Decoder {
 
   constructor(mask?: Mask) {
     this.#mask = mask;
+  }
+
+  get servesOneCaller(): boolean {
+    return protocolNamed(this.protocol)?.servesOneCaller === true;
   }
 
   get inTransaction(): boolean {

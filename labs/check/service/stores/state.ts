@@ -5,15 +5,15 @@
  * a password.
  */
 import { existsSync, realpathSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { maskSecrets } from '../protocols/masking.ts';
-import type { ProtocolName } from '../protocols/protocol.ts';
 import { CheckSetupError } from '../result.ts';
 import { parseDependency } from './address.ts';
 import type { Collection, Lens, Snapshot } from './collection.ts';
-import { loginOf, probe, SERVERS, type Server } from './login.ts';
+import type { ServerStore } from './definition.ts';
+import { FILE_STORE } from './list.ts';
+import { loginOf, serverOf } from './login.ts';
+import { maskSecrets } from './masking.ts';
 import { type Login, type Scope, type Store, TableError } from './store.ts';
 import { isWritten, type Target, usagesOf, Wire } from './wire.ts';
 
@@ -26,8 +26,8 @@ export interface StoreTarget {
   readonly text: string;
   /** The database in the service's own address, which a reader's address may name differently. */
   readonly database?: string | undefined;
-  /** Default: from the string, or for a bare `HOST:PORT` by a harmless probe. */
-  readonly kind?: 'sqlite' | ProtocolName;
+  /** Default: whether the string ends like the name of such a file. */
+  readonly isFile?: boolean;
   /** The service's environment, for credentials that are not in the string. */
   readonly env: Record<string, string | undefined>;
   /** Default: the reader of its kind of server. */
@@ -43,7 +43,7 @@ interface Source {
   readonly store: Store;
   /** The `store` of its collections. */
   readonly label: string;
-  readonly server?: Server;
+  readonly server?: ServerStore;
   readonly login?: Login;
   /** The names by which requests refer to its database. */
   readonly databases: readonly (string | undefined)[];
@@ -51,13 +51,6 @@ interface Source {
   readonly prefix?: string;
 }
 
-/** To add a store, add its reader here. */
-const READERS: Readonly<Record<Server, () => Promise<{ open(login: Login): Promise<Store> }>>> = {
-  postgresql: () => import('./postgresql/reader.ts'),
-  mysql: () => import('./mysql/reader.ts'),
-  redis: () => import('./redis/reader.ts'),
-  mongodb: () => import('./mongodb/reader.ts'),
-};
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [
     /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|E(HOST|NET)UNREACH|ETIMEDOUT|timeout expired|selection timed out/i,
@@ -141,18 +134,18 @@ export class State {
     const collections = prefix === undefined ? found : found.map((each) => ({ ...each, name: prefix + each.name }));
     const nameOf = ({ database, name }: Target): string =>
       database === undefined || databases.includes(database) ? (prefix ?? '') + name : `${database}.${name}`;
-    const hasKeys = server === 'redis' && source.store !== UNREADABLE;
+    const hasKeys = server?.protocol.hasKeys === true && source.store !== UNREADABLE;
     return { collections, usages: usagesOf(targets, collections, { store, nameOf, isBlind, hasKeys }) };
   }
 
-  /** The reader that covers a target. A connection to PostgreSQL or Redis reads only one database. */
+  /** The reader that covers a target. */
   #sourceOf({ dependency, database }: Target): Source | undefined {
     const own = this.#sources.find(({ names }) => names.includes(dependency));
     if (own === undefined || database === undefined || own.databases.includes(database)) return own;
     const isOnServer = ({ login }: Source): boolean =>
       login?.host === own.login!.host && login.port === own.login!.port;
     const other = this.#sources.find((each) => isOnServer(each) && each.databases.includes(database));
-    return other ?? (own.server === 'mysql' || own.server === 'mongodb' ? own : undefined);
+    return other ?? (own.server!.readsAllDatabases ? own : undefined);
   }
 
   /** The writes to a database that cannot be opened match no collection, so they are unaccounted for. */
@@ -162,10 +155,10 @@ export class State {
       if (own === undefined || this.#sourceOf(target) !== undefined) continue;
       const { database } = target;
       const login = { ...own.login!, database, name: `${own.label}/${database}` };
-      const { open } = await READERS[own.server!]();
+      const { open, protocol } = own.server!;
       this.#sources.push({
         ...own,
-        ...(own.server === 'postgresql' && { prefix: `${database}.` }),
+        ...(!protocol.hasKeys && { prefix: `${database}.` }),
         login,
         label: login.name,
         place: `${login.host}:${login.port}/${database}`,
@@ -184,10 +177,10 @@ export class State {
 }
 
 async function connect(
-  { name, text, kind, env, database, open }: StoreTarget,
+  { name, text, isFile, env, database, open }: StoreTarget,
   cwd: string,
 ): Promise<Source | undefined> {
-  if (kind === 'sqlite' || (kind === undefined && /^[^:=]*\.(db|sqlite3?)$/i.test(text))) {
+  if (isFile ?? (!/[:=]/.test(text) && FILE_STORE.extension.test(text))) {
     const given = resolve(cwd, text);
     // The log is next to the file that a link points to.
     const path = existsSync(given) ? realpathSync(given) : given;
@@ -197,26 +190,21 @@ async function connect(
       databases: [],
       place: path,
       secrets: [],
-      store: await (await import('./sqlite/reader.ts')).open(name, path),
+      store: await FILE_STORE.open(name, path),
     };
   }
-  if (kind === 'http' || kind === 'http2') return undefined;
   const dependency = parseDependency(name, text);
   let failure: Error | undefined;
   for (const address of dependency.addresses) {
     const secrets = [...dependency.secrets];
     let place = `${address.host}:${address.port}`;
     try {
-      const named = SERVERS.find((each) => each === kind) ?? SERVERS.find((each) => each === dependency.product);
-      const isBare = kind === undefined && dependency.product === '' && !text.includes('://');
-      const server = named ?? (isBare ? await probe(address) : undefined);
+      const server = await serverOf(dependency, address);
       if (server === undefined) return undefined;
       const login = loginOf(dependency, address, server, env);
       secrets.push(login.password ?? '');
       place += login.database === undefined ? '' : `/${login.database}`;
-      const implied =
-        server === 'redis' ? '0' : server === 'postgresql' ? (login.user ?? userInfo().username) : undefined;
-      const databases = [login.database ?? implied, database];
+      const databases = [login.database ?? server.defaultDatabase?.(login), database];
       return {
         names: [name],
         label: name,
@@ -225,7 +213,7 @@ async function connect(
         databases,
         place,
         secrets,
-        store: await (open ?? (await READERS[server]()).open)(login),
+        store: await (open ?? server.open)(login),
       };
     } catch (error) {
       failure ??= explain({ names: [name], place, secrets }, error);

@@ -31,8 +31,8 @@ export interface Login {
   readonly database: string | undefined;
   /** Certificates are verified unless the connection string says that it only requires encryption. */
   readonly tls: { readonly rejectUnauthorized: boolean } | undefined;
-  /** For MongoDB: the database that has the user. */
-  readonly authSource: string;
+  /** The database that has the user, if users belong to one. */
+  readonly authSource?: string;
 }
 
 /** A collection with more entries than this is large. */

@@ -1,7 +1,7 @@
 /** The errors that each kind of server returns under a passing condition, such as a failover or a deadlock. */
 
 import { canFail, type Role, type TransientError } from '../protocols/protocol.ts';
-import { PROTOCOLS } from './detect.ts';
+import { protocolNamed } from './list.ts';
 
 export type { TransientError };
 
@@ -13,6 +13,6 @@ export interface Target {
 
 /** The errors that a real server can return for a request. The first can also last for one message alone. */
 export function transientErrorsOf({ protocol, role = 'unknown', isInTransaction }: Target): readonly TransientError[] {
-  const errors = PROTOCOLS.find(({ name }) => name === protocol)?.errors ?? [];
+  const errors = protocolNamed(protocol)?.errors ?? [];
   return errors.filter((error) => canFail(error, role, isInTransaction === true));
 }

@@ -3,9 +3,11 @@
  *
  * Invariant: no write is dropped. Those beyond the bound share one target, which matches no collection.
  */
+
 import { groupBy } from '../group-by.ts';
 import type { Access, ProtocolName, Request } from '../protocols/protocol.ts';
 import type { Collection, Lens, Usage } from './collection.ts';
+import { protocolNamed } from './list.ts';
 
 /** A table, a collection, a pattern of Redis keys or a channel, as requests name it. */
 export interface Target {
@@ -41,15 +43,16 @@ export class Wire {
 
   note(dependency: string, protocol: ProtocolName, request: Pick<Request, 'accesses' | 'database'>): void {
     if (protocol === 'tcp' || protocol === 'tls') this.opaque.add(dependency);
+    const hasKeys = protocolNamed(protocol)?.hasKeys;
     for (const { kind, name, database = request.database, increments = [] } of request.accesses ?? []) {
-      const general = protocol === 'redis' ? patternOf(name, this.#lens) : name;
+      const general = hasKeys ? patternOf(name, this.#lens) : name;
       const isChannel = kind === 'publish' || kind === 'notify';
       const target = this.#targetOf(dependency, database, isChannel ? `channel ${general}` : general);
       target.kinds.add(kind);
       if (kind === 'read') continue;
       target.writes++;
       for (const column of increments) this.#remember(target.increments, column.toLowerCase());
-      if (protocol === 'redis' && name !== '') this.#remember(target.keys, name);
+      if (hasKeys && name !== '') this.#remember(target.keys, name);
     }
   }
 
@@ -99,7 +102,7 @@ interface Place {
   /** The name that the collection of a target would have. */
   nameOf(target: Target): string;
   readonly isBlind: boolean;
-  /** It is Redis, where a key that is not listed does not exist. */
+  /** Its entries are keys, and one that is not listed does not exist. */
   readonly hasKeys: boolean;
 }
 

@@ -3,6 +3,8 @@
 import { basename, resolve, sep } from 'node:path';
 import { type BrokerName, KAFKA, RABBITMQ } from '../../broker-terms.ts';
 import { CheckSetupError } from '../../result.ts';
+import { anyOf } from '../../stores/definition.ts';
+import { SERVERS } from '../../stores/list.ts';
 import { productOf } from '../addresses.ts';
 import { readTextIfAny } from '../text-file.ts';
 import type { Project } from './project.ts';
@@ -11,16 +13,13 @@ import type { ComposeService } from './service.ts';
 
 export type Role = 'broker' | 'registry' | 'database' | 'tool' | 'application';
 
+const TOOLS =
+  /(^|[/_-])(ui|console|exporter|connect|rest|manager|commander|init|setup)$|kafdrop|akhq|kowl|kcat|kafkacat|ksql|debezium\/server|control-center|zookeeper|adminer|flyway|liquibase|grafana|prometheus|kibana|jaeger|zipkin|nginx/;
+const IMAGES = anyOf(SERVERS.map(({ images }) => images));
 const ROLES: readonly (readonly [Role, RegExp])[] = [
-  [
-    'tool',
-    /(^|[/_-])(ui|console|exporter|connect|rest|manager|commander|init|setup)$|kafdrop|akhq|kowl|kcat|kafkacat|ksql|debezium\/server|control-center|zookeeper|mongo-express|adminer|pgadmin|phpmyadmin|redisinsight|flyway|liquibase|grafana|prometheus|kibana|jaeger|zipkin|nginx/,
-  ],
+  ['tool', new RegExp(anyOf([TOOLS, ...SERVERS.map(({ tools }) => tools)]))],
   ['registry', /schema-?registry|karapace/],
-  [
-    'database',
-    /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb|mysql|mariadb|redis|valkey|mongo(db)?|db|database)(-stack|-server|-ha)*$|mssql/,
-  ],
+  ['database', new RegExp(`(^|/)(${IMAGES}|db|database)(-stack|-server|-ha)*$|mssql`)],
 ];
 
 /** The last part of an image's name. `rabbitmq-consumer` and `kafka-ui` are not brokers. */
@@ -60,7 +59,8 @@ export function roleOf(service: ComposeService): Role {
 
 /** The scheme and the standard port of a database. */
 export function productIn(service: ComposeService): ReturnType<typeof productOf> {
-  return productOf(imageOf(service).replace(/postgis|pgvector|timescale/, 'postgres'));
+  const image = imageOf(service);
+  return productOf(SERVERS.find(({ images }) => images.test(image))?.name ?? image);
 }
 
 function imageOf(service: ComposeService): string {

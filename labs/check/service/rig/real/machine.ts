@@ -7,7 +7,7 @@ import { realRandom } from '@mqlab/core/ports/real/random.ts';
 import { CLOCK, withoutStarvation } from '../../clock.ts';
 import { Connections } from '../../discovery/connections.ts';
 import { NETWORK } from '../../network.ts';
-import { mayHoldSqliteLock } from '../../stores/sqlite/locks.ts';
+import { FILE_STORE } from '../../stores/list.ts';
 import type { Machine } from '../machine.ts';
 import { serveFixedPorts } from './fixed-ports.ts';
 import { passGate } from './gate.ts';
@@ -33,5 +33,5 @@ export const REAL_MACHINE: Machine = {
   },
   serveFixedPorts,
   connectionsOf: ({ pid }) => (pid === undefined ? undefined : new Connections(pid)),
-  mayHoldSqliteLock: ({ pid }, file) => pid !== undefined && mayHoldSqliteLock([pid, ...descendantsOf(pid)], file),
+  mayHoldFileLock: ({ pid }, file) => pid !== undefined && FILE_STORE.mayHoldLock([pid, ...descendantsOf(pid)], file),
 };

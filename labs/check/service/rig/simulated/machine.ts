@@ -60,7 +60,7 @@ export function simulatedMachine(
     newDirectory: () => Promise.reject(notSimulated('{dir}')),
     serveFixedPorts: async () => {},
     openStore: async ({ name, port }) => readerOf(databases.get(port)!, name),
-    mayHoldSqliteLock: () => false,
+    mayHoldFileLock: () => false,
   };
 }
 

@@ -32,7 +32,7 @@ const ROLES: readonly (readonly [RegExp, Role])[] = [
 /** The fields of a command that say what it does to which documents. */
 const ARGUMENTS = ['documents', 'updates', 'deletes', 'filter', 'query', 'update', 'pipeline', 'ops'];
 
-export const mongodb: Protocol = {
+export const protocol: Protocol = {
   name: 'mongodb',
   speaksFirst: 'client',
   errors: MONGO_ERRORS,

@@ -1,4 +1,5 @@
 /** The client/server protocol of MySQL and MariaDB. A request is one packet. A compressed connection is opaque. */
+
 import { Cursor } from '../../protocols/cursor.ts';
 import {
   canFail,
@@ -13,6 +14,7 @@ import {
 } from '../../protocols/protocol.ts';
 import { type Description, describe, describePrepared, parseStatement, type Value } from '../../protocols/sql.ts';
 import { labelOf, type Mask } from '../../protocols/text.ts';
+import { DIALECT } from './dialect.ts';
 import { ER_LOCK_DEADLOCK, MYSQL_ERRORS } from './errors.ts';
 import { type Capabilities, type Prepared, type ResponseKind, ResponseReader } from './response.ts';
 import { bytesForServer, type Command } from './substitutes.ts';
@@ -55,10 +57,11 @@ const PARAMETER_COUNT_AVAILABLE = 0x08;
 const BULK_SENDS_TYPES = 0x80;
 const STATEMENTS_MAX = 20_000;
 
-export const mysql: Protocol = {
+export const protocol: Protocol = {
   name: 'mysql',
   speaksFirst: 'server',
   errors: MYSQL_ERRORS,
+  servesOneCaller: true,
   matches(bytes) {
     if (bytes.length <= HEADER_BYTES) return bytes.subarray(2).every((byte) => byte === 0) ? 'maybe' : 'no';
     return bytes.readUInt16LE(2) === 0 && bytes[HEADER_BYTES] === PROTOCOL_VERSION ? 'yes' : 'no';
@@ -194,7 +197,7 @@ class MysqlSession implements Session {
       this.#readParameters(cursor, newPrepared(''), count);
     }
     command.sql = cursor.rest();
-    const statement = parseStatement(queryText(command.sql), 'mysql', this.database);
+    const statement = parseStatement(queryText(command.sql), DIALECT, this.database);
     this.#usesXa ||= /^xa /i.test(statement.shape);
     this.database = statement.database;
     const description = describe([[statement, []]], this.#mask);
@@ -313,7 +316,7 @@ function databaseOfLogin(cursor: Cursor): string | undefined {
 }
 
 function newPrepared(sql: string, database?: string): Prepared {
-  const statement = parseStatement(sql, 'mysql', database);
+  const statement = parseStatement(sql, DIALECT, database);
   const parameterCount = statement.parts.filter((part) => typeof part === 'number').length;
   return { statement, parameterCount, parameterTypes: [], columnTypes: [], longData: new Map() };
 }

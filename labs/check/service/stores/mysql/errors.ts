@@ -1,7 +1,9 @@
 /** MySQL's transient errors. The server raises them itself, with a SIGNAL statement in the place of the real one. */
+
 import { namedError } from '../../phrases/faults.en.ts';
 import { canFail, type ListedError, WORK, WRITES } from '../../protocols/protocol.ts';
 import { splitStatements } from '../../protocols/sql.ts';
+import { DIALECT } from './dialect.ts';
 
 export interface MysqlError extends ListedError {
   readonly code: number;
@@ -38,7 +40,7 @@ export const MYSQL_ERRORS: readonly MysqlError[] = [
 
 /** Runs the statements of `sql` up to the first that can have the error, and then raises it. */
 export function failingQuery(error: MysqlError, sql = ''): string {
-  const statements = splitStatements(sql, 'mysql');
+  const statements = splitStatements(sql, DIALECT);
   const index = statements.findIndex(({ role }) => canFail(error, role, true));
   const signal = `SIGNAL SQLSTATE '${error.state}' SET MYSQL_ERRNO = ${error.code}, MESSAGE_TEXT = '${error.message}'`;
   return [...statements.slice(0, Math.max(0, index)).map((each) => each.sql), signal].join(';');

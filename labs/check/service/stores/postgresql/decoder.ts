@@ -4,10 +4,13 @@
  * A request is every message up to the one after which the client may wait: Query, Sync, Flush, an authentication
  * message or a COPY message. A response ends with ReadyForQuery, or after a Flush with the last expected message.
  */
+
 import { Cursor } from '../../protocols/cursor.ts';
 import {
   canFail,
   checkedSize,
+  type Match,
+  matchPrefix,
   type Protocol,
   type Replacement,
   type Request,
@@ -18,6 +21,7 @@ import {
 } from '../../protocols/protocol.ts';
 import { describe, describePrepared, parseStatement, type Statement, type Value } from '../../protocols/sql.ts';
 import { countOf, labelOf, type Mask, ResponseText } from '../../protocols/text.ts';
+import { DIALECT } from './dialect.ts';
 import { type Failure, failureOf, MARKER, POSTGRES_ERRORS } from './errors.ts';
 import { binaryCopyText, readValues } from './values.ts';
 
@@ -29,7 +33,7 @@ const AUTHENTICATION_SASL_FINAL = 12;
 const STATEMENTS_MAX = 10_000;
 /** The messages that complete a Parse, Bind, Close, Describe or Execute. */
 const STEP_ENDS = '123TnCIs';
-const UNKNOWN = parseStatement('EXECUTE', 'postgresql');
+const UNKNOWN = parseStatement('EXECUTE', DIALECT);
 
 interface Prepared {
   readonly statement: Statement;
@@ -55,10 +59,12 @@ interface Exchange {
   error?: string;
 }
 
-export const postgresql: Protocol = {
+export const protocol: Protocol = {
   name: 'postgresql',
   speaksFirst: 'client',
   errors: POSTGRES_ERRORS,
+  servesOneCaller: true,
+  encryption: { matches: matchEncryptionRequest, refusal: 'N' },
   matches(bytes) {
     if (bytes[0] !== 0 || (bytes[1] ?? 0) !== 0) return 'no';
     if (bytes.length < 8) return 'maybe';
@@ -67,11 +73,11 @@ export const postgresql: Protocol = {
   open: (mask) => new PostgresSession(mask),
 };
 
-/** SSLRequest or GSSENCRequest. A proxy can respond with `N`, and the client may then continue in cleartext. */
-export function isEncryptionRequest(chunk: Buffer): boolean {
-  return (
-    chunk.length === 8 && chunk.readInt32BE() === 8 && [SSL_REQUEST, GSSENC_REQUEST].includes(chunk.readInt32BE(4))
-  );
+/** SSLRequest or GSSENCRequest, which differ only in their last byte. */
+function matchEncryptionRequest(bytes: Buffer): Match {
+  if (bytes.length < 8) return matchPrefix(bytes, Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16, 0]));
+  const isRequest = bytes.length === 8 && bytes.readInt32BE() === 8;
+  return isRequest && [SSL_REQUEST, GSSENC_REQUEST].includes(bytes.readInt32BE(4)) ? 'yes' : 'no';
 }
 
 class PostgresSession implements Session {
@@ -115,7 +121,8 @@ class PostgresSession implements Session {
   #readStartup(bytes: Buffer): Request | null {
     if (bytes.length < 8 || bytes.length < checkedSize(bytes.readInt32BE(), 8)) return null;
     const packet = bytes.subarray(0, bytes.readInt32BE());
-    if (isEncryptionRequest(packet)) return this.#expect(sessionRequest(packet, 'SSLRequest'), 'encryption');
+    if (matchEncryptionRequest(packet) === 'yes')
+      return this.#expect(sessionRequest(packet, 'SSLRequest'), 'encryption');
     this.#hasStarted = true;
     if (packet.readInt32BE(4) === CANCEL_REQUEST) return sessionRequest(packet, 'CancelRequest', false);
     const fields = packet.toString('utf8', 8).split('\0');
@@ -138,7 +145,7 @@ class PostgresSession implements Session {
     const parsed: Statement[] = [];
     const steps: Exchange['steps'] = [];
     for (const [type, cursor] of messages) {
-      if (type === 'Q') executions.push([parseStatement(cursor.cString(), 'postgresql'), []]);
+      if (type === 'Q') executions.push([parseStatement(cursor.cString(), DIALECT), []]);
       else if (type === 'F') executions.push([UNKNOWN, []]);
       else if (type === 'P') parsed.push(this.#parse(cursor));
       else if (type === 'B') this.#bind(cursor);
@@ -169,7 +176,7 @@ class PostgresSession implements Session {
 
   #parse(cursor: Cursor): Statement {
     const name = cursor.cString();
-    const statement = parseStatement(cursor.cString(), 'postgresql');
+    const statement = parseStatement(cursor.cString(), DIALECT);
     const parameterTypes = cursor.list(cursor.uintBE(2), () => cursor.uintBE(4));
     remember(this.#prepared, name, { statement, parameterTypes, columnTypes: [] });
     return statement;

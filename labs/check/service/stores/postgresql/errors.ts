@@ -2,9 +2,11 @@
  * PostgreSQL's transient errors. The server gets a substitute that fails in the place of the statement, so it aborts
  * the transaction and skips the rest of the pipeline. Its ErrorResponse quotes a marker, and is replaced.
  */
+
 import { namedError } from '../../phrases/faults.en.ts';
 import { canFail, type ListedError, WORK, WRITES } from '../../protocols/protocol.ts';
 import { type Statement, splitStatements } from '../../protocols/sql.ts';
+import { DIALECT } from './dialect.ts';
 
 export interface PostgresError extends ListedError {
   /** By their type codes in an ErrorResponse. */
@@ -90,7 +92,7 @@ export function failureOf(request: Buffer, executed: readonly Statement[], error
       const hidden = statement.role === 'commit' ? ROLLBACK : [];
       if (isTarget(statement)) return failure(statement, [...hidden, EXECUTE_MISSING_PORTAL], hidden.length);
     } else if (type === 'Q') {
-      const statements = splitStatements(bytes.toString('latin1', 5, bytes.length - 1), 'postgresql');
+      const statements = splitStatements(bytes.toString('latin1', 5, bytes.length - 1), DIALECT);
       const index = statements.findIndex(isTarget);
       if (index === -1) return null;
       const hidden = statements[index]!.role === 'commit' ? ['ROLLBACK'] : [];

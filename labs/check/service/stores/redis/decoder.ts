@@ -55,15 +55,18 @@ interface Frame {
   readonly error: Buffer | undefined;
 }
 
-export const redis: Protocol = {
+export const protocol: Protocol = {
   name: 'redis',
   speaksFirst: 'client',
   errors: REDIS_ERRORS,
+  hasKeys: true,
   matches(bytes) {
     const start = bytes.toString('latin1', 0, 16);
     if (/^\*\d+\r\n\$/.test(start)) return 'yes';
     return /^\*(\d{1,8}(\r\n?)?)?$/.test(start) ? 'maybe' : 'no';
   },
+  sketch: (text) =>
+    /^\*\d+\r\n\$/.test(text) ? text.replace(/\r\n\*\d+\r\n/g, '; ').replace(/[*$]\d+\r\n/g, '') : undefined,
   open: (mask) => new RedisSession(mask),
 };
 

@@ -12,7 +12,7 @@ import { learnFrom, newLens } from '../test/lens.ts';
 
 async function open() {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-stores-'));
-  const state = await State.open([{ name: 'sqlite', text: 'shop.db', kind: 'sqlite', env: {} }], directory, newLens());
+  const state = await State.open([{ name: 'sqlite', text: 'shop.db', isFile: true, env: {} }], directory, newLens());
   onTestFinished(async () => {
     await state.close();
     rmSync(directory, { recursive: true, force: true });

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { describe, parseStatement } from './sql.ts';
+import { describe, parseStatement } from '../protocols/sql.ts';
+import { DIALECT as MYSQL } from './mysql/dialect.ts';
+import { DIALECT as POSTGRESQL } from './postgresql/dialect.ts';
 
 test.for([
   ['SELECT 1', 'session', ''],
@@ -16,12 +18,12 @@ test.for([
   ['WITH gone AS (DELETE FROM outbox RETURNING *) SELECT * FROM gone', 'delete', 'outbox'],
   ['BEGIN; UPDATE t SET n = 1; COMMIT', 'commit', 't'],
 ])('parseStatement() classifies %s as "%s", and finds its tables', ([sql, role, targets]) => {
-  const statement = parseStatement(sql!, 'postgresql');
+  const statement = parseStatement(sql!, POSTGRESQL);
   expect([statement.role, statement.targets.join(' ')]).toEqual([role, targets]);
 });
 
 test('parseStatement() normalizes SQL to the same shape, whatever the literal values and the length of value lists', () => {
-  const shapeOf = (sql: string): string => parseStatement(sql, 'mysql').shape;
+  const shapeOf = (sql: string): string => parseStatement(sql, MYSQL).shape;
   expect(shapeOf("insert into t1 values ('it\\'s', -1, now()), (\"b\", NULL, now())")).toBe(
     'insert into t1 values (?, ?, now())',
   );
@@ -30,7 +32,7 @@ test('parseStatement() normalizes SQL to the same shape, whatever the literal va
 
 test('the displayed SQL shortens a long column list but keeps the values, and hides the values if a column is a password', () => {
   const labelOf = (sql: string): string =>
-    describe([[parseStatement(sql, 'postgresql'), [{ text: 'x1', isNumber: false }]]]).label;
+    describe([[parseStatement(sql, POSTGRESQL), [{ text: 'x1', isNumber: false }]]]).label;
   expect(labelOf(`insert into t (${'a_column, '.repeat(20)}id) values ($1)`)).toBe("insert into t (…) values ('x1')");
   expect(labelOf("insert into users (name, password_hash) values ('ann', $1)")).toBe(
     'insert into users (name, password_hash) values (?, ?)',

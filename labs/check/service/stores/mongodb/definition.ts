@@ -1,0 +1,52 @@
+import { passwordAfter } from '../../protocols/masking.ts';
+import type { ServerStore } from '../definition.ts';
+import { protocol } from './decoder.ts';
+
+/** OP_MSG { ping: 1, $db: 'admin' } */
+const PING = '330000000100000000000000dd07000000000000001e0000001070696e67000100000002246462000600000061646d696e0000';
+
+export const mongodb: ServerStore = {
+  name: 'mongodb',
+  port: 27017,
+  schemes: /mongodb/,
+  tlsAdvice: () => 'set tls=false',
+  whyUnproxied: (text) =>
+    /^mongodb\+srv:/i.test(text)
+      ? 'a mongodb+srv URL finds its hosts in DNS, so they cannot be proxied. Use mongodb://HOST:PORT.'
+      : undefined,
+  // Otherwise the driver asks the server for the members of the replica set, and connects to them directly.
+  pinned(url, { options }) {
+    if (options.has('loadbalanced')) return url;
+    if (/[?&]directConnection=/i.test(url)) return url.replace(/(?<=[?&]directConnection=)\w*/i, 'true');
+    if (url.includes('?')) return `${url}${/[?&]$/.test(url) ? '' : '&'}directConnection=true`;
+    return `${url}${/\/\/.*\//.test(url) ? '' : '/'}?directConnection=true`;
+  },
+
+  mentions: /mongo/i,
+  urlScheme: 'mongodb',
+  images: /mongo(db)?/,
+  tools: /mongo-express/,
+  variablePrefixes: ['SPRING_DATA_MONGODB_', 'SPRING_MONGODB_', 'QUARKUS_MONGODB_', 'MONGODB_', 'MONGO_'],
+  spring: {
+    library: /spring-(boot-(starter-)?)?data-mongodb/,
+    prefixes: ['SPRING_DATA_MONGODB', 'SPRING_MONGODB'],
+    addresses: ['HOST', 'URI'],
+    prefixIn: (major) => (major >= 4 ? 'SPRING_MONGODB' : 'SPRING_DATA_MONGODB'),
+    database: 'test',
+  },
+  client: { names: /^mongo(sh)?$/, language: 'script', passwords: [passwordAfter(/mongo(?:sh)?/, /-p\s+/)] },
+
+  protocol,
+  probe: {
+    request: Buffer.from(PING, 'hex'),
+    matches: (response) => response.length > 16 && response.readInt32LE(12) === 2013,
+  },
+
+  open: async (login) => (await import('./reader.ts')).open(login),
+  // The database in a URL is often only the one that has the user.
+  login: ({ database, options }, variable) => ({
+    database: variable('DATABASE', 'DB', 'DB_NAME') ?? database ?? variable('DBNAME', 'NAME'),
+    authSource: options.get('authsource') ?? database ?? 'admin',
+  }),
+  readsAllDatabases: true,
+};

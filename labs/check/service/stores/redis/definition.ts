@@ -1,0 +1,38 @@
+import { passwordAfter, passwordIn } from '../../protocols/masking.ts';
+import type { ServerStore } from '../definition.ts';
+import { protocol } from './decoder.ts';
+
+export const redis: ServerStore = {
+  name: 'redis',
+  port: 6379,
+  schemes: /redis|valkey/,
+  tlsSchemes: ['rediss', 'valkeys'],
+  // StackExchange.Redis
+  isImpliedBy: ({ form, options }) => form === 'list' && options.size > 0,
+  tlsAdvice: ({ form }) => (form === 'list' ? 'set ssl=false' : undefined),
+
+  mentions: /redis|valkey/i,
+  urlScheme: 'redis',
+  images: /redis|valkey/,
+  tools: /redisinsight/,
+  variablePrefixes: ['SPRING_DATA_REDIS_', 'SPRING_REDIS_', 'QUARKUS_REDIS_', 'REDIS_'],
+  spring: {
+    library: /spring-(boot-(starter-)?)?data-redis/,
+    prefixes: ['SPRING_DATA_REDIS', 'SPRING_REDIS'],
+    addresses: ['HOST', 'URL', 'CLUSTER_NODES', 'SENTINEL_NODES'],
+  },
+  client: {
+    names: /^(redis|valkey)-cli$/,
+    passwords: [passwordIn('REDISCLI_AUTH'), passwordAfter(/(?:redis|valkey)-cli/, /-a\s+/)],
+  },
+
+  protocol,
+  probe: {
+    request: Buffer.from('*1\r\n$4\r\nPING\r\n'),
+    matches: (response) => /^(\+PONG|-NOAUTH|-NOPERM|-DENIED)/.test(String(response)),
+  },
+
+  open: async (login) => (await import('./reader.ts')).open(login),
+  login: ({ database }, variable) => ({ database: database ?? variable('DATABASE', 'DB')?.match(/^\d+$/)?.[0] }),
+  defaultDatabase: () => '0',
+};
