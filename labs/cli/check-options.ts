@@ -1,8 +1,10 @@
 /** Combines the flags of `mqlab check`, its config file and the options saved for a replay token. */
+
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
+import { expectTexts } from '../check/service/rig/expectations.ts';
 import { flagOf, type OptionKey, type Output, optionOf } from '../check/service/setup/option-table.ts';
 import { checkTypes } from '../check/service/setup/option-types.ts';
 import { savedOptions } from './check-cache.ts';
@@ -66,10 +68,6 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
 
 /** The flags come last, so they override the file for the same effect. */
 function expectationsOf(base: ServiceCheck['expect'] = [], flags: readonly string[]): string | string[] {
-  const earlier =
-    typeof base === 'string' || Array.isArray(base)
-      ? [base].flat()
-      : Object.entries(base).map((pair) => pair.join('='));
-  const all = [...earlier, ...flags];
-  return all.length === 1 ? all[0] : all;
+  const all = [...expectTexts(base), ...flags];
+  return all.length === 1 ? all[0]! : all;
 }

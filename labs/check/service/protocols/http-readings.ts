@@ -5,7 +5,9 @@
  * A content type names only the outermost encoding, and an id may itself contain `+` or `%20`. So every decoding is
  * tried, and the text after each step is kept.
  */
+
 import { isUtf8 } from 'node:buffer';
+import { BINARY } from './text.ts';
 
 const ROUNDS_MAX = 3;
 /** Of all readings of one text. */
@@ -14,7 +16,6 @@ const XML_ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: 
 /** MIME and PEM break base64 into long lines. */
 const BASE64_LINE_BREAK = /(?<=[A-Za-z\d+/]{60})\r?\n(?=[A-Za-z\d+/=])/g;
 const QUOTED_PRINTABLE = /quoted-printable/i;
-const BINARY = /[^\P{Cc}\t\n\r]|\uFFFD/u;
 /** Binary data, such as Protobuf, is worth reading only if it has some text. */
 const TEXT_RUN = /[^\p{Cc}\uFFFD]{5}/u;
 

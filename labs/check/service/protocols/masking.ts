@@ -1,4 +1,5 @@
 /** Removes passwords and tokens from log lines, commands and statements before they are shown. */
+import { literal } from '../text/words.ts';
 
 export const MASK = '***';
 const SECRET =
@@ -58,7 +59,7 @@ export function passwordAfter(program: RegExp, flag: RegExp): RegExp {
 
 /** The password `postgres` is not masked in `postgresql` or `postgres://`, where the mask would give it away. */
 function literalPattern(secret: string): RegExp {
-  const escaped = secret.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const escaped = literal(secret);
   return new RegExp(/^[a-z]+$/i.test(secret) ? `(?<![a-zA-Z])${escaped}(?![a-zA-Z]|://)` : escaped, 'g');
 }
 

@@ -41,10 +41,6 @@ export function withoutValues(name: string): string {
   return name.slice(0, MASKED_CHARACTERS_MAX).replace(/[^:/{}|]+/g, (part) => (/^(\D*|v\d)$/.test(part) ? part : '?'));
 }
 
-export function countOf(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 /** Collects the values of a response, one per line, up to a bound. */
 export class ResponseText {
   text = '';

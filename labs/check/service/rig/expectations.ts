@@ -1,8 +1,8 @@
 /** Applies `--expect` and `--ignore` to the effects. */
 import type { Guarantee, ServiceCheck } from '../options.ts';
 import { CheckSetupError, type UnjudgedWrite } from '../result.ts';
+import { literal } from '../text/words.ts';
 import type { EffectSource } from './effect-source.ts';
-import { literal } from './id-pattern.ts';
 
 export const GUARANTEES: readonly Guarantee[] = ['exactly-once', 'at-least-once', 'at-most-once'];
 
@@ -21,14 +21,16 @@ export function isIgnored(name: string, { ignore }: { readonly ignore: readonly 
   return ignore.some((pattern) => names(pattern, name));
 }
 
+/** Each as it would be written after `--expect`. */
+export function expectTexts(given: NonNullable<ServiceCheck['expect']>): string[] {
+  if (typeof given === 'string' || Array.isArray(given)) return [given].flat();
+  return Object.entries(given).map((pair) => pair.join('='));
+}
+
 /** @throws CheckSetupError */
 export function expectationsOf(given: NonNullable<ServiceCheck['expect']>): Expectations {
-  const texts =
-    typeof given === 'string' || Array.isArray(given)
-      ? [given].flat()
-      : Object.entries(given).map((pair) => pair.join('='));
   return new Map(
-    texts.map((text: string) => {
+    expectTexts(given).map((text) => {
       const [, name = '*', guarantee] = /^(?:(.+)=)?(.*)$/s.exec(text)!;
       if (!GUARANTEES.includes(guarantee as Guarantee))
         throw new CheckSetupError(

@@ -1,7 +1,7 @@
 /** Guesses a short label for a request that no decoder has parsed, such as a statement to Oracle or Cassandra. */
+import { labelOf } from '../protocols/text.ts';
 import { PROTOCOLS } from '../stores/list.ts';
 
-const LABEL_CHARACTERS_MAX = 120;
 const HTTP_REQUEST = /^([A-Z]{3,7} [^\s?]+)\S* HTTP\/1\.[01]\r\n/;
 /** A statement ends at the first binary byte. */
 const SQL =
@@ -19,9 +19,5 @@ export function requestLabel(request: string, mask: (text: string) => string = S
     PROTOCOLS.map((each) => each.sketch?.(start)).find(Boolean) ??
     start.match(SQL)?.join('; ') ??
     '';
-  const line = mask(label)
-    .replace(/[^ -~]+| {2,}/g, ' ')
-    .replace(/ +/g, ' ')
-    .trim();
-  return line.length > LABEL_CHARACTERS_MAX ? `${line.slice(0, LABEL_CHARACTERS_MAX - 1)}…` : line;
+  return labelOf(label, (text) => mask(text).replace(/[^ -~]+/g, ' '));
 }

@@ -1,4 +1,5 @@
 /** MongoDB's wire protocol: OP_MSG, and OP_QUERY for the handshake. A compressed connection becomes opaque. */
+
 import { Binary, type Document, deserialize } from 'bson';
 import { Cursor } from '../../protocols/cursor.ts';
 import {
@@ -15,7 +16,8 @@ import {
   sessionRequest,
   type TransientError,
 } from '../../protocols/protocol.ts';
-import { countOf, labelOf, type Mask, ResponseText, textOfBytes } from '../../protocols/text.ts';
+import { labelOf, type Mask, ResponseText, textOfBytes } from '../../protocols/text.ts';
+import { counted } from '../../text/words.ts';
 import { errorReply, MONGO_ERRORS, type MongoError, substituteFor } from './errors.ts';
 
 const HEADER_BYTES = 16;
@@ -169,7 +171,7 @@ function resultOf(reply: Document, mask?: Mask): Omit<Response, 'request'> {
   const count = reply.n ?? reply.lastErrorObject?.n ?? (reply.cursor ? documents.length : undefined);
   return {
     text: values.text,
-    outcome: count === undefined ? 'OK' : countOf(Number(count), 'document'),
+    outcome: count === undefined ? 'OK' : counted(Number(count), 'document'),
     isError: false,
   };
 }

@@ -1,7 +1,9 @@
 /** Follows the packets of one MySQL response, which has no length and no uniform last packet. */
+
 import { Cursor } from '../../protocols/cursor.ts';
 import type { Statement } from '../../protocols/sql.ts';
-import { countOf, ResponseText } from '../../protocols/text.ts';
+import { ResponseText } from '../../protocols/text.ts';
+import { counted } from '../../text/words.ts';
 import { readBinaryRow, readLength, readTextRow, UNSIGNED } from './values.ts';
 
 export interface Capabilities {
@@ -102,7 +104,7 @@ export class ResponseReader {
     if (packet[0] === HEADER.localFile) return true;
     if (packet[0] === HEADER.ok) {
       const { affectedRows, status } = readOk(packet);
-      this.outcome = `OK, ${countOf(affectedRows, 'row')}`;
+      this.outcome = `OK, ${counted(affectedRows, 'row')}`;
       return this.#endResult(status);
     }
     const cursor = new Cursor(packet);
@@ -126,7 +128,7 @@ export class ResponseReader {
 
   #readRow(packet: Buffer): boolean {
     if (packet[0] === HEADER.eof) {
-      this.outcome = countOf(this.#rowCount, 'row');
+      this.outcome = counted(this.#rowCount, 'row');
       return this.#endResult(this.#capabilities.deprecatesEof ? readOk(packet).status : packet.readUInt16LE(3));
     }
     this.#rowCount++;

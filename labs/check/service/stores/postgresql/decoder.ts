@@ -20,7 +20,8 @@ import {
   type TransientError,
 } from '../../protocols/protocol.ts';
 import { describe, describePrepared, parseStatement, type Statement, type Value } from '../../protocols/sql.ts';
-import { countOf, labelOf, type Mask, ResponseText } from '../../protocols/text.ts';
+import { labelOf, type Mask, ResponseText } from '../../protocols/text.ts';
+import { counted } from '../../text/words.ts';
 import { DIALECT } from './dialect.ts';
 import { type Failure, failureOf, MARKER, POSTGRES_ERRORS } from './errors.ts';
 import { binaryCopyText, readValues } from './values.ts';
@@ -309,7 +310,7 @@ class PostgresSession implements Session {
           exchange.rows.add(value?.text ?? '');
         break;
       case 'C': {
-        const tag = cursor.cString().replace(/^SELECT (\d+)$/, (_, rows) => countOf(Number(rows), 'row'));
+        const tag = cursor.cString().replace(/^SELECT (\d+)$/, (_, rows) => counted(Number(rows), 'row'));
         if (exchange.outcomes.length < 8) exchange.outcomes.push(tag);
         break;
       }

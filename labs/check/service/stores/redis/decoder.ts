@@ -1,4 +1,5 @@
 /** Redis's RESP2 and RESP3. A request is one command. A connection that subscribes or monitors becomes opaque. */
+
 import { isSecretName, MASK } from '../../protocols/masking.ts';
 import {
   type Access,
@@ -12,7 +13,8 @@ import {
   sessionRequest,
   type TransientError,
 } from '../../protocols/protocol.ts';
-import { countOf, labelOf, type Mask, ResponseText, textOfBytes, withoutValues } from '../../protocols/text.ts';
+import { labelOf, type Mask, ResponseText, textOfBytes, withoutValues } from '../../protocols/text.ts';
+import { counted } from '../../text/words.ts';
 import { type Failure, failuresOf, REDIS_ERRORS } from './errors.ts';
 
 const COMMANDS: Partial<Record<Role, string>> = {
@@ -199,7 +201,7 @@ function outcomeOf({ type, count, leaves, error }: Frame, request: Request, mask
   if (error !== undefined) return labelOf(error.toString(), mask);
   if (count === -1) return 'nil';
   if (request.role === 'session' && type !== '+') return 'OK';
-  if ('*~%'.includes(type)) return countOf(count, 'element');
+  if ('*~%'.includes(type)) return counted(count, 'element');
   return type === '$' && request.label.split(' ').some(isSecretName) ? MASK : labelOf(textOfBytes(leaves[0]!), mask);
 }
 
