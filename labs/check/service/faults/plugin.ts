@@ -23,9 +23,10 @@ import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Concern, Settings } from '../rig/setup.ts';
+import type { Selector } from './conditions/calls.ts';
+import type { Condition, Heal, Stage } from './conditions/condition.ts';
 import type { ObservedPoint, Search } from './profile.ts';
 import type { Plan } from './random/plan.ts';
-import type { StepDefinition } from './random/step.ts';
 
 export interface Scenario {
   readonly kind: string;
@@ -202,6 +203,44 @@ interface RunSetup {
   beforeTimer?(scene: Scene, instance: Instance): void;
   /** Called when the service has finished with the messages. */
   finish?(scene: Scene): void;
+}
+
+/** Bugs need a fault of each family more often than two of one, so a plan has some of each. */
+export const FAMILIES = ['error', 'delay', 'broker', 'instance'] as const;
+
+export interface StepDefinition {
+  /** Stands for the kind in replay tokens, so it never changes. A new step takes the next free number below 36. */
+  readonly code: number;
+  readonly family: (typeof FAMILIES)[number];
+  /** Its place in the family, on which the plans of a seed depend. Default: `code`. */
+  readonly rank?: number;
+  /** In a soak, it lasts for most of its plan. */
+  readonly isLong?: true;
+  /** An idle service on a fast network has nothing to get wrong, so a load surrounds each step on an instance. */
+  readonly isLoad?: true;
+  /**
+   * Its start and length in the quick profile's plan, as shares of that plan's length. The plan has the lasting faults
+   * that the profile does not try singly, and none that costs a start.
+   */
+  readonly quick?: readonly [start: number, length: number];
+  /** Default: to every service. `whyLeftOut` and `whyImpossible` of the kind also exclude its step. */
+  applies?(points: Points): boolean;
+  start(scene: StepScene): Condition;
+}
+
+/** What a step gets when it starts. Everything follows from its `choice`, so a replay chooses the same. */
+export interface StepScene extends Scene {
+  readonly choice: number;
+  readonly period: number;
+  /** The channel of one of the service's dependencies. */
+  readonly dependency: string | undefined;
+  readonly isToDependency: Selector;
+  pick<T>(all: readonly T[]): T | undefined;
+  /** One in `period` of these calls. */
+  some(hits: Selector): Selector;
+  onInstance(start: (instance: Instance, stage: Stage) => Heal | undefined): Condition;
+  /** Sends SIGTERM. The grace period starts when the plan has healed. */
+  shutDown(instance: Instance, stage: Stage): void;
 }
 
 export const BUSY_COMMIT = 'busy-commit';

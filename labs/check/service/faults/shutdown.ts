@@ -35,7 +35,7 @@ export const sigterm: FaultDefinition = {
   step: {
     code: 12,
     family: 'instance',
-    start: ({ onInstance, fleet }) => onInstance((instance, stage) => void fleet.shutDown(instance, stage)),
+    start: ({ onInstance, shutDown }) => onInstance((instance, stage) => void shutDown(instance, stage)),
   },
 };
 

@@ -4,8 +4,8 @@
  */
 import fc from 'fast-check';
 import { definitionOf, STEPS } from '../list.ts';
+import { FAMILIES } from '../plugin.ts';
 import { CHOICES, PLAN_UNIT_MS, PLANS_PER_SEED, type Plan, type Step } from './plan.ts';
-import { FAMILIES } from './step.ts';
 
 const STEPS_PER_KIND = 2;
 
