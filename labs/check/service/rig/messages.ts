@@ -180,6 +180,8 @@ export class Messages implements Lens {
 
   /** Each message once, in the order of the text. */
   in(text: string): Message[] {
+    // The text of an effect in a store is only an id.
+    if (this.#byId.has(text)) return [this.#byId.get(text)!];
     return this.#pattern.find(text).map((id) => this.#byId.get(id)!);
   }
 

@@ -4,7 +4,7 @@
  * A column that only repeats the message, or whose value varies, is not an effect of its own. It is checked as a part
  * of its entry: the entry counts as partial if the column is wrong or not set.
  */
-import type { Collection } from './collection.ts';
+import type { Collection, Entry } from './collection.ts';
 import { ONE, toNumber } from './decimal.ts';
 import { hasChosenKey, hasFreshKey, naturalKeyOf } from './difference.ts';
 import {
@@ -122,11 +122,15 @@ function entryCheck(collection: Collection, count: Fit, parts: readonly Check[])
 }
 
 function reader(check: Check, evictions: Evictions, direction: number): StateEffect['read'] {
+  // Each read covers every message so far, and readers keep the entries that have not changed.
+  const known = new WeakMap<Subject, { readonly entries: readonly Entry[]; readonly reading: Reading }>();
   return (collection, subjects) => {
     const read = (subject: Subject): Reading => {
-      const entries = entriesOf(collection, subject.id);
-      const position = positionOf(collection, subject.id, direction);
-      return { ...check.read(entries, subject), ...(position === undefined ? {} : { position }) };
+      const [entries, last] = [entriesOf(collection, subject.id), known.get(subject)];
+      const isSame = last?.entries.length === entries.length && entries.every((each, at) => each === last.entries[at]);
+      if (!isSame) known.set(subject, { entries, reading: check.read(entries, subject) });
+      const [{ reading }, position] = [known.get(subject)!, positionOf(collection, subject.id, direction)];
+      return position === undefined ? reading : { ...reading, position };
     };
     return { byId: evictions.read(collection, subjects, read), isOverwritten: evictions.isOverwritten(collection) };
   };
