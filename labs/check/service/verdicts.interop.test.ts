@@ -1,5 +1,5 @@
-// Each kind of violation and its legal neighbor, on one small service. These checks take long, so
-// `verdicts.test.ts` has a sample for `npm test`. The corpus covers third-party clients, and `saved/` the causes.
+// The verdicts that need real processes or the real broker, on one small service. `verdicts.test.ts` has the others.
+// The corpus covers third-party clients, and `saved/` the causes.
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -16,38 +16,16 @@ import { judge } from './deprecated/judge.ts';
 import { SCRIPTS } from './deprecated/scripts.ts';
 import { enumerate } from './plan/enumerate.ts';
 import { diagnose } from './report/diagnosis.ts';
-import { junitOf } from './report/junit.ts';
-import { reportFiles } from './report/report.ts';
 import { storyOf } from './report/story.ts';
 import { Rig } from './rig/rig.ts';
 import { baseline } from './run/baseline.ts';
 import { run } from './run/run.ts';
 import { FaultSearch } from './search/search.ts';
 import { settingsOf } from './setup/settings.ts';
-import { tokenOf } from './setup/token.ts';
 import { optionsFor } from './test/checks.ts';
-import { findsBug, passes } from './test/verdicts.ts';
+import { expectPass } from './test/verdicts.ts';
 
 describe.concurrent('checkService', { timeout: 180_000 }, () => {
-  test.for([
-    ['http dead-letter-on-stop graceful', { faults: 'sigterm' }, 'lost', /dead-lettered, although/],
-    ['http dead-letter-rest', { faults: 'dependency-error' }, 'lost', /no call for it had failed/],
-    ['http drop-third', {}, 'lost', /without processing it/],
-    ['http idempotent', { faults: 'poison' }, 'stuck', /one record/],
-  ] as const)('a service with the behaviors "%s", checked with %j, fails as "%s" with the right diagnosis', findsBug);
-
-  test.for([
-    ['mark-first', { faults: 'kill-after' }],
-    ['hand-off auto-commit slow', { faults: 'kill-after', expect: 'at-least-once' }],
-  ] as const)(
-    'finds the message that a service with the behaviors "%s" loses, using timed kills because no dependency is proxied',
-    async ([behaviors, more], context) => {
-      const { violations, outOfReach } = await checkService(optionsFor(context, behaviors, more));
-      context.expect(violations[0]).toMatchObject({ kind: 'lost' });
-      context.expect(outOfReach.join()).toContain('only timed');
-    },
-  );
-
   test('a service that bypasses the proxy of a dependency does not pass', async (context) => {
     const server = createServer((_, response) => response.end()).listen(0, '127.0.0.1');
     context.onTestFinished(() => void server.close().closeAllConnections());
@@ -71,23 +49,11 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
   test.for([
     ['http idempotent kip-848', { faults: 'zombie,join,leave,evict,duplicate', ordered: true }],
     ['http idempotent static', { faults: 'zombie,join,leave,kill-after' }],
-    ['http', { faults: 'kill-after,duplicate', expect: 'at-least-once' }],
     ['http idempotent retry graceful skip-poison', { faults: 'backlog,pair,broker-outage,poison,add-partition' }],
-    ['http commit-first', { faults: 'kill,dependency-error,lost-response,zombie', expect: 'at-most-once' }],
-    ['inbox', { faults: 'kill-before,sigterm', stuckTimeout: 20 }],
-  ] as const)('a service with the behaviors "%s" passes a check with %j', passes);
-
-  test('a service that dead-letters messages while its dependency fails passes, and the result counts the dead letters', async (context) => {
-    const more = {
-      faults: 'dependency-error,outage',
-      env: { URL: '{http}', DLQ: 'parked' },
-    };
-    const { verdict, deadLetters, limits, discovered } = await checkService(
-      optionsFor(context, 'http dead-letter', more),
-    );
-    context.expect({ verdict, limits }).toMatchObject({ verdict: 'pass', limits: { outageSeconds: 2 } });
-    context.expect(discovered.join()).toContain('The dead-letter topic parked');
-    context.expect(deadLetters).toBeGreaterThan(2);
+  ] as const)('a service with the behaviors "%s" passes a check with %j', async ([behaviors, more], context) => {
+    // Instances with one group.instance.id fence each other, so none can leave a group of two.
+    const untried = behaviors.includes('static') ? ['leave'] : [];
+    expectPass(await checkService(optionsFor(context, behaviors, more)), context, untried);
   });
 
   test('warns about a poison message, an added partition and auto.offset.reset=latest, and fails instead with strict: true', async (context) => {
@@ -109,21 +75,6 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     context.expect(exiting).toMatchObject({ verdict: 'pass', warnings: [], faults: { tried: 2, total: 2 } });
   });
 
-  test('with an existing group, the result lists new-group as not tried', async (context) => {
-    const result = await checkService(
-      optionsFor(context, 'http idempotent', { faults: 'new-group', existingGroup: true }),
-    );
-    context.expect(result.verdict).toBe('inconclusive');
-    context.expect(JSON.stringify(result)).toContain('Left out by --existing-group.');
-  });
-
-  test('with all: true, the check continues after finding a duplicate and also reports a loss', async (context) => {
-    const options = optionsFor(context, 'http swallow', { faults: 'duplicate,dependency-error', all: true });
-    const { violations, runs } = await checkService(options);
-    context.expect(violations.map(({ causeId }) => causeId)).toEqual(['unawaited-failure', 'no-deduplication']);
-    context.expect(runs.map(({ outcome }) => outcome)).toEqual(['fail', 'fail', 'fail', 'fail']);
-  });
-
   test('a consumer that buffers records gets a rebalance while its buffer is filled, and processes them twice', async (context) => {
     const { violations } = await checkService(optionsFor(context, 'http buffer', { faults: 'join' }));
     context.expect(violations).toMatchObject([{ kind: 'duplicated' }]);
@@ -136,15 +87,6 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     context.expect({ verdict, tried: faults.tried }).toEqual({ verdict: 'pass', tried: 1 });
     context.expect(faults.total).toBeGreaterThanOrEqual(5);
     context.expect(outOfReach.join('\n')).toMatch(/zombie, join: A second instance exited with code 1: .*EADDRINUSE/);
-  });
-
-  test("a violation includes the service's log since the fault, with passwords masked and HTML escaped in the reports", async (context) => {
-    const result = await checkService(optionsFor(context, 'http retry three-attempts', { faults: 'outage' }));
-    context.expect(result.violations[0]!.log.join('\n')).toContain(`giving up on ${result.violations[0]!.ids[0]}`);
-    for (const text of [reportFiles(result, 'check').get('check.html')!, junitOf(result)]) {
-      context.expect(text).toContain('&lt;b&gt;password=');
-      context.expect(text).not.toMatch(/<b>|hunter22/);
-    }
   });
 
   test.for([
@@ -181,30 +123,6 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     const { rig, feed, profile } = search;
     const moment = { rig, feed, profile, fault: result.fault, call, message: null, afterMs: undefined };
     context.expect(SCRIPTS['lost-response']!(moment)).toBe('drop-response');
-  });
-
-  test('with a replay token, runs only that token’s fault and reports the same violation', async (context) => {
-    const options = optionsFor(context, 'http', { faults: 'lost-response' });
-    const [first] = (await checkService(options)).violations;
-    const again = await checkService({ ...options, replay: first!.replay });
-    context.expect(again.faults).toEqual({ tried: 1, total: 1 });
-    context
-      .expect(again.violations[0])
-      .toMatchObject({ kind: first!.kind, fault: first!.fault, replay: first!.replay });
-  });
-
-  test('an outage whose point is not reached is tried under traffic', async (context) => {
-    const options = optionsFor(context, 'http idempotent retry', { outage: 0.5 });
-    const replay = tokenOf(options, { kind: 'outage', point: 'downstream#9' });
-    const { runs } = await checkService({ ...options, replay });
-    context.expect(runs).toMatchObject([{ fault: 'outage@traffic/downstream', outcome: 'pass' }]);
-  });
-
-  test('the verdict is inconclusive if timeLimit expires before all faults are tried', async (context) => {
-    const { verdict, reason } = await checkService(optionsFor(context, 'http idempotent', { timeLimit: 4 }));
-    context
-      .expect({ verdict, reason })
-      .toEqual({ verdict: 'inconclusive', reason: context.expect.stringContaining('4 s') });
   });
 
   test('detects a duplicate with a fixed broker port, auto.offset.reset=latest, CSV input and record headers', async (context) => {

@@ -24,7 +24,6 @@ if (has('children')) {
 if (has('single')) await once(createServer().listen(Number(process.env.LOCK_PORT), '127.0.0.1'), 'listening');
 if (has('flood'))
   setInterval(() => process.stdout.writableLength < 1e6 && console.log(`${'x'.repeat(200)}\n`.repeat(2000)), 1);
-let handled = 0;
 let isStopping = false;
 if (has('graceful')) process.on('SIGTERM', () => (isStopping = true));
 const consumer = new Consumer(realPorts(), {
@@ -49,7 +48,6 @@ async function post(id: string) {
     request(`${process.env.URL}/charges`, { method: 'POST', headers }, resolve).on('error', reject).end(id),
   );
   const status = response.resume().statusCode!;
-  if (has('skip-4xx') && status < 500) return;
   if (status >= 300) throw new Error(`HTTP ${status}`);
 }
 
@@ -72,43 +70,20 @@ async function retried(id: string) {
 }
 
 let isBroken = false;
-/** What runs after the next commit. */
-const committed: (() => unknown)[] = [];
 
 async function handle(id: string) {
   if (has('log')) console.log(`handling ${id}`);
   if (has('no-reconnect')) return void (isBroken || (await post(id).catch(() => (isBroken = true))));
-  if (has('dead-letter-rest')) {
-    if (!isBroken) await post(id).catch(() => (isBroken = true));
-    return void (isBroken && (await producer.send({ topic: 'orders.DLT', value: id })));
-  }
   if (has('missing-topic')) console.error(`ERROR ${id} Unknown Topic Or Partition`);
-  if (has('drop-third') && ++handled % 3 === 0) return;
-  if (has('retry-in-background')) return post(id).catch(() => void committed.push(() => retried(id)));
   if (has('retry')) return retried(id);
   if (has('dead-letter'))
     return post(id).catch(async () => void (await producer.send({ topic: process.env.DLQ!, value: id })));
   if (has('dead-letter-on-stop') && isStopping) return void (await producer.send({ topic: 'orders.DLT', value: id }));
   if (has('all-dead-letters')) return void (await producer.send({ topic: 'orders.DLT', value: id }));
-  if (has('slow')) await sleep(150);
   if (has('no-id')) return append('effects', 'paid');
-  if (has('inbox')) return append('inbox', id);
   if (has('crash-on-repeat') && linesOf('effects').includes(id)) throw new Error(`duplicate key ${id}`);
-  if (has('mark-first')) {
-    if (linesOf('marks').includes(id)) return;
-    append('marks', id);
-    await sleep(80);
-  }
   if (process.env.URL === undefined) return append('effects', id);
   await (has('swallow') ? post(id).catch(() => {}) : post(id));
-}
-
-// The inbox is durable, and a slow worker drains it. It runs once at startup only after a long delay.
-if (has('inbox')) {
-  const drain = () => {
-    for (const id of linesOf('inbox')) if (!linesOf('effects').includes(id)) append('effects', id);
-  };
-  setTimeout(() => setInterval(drain, 50), existsSync('inbox') ? 3000 : 0);
 }
 
 async function skipOneRecord(error: unknown) {
@@ -127,17 +102,11 @@ for (;;) {
   const headers = records.map((each) => each.headers.map(({ key, value }) => `${key}=${value}`).join());
   if (has('headers') && !headers.every((text) => /^event=[\da-f-]{36},of=INV-\d+$/.test(text)))
     throw new Error(`${headers}`);
-  if (has('commit-first') && ids.length > 0) await consumer.commitSync();
-  if (has('concurrent')) await Promise.all(ids.map((id, at) => sleep(15 * at).then(() => handle(id))));
-  else if (has('hand-off')) for (const id of ids) queue = queue.then(() => handle(id));
-  else if (has('wait-briefly')) for (const id of ids) await Promise.race([handle(id), sleep(2000)]);
+  if (has('hand-off')) for (const id of ids) queue = queue.then(() => handle(id));
   else if (has('forward'))
     for (const { key, value } of records)
       await producer.send({ topic: 'events', key: has('keyed') ? key : null, value });
-  else for (const id of ids) if (!has('batch-budget') || performance.now() < flushAtMs + 3000) await handle(id);
-  if (has('effects-at-end')) for (const id of ids) append('effects', id);
-  if (!has('auto-commit') && !has('no-commit') && records.length > 0) await consumer.commitSync();
-  for (const work of committed.splice(0)) work();
-  if (has('dead-letter-rest')) isBroken = false;
+  else for (const id of ids) await handle(id);
+  if (!has('auto-commit') && records.length > 0) await consumer.commitSync();
   if (isStopping) process.exit(0);
 }

@@ -18,10 +18,12 @@ export class Service {
   readonly db: DatabaseClient;
   /** The stub at `{http}`. */
   readonly http: HttpClient;
+  readonly env: NodeJS.ProcessEnv;
   readonly #process: Process;
 
   constructor(process: Process) {
     this.#process = process;
+    this.env = process.env;
     this.db = new DatabaseClient(process, () => process.env.DB!);
     this.http = new HttpClient(process, () => process.env.DOWNSTREAM_URL!);
   }
