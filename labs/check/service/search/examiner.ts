@@ -163,13 +163,11 @@ export class Examiner {
     return dropped.flatMap(([, { run, sighting }]) => (sighting.kind === 'stuck' ? run.fault : []));
   }
 
-  /** Gives up what another job has found too, unless only this one could repeat it. */
-  yieldTo(other: Examiner): void {
-    for (const [key, { run, sighting, reproduced }] of other === this ? [] : this.found) {
-      if ((other.found.get(key)?.reproduced ?? -1) < Math.min(1, reproduced)) continue;
-      this.found.delete(key);
-      this.#overlook(sighting.findings, run.fault);
-    }
+  /** Gives up a finding that another job reports. Its effects still belong in an entry of `accept`. */
+  giveUp(key: string): void {
+    const { run, sighting } = this.found.get(key)!;
+    this.found.delete(key);
+    this.#overlook(sighting.findings, run.fault);
   }
 
   async #moveOn(): Promise<void> {

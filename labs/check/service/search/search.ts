@@ -20,6 +20,7 @@ import {
   type Attempted,
   afterRun,
   type CheckPlan,
+  currentOf,
   emptyPlan,
   endedBy,
   entriesOf,
@@ -194,19 +195,28 @@ export class FaultSearch implements Search {
   #conclude(isComplete: boolean): void {
     const { jobs, rig } = this;
     const ending = this.#ending();
-    const latestFirst = jobs.toSorted(
-      (a, b) => rankOf(this.#plan, b.number) - rankOf(this.#plan, a.number) || b.number - a.number,
-    );
-    for (const { examiner, number } of latestFirst) {
-      if (rig.settings.isBrief && rankOf(this.#plan, number) > (this.#plan.endsAt ?? Infinity)) examiner.found.clear();
-      for (const other of jobs) examiner.yieldTo(other.examiner);
-    }
+    this.#keepEarliest();
     if (isComplete && this.leftOut.length === 0 && this.found.size === 0 && ending === null)
       this.#checkExpectedTopics();
     const bypasses = new Set(jobs.map((job) => job.finish(this.faults.length > 0)));
-    for (const other of jobs.slice(1)) rig.accounts.addAll(other.rig.accounts);
+    for (const other of jobs.slice(1)) if (currentOf(this.#plan, other.number)) rig.accounts.addAll(other.rig.accounts);
     this.interruption = [...bypasses, ending, rig.accounts.gap].filter(Boolean).join(' ') || null;
     this.outOfReach.push(...untriedLines(this.faults), ...new Set(jobs.flatMap(({ profile }) => profile.notes)));
+  }
+
+  /** Of the jobs that have found the same thing, the one whose scenario comes first reports it, if it could repeat it. */
+  #keepEarliest(): void {
+    const { taken, endsAt = Infinity } = this.#plan;
+    const all = this.jobs.flatMap(({ examiner, number }) => {
+      if (this.rig.settings.isBrief && rankOf(this.#plan, number) > endsAt) examiner.found.clear();
+      return [...examiner.found].map(([key, { run, reproduced }]) => {
+        const rank = taken.find(({ fault }) => faultName(fault) === faultName(run.fault))?.rank ?? -1;
+        return { examiner, key, rank, doubt: Number(reproduced === 0) };
+      });
+    });
+    all.sort((a, b) => a.doubt - b.doubt || a.rank - b.rank);
+    for (const [, ...later] of groupBy(all, ({ key }) => key).values())
+      for (const { examiner, key } of later) examiner.giveUp(key);
   }
 
   /**
