@@ -11,7 +11,7 @@ const CLI = fileURLToPath(new URL('../../../core/cli/mqlab.js', import.meta.url)
 export type { ViolationKind };
 
 export interface CheckOutcome
-  extends Partial<Pick<ServiceResult, 'time' | 'starts' | 'runs' | 'retries' | 'leftOut' | 'broker'>> {
+  extends Partial<Pick<ServiceResult, 'time' | 'starts' | 'runs' | 'retries' | 'leftOut' | 'broker' | 'warnings'>> {
   /** `error` means that the command printed no verdict. */
   readonly verdict: 'pass' | 'fail' | 'inconclusive' | 'error';
   readonly violations: readonly Violation[];

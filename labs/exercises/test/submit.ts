@@ -39,8 +39,15 @@ export async function dependenciesOf(exercise: Exercise, language: Language): Pr
   return missing ?? join(cache, TOOLCHAINS[language].installed);
 }
 
-/** @param broker The URL of a RabbitMQ. */
-export async function submit({ exercise, language, source }: Attempt, broker?: string): Promise<Outcome | Missing> {
+/**
+ * @param broker The URL of a RabbitMQ.
+ * @param launcher The `mqlab.js` to run.
+ */
+export async function submit(
+  { exercise, language, source }: Attempt,
+  broker?: string,
+  launcher = CLI,
+): Promise<Outcome | Missing> {
   const dependencies = await dependenciesOf(exercise, language);
   if (typeof dependencies !== 'string') return dependencies;
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-attempt-'));
@@ -52,7 +59,14 @@ export async function submit({ exercise, language, source }: Attempt, broker?: s
     if (language === 'java') cpSync(dependencies, installed, { recursive: true });
     else symlinkSync(dependencies, installed);
     const beganMs = performance.now();
-    const args = [CLI, 'exercise', 'check', directory, '--json', ...(broker === undefined ? [] : ['--broker', broker])];
+    const args = [
+      launcher,
+      'exercise',
+      'check',
+      directory,
+      '--json',
+      ...(broker === undefined ? [] : ['--broker', broker]),
+    ];
     const { code, text } = await runTool(process.execPath, args, CHECK_MS_MAX);
     const { kind, verdict = 'no grade', untested = [] } = JSON.parse(/^\{"exercise".*/m.exec(text)?.[0] ?? '{}');
     // A service that did not start must not count as one that did nothing.

@@ -15,6 +15,10 @@ if (!enabled) console.warn('skipped: the corpus: MQLAB_CHECK_CORPUS is 0');
 const cost = ({ quick, faults, language, rabbitmq }: Service): number =>
   ((quick ?? faults) === undefined || rabbitmq === 'own' ? 3 : 0) + ({ spring: 2, java: 1 }[language as string] ?? 0);
 const services = SERVICES.filter(({ isInCi }) => isInCi).toSorted((a, b) => cost(b) - cost(a));
+/** A false FAIL for a real client shows only under every fault at its full length. */
+const correct = ['spring-inbox', 'python-store-after-write', 'go-amqp-auto-ack-fixed'].map(
+  (name) => SERVICES.find((each) => each.name === name)!,
+);
 
 // A check mostly waits for the service's timers, so several run at once.
 describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
@@ -22,14 +26,25 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
   let corpus: Corpus;
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'mqlab-corpus-'));
-    corpus = new Corpus(directory, services);
+    corpus = new Corpus(directory, [...correct, ...services]);
     // Build first, so that no compiler competes with a check.
-    for (const service of services) await corpus.command(service);
+    for (const service of [...correct, ...services]) await corpus.command(service);
   }, CHECK_MS_MAX);
   afterAll(async () => {
     await corpus.close();
     rmSync(directory, { recursive: true, force: true });
   });
+
+  test.for(correct)(
+    'passes the correct sample service $name in a default check with two jobs',
+    { timeout: CHECK_MS_MAX },
+    async (service, { skip }) => {
+      const result = await corpus.check(service, { state: true, jobs: 2 });
+      if ('missing' in result) return skip(skipped(service.name, result.missing) && result.missing);
+      expect(result.mismatch, readFileSync(result.log, 'utf8')).toBeNull();
+      expect(result.faults!.tried).toBeGreaterThan(20);
+    },
+  );
 
   test.for(services)(
     'gives the verdict "$expected" for the sample service $name',

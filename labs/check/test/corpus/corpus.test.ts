@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ADVICE } from '../../service/report/advice.ts';
+import { recordedNames } from './reference.ts';
 import type { Service } from './rows/row.ts';
 import { SERVICES } from './services.ts';
 
@@ -25,6 +26,10 @@ test('every sample service is listed in SERVICES, with an expected verdict that 
     (path) => /\.(py|mjs|go|java)$/.test(path) && !/Clients\.java|[/_]lib\b/.test(path),
   );
   expect(new Set(own.flatMap(sourcesOf))).toEqual(new Set(programs));
+});
+
+test('every sample service has a recorded result', () => {
+  expect(recordedNames()).toEqual(SERVICES.map(({ name }) => name).sort());
 });
 
 test('the names of the sample services are unique', () => {

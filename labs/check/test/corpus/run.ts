@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { inParallel } from '../../harness/run-check.ts';
 import { Corpus, type CorpusResult } from './corpus.ts';
+import { differencesOf, record } from './reference.ts';
 import { SERVICES } from './services.ts';
 import { yieldTable } from './yield.ts';
 
 const USAGE = `Usage: run.ts [NAME-PATTERN...] [--only bugs|correct|ci] [--quick] [--state] [--repeat N] [--parallel N]
-              [--jobs N] [--own-server] [--verbose] [--summary FILE] [-- CHECK FLAGS]`;
+              [--jobs N] [--own-server] [--record] [--verbose] [--summary FILE] [-- CHECK FLAGS]`;
 
 const NAME_WIDTH = Math.max(...SERVICES.map(({ name }) => name.length));
 
@@ -32,6 +33,7 @@ function readArguments(argv: readonly string[]) {
         repeat: { type: 'string', default: '1' },
         parallel: { type: 'string', default: '1' },
         jobs: { type: 'string', default: '1' },
+        record: { type: 'boolean' },
         verbose: { type: 'boolean' },
         summary: { type: 'string' },
       },
@@ -39,6 +41,8 @@ function readArguments(argv: readonly string[]) {
     for (const flag of ['repeat', 'parallel', 'jobs'] as const) {
       if (!/^[1-9]\d*$/.test(values[flag])) usageError(`--${flag} must be a positive integer, got ${values[flag]}`);
     }
+    if (values.record && (!values.quick || values.state || split < argv.length))
+      usageError('--record needs --quick, without --state or flags for the check');
     if (![undefined, 'bugs', 'correct', 'ci'].includes(values.only)) {
       usageError(`--only must be bugs, correct or ci, got ${values.only}`);
     }
@@ -103,6 +107,9 @@ try {
 }
 
 if (options.only === 'bugs') console.log(yieldTable(results));
+if (options.record) record(results);
+else if (options.quick && !options.state && options.checkFlags.length === 0)
+  for (const line of differencesOf(results)) console.log(`Differs from reference.tsv: ${line}`);
 const asExpected = results.filter((result) => result.asExpected).length;
 console.log(`${asExpected} of ${results.length} checks as expected. Logs and reports: ${directory}`);
 if (options.summary !== undefined) {

@@ -1,17 +1,16 @@
-// Measures the time to a verdict next to release b052cdd, in interleaved pairs. bench/docs/performance.md has the results.
-import { existsSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+// Measures the time to a verdict next to a release, in interleaved rounds. bench/docs/performance.md has the results.
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { inParallel } from '../../harness/run-check.ts';
-import { type CheckOptions, Corpus, type CorpusResult } from './corpus.ts';
-import type { Service } from './rows/row.ts';
+import { ATTEMPTS } from '../../../exercises/test/attempts.ts';
+import { submit } from '../../../exercises/test/submit.ts';
+import { runCheck } from '../../harness/run-check.ts';
+import { type CheckOptions, Corpus } from './corpus.ts';
 import { SERVICES } from './services.ts';
 import { execute } from './stores.ts';
-import { yieldTable } from './yield.ts';
 
-const USAGE = 'Usage: time-to-verdict.ts --release PACKAGE --current PACKAGE [--pairs N] [--parallel N] [GROUP...]';
-const CORRECT = ['spring-inbox', 'go-inbox', 'python-store-after-write'];
+const USAGE = 'Usage: time-to-verdict.ts --release PACKAGE --current PACKAGE [--rounds N] [SUBJECT...]';
 const MILLION_ROWS = `
   INSERT INTO inbox SELECT 'old-' || n FROM generate_series(1, 1000000) n;
   INSERT INTO payments (order_id) SELECT id FROM inbox;
@@ -22,134 +21,141 @@ const { values, positionals } = parseArgs({
   options: {
     release: { type: 'string', default: '' },
     current: { type: 'string', default: '' },
-    pairs: { type: 'string', default: '1' },
-    parallel: { type: 'string', default: '1' },
+    rounds: { type: 'string', default: '3' },
   },
 });
 // A checkout takes seconds longer to load than the package that users run.
-const [release, current] = [values.release, values.current].map((each) => resolve(each, 'core/cli/mqlab.js'));
-const [pairs, parallel] = [Number(values.pairs), Number(values.parallel)];
+const [release, current] = [values.release, values.current].map((each) => resolve(each, 'core/cli/mqlab.js')) as [
+  string,
+  string,
+];
+const directory = mkdtempSync(join(tmpdir(), 'mqlab-corpus-'));
+const corpus = new Corpus(directory);
 
-const SHARDS = ['1/4', '2/4', '3/4', '4/4'];
-const VARIANTS: Readonly<Record<string, CheckOptions>> = {
-  release: { launcher: release!, flags: ['--time-limit', '30m'] },
-  default: {},
-  quick: { flags: ['--profile', 'quick'] },
-  ...Object.fromEntries(SHARDS.map((shard) => [shard, { flags: ['--shard', shard] }])),
-  empty: { state: true },
-  'million rows': { state: true, prepare: ({ address }) => execute(address, MILLION_ROWS) },
-};
+/** Returns the faults that were tried. It throws if the verdict is not the expected one. */
+type Variant = () => Promise<readonly { fault: string; outcome: string; seconds: number }[]>;
 
-const named = (name: string): Service => SERVICES.find((each) => each.name === name)!;
-const flusher = named('python-batch-flush');
-/** The longest rounds start first. */
-const GROUPS: Readonly<Record<string, readonly (readonly [Service, ...variants: string[]])[]>> = {
-  flush: [[{ ...flusher, flags: [...flusher.flags, '--env', 'FLUSH_SECONDS=10'] }, 'quick', 'release', 'default']],
-  correct: CORRECT.map((name) => [named(name), 'release', 'default', ...SHARDS]),
-  quick: [[named('spring-inbox'), 'quick', 'release']],
-  rows: [[named('node-inbox'), 'empty', 'million rows']],
-  // Few enough to run one at a time.
-  losses: SERVICES.filter(({ expected }) => expected === 'lost')
-    .filter((_, at) => at % 4 === 0)
-    .map((each) => [each, 'release', 'default']),
-  bugs: SERVICES.filter(({ expected }) => expected !== 'pass' && expected !== 'error').map((each) =>
-    each.expected === 'lost' ? [each, 'quick', 'release', 'default'] : [each, 'quick', 'default'],
+function check(name: string, options: CheckOptions): Variant {
+  return async () => {
+    const service = SERVICES.find((each) => each.name === name)!;
+    const result = await corpus.check(service, { launcher: current, state: true, ...options });
+    if ('missing' in result) throw new Error(result.missing);
+    if (!result.asExpected) throw new Error(`Expected ${result.mismatch}: ${result.log}`);
+    return result.runs ?? [];
+  };
+}
+
+function example(launcher: string): Variant {
+  return async () => {
+    const result = await runCheck(['--example'], [], mkdtempSync(join(directory, 'example-')), undefined, launcher);
+    if (result.exitCode !== 0) throw new Error(`Expected exit code 0: ${result.log}`);
+    return result.runs ?? [];
+  };
+}
+
+function exercise(title: string, launcher: string): Variant {
+  return async () => {
+    const outcome = await submit(ATTEMPTS.find((each) => each.title === title)!, undefined, launcher);
+    if ('missing' in outcome || outcome.grade !== 'pass')
+      throw new Error(`Expected a pass: ${JSON.stringify(outcome)}`);
+    return [];
+  };
+}
+
+const CORRECT = ['python-store-after-write', 'go-inbox', 'spring-inbox'];
+const EXERCISES = ['early-commit node', 'early-commit python', 'double-charge node', 'double-charge java'];
+/** The variants of each subject. The others are compared with the first. */
+const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Variant>>>> = {
+  example: { release: example(release), current: example(current) },
+  ...Object.fromEntries(
+    CORRECT.map((name) => [
+      name,
+      {
+        release: check(name, { launcher: release }),
+        'one job': check(name, {}),
+        'four jobs': check(name, { jobs: 4 }),
+      },
+    ]),
   ),
+  ...Object.fromEntries(
+    EXERCISES.map((name) => [
+      name.replace(' ', ':'),
+      { release: exercise(`${name} solution`, release), current: exercise(`${name} solution`, current) },
+    ]),
+  ),
+  rows: {
+    empty: check('node-inbox', {}),
+    'a million rows': check('node-inbox', { prepare: ({ address }) => execute(address, MILLION_ROWS) }),
+  },
 };
 
-const isValid = pairs >= 1 && parallel >= 1 && positionals.every((each) => Object.hasOwn(GROUPS, each));
-const isInstalled = values.release !== '' && values.current !== '' && existsSync(release!) && existsSync(current!);
-if (!isInstalled || !isValid) {
+const isValid = Number(values.rounds) >= 1 && positionals.every((each) => Object.hasOwn(SUBJECTS, each));
+if (values.release === '' || values.current === '' || !existsSync(release) || !existsSync(current) || !isValid) {
   console.error(
-    `--release and --current must be the directories of installed packages, and the counts at least 1.\n${USAGE}\nGroups: ${Object.keys(GROUPS).join(', ')}`,
+    `--release and --current must be the directories of installed packages, and --rounds at least 1.\n${USAGE}\nSubjects: ${Object.keys(SUBJECTS).join(', ')}`,
   );
   process.exit(2);
 }
 
-type Timed = CorpusResult & { readonly printedSeconds: number };
-/** By variant, the checks of one service that ran one after the other. */
-type Round = Record<string, Timed>;
-
-function ratioOf(a: string, b: string, field: 'seconds' | 'printedSeconds' = 'seconds'): (round: Round) => number {
-  return (round) => (round[a]?.asExpected && round[b]?.asExpected ? round[a][field] / round[b][field] : Number.NaN);
+/** Of the whole machine, so that it includes the service and its database. */
+function cpuSeconds(): number {
+  const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0] = readFileSync('/proc/stat', 'utf8')
+    .match(/\d+/g)!
+    .map(Number);
+  return (user + nice + system + irq + softirq) / 100;
 }
 
-const GOALS: readonly [title: string, goal: number, group: string, (round: Round) => number][] = [
-  ['The quick profile, Spring Boot', 0.4, 'quick', ratioOf('quick', 'release')],
-  ['Until a loss is first printed', 0.5, 'bugs', ratioOf('default', 'release', 'printedSeconds')],
-  ['Until a loss is first printed, every fourth one', 0.5, 'losses', ratioOf('default', 'release', 'printedSeconds')],
-  ['A correct service', 1.3, 'correct', ratioOf('default', 'release')],
-  ['A flush every ten seconds', 0.4, 'flush', ratioOf('default', 'release')],
-  ['A flush every ten seconds, quick profile', 0.4, 'flush', ratioOf('quick', 'release')],
-  ['The slowest shard', 0.45, 'correct', (round) => Math.max(...SHARDS.map((each) => ratioOf(each, 'default')(round)))],
-  ['A million rows against none', 1.5, 'rows', ratioOf('million rows', 'empty')],
-];
-
-async function timed(corpus: Corpus, service: Service, variant: string): Promise<Timed> {
-  let printedAtMs: number | undefined;
-  const onOutput = (text: string): void => {
-    // The release mentions a loss in its progress line, if one is due while it repeats the fault.
-    if (/seems to be lost|lost: repeating/.test(text)) printedAtMs ??= performance.now();
-    endedAtMs = performance.now();
+async function timed(variant: Variant) {
+  const [beganMs, cpu] = [performance.now(), cpuSeconds()];
+  const runs = (await variant()).filter(({ outcome }) => outcome !== 'untried');
+  return {
+    seconds: (performance.now() - beganMs) / 1000,
+    cpuPerCore: (cpuSeconds() - cpu) / availableParallelism(),
+    longest: Math.max(0, ...runs.map(({ seconds }) => seconds)),
+    tried: new Set(runs.map(({ fault }) => fault)),
   };
-  let endedAtMs = 0;
-  const result = await corpus.check(
-    { ...service, checks: 1 },
-    { launcher: current!, ...VARIANTS[variant], allowsRaces: true, onOutput },
-  );
-  if ('missing' in result) throw new Error(`${service.name}: ${result.missing}`);
-  const { name, seconds, time, starts, asExpected, log } = result;
-  const split = time && `${time.startup} s in ${starts} starts, ${time.faults} s in faults, ${time.other} s other`;
-  const columns = [name.padEnd(34), variant.padEnd(13), `${seconds.toFixed(1)} s`.padStart(8), ` ${split}`];
-  console.log(`${columns.join(' ')}${asExpected ? '' : `  UNEXPECTED: ${log}`}`);
-  return { ...result, printedSeconds: seconds - (endedAtMs - (printedAtMs ?? endedAtMs)) / 1000 };
 }
 
-function shardDifferenceOf(round: Round): string {
-  const triedBy = (variant: string): string[] =>
-    (round[variant]!.runs ?? []).flatMap(({ fault, outcome }) => (outcome === 'untried' ? [] : fault));
-  const [whole, parts] = [triedBy('default'), SHARDS.flatMap(triedBy)];
-  const different = [...new Set(whole).symmetricDifference(new Set(parts))].join(', ') || 'none';
-  return `the check tried ${whole.length} faults, and the shards ${parts.length}. Differences: ${different}`;
+function median(numbers: readonly number[]): number {
+  const sorted = numbers.toSorted((a, b) => a - b);
+  return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
 }
 
-function summarize(rounds: readonly { group: string; service: Service; round: Round }[]): void {
-  console.log('\n| Time to a verdict | Median ratio (range) | Pairs | Goal |\n|---|---|---|---|');
-  for (const [title, goal, of, ratio] of GOALS) {
-    const own = rounds.filter(({ group }) => group === of);
-    const sorted = own
-      .map(({ round }) => ratio(round))
-      .filter(Number.isFinite)
-      .sort((a, b) => a - b);
-    if (sorted.length === 0) continue;
-    const median = (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
-    const range = `${sorted[0]!.toFixed(2)}–${sorted.at(-1)!.toFixed(2)}`;
-    console.log(`| ${title} | ${median.toFixed(2)} (${range}) | ${sorted.length} | ≤ ${goal} |`);
-  }
-  for (const { service, round } of rounds.filter(({ group }) => group === 'correct'))
-    console.log(`${service.name}: ${shardDifferenceOf(round)}`);
-  const bugs = rounds.filter(({ group }) => group === 'bugs');
-  if (bugs.length === 0) return;
-  const found = bugs.filter(({ round }) => round.quick!.asExpected);
-  const aided = found.filter(({ service }) => /^\w/.test(service.faults ?? '')).length;
-  console.log(`\nThe quick profile found ${found.length} of ${bugs.length} bugs. ${aided} of them name their faults.`);
-  console.log(yieldTable(bugs.map(({ round }) => round.default!)));
-}
-
-const planned = Object.entries(GROUPS)
-  .filter(([group]) => positionals.length === 0 || positionals.includes(group))
-  .flatMap(([group, rows]) => rows.map(([service, ...variants]) => ({ group, service, variants })))
-  .flatMap((each) => Array.from({ length: each.group === 'bugs' ? 1 : pairs }, () => each));
-const corpus = new Corpus(mkdtempSync(join(tmpdir(), 'mqlab-corpus-')));
+const table = [
+  '| Subject | Variant | Seconds | Ratio (range) | CPU time per core | Longest fault |',
+  '|---|---|---:|---|---:|---:|',
+];
 try {
-  for (const { service } of planned) await corpus.command(service);
-  const rounds = await inParallel([...planned.entries()], parallel, async ([at, { group, service, variants }]) => {
-    const round: Round = {};
-    for (const variant of at % 2 === 0 ? variants : variants.toReversed())
-      round[variant] = await timed(corpus, service, variant);
-    return { group, service, round };
-  });
-  summarize(rounds);
+  for (const subject of positionals.length > 0 ? positionals : Object.keys(SUBJECTS)) {
+    const service = SERVICES.find(({ name }) => name === subject);
+    if (service !== undefined) await corpus.command(service);
+    const variants = Object.entries(SUBJECTS[subject]!).map(([name, run]) => ({
+      ...{ name, run },
+      samples: [] as Awaited<ReturnType<typeof timed>>[],
+    }));
+    for (let round = 0; round < Number(values.rounds); round++) {
+      for (const { name, run, samples } of round % 2 === 0 ? variants : variants.toReversed()) {
+        samples.push(await timed(run));
+        console.log(
+          `${subject}, ${name}: ${samples.at(-1)!.seconds.toFixed(1)} s, ${samples.at(-1)!.tried.size} faults`,
+        );
+      }
+    }
+    const base = variants[0]!.samples;
+    for (const { name, samples } of variants) {
+      const ratios = samples.map(({ seconds }, at) => seconds / base[at]!.seconds);
+      const [seconds, cpu, longest] = (['seconds', 'cpuPerCore', 'longest'] as const).map(
+        (field) => `${median(samples.map((each) => each[field])).toFixed(0)} s`,
+      );
+      const range = `${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)}`;
+      table.push(
+        `| ${subject} | ${name} | ${seconds} | ${median(ratios).toFixed(2)} (${range}) | ${cpu} | ${longest} |`,
+      );
+      const other = new Set(samples.flatMap(({ tried }, at) => [...tried.symmetricDifference(base[at]!.tried)]));
+      if (other.size > 0) console.log(`${subject}, ${name}: tried in only one of a pair: ${[...other].join(', ')}`);
+    }
+  }
 } finally {
+  console.log(`\n${table.join('\n')}`);
   await corpus.close();
 }

@@ -1,4 +1,4 @@
-// How many bugs each kind of fault finds per minute. `search/order.ts` is sorted by it.
+// How many bugs each kind of fault finds per minute. The `picks` of the faults are ranked by it.
 import type { CheckOutcome } from '../../harness/run-check.ts';
 import { groupBy } from '../../service/group-by.ts';
 
