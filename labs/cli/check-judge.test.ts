@@ -55,6 +55,21 @@ test('a history that takes too long to judge is rejected', (context) => {
   expect(() => judgmentOf(fileWith(context, long), undefined, {}, 1)).toThrow(/saved\.json could not be judged within/);
 });
 
+test.concurrent.for([
+  [['--expect', 'at-least-once', '--json'], 0, /"effects":\[\{.*"expected":"at-least-once"/],
+  [['--ignore', 'payments'], 2, /--ignore payments: there is no such effect. The service writes to \w+/],
+] as const)('--judge with %j exits with %i', async ([flags, code, output], { expect }) => {
+  const file = join(import.meta.dirname, 'test/upgrade/check-f02b1aa8/kafka-pass-history.json');
+  const result = await new Promise((resolve) =>
+    execFile(
+      process.execPath,
+      [join(import.meta.dirname, 'main.ts'), 'check', '--judge', file, ...flags],
+      (error, ...texts) => resolve([error?.code ?? 0, texts.join('')]),
+    ),
+  );
+  expect(result).toEqual([code, expect.stringMatching(output)]);
+});
+
 test('a directory, a pipe or a device is not opened', (context) => {
   const directory = directoryFor(context);
   const paths = [directory, join(fileWith(context, ''), 'below')];

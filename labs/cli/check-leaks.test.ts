@@ -118,6 +118,7 @@ test(
         };
         const flags = ['--topic', 'orders', '--faults', 'dependency-error', '--template', 'billing.json', '--out', out];
         flags.push('--junit', join(out, 'junit.xml'), '--env', `SIZE=${each.flag}`, '--header', `trace=${each.header}`);
+        flags.push('--ignore', `topic trace-${each.inNames}`, '--expect', `topic audit-${each.inNames}=at-least-once`);
         const command = ['--', process.execPath, SERVICE, 'revealed.json', '{dir}', `--mode=${each.argument}`];
 
         const failed = await mqlab(cwd, env, ...flags, '--json', ...command);
@@ -128,8 +129,9 @@ test(
         ]);
         expect(violations[0].log.join()).toContain('***');
         expect(effects.map(({ name }: { name: string }) => name)).toContain('topic audit-***');
-        const judged = await mqlab(cwd, env, '--judge', join(out, 'check-history.json'));
+        const judged = await mqlab(cwd, env, '--judge', join(out, 'check-history.json'), '--expect', 'at-least-once');
         expect(judged.code).toBe(1);
+        expect(judged.stdout).toMatch(/^topic trace-\*+ .* not judged/m);
         const broken = await mqlab(cwd, env, ...flags, ...command, '--exit');
         expect(broken).toMatchObject({ code: 2, stderr: expect.stringContaining('cannot use ***') });
 

@@ -24,7 +24,8 @@ if (process.argv.includes('--exit')) {
   for (;;) {
     for (const { value } of await consumer.poll(200)) {
       await handle((JSON.parse(String(value)) as { id: string }).id);
-      await producer.send({ topic: `audit-${texts[0]}`, key: texts[1]!, value: `${value} ${texts.join()}` });
+      for (const name of ['audit', 'trace'])
+        await producer.send({ topic: `${name}-${texts[0]}`, key: texts[1]!, value: `${value} ${texts.join()}` });
     }
     await consumer.commitSync();
   }
