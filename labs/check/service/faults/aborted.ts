@@ -2,6 +2,7 @@ import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import { STEP_MS } from '../timing.ts';
 import type { FaultDefinition } from './plugin.ts';
+import { noteAtBroker } from './steps.ts';
 
 const ABORTED = sentence('aborted', {
   en: ({ id }: { id: string }) => [`${id} was written in a transaction that was aborted.`, 'aborted'],
@@ -39,7 +40,7 @@ export const aborted: FaultDefinition = {
     await rig.wait(STEP_MS);
     const [message, after] = [feed.createIn(0), feed.createIn(0)];
     Object.assign(message, { isPoison: true, isAborted: true });
-    rig.conversation.noteFault(rig.conversation.broker, 'aborted', ABORTED({ id: message.id }));
+    noteAtBroker(scene, 'aborted', ABORTED({ id: message.id }));
     scene.give([message]);
     // A commit can reach the end of the partition only if a record follows the abort marker.
     scene.give([after]);

@@ -6,6 +6,7 @@ import { awaitEffects } from '../rig/readings.ts';
 import { HANDLER_SILENCE_MS } from '../timing.ts';
 import { retire } from './instances.ts';
 import type { FaultDefinition } from './plugin.ts';
+import { noteAtBroker } from './steps.ts';
 
 const MESSAGES = 3;
 
@@ -40,12 +41,9 @@ export const addPartition: FaultDefinition = {
     const { conversation, broker } = rig;
     const topic = rig.settings.topic!;
     const partition = await broker.partitions!.count(topic);
+    const lane = `${topic}-${partition}`;
     await broker.partitions!.grow(topic, partition + 1);
-    conversation.noteFault(
-      conversation.broker,
-      'new partition',
-      NEW_PARTITION({ partition: `${topic}-${partition}`, count: MESSAGES }),
-    );
+    noteAtBroker(scene, 'new partition', NEW_PARTITION({ partition: lane, count: MESSAGES }));
     scene.give(Array.from({ length: MESSAGES }, () => feed.createIn(partition)));
     await rig.until(() => !feed.isBusy, profile.stuckMs);
 
@@ -55,13 +53,9 @@ export const addPartition: FaultDefinition = {
     const trigger = [feed.createIn(0)];
     conversation.interceptors.add(refresh);
     scene.give(trigger);
-    const isNoticed = (): boolean => rig.running.some(({ positions }) => positions.has(`${topic}-${partition}`));
-    if (
-      await rig
-        .until(isNoticed, HANDLER_SILENCE_MS + profile.workMs)
-        .finally(() => conversation.interceptors.delete(refresh))
-    )
-      return;
+    const isNoticed = (): boolean => rig.running.some(({ positions }) => positions.has(lane));
+    const noticed = rig.until(isNoticed, HANDLER_SILENCE_MS + profile.workMs);
+    if (await noticed.finally(() => conversation.interceptors.delete(refresh))) return;
     // Other clients notice at their next start.
     await awaitEffects(rig, trigger, profile.lossGraceMs);
     const readers = rig.running.filter(({ positions }) => positions.has(`${topic}-0`));

@@ -1,5 +1,4 @@
 import { sentence } from '../phrases/sentence.ts';
-import { awaitEffects } from '../rig/readings.ts';
 import {
   FULL_BACKLOG_MS_MAX,
   LARGE_MESSAGE_MS_MAX,
@@ -12,7 +11,7 @@ import { quietlySlow } from './conditions/calls.ts';
 import { type Condition, together } from './conditions/condition.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { FULL_SIZE, handlerMsOf, isWork, messageMsOf, type Search } from './profile.ts';
-import { canTakeMore } from './steps.ts';
+import { awaitBatch, canTakeMore } from './steps.ts';
 
 /** The default of `max.poll.records`. */
 export const POLL_RECORDS = 500;
@@ -44,11 +43,9 @@ function intervalToOutlast({ rig, profile }: Search): number {
 
 /** Gives a backlog, and returns how long its effects took, or null if they take longer than `msMax`. */
 async function drain(scene: Scene, size: number, msMax: number): Promise<number | null> {
-  const { rig, feed, profile } = scene;
-  const beganMs = rig.now();
+  const beganMs = scene.rig.now();
   giveBacklog(scene, size);
-  await rig.until(() => !feed.isBusy, profile.stuckMs);
-  return (await awaitEffects(rig, scene.batch, msMax)) === null ? null : rig.now() - beganMs;
+  return (await awaitBatch(scene, msMax)) ? scene.rig.now() - beganMs : null;
 }
 
 /** A small batch is dominated by fixed delays, so a larger one measures the handler. Returns its size. */

@@ -56,12 +56,8 @@ export const brokerOutage: FaultDefinition = {
   inject: (moment) => async (release) => {
     const { rig, call } = moment;
     const { outageMs } = rig.settings;
-    const outage = beginOutage(
-      moment,
-      rig.conversation.broker,
-      'down',
-      ({ service }) => service === call.instance.service,
-    );
+    const { broker } = rig.conversation;
+    const outage = beginOutage(moment, broker, 'down', ({ service }) => service === call.instance.service);
     const hasCoordinator = rig.supports('groups');
     note(moment, 'broker down', BROKER_DOWN({ seconds: outageMs / (hasCoordinator ? 2000 : 1000) }));
     release();

@@ -1,9 +1,10 @@
 /** The only fault that is not played by the proxy. Which messages survive is read from the server. */
+
 import { sentence } from '../phrases/sentence.ts';
-import { awaitEffects } from '../rig/readings.ts';
 import { SESSION_MS, STEP_MS } from '../timing.ts';
 import { beginOutage } from './conditions/stage.ts';
 import type { FaultDefinition } from './plugin.ts';
+import { awaitBatch, noteAtBroker } from './steps.ts';
 
 const BROKER_STOPPING = sentence('broker-stopping', {
   en: (_, c) => [`${c.broker} closed all connections for a clean shutdown.`, 'shutdown'],
@@ -32,18 +33,17 @@ export const brokerRestart: FaultDefinition = {
   smallerSizes: () => [],
 
   async load(scene) {
-    const { rig, feed, profile, batch } = scene;
+    const { rig, feed, profile } = scene;
     const { conversation } = rig;
     const { connections, restart } = rig.broker;
     await restart!.drainOutputs();
     // What the service publishes for this one waits for a consumer.
     if (!feed.source.isLog || conversation.traits.producedTopics.size > 0) {
       scene.give([feed.createIn(0)]);
-      await rig.until(() => !feed.isBusy, profile.stuckMs);
-      await awaitEffects(rig, batch, profile.stuckMs);
+      await awaitBatch(scene, profile.stuckMs);
       await rig.wait(STEP_MS);
     }
-    conversation.noteFault(conversation.broker, 'connection closed', BROKER_STOPPING({}));
+    noteAtBroker(scene, 'connection closed', BROKER_STOPPING({}));
     for (const instance of rig.running) connections!.close(instance);
     const outage = beginOutage(scene, conversation.broker, 'down', () => true);
     try {
@@ -51,7 +51,7 @@ export const brokerRestart: FaultDefinition = {
       await rig.until(() => !feed.isBusy, profile.stuckMs);
       let isOver = false;
       const restarted = restart!
-        .run(() => conversation.noteFault(conversation.broker, 'restart', BROKER_RESTARTED({})))
+        .run(() => noteAtBroker(scene, 'restart', BROKER_RESTARTED({})))
         .finally(() => (isOver = true));
       await Promise.all([restarted, rig.until(() => isOver, rig.settings.timeLimitMs)]);
     } finally {

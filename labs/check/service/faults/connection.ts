@@ -1,13 +1,15 @@
 /** The broker ends a connection, a channel or a consumer. The service must start a new one, or exit. */
+
 import { isPublish } from '../broker-terms.ts';
 import type { RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import { ACK_TIMEOUT } from '../rig/action.ts';
+import type { Instance } from '../rig/instance.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { REACTION_MS, STEP_MS, TIMER_MS } from '../timing.ts';
 import type { FaultDefinition, Moment, Scene } from './plugin.ts';
-import { during, hold, noteFailure, requestName } from './steps.ts';
+import { during, hold, note, noteFailure, requestName } from './steps.ts';
 
 const IDLE = 'idle';
 const NO_CONSUMER = 'The service had no consumer.';
@@ -27,6 +29,16 @@ async function outlastRecovery(moment: Moment): Promise<void> {
   if (hasRecovered()) await hold(moment, () => false, STEP_MS / 2);
 }
 
+/** Ends something of an idle instance, and then gives it messages. */
+async function whileIdle(scene: Scene, end: (instance: Instance) => void): Promise<void> {
+  const { rig, feed, fault, size } = scene;
+  const [instance] = rig.runningOf(fault.service ?? '');
+  if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
+  end(instance);
+  await rig.wait(STEP_MS);
+  scene.give(feed.create(size));
+}
+
 export const connectionClose: FaultDefinition = {
   description: 'RabbitMQ closes the connection, as it does when a node shuts down.',
   details:
@@ -42,29 +54,20 @@ export const connectionClose: FaultDefinition = {
 
   inject: (moment) => async () => {
     const { rig, call } = moment;
-    rig.conversation.noteFault(call.instance.name, 'connection closed', {
-      type: 'connection-forced',
-      when: during(moment),
-    });
+    note(moment, 'connection closed', { type: 'connection-forced', when: during(moment) });
     noteClosed(moment);
     if (!rig.broker.connections!.close(call.instance)) return moment.skip('The service had no connection.');
     await outlastRecovery(moment);
   },
 
-  async load(scene) {
-    const { rig, feed, fault, size } = scene;
-    const [instance] = rig.runningOf(fault.service ?? '');
-    if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
-    noteClosed(scene);
-    if (rig.broker.connections!.close(instance))
-      rig.conversation.noteFault(instance.name, 'connection closed', {
-        type: 'connection-forced',
-        when: { type: IDLE },
-      });
-    else scene.skip('The service keeps no connection open.', true);
-    await rig.wait(STEP_MS);
-    scene.give(feed.create(size));
-  },
+  load: (scene) =>
+    whileIdle(scene, (instance) => {
+      noteClosed(scene);
+      const fact = { type: 'connection-forced', when: { type: IDLE } } as const;
+      if (scene.rig.broker.connections!.close(instance))
+        scene.rig.conversation.noteFault(instance.name, 'connection closed', fact);
+      else scene.skip('The service keeps no connection open.', true);
+    }),
 
   step: {
     code: 16,
@@ -95,19 +98,15 @@ export const channelClose: FaultDefinition = {
 
   inject(moment) {
     const { rig, call, fault } = moment;
-    const note = (text: string): void =>
-      rig.conversation.noteFault(call.instance.name, 'channel closed', {
-        type: 'channel-closed',
-        text,
-        when: during(moment),
-      });
+    const noteError = (text: string): void =>
+      note(moment, 'channel closed', { type: 'channel-closed', text, when: during(moment) });
     noteClosed(moment);
     if (fault.variant !== undefined) {
-      note('ACCESS_REFUSED');
+      noteError('ACCESS_REFUSED');
       return 'denied';
     }
     return async () => {
-      note(ACK_TIMEOUT);
+      noteError(ACK_TIMEOUT);
       if (!rig.broker.connections!.timeOutChannels(call.instance)) return moment.skip(NO_CONSUMER);
       await outlastRecovery(moment);
     };
@@ -131,16 +130,12 @@ export const cancel: FaultDefinition = {
   points: ({ isConsumer }) => (isConsumer ? [{ point: IDLE }] : []),
   smallerSizes: () => [],
 
-  async load(scene) {
-    const { rig, feed, fault, size } = scene;
-    const [instance] = rig.runningOf(fault.service ?? '');
-    if (instance === undefined) return scene.skip(OBSTACLES['not-running']);
-    if (rig.broker.connections!.cancelConsumers(instance))
-      rig.conversation.noteFault(instance.name, 'basic.cancel', CONSUMER_CANCELLED({}));
-    else scene.skip('The service polls with basic.get, so it has no consumer to cancel.', true);
-    await rig.wait(STEP_MS);
-    scene.give(feed.create(size));
-  },
+  load: (scene) =>
+    whileIdle(scene, (instance) => {
+      if (scene.rig.broker.connections!.cancelConsumers(instance))
+        scene.rig.conversation.noteFault(instance.name, 'basic.cancel', CONSUMER_CANCELLED({}));
+      else scene.skip('The service polls with basic.get, so it has no consumer to cancel.', true);
+    }),
 
   step: {
     code: 17,
@@ -174,11 +169,7 @@ export const lostAck: FaultDefinition = {
   points: ({ commits }) => commits,
 
   inject(moment) {
-    moment.rig.conversation.noteFault(
-      moment.call.instance.name,
-      'ack lost',
-      ACK_LOST({ request: requestName(moment) }),
-    );
+    note(moment, 'ack lost', ACK_LOST({ request: requestName(moment) }));
     noteClosed(moment);
     return 'disconnect';
   },

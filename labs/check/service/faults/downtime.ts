@@ -1,9 +1,9 @@
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { sentence } from '../phrases/sentence.ts';
-import { awaitEffects } from '../rig/readings.ts';
 import { TIMER_MS } from '../timing.ts';
 import { restartUnaided } from './instances.ts';
 import type { FaultDefinition } from './plugin.ts';
+import { awaitBatch, noteAtBroker } from './steps.ts';
 
 const DOWNTIME = sentence('downtime', {
   en: () => ['Messages arrived while the service was down.', 'downtime'],
@@ -28,8 +28,7 @@ export const downtime: FaultDefinition = {
     const { conversation } = rig;
     const { offsets } = conversation;
     scene.give(feed.createRound());
-    await rig.until(() => !feed.isBusy, profile.stuckMs);
-    await awaitEffects(rig, scene.batch, profile.stuckMs);
+    await awaitBatch(scene, profile.stuckMs);
     // A group that has run for a while has offsets, unless it never saves any.
     const hasOffsets = (): boolean =>
       offsets.ends.every(({ topic, partition }) => offsets.committed(topic, partition) > 0);
@@ -39,7 +38,7 @@ export const downtime: FaultDefinition = {
       const messages = feed.createRound();
       scene.give(messages);
       await rig.until(() => messages.every(({ places }) => places.length > 0), TIMER_MS);
-      conversation.noteFault(conversation.broker, 'downtime', DOWNTIME({}));
+      noteAtBroker(scene, 'downtime', DOWNTIME({}));
     });
   },
 };

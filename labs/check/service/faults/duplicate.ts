@@ -28,11 +28,8 @@ export const duplicate: FaultDefinition = {
 
   whyLeftOut({ rig: { settings, conversation } }) {
     const isAtMostOnce = settings.expect === 'at-most-once';
-    if (
-      settings.faults.named.includes('duplicate') ||
-      !(isAtMostOnce || conversation.traits.apis.has('TxnOffsetCommit'))
-    )
-      return null;
+    const isPerCopy = isAtMostOnce || conversation.traits.apis.has('TxnOffsetCommit');
+    if (!isPerCopy || settings.faults.named.includes('duplicate')) return null;
     return `${isAtMostOnce ? 'at-most-once' : 'A transaction'} applies to each copy in the broker, not to each id. Try it with --faults duplicate.`;
   },
 

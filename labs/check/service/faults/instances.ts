@@ -21,7 +21,7 @@ const ERROR_CHARACTERS_MAX = 200;
 export async function startSecond(
   scene: Scene,
   first: Instance,
-  isUp: (second: Instance) => boolean,
+  isUp = (second: Instance): boolean => second.joinAtMs !== null,
 ): Promise<Instance> {
   const { rig, profile } = scene;
   const second = await rig.startInstance(first.service);
@@ -123,6 +123,18 @@ export async function retire(search: Search, instance: Instance, when: When = { 
   }
   await search.rig.until(() => conversation.isAllCommitted, TIMER_MS);
   await stopGracefully(search, instance, { type: 'signaled', signal: 'SIGTERM', when });
+}
+
+/** Leaves the newest `count` instances of a service running. */
+export async function retireOlder(search: Search, service: string, count = 1): Promise<void> {
+  for (const older of search.rig.runningOf(service).slice(0, -count)) await retire(search, older);
+}
+
+/** Starts a second instance of a service, unless it has one or is known not to run twice. */
+export async function addSecond(scene: Scene, service: string): Promise<void> {
+  const [first, second] = scene.rig.runningOf(service);
+  if (first !== undefined && second === undefined && !scene.profile.singleInstance.has(service))
+    await startSecond(scene, first);
 }
 
 /** Starts each service that has no instance, and waits until all are ready or one has exited. */

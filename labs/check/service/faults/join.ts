@@ -82,7 +82,7 @@ async function joinWhileBuffered(scene: Scene): Promise<void> {
 }
 
 async function joinSecond(scene: Scene, first: Instance): Promise<Instance> {
-  const second = await startSecond(scene, first, ({ joinAtMs }) => joinAtMs !== null);
+  const second = await startSecond(scene, first);
   if (second.joinAtMs !== null) scene.rig.conversation.noteFault(second.name, 'joins', JOINED({}));
   return second;
 }

@@ -1,7 +1,7 @@
 import { failing, isWorkOrCommit, RESPONSE_LOST } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
-import { isCommit, note, noteFailure, requestName } from './steps.ts';
+import { failWith } from './steps.ts';
 
 /** Whether a request changes anything by itself. If not, losing its response is the same as losing the request. */
 export function takesEffect({ role, isInTransaction }: ObservedPoint): boolean {
@@ -20,12 +20,7 @@ export const lostResponse: FaultDefinition = {
     ...(rig.supports('acknowledgements') ? [] : commits),
   ],
 
-  inject(moment) {
-    const fact = { type: 'failed', request: requestName(moment), cause: { type: 'response-lost' } } as const;
-    if (isCommit(moment)) note(moment, 'response lost', fact);
-    else noteFailure(moment, 'response lost', fact, true);
-    return 'drop-response';
-  },
+  inject: (moment) => failWith(moment, RESPONSE_LOST),
 
   step: {
     code: 3,

@@ -5,6 +5,7 @@ import { dependencyError } from './dependency-error.ts';
 import { retire } from './instances.ts';
 import type { FaultDefinition } from './plugin.ts';
 import type { Search } from './profile.ts';
+import { noteAtBroker } from './steps.ts';
 
 export const newGroup: FaultDefinition = {
   description: 'A request to a dependency fails before the group has committed any offset.',
@@ -40,7 +41,7 @@ export const newGroup: FaultDefinition = {
   },
 
   inject(moment) {
-    moment.rig.conversation.noteFault(moment.rig.conversation.broker, 'new group', { type: 'new-group' });
+    noteAtBroker(moment, 'new group', { type: 'new-group' });
     return dependencyError.inject!(moment);
   },
 };

@@ -11,7 +11,7 @@ import type { Search } from './profile.ts';
 import { note, withTraffic } from './steps.ts';
 
 /** The outage begins before a new instance gets its first message. */
-export const COLD = 'cold';
+const COLD = 'cold';
 
 /** The first request to each dependency. */
 export function firstCalls({ calls }: Points): Spot[] {
@@ -111,12 +111,8 @@ export const outage: FaultDefinition = {
     const { rig, call, message, fault } = moment;
     const { channel, instance, protocol } = call;
     const seconds = rig.settings.outageMs / 1000;
-    const down = beginOutage(
-      moment,
-      channel,
-      protocol === 'http' ? 'unavailable' : 'down',
-      (each) => each.service === instance.service,
-    );
+    const mode = protocol === 'http' ? 'unavailable' : 'down';
+    const down = beginOutage(moment, channel, mode, ({ service }) => service === instance.service);
     note(moment, 'outage', OUTAGE({ to: channel, seconds }));
     const isInMemory = (): boolean => instance.isAlive && (message?.forwardedTo.size ?? 0) <= forwarded;
     const forwarded = message?.forwardedTo.size ?? 0;

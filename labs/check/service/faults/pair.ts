@@ -38,13 +38,11 @@ export const pair: FaultDefinition = {
   cost: { runsWith: 'outage' },
   startsSecond: true,
   parts: Object.fromEntries(Object.entries(SECOND_FAULTS).map(([variant, [kind]]) => [variant, ['outage', kind]])),
-  points: (points) =>
-    Object.keys(SECOND_FAULTS)
-      .filter(
-        (variant) =>
-          points.search.rig.settings.faults.named.includes('pair') && (variant !== 'join' || points.hasGroup),
-      )
-      .flatMap((variant) => firstCalls(points).map((each) => ({ ...each, variant }))),
+  points(points) {
+    if (!points.search.rig.settings.faults.named.includes('pair')) return [];
+    const variants = Object.keys(SECOND_FAULTS).filter((variant) => variant !== 'join' || points.hasGroup);
+    return variants.flatMap((variant) => firstCalls(points).map((each) => ({ ...each, variant })));
+  },
   smallerSizes: () => [],
 
   inject: (moment) => async () => {

@@ -1,7 +1,9 @@
 /** Records that the service cannot process. It may skip or dead-letter them, but must process those around them. */
+
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
+import { noteAtBroker } from './steps.ts';
 
 const RECORD = 'record';
 
@@ -14,7 +16,7 @@ function giveAround(scene: Scene, said: typeof POISON, valueFor: (id: string) =>
   bad.records = [{ ...record, value: valueFor(bad.id) }];
   // A story about a queue follows the bad message itself.
   const fact = { before: messages[2]!.id, ...(rig.supports('acknowledgements') && { id: bad.id }) };
-  rig.conversation.noteFault(rig.conversation.broker, said.type, said(fact));
+  noteAtBroker(scene, said.type, said(fact));
   scene.give(messages);
 }
 

@@ -1,12 +1,13 @@
 /** The broker does not store a message. Only a publisher that waits for the confirm, and looks at it, can know. */
+
 import type { RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import { REACTION_MS } from '../timing.ts';
-import { failingAtBroker } from './conditions/calls.ts';
+import { errorsOf, failingAtBroker } from './conditions/calls.ts';
 import { noteClosed } from './connection.ts';
 import type { FaultDefinition } from './plugin.ts';
-import { hold, isOvertaken, note, noteFailure, requestName, withTraffic } from './steps.ts';
+import { failWith, hold, isOvertaken, note, noteFailure, requestName, withTraffic } from './steps.ts';
 
 export const nack: FaultDefinition = {
   description:
@@ -19,11 +20,7 @@ export const nack: FaultDefinition = {
   picks: { rank: 30, count: 1 },
   points: ({ produces }) => produces,
 
-  inject(moment) {
-    const cause = { type: 'not-stored', hasConfirms: moment.call.acks !== 0 } as const;
-    noteFailure(moment, 'not stored', { type: 'failed', request: requestName(moment), cause });
-    return 'error';
-  },
+  inject: (moment) => failWith(moment, errorsOf(moment.call)[0]!),
 
   step: { code: 15, rank: 7, family: 'broker', applies: ({ produces }) => produces.length > 0, start: failingAtBroker },
 };

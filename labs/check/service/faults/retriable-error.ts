@@ -2,9 +2,9 @@ import type { Cause, RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { SHORT_HOLD_MS } from '../timing.ts';
-import { failingAtBroker } from './conditions/calls.ts';
+import { errorsOf, failingAtBroker } from './conditions/calls.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
-import { hold, isCommit, note, noteFailure, requestName } from './steps.ts';
+import { failWith, hold, noteFailure, requestName } from './steps.ts';
 
 const FAILED_LATE = sentence('failed-late', {
   en: ({ request, cause }: { request: RequestName; cause: Cause }, c) =>
@@ -30,13 +30,7 @@ export const retriableError: FaultDefinition = {
 
   inject(moment) {
     if (moment.fault.variant === 'late') return () => failLate(moment);
-    const error = moment.call.retriableError!;
-    (isCommit(moment) ? note : noteFailure)(moment, error, {
-      type: 'failed',
-      request: requestName(moment),
-      cause: { type: 'error', text: error },
-    });
-    return 'error';
+    return failWith(moment, errorsOf(moment.call)[0]!);
   },
 
   step: {

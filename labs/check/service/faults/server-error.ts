@@ -1,6 +1,6 @@
 import { errorsOf, failing } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
-import { noteFailure, requestName } from './steps.ts';
+import { failWith } from './steps.ts';
 
 export const serverError: FaultDefinition = {
   description: 'A dependency responds once with one of its transient errors, such as a deadlock or HTTP 429.',
@@ -25,9 +25,9 @@ export const serverError: FaultDefinition = {
 
   inject(moment) {
     const failure = errorsOf(moment.call).find(({ label }) => label === moment.fault.variant);
-    if (failure === undefined) moment.skip('The request at this point cannot get this error.');
-    else noteFailure(moment, failure.label, { type: 'failed', request: requestName(moment), cause: failure.cause });
-    return failure?.action ?? 'pass';
+    if (failure !== undefined) return failWith(moment, failure);
+    moment.skip('The request at this point cannot get this error.');
+    return 'pass';
   },
 
   step: {

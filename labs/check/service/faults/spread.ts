@@ -1,11 +1,13 @@
 /** mqlab creates an output topic with one partition, which keeps any records in order. A real one has several. */
+
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
-import { awaitEffects, readEffects } from '../rig/readings.ts';
+import { readEffects } from '../rig/readings.ts';
 import { START_MS_MAX } from '../timing.ts';
 import { retire } from './instances.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import type { Search } from './profile.ts';
+import { awaitBatch, noteAtBroker } from './steps.ts';
 
 const PARTITIONS = 8;
 /** A sticky partitioner, or a hash with a random seed, chooses another partition in a new process. */
@@ -44,8 +46,7 @@ export const spread: FaultDefinition = {
       const count = await broker.partitions!.count(topic);
       const wanted = conversation.traits.createdTopics.get(topic) === 1 ? 1 : Math.max(count, PARTITIONS);
       if (wanted > count) await broker.partitions!.grow(topic, wanted);
-      if (wanted > 1)
-        conversation.noteFault(conversation.broker, 'partitions', PARTITIONS_FACT({ topic, count: wanted }));
+      if (wanted > 1) noteAtBroker(scene, 'partitions', PARTITIONS_FACT({ topic, count: wanted }));
     }
     for (let starts = 0; starts < (await startsOf(scene)); starts++) {
       for (const instance of rig.running) await retire(scene, instance);
@@ -54,8 +55,7 @@ export const spread: FaultDefinition = {
       await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
       for (let at = 0; at < BATCHES; at++) {
         scene.give(feed.create(size));
-        await rig.until(() => !feed.isBusy, profile.stuckMs);
-        await awaitEffects(rig, batch, profile.lossGraceMs);
+        await awaitBatch(scene, profile.lossGraceMs);
       }
     }
     conversation.note('mqlab', { type: 'partitioned', ids: batch.map(({ id }) => id) });

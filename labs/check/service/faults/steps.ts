@@ -1,12 +1,14 @@
 /** The steps that several faults share, and what they record for the story. */
+
 import { isToBroker } from '../broker-terms.ts';
 import type { RequestName, When } from '../phrases/parts.ts';
 import type { Deed } from '../phrases/sentence.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import { isMissing, readEffects } from '../rig/readings.ts';
+import { awaitEffects, isMissing, readEffects } from '../rig/readings.ts';
 import { GRACE_PERIOD_MS, REACTION_MS, SHUTDOWN_MS, TRAFFIC_INTERVAL_MS } from '../timing.ts';
+import type { Failure } from './conditions/calls.ts';
 import { nameOfCall } from './conditions/calls.ts';
 import type { Moment, Scene } from './plugin.ts';
 import { messageMsOf, type Search } from './profile.ts';
@@ -39,6 +41,11 @@ export function note({ rig, call }: Moment, label: string, what: Deed): void {
   rig.conversation.noteFault(call.instance.name, label, what);
 }
 
+/** Records what happened in the broker, and not to one instance. */
+export function noteAtBroker({ rig: { conversation } }: Search, label: string, what: Deed): void {
+  conversation.noteFault(conversation.broker, label, what);
+}
+
 /** Records a fault that the service sees as a failed call. A dependency's proxy notes the failed messages itself. */
 export function noteFailure(moment: Moment, label: string, what: Deed, closesConnection = false): void {
   const { rig, call } = moment;
@@ -47,6 +54,14 @@ export function noteFailure(moment: Moment, label: string, what: Deed, closesCon
   // A closed connection or an aborted transaction also fails the sends that are still in the producer.
   const failsAll = closesConnection || rig.conversation.traits.producer?.isTransactional;
   rig.conversation.noteFailedCall(failsAll ? [] : [...call.points.keys()]);
+}
+
+/** Records the failure of the call at the point, and returns the action that makes it fail. */
+export function failWith(moment: Moment, { action, label, cause }: Failure): Failure['action'] {
+  const fact = { type: 'failed', request: requestName(moment), cause } as const;
+  if (isCommit(moment)) note(moment, label, fact);
+  else noteFailure(moment, label, fact, action === 'drop-response');
+  return action;
 }
 
 export function kill(moment: Moment, when = during(moment)): void {
@@ -94,6 +109,12 @@ export async function awaitExit({ rig }: Search, instance: Instance): Promise<vo
   const seconds = Math.round((rig.now() - beganMs) / 1000);
   if (hasExited) conversation.noteFault(instance.name, 'stopped', { type: 'stopped' });
   else conversation.noteFault(instance.name, 'SIGKILL', { type: 'killed-overdue', seconds });
+}
+
+/** Waits until the messages have been given, and then up to `msMax` for their effects. Returns whether all are there. */
+export async function awaitBatch({ rig, feed, profile, batch }: Scene, msMax: number): Promise<boolean> {
+  await rig.until(() => !feed.isBusy, profile.stuckMs);
+  return (await awaitEffects(rig, batch, msMax)) !== null;
 }
 
 /** Whether the run can take more messages: fewer than `lagMax` are waiting for the service. */

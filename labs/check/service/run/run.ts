@@ -7,7 +7,7 @@
  */
 
 import { debuglog } from 'node:util';
-import { awaitSharing, retire, startAll, startSecond } from '../faults/instances.ts';
+import { addSecond, awaitSharing, retire, retireOlder, startAll } from '../faults/instances.ts';
 import { definitionOf, pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
 import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
@@ -251,24 +251,19 @@ async function retireFenced({ rig, feed, profile }: Search, injection: Injection
 /** Leaves one instance of each service running, or up to two of `paired`. The newest ones stay. */
 async function arrange(search: Search, paired: string | null): Promise<void> {
   const { rig } = search;
-  for (const { name } of rig.settings.services) {
-    for (const older of rig.runningOf(name).slice(0, name === paired ? -2 : -1)) await retire(search, older);
-  }
+  for (const { name } of rig.settings.services) await retireOlder(search, name, name === paired ? 2 : 1);
   await rig.until(() => rig.instances.length === rig.running.length, START_MS_MAX);
   await startAll(search);
 }
 
 async function pairUp(injection: Injection, service: string): Promise<void> {
   const { scene } = injection;
-  const [first, second] = scene.rig.runningOf(service);
-  if (first !== undefined && second === undefined && !scene.profile.singleInstance.has(service)) {
-    await startSecond(scene, first, ({ joinAtMs }) => joinAtMs !== null);
-  }
+  await addSecond(scene, service);
   if (injection.skipped === null && (await awaitSharing(scene, service))) return;
   const single = scene.profile.singleInstance.get(service);
   scene.skip(single?.reason ?? 'Two instances did not keep consuming together.', single !== undefined);
   injection.end();
-  for (const older of scene.rig.runningOf(service).slice(0, -1)) await retire(scene, older);
+  await retireOlder(scene, service);
 }
 
 /** Clears a stuck service: the group skips its backlog, and `--reset` clears its state. */

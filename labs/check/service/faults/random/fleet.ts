@@ -3,7 +3,7 @@
 import type { Instance } from '../../rig/instance.ts';
 import { REACTION_MS } from '../../timing.ts';
 import type { Condition, Heal, Stage } from '../conditions/condition.ts';
-import { awaitSharing, retire, startSecond } from '../instances.ts';
+import { addSecond, awaitSharing, retireOlder } from '../instances.ts';
 import type { Scene } from '../plugin.ts';
 import { awaitExit } from '../steps.ts';
 
@@ -31,12 +31,9 @@ export class Fleet {
   /** Adds a second instance, if two can run together. */
   async grow(): Promise<void> {
     const scene = { ...this.#scene, skip: () => {} };
-    const { rig, profile } = scene;
-    const [first, second] = rig.runningOf(this.#service);
-    if (first !== undefined && second === undefined && !profile.singleInstance.has(this.#service))
-      await startSecond(scene, first, ({ joinAtMs }) => joinAtMs !== null);
+    await addSecond(scene, this.#service);
     if (await awaitSharing(scene, this.#service)) this.#size = 2;
-    else for (const older of rig.runningOf(this.#service).slice(0, -1)) await retire(scene, older);
+    else await retireOlder(scene, this.#service);
   }
 
   /** Replaces an instance that has ended, with a backoff. */
