@@ -37,25 +37,18 @@ export function checkService(options: ServiceCheck): Promise<ServiceResult> {
 export async function checkAndCollect(
   options: ServiceCheck,
   collector?: HistoryCollector,
-  tuning: Tuning & { readonly combined?: readonly string[] } = {},
+  { combined, ...tuning }: Tuning & { readonly combined?: readonly string[] } = {},
 ): Promise<ServiceResult> {
   checkTypes(options);
   const resolved = resolveSecrets(options);
-  return withMaskedErrors(resolved, () => checkResolved(options, resolved, collector, tuning));
-}
-
-async function checkResolved(
-  options: ServiceCheck,
-  resolved: ServiceCheck,
-  collector: HistoryCollector | undefined,
-  { combined, ...tuning }: Tuning & { readonly combined?: readonly string[] },
-): Promise<ServiceResult> {
-  const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
-  const { jobs, found } = await discover(resolved);
-  const tuned = jobs.map((each) => ({
-    ...each,
-    ...tuning,
-    faults: { ...each.faults, ...(combined && combining(combined)) },
-  }));
-  return checkOnRigs(tuned, Rig.open, { only, found, collector, tokenFor: (fault) => tokenOf(options, fault) });
+  return withMaskedErrors(resolved, async () => {
+    const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
+    const { jobs, found } = await discover(resolved);
+    const tuned = jobs.map((each) => ({
+      ...each,
+      ...tuning,
+      faults: { ...each.faults, ...(combined && combining(combined)) },
+    }));
+    return checkOnRigs(tuned, Rig.open, { only, found, collector, tokenFor: (fault) => tokenOf(options, fault) });
+  });
 }

@@ -163,7 +163,7 @@ function hasDecided(moment: Moment, history: History): boolean {
   const exits = eventsOf(history, 'fault').filter(({ label }) => label === 'exit');
   if (times.length >= ATTEMPTS_MAX || exits.length >= EXITS_MAX) return true;
   if (message === null) return false;
-  if ([...message.forwardedTo].some((topic) => rig.isDeadLetterTopic(topic))) return true;
+  if ([...message.forwardedTo].some((topic) => rig.deadLetters.has(topic))) return true;
   const isOver = isOvertaken(moment) || eventsOf(rig.conversation.history, 'sent').some(({ id }) => id === message.id);
   const gapMs = Math.max(0, ...times.slice(1).map((atMs, at) => atMs - times[at]!));
   const isSilent = rig.now() - times.at(-1)! > REACTION_MS + profile.workMs + BACKOFF_GROWTH_MAX * gapMs;

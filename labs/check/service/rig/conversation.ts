@@ -68,11 +68,6 @@ export interface Outage {
   readonly failures: { readonly instance: Instance; readonly atMs: number }[];
 }
 
-export function noteFailure(outage: Outage | undefined, instance: Instance): void {
-  if (outage !== undefined && outage.failures.length < FAILURES_MAX)
-    outage.failures.push({ instance, atMs: instance.clock.now() });
-}
-
 /** What the service revealed about itself. */
 export interface Traits {
   readonly clientNames: Set<string>;
@@ -341,7 +336,8 @@ export class Conversation {
   }
 
   noteFailure(channel: string, instance: Instance): void {
-    noteFailure(this.outageOf(channel, instance), instance);
+    const failures = this.outageOf(channel, instance)?.failures;
+    if (failures !== undefined && failures.length < FAILURES_MAX) failures.push({ instance, atMs: this.now() });
   }
 
   /** Reports that messages reached an instance. */

@@ -148,11 +148,7 @@ export class DependencyCalls {
   onGatewayError(request: Request, status: number): void {
     const event = this.#sent.get(request)?.event;
     if (!this.#pending.delete(request) || event === undefined) return;
-    Object.assign(event, {
-      outcome: String(status),
-      isError: true,
-      respondedAtMs: this.#channel.conversation.clock.now(),
-    });
+    Object.assign(event, { outcome: String(status), isError: true, respondedAtMs: this.#channel.conversation.now() });
   }
 
   onClientClose(): void {

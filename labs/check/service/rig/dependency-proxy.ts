@@ -21,7 +21,6 @@ import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../protocols/http-error
 import type { Request, TransientError } from '../protocols/protocol.ts';
 import { newDecoder } from '../stores/detect.ts';
 import { PROTOCOLS } from '../stores/list.ts';
-import { noteFailure } from './conversation.ts';
 import { type Channel, DependencyCalls, type LastAnchor } from './dependency-calls.ts';
 
 /** Clients write the parts of a pipeline or of an opaque request separately. */
@@ -71,9 +70,8 @@ export class DependencyProxy {
   accept(client: Socket): void {
     const { name, instance, conversation } = this.#route;
     client.on('error', () => {});
-    const outage = conversation.outageOf(name, instance);
-    if (outage?.mode === 'down') {
-      noteFailure(outage, instance);
+    if (conversation.outageOf(name, instance)?.mode === 'down') {
+      conversation.noteFailure(name, instance);
       conversation.excusesOf(instance).onUnreachable(name);
       return void client.resetAndDestroy();
     }
@@ -219,7 +217,7 @@ class ProxiedConnection {
     const action = this.#calls.onRequests(requests, abort);
     const outage = conversation.outageOf(name, instance);
     if (outage !== undefined) {
-      noteFailure(outage, instance);
+      conversation.noteFailure(name, instance);
       conversation.excusesOf(instance).onUnreachable(name);
       if (outage.mode === 'down') this.#disconnect();
       else this.#refuse(requests, UNAVAILABLE);

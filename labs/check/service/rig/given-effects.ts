@@ -1,16 +1,16 @@
 /** The effects that the user lists with a command or a function. Each returns all effects so far, oldest first. */
 
 import type { EffectSource } from './effect-source.ts';
-import { type CommandResult, lastOutputOf } from './machine.ts';
+import { type CommandResult, endingOf, lastOutputOf } from './machine.ts';
+
+const LINES = { flag: '--effects', name: 'effects', unit: 'line' };
 
 export function commandEffects(
   run: () => Promise<CommandResult>,
   mask: (text: string) => string = String,
 ): EffectSource {
   return {
-    flag: '--effects',
-    name: 'effects',
-    unit: 'line',
+    ...LINES,
     read: async () => {
       const result = await run();
       const { exitCode, stdout, stderr, isTruncated } = result;
@@ -19,8 +19,8 @@ export function commandEffects(
       // grep exits with 1 if it finds nothing.
       if (exitCode === 0 || (exitCode === 1 && stderr.trim() === ''))
         return stdout.split('\n').map((text) => ({ text }));
-      const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
-      throw new Error(`${how}: ${lastOutputOf(result, mask)}`);
+
+      throw new Error(`${endingOf(result)}: ${lastOutputOf(result, mask)}`);
     },
   };
 }
@@ -28,9 +28,7 @@ export function commandEffects(
 export function functionEffects(read: () => Iterable<unknown> | Promise<Iterable<unknown>>): EffectSource {
   const textOf = (each: unknown): string => (typeof each === 'object' ? JSON.stringify(each) : String(each));
   return {
-    flag: '--effects',
-    name: 'effects',
-    unit: 'line',
+    ...LINES,
     read: async () => {
       const found = await read();
       return [...(typeof found === 'string' ? found.split('\n') : found)].map((each) => ({ text: textOf(each) }));

@@ -1,5 +1,5 @@
 /** The HTTP requests that change something, by route. Each route may turn out to be an effect. */
-import { CollectedEffects, type EffectSource } from './effect-source.ts';
+import { CollectedEffects } from './effect-source.ts';
 import type { Messages } from './messages.ts';
 
 const ROUTES_MAX = 100;
@@ -9,8 +9,12 @@ const IDENTIFIER =
   /^(?!v\d|\d{4}-\d\d-\d\d$)(?:(?:\w+[_-])?\d+|[\da-f-]{16,}|(?=.*\d)[\w-]{10,}|[a-z]+_(?=.*[A-Z])\w{10,})$/;
 const FURTHER = '(further HTTP routes)';
 
+class RouteEffects extends CollectedEffects {
+  readonly allowsDuplicates = 'default';
+}
+
 export class HttpRoutes {
-  readonly sources = new Map<string, EffectSource & CollectedEffects>();
+  readonly sources = new Map<string, RouteEffects>();
   readonly #messages: Messages;
   readonly #keys = new Set<string>();
 
@@ -29,13 +33,10 @@ export class HttpRoutes {
       if (this.#keys.has(scoped)) return;
       if (this.#keys.size < KEYS_MAX) this.#keys.add(scoped);
     }
-    if (!this.sources.has(route))
-      this.sources.set(
-        route,
-        Object.assign(new CollectedEffects(route, route, 'request'), { allowsDuplicates: 'default' as const }),
-      );
-    this.sources.get(route)!.add({ text });
+    const source = this.sources.get(route) ?? new RouteEffects(route, route, 'request');
+    this.sources.set(route, source);
+    source.add({ text });
     // A key that is not kept would make its retry look like a duplicate.
-    if (key !== undefined && this.#keys.size >= KEYS_MAX) this.sources.get(route)!.markFull();
+    if (key !== undefined && this.#keys.size >= KEYS_MAX) source.markFull();
   }
 }

@@ -11,8 +11,8 @@ import type { Address } from '@mqlab/core/ports/network.ts';
 import { REGISTRY } from '../judge/history.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts';
-import type { Broker } from './broker.ts';
-import type { Conversation } from './conversation.ts';
+import type { Broker, BrokerProxy } from './broker.ts';
+import { Conversation } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
 import {
   addressesOf,
@@ -25,6 +25,7 @@ import {
 } from './environment.ts';
 import { Instance } from './instance.ts';
 import type { Machine, Processes } from './machine.ts';
+import { Messages } from './messages.ts';
 import { openRelay, type Relay } from './relay.ts';
 import type { Service, Settings } from './setup.ts';
 
@@ -49,10 +50,7 @@ export interface Surroundings {
   onExit?(): void;
 }
 
-interface Proxies {
-  readonly writes: ReadonlySet<Promise<unknown>>;
-  close(): Promise<void>;
-}
+type Proxies = Pick<BrokerProxy, 'writes' | 'close'>;
 
 export async function launch(
   name: string,
@@ -90,6 +88,15 @@ export async function launch(
   return instance;
 }
 
+/**
+ * The way to the broker for `--seed`, `--reset` and `--effects`. It translates and creates what an instance's proxy
+ * does. Their traffic gets no faults and is not the service's, so it reports to a separate conversation.
+ */
+export async function openCommandProxy({ settings, broker, processes }: Surroundings): Promise<BrokerProxy> {
+  const conversation = new Conversation(await Messages.open(settings), settings.partitions, []);
+  return broker.openProxy(new Instance('Command', broker, processes), conversation);
+}
+
 /** Sets the addresses of the instance. */
 async function openProxies(instance: Instance, service: Service, around: Surroundings): Promise<Proxies> {
   const { settings, conversation, machine, httpPort, closedPort, registryUrl } = around;
@@ -100,10 +107,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
     proxies.push(await DependencyProxy.open({ name, address, instance, conversation, network }));
     return proxies.at(-1)!.port;
   };
-  const addresses: Record<string, string> = {
-    ...broker.addresses,
-    port: String(await machine.freePort()),
-  };
+  const addresses: Record<string, string> = { ...broker.addresses, port: String(await machine.freePort()) };
   for (const dependency of settings.dependencies) {
     const own: number[] = [];
     for (const address of dependency.addresses) own.push(await portFor(dependency.name, address));

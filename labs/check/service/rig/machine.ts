@@ -77,6 +77,11 @@ export interface CommandResult {
   readonly isTruncated?: boolean;
 }
 
+/** How a failed command ended, as the rest of a sentence about it. */
+export function endingOf({ exitCode }: CommandResult): string {
+  return exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
+}
+
 /** The end of what a failed command printed. */
 export function lastOutputOf({ stdout, stderr }: CommandResult, mask: (text: string) => string): string {
   // Masking sees more than is shown, so that it finds a secret that crosses the cut.

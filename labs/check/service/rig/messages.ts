@@ -207,11 +207,8 @@ export class Messages implements Lens {
     if (!templates.includes('{id}') && /\{(uuid|n)\}/.test(templates))
       return templates.includes('{uuid}') ? 'uuid' : 'number';
     const isKey = steps.some(({ key = '{id}' }) => key === '{id}') && !this.#settings.ordered;
-    return isKey && keyFormat === 'uuid'
-      ? 'uuid'
-      : isKey && /^(long|int)$/.test(keyFormat ?? '')
-        ? 'number'
-        : 'order-{n}';
+    if (isKey && keyFormat === 'uuid') return 'uuid';
+    return isKey && /^(long|int)$/.test(keyFormat ?? '') ? 'number' : 'order-{n}';
   }
 
   /** Without a reset, the service may remember the ids of an earlier check. Only `--effects` lists those. */

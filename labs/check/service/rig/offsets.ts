@@ -14,9 +14,8 @@ export interface GroupUser {
 }
 
 export class Offsets<Message extends Placed> implements Ledger {
-  /** The topics that mqlab writes to. */
   readonly inputs: ReadonlySet<string>;
-  /** The inputs, and the topics through which a message passes without faults. */
+
   readonly pipeline: Set<string>;
   /** By topic and partition, the message at each offset. */
   readonly #logs = new Map<string, (Message | undefined)[][]>();

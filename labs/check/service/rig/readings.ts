@@ -134,7 +134,7 @@ export function isInRetryTopic(message: Message, rig: Rig): boolean {
       !ledger.pipeline.has(place.topic) &&
       traits.fetchedTopics.has(place.topic) &&
       !isChangelog(place.topic) &&
-      !rig.isDeadLetterTopic(place.topic) &&
+      !rig.deadLetters.has(place.topic) &&
       !ledger.isPast(place),
   );
 }

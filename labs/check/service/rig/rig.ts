@@ -21,7 +21,6 @@ import { Accounts, type SetAside } from './accounts.ts';
 import type { Broker } from './broker.ts';
 import { castOf } from './broker.ts';
 import type { Capability } from './capabilities.ts';
-import { openCommandProxy } from './command-proxy.ts';
 import { Conversation } from './conversation.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
@@ -31,8 +30,8 @@ import { commandEffects, functionEffects } from './given-effects.ts';
 import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
-import { HTTP_CHANNEL, launch, type Surroundings } from './launcher.ts';
-import { type CommandResult, lastOutputOf, type Machine, type Processes } from './machine.ts';
+import { HTTP_CHANNEL, launch, openCommandProxy, type Surroundings } from './launcher.ts';
+import { type CommandResult, endingOf, lastOutputOf, type Machine, type Processes } from './machine.ts';
 import { Messages } from './messages.ts';
 import { REAL_MACHINE } from './real/machine.ts';
 import { openRelay } from './relay.ts';
@@ -262,10 +261,11 @@ export class Rig implements Surroundings {
   async prepare(flag: string, step: string | (() => unknown) | undefined, id?: string): Promise<void> {
     if (typeof step !== 'string') return void (await step?.());
     const result = await this.runCommand(step, undefined, COMMAND_MS_MAX, id);
-    const { exitCode } = result;
-    if (exitCode === 0) return;
-    const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
-    throw new CheckSetupError(`The ${flag} command ${how}.\n${lastOutputOf(result, this.conversation.mask)}`);
+    if (result.exitCode === 0) return;
+
+    throw new CheckSetupError(
+      `The ${flag} command ${endingOf(result)}.\n${lastOutputOf(result, this.conversation.mask)}`,
+    );
   }
 
   reset(): Promise<void> {
@@ -310,10 +310,6 @@ export class Rig implements Surroundings {
   topicSource(topic: string): EffectSource {
     if (!this.#topics.has(topic)) this.#topics.set(topic, this.broker.effectsOf(topic));
     return this.#topics.get(topic)!;
-  }
-
-  isDeadLetterTopic(topic: string): boolean {
-    return this.deadLetters.has(topic);
   }
 
   /** Marks the messages that are committed in a dead-letter topic. */

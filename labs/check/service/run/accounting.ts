@@ -36,7 +36,7 @@ export function expectedOf(
 export function whyNoOutput(topic: string, rig: Rig): string | undefined {
   const { ledger, traits } = rig.conversation;
   const noun = titleOf(topic).split(' ')[0];
-  if (rig.isDeadLetterTopic(topic)) return `a dead-letter ${noun}`;
+  if (rig.deadLetters.has(topic)) return `a dead-letter ${noun}`;
   if (ledger.inputs.has(topic) || traits.fetchedTopics.has(topic))
     return `the service reads it back, as it would a retry ${noun}`;
   if (rig.settings.expectations.has(titleOf(topic))) return 'only some messages reach it, and it excuses no loss';

@@ -9,6 +9,7 @@ import { FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import { routineOf, worksAfterCommit } from '../judge/holding.ts';
 import { NO_FAULT } from '../plan/fault.ts';
+import type { Warning } from '../result.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
@@ -25,7 +26,6 @@ import { lastOutputOf, markBadRecords, type Run } from './run.ts';
 import { type Settled, Settling } from './settle.ts';
 import { giveBatch, start } from './start.ts';
 import { observeIdleStores } from './stillness.ts';
-import { noteOffsetReset } from './warnings.ts';
 
 export { isWork };
 
@@ -91,7 +91,7 @@ export async function baseline(search: Search): Promise<Run> {
 
   const isStrict = settings.strict && !isAccepted({ kind: 'offset-reset' }, settings.accept);
   if (skipped !== null && isStrict && skippedRun?.sightings.length) return skippedRun;
-  if (skipped !== null) noteOffsetReset(search);
+  if (skipped !== null) profile.warnings.push(offsetResetWarning(search));
   profile.isBlocked = settled.stuck.length > 0;
   const result = runOf(search, batch, settled);
   if (result.sightings.length > 0) return result;
@@ -155,7 +155,7 @@ function learnPipeline({ rig }: Search, batch: readonly Message[]): void {
   for (const { topic } of batch.flatMap(({ places }) => places)) {
     const isRouted =
       batch.filter(({ places }) => places.some((each) => each.topic === topic)).length > batch.length / 2;
-    if (isRouted && traits.fetchedTopics.has(topic) && !isChangelog(topic) && !rig.isDeadLetterTopic(topic))
+    if (isRouted && traits.fetchedTopics.has(topic) && !isChangelog(topic) && !rig.deadLetters.has(topic))
       ledger.pipeline.add(topic);
   }
 }
@@ -206,4 +206,18 @@ async function calibrate(search: Search): Promise<Run | undefined> {
     profile.timed = { size, workMs: Math.max(1, busyUntilMs - (conversation.firstDeliveryAtMs ?? busyUntilMs)) };
     if (profile.timed.workMs >= TIMED_WORK_MS_MIN || size * 4 > TIMED_SIZE_MAX) return undefined;
   }
+}
+
+function offsetResetWarning({ rig }: Search): Warning {
+  if (rig.conversation.traits.members.size === 0 && rig.conversation.commitAtMs === null)
+    return {
+      kind: 'offset-reset',
+      text: `${rig.settings.service} joins no consumer group and starts at the end of a partition, so it skips the messages that are already there.`,
+      fix: 'Save its position after each message, in a consumer group or in its database. Without a saved position, start at the earliest offset.',
+    };
+  return {
+    kind: 'offset-reset',
+    text: `${rig.settings.service} starts at the end of a partition for which its group has no offset, so it skips the messages that are already there. The check continued as if the group had committed before.`,
+    fix: 'Set auto.offset.reset=earliest. Otherwise a new group can lose messages. If the group always has offsets, add --existing-group.',
+  };
 }

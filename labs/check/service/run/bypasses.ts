@@ -6,13 +6,13 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { isLoopbackHost } from '../discovery/addresses.ts';
 import { type Connections, portOf } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Dependency } from '../stores/address.ts';
 import { BYPASS_INTERVAL_MS, STEP_MS } from '../timing.ts';
-import { hardCodedHint } from './explain-setup.ts';
 
 /** DNS, HTTP, HTTPS, OTLP, Datadog, Zipkin and Jaeger. */
 const NOT_DATABASES = [53, 80, 443, 4317, 4318, 8126, 9411, 14250, 14268];
@@ -136,4 +136,18 @@ export class Bypasses {
 
 function hasPort({ addresses }: Dependency, port: number): boolean {
   return addresses.some((each) => each.port === port);
+}
+
+/** The addresses that the service reaches without a proxy. */
+export function bypassesOf({ rig }: Search): string[] {
+  const own = rig.running.flatMap(({ ports, addresses }) => [...ports, Number(addresses.port)]);
+  const allowed = new Set([...own, rig.settings.port ?? 0]);
+  return [...new Set(rig.running.flatMap(({ child }) => rig.machine.connectionsOf?.(child)?.bypassing(allowed) ?? []))];
+}
+
+/** A sentence to append to the advice for a bypass, if a proxy can listen on that address. */
+export function hardCodedHint(address: string, name = 'NAME'): string {
+  const [, host = '', port] = /^(.*):(\d+)$/.exec(address) ?? [];
+  if (!isLoopbackHost(host)) return '';
+  return ` If the address is hard-coded, move the test database to another port, and add --dependency-port ${name}=${port}.`;
 }

@@ -2,19 +2,19 @@
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { titleOf } from '../broker-terms.ts';
-import { DATABASE_PORTS, isLoopbackHost } from '../discovery/addresses.ts';
+import { DATABASE_PORTS } from '../discovery/addresses.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import type { Instance } from '../rig/instance.ts';
-import { lastOutputOf } from '../rig/machine.ts';
+import { endingOf, lastOutputOf } from '../rig/machine.ts';
 import type { Message } from '../rig/messages.ts';
 import { appliedOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
-import type { Problem, Symptom } from '../symptom.ts';
+import type { Problem } from '../symptom.ts';
 import { shortLogLine } from '../text/log-line.ts';
+import { bypassesOf, hardCodedHint } from './bypasses.ts';
 import type { Settled } from './settle.ts';
-import { bypassesOf } from './warnings.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
 const ERROR_LINES_SHOWN = 4;
@@ -30,13 +30,6 @@ const HARD_CODED_DATABASE = [
   new RegExp(`^(?=.*refused).*\\b(${DATABASE_PORTS.join('|')})\\b`, 'i'),
   'For a hard-coded database address, add --dependency-port NAME=PORT.',
 ] as const;
-
-/** A sentence to append to the advice for a bypass, if a proxy can listen on that address. */
-export function hardCodedHint(address: string, name = 'NAME'): string {
-  const [, host = '', port] = /^(.*):(\d+)$/.exec(address) ?? [];
-  if (!isLoopbackHost(host)) return '';
-  return ` If the address is hard-coded, move the test database to another port, and add --dependency-port ${name}=${port}.`;
-}
 
 export function explainStart(rig: Rig): string {
   return startError(rig).message;
@@ -78,20 +71,13 @@ function startProblem(rig: Rig, instance: Instance): Problem {
       symptom: { type: 'not-started', error: instance.startError },
     };
   if (exit !== null) {
-    const exited: Symptom = {
-      type: 'exited',
-      code: child.exitCode,
-      signal: child.signalCode,
-      hasConnected: apis.size > 0,
-    };
-    if (apis.size > 0)
-      return {
-        text: `${service} did not start: it ${exit} before it was ready. It must keep running in the foreground.`,
-        symptom: exited,
-      };
+    const hasConnected = apis.size > 0;
+    const when = hasConnected
+      ? 'before it was ready. It must keep running in the foreground.'
+      : `before it connected to ${conversation.broker}. ${addressing.exited}`;
     return {
-      text: `${service} did not start: it ${exit} before it connected to ${conversation.broker}. ${addressing.exited}`,
-      symptom: exited,
+      text: `${service} did not start: it ${exit} ${when}`,
+      symptom: { type: 'exited', code: child.exitCode, signal: child.signalCode, hasConnected },
     };
   }
   if (send !== undefined)
@@ -185,12 +171,11 @@ function failureOf(search: Search, batch: readonly Message[]): Problem | null {
   const { rig, feed } = search;
   const { service, services } = rig.settings;
   if (feed.lastFailure !== null && batch.some(({ isAcknowledged }) => !isAcknowledged)) {
-    const { exitCode } = feed.lastFailure;
     const output = lastOutputOf(feed.lastFailure, rig.conversation.mask);
-    const how = exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
+
     return {
-      text: `The --send command ${how} without any fault. Exit code 0 must mean that the service accepted the message.\n${output}`,
-      symptom: { type: 'send-failed', hasTimedOut: exitCode === null, output },
+      text: `The --send command ${endingOf(feed.lastFailure)} without any fault. Exit code 0 must mean that the service accepted the message.\n${output}`,
+      symptom: { type: 'send-failed', hasTimedOut: feed.lastFailure.exitCode === null, output },
     };
   }
   // If nothing else happens to the messages, only the name of their topic tells failure from work.

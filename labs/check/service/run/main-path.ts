@@ -18,6 +18,7 @@ import { storedOffsetsIn } from '../stores/stored-offsets.ts';
 import type { Problem } from '../symptom.ts';
 import { isErrorLine } from '../text/log-line.ts';
 import { effectsError, latenessError, setupError } from './explain-setup.ts';
+import { idsOf } from './observe.ts';
 
 /** The names by which `--ignore` accepts a service that commits nothing, or logs an error for each message. */
 const NO_COMMIT = 'no-commit';
@@ -96,10 +97,7 @@ export async function checkMainPath(search: Search, batch: readonly Message[]): 
 }
 
 function rejectedStep({ rig: { conversation, settings } }: Search, batch: readonly Message[]): Problem | undefined {
-  const call = alwaysRejected(
-    conversation.history,
-    batch.map(({ id }) => id),
-  );
+  const call = alwaysRejected(conversation.history, idsOf(batch));
   if (call === undefined) return undefined;
   const name = `errors of ${destinationOf(call)}`;
   if (isIgnored(name, settings)) return undefined;

@@ -51,22 +51,12 @@ export function readOf(
 function stateOf(message: Message, readings: Readings, rig: Rig, setAside?: Readings): MessageState {
   const { conversation } = rig;
   const { ledger } = conversation;
-  const {
-    id,
-    key,
-    partition: lane,
-    seenAtMs,
-    isAcknowledged,
-    hasFailedCall,
-    isPoison,
-    isAborted,
-    deadLetter,
-  } = message;
+  const { id, key, seenAtMs, isAcknowledged, hasFailedCall, isPoison, isAborted, deadLetter } = message;
   const inputs = message.places.filter(({ topic }) => ledger.inputs.has(topic));
   const mayBeMissing =
     readings.shortfall?.withHeld || [readings, setAside].some((each) => each && lacksEffect(message, each, rig));
   return {
-    ...{ id, key, lane, seenAtMs, isAcknowledged, hasFailedCall, isPoison, isAborted },
+    ...{ id, key, lane: message.partition, seenAtMs, isAcknowledged, hasFailedCall, isPoison, isAborted },
     places: inputs.map(slotOf),
     isEarlier: !conversation.batch.has(message),
     needsCommit: ledger.duePlaces(message).length > 0,

@@ -63,7 +63,7 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     typeof settings.setup !== 'string';
   if (settings.existingGroup || settings.services.length > 1) startGroupAtEnds(rig);
   for (let attempt = 1; ; attempt++) {
-    const batch = isEarly ? await give(search) : [];
+    const batch = isEarly ? await give(search, FULL_SIZE) : [];
     const encrypted = traits.encryptedDependencies.size;
     const isUp = await startServices(rig);
     const ahead = isUp ? await positionsAhead(rig, batch) : [];
@@ -118,8 +118,8 @@ async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
   return giveBatch(search, FULL_SIZE);
 }
 
-async function give({ rig, feed }: Search): Promise<Message[]> {
-  const batch = feed.create(FULL_SIZE);
+async function give({ rig, feed }: Search, size: number): Promise<Message[]> {
+  const batch = feed.create(size);
   feed.give(batch);
   await rig.until(() => !feed.isBusy, START_MS_MAX);
   return batch;
@@ -151,11 +151,8 @@ export async function startServices(rig: Rig, isReady = (): boolean => rig.isUp)
     if (traits.apis.size > apis) [apis, apiAtMs] = [traits.apis.size, now];
     if (isReady() || instances.some(({ isAlive }) => !isAlive)) return true;
     const signAtMs = Math.max(...instances.map((each) => each.signAtMs));
-    if (apis > 0)
-      return (
-        now - (traits.members.size > 0 ? apiAtMs : Math.max(apiAtMs, Math.min(signAtMs, apiAtMs + JOIN_MS_MAX))) >
-        JOIN_MS_MAX
-      );
+    const activeAtMs = traits.members.size > 0 ? apiAtMs : Math.max(apiAtMs, Math.min(signAtMs, apiAtMs + JOIN_MS_MAX));
+    if (apis > 0) return now - activeAtMs > JOIN_MS_MAX;
     const cannotConnect = (): boolean =>
       instances.some(({ output }) => output.some((line) => CANNOT_CONNECT.test(line)));
     return now - signAtMs > SILENCE_MS_MAX || (now - beganMs > JOIN_MS_MAX && cannotConnect());
@@ -218,14 +215,12 @@ async function restartBeyond(rig: Rig, positions: readonly Place[]): Promise<voi
 
 /** A service whose port is unknown or opens early is ready when it first acknowledges a message. */
 async function awaitFirstSend(search: Search): Promise<void> {
-  const { rig, feed } = search;
+  const { rig } = search;
   const [service] = rig.settings.services;
   const instance = rig.runningOf(service!.name)[0]!;
   const deadlineMs = rig.now() + (usesPort(service!) ? CONNECT_MS_MAX : SILENCE_MS_MAX);
   for (;;) {
-    const batch = feed.create(1);
-    feed.give(batch);
-    await rig.until(() => !feed.isBusy, START_MS_MAX);
+    const batch = await give(search, 1);
     if (batch[0]!.isAcknowledged) break;
     if (!instance.isAlive) throw startError(rig);
     if (rig.now() > deadlineMs) throw await effectsError(search, batch, null);

@@ -10,9 +10,9 @@ import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { changedBetween, type Snapshot } from '../stores/state.ts';
 import { HANDLER_SILENCE_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN, STEP_MS, TIMER_MS } from '../timing.ts';
+import { bypassesOf } from './bypasses.ts';
 import { awaitRecords } from './main-path.ts';
 import { isCaughtUp } from './settle.ts';
-import { bypassesOf } from './warnings.ts';
 
 const UNPROMPTED_CHANGES_MAX = 2;
 const EXITS_MAX = 4;
@@ -53,7 +53,7 @@ export async function snapshotOf({ stores }: Rig, isThorough = false): Promise<S
 function outputTopicsOf(rig: Rig): string[] {
   const { ledger, traits } = rig.conversation;
   return [...traits.producedTopics].filter(
-    (topic) => !ledger.inputs.has(topic) && !rig.isDeadLetterTopic(topic) && !isInternal(topic),
+    (topic) => !ledger.inputs.has(topic) && !rig.deadLetters.has(topic) && !isInternal(topic),
   );
 }
 
@@ -69,6 +69,12 @@ export function candidatesOf(rig: Rig): EffectSource[] {
 
 function isHandled(message: Message, { conversation }: Rig): boolean {
   return conversation.isCommitted(message) || message.writes.length > 0 || message.outputAtMs !== null;
+}
+
+/** How long nothing may change. `laterMs` is undefined for the first batch. */
+function stillMsOf(hasChanged: boolean, isPrompt: boolean, laterMs: number | undefined): number {
+  if (laterMs === undefined) return isPrompt ? PROCESS_SILENCE_MS : TIMER_MS;
+  return hasChanged ? laterMs : Math.max(laterMs, PROCESS_SILENCE_MS);
 }
 
 export class Stillness {
@@ -111,17 +117,11 @@ export class Stillness {
       this.#watchTables();
       snapshot = await snapshotOf(rig);
       await rig.readDeadLetters();
-      const sizes = await Promise.all(
-        [...rig.sources, ...candidatesOf(rig)].map((each) =>
-          each.read().then(
-            ({ length }) => length,
-            () => 0,
-          ),
-        ),
-      );
+      const sources = [...rig.sources, ...candidatesOf(rig)];
+      const effects = await Promise.all(sources.map((each) => each.read().catch(() => [])));
       const changed = changedBetween(earlier, snapshot).filter((name) => this.#isPrompted(name, earlierAtMs));
       const now = rig.now();
-      const latest = sizes.filter(Boolean).join();
+      const latest = effects.flatMap(({ length }) => length || []).join();
       if (changed.length > 0 || latest !== this.#sizes) {
         this.#longestGapMs = Math.max(this.#longestGapMs, readAtMs - Math.max(changedAtMs, conversation.deliveryAtMs));
         hasChanged = true;
@@ -134,14 +134,7 @@ export class Stillness {
         conversation.isAllCommitted &&
         !this.#hasBackgroundWork &&
         settings.services.length === 1;
-      const stillMs =
-        laterStillMs === undefined
-          ? isPrompt
-            ? PROCESS_SILENCE_MS
-            : TIMER_MS
-          : hasChanged || isPrompt
-            ? laterStillMs
-            : Math.max(laterStillMs, PROCESS_SILENCE_MS);
+      const stillMs = stillMsOf(hasChanged, isPrompt, laterStillMs);
       const idleMs = readAtMs - Math.max(changedAtMs, conversation.activeAtMs);
       const isOver = now - changedAtMs > Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
       this.isBroken = rig.starts - starts > EXITS_MAX || (isOver && this.#failsAtFirstRecords);

@@ -191,7 +191,7 @@ async function fromSubscription(
     const subscribed = [...traits.requestedTopics].filter(
       (topic) => traits.fetchedTopics.has(topic) || !traits.producedTopics.has(topic),
     );
-    const isInput = (topic: string): boolean => !SECONDARY_TOPIC.test(topic) && !rig.isDeadLetterTopic(topic);
+    const isInput = (topic: string): boolean => !SECONDARY_TOPIC.test(topic) && !rig.deadLetters.has(topic);
     const fetched = [...traits.fetchedTopics];
     const topics = fetched.some(isInput)
       ? fetched.filter(isInput)

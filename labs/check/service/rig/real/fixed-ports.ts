@@ -68,10 +68,8 @@ async function servePort(flag: string, { name, port, addressFor }: Served, clien
   const servers: Server[] = [];
   const direct = new Set<Socket>();
   const onConnection = (socket: Socket): void => {
-    const owner = ownerOf(
-      socket.on('error', () => {}),
-      clients,
-    );
+    socket.on('error', () => {});
+    const owner = ownerOf(socket, clients);
     const address = clients.commandsRunning === 0 ? undefined : addressFor();
     if (owner !== undefined) owner.accept(name, socket);
     else if (address === undefined) socket.resetAndDestroy();
