@@ -41,6 +41,13 @@ export interface Groups {
   deleteOffsets(partitions: readonly Place[]): Promise<void>;
 }
 
+export interface Member {
+  readonly groupId: string;
+  readonly type: 'Classic' | 'Consumer';
+  readonly memberId: string;
+  readonly groupInstanceId: string | null;
+}
+
 /** Topics with partitions, whose leader the action `leader-change` replaces. */
 export interface Partitions {
   count(topic: string): Promise<number>;

@@ -3,6 +3,7 @@
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Socket } from '../network.ts';
 import type { Session, Sessions } from './broker.ts';
+import type { Member } from './capabilities.ts';
 import type { Addresses } from './environment.ts';
 import type { Child, Processes } from './machine.ts';
 
@@ -68,15 +69,15 @@ export class Instance {
   }
 
   /** @deprecated These three are in the `session` of an instance on Kafka. */
-  get members(): unknown {
+  get members(): Map<string, Member> {
     return Reflect.get(this.session, 'members');
   }
 
-  get transactionalIds(): unknown {
+  get transactionalIds(): Set<string> {
     return Reflect.get(this.session, 'transactionalIds');
   }
 
-  onMember(member: object): void {
+  onMember(member: Member): void {
     Reflect.get(this.session, 'onMember').call(this.session, member);
   }
 

@@ -20,12 +20,13 @@ import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { namespaceTranslator } from '../../../../kit/targets/namespace.ts';
 import type { TopicOptions } from '../../options.ts';
 import { CheckSetupError } from '../../result.ts';
+import type { Member } from '../../rig/capabilities.ts';
 import type { Outgoing } from '../../rig/encoding.ts';
 import type { Instance } from '../../rig/instance.ts';
 import type { Place } from '../../rig/place.ts';
 import type { Settings } from '../../rig/setup.ts';
 import { CALL_MS_MAX } from '../../timing.ts';
-import { KafkaSession, type Member } from './session.ts';
+import { KafkaSession } from './session.ts';
 
 /** The cluster's default. */
 const DEFAULT_REPLICATION = -1;

@@ -1,14 +1,9 @@
 /** The group members and the transactional ids of one instance. */
+
 import type { Session, Sessions } from '../../rig/broker.ts';
+import type { Member } from '../../rig/capabilities.ts';
 import type { Instance } from '../../rig/instance.ts';
 import { MEMBER_SILENCE_MS } from '../../timing.ts';
-
-export interface Member {
-  readonly groupId: string;
-  readonly type: 'Classic' | 'Consumer';
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-}
 
 interface Coordinator extends Sessions {
   sessionOf(instance: Instance): KafkaSession;

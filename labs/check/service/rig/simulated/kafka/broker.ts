@@ -1,4 +1,5 @@
 /** The simulated broker as a log with consumer groups. The engine takes it for Kafka, and uses Kafka's words. */
+
 import { buildEndTxnBatch, ControlType } from '@mqlab/core/protocol/control-record.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn } from '@mqlab/core/protocol/record-batch.ts';
@@ -6,11 +7,11 @@ import { type BatchOptions, buildBatch } from '@mqlab/core/protocol/record-batch
 import { recordText } from '../../../brokers/kafka/bodies.ts';
 import { whyNotConsuming } from '../../../brokers/kafka/explain.ts';
 import { TopicInput } from '../../../brokers/kafka/input.ts';
-import { KafkaSession, type Member } from '../../../brokers/kafka/session.ts';
+import { KafkaSession } from '../../../brokers/kafka/session.ts';
 import { groupBy } from '../../../group-by.ts';
 import type { TopicOptions } from '../../../options.ts';
 import type { Broker, BrokerProxy, Input } from '../../broker.ts';
-import type { Groups, Partitions } from '../../capabilities.ts';
+import type { Groups, Member, Partitions } from '../../capabilities.ts';
 import type { Conversation } from '../../conversation.ts';
 import { CollectedEffects, type EffectSource } from '../../effect-source.ts';
 import type { Outgoing } from '../../encoding.ts';
