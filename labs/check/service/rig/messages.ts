@@ -58,6 +58,11 @@ export interface Message {
   deadLetter: string | undefined;
 }
 
+export interface OwnedRecord {
+  readonly message: Message;
+  readonly record: PlainRecord;
+}
+
 const DEFAULT_MESSAGE = '{"id":"{id}"}';
 const INPUT_RECORDS_MAX = 5000;
 /** An id such as `7` or `ab` would be found in unrelated text. */

@@ -31,10 +31,13 @@ export interface GroupOffset extends Place {
   readonly group: string;
 }
 
-/** The messages in the records that a Produce request has for one partition, by position. */
-interface ProducedPartition {
-  readonly partition: number;
-  readonly messages: readonly (readonly Message[])[];
+/** What a Produce request has for one topic. */
+interface ProducedTopic {
+  readonly topic: string;
+  readonly messages: Message[];
+  readonly batches: RecordBatch[];
+  /** The messages in the records of each partition, by position. */
+  readonly partitions: { readonly partition: number; readonly messages: readonly (readonly Message[])[] }[];
 }
 
 export function topicOf({ name, topic, topicId = '' }: NamedTopic, { topicNames }: Conversation): string {
@@ -54,15 +57,7 @@ export function recordText(
   return [...parts, ...record.headers.map(({ value }) => value)].map((part) => part ?? '').join(' ');
 }
 
-export function producedIn(
-  { topicData }: ProduceRequest,
-  conversation: Conversation,
-): {
-  readonly topic: string;
-  readonly messages: Message[];
-  readonly batches: RecordBatch[];
-  readonly partitions: ProducedPartition[];
-}[] {
+export function producedIn({ topicData }: ProduceRequest, conversation: Conversation): ProducedTopic[] {
   return topicData.map((entry) => {
     const partitions = entry.partitionData.map(({ index, records }) => ({
       partition: index,

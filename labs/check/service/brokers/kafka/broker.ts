@@ -28,10 +28,8 @@ export class KafkaBroker implements Broker {
     count: (topic) => this.cluster.partitionCount(topic),
     grow: (topic, count) => this.cluster.grow(topic, count),
     pad: async (topic, partition, length) => {
-      await this.cluster.produce(
-        topic,
-        Array.from({ length }, () => ({ key: '', value: '', headers: [], partition })),
-      );
+      const filler = { key: '', value: '', headers: [], partition };
+      await this.cluster.produce(topic, Array(length).fill(filler));
     },
     truncate: async (starts) => void (await this.cluster.admin.deleteRecords(this.#named(starts))),
   };

@@ -28,13 +28,10 @@ export function topicEffects(cluster: Cluster, name: string, decode: (bytes: Buf
         while ((await reader.position(each)) < ends.get(`${topic}-${each.partition}`)!.offset) {
           if (cluster.ports.clock.monotonic() > deadlineMs) throw new Error(`timed out while reading ${name}`);
           for (const record of await reader.poll(20)) {
-            const [key, value] = [record.key, record.value].map((part) => (part === null ? '' : decode(part)));
-            effects.add({
-              text: recordText({ ...record, key, value }),
-              partition: record.partition,
-              key: key!,
-              value: value!,
-            });
+            const [key = '', value = ''] = [record.key, record.value].map((part) =>
+              part === null ? '' : decode(part),
+            );
+            effects.add({ text: recordText({ ...record, key, value }), partition: record.partition, key, value });
           }
         }
       }

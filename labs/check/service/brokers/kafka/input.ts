@@ -3,23 +3,18 @@
 import { KAFKA } from '../../broker-terms.ts';
 import { groupBy } from '../../group-by.ts';
 import type { Input } from '../../rig/broker.ts';
-import type { Message, PlainRecord } from '../../rig/messages.ts';
+import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
 import { laneOf } from '../../rig/place.ts';
 import type { Rig } from '../../rig/rig.ts';
 import { STEP_MS } from '../../timing.ts';
 import type { Cluster } from './cluster.ts';
-
-interface Item {
-  readonly message: Message;
-  readonly record: PlainRecord;
-}
 
 type Writer = Pick<Cluster, 'produce' | 'produceAborted' | 'setOffsets'>;
 
 export class TopicInput implements Input {
   readonly #rig: Rig;
   readonly #cluster: Writer;
-  readonly #written = new WeakSet<Item['record']>();
+  readonly #written = new WeakSet<PlainRecord>();
 
   constructor(rig: Rig, cluster: Writer) {
     this.#rig = rig;
@@ -28,7 +23,7 @@ export class TopicInput implements Input {
 
   /** Kafka orders records only within a topic, so a step in another topic waits until the one before is processed. */
   async give(messages: readonly Message[]): Promise<void> {
-    const stages: Item[][] = [];
+    const stages: OwnedRecord[][] = [];
     for (const message of messages) {
       let stage = 0;
       message.records.forEach((record, at) => {
@@ -56,7 +51,7 @@ export class TopicInput implements Input {
     }
   }
 
-  async #write(topic: string, items: readonly Item[]): Promise<void> {
+  async #write(topic: string, items: readonly OwnedRecord[]): Promise<void> {
     const { conversation, encoding } = this.#rig;
     const records = [];
     for (const { message, record } of items) records.push(await encoding.encode(record, message.partition));

@@ -82,10 +82,8 @@ export class OldRequests {
       text: `${each} The service continued without it.`,
       fix: OLD_REQUEST_FIX,
     }));
-    return [...optional, ...(this.hasUpgradedCommit ? [upgraded] : [])].map((each) => ({
-      kind: 'old-client',
-      ...each,
-    }));
+    const all = this.hasUpgradedCommit ? [...optional, upgraded] : optional;
+    return all.map((each) => ({ kind: 'old-client', ...each }));
   }
 
   /** One sentence for each rejected request that the service may not need. */
@@ -94,11 +92,8 @@ export class OldRequests {
   }
 
   #sentences(service: string, isWanted: (api: string) => boolean): string[] {
-    return [...this.#rejected]
-      .filter(([name]) => isWanted(name))
-      .map(
-        ([name, version]) =>
-          `${service} sends ${name} v${version}, which Kafka 4.0 removed, and mqlab's broker rejects too.`,
-      );
+    const wanted = [...this.#rejected].filter(([name]) => isWanted(name));
+    const requests = wanted.map(([name, version]) => `${name} v${version}`);
+    return requests.map((each) => `${service} sends ${each}, which Kafka 4.0 removed, and mqlab's broker rejects too.`);
   }
 }

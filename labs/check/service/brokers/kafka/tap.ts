@@ -33,7 +33,7 @@ import {
 } from './bodies.ts';
 import type { Cluster } from './cluster.ts';
 import type { KafkaFaults } from './faults.ts';
-import { OldRequests, upgradedCommit } from './old-requests.ts';
+import { type OldRequests, upgradedCommit } from './old-requests.ts';
 import type { KafkaSession } from './session.ts';
 
 const LATEST_TIMESTAMP = -1;
@@ -60,17 +60,33 @@ export class KafkaTap implements Translator {
   readonly #conversation: Conversation;
   readonly #instance: Instance;
   readonly #session: KafkaSession;
-  readonly #oldRequests: OldRequests;
+
   readonly #fetched = new Set<string>();
   readonly #apis = new Set<string>();
   readonly #offsetsInTransaction: GroupOffset[] = [];
+  /** By API: reads a request, and returns what reads its response. */
+  readonly #followers: Readonly<Record<string, (request: never) => Follower>> = {
+    ApiVersions: (request) => this.#onApiVersions(request),
+    Metadata: (request) => this.#onMetadata(request),
+    CreateTopics: (request) => this.#onCreateTopics(request),
+    JoinGroup: (request) => this.#onJoin(request, true),
+    ConsumerGroupHeartbeat: (request) => this.#onJoin(request, false),
+    Heartbeat: () => (response: Body) => response.errorCode !== ErrorCode.NONE && this.#instance.onRebalance(),
+    OffsetFetch: () => (response) => this.#startGroup(response),
+    ListOffsets: (request) => this.#onListOffsets(request),
+    Fetch: (request) => this.#onFetch(request),
+    Produce: (request) => this.#onProduce(request),
+    OffsetCommit: (request) => this.#onCommit(request, false),
+    TxnOffsetCommit: (request) => this.#onCommit(request, true),
+    EndTxn: (request) => this.#onEndTxn(request),
+  };
 
   constructor(parts: TapParts) {
     this.#parts = parts;
     this.#conversation = parts.conversation;
     this.#instance = parts.instance;
     this.#session = parts.cluster.sessionOf(parts.instance);
-    this.#oldRequests = parts.oldRequests ?? new OldRequests();
+
     parts.faults.onMetadata = (body) => this.#createTopics(body as RequestOf<typeof Metadata>);
   }
 
@@ -80,12 +96,12 @@ export class KafkaTap implements Translator {
 
   upgrade(frame: Buffer): Buffer {
     const upgraded = upgradedCommit(frame);
-    if (upgraded !== undefined) this.#oldRequests.hasUpgradedCommit = true;
+    if (upgraded !== undefined && this.#parts.oldRequests) this.#parts.oldRequests.hasUpgradedCommit = true;
     return upgraded ?? frame;
   }
 
   onRejected(apiKey: number, version: number): void {
-    this.#oldRequests.onRejected(apiKey, version);
+    this.#parts.oldRequests?.onRejected(apiKey, version);
     this.#parts.cluster.namespace?.onRejected(apiKey, version);
   }
 
@@ -108,38 +124,7 @@ export class KafkaTap implements Translator {
     if (typeof request.groupId === 'string') this.#conversation.offsets.onGroup(request.groupId, this.#instance);
     if (typeof request.memberId === 'string') this.#session.heardAtMs.set(request.memberId, this.#conversation.now());
     if (typeof request.transactionalId === 'string') this.#session.transactionalIds.add(request.transactionalId);
-    return this.#follower(api.name, request as never) as ((response: Body) => void) | undefined;
-  }
-
-  #follower(api: string, request: never): Follower {
-    switch (api) {
-      case 'ApiVersions':
-        return this.#onApiVersions(request);
-      case 'Metadata':
-        return this.#onMetadata(request);
-      case 'CreateTopics':
-        return this.#onCreateTopics(request);
-      case 'JoinGroup':
-      case 'ConsumerGroupHeartbeat':
-        return this.#onJoin(request, api === 'JoinGroup');
-      case 'Heartbeat':
-        return ({ errorCode }: Body) => errorCode !== ErrorCode.NONE && this.#instance.onRebalance();
-      case 'OffsetFetch':
-        return (response) => this.#startGroup(response);
-      case 'ListOffsets':
-        return this.#onListOffsets(request);
-      case 'Fetch':
-        return this.#onFetch(request);
-      case 'Produce':
-        return this.#onProduce(request);
-      case 'OffsetCommit':
-      case 'TxnOffsetCommit':
-        return this.#onCommit(request, api === 'TxnOffsetCommit');
-      case 'EndTxn':
-        return this.#onEndTxn(request);
-      default:
-        return undefined;
-    }
+    return this.#followers[api.name]?.(request as never) as ((response: Body) => void) | undefined;
   }
 
   #onApiVersions({ clientSoftwareName: name, clientSoftwareVersion: version }: Body): Follower {
@@ -343,11 +328,9 @@ export class KafkaTap implements Translator {
         for (const { index, errorCode, baseOffset } of entry.partitionResponses) {
           noteOutcome(errorOf(errorCode).name, topic);
           if (errorCode !== ErrorCode.NONE || baseOffset < 0) continue;
-          partitions
-            .find(({ partition }) => partition === index)
-            ?.messages.forEach((messages, at) => {
-              for (const message of messages) conversation.place(message, index, baseOffset + at, topic);
-            });
+          const stored = partitions.find(({ partition }) => partition === index)?.messages ?? [];
+          for (const [at, messages] of stored.entries())
+            for (const message of messages) conversation.place(message, index, baseOffset + at, topic);
         }
       }
     };

@@ -4,6 +4,7 @@ import { type ChannelModel, type ConfirmChannel, connect, type GetMessage, type 
 import type { Clock } from '../../clock.ts';
 import { CALL_MS_MAX, CONNECT_MS_MAX } from '../../timing.ts';
 import type { AmqpAddress } from './address.ts';
+import { explainConnection } from './address.ts';
 import { REPLY } from './replies.ts';
 
 export interface Outgoing {
@@ -37,6 +38,11 @@ export class Admin {
     this.#dial = dial;
     this.#clock = clock;
     this.#address = address;
+  }
+
+  /** @param shown The server that an error names. @throws CheckSetupError */
+  async connect(shown = this.#address): Promise<void> {
+    await this.run(async () => {}).catch(async (error) => Promise.reject(await explainConnection(shown, error)));
   }
 
   /** @param msMax After this time, as when a resource alarm blocks the connection, it fails. */

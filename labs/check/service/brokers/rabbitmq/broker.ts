@@ -17,7 +17,7 @@ import type { Rig } from '../../rig/rig.ts';
 import type { Settings } from '../../rig/setup.ts';
 import type { Problem } from '../../symptom.ts';
 import { CONSUMER_SILENCE_MS, HANDLER_SILENCE_MS } from '../../timing.ts';
-import { explainConnection, GUEST, serverOf } from './address.ts';
+import { GUEST, serverOf } from './address.ts';
 import { audit } from './audit.ts';
 import { chooseInput } from './choose-input.ts';
 import { createDefinitions, type Definitions, readDefinitions } from './definitions.ts';
@@ -81,9 +81,7 @@ export class RabbitMq implements Broker {
     if (given === undefined) broker.serverMs = clock.real() - beganMs;
     const { admin, topology } = broker.host;
     try {
-      await admin
-        .run(async () => {})
-        .catch(async (error) => Promise.reject(await explainConnection(given ?? place.address, error)));
+      await admin.connect(given);
       if (definitions !== undefined) await createDefinitions(definitions, admin, topology);
     } catch (error) {
       await broker.close();
@@ -237,12 +235,8 @@ export class RabbitMq implements Broker {
     ];
     const first = consumedBy(instances.filter((each) => each.service === services[0]!.name));
     const given = { ...this.#settings, routingKey: this.#settings.routingKey ?? steps[0]!.routingKey };
-    const { route, queues, text } = chooseInput(
-      host.topology,
-      first.length > 0 ? first : consumedBy(instances),
-      given,
-      service,
-    );
+    const consumed = first.length > 0 ? first : consumedBy(instances);
+    const { route, queues, text } = chooseInput(host.topology, consumed, given, service);
     host.input = route;
     this.#inputText = text;
     const reached = host.topology.route(route).filter((each) => host.queues.consumed.has(each));

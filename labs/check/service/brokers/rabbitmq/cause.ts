@@ -132,9 +132,8 @@ const ENDINGS = [
 ];
 
 function latestDeliveredIn(history: History): string[] {
-  return [...new Set(eventsOf(history, 'delivered').flatMap(({ records }) => records.map(({ id }) => id)))].slice(
-    -DELIVERIES_MAX,
-  );
+  const ids = eventsOf(history, 'delivered').flatMap(({ records }) => records.map(({ id }) => id));
+  return [...new Set(ids)].slice(-DELIVERIES_MAX);
 }
 
 /** Whether the service has the message, and has stopped working on it. */

@@ -108,17 +108,15 @@ export class Consumer {
     const { deliveryTag } = method;
     const isMultiple = 'multiple' in method && method.multiple;
     host.habits.hasMultipleAck ||= isMultiple;
-    const covered = isMultiple
-      ? [...this.#unsettled].filter(([tag]) => deliveryTag === 0 || tag <= deliveryTag)
-      : this.#unsettled.has(deliveryTag)
-        ? [[deliveryTag, this.#unsettled.get(deliveryTag)!] as [number, readonly Copy[]]]
-        : [];
     // RabbitMQ closes the channel for an unknown delivery tag.
     if (!this.#unsettled.has(deliveryTag) && !(isMultiple && deliveryTag === 0)) {
       channel.toServer(command.frames);
       channel.isOpen = false;
       return true;
     }
+    const covered: [number, readonly Copy[]][] = isMultiple
+      ? [...this.#unsettled].filter(([tag]) => deliveryTag === 0 || tag <= deliveryTag)
+      : [[deliveryTag, this.#unsettled.get(deliveryTag)!]];
     const copies = covered.flatMap(([, own]) => own);
     const messages = method.name === ACK && channel.isOpen ? copies.map(({ message }) => message) : [];
     if (copies.length > 0) conversation.touch();

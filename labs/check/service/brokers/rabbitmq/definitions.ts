@@ -53,10 +53,9 @@ export function readDefinitions(path: string, vhost: string): Definitions {
     // The parser's message would quote the file, which has password hashes.
     reject('it is not JSON');
   }
-  const { output: file, issues } = v.safeParse(FILE, json, { abortEarly: true }) as { output: Definitions } & {
-    issues?: [v.GenericIssue];
-  };
+  const { output, issues } = v.safeParse(FILE, json, { abortEarly: true });
   if (issues !== undefined) reject(`${v.getDotPath(issues[0]) ?? 'its content'} is missing or has the wrong type`);
+  const file = output as Definitions;
   const hosts = [...new Set([...file.queues, ...file.exchanges, ...file.bindings].map((each) => each.vhost))];
   if (hosts.length === 0) reject('it has no queue, exchange or binding');
   const chosen = hosts.length === 1 ? hosts[0] : vhost;

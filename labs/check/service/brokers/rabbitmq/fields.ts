@@ -71,10 +71,7 @@ export function longBytes(bytes: Buffer): Buffer {
 export type Entry = readonly [name: string, value: Buffer];
 
 export function entriesOf(table: Buffer): Entry[] {
-  const reader = new FieldReader(table);
-  const entries: Entry[] = [];
-  while (!reader.isAtEnd) entries.push([reader.shortString(), reader.encoded(() => nextValue(reader, 0))]);
-  return entries;
+  return readAll(table, (reader) => [reader.shortString(), reader.encoded(() => nextValue(reader, 0))]);
 }
 
 export function encodeTable(entries: readonly Entry[]): Buffer {
@@ -83,10 +80,7 @@ export function encodeTable(entries: readonly Entry[]): Buffer {
 
 /** The encoded items of an encoded array. */
 export function itemsOf(array: Buffer): Buffer[] {
-  const reader = new FieldReader(array);
-  const items: Buffer[] = [];
-  while (!reader.isAtEnd) items.push(reader.encoded(() => nextValue(reader, 0)));
-  return items;
+  return readAll(array, (reader) => reader.encoded(() => nextValue(reader, 0)));
 }
 
 /** @param type `S` for a string, `F` for a table or `A` for an array. */
@@ -106,56 +100,44 @@ export function entriesFor(values: Readonly<Record<string, string | number>>): E
 
 /** @param bytes The entries, without the length before them. */
 export function tableOf(bytes: Buffer, depth = 0): Table {
-  const reader = new FieldReader(bytes);
-  const entries: [string, unknown][] = [];
-  while (!reader.isAtEnd) entries.push([reader.shortString(), nextValue(reader, depth)]);
-  return Object.fromEntries(entries);
+  return Object.fromEntries(readAll(bytes, (reader) => [reader.shortString(), nextValue(reader, depth)]));
 }
+
+/** By type letter. */
+const VALUES: Readonly<Record<string, (reader: FieldReader, depth: number) => unknown>> = {
+  t: (reader) => reader.integer(1) !== 0,
+  b: (reader) => reader.take(1).readInt8(),
+  B: (reader) => reader.integer(1),
+  s: (reader) => reader.take(2).readInt16BE(),
+  u: (reader) => reader.integer(2),
+  I: (reader) => reader.take(4).readInt32BE(),
+  i: (reader) => reader.integer(4),
+  l: (reader) => Number(reader.take(8).readBigInt64BE()),
+  f: (reader) => reader.take(4).readFloatBE(),
+  d: (reader) => reader.take(8).readDoubleBE(),
+  D(reader) {
+    const scale = reader.integer(1);
+    return reader.integer(4) / 10 ** scale;
+  },
+  S: (reader) => reader.longBytes().toString(),
+  F: (reader, depth) => tableOf(reader.longBytes(), depth + 1),
+  A: (reader, depth) => readAll(reader.longBytes(), (items) => nextValue(items, depth + 1)),
+  V: () => null,
+};
+/** These types are read like another. */
+const ALIASES: Readonly<Record<string, string>> = { L: 'l', T: 'l', x: 'S' };
 
 function nextValue(reader: FieldReader, depth: number): unknown {
   if (depth > DEPTH_MAX) throw new AmqpError(`A table is nested more than ${DEPTH_MAX} levels deep`);
   const type = reader.take(1).toString('latin1');
-  switch (type) {
-    case 't':
-      return reader.integer(1) !== 0;
-    case 'b':
-      return reader.take(1).readInt8();
-    case 'B':
-      return reader.integer(1);
-    case 's':
-      return reader.take(2).readInt16BE();
-    case 'u':
-      return reader.integer(2);
-    case 'I':
-      return reader.take(4).readInt32BE();
-    case 'i':
-      return reader.integer(4);
-    case 'l':
-    case 'L':
-    case 'T':
-      return Number(reader.take(8).readBigInt64BE());
-    case 'f':
-      return reader.take(4).readFloatBE();
-    case 'd':
-      return reader.take(8).readDoubleBE();
-    case 'D': {
-      const scale = reader.integer(1);
-      return reader.integer(4) / 10 ** scale;
-    }
-    case 'S':
-    case 'x':
-      return reader.longBytes().toString();
-    case 'F':
-      return tableOf(reader.longBytes(), depth + 1);
-    case 'A': {
-      const items = new FieldReader(reader.longBytes());
-      const values: unknown[] = [];
-      while (!items.isAtEnd) values.push(nextValue(items, depth + 1));
-      return values;
-    }
-    case 'V':
-      return null;
-    default:
-      throw new AmqpError(`A table has a field of the unknown type ${JSON.stringify(type)}`);
-  }
+  const read = VALUES[ALIASES[type] ?? type];
+  if (read === undefined) throw new AmqpError(`A table has a field of the unknown type ${JSON.stringify(type)}`);
+  return read(reader, depth);
+}
+
+function readAll<T>(bytes: Buffer, next: (reader: FieldReader) => T): T[] {
+  const reader = new FieldReader(bytes);
+  const items: T[] = [];
+  while (!reader.isAtEnd) items.push(next(reader));
+  return items;
 }

@@ -4,7 +4,7 @@ import { RABBITMQ } from '../../broker-terms.ts';
 import { groupBy } from '../../group-by.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Input } from '../../rig/broker.ts';
-import type { Message, PlainRecord } from '../../rig/messages.ts';
+import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
 import type { Rig } from '../../rig/rig.ts';
 import type { Outgoing } from './admin.ts';
 import type { Envelope } from './queues.ts';
@@ -13,11 +13,6 @@ import type { VirtualHost } from './virtual-host.ts';
 
 /** A header with one of these names, in any spelling, sets that property of the message instead. */
 const PROPERTIES = ['contentType', 'contentEncoding', 'messageId', 'correlationId', 'replyTo', 'type', 'appId'];
-
-interface Item {
-  readonly message: Message;
-  readonly record: PlainRecord;
-}
 
 export class QueueInput implements Input {
   readonly #rig: Rig;
@@ -31,7 +26,7 @@ export class QueueInput implements Input {
 
   async give(messages: readonly Message[]): Promise<void> {
     const items = messages.flatMap((message) => message.records.map((record) => ({ message, record })));
-    const queuesOf = ({ record }: Item): string[] => this.#host.inputQueuesFor(this.#routeOf(record));
+    const queuesOf = ({ record }: OwnedRecord): string[] => this.#host.inputQueuesFor(this.#routeOf(record));
     for (const own of groupBy(items, (item) => queuesOf(item).join('\n')).values())
       await this.#publish(queuesOf(own[0]!), own);
     this.#rig.conversation.touch(messages);
@@ -47,7 +42,7 @@ export class QueueInput implements Input {
     return { ...input, routingKey: step.routingKey ?? input.routingKey };
   }
 
-  async #publish(queues: readonly string[], items: readonly Item[]): Promise<void> {
+  async #publish(queues: readonly string[], items: readonly OwnedRecord[]): Promise<void> {
     const { conversation } = this.#rig;
     const { queues: ledger, admin } = this.#host;
     const exchange = await this.#exchangeFor(queues, items);
@@ -83,7 +78,7 @@ export class QueueInput implements Input {
   }
 
   /** Undefined if no queue exists. Only the service's own connection can bind an exclusive queue. */
-  async #exchangeFor(queues: readonly string[], items: readonly Item[]): Promise<string | undefined> {
+  async #exchangeFor(queues: readonly string[], items: readonly OwnedRecord[]): Promise<string | undefined> {
     const { topology, provisioner, input } = this.#host;
     const isDirect =
       input!.exchange === '' && items.every(({ record }) => `${queues}` === this.#routeOf(record).routingKey);
@@ -94,7 +89,7 @@ export class QueueInput implements Input {
       .catch((error) => (error.code === REPLY.notFound ? undefined : cannotPublish(error)));
   }
 
-  async #encode({ message, record }: Item, exchange: string): Promise<Outgoing> {
+  async #encode({ message, record }: OwnedRecord, exchange: string): Promise<Outgoing> {
     const { value } = await this.#rig.encoding.encode(record, 0);
     const { routingKey, headers: matching } = this.#routeOf(record);
     const headers: Record<string, unknown> = { ...matching };
@@ -107,11 +102,8 @@ export class QueueInput implements Input {
     }
     const { steps, schema, encode } = this.#rig.settings;
     const isEncoded = (record.step.schema ?? schema ?? encode) !== undefined;
-    const contentType = isEncoded
-      ? 'application/octet-stream'
-      : /^\s*[[{]/.test(message.value)
-        ? 'application/json'
-        : 'text/plain';
+    const textType = /^\s*[[{]/.test(message.value) ? 'application/json' : 'text/plain';
+    const contentType = isEncoded ? 'application/octet-stream' : textType;
     const messageId = steps.length > 1 ? `${message.id}/${steps.indexOf(record.step) + 1}` : message.id;
     const options = { persistent: true, contentType, messageId, ...properties, headers };
     // The proxy recognizes a message by its id, which an encoding can hide.

@@ -65,10 +65,7 @@ export class Provisioner {
 
   /** Binds a durable queue in place of the consumers of a message for which the service has declared none. */
   async standInFor({ exchange, routingKey }: Route): Promise<string> {
-    const standIn = this.#standIns.get(exchange) ?? {
-      queue: `${PREFIX}-${this.#standIns.size}`,
-      keys: new Set(),
-    };
+    const standIn = this.#standIns.get(exchange) ?? { queue: `${PREFIX}-${this.#standIns.size}`, keys: new Set() };
     const { queue, keys } = standIn;
     const type = this.#createdExchanges.has(exchange) ? 'topic' : this.#topology.typeOf(exchange);
     const key = type === 'topic' || type === 'fanout' ? '#' : routingKey;

@@ -45,11 +45,7 @@ export async function startOwnServer(): Promise<OwnServer> {
   });
   try {
     const node = { name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort };
-    const command = {
-      ...nodeCommand(node),
-      cwd: dataDir,
-      startMsMax: SERVER_START_MS_MAX,
-    };
+    const command = { ...nodeCommand(node), cwd: dataDir, startMsMax: SERVER_START_MS_MAX };
     await start(epmdCommand(epmdPort));
     let running = await start(command);
     const restart = async (): Promise<void> => {

@@ -6,37 +6,25 @@ type Ids = readonly string[];
 
 /** What RabbitMQ did if no queue got the message, why it left the queue, and a label. */
 function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue: string): Phrase {
-  switch (reason) {
-    case 'unacknowledged':
-      return [`RabbitMQ requeued ${ids}, whose channel had closed.`, 'requeued'];
-    case 'rejected':
-      return [`RabbitMQ dropped ${ids}, because ${queue} has no dead-letter exchange.`, 'dropped'];
-    case 'no-dead-letter-route':
-      return [
-        `RabbitMQ dropped ${ids}, because the dead-letter exchange of ${queue} routes it to no queue.`,
-        'dropped',
-      ];
-    case 'expired':
-      return [`${ids} expired in ${queue}.`, 'expired'];
-    case 'delivery-limit':
-      return [`${ids} reached the delivery limit of ${queue}, and was removed.`, 'delivery limit'];
-    case 'overflow':
-      return [`${ids} was pushed out of ${queue} by its length limit.`, 'queue full'];
-    case 'removed':
-      return [`RabbitMQ removed ${ids} from ${queue}.`, 'removed'];
-    case 'no-queue':
-      return [`${ids} was published while ${queue} did not exist.`, 'no queue'];
-    case 'deleted':
-      return [`RabbitMQ deleted ${queue}, with ${ids} in it.`, 'queue deleted'];
-    case 'purged':
-      return [`The service purged or deleted ${queue}, with ${ids} in it.`, 'purged'];
-    case 'transient-queue':
-      return [`The restart deleted ${queue}, with ${ids} in it.`, 'queue gone'];
-    case 'transient-message': {
-      const place = queue.startsWith('exchange ') ? `the durable queue bound to ${queue}` : queue;
-      return [`After the restart, ${ids} was no longer in ${place}.`, 'message gone'];
-    }
-  }
+  const place = queue.startsWith('exchange ') ? `the durable queue bound to ${queue}` : queue;
+  const phrases: Record<typeof reason, Phrase> = {
+    unacknowledged: [`RabbitMQ requeued ${ids}, whose channel had closed.`, 'requeued'],
+    rejected: [`RabbitMQ dropped ${ids}, because ${queue} has no dead-letter exchange.`, 'dropped'],
+    'no-dead-letter-route': [
+      `RabbitMQ dropped ${ids}, because the dead-letter exchange of ${queue} routes it to no queue.`,
+      'dropped',
+    ],
+    expired: [`${ids} expired in ${queue}.`, 'expired'],
+    'delivery-limit': [`${ids} reached the delivery limit of ${queue}, and was removed.`, 'delivery limit'],
+    overflow: [`${ids} was pushed out of ${queue} by its length limit.`, 'queue full'],
+    removed: [`RabbitMQ removed ${ids} from ${queue}.`, 'removed'],
+    'no-queue': [`${ids} was published while ${queue} did not exist.`, 'no queue'],
+    deleted: [`RabbitMQ deleted ${queue}, with ${ids} in it.`, 'queue deleted'],
+    purged: [`The service purged or deleted ${queue}, with ${ids} in it.`, 'purged'],
+    'transient-queue': [`The restart deleted ${queue}, with ${ids} in it.`, 'queue gone'],
+    'transient-message': [`After the restart, ${ids} was no longer in ${place}.`, 'message gone'],
+  };
+  return phrases[reason];
 }
 
 export const EN = {

@@ -6,34 +6,22 @@ import { all } from '../../phrases/zh.ts';
 import type { EN } from './story.en.ts';
 
 function departureOf(reason: Exclude<Departure, 'requeued'>, ids: string, queue: string): Phrase {
-  switch (reason) {
-    case 'unacknowledged':
-      return [t`信道已关闭，RabbitMQ 把未确认的${ids}放回了队列。`, '重新入队'];
-    case 'rejected':
-      return [t`${queue}没有死信交换机，RabbitMQ 丢弃了${ids}。`, '丢弃'];
-    case 'no-dead-letter-route':
-      return [t`${queue}的死信交换机路由不到任何队列，RabbitMQ 丢弃了${ids}。`, '丢弃'];
-    case 'expired':
-      return [t`${ids}在${queue}中过期。`, '过期'];
-    case 'delivery-limit':
-      return [t`${ids}达到${queue}的投递次数上限，被移出队列。`, '达到投递上限'];
-    case 'overflow':
-      return [t`${queue}达到长度上限，${ids}被挤出队列。`, '队列已满'];
-    case 'removed':
-      return [t`RabbitMQ 把${ids}移出了${queue}。`, '移出队列'];
-    case 'no-queue':
-      return [t`发布${ids}时，${queue}不存在。`, '队列不存在'];
-    case 'deleted':
-      return [t`RabbitMQ 删除了${queue}，${ids}还在里面。`, '队列被删除'];
-    case 'purged':
-      return [t`服务清空或删除了${queue}，${ids}还在里面。`, '队列被清空'];
-    case 'transient-queue':
-      return [t`重启后，${queue}连同其中的${ids}一起消失了。`, '队列消失'];
-    case 'transient-message': {
-      const place = queue.startsWith('交换机 ') ? t`绑定到${queue}的持久化队列` : queue;
-      return [t`重启后，${place}里已经没有${ids}了。`, '消息消失'];
-    }
-  }
+  const place = queue.startsWith('交换机 ') ? t`绑定到${queue}的持久化队列` : queue;
+  const phrases: Record<typeof reason, Phrase> = {
+    unacknowledged: [t`信道已关闭，RabbitMQ 把未确认的${ids}放回了队列。`, '重新入队'],
+    rejected: [t`${queue}没有死信交换机，RabbitMQ 丢弃了${ids}。`, '丢弃'],
+    'no-dead-letter-route': [t`${queue}的死信交换机路由不到任何队列，RabbitMQ 丢弃了${ids}。`, '丢弃'],
+    expired: [t`${ids}在${queue}中过期。`, '过期'],
+    'delivery-limit': [t`${ids}达到${queue}的投递次数上限，被移出队列。`, '达到投递上限'],
+    overflow: [t`${queue}达到长度上限，${ids}被挤出队列。`, '队列已满'],
+    removed: [t`RabbitMQ 把${ids}移出了${queue}。`, '移出队列'],
+    'no-queue': [t`发布${ids}时，${queue}不存在。`, '队列不存在'],
+    deleted: [t`RabbitMQ 删除了${queue}，${ids}还在里面。`, '队列被删除'],
+    purged: [t`服务清空或删除了${queue}，${ids}还在里面。`, '队列被清空'],
+    'transient-queue': [t`重启后，${queue}连同其中的${ids}一起消失了。`, '队列消失'],
+    'transient-message': [t`重启后，${place}里已经没有${ids}了。`, '消息消失'],
+  };
+  return phrases[reason];
 }
 
 export const ZH: typeof EN = {

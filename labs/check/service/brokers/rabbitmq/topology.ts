@@ -88,13 +88,9 @@ export class Topology {
   /** How a queue republishes a message that is rejected or has expired, if it has a dead-letter exchange. */
   deadLetterRoute(queue: string, route: Route): Route | undefined {
     const table = this.queues.get(queue)?.table ?? {};
-    const [exchange, routingKey = route.routingKey] = [
-      table['x-dead-letter-exchange'],
-      table['x-dead-letter-routing-key'],
-    ];
-    return exchange === undefined
-      ? undefined
-      : { ...route, exchange: String(exchange), routingKey: String(routingKey) };
+    const { 'x-dead-letter-exchange': exchange, 'x-dead-letter-routing-key': routingKey = route.routingKey } = table;
+    if (exchange === undefined) return undefined;
+    return { ...route, exchange: String(exchange), routingKey: String(routingKey) };
   }
 
   /** These queues, and every queue that dead-lettering can take the message to from them. */

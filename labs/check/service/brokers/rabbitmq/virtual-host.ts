@@ -58,7 +58,8 @@ export class VirtualHost {
 
   /** Empties the queues of these copies, while no instance consumes them. */
   async discard(copies: readonly Copy[]): Promise<void> {
-    for (const queue of new Set(copies.map((each) => each.queue))) await this.clear(queue);
+    for (const queue of new Set(copies.map((each) => each.queue)))
+      await attempt(this.admin.run((channel) => channel.purgeQueue(queue)));
     for (const copy of copies) this.queues.forget(copy);
   }
 
@@ -66,15 +67,8 @@ export class VirtualHost {
     const { headers, messageId, correlationId, expiration, isPersistent } = properties;
     const body = this.#conversation.decode(bytes);
     const text = [body, messageId, correlationId, JSON.stringify(headers)].join(' ');
-    return {
-      exchange,
-      routingKey,
-      headers,
-      text,
-      body,
-      isPersistent,
-      ttlMs: expiration === '' ? undefined : Number(expiration),
-    };
+    const ttlMs = expiration === '' ? undefined : Number(expiration);
+    return { exchange, routingKey, headers, text, body, isPersistent, ttlMs };
   }
 
   /**
@@ -147,10 +141,6 @@ export class VirtualHost {
   isInput(queue: string): boolean {
     if (this.input !== undefined && this.topology.route(this.input).includes(queue)) this.queues.addInput(queue);
     return this.queues.inputs.has(queueNamed(queue));
-  }
-
-  async clear(queue: string): Promise<void> {
-    await attempt(this.admin.run((channel) => channel.purgeQueue(queue)));
   }
 
   /** The messages that a queue of mqlab's own server has. */

@@ -6,17 +6,19 @@
  *   uses only the names that `Declarations` has given out.
  * - Everything in the namespace is leased. `close` deletes it. If mqlab is killed, RabbitMQ does when the lease ends.
  */
+
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import type { ConfirmChannel } from 'amqplib';
 import type { Clock } from '../../../clock.ts';
+import type { Listener } from '../../../network.ts';
 import { CheckSetupError } from '../../../result.ts';
-import { type AmqpAddress, explainConnection } from '../address.ts';
+import type { AmqpAddress } from '../address.ts';
 import { Admin } from '../admin.ts';
 import { tableOf } from '../fields.ts';
 import type { Known } from '../methods.ts';
 import { BUILT_IN_EXCHANGES } from '../topology.ts';
 import { Declarations, DURABLE_EXCHANGE, type Leased, QUORUM_LEASES } from './declarations.ts';
-import { Gateway } from './gateway.ts';
+import { openGateway } from './gateway.ts';
 import { Names, ROOT_START } from './names.ts';
 import { Translator } from './translator.ts';
 
@@ -59,7 +61,7 @@ class Namespace {
   /** When a queue was first noticed, or last seen in use. These times are of the wall clock, as RabbitMQ's are. */
   readonly #usedAtMs = new WeakMap<Leased, number>();
   #renewedAtMs: number;
-  #gateway: Gateway | undefined;
+  #gateway: Listener | undefined;
   #stopRenewing = (): void => {};
   #hasConnected = false;
 
@@ -77,9 +79,7 @@ class Namespace {
 
   async open(): Promise<AmqpAddress> {
     const { server, clock, onRefusal } = this.#parts;
-    await this.#admin
-      .run(async () => {})
-      .catch(async (error) => Promise.reject(await explainConnection(server, error)));
+    await this.#admin.connect();
     this.#hasConnected = true;
     await this.#admin
       .run((channel) => this.#create(channel))
@@ -88,7 +88,7 @@ class Namespace {
         throw new CheckSetupError(`--broker: mqlab cannot create its queues and exchanges. ${needs} ${message}`);
       });
     const newTranslator = (): Translator => new Translator(this.#names, this.#declarations);
-    this.#gateway = await Gateway.open({ server, newTranslator, onRefusal });
+    this.#gateway = await openGateway({ server, newTranslator, onRefusal });
     let isRenewing = false;
     this.#stopRenewing = clock.every(this.#leaseMs / LOOKS_PER_LEASE, async () => {
       if (isRenewing || clock.wall() - this.#renewedAtMs < this.#leaseMs / RENEWALS_PER_LEASE) return;
@@ -97,7 +97,7 @@ class Namespace {
       await this.#renew().catch(() => {});
       isRenewing = false;
     });
-    return { ...server, ...this.#gateway.address };
+    return { ...server, host: '127.0.0.1', port: this.#gateway.port };
   }
 
   async close(): Promise<void> {
