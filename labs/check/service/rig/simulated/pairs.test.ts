@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { FAULTS, type FaultKind } from '../../faults/list.ts';
 import type { ServiceResult } from '../../result.ts';
 import { simulate } from './simulate.ts';
-import { PAIRS } from './test/pairs.ts';
+import { PAIRS, SHORT_WAITS } from './test/pairs.ts';
 
 describe.for(Object.keys(FAULTS) as FaultKind[])('%s', (kind) => {
   const pair = PAIRS[kind];
   const check = (isBuggy: boolean): Promise<ServiceResult> => {
     expect(pair, `Add a bug and a fix for ${kind} to test/pairs.ts`).toBeDefined();
-    return simulate(pair.script(isBuggy), { ...pair.options, faults: [kind] });
+    return simulate(pair.script(isBuggy), { ...SHORT_WAITS, ...pair.options, faults: [kind] });
   };
 
   test(`finds a service that ${pair?.bug}`, async () => {

@@ -21,7 +21,7 @@ test.for([{ msMax: 10_000 }, { stepsMax: 100 }])('a wait among endless timers is
   expect(clock.now()).toBe(bounds.msMax ?? 1000);
 });
 
-test('time stands still during work on the real event loop', async () => {
+test('time does not advance during work on the real event loop', async () => {
   const clock = new VirtualClock();
   clock.every(10, () => {});
   await clock.run(() => clock.outside(new Promise((resolve) => setTimeout(resolve, 5))));

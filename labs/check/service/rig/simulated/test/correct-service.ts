@@ -26,7 +26,7 @@ interface Source<Item> {
 }
 
 export function optionsOf({ broker, work, heartbeat, isOrdered }: Design): ServiceCheck {
-  const hasDatabase = heartbeat === 'query' || !['forward', 'call'].includes(work);
+  const hasDatabase = ['query', 'row'].includes(heartbeat) || !['forward', 'call'].includes(work);
   return {
     ...(broker === 'queue' && { broker: 'rabbitmq' }),
     ...(!hasDatabase && { dependencies: {} }),
@@ -36,11 +36,16 @@ export function optionsOf({ broker, work, heartbeat, isOrdered }: Design): Servi
 
 export function scriptOf(design: Design): Script {
   return async (service) => {
-    if (design.heartbeat === 'log') void service.every(1000, () => service.log('alive'));
-    if (design.heartbeat === 'query') void service.every(1000, () => service.db.select('flags').catch(() => {}));
+    if (design.heartbeat !== 'none') void service.every(1000, () => beat(service, design).catch(() => {}));
     if (design.broker === 'log') return run(service, design, (forget) => logOf(service, design, forget));
     return run(service, design, () => queueOf(service, design));
   };
+}
+
+async function beat(service: Service, { heartbeat }: Design): Promise<unknown> {
+  if (heartbeat === 'log') return service.log('alive');
+  if (heartbeat === 'query') return service.db.select('flags');
+  return service.db.upsert('workers', { id: 'billing', seen_at: new Date(service.now()).toISOString() });
 }
 
 async function logOf(service: Service, design: Design, onRevoked: () => void): Promise<Source<ConsumerRecord>> {

@@ -22,8 +22,11 @@ export interface Design {
   readonly onError: 'retry' | 'exit' | 'redeliver' | 'dead-letter';
   readonly onBadMessage: 'skip' | 'dead-letter';
   readonly isGraceful: boolean;
-  /** What it does every second, whether or not it has messages. */
-  readonly heartbeat: 'none' | 'log' | 'query';
+  /**
+   * What it does every second, whether or not it has messages. A heartbeat to a topic or over HTTP is left out, because
+   * the run without faults then lasts until the time limit.
+   */
+  readonly heartbeat: 'none' | 'log' | 'query' | 'row';
   /** The check has `--ordered`. */
   readonly isOrdered: boolean;
   readonly handlerMs: number;
@@ -45,7 +48,7 @@ const designs: fc.Arbitrary<Design> = fc
     onError: fc.constantFrom('retry', 'exit', 'redeliver', 'dead-letter'),
     onBadMessage: fc.constantFrom('skip', 'dead-letter'),
     isGraceful: fc.boolean(),
-    heartbeat: fc.constantFrom('none', 'log', 'query'),
+    heartbeat: fc.constantFrom('none', 'log', 'query', 'row'),
     isOrdered: fc.boolean(),
     // A check gives a fast handler thousands of messages, which takes ten times the CPU time.
     handlerMs: fc.oneof({ arbitrary: fc.constantFrom(100, 60, 250, 600), weight: 9 }, fc.constantFrom(20, 5, 0)),

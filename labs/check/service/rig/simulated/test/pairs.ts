@@ -16,10 +16,14 @@ export interface Pair {
   /** What the buggy script does wrong. */
   readonly bug: string;
   readonly finds: ViolationKind;
+  /** On top of `SHORT_WAITS`. */
   readonly options?: ServiceCheck;
   /** Returns the script with the bug, or without it. */
   script(isBuggy: boolean): Script;
 }
+
+/** A long fault brings many messages, which cost CPU time also on a virtual clock. */
+export const SHORT_WAITS: ServiceCheck = { outage: 2, stuckTimeout: 8 };
 
 const NO_DATABASE = { dependencies: {} };
 const QUEUE = { broker: 'rabbitmq' };
@@ -234,7 +238,7 @@ export const PAIRS: Readonly<Record<FaultKind, Pair>> = {
     },
   },
   'lasting-error': skipping('skips a message after five attempts', (_, attempts) => attempts === 5),
-  outage: skipping('skips a message after 4 s of attempts', (_, attempts) => attempts === 20),
+  outage: skipping('skips a message after 1 s of attempts', (_, attempts) => attempts === 6),
   pair: {
     bug: 'stops retrying at SIGTERM, and then commits',
     finds: 'lost',
@@ -254,12 +258,12 @@ export const PAIRS: Readonly<Record<FaultKind, Pair>> = {
     },
   },
   hang: {
-    bug: 'moves on when a call has taken 3 s',
+    bug: 'moves on when a call has taken 1 s',
     finds: 'lost',
     script: (isBuggy) =>
-      consuming((service, order) => Promise.race([charge(service, order), service.sleep(isBuggy ? 3000 : 1e9)])),
+      consuming((service, order) => Promise.race([charge(service, order), service.sleep(isBuggy ? 1000 : 1e9)])),
   },
-  latency: cuttingPolls('drops the rest of a poll after 9 s', (_, sinceMs) => sinceMs < 9000),
+  latency: cuttingPolls('drops the rest of a poll after 2 s', (_, sinceMs) => sinceMs < 2000),
   spread: {
     bug: 'produces without a key',
     finds: 'reordered',
@@ -282,7 +286,7 @@ export const PAIRS: Readonly<Record<FaultKind, Pair>> = {
       return service.serve((id) => channel.publish('orders', id).catch(() => service.exit(1)));
     },
   },
-  'broker-outage': droppingOutput('gives a send up after 2 s, and ignores its error', 2000),
+  'broker-outage': droppingOutput('gives a send up after 0.5 s, and ignores its error', 500),
   'broker-restart': {
     bug: 'declares a queue that is not durable',
     finds: 'lost',
@@ -291,7 +295,7 @@ export const PAIRS: Readonly<Record<FaultKind, Pair>> = {
   },
   join: droppingBuffer,
   leave: droppingBuffer,
-  random: { ...notIdempotent, options: { outage: 3 } },
+  random: notIdempotent,
   denied: droppingOutput('ignores the error of a send', 120_000),
   unroutable: {
     bug: 'publishes without the flag mandatory',
