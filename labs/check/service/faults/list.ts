@@ -1,5 +1,5 @@
 /** Every kind of fault. Within a phase, the search tries them in this order. */
-import type { BrokerDefinition } from '../rig/broker.ts';
+import type { BrokerFacts } from '../rig/broker-facts.ts';
 import { aborted } from './aborted.ts';
 import { addPartition } from './add-partition.ts';
 import { backlog } from './backlog.ts';
@@ -88,7 +88,7 @@ export const STEPS = Object.entries(FAULTS).flatMap(([kind, { step }]) => (step 
 
 export const SENTENCES = Object.values(FAULTS).flatMap(({ sentences = [] }) => sentences);
 
-export function kindsOn({ capabilities }: BrokerDefinition): FaultKind[] {
+export function kindsOn({ capabilities }: BrokerFacts): FaultKind[] {
   return (Object.keys(FAULTS) as FaultKind[]).filter((kind) =>
     (FAULTS[kind].needs ?? []).every((each) => capabilities.includes(each)),
   );

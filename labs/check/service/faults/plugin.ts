@@ -18,7 +18,7 @@
 
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { Wording } from '../phrases/sentence.ts';
-import type { Capability } from '../rig/capabilities.ts';
+import type { Capability } from '../rig/broker-facts.ts';
 import type { Action, Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';

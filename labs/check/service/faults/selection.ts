@@ -1,13 +1,13 @@
 /** Which kinds of fault `--faults` selects. */
 
 import { CheckSetupError } from '../result.ts';
-import type { BrokerDefinition } from '../rig/broker.ts';
+import type { BrokerFacts } from '../rig/broker-facts.ts';
 import type { Settings } from '../rig/setup.ts';
 import { ADDED_FAULTS, definitionOf, FAULTS, kindsOn } from './list.ts';
 import { RANDOM } from './random/plan.ts';
 
 /** @throws CheckSetupError */
-export function selectionOf(given: string | readonly string[], broker: BrokerDefinition): Settings['faults'] {
+export function selectionOf(given: string | readonly string[], broker: BrokerFacts): Settings['faults'] {
   const names = [given].flat().flatMap((each) => each.split(/[\s,]+/).filter((name) => name !== ''));
   const named = names.filter((name) => !name.startsWith('-')).flatMap((name) => kindsOf(name, broker));
   // Leaving out a kind of the other broker changes nothing.
@@ -27,7 +27,7 @@ export function combining(combined: readonly string[]): Pick<Settings['faults'],
 }
 
 /** `kill` stands for every kind with that word in its name. */
-function kindsOf(name: string, broker: BrokerDefinition): string[] {
+function kindsOf(name: string, broker: BrokerFacts): string[] {
   const kinds = kindsOn(broker);
   if (ADDED_FAULTS.has(name)) return [name];
   const exact = kinds.filter((kind) => kind === name || `${kind}s` === name);

@@ -9,7 +9,7 @@ import { FAULTS_EN, type Fact, namedError } from '../phrases/faults.en.ts';
 import { phraseOf, recordOf } from '../phrases/phrases.ts';
 import type { Deed } from '../phrases/sentence.ts';
 import type { ServiceResult, StoryLine } from '../result.ts';
-import { castOf } from '../rig/broker.ts';
+import { castOf } from '../rig/broker-facts.ts';
 import type { SavedHistory } from '../saved/format.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
 import { DIRECTORY, kept } from '../saved/test/kept.ts';

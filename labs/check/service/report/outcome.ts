@@ -4,7 +4,7 @@ import { brokerNamed } from '../brokers/list.ts';
 import { brokerIn, eventsOf, finalReadOf, type History } from '../judge/history.ts';
 import { unfinishedOf } from '../judge/progress.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
-import { castOf } from '../rig/broker.ts';
+import { castOf } from '../rig/broker-facts.ts';
 import type { Voice } from './voice.ts';
 
 const CRASH_LOOP_EXITS = 2;

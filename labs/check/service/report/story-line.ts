@@ -7,7 +7,7 @@ import type { BrokerEvent, Event, PublishedEvent, RequestEvent } from '../judge/
 import type { Phrase } from '../phrases/parts.ts';
 import { phraseOf } from '../phrases/phrases.ts';
 import type { StoryLine } from '../result.ts';
-import { castOf } from '../rig/broker.ts';
+import { castOf } from '../rig/broker-facts.ts';
 import { CALLER, type Voice } from './voice.ts';
 
 interface LateResponse

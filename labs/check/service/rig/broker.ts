@@ -5,65 +5,42 @@
  */
 
 import type { Socket } from '../network.ts';
-import type { BrokerCast } from '../phrases/parts.ts';
 import type { Warning } from '../result.ts';
 import type { Problem } from '../symptom.ts';
-import type { Abilities, Capability } from './capabilities.ts';
+import type { BrokerFacts } from './broker-facts.ts';
+import type { Abilities } from './capabilities.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
+import type { Encoding } from './encoding.ts';
 import type { Addresses } from './environment.ts';
-import type { Instance } from './instance.ts';
+import type { Instance, Sessions } from './instance.ts';
 import type { Message } from './messages.ts';
-import type { Rig } from './rig.ts';
 import type { Settings } from './setup.ts';
 
-/** What is known about a broker before it is opened. The settings of a check carry it. */
-export interface BrokerDefinition {
-  /** For people. In a history, it is the process of the broker's events, and the channel of its outages. */
-  readonly name: string;
-  readonly capabilities: readonly Capability[];
-  /** The channels of the calls that publish a message, and that finish one. */
-  readonly requests: Readonly<Record<'publish' | 'commit', string>>;
-  readonly address: BrokerAddress;
-  readonly hints: Hints;
+/** What a broker sees of the rig that it belongs to. */
+export interface RigView {
+  readonly settings: Settings;
+  readonly conversation: Conversation;
+  readonly encoding: Encoding;
+  readonly running: readonly Instance[];
+  readonly latest: Instance | undefined;
+  readonly isUp: boolean;
+  readonly isFaultActive: boolean;
+  now(): number;
+  until(condition: () => boolean, msMax: number): Promise<boolean>;
+}
+
+/** The settings of a check carry it. */
+export interface BrokerDefinition extends BrokerFacts {
   /** @throws CheckSetupError */
   open(settings: Settings, conversation: Conversation): Promise<Broker>;
-}
-
-/** How a service learns the address of its proxy. */
-export interface BrokerAddress {
-  readonly placeholder: string;
-  /** Every service gets the address in these environment variables. */
-  readonly variables: readonly string[];
-  /** A client only asks there for other addresses, so a hard-coded port may lead to the proxy of any instance. */
-  readonly isBootstrap: boolean;
-}
-
-/** The parts of the engine's explanations that depend on the broker. */
-export interface Hints {
-  /** What a service publishes to, such as `topic`. */
-  readonly destination: string;
-  /** What a second instance does to get a share of the messages, such as `join the group`. */
-  readonly join: string;
-  /** How to give it the address, if the service has exited before it connected, and if it never connected. */
-  readonly address: Readonly<Record<'exited' | 'silent', string>>;
-  /** Each with the sign in the output of a service that did not start. */
-  readonly start?: readonly (readonly [RegExp, string])[];
-  /** For a service that may need a destination to exist. */
-  readonly missingOutput?: string;
-  /** For a service whose every publish is rejected. */
-  readonly rejectedOutput: string;
-  /** With `acknowledgements`: the rest of a sentence about a service that sends none. */
-  readonly unacknowledged?: string;
-  /** What is out of reach without a second instance. */
-  alone(isConsumer: boolean): string;
 }
 
 /** A running broker. It has a member for each of its capabilities that has operations. */
 export interface Broker extends Sessions, Partial<Abilities>, Remarks {
   /** @param conversation Gets what the proxy observes. */
   openProxy(instance: Instance, conversation: Conversation): Promise<BrokerProxy>;
-  inputOf(rig: Rig): Input;
+  inputOf(rig: RigView): Input;
   /** What the service has published to a destination. */
   effectsOf(destination: string): EffectSource;
   /** Brings the ledger up to date with what the broker does without telling a client. */
@@ -74,7 +51,7 @@ export interface Broker extends Sessions, Partial<Abilities>, Remarks {
    * Without `groups`: called when the service has started, to choose its input. Returns false if it consumes nothing.
    * @throws CheckSetupError
    */
-  chooseInput?(rig: Rig): Promise<boolean>;
+  chooseInput?(rig: RigView): Promise<boolean>;
   close(): Promise<void>;
 }
 
@@ -97,7 +74,7 @@ export interface Remarks {
   /** Those that need no fault. */
   readonly warnings?: readonly Warning[];
   /** For a service that has connected, but has not become ready. */
-  whyNotConsuming?(service: string, rig: Rig): Problem;
+  whyNotConsuming?(service: string, rig: RigView): Problem;
 }
 
 /** How mqlab's messages get into the broker. */
@@ -106,25 +83,6 @@ export interface Input {
   give(messages: readonly Message[]): Promise<void>;
   /** Makes a stopped service skip what it has not processed. */
   skipBacklog(): Promise<void>;
-}
-
-export interface Sessions {
-  /** Returns the same session for the same instance. */
-  sessionOf(instance: Instance): Session;
-}
-
-/** What the broker keeps for one instance. */
-export interface Session {
-  /** It has been admitted to a group, so its identities are known. */
-  readonly isMember?: boolean;
-  /** The ids with which it fences another instance that has the same. */
-  readonly identities?: readonly string[];
-  /** Does at once what missed heartbeats would do: its messages go to other instances. */
-  evict(): Promise<void>;
-  /** The process has ended, and is about to be evicted. Ends what it has left open, unless another has taken it over. */
-  end?(others: readonly Instance[]): Promise<void>;
-  /** Called when the broker is reachable again. */
-  onOutageEnded?(): void;
 }
 
 export interface BrokerProxy {
@@ -137,9 +95,4 @@ export interface BrokerProxy {
   accept?(socket: Socket): void;
   disconnect(): void;
   close(): Promise<void>;
-}
-
-/** How the sentence of a fault refers to a broker. */
-export function castOf({ name, capabilities }: BrokerDefinition): BrokerCast {
-  return { broker: name, hasQueues: !capabilities.includes('groups') };
 }

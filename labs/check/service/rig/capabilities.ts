@@ -1,26 +1,9 @@
 /**
- * What a broker may be able to do. A kind of fault names what it needs, and a broker's definition names what it has.
- *
- * Some capabilities have operations, in the member of `Broker` with their name. The others say which actions the broker
- * applies to a call (`action.ts`), or which messages its input can write.
+ * The capabilities that have operations, in the member of `Broker` with their name. The others (`broker-facts.ts`) say
+ * which actions the broker applies to a call, or which messages its input can write.
  */
 import type { Instance } from './instance.ts';
 import type { Place } from './place.ts';
-
-export type Capability =
-  | keyof Abilities
-  /** A call has a `retriableError`, which the action `error` and `reject` respond with. */
-  | 'retriable-errors'
-  /** The action `denied` fails a publish or a commit, and `Instance.onDeniedFetch` fails a fetch. */
-  | 'permissions'
-  /** The input writes a message that `isAborted` in a transaction, and aborts it. */
-  | 'transactions'
-  /** The input writes a record whose value is null. */
-  | 'tombstones'
-  /** A publish gets a confirm, which the action `error` makes negative, and `drop-response` loses. */
-  | 'confirms'
-  /** The broker routes a publish, and the action `unroutable` finds no route. */
-  | 'routing';
 
 export interface Abilities {
   readonly groups: Groups;
@@ -39,13 +22,6 @@ export interface Abilities {
 export interface Groups {
   /** Deletes the offsets of every group in these partitions, while no instance runs. */
   deleteOffsets(partitions: readonly Place[]): Promise<void>;
-}
-
-export interface Member {
-  readonly groupId: string;
-  readonly type: 'Classic' | 'Consumer';
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
 }
 
 /** Topics with partitions, whose leader the action `leader-change` replaces. */

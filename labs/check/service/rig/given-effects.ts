@@ -1,7 +1,7 @@
 /** The effects that the user lists with a command or a function. Each returns all effects so far, oldest first. */
 
+import { type CommandResult, endingOf, lastOutputOf } from './child.ts';
 import type { EffectSource } from './effect-source.ts';
-import { type CommandResult, endingOf, lastOutputOf } from './machine.ts';
 
 const LINES = { flag: '--effects', name: 'effects', unit: 'line' };
 

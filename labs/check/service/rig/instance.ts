@@ -2,10 +2,8 @@
 
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Socket } from '../network.ts';
-import type { Session, Sessions } from './broker.ts';
-import type { Member } from './capabilities.ts';
+import type { Child, Processes } from './child.ts';
 import type { Addresses } from './environment.ts';
-import type { Child, Processes } from './machine.ts';
 
 export class Instance {
   readonly name: string;
@@ -124,4 +122,30 @@ export class Instance {
   onRebalance(): void {
     this.rebalanceAtMs = this.clock.now();
   }
+}
+
+export interface Sessions {
+  /** Returns the same session for the same instance. */
+  sessionOf(instance: Instance): Session;
+}
+
+/** What the broker keeps for one instance. */
+export interface Session {
+  /** It has been admitted to a group, so its identities are known. */
+  readonly isMember?: boolean;
+  /** The ids with which it fences another instance that has the same. */
+  readonly identities?: readonly string[];
+  /** Does at once what missed heartbeats would do: its messages go to other instances. */
+  evict(): Promise<void>;
+  /** The process has ended, and is about to be evicted. Ends what it has left open, unless another has taken it over. */
+  end?(others: readonly Instance[]): Promise<void>;
+  /** Called when the broker is reachable again. */
+  onOutageEnded?(): void;
+}
+
+export interface Member {
+  readonly groupId: string;
+  readonly type: 'Classic' | 'Consumer';
+  readonly memberId: string;
+  readonly groupInstanceId: string | null;
 }

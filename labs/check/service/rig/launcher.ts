@@ -12,6 +12,7 @@ import { REGISTRY } from '../judge/history.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts';
 import type { Broker, BrokerProxy } from './broker.ts';
+import type { Processes } from './child.ts';
 import { Conversation } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
 import {
@@ -24,7 +25,7 @@ import {
   usesPort,
 } from './environment.ts';
 import { Instance } from './instance.ts';
-import type { Machine, Processes } from './machine.ts';
+import type { Machine } from './machine.ts';
 import { Messages } from './messages.ts';
 import { openRelay, type Relay } from './relay.ts';
 import type { Service, Settings } from './setup.ts';

@@ -2,16 +2,23 @@
  * What a rig needs of the operating system. `real/` and `simulated/` implement it, and `machine.test.ts` is their
  * contract. The broker is not part of it: the settings carry its definition.
  */
-import type { Readable } from 'node:stream';
 import type { Random } from '@mqlab/core/ports/random.ts';
 import type { Clock } from '../clock.ts';
 import type { Connections } from '../discovery/connections.ts';
 import type { Network } from '../network.ts';
 import type { Login, Store } from '../stores/store.ts';
-import type { Rig } from './rig.ts';
+import type { Child, Processes } from './child.ts';
+import type { Addresses } from './environment.ts';
+import type { Instance } from './instance.ts';
 import type { Settings } from './setup.ts';
 
-const SHOWN_CHARACTERS_MAX = 500;
+/** The instances of a rig, to which a hard-coded port leads. */
+export interface PortUsers {
+  readonly settings: Settings;
+  readonly running: readonly Instance[];
+  readonly commandAddresses: Addresses;
+  readonly commandsRunning: number;
+}
 
 export interface Machine {
   readonly network: Network;
@@ -28,7 +35,7 @@ export interface Machine {
   /** For `{dir}`. */
   newDirectory(): Promise<Directory>;
   /** Serves `--port` and `--dependency-port`, and tells how to stop each. @throws CheckSetupError */
-  serveFixedPorts(rig: Rig, onClose: (close: () => void) => void): Promise<void>;
+  serveFixedPorts(rig: PortUsers, onClose: (close: () => void) => void): Promise<void>;
   /** Default: the reader of that kind of server. */
   readonly openStore?: (login: Login) => Promise<Store>;
   /** Absent if a process cannot bypass its proxies. Returns undefined if the process has not started. */
@@ -40,50 +47,4 @@ export interface Directory {
   readonly path: string;
   write(name: string, text: string): Promise<void>;
   remove(): Promise<void>;
-}
-
-/** Invariant: no process outlives `close`. */
-export interface Processes {
-  /** A string is run by the shell. Children that are left when its output closes are killed. */
-  start(command: string | readonly string[], env: NodeJS.ProcessEnv, cwd?: string): Child;
-  /** Runs a shell command to its end. */
-  run(command: string, env: NodeJS.ProcessEnv, timeoutMs: number): Promise<CommandResult>;
-  signal(child: Child, signal: NodeJS.Signals): void;
-  /** SIGKILL. `close` follows, even if a daemon has escaped with the output. */
-  kill(child: Child): void;
-  close(): Promise<void>;
-}
-
-export interface Child {
-  readonly pid?: number | undefined;
-  /** One of these two is set when it has exited. */
-  readonly exitCode: number | null;
-  readonly signalCode: NodeJS.Signals | null;
-  readonly stdout: Readable | null;
-  readonly stderr: Readable | null;
-  /** It could not be started. */
-  once(event: 'error', listener: (error: Error) => void): unknown;
-  once(event: 'exit', listener: (code: number | null, signal: NodeJS.Signals | null) => void): unknown;
-  /** It has ended with its children, and all their output has been read. */
-  once(event: 'close', listener: () => void): unknown;
-}
-
-export interface CommandResult {
-  /** Null if the command was killed at the time limit or could not start. */
-  readonly exitCode: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-  /** The end of `stdout` may be missing. */
-  readonly isTruncated?: boolean;
-}
-
-/** How a failed command ended, as the rest of a sentence about it. */
-export function endingOf({ exitCode }: CommandResult): string {
-  return exitCode === null ? 'timed out' : `exited with code ${exitCode}`;
-}
-
-/** The end of what a failed command printed. */
-export function lastOutputOf({ stdout, stderr }: CommandResult, mask: (text: string) => string): string {
-  // Masking sees more than is shown, so that it finds a secret that crosses the cut.
-  return mask((stderr || stdout).trim().slice(-20 * SHOWN_CHARACTERS_MAX)).slice(-SHOWN_CHARACTERS_MAX);
 }

@@ -3,7 +3,7 @@
 import type { Setting } from '../discovery/application.ts';
 import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
 import type { Dependency } from '../stores/address.ts';
-import type { BrokerDefinition } from './broker.ts';
+import type { BrokerFacts } from './broker-facts.ts';
 
 export interface Service {
   /** Empty if it is the only one. */
@@ -67,7 +67,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly topics?: readonly TopicOptions[];
   readonly steps: readonly Step[];
   /** The broker that `broker` names, or one that a caller inside mqlab gives to `settingsOf`. */
-  readonly brokerDefinition: BrokerDefinition;
+  /** A `BrokerDefinition`, whose type refers to this one. Only `Rig.open` needs more than its facts. */
+  readonly brokerDefinition: BrokerFacts;
   readonly dependencies: readonly Dependency[];
   readonly effectsStdout: RegExp | undefined;
   /** mqlab finds the effects by itself. */

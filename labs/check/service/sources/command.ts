@@ -1,7 +1,7 @@
 /** Hands messages to the service through the `--send` command. Its exit code is the acknowledgement. */
 
+import type { CommandResult } from '../rig/child.ts';
 import type { Instance } from '../rig/instance.ts';
-import type { CommandResult } from '../rig/machine.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CALL_MS_MAX } from '../timing.ts';

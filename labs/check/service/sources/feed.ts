@@ -1,6 +1,6 @@
 /** Creates messages, and gives them to the service through its source, in order and in the background. */
 
-import type { CommandResult } from '../rig/machine.ts';
+import type { CommandResult } from '../rig/child.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { CommandSource } from './command.ts';

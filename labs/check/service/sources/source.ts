@@ -1,6 +1,6 @@
 /** How a service gets its messages. They come from the broker, or from a caller (`command.ts`). */
 
-import type { CommandResult } from '../rig/machine.ts';
+import type { CommandResult } from '../rig/child.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 

@@ -14,8 +14,8 @@ import type { ServerStore } from './definition.ts';
 import { FILE_STORE } from './list.ts';
 import { loginOf, serverOf } from './login.ts';
 import { maskSecrets } from './masking.ts';
-import { type Login, type Scope, type Store, TableError } from './store.ts';
-import { isWritten, type Target, usagesOf, Wire } from './wire.ts';
+import { type Login, type Scope, type Store, TableError, type Target } from './store.ts';
+import { isWritten, usagesOf, Wire } from './wire.ts';
 
 export { type Collection, changedBetween, collectionOf, type Lens, type Snapshot } from './collection.ts';
 export type { Subject } from './effect.ts';

@@ -1,6 +1,6 @@
 /** What the reader of each kind of store implements. */
+import type { Access } from '../protocols/protocol.ts';
 import type { Collection, Lens } from './collection.ts';
-import type { Target } from './wire.ts';
 
 export interface Store {
   read(scope: Scope): Promise<Collection[]>;
@@ -45,4 +45,17 @@ export class TableError extends Error {
   constructor(table: string, cause: unknown) {
     super(`${table}: ${cause instanceof Error ? cause.message : cause}`, { cause });
   }
+}
+
+/** A table, a collection, a pattern of Redis keys or a channel, as requests name it. */
+export interface Target {
+  readonly dependency: string;
+  readonly database: string | undefined;
+  readonly name: string;
+  readonly kinds: Set<Access['kind']>;
+  /** In lower case. */
+  readonly increments: Set<string>;
+  /** The Redis keys that were written. */
+  readonly keys: Set<string>;
+  writes: number;
 }

@@ -5,22 +5,10 @@
  */
 
 import { groupBy } from '../group-by.ts';
-import type { Access, ProtocolName, Request } from '../protocols/protocol.ts';
+import type { ProtocolName, Request } from '../protocols/protocol.ts';
 import type { Collection, Lens, Usage } from './collection.ts';
 import { protocolNamed } from './list.ts';
-
-/** A table, a collection, a pattern of Redis keys or a channel, as requests name it. */
-export interface Target {
-  readonly dependency: string;
-  readonly database: string | undefined;
-  readonly name: string;
-  readonly kinds: Set<Access['kind']>;
-  /** In lower case. */
-  readonly increments: Set<string>;
-  /** The Redis keys that were written. */
-  readonly keys: Set<string>;
-  writes: number;
-}
+import type { Target } from './store.ts';
 
 const TARGETS_MAX = 5000;
 const NAMES_MAX = 200_000;

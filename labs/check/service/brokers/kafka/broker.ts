@@ -4,14 +4,13 @@ import { KafkaProxy } from '@mqlab/core/faults/proxy/kafka-proxy.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { Warning } from '../../result.ts';
-import type { Broker, BrokerProxy, Input, Session } from '../../rig/broker.ts';
+import type { Broker, BrokerProxy, Input, RigView } from '../../rig/broker.ts';
 import type { Groups, Partitions } from '../../rig/capabilities.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { EffectSource } from '../../rig/effect-source.ts';
 import { placeholdersOf } from '../../rig/environment.ts';
-import type { Instance } from '../../rig/instance.ts';
+import type { Instance, Session } from '../../rig/instance.ts';
 import type { Place } from '../../rig/place.ts';
-import type { Rig } from '../../rig/rig.ts';
 import type { Settings } from '../../rig/setup.ts';
 import { Cluster } from './cluster.ts';
 import { topicEffects } from './effects.ts';
@@ -99,7 +98,7 @@ export class KafkaBroker implements Broker {
     return this.cluster.sessionOf(instance);
   }
 
-  inputOf(rig: Rig): Input {
+  inputOf(rig: RigView): Input {
     return new TopicInput(rig, this.cluster);
   }
 

@@ -1,13 +1,13 @@
 /** Says why a service that has connected to Kafka does not consume its topic. */
-import type { Rig } from '../../rig/rig.ts';
+import type { RigView } from '../../rig/broker.ts';
 import type { Problem } from '../../symptom.ts';
 
 /** Whether the service's first fetch left out the messages that were already there. */
-export function isSkippingBacklog({ latest, conversation }: Rig): boolean {
+export function isSkippingBacklog({ latest, conversation }: RigView): boolean {
   return conversation.firstDeliveryAtMs === null && [...latest!.positions.values()].some((offset) => offset > 0);
 }
 
-export function whyNotConsuming(service: string, rig: Rig): Problem {
+export function whyNotConsuming(service: string, rig: RigView): Problem {
   const { settings } = rig;
   const { topic } = settings;
   const { apis, groups, requestedTopics } = rig.conversation.traits;

@@ -2,21 +2,20 @@
 
 import { KAFKA } from '../../broker-terms.ts';
 import { groupBy } from '../../group-by.ts';
-import type { Input } from '../../rig/broker.ts';
+import type { Input, RigView } from '../../rig/broker.ts';
 import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
 import { laneOf } from '../../rig/place.ts';
-import type { Rig } from '../../rig/rig.ts';
 import { STEP_MS } from '../../timing.ts';
 import type { Cluster } from './cluster.ts';
 
 type Writer = Pick<Cluster, 'produce' | 'produceAborted' | 'setOffsets'>;
 
 export class TopicInput implements Input {
-  readonly #rig: Rig;
+  readonly #rig: RigView;
   readonly #cluster: Writer;
   readonly #written = new WeakSet<PlainRecord>();
 
-  constructor(rig: Rig, cluster: Writer) {
+  constructor(rig: RigView, cluster: Writer) {
     this.#rig = rig;
     this.#cluster = cluster;
   }

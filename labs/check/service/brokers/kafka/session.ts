@@ -1,8 +1,5 @@
 /** The group members and the transactional ids of one instance. */
-
-import type { Session, Sessions } from '../../rig/broker.ts';
-import type { Member } from '../../rig/capabilities.ts';
-import type { Instance } from '../../rig/instance.ts';
+import type { Instance, Member, Session, Sessions } from '../../rig/instance.ts';
 import { MEMBER_SILENCE_MS } from '../../timing.ts';
 
 interface Coordinator extends Sessions {

@@ -7,13 +7,12 @@
 import { resolve } from 'node:path';
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
 import type { Warning } from '../../result.ts';
-import type { Broker, BrokerProxy, Input, Session } from '../../rig/broker.ts';
+import type { Broker, BrokerProxy, Input, RigView } from '../../rig/broker.ts';
 import type { Acknowledgements, Connections, Restart } from '../../rig/capabilities.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { EffectSource } from '../../rig/effect-source.ts';
 import { placeholdersOf } from '../../rig/environment.ts';
-import type { Instance } from '../../rig/instance.ts';
-import type { Rig } from '../../rig/rig.ts';
+import type { Instance, Session } from '../../rig/instance.ts';
 import type { Settings } from '../../rig/setup.ts';
 import type { Problem } from '../../symptom.ts';
 import { CONSUMER_SILENCE_MS, HANDLER_SILENCE_MS } from '../../timing.ts';
@@ -173,7 +172,7 @@ export class RabbitMq implements Broker {
     return { evict: async () => this.#proxyOf(instance).disconnect() };
   }
 
-  inputOf(rig: Rig): Input {
+  inputOf(rig: RigView): Input {
     return new QueueInput(rig, this.host);
   }
 
@@ -219,7 +218,7 @@ export class RabbitMq implements Broker {
   }
 
   /** What the running instances declare and consume shows where their messages come from. */
-  async chooseInput(rig: Rig): Promise<boolean> {
+  async chooseInput(rig: RigView): Promise<boolean> {
     const { host } = this;
     const { services, service, steps, send } = this.#settings;
     host.passive = 'create';

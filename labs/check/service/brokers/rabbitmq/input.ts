@@ -3,9 +3,8 @@
 import { RABBITMQ } from '../../broker-terms.ts';
 import { groupBy } from '../../group-by.ts';
 import { CheckSetupError } from '../../result.ts';
-import type { Input } from '../../rig/broker.ts';
+import type { Input, RigView } from '../../rig/broker.ts';
 import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
-import type { Rig } from '../../rig/rig.ts';
 import type { Outgoing } from './admin.ts';
 import type { Envelope } from './queues.ts';
 import { REPLY } from './replies.ts';
@@ -15,11 +14,11 @@ import type { VirtualHost } from './virtual-host.ts';
 const PROPERTIES = ['contentType', 'contentEncoding', 'messageId', 'correlationId', 'replyTo', 'type', 'appId'];
 
 export class QueueInput implements Input {
-  readonly #rig: Rig;
+  readonly #rig: RigView;
   readonly #host: VirtualHost;
   readonly #written = new WeakSet<PlainRecord>();
 
-  constructor(rig: Rig, host: VirtualHost) {
+  constructor(rig: RigView, host: VirtualHost) {
     this.#rig = rig;
     this.#host = host;
   }

@@ -13,8 +13,8 @@ import { NETWORK } from '../../network.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Dependency } from '../../stores/address.ts';
 import type { Instance } from '../instance.ts';
+import type { PortUsers } from '../machine.ts';
 import { openRelay, splice } from '../relay.ts';
-import type { Rig } from '../rig.ts';
 
 const NO_IPV6 = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
 
@@ -26,7 +26,7 @@ export interface Clients {
   readonly commandsRunning: number;
 }
 
-export async function serveFixedPorts(rig: Rig, onClose: (close: () => void) => void): Promise<void> {
+export async function serveFixedPorts(rig: PortUsers, onClose: (close: () => void) => void): Promise<void> {
   const { port, dependencies, dependencyPorts = {} } = rig.settings;
   if (port !== undefined) onClose(await serveBrokerPort(port, rig));
   for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
@@ -34,7 +34,7 @@ export async function serveFixedPorts(rig: Rig, onClose: (close: () => void) => 
 }
 
 /** A client that stays at this address needs the proxy of its own instance. */
-async function serveBrokerPort(port: number, rig: Rig): Promise<() => void> {
+async function serveBrokerPort(port: number, rig: PortUsers): Promise<() => void> {
   const { name, address } = rig.settings.brokerDefinition;
   const addressFor = (): Address | undefined => {
     const own = (rig.running.at(-1)?.addresses ?? rig.commandAddresses)[`${address.placeholder}.port`];

@@ -6,8 +6,8 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
-import type * as machine from '../machine.ts';
-import type { CommandResult } from '../machine.ts';
+import type * as machine from '../child.ts';
+import type { CommandResult } from '../child.ts';
 
 /** Each line of its input lists the current groups. */
 const WATCHDOG = 'while read -r line; do groups=$line; done; for each in $groups; do kill -s KILL -- "-$each"; done';

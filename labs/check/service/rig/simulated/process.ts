@@ -9,7 +9,7 @@ import { PassThrough } from 'node:stream';
 import type { Random } from '@mqlab/core/ports/random.ts';
 import type { SimLife } from '@mqlab/core/ports/sim/process.ts';
 import type { Socket } from '../../network.ts';
-import type { Child } from '../machine.ts';
+import type { Child } from '../child.ts';
 import type { MemoryNetwork } from './network.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 

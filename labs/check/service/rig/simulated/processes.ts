@@ -1,5 +1,5 @@
 /** Runs programs by their names. A command line is split at spaces, and has no other syntax. */
-import type { CommandResult, Processes } from '../machine.ts';
+import type { CommandResult, Processes } from '../child.ts';
 import { type Host, Process, type Program } from './process.ts';
 
 export class SimulatedProcesses implements Processes {
