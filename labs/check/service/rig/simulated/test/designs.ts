@@ -57,9 +57,16 @@ const designs: fc.Arbitrary<Design> = fc
     ...design,
     // An automatic commit would pass the messages that wait for a flush, and an automatic acknowledgement any message.
     commit: design.commit === 'auto' && (design.broker === 'queue' || design.flushMs > 0) ? 'batch' : design.commit,
-    // Two consumers of a queue overtake each other, and so do two relays and concurrent handlers.
-    isOrdered: design.isOrdered && design.broker === 'log' && design.concurrency === 1 && design.work !== 'outbox',
+    isOrdered: design.isOrdered && keepsOrder(design),
   }));
+
+/**
+ * Two consumers of a queue overtake each other, and so do two relays and concurrent handlers. A dead letter is overtaken
+ * by the next message of its key, and takes effect after it if both are delivered again.
+ */
+function keepsOrder({ broker, concurrency, work, onError }: Design): boolean {
+  return broker === 'log' && concurrency === 1 && work !== 'outbox' && onError !== 'dead-letter';
+}
 
 export const cases: fc.Arbitrary<Case> = fc.record({
   design: designs,
