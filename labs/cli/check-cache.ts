@@ -11,6 +11,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { attempt } from '../check/service/attempt.ts';
 import { isJsonObject } from '../check/service/codecs/json.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
@@ -70,12 +71,8 @@ function optionsAt(path: string): ServiceCheck {
 }
 
 function holdsSameCheck(path: string, options: ServiceCheck): boolean {
-  try {
-    return withoutSecrets(optionsAt(path)) === withoutSecrets(options);
-  } catch {
-    // The file is missing, or another check is writing it.
-    return false;
-  }
+  // The file may be missing, or another check may be writing it.
+  return attempt(() => withoutSecrets(optionsAt(path)) === withoutSecrets(options)) ?? false;
 }
 
 function withoutSecrets(given: ServiceCheck): string {

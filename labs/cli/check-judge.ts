@@ -6,6 +6,7 @@ import { say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
+import { attempt } from '../check/service/attempt.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
 import { field, hanging, table, unjudgedBlock, violationLines } from '../check/service/report/summary.ts';
 import { effectColumns, rowsOf } from '../check/service/report/wording.ts';
@@ -31,7 +32,7 @@ export function judgeFile(file: string, { json, lang, ...choices }: JudgeFlags):
 
 /** @throws UsageError or CheckSetupError for any file that has no verdict, because exit code 1 would mean FAIL. */
 export function judgmentOf(file: string, lang?: Language, choices: Choices = {}, msMax = JUDGE_MS_MAX): Judgment {
-  if (!isFile(file))
+  if (!attempt(() => statSync(file).isFile()))
     throw new UsageError(`--judge: ${file} is not a file. Name the check-history.json beside a report.`);
   const text = readText('--judge', file, HISTORY_BYTES_MAX);
   try {
@@ -44,14 +45,6 @@ export function judgmentOf(file: string, lang?: Language, choices: Choices = {},
     if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
       throw new UsageError(`--judge: ${file} could not be judged within ${msMax / 1000} s.`);
     throw new UsageError(`--judge: ${file} has an event that cannot be judged: ${message}`);
-  }
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
   }
 }
 

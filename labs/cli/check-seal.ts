@@ -9,6 +9,7 @@ import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { attempt } from '../check/service/attempt.ts';
 
 const CIPHER = 'aes-256-gcm';
 const KEY_FILE = 'replay.key';
@@ -19,12 +20,7 @@ const TAG_BYTES = 16;
 /** @param fallback The directory of the key if the state directory is read-only, as it is in some containers. */
 export function seal(text: string, fallback: string): string {
   const [preferred, other] = keyPaths(fallback);
-  let key: Buffer;
-  try {
-    key = keyAt(preferred);
-  } catch {
-    key = keyAt(other);
-  }
+  const key = attempt(() => keyAt(preferred)) ?? keyAt(other);
   const iv = randomBytes(IV_BYTES);
   const cipher = createCipheriv(CIPHER, key, iv);
   const body = Buffer.concat([cipher.update(text), cipher.final()]);

@@ -12,9 +12,10 @@ import {
   symbolsOf,
 } from '@mqlab/core/registry/avro/compile.ts';
 import type { Type } from 'avsc';
+import { Cursor } from '../protocols/cursor.ts';
 import { decimalText } from './avro-logical.ts';
 import { bare } from './json.ts';
-import { ByteReader, readSchemaless, uuidText } from './schemaless.ts';
+import { readSchemaless, uuidText } from './schemaless.ts';
 
 /** Nulls and empty records take no bytes, so the length of the data does not limit their number. */
 const EMPTY_ITEMS_MAX = 10_000;
@@ -23,7 +24,7 @@ const VALUES_PER_BYTE_MAX = 16;
 
 /** @throws RangeError unless the bytes are exactly one value of the type. */
 export function decodeAvro(root: Type, bytes: Buffer): unknown {
-  const reader = new ByteReader(bytes);
+  const reader = new Cursor(bytes);
   let itemsLeft = bytes.length + EMPTY_ITEMS_MAX;
   let valuesLeft = VALUES_PER_BYTE_MAX * itemsLeft;
   const sized = (): Buffer => reader.take(Number(reader.zigzag()));

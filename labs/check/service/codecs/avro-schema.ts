@@ -6,6 +6,7 @@ import { compileAvro } from '@mqlab/core/registry/avro/compile.ts';
 import { inlineAvro, namedTypes } from '@mqlab/core/registry/avro/inline.ts';
 import { STEPS_MAX } from '@mqlab/core/registry/limits.ts';
 import { WorkBudget } from '@mqlab/core/registry/work-budget.ts';
+import { attempt } from '../attempt.ts';
 import { decodeAvro } from './avro-decode.ts';
 import { encodeAvro } from './avro-encode.ts';
 import { sampleAvro } from './avro-sample.ts';
@@ -20,6 +21,7 @@ export function loadAvro(path: string, typeName: string | undefined, cwd: string
   const json = readAvroFile(path);
   const own = namedTypes([json]);
   const extension = extname(path) === '.avro' ? '.avro' : '.avsc';
+  const readOrSkip = (each: string): unknown => attempt(() => readAvroFile(each)) ?? null;
   let others: Map<string, JsonObject> | undefined;
   const definitions = (name: string): JsonObject | undefined =>
     own.get(name) ?? (others ??= namedTypes(filesNear(path, cwd, extension).map(readOrSkip))).get(name);
@@ -49,14 +51,6 @@ function readAvroFile(path: string): unknown {
   const json = parseJson(readSchemaFile(path).replace(comments, '$1'));
   if (!isJsonObject(json) || json.protocol === undefined) return json;
   return ((json.types ?? []) as JsonObject[]).map((type: JsonObject) => ({ namespace: json.namespace, ...type }));
-}
-
-function readOrSkip(path: string): unknown {
-  try {
-    return readAvroFile(path);
-  } catch {
-    return null;
-  }
 }
 
 /** The records that no other type of the file contains. */

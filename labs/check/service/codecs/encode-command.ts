@@ -1,6 +1,7 @@
 /** Runs the user's `--encode` command, which reads one message on stdin and writes its bytes to stdout. */
 import { spawn } from 'node:child_process';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
+import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 
 const RUN_MS_MAX = 30_000;
@@ -27,13 +28,8 @@ function run(command: string, cwd: string, text: string): Promise<Buffer> {
     const chunks: Buffer[] = [];
     let bytes = 0;
     let stderr = '';
-    const kill = (): void => {
-      try {
-        process.kill(detached ? -child.pid! : child.pid!, 'SIGKILL');
-      } catch {
-        // It has already exited.
-      }
-    };
+    // It may already have exited.
+    const kill = (): void => void attempt(() => process.kill(detached ? -child.pid! : child.pid!, 'SIGKILL'));
     const finish = (problem?: string): void => {
       clearTimeout(timer);
       process.off('exit', kill);

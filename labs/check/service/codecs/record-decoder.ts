@@ -1,8 +1,10 @@
 /** Turns the key or value of any record into text in which ids can be found. */
 import type { Registry } from '@mqlab/core/registry/registry.ts';
+import { attempt } from '../attempt.ts';
+import { Cursor } from '../protocols/cursor.ts';
 import { jsonText } from './json.ts';
 import { loadSchema } from './load-schema.ts';
-import { ByteReader, isText, protobufFields, schemalessText } from './schemaless.ts';
+import { isText, protobufFields, schemalessText } from './schemaless.ts';
 import { splitFrame, splitIndexes } from './wire-format.ts';
 
 export interface DecoderOptions {
@@ -34,7 +36,7 @@ export async function recordDecoder({
     const isWide = frame.schemaId === 0 && frame.body.length > 4;
     const [schemaId, body] = isWide ? [frame.body.readInt32BE(), frame.body.subarray(4)] : [frame.schemaId, frame.body];
     const parsed = registry?.schemaById(schemaId)?.parsed;
-    const text = parsed && attempt(() => registered!.decodeRegistered(parsed, body));
+    const text = parsed && readingOf(() => registered!.decodeRegistered(parsed, body));
     if (text !== undefined && bytes.length !== 8) return text;
     // A 64-bit integer or a UUID can start with a zero byte too.
     if (bytes.length === 8 || bytes.length === 16) return joined(schemalessText(bytes), text ?? decodeBody(body));
@@ -45,7 +47,7 @@ export async function recordDecoder({
     const plain = schemalessText(bytes);
     if (/^[[{]/.test(plain) && isText(bytes)) return plain;
     // Neither format describes itself, so bytes can fit a schema by chance. Each reading is kept.
-    const readings = known.map((schema) => attempt(() => schema.decode(bytes))).filter((each) => each !== undefined);
+    const readings = known.map((schema) => readingOf(() => schema.decode(bytes))).filter((each) => each !== undefined);
     const isAmbiguous = readings.length === 0 || isText(bytes) || [4, 8, 16].includes(bytes.length);
     return joined(...readings, isAmbiguous ? plain : undefined);
   }
@@ -58,24 +60,22 @@ function decodeBody(body: Buffer): string | undefined {
   if (body.length < 4) return undefined;
   if (isText(body) && /^[[{]/.test(body.toString())) return body.toString();
   const afterTypeName = (): Buffer => {
-    const reader = new ByteReader(body);
+    const reader = new Cursor(body);
     reader.take(Number(reader.varint()));
-    return reader.take(reader.remaining);
+    return reader.rest();
   };
   const fields = [() => splitIndexes(body).payload, afterTypeName].map((payload) =>
-    attempt(() => (payload().length === 0 ? undefined : protobufFields(payload()))),
+    readingOf(() => (payload().length === 0 ? undefined : protobufFields(payload()))),
   );
   return joined(...fields, body.toString());
 }
 
 /** The JSON of a reading, or undefined if there is none. A string has no quotes. */
-function attempt(read: () => unknown): string | undefined {
-  try {
+function readingOf(read: () => unknown): string | undefined {
+  return attempt(() => {
     const value = read();
     return value === undefined || typeof value === 'string' ? value : jsonText(value);
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 function joined(...readings: (string | undefined)[]): string {

@@ -4,6 +4,7 @@ import { type Dirent, readdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
+import { attempt } from '../attempt.ts';
 
 const ENTRIES_MAX = 20_000;
 /** Dependencies, and the output of builds. */
@@ -42,11 +43,8 @@ export function filesNear(file: string, cwd: string, extension: string): string[
 }
 
 function entriesOf(directory: string): Dirent[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
-  } catch {
-    return [];
-  }
+  const entries = attempt(() => readdirSync(directory, { withFileTypes: true })) ?? [];
+  return entries.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /**

@@ -5,6 +5,7 @@
  * have several plausible readings get all of them, because a missed id would look like a lost message.
  */
 import { isUtf8 } from 'node:buffer';
+import { Cursor } from '../protocols/cursor.ts';
 import { jsonText } from './json.ts';
 
 const DEPTH_MAX = 16;
@@ -42,7 +43,7 @@ function isLikelyMessage(fields: object | undefined): boolean {
 
 /** The numbers of a repeated Protobuf field. Empty if the last varint is incomplete. */
 function packedVarints(bytes: Buffer): bigint[] {
-  const reader = new ByteReader(bytes);
+  const reader = new Cursor(bytes);
   const numbers: bigint[] = [];
   try {
     while (reader.remaining > 0) numbers.push(reader.varint());
@@ -66,7 +67,7 @@ function fixedWidth(bytes: Buffer): bigint | string | undefined {
 
 /** Undefined unless the bytes are exactly a sequence of Protobuf fields. A repeated field is an array. */
 export function protobufFields(bytes: Buffer, depth = 0): Record<string, unknown> | undefined {
-  const reader = new ByteReader(bytes);
+  const reader = new Cursor(bytes);
   const fields: [number: string, value: bigint | Buffer][] = [];
   try {
     while (reader.remaining > 0) {
@@ -85,44 +86,10 @@ export function protobufFields(bytes: Buffer, depth = 0): Record<string, unknown
   return Object.fromEntries([...values].map(([number, all]) => [number, all.length === 1 ? all[0] : all]));
 }
 
-function readWireValue(reader: ByteReader, wireType: number): bigint | Buffer {
+function readWireValue(reader: Cursor, wireType: number): bigint | Buffer {
   if (wireType === 0) return BigInt.asIntN(64, reader.varint());
   if (wireType === 1) return reader.take(8).readBigInt64LE();
   if (wireType === 2) return reader.take(Number(reader.varint()));
   if (wireType === 5) return BigInt(reader.take(4).readInt32LE());
   throw new RangeError(`Unsupported wire type ${wireType}`);
-}
-
-/** Every read throws RangeError instead of passing the end. */
-export class ByteReader {
-  readonly #bytes: Buffer;
-  #position = 0;
-
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-  }
-
-  get remaining(): number {
-    return this.#bytes.length - this.#position;
-  }
-
-  take(count: number): Buffer {
-    if (count < 0 || count > this.remaining) throw new RangeError(`Expected ${count} bytes, got ${this.remaining}`);
-    return this.#bytes.subarray(this.#position, (this.#position += count));
-  }
-
-  varint(): bigint {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n && this.remaining > 0; shift += 7n) {
-      const byte = this.#bytes[this.#position++]!;
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return value;
-    }
-    throw new RangeError('Invalid varint');
-  }
-
-  zigzag(): bigint {
-    const value = this.varint();
-    return (value >> 1n) ^ -(value & 1n);
-  }
 }

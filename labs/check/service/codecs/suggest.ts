@@ -1,5 +1,6 @@
 /** Derives the templates of a check from sampled records. */
 import type { ConsumerRecord } from '@mqlab/core';
+import { attempt } from '../attempt.ts';
 import { idScore, likeliest } from './id-field.ts';
 import { bare, isJsonObject, jsonText, numberText, parseJson, UUID } from './json.ts';
 import { isText, protobufFields, schemalessText } from './schemaless.ts';
@@ -134,12 +135,8 @@ function formatNote(value: Buffer): string {
 }
 
 function jsonOf(value: Buffer): unknown {
-  try {
-    const json = parseJson(value.toString());
-    return isJsonObject(json) || Array.isArray(json) ? json : undefined;
-  } catch {
-    return undefined;
-  }
+  const json = attempt(() => parseJson(value.toString()));
+  return isJsonObject(json) || Array.isArray(json) ? json : undefined;
 }
 
 function leavesOf(json: unknown): Leaf[] {

@@ -5,7 +5,7 @@
  *
  * The message indexes are a count and that many numbers, all as zigzag varints. A count of 0 stands for `[0]`.
  */
-import { ByteReader } from './schemaless.ts';
+import { Cursor } from '../protocols/cursor.ts';
 
 const MAGIC = 0;
 const HEADER_BYTES = 5;
@@ -29,11 +29,11 @@ export function indexBytes(indexes: readonly number[]): Buffer {
 
 /** @throws RangeError if the body does not start with message indexes. */
 export function splitIndexes(body: Buffer): { readonly indexes: readonly number[]; readonly payload: Buffer } {
-  const reader = new ByteReader(body);
+  const reader = new Cursor(body);
   const count = Number(reader.zigzag());
   if (count < 0 || count > reader.remaining) throw new RangeError(`Invalid number of message indexes: ${count}`);
   const indexes = count === 0 ? [0] : Array.from({ length: count }, () => Number(reader.zigzag()));
-  return { indexes, payload: reader.take(reader.remaining) };
+  return { indexes, payload: reader.rest() };
 }
 
 function varint(value: number): number[] {

@@ -6,7 +6,7 @@
  */
 import { join, resolve } from 'node:path';
 import { type ConfigFile, classPathOf, fileAt, filesIn } from './class-path.ts';
-import { flatten, type Properties, parseProperties, parseYamlProperties } from './settings-files.ts';
+import { type Properties, parseJsonProperties, parseProperties, parseYamlProperties } from './settings-files.ts';
 
 export interface Setting {
   /** The environment variable that overrides it. */
@@ -58,14 +58,11 @@ export function readApplication(
   const classPath = classPathOf(words, cwd, variable('CLASSPATH'));
   const notes = [...classPath.notes];
   const options = (prefix: string, from: readonly string[]): Layer => {
-    const pairs = from.flatMap(
-      (word) => new RegExp(`^${prefix}(\\w+\\.[^=]+)=(.*)`).exec(word)?.slice(1, 3).join('\0') ?? [],
-    );
-    return {
-      origin: 'the command',
-      isFixed: true,
-      properties: new Map(pairs.map((pair) => pair.split('\0') as [string, string])),
-    };
+    const pairs = from.flatMap((word) => {
+      const [, key, value] = new RegExp(`^${prefix}(\\w+\\.[^=]+)=(.*)`).exec(word) ?? [];
+      return key === undefined ? [] : [[key, value!] as const];
+    });
+    return { origin: 'the command', isFixed: true, properties: new Map(pairs) };
   };
   const javaOptions = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', 'JAVA_OPTS'].flatMap((name) =>
     variable(name).split(/\s+/),
@@ -79,7 +76,7 @@ export function readApplication(
     {
       origin: 'SPRING_APPLICATION_JSON',
       isFixed: true,
-      properties: jsonProperties(variable('SPRING_APPLICATION_JSON')),
+      properties: parseJsonProperties(variable('SPRING_APPLICATION_JSON')),
     },
   ];
 
@@ -196,12 +193,4 @@ function expanded(setting: Setting, lookUp: (name: string) => Setting | undefine
     });
   }
   return { ...setting, value, references: [...references] };
-}
-
-function jsonProperties(text: string): Properties {
-  try {
-    return flatten(JSON.parse(text));
-  } catch {
-    return new Map();
-  }
 }

@@ -6,6 +6,7 @@
 import { MIB, readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { parse } from 'lossless-json';
 import { Document, type ErrorCode, isMap, isScalar, parseDocument, Scalar, visit, type YAMLMap } from 'yaml';
+import { attempt } from '../attempt.ts';
 import { bare } from '../codecs/json.ts';
 import { CheckSetupError } from '../result.ts';
 import { decodeText } from './text-file.ts';
@@ -174,11 +175,7 @@ function parseYaml(text: string, fail: Fail): unknown {
   });
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) return {};
   if (!isMap(document.contents)) fail(document.contents.range[0], CAUSES.MULTILINE_IMPLICIT_KEY!);
-  try {
-    return document.toJS();
-  } catch {
-    return fail(0, 'its aliases cannot be expanded');
-  }
+  return attempt(() => document.toJS()) ?? fail(0, 'its aliases cannot be expanded');
 }
 
 /**

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
+import { attempt } from '../attempt.ts';
 import { SERVERS } from '../stores/list.ts';
 
 const STATE = { established: '01', connecting: '02', listening: '0A' } as const;
@@ -39,9 +40,7 @@ export class Connections {
     const inodes = new Set(this.#family.flatMap(socketsOf));
     if (!isComplete && [...inodes].every((each) => this.#known.has(each))) return;
     const sockets = ['tcp', 'tcp6']
-      .flatMap((table) =>
-        attempt(() => readFileSync(`/proc/${this.#pid}/net/${table}`, 'latin1').split('\n').slice(1), []),
-      )
+      .flatMap((table) => procText(`${this.#pid}/net/${table}`).split('\n').slice(1))
       .map((line) => line.trim().split(/\s+/))
       .filter((fields) => inodes.has(fields[9] ?? ''))
       .map((fields) => ({
@@ -65,10 +64,8 @@ export class Connections {
   databaseSockets(): string[] {
     const inodes = new Set(this.#family.flatMap(socketsOf));
     if (inodes.size === 0) return [];
-    const table = attempt(
-      () => execFileSync('ss', ['-xnH'], { encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_MS_MAX }),
-      '',
-    );
+    const options = { encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_MS_MAX } as const;
+    const table = attempt(() => execFileSync('ss', ['-xnH'], options)) ?? '';
     return table.split('\n').flatMap((line) => {
       const [, , , , path = '', , , peer = ''] = line.trim().split(/\s+/);
       return inodes.has(peer) && SERVERS.some(({ mentions }) => mentions.test(path)) ? path : [];
@@ -81,7 +78,7 @@ export function peerInode({ remotePort = 0, localPort = 0 }: Socket): string | u
   const [from, to] = [remotePort, localPort].map((port) => port.toString(16).toUpperCase().padStart(4, '0'));
   const line = new RegExp(String.raw`:${from} \w+:${to}(?: +\S+){6} +([1-9]\d*)`);
   for (const table of ['tcp', 'tcp6']) {
-    const inode = line.exec(attempt(() => readFileSync(`/proc/self/net/${table}`, 'latin1'), ''))?.[1];
+    const inode = line.exec(procText(`self/net/${table}`))?.[1];
     if (inode !== undefined) return inode;
   }
   return undefined;
@@ -93,12 +90,9 @@ export function holdsSocket(pid: number, inode: string): boolean {
 }
 
 function familyOf(pid: number): number[] {
-  const pids = attempt(() => readdirSync('/proc'), [])
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number);
+  const pids = (attempt(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name)).map(Number);
   // The name in parentheses can contain spaces and parentheses.
-  const parentOf = (each: number): number =>
-    Number(/^.*\) \S (\d+)/s.exec(attempt(() => readFileSync(`/proc/${each}/stat`, 'latin1'), ''))?.[1]);
+  const parentOf = (each: number): number => Number(/^.*\) \S (\d+)/s.exec(procText(`${each}/stat`))?.[1]);
   const parents = pids.map(parentOf);
   const family = new Set([pid]);
   for (const member of family)
@@ -107,9 +101,8 @@ function familyOf(pid: number): number[] {
 }
 
 function socketsOf(pid: number): string[] {
-  const links = attempt(() => readdirSync(`/proc/${pid}/fd`), []).map((fd) =>
-    attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`), ''),
-  );
+  const descriptors = attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
+  const links = descriptors.map((fd) => attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? '');
   return links.flatMap((link) => /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? []);
 }
 
@@ -124,11 +117,7 @@ function addressOf(text: string): { host: string; port: number } {
   return { host: isIpv4 ? bytes.subarray(-4).join('.') : `[${ipv6()}]`, port: Number.parseInt(port!, 16) };
 }
 
-/** A process can exit at any moment, and other systems have no /proc. */
-function attempt<T>(read: () => T, fallback: T): T {
-  try {
-    return read();
-  } catch {
-    return fallback;
-  }
+/** Empty if it cannot be read. A process can exit at any moment, and other systems have no /proc. */
+function procText(path: string): string {
+  return attempt(() => readFileSync(`/proc/${path}`, 'latin1')) ?? '';
 }

@@ -1,5 +1,6 @@
 /** Parses the formats in which services keep their settings: `.env`, Java properties, and YAML as properties. */
 import { parseAllDocuments } from 'yaml';
+import { attempt } from '../attempt.ts';
 
 export type Properties = Map<string, string>;
 
@@ -44,11 +45,12 @@ export function parseYamlProperties(text: string): Properties[] | undefined {
     logLevel: 'silent',
   });
   if (documents.some(({ errors }) => errors.length > 0)) return undefined;
-  try {
-    return documents.map((document) => flatten(document.toJS()));
-  } catch {
-    return undefined;
-  }
+  return attempt(() => documents.map((document) => flatten(document.toJS())));
+}
+
+/** With dotted keys. Empty if the text is not JSON. */
+export function parseJsonProperties(text: string): Properties {
+  return attempt(() => flatten(JSON.parse(text))) ?? new Map();
 }
 
 /** A list of plain values becomes one value with commas. */

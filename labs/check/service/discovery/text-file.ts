@@ -1,6 +1,7 @@
 /** Decodes text files as editors on any system save them. */
 import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { attempt } from '../attempt.ts';
 
 /** UTF-8, UTF-16 or Windows-1252, with or without a byte order mark. Line ends become `\n`. */
 export function decodeText(bytes: Uint8Array): string {
@@ -16,18 +17,10 @@ export function decodeText(bytes: Uint8Array): string {
 
 /** Undefined if there is no readable file. `.env`, for example, is often the directory of a Python environment. */
 export function readTextIfAny(path: string): string | undefined {
-  try {
-    return statSync(path).isFile() ? decodeText(readFileSync(path)) : undefined;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => (statSync(path).isFile() ? decodeText(readFileSync(path)) : undefined));
 }
 
 /** Empty if the directory cannot be read. */
 export function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory).sort();
-  } catch {
-    return [];
-  }
+  return attempt(() => readdirSync(directory).sort()) ?? [];
 }

@@ -1,5 +1,6 @@
 /** The words of a service's command, and the variables that it gets from the command, the environment and `.env`. */
 import { resolve } from 'node:path';
+import { attempt } from '../attempt.ts';
 import type { Setting } from './application.ts';
 import { parseDotenv } from './settings-files.ts';
 import { readTextIfAny } from './text-file.ts';
@@ -33,11 +34,8 @@ function split(text: string): string[] {
 }
 
 function npmScript(name: string, cwd: string): string {
-  try {
-    return String(JSON.parse(readTextIfAny(resolve(cwd, 'package.json')) ?? '{}').scripts?.[name] ?? '');
-  } catch {
-    return '';
-  }
+  const text = readTextIfAny(resolve(cwd, 'package.json')) ?? '{}';
+  return attempt(() => String(JSON.parse(text).scripts?.[name] ?? '')) ?? '';
 }
 
 /** The values of `.env`, or of the files of `--env-file`. */

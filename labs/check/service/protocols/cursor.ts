@@ -37,6 +37,22 @@ export class Cursor {
     return this.take(length).readUIntLE(0, length);
   }
 
+  /** As in Protobuf and Avro: seven bits per byte, the lowest first. */
+  varint(): bigint {
+    let value = 0n;
+    for (let shift = 0n; shift < 70n && this.remaining > 0; shift += 7n) {
+      const byte = this.#bytes[this.#at++]!;
+      value |= BigInt(byte & 0x7f) << shift;
+      if (byte < 0x80) return value;
+    }
+    throw new RangeError('Invalid varint');
+  }
+
+  zigzag(): bigint {
+    const value = this.varint();
+    return (value >> 1n) ^ -(value & 1n);
+  }
+
   /** A string that ends with a zero byte. */
   cString(): string {
     const text = this.take(this.#bytes.indexOf(0, this.#at) - this.#at).toString();

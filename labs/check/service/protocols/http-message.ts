@@ -1,6 +1,7 @@
 /** What HTTP/1.1 and HTTP/2 have in common: the meaning of a request, and the text of a body. */
 import { isUtf8 } from 'node:buffer';
 import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
+import { attempt } from '../attempt.ts';
 import { percentDecoded, readingsOf, utf8OrLatin1 } from './http-readings.ts';
 import { FRAME_BYTES_MAX, type Request, type Role } from './protocol.ts';
 import type { Description } from './sql.ts';
@@ -79,11 +80,8 @@ export function responseText(body: Buffer, headers: Headers): string {
 export function textInCharset(bytes: Buffer, contentType = ''): string {
   const charset = /charset="?([\w-]+)/i.exec(contentType)?.[1] ?? 'utf-8';
   if (!/^utf-16/i.test(charset) && isUtf8(bytes)) return bytes.toString();
-  try {
-    return new TextDecoder(/^utf-16$/i.test(charset) && bytes[0] === 0xfe ? 'utf-16be' : charset).decode(bytes);
-  } catch {
-    return bytes.toString();
-  }
+  const encoding = /^utf-16$/i.test(charset) && bytes[0] === 0xfe ? 'utf-16be' : charset;
+  return attempt(() => new TextDecoder(encoding).decode(bytes)) ?? bytes.toString();
 }
 
 function bodyText(body: Buffer, headers: Headers): string {

@@ -7,6 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import { excessOfJson, MIB } from '@mqlab/core/cli/kit/bounded-input.ts';
+import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 import { flawOfContent } from './consistency.ts';
 import { FAMILY, type SavedHistory, type SavedRun, SCHEMA } from './saved-history.ts';
@@ -90,13 +91,8 @@ export function parseHistory(text: string, name: string): SavedHistory {
 
 function objectOf(text: string, name: string): Record<string, unknown> {
   const excess = excessOfJson(text);
-  let data: Record<string, unknown> | null = null;
-  let problem = excess;
-  try {
-    if (excess === undefined) data = JSON.parse(text.replace(/^\ufeff/, ''));
-  } catch {
-    problem = 'it is not complete JSON';
-  }
+  const data = excess === undefined ? attempt(() => JSON.parse(text.replace(/^\ufeff/, ''))) : undefined;
+  const problem = excess ?? (data === undefined ? 'it is not complete JSON' : undefined);
   if (problem !== undefined && text.includes(`"${FAMILY}`))
     throw new CheckSetupError(`${name} is damaged: ${problem}.`);
   if (typeof data?.schema !== 'string' || !data.schema.startsWith(FAMILY))

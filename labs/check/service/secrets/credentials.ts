@@ -1,5 +1,6 @@
 /** Finds the parts of a text that its syntax or its name declares as a password, even if they look like plain words. */
 
+import { attempt } from '../attempt.ts';
 import { isSecretName, mentionsSecret } from '../protocols/masking.ts';
 import { parseDependency } from '../stores/address.ts';
 import { secretSpans } from '../stores/masking.ts';
@@ -47,13 +48,9 @@ function holdsSecret(name: string, value: string): boolean {
 
 /** The parser of addresses knows exactly where a password ends. */
 function inValue(text: string): Span[] {
-  let secrets: readonly string[] = [];
-  try {
-    // `actions/checkout@v4` is not Oracle's `user/password@host`.
-    if (/[:=]/.test(text)) ({ secrets } = parseDependency('', text));
-  } catch {
-    // It is not an address.
-  }
+  // `actions/checkout@v4` is not Oracle's `user/password@host`.
+  const address = /[:=]/.test(text) ? attempt(() => parseDependency('', text)) : undefined;
+  const secrets = address?.secrets ?? [];
   const inUserInfo = secrets.flatMap((secret) => matchesOf(text, `(?<=[:/])${literal(secret)}(?=@)`));
   const inSettings = secrets
     .filter((secret) => !/^['"{]/.test(secret))

@@ -1,5 +1,6 @@
 /** Finds the parts of a text that look random. Whatever they are called, they may be keys or tokens. */
 import querystring from 'node:querystring';
+import { attempt } from '../attempt.ts';
 import { isHarmless, JVM_OPTION, URL_PARTS, withoutDatabase } from './harmless.ts';
 import { isNoise, isRandom, type Span, shifted, spansOf, tokensOf } from './words.ts';
 
@@ -96,9 +97,5 @@ function within(text: string, parts: readonly Span[], find: (part: string) => Sp
 }
 
 function isJson(text: string): boolean {
-  try {
-    return /^\s*[{[]/.test(text) && typeof JSON.parse(text) === 'object';
-  } catch {
-    return false;
-  }
+  return /^\s*[{[]/.test(text) && typeof attempt(() => JSON.parse(text)) === 'object';
 }

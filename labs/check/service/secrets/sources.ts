@@ -1,5 +1,6 @@
 /** Collects the values of everything that a check reads or hands on, and builds its masker from them. */
 import { resolve } from 'node:path';
+import { attempt } from '../attempt.ts';
 import type { Setting } from '../discovery/application.ts';
 import { parseProperties } from '../discovery/settings-files.ts';
 import { readTextIfAny } from '../discovery/text-file.ts';
@@ -38,14 +39,8 @@ export function maskerOf(
     () => [template].flat().flatMap((path) => inConfigFile(readTextIfAny(resolve(cwd, path)) ?? '')),
     () => (commandConfig === undefined ? [] : inProperties(readTextIfAny(commandConfig) ?? '').map(sourceOf)),
   ];
-  const sources = readers.flatMap((read) => {
-    try {
-      return read();
-    } catch {
-      // The check reports a source that it needs and cannot read.
-      return [];
-    }
-  });
+  // The check reports a source that it needs and cannot read.
+  const sources = readers.flatMap((read) => attempt(read) ?? []);
   const names = [topic, effectsTopic, queue, effectsQueue].flatMap((name) => name ?? []);
   return new Masker([...ambient, ...sources], names);
 }
@@ -87,9 +82,5 @@ function inConfigFile(text: string): Source[] {
 }
 
 function unescaped(text: string): string {
-  try {
-    return JSON.parse(`"${text}"`);
-  } catch {
-    return text;
-  }
+  return attempt(() => JSON.parse(`"${text}"`)) ?? text;
 }

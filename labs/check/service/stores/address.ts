@@ -5,6 +5,7 @@
  */
 
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Form, Product, Written } from './definition.ts';
 import { FILE_STORE, SERVERS } from './list.ts';
@@ -138,11 +139,7 @@ function proxied(ports: readonly number[]): string {
 }
 
 function decoded(text: string | undefined): string | undefined {
-  try {
-    return text && decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return text && (attempt(() => decodeURIComponent(text)) ?? text);
 }
 
 function optionsOf(text: string, pair: RegExp, decode: (value: string) => string | undefined): Map<string, string> {

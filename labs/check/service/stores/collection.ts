@@ -5,6 +5,7 @@
  * cells such as `payload.total`. The elements of arrays form a collection of their own, such as `orders.items`.
  */
 import { parse } from 'lossless-json';
+import { attempt } from '../attempt.ts';
 import type { Access } from '../protocols/protocol.ts';
 import { textOfBytes } from '../protocols/text.ts';
 import { type Decimal, parseDecimal, toNumber } from './decimal.ts';
@@ -247,11 +248,7 @@ export function entryOf(
 export function structured(raw: unknown): unknown {
   const value = raw instanceof Uint8Array ? textOfBytes(Buffer.from(raw)) : raw;
   if (typeof value !== 'string' || !/^\s*[{[]/.test(value)) return value;
-  try {
-    return parse(value, null, (number) => number);
-  } catch {
-    return value;
-  }
+  return attempt(() => parse(value, null, (number) => number)) ?? value;
 }
 
 function cellOf(text: string): Cell {

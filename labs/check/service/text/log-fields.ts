@@ -1,4 +1,5 @@
 /** Splits a structured log line into its fields. A nested field has a dotted name, such as `error.message`. */
+import { attempt } from '../attempt.ts';
 
 export type LogField = readonly [name: string, value: string];
 
@@ -9,11 +10,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '', t: '\t' };
 
 export function logFieldsOf(line: string): LogField[] {
   if (!/^\s*\{/.test(line)) return pairsIn(line);
-  try {
-    return flattened(JSON.parse(line), []);
-  } catch {
-    return pairsIn(line);
-  }
+  return attempt(() => flattened(JSON.parse(line), [])) ?? pairsIn(line);
 }
 
 function flattened(value: unknown, path: readonly string[]): LogField[] {

@@ -6,7 +6,7 @@
 import { resolve } from 'node:path';
 import { type Setting, variableOf } from '../application.ts';
 import type { Configuration } from '../configuration.ts';
-import { flatten, parseYamlProperties } from '../settings-files.ts';
+import { parseJsonProperties, parseYamlProperties } from '../settings-files.ts';
 import { readTextIfAny } from '../text-file.ts';
 import { type Program, variablesReadBy } from '../variables.ts';
 
@@ -85,12 +85,8 @@ export function settingsInFile(origin: string, text: string): Setting[] {
     section = /^\s*\[([\w.-]+)\]\s*$/.exec(line)?.[1]?.concat('.') ?? section;
     if (/^\s*(#|;|\/\/|$)/.test(line)) return [];
     const [, key, value = line] = /^\s*(?:export )?["']?([\w.-]+)["']?\s*(?:=|:\s)\s*(.*?),?\s*$/.exec(line) ?? [];
-    return [
-      [
-        key === undefined ? `Line ${index + 1}` : section + key,
-        value.replace(/\s#.*/, '').replace(/^(["'])(.*)\1$/, '$2'),
-      ],
-    ];
+    const name = key === undefined ? `Line ${index + 1}` : section + key;
+    return [[name, value.replace(/\s#.*/, '').replace(/^(["'])(.*)\1$/, '$2')]];
   };
   return (documents?.flatMap((each) => [...each]) ?? escaped.split('\n').flatMap(ofLine))
     .filter(([, value]) => value !== '')
@@ -100,11 +96,7 @@ export function settingsInFile(origin: string, text: string): Setting[] {
 /** The fields of a JSON object, whose keys can mark a host. */
 function fieldsOf({ name, value, origin }: Setting): Setting[] {
   if (!/^\s*\{\s*"/.test(value)) return [];
-  try {
-    return [...flatten(JSON.parse(value))]
-      .filter(([, text]) => text !== '')
-      .map(([key, text]) => ({ name: variableOf(key), value: text, origin: `${name} in ${origin}`, isFixed: true }));
-  } catch {
-    return [];
-  }
+  return [...parseJsonProperties(value)]
+    .filter(([, text]) => text !== '')
+    .map(([key, text]) => ({ name: variableOf(key), value: text, origin: `${name} in ${origin}`, isFixed: true }));
 }

@@ -4,6 +4,7 @@
  * A key whose value has the tag `!override` or `!reset` gets the prefix `!`: it replaces what earlier files have set.
  */
 import { isNode, isScalar, parseAllDocuments, Scalar, visit } from 'yaml';
+import { attempt } from '../../attempt.ts';
 import { CheckSetupError } from '../../result.ts';
 import { causeOf, readYamlText } from '../config-file.ts';
 
@@ -36,12 +37,8 @@ export function readDocuments(file: string, path: string): Mapping[] {
         scalar.value = (isPlain ? numberText(scalar.source!) : undefined) ?? String(scalar.value);
       },
     });
-    let content: unknown;
-    try {
-      content = document.toJS({ maxAliasCount: 10_000 }) ?? {};
-    } catch {
-      fail(0, 'its aliases cannot be expanded');
-    }
+    const content: unknown =
+      attempt(() => document.toJS({ maxAliasCount: 10_000 }) ?? {}) ?? fail(0, 'its aliases cannot be expanded');
     if (!isMapping(content)) throw new CheckSetupError(`${file}: expected a Compose file with "services".`);
     return content;
   });

@@ -6,6 +6,7 @@
  */
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { attempt } from '../../attempt.ts';
 import { type Dependency, parseDependency } from '../../stores/address.ts';
 import { isLoopbackHost, meaningOf } from '../addresses.ts';
 import type { Network } from './network.ts';
@@ -180,9 +181,5 @@ export class Translation {
 }
 
 function parsed(text: string): Dependency | undefined {
-  try {
-    return parseDependency('', text);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => parseDependency('', text));
 }
