@@ -13,9 +13,10 @@ import {
 } from '@mqlab/core/registry/avro/compile.ts';
 import type { Type } from 'avsc';
 import { Cursor } from '../protocols/cursor.ts';
+import { uuidOf } from '../protocols/text.ts';
 import { decimalText } from './avro-logical.ts';
 import { bare } from './json.ts';
-import { readSchemaless, uuidText } from './schemaless.ts';
+import { readSchemaless } from './schemaless.ts';
 
 /** Nulls and empty records take no bytes, so the length of the data does not limit their number. */
 const EMPTY_ITEMS_MAX = 10_000;
@@ -86,5 +87,5 @@ export function decodeAvro(root: Type, bytes: Buffer): unknown {
 function bytesValue(type: Type, bytes: Buffer): unknown {
   const source = sourceOf(type);
   if (source.logicalType === 'decimal') return bare(decimalText(bytes, source));
-  return source.logicalType === 'uuid' && bytes.length === 16 ? uuidText(bytes) : readSchemaless(bytes);
+  return source.logicalType === 'uuid' && bytes.length === 16 ? uuidOf(bytes) : readSchemaless(bytes);
 }

@@ -17,7 +17,7 @@ import {
 import { WorkBudget } from '@mqlab/core/registry/work-budget.ts';
 import type { Type } from 'avsc';
 import { decimalBytes, temporalSample, temporalValue } from './avro-logical.ts';
-import { FieldError, fieldPath, isJsonObject, mismatch, numberText, UUID } from './json.ts';
+import { FieldError, fieldPath, isJsonObject, mapValues, mismatch, numberText, UUID } from './json.ts';
 import { uuidBytes } from './schemaless.ts';
 
 /** An error captures a stack trace and prints its value. */
@@ -64,12 +64,7 @@ function convert(type: Type, value: unknown, path: string, outer: Context): unkn
       return value.map((item, at) => convert(elementOf(type), item, `${path}[${at}]`, context));
     case 'map':
       if (!isJsonObject(value)) throw mismatch(path, 'an object', value);
-      return Object.fromEntries(
-        Object.entries(value).map(([key, each]) => [
-          key,
-          convert(elementOf(type), each, fieldPath(path, key), context),
-        ]),
-      );
+      return mapValues(value, (each, key) => convert(elementOf(type), each, fieldPath(path, key), context));
     case 'int':
     case 'long':
       return convertInteger(type, value, path);
@@ -114,7 +109,7 @@ function convertRecord(type: Type, value: unknown, path: string, context: Contex
   const entries = fields.map((field) => {
     const at = fieldPath(path, field.name);
     if (Object.hasOwn(value, field.name)) return [field.name, convert(field.type, value[field.name], at, context)];
-    const fallback = attempt(() => convert(field.type, field.default ?? null, at, { ...context, isDefault: true }));
+    const fallback = orMismatch(() => convert(field.type, field.default ?? null, at, { ...context, isDefault: true }));
     if (fallback instanceof FieldError) throw new FieldError(at, 'it is missing, and has no valid default');
     return [field.name, fallback];
   });
@@ -162,7 +157,7 @@ function tryBranch(branch: Type, value: unknown, path: string, context: Context)
   if (typeof value === 'object' && value !== null && !isDefault) tried.set(value, results);
   if (results.has(branch)) return results.get(branch)!;
   const rounding = { total: 0 };
-  const result = attempt(() => convert(branch, value, path, { ...context, rounding }));
+  const result = orMismatch(() => convert(branch, value, path, { ...context, rounding }));
   if (result instanceof FieldError) budget.spend(STEPS_PER_MISMATCH);
   return results.set(branch, { result, rounding: rounding.total }).get(branch)!;
 }
@@ -200,7 +195,7 @@ function convertBytes(type: Type, value: unknown, path: string, context: Context
   throw mismatch(path, `a string of ${size} bytes${size === 16 ? ' or a UUID' : ''}`, value);
 }
 
-function attempt(run: () => unknown): unknown {
+function orMismatch(run: () => unknown): unknown {
   try {
     return run();
   } catch (error) {

@@ -1,4 +1,5 @@
 /** Guesses which field identifies a message, from the names of its fields. */
+import { wordsOf } from '../text/words.ts';
 
 /** The prefixes of an id that belongs to the message itself. */
 const OWN = new Set(['', 'event', 'message', 'msg', 'unique', 'idempotency', 'dedup', 'deduplication']);
@@ -14,10 +15,10 @@ const WRAPPERS = new Set(['payload', 'data', 'after', 'body', 'value', 'event', 
  * @param subject The name of the message type or topic, such as `OrderCreated`.
  */
 export function idScore(path: readonly string[], subject: string): number {
-  const words = wordsOf(path.at(-1) ?? '');
+  const words = wordsOf(path.at(-1) ?? '').split(' ');
   const last = words.pop() ?? '';
-  const parents = path.slice(0, -1).map((name) => wordsOf(name).join(''));
-  const isAbout = (name: string): boolean => name !== '' && wordsOf(subject).join('').includes(name);
+  const parents = path.slice(0, -1).map((name) => wordsOf(name).replaceAll(' ', ''));
+  const isAbout = (name: string): boolean => name !== '' && wordsOf(subject).replaceAll(' ', '').includes(name);
   // The `id` of a nested customer is a customer id.
   const owner = words.join('') || (parents.findLast((name) => !WRAPPERS.has(name)) ?? '');
   let score = 0;
@@ -34,8 +35,4 @@ export function likeliest<T>(candidates: readonly T[], score: (candidate: T) => 
     (best, each) => (best === undefined || score(each) > score(best) ? each : best),
     undefined,
   );
-}
-
-function wordsOf(name: string): string[] {
-  return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? []).map((word) => word.toLowerCase());
 }

@@ -1,7 +1,8 @@
 /** JSON that keeps 64-bit integers and long decimals exact. */
+import { isJsonObject, type JsonObject } from '@mqlab/core/registry/json-values.ts';
 import { isLosslessNumber, isSafeNumber, LosslessNumber, parse, stringify } from 'lossless-json';
 
-export { isJsonObject, type JsonObject } from '@mqlab/core/registry/json-values.ts';
+export { isJsonObject, type JsonObject };
 
 export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
@@ -46,4 +47,20 @@ export function mismatch(path: string, expected: string, value: unknown): FieldE
 
 export function fieldPath(parent: string, name: string): string {
   return parent === '' ? name : `${parent}.${name}`;
+}
+
+/** An object with the same keys, and a new value for each. */
+export function mapValues(object: object, change: (value: unknown, key: string) => unknown): JsonObject {
+  return Object.fromEntries(Object.entries(object).map(([key, value]) => [key, change(value, key)]));
+}
+
+/** Replaces whatever is neither an array nor a plain object, at any depth. */
+export function mapLeaves(
+  value: unknown,
+  change: (leaf: unknown, path: readonly string[]) => unknown,
+  path: readonly string[] = [],
+): unknown {
+  const inner = (each: unknown, key: string | number): unknown => mapLeaves(each, change, [...path, String(key)]);
+  if (Array.isArray(value)) return value.map(inner);
+  return isJsonObject(value) ? mapValues(value, inner) : change(value, path);
 }

@@ -10,10 +10,11 @@ import type { Registry } from '@mqlab/core/registry/registry.ts';
 import { RegistryError } from '@mqlab/core/registry/registry-error.ts';
 import type { Reference, SchemaInput } from '@mqlab/core/registry/store.ts';
 import type { Type } from 'protobufjs';
+import { ancestorsOf } from '../ancestors.ts';
 import type { MessageSchema } from './message-schema.ts';
 import { sampleProtobuf } from './protobuf-sample.ts';
 import { decodeProtobuf, encodeProtobuf } from './protobuf-values.ts';
-import { ancestorsOf, filesNear, readSchemaFile, selectType } from './schema-files.ts';
+import { filesNear, readSchemaFile, selectType } from './schema-files.ts';
 import { indexBytes } from './wire-format.ts';
 
 export function loadProtobuf(path: string, typeName: string | undefined, cwd: string): MessageSchema {

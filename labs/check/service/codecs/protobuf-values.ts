@@ -7,7 +7,17 @@
 import { isEnum, isMessage } from '@mqlab/core/registry/protobuf/parse.ts';
 import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
-import { bare, FieldError, fieldPath, isJsonObject, type JsonObject, mismatch, numberText, UUID } from './json.ts';
+import {
+  bare,
+  FieldError,
+  fieldPath,
+  isJsonObject,
+  type JsonObject,
+  mapValues,
+  mismatch,
+  numberText,
+  UUID,
+} from './json.ts';
 import { readSchemaless, uuidBytes } from './schemaless.ts';
 
 /** The well-known types have their own JSON forms. */
@@ -48,9 +58,7 @@ function checkField(type: Type, field: Field, value: unknown, path: string): unk
   let result: unknown;
   if (field.map) {
     if (!isJsonObject(value)) throw mismatch(path, 'an object', value);
-    result = Object.fromEntries(
-      Object.entries(value).map(([key, each]) => [key, checkOne(each, fieldPath(path, key))]),
-    );
+    result = mapValues(value, (each, key) => checkOne(each, fieldPath(path, key)));
   } else if (field.repeated) {
     if (!Array.isArray(value)) throw mismatch(path, 'an array', value);
     result = value.map((each, at) => checkOne(each, `${path}[${at}]`));
@@ -101,10 +109,8 @@ function messageJson(type: Type, message: JsonObject): JsonObject {
       const value = message[field.name];
       if (field.repeated) return [field.name, (value as unknown[]).map((each) => valueJson(field, each))];
       if (!field.map) return [field.name, valueJson(field, value)];
-      return [
-        field.name,
-        Object.fromEntries(Object.entries(value!).map(([key, each]) => [keyText(field, key), valueJson(field, each)])),
-      ];
+      const pairs = Object.entries(value!).map(([key, each]) => [keyText(field, key), valueJson(field, each)]);
+      return [field.name, Object.fromEntries(pairs)];
     });
   return Object.fromEntries(entries);
 }

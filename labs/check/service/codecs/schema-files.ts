@@ -4,6 +4,7 @@ import { type Dirent, readdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
+import { ancestorsOf } from '../ancestors.ts';
 import { attempt } from '../attempt.ts';
 
 const ENTRIES_MAX = 20_000;
@@ -12,11 +13,6 @@ const SKIPPED = /^(\..*|node_modules|target|build|dist|venv|__pycache__)$/;
 
 export function readSchemaFile(path: string): string {
   return decodeText(readBounded(path));
-}
-
-/** The directory and its ancestors, nearest first. */
-export function ancestorsOf(directory: string): string[] {
-  return dirname(directory) === directory ? [directory] : [directory, ...ancestorsOf(dirname(directory))];
 }
 
 /**

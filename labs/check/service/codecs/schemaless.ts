@@ -6,6 +6,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { Cursor } from '../protocols/cursor.ts';
+import { uuidOf } from '../protocols/text.ts';
 import { jsonText } from './json.ts';
 
 const DEPTH_MAX = 16;
@@ -14,10 +15,6 @@ const FIELD_NUMBER_MAX = 2n ** 29n - 1n;
 /** Whether the bytes are UTF-8 without control characters, other than tabs and line breaks. */
 export function isText(bytes: Buffer): boolean {
   return isUtf8(bytes) && bytes.every((byte) => byte >= 0x20 || byte === 0x09 || byte === 0x0a || byte === 0x0d);
-}
-
-export function uuidText(bytes: Buffer): string {
-  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
 export function uuidBytes(text: string): Buffer {
@@ -62,7 +59,7 @@ export function schemalessText(bytes: Buffer): string {
 function fixedWidth(bytes: Buffer): bigint | string | undefined {
   if (bytes.length === 4) return BigInt(bytes.readInt32BE());
   if (bytes.length === 8) return bytes.readBigInt64BE();
-  return bytes.length === 16 ? uuidText(bytes) : undefined;
+  return bytes.length === 16 ? uuidOf(bytes) : undefined;
 }
 
 /** Undefined unless the bytes are exactly a sequence of Protobuf fields. A repeated field is an array. */

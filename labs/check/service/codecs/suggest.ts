@@ -2,7 +2,7 @@
 import type { ConsumerRecord } from '@mqlab/core';
 import { attempt } from '../attempt.ts';
 import { idScore, likeliest } from './id-field.ts';
-import { bare, isJsonObject, jsonText, numberText, parseJson, UUID } from './json.ts';
+import { bare, isJsonObject, jsonText, mapLeaves, numberText, parseJson, UUID } from './json.ts';
 import { isText, protobufFields, schemalessText } from './schemaless.ts';
 import { splitFrame } from './wire-format.ts';
 
@@ -58,7 +58,7 @@ export function suggestTemplates(topic: string, records: readonly SampledRecord[
   // A short id, such as 5, equals other values by chance.
   const isId = (text: string): boolean => text === id?.text;
   const isUniqueUuid = (leaf: Leaf): boolean => UUID.test(leaf.text) && others.length > 0 && variety(leaf) === 1;
-  const message = mapLeaves(json, [], (leaf, value) => {
+  const message = mapCandidates(json, (leaf, value) => {
     if (`${leaf.path}` === `${id?.path}` || (isId(leaf.text) && leaf.text.length >= NUMBER_DIGITS)) {
       return typeof value === 'string' ? '{id}' : bare('{id}');
     }
@@ -141,18 +141,14 @@ function jsonOf(value: Buffer): unknown {
 
 function leavesOf(json: unknown): Leaf[] {
   const leaves: Leaf[] = [];
-  mapLeaves(json, [], (leaf) => leaves.push(leaf));
+  mapCandidates(json, (leaf) => leaves.push(leaf));
   return leaves;
 }
 
 /** Replaces each non-empty string and each integer. */
-function mapLeaves(value: unknown, path: readonly string[], replace: (leaf: Leaf, value: unknown) => unknown): unknown {
-  if (Array.isArray(value)) return value.map((each, at) => mapLeaves(each, [...path, String(at)], replace));
-  if (isJsonObject(value)) {
-    return Object.fromEntries(
-      Object.entries(value).map(([key, each]) => [key, mapLeaves(each, [...path, key], replace)]),
-    );
-  }
-  const text = typeof value === 'string' ? value : numberText(value)?.match(/^\d+$/)?.[0];
-  return text ? replace({ path, text }, value) : value;
+function mapCandidates(json: unknown, replace: (leaf: Leaf, value: unknown) => unknown): unknown {
+  return mapLeaves(json, (value, path) => {
+    const text = typeof value === 'string' ? value : numberText(value)?.match(/^\d+$/)?.[0];
+    return text ? replace({ path, text }, value) : value;
+  });
 }

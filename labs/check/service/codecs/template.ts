@@ -1,6 +1,6 @@
 /** Builds the default message of a schema: sample values, and a placeholder in the likeliest id field. */
 import { idScore, likeliest } from './id-field.ts';
-import { bare, isJsonObject, jsonText } from './json.ts';
+import { bare, jsonText, mapLeaves } from './json.ts';
 
 /** Optional fields are filled in only to this depth, which keeps the message of a large schema short. */
 export const OPTIONAL_DEPTH_MAX = 4;
@@ -41,9 +41,6 @@ export function sampleSymbol(symbols: readonly string[]): string | undefined {
   return symbols.find((symbol) => !/UNKNOWN|UNSPECIFIED|UNDEFINED|INVALID|UNSET/i.test(symbol)) ?? symbols[0];
 }
 
-function mapSlots(value: unknown, replace: (slot: IdSlot) => unknown): unknown {
-  if (value instanceof IdSlot) return replace(value);
-  if (Array.isArray(value)) return value.map((each) => mapSlots(each, replace));
-  if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, mapSlots(each, replace)]));
+function mapSlots(message: unknown, replace: (slot: IdSlot) => unknown): unknown {
+  return mapLeaves(message, (leaf) => (leaf instanceof IdSlot ? replace(leaf) : leaf));
 }

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
 import { unzipSync } from 'fflate';
+import { literal } from '../text/words.ts';
 import { decodeText, namesIn, readTextIfAny } from './text-file.ts';
 
 export interface ConfigFile {
@@ -86,11 +87,7 @@ export function fileAt(path: string, cwd: string): ConfigFile[] {
 /** Java's `lib/*`, and a shell pattern such as `target/*.jar`. */
 function expand(path: string): string[] {
   if (!basename(path).includes('*')) return [path];
-  const pattern = new RegExp(
-    `^${basename(path)
-      .replace(/[^\w*]/g, '\\$&')
-      .replaceAll('*', '.*')}$`,
-  );
+  const pattern = new RegExp(`^${basename(path).split('*').map(literal).join('.*')}$`);
   const names = namesIn(dirname(path)).filter((name) => pattern.test(name) && /\.[jw]ar$/i.test(name));
   return names.map((name) => join(dirname(path), name));
 }

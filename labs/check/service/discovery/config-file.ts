@@ -125,11 +125,7 @@ function parseJson(text: string, fail: Fail): unknown {
     if (plain.trim() === '') return fail(0, 'expected a JSON object, but the file is empty');
     // V8 quotes the text instead of giving a position for an unexpected token.
     const [, cause, position] = /^([^"]*?)(?: in JSON)? at position (\d+)/.exec((error as Error).message) ?? [];
-    if (cause !== undefined)
-      return fail(
-        Number(position),
-        cause.replace(/^./, (first) => first.toLowerCase()),
-      );
+    if (cause !== undefined) return fail(Number(position), cause.charAt(0).toLowerCase() + cause.slice(1));
     const valid = new RegExp(String.raw`${JSON_STRING}|-?\d[\d.e+-]*|true|false|null|[\s{}[\]:,]`, 'gi');
     const stray = plain.replace(valid, (token) => ' '.repeat(token.length)).search(/\S/);
     if (stray !== -1) return fail(stray, 'expected a JSON value. Text must be in straight double quotes');

@@ -161,7 +161,7 @@ test.for([
   'DB_HOST=db',
 ])('requireLoopback() rejects the remote database in %s, without showing its password', async (line) => {
   const found = await discover('node app.js', { '.env': line });
-  expect(() => requireLoopback(found)).toThrow(
+  expect(() => requireLoopback(found.dependencies)).toThrow(
     /^(?![\s\S]*hunter2)\w+ in .env is a database that is not on this machine[\s\S]*--dependency \w+=ADDRESS/,
   );
 });
@@ -176,7 +176,7 @@ test('discovery warns about an unreadable jar, invalid YAML, a -D property, an e
   expect(found.notes.join('\n')).toMatch(
     /not a readable jar[\s\S]*not valid YAML[\s\S]*Write \{C_URL\} there[\s\S]*embedded[\s\S]*not set/,
   );
-  expect(() => requireLoopback(found)).not.toThrow();
+  expect(() => requireLoopback(found.dependencies)).not.toThrow();
 });
 
 test('a variable overrides a Spring property with or without underscores for its dashes', async () => {

@@ -97,8 +97,8 @@ export async function discoverDependencies(launch: Launch): Promise<Discovered> 
 }
 
 /** @throws {CheckSetupError} If a discovered database is not on loopback, because it may be production. */
-export function requireLoopback(found: Pick<Discovered, 'dependencies'> | readonly DiscoveredDependency[]): void {
-  const remote = ('dependencies' in found ? found.dependencies : found).filter(({ isLoopback }) => !isLoopback);
+export function requireLoopback(found: readonly DiscoveredDependency[]): void {
+  const remote = found.filter(({ isLoopback }) => !isLoopback);
   if (remote.length === 0) return;
   const lines = remote.map(({ name, text, origin }) => {
     const meaning = meaningOf('DB', text);

@@ -1,5 +1,6 @@
 /** Finds the env files that a service may load, and tells whether they override its environment. */
 import { dirname, join, relative, resolve } from 'node:path';
+import { ancestorsOf } from '../ancestors.ts';
 import type { Setting } from './application.ts';
 import { parseDotenv } from './settings-files.ts';
 import { readTextIfAny } from './text-file.ts';
@@ -31,10 +32,7 @@ export function envFilesOf(words: readonly string[], { cwd, env }: Program): Set
       (word, at) => /^--env-file[\w-]*=(.*)/.exec(word)?.[1] ?? (words[at - 1] === '--env-file' ? word : []),
     ),
   ];
-  const paths = directories.flatMap((each) => [
-    ...nearest(each),
-    ...[...new Set(names)].map((name) => resolve(each, name)),
-  ]);
+  const paths = directories.flatMap((each) => [nearest(each) ?? [], names.map((name) => resolve(each, name))].flat());
   return [...new Set(paths)].flatMap((path) => {
     const origin = relative(cwd, path);
     return [...parseDotenv(readTextIfAny(path) ?? '', env)].map(([name, value]) => ({ name, value, origin, isFixed }));
@@ -42,8 +40,7 @@ export function envFilesOf(words: readonly string[], { cwd, env }: Program): Set
 }
 
 /** python-dotenv searches the parent directories. */
-function nearest(directory: string): string[] {
-  const path = join(directory, '.env');
-  if (readTextIfAny(path) !== undefined) return [path];
-  return dirname(directory) === directory ? [] : nearest(dirname(directory));
+function nearest(directory: string): string | undefined {
+  const paths = ancestorsOf(directory).map((each) => join(each, '.env'));
+  return paths.find((path) => readTextIfAny(path) !== undefined);
 }

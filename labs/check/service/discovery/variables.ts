@@ -39,7 +39,7 @@ function npmScript(name: string, cwd: string): string {
 }
 
 /** The values of `.env`, or of the files of `--env-file`. */
-function dotenvOf(words: readonly string[], cwd: string, env: Readonly<Record<string, string | undefined>>): Setting[] {
+function dotenvOf(words: readonly string[], cwd: string, env: Program['env']): Setting[] {
   const named = words.flatMap(
     (word, index) =>
       /^--env-file(?:-if-exists)?=(.*)/.exec(word)?.[1] ?? (words[index - 1] === '--env-file' ? word : []),
@@ -49,11 +49,7 @@ function dotenvOf(words: readonly string[], cwd: string, env: Readonly<Record<st
   );
 }
 
-export function variablesOf(
-  words: readonly string[],
-  cwd: string,
-  env: Readonly<Record<string, string | undefined>>,
-): Map<string, Setting> {
+export function variablesOf(words: readonly string[], cwd: string, env: Program['env']): Map<string, Setting> {
   const variables = new Map(dotenvOf(words, cwd, env).map((setting) => [setting.name, setting]));
   for (const [name, value] of Object.entries(env)) {
     if (value !== undefined && variables.get(name)?.value !== value)

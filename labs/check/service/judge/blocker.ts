@@ -6,17 +6,10 @@ const ATTEMPTS_MIN = 3;
 
 /** An earlier message of the same fetch, for which the service repeated one request and then did nothing else. */
 export function blockerOf(history: History, id: string): string | undefined {
-  const earlier = eventsOf(history, 'delivered').flatMap(({ records }) =>
-    records
-      .slice(
-        0,
-        Math.max(
-          0,
-          records.findIndex((each) => each.id === id),
-        ),
-      )
-      .map((each) => each.id),
-  );
+  const earlier = eventsOf(history, 'delivered').flatMap(({ records }) => {
+    const ids = records.map((each) => each.id);
+    return ids.includes(id) ? ids.slice(0, ids.indexOf(id)) : [];
+  });
   const requests = eventsOf(history, 'request').filter(({ isFollowing }) => !isFollowing);
   if (requests.some(({ ids }) => ids.includes(id))) return undefined;
   const last = requests.findLast(({ ids }) => ids.some((each) => earlier.includes(each)));

@@ -6,11 +6,7 @@ import { deviationOf, type Sum } from './total.ts';
 /** Sums of decimals are not exact. */
 export const TOLERANCE = 1e-6;
 
-interface Subject {
-  readonly isAcknowledged: boolean;
-  readonly isPoison?: boolean;
-  readonly deadLetter?: string | undefined;
-}
+type Subject = Pick<MessageState, 'isAcknowledged' | 'isPoison' | 'deadLetter'>;
 
 /** A total lacks something, with or without the messages that may still be held. */
 export interface Shortfall {

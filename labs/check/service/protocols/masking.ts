@@ -33,7 +33,7 @@ export const PATTERNS: readonly RegExp[] = [
 export function maskSecrets(text: string, known: readonly string[] = [], patterns = PATTERNS): string {
   let masked = text;
   for (const secret of known.toSorted((a, b) => b.length - a.length)) {
-    if (secret.length >= KNOWN_CHARACTERS_MIN) masked = masked.replace(literalPattern(secret), MASK);
+    if (secret.length >= KNOWN_CHARACTERS_MIN) masked = masked.replace(new RegExp(wordPattern(secret), 'g'), MASK);
   }
   for (const pattern of patterns) {
     masked = masked.replace(pattern, (all, kept: string) => {
@@ -58,9 +58,8 @@ export function passwordAfter(program: RegExp, flag: RegExp): RegExp {
 }
 
 /** The password `postgres` is not masked in `postgresql` or `postgres://`, where the mask would give it away. */
-function literalPattern(secret: string): RegExp {
-  const escaped = literal(secret);
-  return new RegExp(/^[a-z]+$/i.test(secret) ? `(?<![a-zA-Z])${escaped}(?![a-zA-Z]|://)` : escaped, 'g');
+export function wordPattern(word: string): string {
+  return /^[a-z]+$/i.test(word) ? `(?<![a-zA-Z])${word}(?![a-zA-Z]|://)` : literal(word);
 }
 
 /** Whether a column, field or variable of this name holds a secret. */

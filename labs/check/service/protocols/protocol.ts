@@ -102,35 +102,6 @@ export interface Replacement {
   readonly frame: Buffer | null;
 }
 
-export interface Decoder {
-  readonly protocol: ProtocolName;
-  /** See `Protocol`. */
-  readonly servesOneCaller: boolean;
-  /** Has an open transaction, as of the last response (Redis: after a MULTI request). */
-  readonly inTransaction: boolean;
-  /** Returns the complete requests, and keeps an incomplete rest. */
-  fromClient(chunk: Buffer): Request[];
-  /** The size of that rest. */
-  readonly pendingBytes: number;
-  /** Gives up on the rest: returns it as an opaque request. The connection is opaque from then on. */
-  flush(): Request[];
-  /**
-   * A decoded request gets one response. On an opaque connection a chunk responds to all outstanding requests, or to
-   * the last request again.
-   *
-   * @param toClient Receives the bytes for the client. They differ from the server's only after `fail`.
-   */
-  fromServer(chunk: Buffer, toClient?: (bytes: Buffer) => void): Response[];
-  /** Makes requests fail that are about to be forwarded. Returns false if that is not sound: close the connection then. */
-  fail(requests: readonly Request[], error: TransientError): boolean;
-  /** What the server gets for a request. Call it once for each, in order. */
-  toServer(request: Request): Buffer;
-  /** Whether the response to a decoded request is still incomplete. */
-  awaits(request: Request): boolean;
-  /** Call it when the server's connection has closed. Returns the unfinished responses whose outcome is known. */
-  end(): Response[];
-}
-
 /** The state of one connection. A method throws if the bytes are malformed, which makes the connection opaque. */
 export interface Session {
   readonly inTransaction: boolean;
@@ -141,7 +112,7 @@ export interface Session {
   readRequest(bytes: Buffer): Request | null;
   /** Consumes one frame and reports the responses that it completes. Returns its size, or 0 if it is incomplete. */
   readResponse(bytes: Buffer, respond: (response: Response) => void): number;
-  /** As in `Decoder`. */
+  /** As in the `Decoder` of `../stores/detect.ts`. */
   fail?(requests: readonly Request[], error: TransientError): boolean;
   toServer?(request: Request): Buffer;
   /** After `fail`, it sees each frame before `readResponse`. Returns null if the frame is incomplete or stays as it is. */

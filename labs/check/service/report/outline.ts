@@ -1,7 +1,7 @@
 /** What the report of a check says, and in which order: the verdict, the guarantees, what to fix, and the evidence. */
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { PHRASES } from '../phrases/phrases.ts';
-import type { EffectResult, ServiceResult, TriedFault, Violation } from '../result.ts';
+import type { EffectResult, ServiceResult, TriedFault, Violation, Warning } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
 import { backgroundOf } from './background.ts';
@@ -27,6 +27,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   warning: 'warn',
   accepted: 'warn',
 };
+const ACCEPT_CAPTION = 'To report only new findings, add this to mqlab.yaml and fill in each reason:';
 
 /** @param diagrams The SVG of each violation. */
 export function outlineOf(result: ServiceResult, diagrams: readonly string[]): Block[] {
@@ -45,35 +46,11 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
           ? []
           : effectRows(result).map((cells, at) => ({ cells, tone: toneOf(effects[at]!, result) })),
     },
-    {
-      type: 'fields',
-      items: [...unjudged.filter(([status]) => status === 'Unaccounted'), ...acceptanceLines(result)],
-      tone: 'warn',
-    },
+    fields('warn', ...unjudged.filter(([status]) => status === 'Unaccounted'), ...acceptanceLines(result)),
     { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
     ...violations.flatMap((each, at) => violationBlocks(result, each, diagrams[at]!)),
-    ...section(
-      'Warnings',
-      ...warnings.flatMap(({ kind, text, fix, replay }): Block[] => [
-        {
-          type: 'fields',
-          items: [
-            [kind, text],
-            ['Fix', fix],
-          ],
-          tone: 'warn',
-        },
-        ...replayBlocks(replay),
-      ]),
-    ),
-    ...section(
-      'Accept a known finding',
-      ...captioned(
-        'To report only new findings, add this to mqlab.yaml and fill in each reason:',
-        entriesToPaste(result),
-        'yaml',
-      ),
-    ),
+    ...section('Warnings', ...warnings.flatMap(warningBlocks)),
+    ...section('Accept a known finding', ...captioned(ACCEPT_CAPTION, entriesToPaste(result), 'yaml')),
     ...section('Faults', ...faultBlocks(result)),
     ...section('About this check', {
       type: 'fields',
@@ -98,14 +75,7 @@ function violationBlocks(result: ServiceResult, violation: Violation, svg: strin
   const { headings } = PHRASES[lang];
   return section(
     result.violations.length > 1 ? violationLine(result, violation) : headings.story,
-    {
-      type: 'fields',
-      items: [
-        [headings.cause, cause],
-        [headings.fix, fix],
-      ],
-      tone: 'bad',
-    },
+    fields('bad', [headings.cause, cause], [headings.fix, fix]),
     { type: 'steps', items: story },
     { type: 'diagram', svg },
     ...captioned(headings.logCaption, log.join('\n'), 'text'),
@@ -114,20 +84,26 @@ function violationBlocks(result: ServiceResult, violation: Violation, svg: strin
   );
 }
 
+function warningBlocks({ kind, text, fix, replay }: Warning): Block[] {
+  return [fields('warn', [kind, text], ['Fix', fix]), ...replayBlocks(replay)];
+}
+
+function fields(tone: Tone, ...items: Field[]): Block {
+  return { type: 'fields', items, tone };
+}
+
 function captioned(caption: string, text: string, language: string): Block[] {
-  return text === ''
-    ? []
-    : [
-        { type: 'paragraph', text: caption },
-        { type: 'code', text, language },
-      ];
+  if (text === '') return [];
+  return [
+    { type: 'paragraph', text: caption },
+    { type: 'code', text, language },
+  ];
 }
 
 /** Without `npx`, which would look for the name on the npm registry if the reader has not installed mqlab. */
 function replayBlocks(token: string | undefined, lang: Language = 'en'): Block[] {
-  return token === undefined
-    ? []
-    : captioned(PHRASES[lang].headings.replayCaption, `mqlab check --replay ${token}`, 'sh');
+  if (token === undefined) return [];
+  return captioned(PHRASES[lang].headings.replayCaption, `mqlab check --replay ${token}`, 'sh');
 }
 
 function faultBlocks({ runs, outOfReach, points, leftOut = [], shard }: ServiceResult): Block[] {

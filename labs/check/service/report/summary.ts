@@ -1,7 +1,6 @@
 /** The result for the terminal. */
 
 import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
-import { groupBy } from '../group-by.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import type { ServiceResult, Violation } from '../result.ts';
 import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
@@ -19,6 +18,7 @@ import {
   retryLines,
   scopeLine,
   timeLine,
+  triedByKind,
   unjudgedLines,
   violationLine,
 } from './wording.ts';
@@ -31,12 +31,7 @@ const ADVICE_WIDTH = 14;
 export function summaryLines(given: ServiceResult, report: string): string[] {
   const result = completed(given);
   const { verdict, violations, client, outOfReach, warnings, discovered } = result;
-  const kinds = [
-    ...groupBy(
-      result.runs.filter(({ outcome }) => outcome !== 'untried'),
-      ({ kind }) => kind,
-    ),
-  ];
+  const kinds = [...triedByKind(result)];
   const tried = kinds.map(([kind, { length }]) => (length === 1 ? kind : `${kind} (${length})`)).join(', ');
   const points = Object.entries(result.points).map(([point, label]) => hanging(`  ${point.padEnd(17)} `, label));
   const isFail = violations.length > 0;
@@ -75,19 +70,13 @@ export function violationLines(
   const { lang = 'en' } = result;
   const { headings } = PHRASES[lang];
   const guide = headings.studyAt(guideUrl(violation, lang), `${commandName()} report serve`);
+  const logLine = (line: string, at: number): string =>
+    `${padded(at === 0 ? headings.log : '', NAME_WIDTH)}| ${visibleName(line.replaceAll('\t', '  '))}`;
   return [
     hanging('FAIL  ', violationLine(result, violation)),
     '',
     ...story.map(({ text }, at) => hanging(`${String(at + 1).padStart(3)}. `, text)),
-    ...(log.length === 0
-      ? []
-      : [
-          '',
-          ...log.map(
-            (line, at) =>
-              `${padded(at === 0 ? headings.log : '', NAME_WIDTH)}| ${visibleName(line.replaceAll('\t', '  '))}`,
-          ),
-        ]),
+    ...(log.length === 0 ? [] : ['', ...log.map(logLine)]),
     '',
     hanging(padded(headings.cause, ADVICE_WIDTH), cause),
     hanging(padded(headings.fix, ADVICE_WIDTH), fix),
@@ -125,12 +114,8 @@ export function unjudgedBlock(result: Pick<ServiceResult, 'unjudged'>): string[]
 export function table(cells: readonly (readonly string[])[]): string[] {
   const rows = cells.map((row) => row.map(visibleName));
   const widths = rows[0]!.map((_, at) => Math.max(...rows.map((row) => widthOf(row[at]!))));
-  return rows.map((row) =>
-    row
-      .map((cell, at) => padded(cell, widths[at]!))
-      .join('   ')
-      .trimEnd(),
-  );
+  const aligned = rows.map((row) => row.map((cell, at) => padded(cell, widths[at]!)));
+  return aligned.map((row) => row.join('   ').trimEnd());
 }
 
 export function field(name: string, text: string): string {

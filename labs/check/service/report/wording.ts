@@ -6,7 +6,7 @@ import { definitionOf } from '../faults/list.ts';
 import { groupBy } from '../group-by.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { isFaultless as onlyLoads } from '../plan/fault.ts';
-import type { EffectResult, RetryPolicy, ServiceResult, Violation } from '../result.ts';
+import type { EffectResult, RetryPolicy, ServiceResult, TriedFault, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
 
@@ -27,16 +27,9 @@ export function completed(result: ServiceResult): ServiceResult {
 
 export function violationLine(
   { service, lang = 'en' }: Pick<ServiceResult, 'service' | 'lang'>,
-  {
-    kind,
-    ids,
-    idCount = ids.length,
-    reproduced,
-    attempts,
-    fault,
-    isAmbiguous = false,
-  }: Omit<Violation, 'replay' | 'messages'>,
+  violation: Omit<Violation, 'replay' | 'messages'>,
 ): string {
+  const { kind, ids, idCount = ids.length, reproduced, attempts, fault, isAmbiguous = false } = violation;
   const shown = { ids: ids.slice(0, IDS_SHOWN_MAX), more: Math.max(0, idCount - IDS_SHOWN_MAX) };
   const isFaultless = onlyLoads({ kind: fault.split('@')[0]! });
   return PHRASES[lang].headline({ service, kind, ...shown, isAmbiguous, isFaultless, reproduced, attempts });
@@ -196,13 +189,15 @@ export function unjudgedLines({ unjudged = [] }: Pick<ServiceResult, 'unjudged'>
   );
 }
 
+export function triedByKind({ runs }: ServiceResult): Map<string, TriedFault[]> {
+  const tried = runs.filter(({ outcome }) => outcome !== 'untried');
+  return groupBy(tried, ({ kind }) => kind);
+}
+
 /** For example `kill-after at REDIS_ADDR#1, OffsetCommit#1`. */
-export function triedLines({ runs }: ServiceResult): [kind: string, points: string][] {
-  const byKind = groupBy(
-    runs.filter(({ outcome }) => outcome !== 'untried'),
-    ({ kind }) => kind,
-  );
-  return [...byKind].map(([kind, tried]) => [kind, tried.map(({ fault }) => fault.slice(kind.length + 1)).join(', ')]);
+export function triedLines(result: ServiceResult): [kind: string, points: string][] {
+  const pointOf = ({ fault, kind }: TriedFault): string => fault.slice(kind.length + 1);
+  return [...triedByKind(result)].map(([kind, tried]) => [kind, tried.map(pointOf).join(', ')]);
 }
 
 export function jobsLines({ jobs, violations }: ServiceResult): string[] {

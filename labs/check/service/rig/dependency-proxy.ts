@@ -19,7 +19,7 @@ import { type Listener, NETWORK, type Network, type Socket } from '../network.ts
 import { withHost } from '../protocols/http.ts';
 import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../protocols/http-errors.ts';
 import type { Request, TransientError } from '../protocols/protocol.ts';
-import { newDecoder } from '../stores/detect.ts';
+import { Decoder } from '../stores/detect.ts';
 import { PROTOCOLS } from '../stores/list.ts';
 import { type Channel, DependencyCalls, type LastAnchor } from './dependency-calls.ts';
 
@@ -100,7 +100,7 @@ class ProxiedConnection {
   readonly #route: Route;
   readonly #clock: Clock;
   readonly #client: Socket;
-  readonly #decoder = newDecoder((text) => this.#route.conversation.mask(text));
+  readonly #decoder = new Decoder((text) => this.#route.conversation.mask(text));
   readonly #calls: DependencyCalls;
   #server!: Socket;
   #queued: Request[] = [];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { settingsOf } from '../setup/settings.ts';
-import { newDecoder } from '../stores/detect.ts';
+import { Decoder } from '../stores/detect.ts';
 import { effectTextOf } from './http-effect.ts';
 import { Messages } from './messages.ts';
 
@@ -17,7 +17,7 @@ function request({
   body?: string | Buffer;
 }) {
   const head = `POST /pay/${path} HTTP/1.1\r\nx-shop: hunter2\r\n${header}\r\ncontent-length: ${Buffer.byteLength(body)}`;
-  return newDecoder().fromClient(Buffer.concat([Buffer.from(`${head}\r\n\r\n`), Buffer.from(body)]))[0]!;
+  return new Decoder().fromClient(Buffer.concat([Buffer.from(`${head}\r\n\r\n`), Buffer.from(body)]))[0]!;
 }
 
 const hex = (character: string): string => character.charCodeAt(0).toString(16).padStart(4, '0');

@@ -7,6 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import { excessOfJson, MIB } from '@mqlab/core/cli/kit/bounded-input.ts';
+import { canonicalJson } from '@mqlab/core/registry/json-values.ts';
 import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 import { flawOfContent } from './consistency.ts';
@@ -23,16 +24,11 @@ const DETAIL_CHARACTERS_MAX = 200;
 
 /** JSON with one event per line. It has no digest, so it can be edited. */
 export function historyText({ runs, ...head }: SavedHistory): string {
-  const withList = (fields: object, name: string, items: readonly string[]): string =>
-    `${JSON.stringify({ ...fields, [name]: [] }).slice(0, -2)}\n${items.join(',\n')}\n]}`;
-  const texts = runs.map(({ events, ...run }) =>
-    withList(
-      run,
-      'events',
-      events.map((each) => JSON.stringify(each)),
-    ),
-  );
-  return `${withList(head, 'runs', texts)}\n`;
+  const withList = <T>(fields: object, name: string, items: readonly T[], textOf: (item: T) => string): string =>
+    `${JSON.stringify({ ...fields, [name]: [] }).slice(0, -2)}\n${items.map(textOf).join(',\n')}\n]}`;
+  const runText = ({ events, ...run }: SavedRun): string =>
+    withList(run, 'events', events, (each) => JSON.stringify(each));
+  return `${withList(head, 'runs', runs, runText)}\n`;
 }
 
 /**
@@ -61,11 +57,7 @@ function bytesOf({ events }: SavedRun): number {
 
 /** It depends on neither the layout of the text, nor the order of the keys. */
 function digestOf(content: object): string {
-  const sorted = (_: string, value: unknown): unknown =>
-    value === null || typeof value !== 'object' || Array.isArray(value)
-      ? value
-      : Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
-  return `sha256:${createHash('sha256').update(JSON.stringify(content, sorted)).digest('hex')}`;
+  return `sha256:${createHash('sha256').update(canonicalJson(content)).digest('hex')}`;
 }
 
 /**

@@ -12,9 +12,8 @@
  * Invariants: masked text is never forwarded, and never compared with the text of another message. Ids stay readable.
  */
 import querystring from 'node:querystring';
-import { MASK } from '../protocols/masking.ts';
+import { MASK, wordPattern } from '../protocols/masking.ts';
 import { maskSecrets } from '../stores/masking.ts';
-import { literal } from '../text/words.ts';
 import { classify } from './classify.ts';
 import { ESCAPES, encodingsOf } from './encodings.ts';
 import { FRAGMENT_CHARACTERS, Fragments, type Match, WEIGHT } from './fragments.ts';
@@ -193,11 +192,6 @@ function isOneWord(text: string): boolean {
 /** Padding such as `00000000` is in many other texts. */
 function isTelling(fragment: string): boolean {
   return !/(.)\1{5}/.test(fragment);
-}
-
-/** The password `postgres` is not masked in `postgresql` or `postgres://`, where the mask would give it away. */
-function wordPattern(word: string): string {
-  return /^[a-z]+$/i.test(word) ? `(?<![a-zA-Z])${word}(?![a-zA-Z]|://)` : literal(word);
 }
 
 /** Whether the match is part of one of these texts, apart from a separator at either end. */

@@ -5,8 +5,8 @@
  */
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
+import { classify, named } from './classify.ts';
 import { settingsInFiles, type Variable, valuesInCompose } from './configured.ts';
-import { fallbacksOf } from './fallbacks.ts';
 import { mapTexts } from './option-texts.ts';
 
 export const REFERENCE = /\$\{([A-Za-z_]\w*)\}/g;
@@ -49,7 +49,10 @@ export function resolveSecrets(options: ServiceCheck, env: NodeJS.ProcessEnv = p
   return { ...resolved, ...(Object.keys(forShell).length > 0 && { env: { ...forShell, ...resolved.env } }), secrets };
 }
 
-/** @param problems Gets the reason why a source cannot be read. It matters only if a variable is missing. */
+/**
+ * The values for the references that the environment does not have. They stay where `--init` found them.
+ * @param problems Gets the reason why a source cannot be read. It matters only if a variable is missing.
+ */
 export function fallbacksFor(
   options: ServiceCheck,
   env: NodeJS.ProcessEnv,
@@ -73,4 +76,20 @@ function escaped(value: string, before: string, after: string): string {
   const isUserInfo = /:\/\/[^\s/;]*:$/.test(before) && /^@(?!\w*\()/.test(after);
   if (isUserInfo) return value.replace(/[\s@/?#[\]\\]|%(?![\da-f]{2})/gi, encodeURIComponent);
   return /:\/\/\S*[?&]\w+=$/.test(before) ? value.replaceAll('&', '%26') : value;
+}
+
+/**
+ * Each variable under its own name. The password in `DATABASE_URL` is also `DATABASE_URL_PASSWORD`, and a further
+ * secret in it is `DATABASE_URL_PASSWORD_2`.
+ */
+function fallbacksOf(variables: readonly Variable[]): Record<string, string> {
+  const whole = variables.map(([name, value]): Variable => [name.replace(/\W/g, '_'), value]);
+  const parts = whole.flatMap(([name, value]) =>
+    classify(value, named(name))
+      .secrets.map((span) => value.slice(...span))
+      .filter((part) => part !== value)
+      .map((part, at): Variable => [`${name}_PASSWORD${at === 0 ? '' : `_${at + 1}`}`, part]),
+  );
+  const all = [...whole, ...parts];
+  return Object.fromEntries(all.filter(([name], at) => all.findIndex(([other]) => other === name) === at));
 }

@@ -97,12 +97,10 @@ async function fromConfiguration(
   const named = options.dependencies ?? {};
   const isAdding = isComplete || Object.keys(named).length + settings.sqlite.length === 0;
   const defaults = defaultVariables(settings.brokerDefinition.address);
-  const result = {
-    dependencies: {} as Record<string, string>,
-    sqlite: [] as string[],
-    readerEnv: {},
-    envs: new Map<string, Record<string, string>>(),
-  };
+  const dependencies: Record<string, string> = {};
+  const readerEnv: Record<string, string> = {};
+  const sqlite: string[] = [];
+  const envs = new Map<string, Record<string, string>>();
   for (const { name: service, title, command, cwd, env: own } of settings.services) {
     const all = await discoverDependencies({
       command,
@@ -112,26 +110,24 @@ async function fromConfiguration(
       options,
     });
     const fresh = all.dependencies.filter(({ name }) => !Object.hasOwn(named, name));
-    requireLoopback({ ...all, dependencies: fresh });
-    Object.assign(result.readerEnv, all.readerEnv);
+    requireLoopback(fresh);
+    Object.assign(readerEnv, all.readerEnv);
     const renamed = new Map<string, string>();
     for (const { name, text, origin } of isAdding ? fresh : []) {
-      const shown = `${name}=${maskSecrets(text, parseDependency(name, text).secrets)} in ${origin}`;
-      if (
-        !(await checkReachable(parseDependency(name, text)).then(
-          () => true,
-          () => false,
-        ))
-      ) {
+      const dependency = parseDependency(name, text);
+      const shown = `${name}=${maskSecrets(text, dependency.secrets)} in ${origin}`;
+      try {
+        await checkReachable(dependency);
+      } catch {
         const hint = /^https?:/.test(text) ? ` To use a stub, add --env ${name}={http}.` : '';
         found.push(`${shown}, but nothing listens there.${hint}`);
         continue;
       }
       // Two services can read different addresses from variables of one name.
       const unique =
-        (result.dependencies[name] ?? text) === text ? name : `${title.replaceAll('-', '_').toUpperCase()}_${name}`;
-      if (result.dependencies[unique] === undefined) found.push(`${shown}.`);
-      result.dependencies[unique] = text;
+        (dependencies[name] ?? text) === text ? name : `${title.replaceAll('-', '_').toUpperCase()}_${name}`;
+      if (dependencies[unique] === undefined) found.push(`${shown}.`);
+      dependencies[unique] = text;
       renamed.set(name, unique);
     }
     const isUsable = ([name, value]: [string, string]): boolean => {
@@ -154,13 +150,12 @@ async function fromConfiguration(
     const aliases = [...renamed]
       .filter(([name, unique]) => name !== unique)
       .map(([name, unique]) => [name, `{${unique}}`]);
-    result.envs.set(service, Object.fromEntries([...env, ...aliases]));
+    envs.set(service, Object.fromEntries([...env, ...aliases]));
     if (env.length > 0) found.push(`${service && `${service}: `}${env.map((pair) => pair.join('=')).join(', ')}.`);
-    for (const path of isAdding ? all.sqlite : []) found.push(`The ${FILE_STORE.title} database ${path}.`);
-    if (isAdding) result.sqlite.push(...all.sqlite);
-    if (isAdding) found.push(...all.notes);
+    if (!isAdding) continue;
+    sqlite.push(...all.sqlite);
+    found.push(...all.sqlite.map((path) => `The ${FILE_STORE.title} database ${path}.`), ...all.notes);
   }
-  const { dependencies, sqlite, readerEnv, envs } = result;
   const env = envs.get('') ?? {};
   const services = settings.services
     .filter(({ name }) => name !== '')
@@ -193,11 +188,7 @@ async function fromSubscription(
     );
     const isInput = (topic: string): boolean => !SECONDARY_TOPIC.test(topic) && !rig.deadLetters.has(topic);
     const fetched = [...traits.fetchedTopics];
-    const topics = fetched.some(isInput)
-      ? fetched.filter(isInput)
-      : subscribed.some(isInput)
-        ? subscribed.filter(isInput)
-        : fetched;
+    const topics = [fetched, subscribed].find((each) => each.some(isInput))?.filter(isInput) ?? fetched;
     if (topics.length > 1)
       fail(`${rig.settings.service} reads ${topics.join(', ')}. Choose the one to write to with --topic.`);
     const [topic] = topics as [string];

@@ -65,10 +65,8 @@ function checkType(type: Type, value: unknown, path: readonly string[]): void {
 }
 
 function typeName({ kind, item, fields }: Type): string {
-  if (kind === 'list')
-    return `list of ${alternativesOf(item!)
-      .map((each) => `${each.kind}s`)
-      .join(' or ')}`;
+  const items = kind === 'list' && alternativesOf(item!).map((each) => `${each.kind}s`);
+  if (items) return `list of ${items.join(' or ')}`;
   if (fields !== undefined) return `an object with ${Object.keys(fields).join(', ')}`;
   return kind === 'map' ? 'object' : kind === 'boolean' ? 'boolean (true or false)' : kind;
 }

@@ -150,14 +150,11 @@ function stepsOf(options: ServiceCheck, topic: string): Step[] {
     ...{ topic, message, key, schema, ...step, isSetup },
     headers: { ...headers, ...step.headers },
   });
+  const first = typeof setup === 'object' ? [setup] : [];
   if (sequence?.length === 0) fail('"sequence" must have at least one message');
-  if ([...(sequence ?? []), ...(typeof setup === 'object' ? [setup] : [])].some((step) => step.message === undefined)) {
+  if ([...first, ...(sequence ?? [])].some((step) => step.message === undefined))
     fail('Each step of "sequence" and "setup" needs a "message"');
-  }
-  return [
-    ...(typeof setup === 'object' ? [stepOf(setup, true)] : []),
-    ...(sequence ?? [{}]).map((step) => stepOf(step)),
-  ];
+  return [...first.map((step) => stepOf(step, true)), ...(sequence ?? [{}]).map((step) => stepOf(step))];
 }
 
 function checkTopics(flag: string, names: readonly (string | undefined)[]): void {

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withHost } from '../protocols/http.ts';
 import { FRAME_BYTES_MAX, type Request, type Response } from '../protocols/protocol.ts';
-import { newDecoder } from './detect.ts';
+import { Decoder } from './detect.ts';
 import { protocolNamed } from './list.ts';
 
 type Chunk = readonly [isFromClient: boolean, bytes: Buffer];
@@ -21,7 +21,7 @@ const UUID = '0a1b2c3d-0000-4000-8000-00000000abcd';
 const seed = Number(process.env.MQLAB_SEED ?? 1);
 
 function decode(chunks: readonly Chunk[]) {
-  const decoder = newDecoder();
+  const decoder = new Decoder();
   const requests: Request[] = [];
   const responses: (Response & { inTransaction: boolean })[] = [];
   for (const [isFromClient, bytes] of chunks) {
@@ -43,7 +43,7 @@ function check<T>(name: string, property: fc.IProperty<T>): void {
 test.for(DRIVERS)(
   'decoding recorded %s traffic buffers no complete request, pairs each with its response, and shows no password',
   (driver) => {
-    const decoder = newDecoder();
+    const decoder = new Decoder();
     for (const [isFromClient, bytes] of chunksOf(driver)) {
       if (isFromClient) decoder.fromClient(bytes);
       else expect([decoder.pendingBytes, decoder.fromServer(bytes)][0]).toBe(0);

@@ -9,7 +9,6 @@
 import { OpaqueSession, tcp } from '../protocols/opaque.ts';
 import {
   checkedSize,
-  type Decoder,
   type Protocol,
   type ProtocolName,
   type Request,
@@ -24,12 +23,8 @@ import { PROTOCOLS, protocolNamed } from './list.ts';
 const OUTSTANDING_MAX = 50_000;
 const OUTSTANDING_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Creates the decoder of one connection. */
-export function newDecoder(mask?: Mask): Decoder {
-  return new DetectingDecoder(mask);
-}
-
-class DetectingDecoder implements Decoder {
+/** Decodes one connection. */
+export class Decoder {
   protocol: ProtocolName = 'tcp';
   #session: Session | null = null;
   readonly #client = new ByteQueue();
@@ -46,18 +41,22 @@ class DetectingDecoder implements Decoder {
     this.#mask = mask;
   }
 
+  /** See `Protocol`. */
   get servesOneCaller(): boolean {
     return protocolNamed(this.protocol)?.servesOneCaller === true;
   }
 
+  /** Has an open transaction, as of the last response (Redis: after a MULTI request). */
   get inTransaction(): boolean {
     return this.#session?.inTransaction ?? false;
   }
 
+  /** The size of the client's incomplete request. */
   get pendingBytes(): number {
     return this.#client.bytes.length;
   }
 
+  /** Returns the complete requests, and keeps an incomplete rest. */
   fromClient(chunk: Buffer): Request[] {
     const requests: Request[] = [];
     this.#client.append(chunk);
@@ -78,12 +77,14 @@ class DetectingDecoder implements Decoder {
     return requests;
   }
 
+  /** Gives up on the rest: returns it as an opaque request. The connection is opaque from then on. */
   flush(): Request[] {
     if (this.pendingBytes === 0) return [];
     this.#becomeOpaque('tcp');
     return this.fromClient(Buffer.alloc(0));
   }
 
+  /** Makes requests fail that are about to be forwarded. Returns false if that is not sound: close the connection then. */
   fail(requests: readonly Request[], error: TransientError): boolean {
     if (!this.#session?.fail?.(requests, error)) return false;
     if (!this.#replaces) this.#passedBytes = this.#server.bytes.length;
@@ -91,10 +92,17 @@ class DetectingDecoder implements Decoder {
     return true;
   }
 
+  /** What the server gets for a request. Call it once for each, in order. */
   toServer(request: Request): Buffer {
     return this.#session?.toServer?.(request) ?? request.bytes;
   }
 
+  /**
+   * A decoded request gets one response. On an opaque connection a chunk responds to all outstanding requests, or to
+   * the last request again.
+   *
+   * @param toClient Receives the bytes for the client. They differ from the server's only after `fail`.
+   */
   fromServer(chunk: Buffer, toClient?: (bytes: Buffer) => void): Response[] {
     const frames: Buffer[] = [];
     const responses: Response[] = [];
@@ -119,10 +127,12 @@ class DetectingDecoder implements Decoder {
     return responses;
   }
 
+  /** Whether the response to a decoded request is still incomplete. */
   awaits(request: Request): boolean {
     return this.#outstanding.has(request);
   }
 
+  /** Call it when the server's connection has closed. Returns the unfinished responses whose outcome is known. */
   end(): Response[] {
     const responses: Response[] = [];
     this.#session?.end?.((response) => responses.push(response));

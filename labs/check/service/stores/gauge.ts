@@ -29,15 +29,14 @@ export function mayBeTrimmed({ collection, usage }: Study): boolean {
   return usage?.kinds.has('delete') === true || (collection.schema.isOrdered === true && !onlyInserts(usage));
 }
 
+type Traits = Pick<StateEffect, 'isTentative' | 'mayAccumulate' | 'isRunningAmount'> & { readonly isCount?: boolean };
+
 export function totalOf(
   { collection }: Study,
   name: string,
   gauge: Gauge,
   amount: Amount,
-  {
-    isCount,
-    ...traits
-  }: Pick<StateEffect, 'isTentative' | 'mayAccumulate' | 'isRunningAmount'> & { readonly isCount?: boolean },
+  { isCount, ...traits }: Traits,
 ): StateEffect {
   const origin = gauge(collection);
   return {

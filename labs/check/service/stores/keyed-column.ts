@@ -91,14 +91,8 @@ export function learnColumn(
   const isCode = (isStatus(column) || !isNumber) && !isComputed && isCopied(column, samples);
   if (fit === undefined || isCode || !isAmount(fit.amount, isComputed && !isTime)) {
     if (guess !== undefined) return mask(guessed(name, guess)) ?? isSet;
-    if (isTime)
-      return (
-        mask(
-          isComputed
-            ? unaccounted(name, 'each write extends this time')
-            : setAside(name, isSet ? 'a timestamp, which only has to be set' : 'a timestamp'),
-        ) ?? isSet
-      );
+    if (isTime && isComputed) return mask(unaccounted(name, 'each write extends this time')) ?? isSet;
+    if (isTime) return mask(setAside(name, isSet ? 'a timestamp, which only has to be set' : 'a timestamp')) ?? isSet;
     if (!isNumber || (isStatus(column) && !isComputed)) {
       // Such as a serialized object with a balance, which the service reads and writes back.
       const isSerialized = samples.every(
@@ -118,11 +112,8 @@ export function learnColumn(
     const isRisk =
       isComputed ||
       (mayAccumulate(usage, column) && (usage?.kinds.has('set') || (mayUpsert && !usage?.kinds.has('insert'))));
-    return (
-      mask(
-        isRisk ? unaccounted(name, VARIES) : setAside(name, usage?.kinds.has('set') === false ? INSERTED_ONLY : VARIES),
-      ) ?? isSet
-    );
+    if (isRisk) return mask(unaccounted(name, VARIES)) ?? isSet;
+    return mask(setAside(name, usage?.kinds.has('set') === false ? INSERTED_ONLY : VARIES)) ?? isSet;
   }
   const mayBeProcessId =
     column === '' && !isNamed && !isComputed && !fit.amount.field && /^\+\d{2,}[1-9]$/.test(fit.amount.text);
@@ -193,7 +184,7 @@ export interface Fit {
 export function fitNumber(
   samples: readonly Sample[],
   numberOf: (entries: readonly Entry[]) => Decimal,
-  errorOf: (entries: readonly Entry[]) => number,
+  errorOf: (entries: readonly Entry[]) => number = () => 0,
 ): Fit | undefined {
   const bases = new Set(samples.flatMap(({ before }) => (before === undefined ? [] : [numberOf(before)])));
   const [base = 0n] = bases;

@@ -54,11 +54,7 @@ export function learnKeyed(study: Study, warmUp: Change): Keyed {
     newest.every(({ id }) => placesOf(collection, id).length > 0);
   if (everyone.some(isEvicted) && !isCapped) return { ...nothing, isTransient: true };
   const samples = everyone.filter((each) => !isEvicted(each));
-  const count = fitNumber(
-    samples,
-    (entries) => BigInt(entries.length) * ONE,
-    () => 0,
-  );
+  const count = fitNumber(samples, (entries) => BigInt(entries.length) * ONE);
   const existed = samples.every(({ before, after }) => after.length > 0 && (before ?? after).length === after.length);
   // The totals decide whether it is irregular.
   if (count === undefined && !existed) return nothing;

@@ -180,18 +180,12 @@ async function connect(
   { name, text, isFile, env, database, open }: StoreTarget,
   cwd: string,
 ): Promise<Source | undefined> {
+  const named = { names: [name], label: name };
   if (isFile ?? (!/[:=]/.test(text) && FILE_STORE.extension.test(text))) {
     const given = resolve(cwd, text);
     // The log is next to the file that a link points to.
     const path = existsSync(given) ? realpathSync(given) : given;
-    return {
-      names: [name],
-      label: name,
-      databases: [],
-      place: path,
-      secrets: [],
-      store: await FILE_STORE.open(name, path),
-    };
+    return { ...named, databases: [], place: path, secrets: [], store: await FILE_STORE.open(name, path) };
   }
   const dependency = parseDependency(name, text);
   let failure: Error | undefined;
@@ -205,18 +199,9 @@ async function connect(
       secrets.push(login.password ?? '');
       place += login.database === undefined ? '' : `/${login.database}`;
       const databases = [login.database ?? server.defaultDatabase?.(login), database];
-      return {
-        names: [name],
-        label: name,
-        server,
-        login,
-        databases,
-        place,
-        secrets,
-        store: await (open ?? server.open)(login),
-      };
+      return { ...named, server, login, databases, place, secrets, store: await (open ?? server.open)(login) };
     } catch (error) {
-      failure ??= explain({ names: [name], place, secrets }, error);
+      failure ??= explain({ ...named, place, secrets }, error);
     }
   }
   throw failure;

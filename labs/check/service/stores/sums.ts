@@ -66,35 +66,17 @@ export function learnColumn(whole: Column): Learned {
     (isAlwaysUpdated(old!.key) && !PERIOD.test(old!.key)) ||
     guessFor(old!.key) !== guess ||
     (hasNamedEntries && old!.cells.get(column)?.kind === 'time');
-  const keys = [
-    ...new Set(
-      updates
-        .flat()
-        .filter(standsOut)
-        .map(({ old }) => old!.key),
-    ),
-  ].slice(0, ENTRY_EFFECTS_MAX);
-  const narrowed = (is: (key: string) => boolean): Column => ({
-    ...whole,
-    edits: whole.edits.map((each) => each.filter(({ old, now }) => is((now ?? old)!.key))),
-    includes: (entry) => whole.includes(entry) && is(entry.key),
-  });
+  const distinctive = updates.flat().filter(standsOut);
+  const keys = [...new Set(distinctive.map(({ old }) => old!.key))].slice(0, ENTRY_EFFECTS_MAX);
+  const learnEntries = (title: string, byName: string | undefined, is: (key: string) => boolean): Learned => {
+    const edits = whole.edits.map((each) => each.filter(({ old, now }) => is((now ?? old)!.key)));
+    return learnPart({ ...whole, edits, includes: (entry) => whole.includes(entry) && is(entry.key) }, title, byName);
+  };
   const singles = keys
-    .map((key) => ({
-      key,
-      ...learnPart(
-        narrowed((each) => each === key),
-        nameOf(collection, column, key),
-        guessFor(key),
-      ),
-    }))
+    .map((key) => ({ key, ...learnEntries(nameOf(collection, column, key), guessFor(key), (each) => each === key) }))
     .filter(({ masked }) => !masked.some(({ isUnaccounted, isGuess }) => isUnaccounted || (isGuess && guess)));
   if (singles.length === 0) return sum;
-  const rest = learnPart(
-    narrowed((key) => singles.every((each) => each.key !== key)),
-    `${name} (others)`,
-    guess,
-  );
+  const rest = learnEntries(`${name} (others)`, guess, (key) => singles.every((each) => each.key !== key));
   const split = merged([...singles, rest]);
   if (sum.effects.length === 0)
     return split.effects.length > 0 || sum.masked.some((each) => each.isUnaccounted) ? split : sum;

@@ -86,12 +86,8 @@ class TableReader {
       return this.mirror.isOutgrown ? this.read(table, scope, isNamed) : collection;
     }
     if (checksum !== this.#checksum) {
-      this.#collection = assemble(
-        this.#store,
-        name,
-        schema,
-        this.#cache.entriesOf(await table.rows(), scope.lens, schema),
-      );
+      const entries = this.#cache.entriesOf(await table.rows(), scope.lens, schema);
+      this.#collection = assemble(this.#store, name, schema, entries);
       this.#checksum = checksum;
     }
     return this.#collection!;

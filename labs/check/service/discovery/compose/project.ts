@@ -32,13 +32,8 @@ export function readProject(
   const directory = dirname(paths[0]!);
   const nameOf = (path: string): string => relative(cwd, path) || '.';
   const declared = paths.flatMap((path) => readDocuments(nameOf(path), path)).findLast(({ name }) => name)?.name;
-  const project = declared
-    ? interpolate(String(declared), given)
-    : literal(
-        basename(directory)
-          .toLowerCase()
-          .replace(/[^\w-]/g, ''),
-      );
+  const implied = basename(directory).toLowerCase();
+  const project = declared ? interpolate(String(declared), given) : literal(implied.replace(/[^\w-]/g, ''));
   const variables: Variables = (name) => given(name) ?? (name === 'COMPOSE_PROJECT_NAME' ? project : undefined);
   const layers = new Map<string, Layer[]>();
   for (const path of paths) addFile(layers, { path, directory, variables, nameOf }, [], attempt);

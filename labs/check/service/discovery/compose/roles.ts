@@ -90,14 +90,10 @@ export function serviceOf(project: Project, words: readonly string[], cwd: strin
   const names = [basename(cwd), ...words.filter((word) => !/^[-/]/.test(word))].map(dashed);
   const contains = (directory: string): boolean => paths.some((path) => (path + sep).startsWith(directory + sep));
   // The evidence, from the strongest to the weakest.
-  const depth = (each: ComposeService): number =>
-    Math.max(
-      0,
-      ...each
-        .buildDirectories()
-        .filter(contains)
-        .map(({ length }) => length),
-    );
+  const depth = (each: ComposeService): number => {
+    const around = each.buildDirectories().filter(contains);
+    return Math.max(0, ...around.map(({ length }) => length));
+  };
   const sharedWords = (each: ComposeService): number => {
     const own = `${each.text('entrypoint')} ${each.text('command')}`.split(/[\s"']+/).map((word) => basename(word));
     return words.length > 0 && own.includes(basename(words.at(-1)!)) ? 1 : 0;

@@ -6,6 +6,7 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { delimiter, dirname, join, relative, resolve } from 'node:path';
+import { ancestorsOf } from '../../ancestors.ts';
 import { CheckSetupError } from '../../result.ts';
 import { readTextIfAny } from '../text-file.ts';
 import { parseEnvFile } from './env-file.ts';
@@ -119,8 +120,7 @@ function existingFile(setting: string, path: string, cwd: string): string {
 
 /** The search stays within the repository. */
 function standardFiles(cwd: string): string[] {
-  const directories = [cwd];
-  for (let each = cwd; dirname(each) !== each; each = dirname(each)) directories.push(dirname(each));
+  const directories = ancestorsOf(cwd);
   const top = directories.findIndex((each) => existsSync(join(each, '.git')));
   for (const directory of directories.slice(0, Math.max(top, 0) + 1)) {
     const [main, override] = [NAMES, OVERRIDES].map((names) =>

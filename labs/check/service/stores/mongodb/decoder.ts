@@ -63,12 +63,8 @@ class MongoSession implements Session {
     const isMessage = bytes.readInt32LE(12) === OP.message;
     if (!isMessage && bytes.readInt32LE(12) !== OP.query) throw new Error('Unknown operation');
     const command = isMessage ? readSections(bytes) : { hello: 1 };
-    const request = requestOf(
-      bytes,
-      command,
-      !isMessage || (bytes.readUInt32LE(HEADER_BYTES) & FLAG.moreToCome) === 0,
-      this.#mask,
-    );
+    const expectsResponse = !isMessage || (bytes.readUInt32LE(HEADER_BYTES) & FLAG.moreToCome) === 0;
+    const request = requestOf(bytes, command, expectsResponse, this.#mask);
     const isTransactional = 'autocommit' in command && request.role !== 'commit' && request.role !== 'rollback';
     if (request.expectsResponse) this.#requests.set(bytes.readInt32LE(4), { request, isTransactional });
     return request;

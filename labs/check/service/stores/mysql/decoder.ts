@@ -115,16 +115,8 @@ class MysqlSession implements Session {
         const prepared = this.#statementAt(cursor);
         const rows =
           command === COM.execute ? [this.#readExecute(cursor, prepared, parts)] : readBulk(cursor, prepared);
-        return this.#expect(
-          request(
-            describe(
-              rows.map((values) => [prepared.statement, values]),
-              this.#mask,
-            ),
-          ),
-          'result',
-          prepared,
-        );
+        const executions = rows.map((values) => [prepared.statement, values] as const);
+        return this.#expect(request(describe(executions, this.#mask)), 'result', prepared);
       }
       case COM.fetch:
         return this.#expect({ ...sessionRequest(bytes, 'FETCH'), role: 'read' }, 'rows', this.#statementAt(cursor));
@@ -219,12 +211,8 @@ class MysqlSession implements Session {
       this.#capabilities!.hasQueryAttributes &&
       cursor.remaining > 0 &&
       (prepared.parameterCount > 0 || (flags & PARAMETER_COUNT_AVAILABLE) !== 0);
-    const values = this.#readParameters(
-      cursor,
-      prepared,
-      hasCount ? readLength(cursor) : prepared.parameterCount,
-      command,
-    );
+    const count = hasCount ? readLength(cursor) : prepared.parameterCount;
+    const values = this.#readParameters(cursor, prepared, count, command);
     prepared.longData.clear();
     return values;
   }

@@ -73,15 +73,10 @@ export class RedisClient {
 
   /** @param pattern `*` is its only special character. */
   async *scan(pattern: string): AsyncIterable<string[]> {
+    const escaped = pattern.replace(/[?[\]\\]/g, '\\$&');
     let cursor = '0';
     do {
-      const [next, keys] = await this.redis.scanBuffer(
-        cursor,
-        'MATCH',
-        pattern.replace(/[?[\]\\]/g, '\\$&'),
-        'COUNT',
-        SCAN_COUNT,
-      );
+      const [next, keys] = await this.redis.scanBuffer(cursor, 'MATCH', escaped, 'COUNT', SCAN_COUNT);
       cursor = next.toString();
       yield keys.map((key) => key.toString('latin1'));
     } while (cursor !== '0');

@@ -75,13 +75,8 @@ export class RedisCollections {
         coverage: sum(({ isLate }) => Number(isLate)),
       };
       const removed = [...parts.flatMap((each) => each.replaced), ...old.flatMap(({ entries }) => entries)];
-      const collection = assemble(
-        this.#store,
-        name,
-        schema,
-        parts.flatMap(({ entries }) => entries),
-        removed,
-      );
+      const entries = parts.flatMap((each) => each.entries);
+      const collection = assemble(this.#store, name, schema, entries, removed);
       const unlisted = sum(({ content }) => (typeof content === 'number' ? content : 0));
       const digest =
         unlisted === 0 ? collection.digest : `${collection.digest} ${unlisted} ${sum(({ writes }) => writes)}`;
@@ -102,14 +97,11 @@ export class RedisCollections {
     if (!this.#kinds.has(name)) this.#kinds.set(name, kind);
     if (this.#kinds.get(name) !== kind) name += ` (${type})`;
     if (name === key && !this.#caches.has(key)) this.#caches.set(key, new EntryCache());
-    const entriesOf = (part: unknown, cache = new EntryCache()): Entry[] =>
-      typeof part === 'number'
-        ? []
-        : cache.entriesOf(
-            rowsOf({ ...value, content: part }, kind, name === key ? '' : `${key} `),
-            lens,
-            SCHEMAS[kind]!,
-          );
+    const owner = name === key ? '' : `${key} `;
+    const entriesOf = (part: unknown, cache = new EntryCache()): Entry[] => {
+      if (typeof part === 'number') return [];
+      return cache.entriesOf(rowsOf({ ...value, content: part }, kind, owner), lens, SCHEMAS[kind]!);
+    };
     const [added, removed] = original ? differenceOf(content as Buffer[], original) : [content, 0];
     const part = {
       name,

@@ -1,13 +1,13 @@
 /** A proxy without faults, which reports the requests to a store as those of the dependency `DB`. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { newDecoder } from '../detect.ts';
+import { Decoder } from '../detect.ts';
 import type { Wire } from '../wire.ts';
 
 export async function tap(address: string, wire: Wire): Promise<Disposable & { readonly url: string }> {
   const { hostname: host, port } = new URL(address);
   const server = createServer({ noDelay: true }, (client) => {
-    const decoder = newDecoder();
+    const decoder = new Decoder();
     const store = connect({ host, port: Number(port), noDelay: true });
     client.on('data', (chunk: Buffer) => decoder.fromClient(chunk)).on('error', () => store.destroy());
     store.on('error', () => client.destroy());
