@@ -96,7 +96,8 @@ export class DependencyCalls {
       return 'pass';
     }
     conversation.traits.protocols.set(name, protocol);
-    for (const each of all) if (this.#isOpaque || !each.expectsResponse) conversation.wire.note(name, protocol, each);
+    for (const each of all)
+      if (this.#isOpaque || !each.expectsResponse) conversation.wire.note(name, this.#decoder, each);
     const role = strongest(all.map((request) => request.role));
     const isLabeled =
       this.#isOpaque && (this.requested.length > 0 || conversation.traits.readableDependencies.has(name));
@@ -207,7 +208,7 @@ export class DependencyCalls {
     if (event !== undefined && !event.isError)
       Object.assign(event, { outcome, isError, respondedAtMs: conversation.now() });
     const found = this.#onText(text, messages);
-    if (!isError && request.accesses) conversation.wire.note(name, this.#decoder.protocol, request);
+    if (!isError && request.accesses) conversation.wire.note(name, this.#decoder, request);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
     if (this.#decoder.protocol === 'http' || this.#decoder.protocol === 'http2') {
       const effect = effectTextOf(request, conversation.messages);

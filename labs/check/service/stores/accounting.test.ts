@@ -20,7 +20,7 @@ function learnOn(
   const lens = newLens();
   const wire = new Wire(lens);
   const snapshot = () => {
-    wire.note('', 'postgresql', parseStatement(sql, DIALECT));
+    wire.note('', { protocol: 'postgresql' }, parseStatement(sql, DIALECT));
     const collections = Object.entries(db).map(([name, rows]) => collectionOf(name, rows, lens, schema));
     const usages = usagesOf(wire.targets, collections, {
       store: '',

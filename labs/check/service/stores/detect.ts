@@ -46,6 +46,10 @@ export class Decoder {
     return protocolNamed(this.protocol)?.servesOneCaller === true;
   }
 
+  get hasKeys(): boolean {
+    return protocolNamed(this.protocol)?.hasKeys === true;
+  }
+
   /** Has an open transaction, as of the last response (Redis: after a MULTI request). */
   get inTransaction(): boolean {
     return this.#session?.inTransaction ?? false;

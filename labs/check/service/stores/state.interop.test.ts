@@ -24,7 +24,7 @@ async function open(text: string, touched: string[], env: Record<string, string>
   const wire = new Wire(lens);
   const state = await State.open([{ name: 'DB', text, env }], '.', lens, wire);
   onTestFinished(() => state.close());
-  wire.note('DB', 'postgresql', { accesses: touched.map((name) => ({ kind: 'script', name })) });
+  wire.note('DB', { protocol: 'postgresql' }, { accesses: touched.map((name) => ({ kind: 'script', name })) });
   return { wire, snapshot: (isThorough = false) => state.snapshot(isThorough) };
 }
 
@@ -293,7 +293,7 @@ describeWith('Redis', whyNoRedis(), () => {
   test('a key that expires is not reported as changed but a deleted key is, also in a database other than 0', async () => {
     await db.multi().flushall().select(3).set('a', 1, 'PX', 1500).set('b', 1, 'EX', 60).exec();
     const { snapshot, wire } = await open(`127.0.0.1:${server.port}`, []);
-    wire.note('DB', 'redis', { database: '3', accesses: [{ kind: 'set', name: 'a' }] });
+    wire.note('DB', { protocol: 'redis', hasKeys: true }, { database: '3', accesses: [{ kind: 'set', name: 'a' }] });
     const before = await snapshot();
     await expect.poll(() => db.exists('a')).toBe(0);
     await db.multi().del('b').select(0).exec();

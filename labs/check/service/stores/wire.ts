@@ -7,12 +7,13 @@
 import { groupBy } from '../group-by.ts';
 import type { ProtocolName, Request } from '../protocols/protocol.ts';
 import type { Collection, Lens, Usage } from './collection.ts';
-import { protocolNamed } from './list.ts';
 import type { Target } from './store.ts';
 
 const TARGETS_MAX = 5000;
 const NAMES_MAX = 200_000;
 const FURTHER = '(further targets)';
+
+type Spoken = { readonly protocol: ProtocolName; readonly hasKeys?: boolean };
 
 export class Wire {
   /** The dependencies with requests that could not be decoded. */
@@ -29,9 +30,8 @@ export class Wire {
     return [...this.#targets.values()];
   }
 
-  note(dependency: string, protocol: ProtocolName, request: Pick<Request, 'accesses' | 'database'>): void {
+  note(dependency: string, { protocol, hasKeys }: Spoken, request: Pick<Request, 'accesses' | 'database'>): void {
     if (protocol === 'tcp' || protocol === 'tls') this.opaque.add(dependency);
-    const hasKeys = protocolNamed(protocol)?.hasKeys;
     for (const { kind, name, database = request.database, increments = [] } of request.accesses ?? []) {
       const general = hasKeys ? patternOf(name, this.#lens) : name;
       const isChannel = kind === 'publish' || kind === 'notify';

@@ -12,8 +12,7 @@ export async function tap(address: string, wire: Wire): Promise<Disposable & { r
     client.on('data', (chunk: Buffer) => decoder.fromClient(chunk)).on('error', () => store.destroy());
     store.on('error', () => client.destroy());
     store.on('data', (chunk: Buffer) => {
-      for (const { request, isError } of decoder.fromServer(chunk))
-        if (!isError) wire.note('DB', decoder.protocol, request);
+      for (const { request, isError } of decoder.fromServer(chunk)) if (!isError) wire.note('DB', decoder, request);
     });
     client.pipe(store).pipe(client);
   });
