@@ -44,7 +44,7 @@ export interface BrokerOptions {
   settingsOf?(options: ServiceCheck): Partial<Settings>;
 }
 
-export interface Teller {
+interface Teller {
   readonly who: string;
   /** The process had ended when the broker handled its request. */
   readonly hasEnded: boolean;
@@ -55,7 +55,7 @@ export interface Teller {
 /** A fix that names a client's API. The corpus refers to it by its id. `client` is an owner or a library. */
 export type Advice = readonly [id: string, client: string, causes: readonly Cause[], fix: string];
 
-export interface KnownClient {
+interface KnownClient {
   readonly library: string;
   readonly version: string | undefined;
   /** The framework that drives the library, so that advice for the library would not apply. */

@@ -15,8 +15,8 @@ import { uuidBytes } from './schemaless.ts';
 import { templateText } from './template.ts';
 import { frameHeader } from './wire-format.ts';
 
-export { type DecoderOptions, recordDecoder } from './record-decoder.ts';
-export { type Sample, sampleFrom } from './sample-topic.ts';
+export { recordDecoder } from './record-decoder.ts';
+export { sampleFrom } from './sample-topic.ts';
 
 export interface FormatOptions {
   readonly cwd: string;

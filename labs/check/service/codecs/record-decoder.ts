@@ -7,7 +7,7 @@ import { loadSchema } from './load-schema.ts';
 import { isText, protobufFields, schemalessText } from './schemaless.ts';
 import { splitFrame, splitIndexes } from './wire-format.ts';
 
-export interface DecoderOptions {
+interface DecoderOptions {
   readonly cwd: string;
   /** For records in Confluent's wire format, including those whose schemas are registered later. */
   readonly registry?: Registry;

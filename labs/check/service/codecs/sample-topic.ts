@@ -4,8 +4,6 @@ import { clientSettings, withAdmin } from '@mqlab/core/cli/kit/client-options.ts
 import { CheckSetupError } from '../result.ts';
 import { type Sample, suggestTemplates } from './suggest.ts';
 
-export type { Sample };
-
 const RECORDS_PER_PARTITION = 20;
 const PARTITIONS_MAX = 16;
 const WAIT_MS_MAX = 15_000;

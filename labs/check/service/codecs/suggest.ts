@@ -19,7 +19,7 @@ export interface Sample {
   readonly notes: readonly string[];
 }
 
-export type SampledRecord = Pick<ConsumerRecord, 'key' | 'value' | 'headers'>;
+type SampledRecord = Pick<ConsumerRecord, 'key' | 'value' | 'headers'>;
 
 interface Leaf {
   readonly path: readonly string[];

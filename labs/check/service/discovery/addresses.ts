@@ -4,7 +4,7 @@ import { parseDependency } from '../stores/address.ts';
 import { anyOf, type ServerStore } from '../stores/definition.ts';
 import { FILE_STORE, SERVERS } from '../stores/list.ts';
 
-export type Meaning =
+type Meaning =
   | { readonly kind: 'database' | 'service'; readonly hosts: readonly string[]; readonly isLoopback: boolean }
   | { readonly kind: 'file'; readonly path: string }
   /** A database that no proxy can stand in front of. */

@@ -13,7 +13,7 @@ export interface ConfigFile {
   readonly text: string;
 }
 
-export interface ClassPath {
+interface ClassPath {
   /** The file that takes precedence is first. */
   readonly files: readonly ConfigFile[];
   /** The names of jars, and the text of build files. */

@@ -19,7 +19,7 @@ import { projectsAround } from './compose/surroundings.ts';
 import { readConfiguration } from './configuration.ts';
 import { ENVIRONMENT, type Program, variablesReadBy } from './variables.ts';
 
-export interface DiscoveredDependency {
+interface DiscoveredDependency {
   /** The variable that overrides it. For a separate host and port, the NAME of `{NAME.host}` and `{NAME.port}`. */
   readonly name: string;
   /** It may contain a password. */
@@ -43,7 +43,7 @@ export interface Discovered {
   readonly notes: string[];
 }
 
-export interface Launch extends Program {
+interface Launch extends Program {
   /** The variables in `env` that the user has named as dependencies. */
   readonly named?: readonly string[];
   readonly options?: BrokerOptions;

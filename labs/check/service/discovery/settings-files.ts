@@ -54,7 +54,7 @@ export function parseJsonProperties(text: string): Properties {
 }
 
 /** A list of plain values becomes one value with commas. */
-export function flatten(value: unknown, key = '', into: Properties = new Map()): Properties {
+function flatten(value: unknown, key = '', into: Properties = new Map()): Properties {
   if (Array.isArray(value) && value.every((each) => typeof each !== 'object')) into.set(key, value.join(','));
   else if (typeof value !== 'object') into.set(key, String(value));
   else

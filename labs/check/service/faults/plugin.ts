@@ -208,7 +208,7 @@ interface RunSetup {
 /** Bugs need a fault of each family more often than two of one, so a plan has some of each. */
 export const FAMILIES = ['error', 'delay', 'broker', 'instance'] as const;
 
-export interface StepDefinition {
+interface StepDefinition {
   /** Stands for the kind in replay tokens, so it never changes. A new step takes the next free number below 36. */
   readonly code: number;
   readonly family: (typeof FAMILIES)[number];

@@ -6,7 +6,7 @@ import type { EffectReading } from './history.ts';
 import type { Sighting } from './sightings.ts';
 import type { Finding } from './verdict.ts';
 
-export interface Outcome {
+interface Outcome {
   readonly outcome: TriedFault['outcome'];
   /** It cannot happen to this service, such as a rebalance if two instances cannot run together. */
   readonly isImpossible?: boolean;
@@ -14,7 +14,7 @@ export interface Outcome {
 
 type Shown = Finding & { readonly isAccepted?: boolean };
 
-export interface Coverage {
+interface Coverage {
   readonly tried: number;
   readonly total: number;
   /** Why a search without a violation is inconclusive, or null. */

@@ -1,7 +1,7 @@
 /** Decides whether a topic holds dead letters. Behavior decides, and the name only breaks ties. */
 import { wordsOf } from '../text/words.ts';
 
-export interface TopicUse {
+interface TopicUse {
   /** Every message reached it without faults. */
   readonly isRoutine: boolean;
   /** It got messages only after their calls had failed, or if they were poison. */

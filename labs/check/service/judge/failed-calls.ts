@@ -38,7 +38,7 @@ export function shapeOf(label: string): string {
 }
 
 /** The moment at which an instance writes a message to a topic that may hold dead letters. */
-export interface Handover {
+interface Handover {
   readonly id: string;
   readonly process: string;
   readonly topic: string;

@@ -12,7 +12,7 @@ export type { Routine, Write };
 
 export const NO_ROUTINE: Routine = routineOf([], null, false);
 
-export interface Evidence {
+interface Evidence {
   readonly writes: readonly Write[];
   /** It is uncommitted in a topic that the service reads only after a failure. */
   readonly isInRetryTopic: boolean;

@@ -11,11 +11,11 @@ import { outcomeOfWait } from './waiting.ts';
  * - `held`: an outbox or a retry topic may still have it.
  * - `open`: the service had not moved past it.
  */
-export type Progress = 'done' | 'passed' | 'held' | 'open';
+type Progress = 'done' | 'passed' | 'held' | 'open';
 
 export type JudgedMessage = MessageState & { readonly progress: Progress };
 
-export interface Stall {
+interface Stall {
   readonly idleMs: number;
   /** The message was given after the fault had ended. */
   readonly isProbe: boolean;

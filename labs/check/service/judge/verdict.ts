@@ -90,7 +90,7 @@ export function deviationsOf(history: History, promises: Promises = {}): Finding
   });
 }
 
-export function isExcused({ deadLetter, hasFailedCall, isPoison }: MessageState): boolean {
+function isExcused({ deadLetter, hasFailedCall, isPoison }: MessageState): boolean {
   return deadLetter !== undefined && (hasFailedCall === true || isPoison === true);
 }
 

@@ -13,7 +13,7 @@ import { isMissing, lacksEffect, type Tally, tallyOf } from './tally.ts';
 
 type Messages = readonly MessageState[];
 
-export interface WaitOutcome {
+interface WaitOutcome {
   readonly isOver: boolean;
   /** They lack an effect, and the service has neither moved past them nor put them aside. */
   readonly open: Messages;

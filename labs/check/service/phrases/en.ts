@@ -8,7 +8,7 @@ type Ids = readonly string[];
 /** Undefined if there was no response. Empty if it cannot be read, or if it has its own step. */
 type Outcome = string | undefined;
 
-export interface Headline {
+interface Headline {
   readonly service: string;
   readonly kind: ViolationKind;
   readonly ids: Ids;

@@ -24,7 +24,7 @@ const PLAN_REPLAYS = 3;
 const BACKOFF_GROWTH = 1.25;
 
 /** The options that select a part of the listing, or change what follows a run. */
-export type View = Pick<Settings, 'isQuick' | 'part' | 'replay' | 'all'>;
+type View = Pick<Settings, 'isQuick' | 'part' | 'replay' | 'all'>;
 
 export interface Attempted {
   readonly fault: Fault;
@@ -42,7 +42,7 @@ export interface Attempted {
 }
 
 /** What a job must do before it takes another scenario, or before it ends. */
-export interface Duties {
+interface Duties {
   /** Its scenario runs again: because the point was not reached, or without the kill that cut it short. */
   readonly repeat?: 'retry' | 'unwatched' | undefined;
   /** No message has yet shown that the service works after its last fault. */

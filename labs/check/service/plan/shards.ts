@@ -8,7 +8,7 @@ import { definitionOf, FAULTS } from '../faults/list.ts';
 import type { Fault } from './fault.ts';
 
 /** The kind whose `cost` covers this one. */
-export function unitOf(kind: string): string {
+function unitOf(kind: string): string {
   const cost = definitionOf(kind)?.cost;
   return typeof cost !== 'object' ? kind : 'runsWith' in cost ? cost.runsWith : cost.inPlaceOf;
 }

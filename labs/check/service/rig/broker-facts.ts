@@ -28,7 +28,7 @@ export type Capability =
   | 'routing';
 
 /** How a service learns the address of its proxy. */
-export interface BrokerAddress {
+interface BrokerAddress {
   readonly placeholder: string;
   /** Every service gets the address in these environment variables. */
   readonly variables: readonly string[];
@@ -37,7 +37,7 @@ export interface BrokerAddress {
 }
 
 /** The parts of the engine's explanations that depend on the broker. */
-export interface Hints {
+interface Hints {
   /** What a service publishes to, such as `topic`. */
   readonly destination: string;
   /** What a second instance does to get a share of the messages, such as `join the group`. */

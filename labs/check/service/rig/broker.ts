@@ -56,7 +56,7 @@ export interface Broker extends Sessions, Partial<Abilities>, Remarks {
 }
 
 /** What a broker has to tell the user. */
-export interface Remarks {
+interface Remarks {
   /** Its name and version, for the result. */
   readonly title?: string;
   /** What it has found or created, one sentence each. */

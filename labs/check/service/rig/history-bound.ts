@@ -7,7 +7,7 @@ import type { Event } from '../judge/history.ts';
 import { withoutRepeats } from '../judge/repeats.ts';
 
 /** This many events at the start of a run are all kept. */
-export const EVENTS_KEPT = 50_000;
+const EVENTS_KEPT = 50_000;
 export const EVENTS_MAX = 100_000;
 /** If fewer places became free, the history would be thinned too often. */
 const FREED_MIN = 10_000;

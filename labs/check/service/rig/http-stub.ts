@@ -25,7 +25,7 @@ const HTTP2_START = 'PRI ';
 type Request = IncomingMessage | Http2ServerRequest;
 type Response = ServerResponse | Http2ServerResponse;
 
-export interface StubParts {
+interface StubParts {
   readonly stubs?: Readonly<Record<string, StubOptions>> | undefined;
   /** Default: the real ones. */
   readonly network?: Network;

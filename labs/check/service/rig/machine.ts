@@ -43,7 +43,7 @@ export interface Machine {
   mayHoldFileLock(child: Child, file: string): boolean;
 }
 
-export interface Directory {
+interface Directory {
   readonly path: string;
   write(name: string, text: string): Promise<void>;
   remove(): Promise<void>;

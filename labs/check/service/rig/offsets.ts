@@ -6,7 +6,7 @@ import { MEMBER_SILENCE_MS } from '../timing.ts';
 import type { Ledger, Placed, Reader } from './ledger.ts';
 import { laneOf, type Place } from './place.ts';
 
-export interface GroupUser {
+interface GroupUser {
   readonly service: string;
   readonly isAlive: boolean;
   readonly startedAtMs: number;

@@ -47,7 +47,7 @@ export interface Tuning {
   isDeadLetter?(record: DeadLetter): boolean;
 }
 
-export interface DeadLetter {
+interface DeadLetter {
   readonly topic: string;
   /** Empty if it is null. */
   readonly key: string | undefined;

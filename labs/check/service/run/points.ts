@@ -8,7 +8,7 @@ const OPAQUE_POINTS_MAX = 8;
 /** A loop over the lines of an order repeats one statement. Its first rounds stand for the others. */
 const SAME_SHAPE_MAX = 3;
 
-export interface FoundPoints {
+interface FoundPoints {
   readonly points: ObservedPoint[];
   /** By dependency, the labels of the requests that have no point. */
   readonly omitted: Map<string, Set<string>>;

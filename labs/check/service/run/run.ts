@@ -51,7 +51,7 @@ export interface Run {
   readonly output?: readonly string[];
 }
 
-export interface RunOptions {
+interface RunOptions {
   /** The next run needs two instances. */
   readonly keepsPair?: boolean;
   /** Another run follows, and shows whether a restarted service works. */

@@ -23,7 +23,7 @@ const CANNOT_CONNECT = /refused|could not be established|brokers are down|NoBrok
 const ATTEMPTS_MAX = 3;
 const FILLER_RECORDS_MAX = 200_000;
 
-export interface Started {
+interface Started {
   /** Given to the service, and not yet waited for. */
   readonly batch: Message[];
   /** It starts a new group at the end of the topic. These messages were written before, and it skipped them. */

@@ -14,7 +14,7 @@ import { flawOfContent } from './consistency.ts';
 import { FAMILY, type SavedHistory, type SavedRun, SCHEMA } from './saved-history.ts';
 import { flawOfStructure } from './structure.ts';
 
-export { type SavedHistory, type SavedRun, SCHEMA };
+export type { SavedHistory };
 
 export const HISTORY_BYTES_MAX = 128 * MIB;
 /** A history grows if it is indented, or saved as UTF-16. */

@@ -9,7 +9,7 @@ import { opaqueInArgument, opaqueInCode, opaqueInFlag, opaqueInValue } from './o
 import type { TextPlace } from './option-texts.ts';
 import { isNoise, joined, type Span, spansOf } from './words.ts';
 
-export interface Classification {
+interface Classification {
   /** In order, and without overlaps. */
   readonly secrets: readonly Span[];
   /** A name or a syntax says that it has a password or a token. Otherwise its secrets only look random. */

@@ -13,14 +13,14 @@ import { mapTexts, type TextPlace } from './option-texts.ts';
 import { REFERENCE, VARIABLE_NAME } from './resolve.ts';
 import { joined, type Span } from './words.ts';
 
-export interface SecretVariable {
+interface SecretVariable {
   readonly name: string;
   readonly value: string;
   /** For people, such as `the secret in dependencies.DATABASE_URL`. */
   readonly meaning: string;
 }
 
-export interface Extraction {
+interface Extraction {
   readonly options: ServiceCheck;
   readonly variables: readonly SecretVariable[];
 }

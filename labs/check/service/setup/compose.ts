@@ -30,7 +30,7 @@ const CONTAINER_PATH = /(^|[=:]|:\/\/\/?)\/(app|code|config|data|etc|home|mnt|op
 const LISTEN_ADDRESS = /^(?:(?:https?:\/\/)?(?:0\.0\.0\.0|[+*])?:)?([1-9]\d*)(?:$|;http)/;
 const OWN_PORT = /^((SERVER|(QUARKUS_)?HTTP|APP)_)?PORT$/;
 
-export interface ComposeChoice {
+interface ComposeChoice {
   /** Default: the standard files. */
   readonly files?: readonly string[] | undefined;
   readonly service?: string | undefined;

@@ -16,7 +16,7 @@ const KEYS = [
 ];
 
 /** A replay runs one fault, so it needs one job. */
-export function jobCountOf(options: ServiceCheck): number {
+function jobCountOf(options: ServiceCheck): number {
   return options.replay === undefined ? givenOrDefault(options, 'jobs') : 1;
 }
 

@@ -16,7 +16,7 @@ export interface Type {
   readonly spelling?: 'pairs' | 'words' | 'json';
 }
 
-export interface Traits {
+interface Traits {
   /** Default: the key in kebab case. A config file accepts both. */
   readonly flag?: string;
   /** Its flag is given once, although its type has a list. Other such flags are repeatable. */

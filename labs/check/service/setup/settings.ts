@@ -103,7 +103,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
   };
 }
 
-export function hasEffects({ effects, effectsTopic, effectsQueue, effectsHttp, effectsStdout }: ServiceCheck): boolean {
+function hasEffects({ effects, effectsTopic, effectsQueue, effectsHttp, effectsStdout }: ServiceCheck): boolean {
   return Boolean(effects || effectsTopic || effectsQueue || effectsHttp || effectsStdout);
 }
 

@@ -18,7 +18,7 @@ export interface Route {
   sqlEscapes?: RegExp;
 }
 
-export interface Routes {
+interface Routes {
   readonly bySlot: readonly Route[];
   readonly delimiters: string[];
 }

@@ -20,7 +20,7 @@ export interface SimpleCommand {
   pipesTo?: SimpleCommand;
 }
 
-export interface Script {
+interface Script {
   readonly commands: SimpleCommand[];
   /** By slot. */
   readonly quotings: Map<number, Quoting>;

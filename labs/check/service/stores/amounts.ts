@@ -20,7 +20,7 @@ export interface Amount {
   of(subject: Subject): number;
 }
 
-export interface Fields {
+interface Fields {
   /** By path. An array gives its length and the sums of its fields, and an object the products of two fields. */
   readonly numbers: ReadonlyMap<string, number>;
   readonly texts: ReadonlyMap<string, string>;

@@ -35,7 +35,7 @@ export interface Product {
 }
 
 /** How Spring Boot finds the server if it has no URL. */
-export interface SpringSettings {
+interface SpringSettings {
   /** Matches the class path of a service that connects to it. */
   readonly library: RegExp;
   /** Such as `SPRING_DATA_NAME`, which `_HOST` and `_PORT` follow. */
@@ -57,7 +57,7 @@ export interface Client {
 }
 
 /** Returns the first of these variables that is set, after any of the store's prefixes. */
-export type Variable = (...suffixes: string[]) => string | undefined;
+type Variable = (...suffixes: string[]) => string | undefined;
 
 export interface ServerStore extends Product {
   /** Matches the name of a variable, or the path of a Unix socket, that concerns it. */

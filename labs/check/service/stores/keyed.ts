@@ -25,7 +25,7 @@ import { type Check, type Fit, fitNumber, learnColumn, PARTIAL, type Sample } fr
 import { isBookkeeping } from './names.ts';
 import { isIncremented } from './wire.ts';
 
-export interface Keyed extends Learned {
+interface Keyed extends Learned {
   /** Every message has its own entries, so totals need to cover only the others. */
   readonly ownsEntries: boolean;
   /** Entries of earlier messages were removed. */

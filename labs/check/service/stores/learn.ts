@@ -30,7 +30,7 @@ import { isBookkeeping, isOutbox, isStatus, whyNoAmount } from './names.ts';
 import { learnTotals, REMOVED } from './totals.ts';
 import { isIncremented, mayAccumulate } from './wire.ts';
 
-export type { Batch, Learned, Masked, Measurement, Reading, StateEffect } from './effect.ts';
+export type { Batch, Learned, Masked, StateEffect } from './effect.ts';
 
 export const SHORT_LIVED = 'expires within 15 minutes';
 export const UNKNOWN_ORIGIN = 'older entries changed before mqlab had copied them from this large store';

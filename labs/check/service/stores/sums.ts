@@ -32,7 +32,7 @@ const ENTRY_EFFECTS_MAX = 16;
 /** An entry for a day or an hour is followed by another one. */
 const PERIOD = /\d{4}-\d\d|\b20\d{4}|\b1\d{9}/;
 
-export interface Column {
+interface Column {
   readonly study: Study;
   readonly column: string;
   readonly siblings: readonly string[];

@@ -5,7 +5,7 @@ import { protocolNamed } from './list.ts';
 
 export type { TransientError };
 
-export interface Target {
+interface Target {
   readonly protocol: string;
   readonly role?: Role;
   readonly isInTransaction?: boolean;

@@ -14,7 +14,7 @@ export interface Outgoing {
   readonly options: Options.Publish;
 }
 
-export interface QueueState {
+interface QueueState {
   readonly messageCount: number;
   readonly consumerCount: number;
 }

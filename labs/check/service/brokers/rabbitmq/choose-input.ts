@@ -3,7 +3,7 @@ import { hasDeadLetterName } from '../../judge/dead-letter-topics.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Binding, Route, Topology } from './topology.ts';
 
-export interface InputOptions {
+interface InputOptions {
   readonly queue?: string | undefined;
   readonly exchange?: string | undefined;
   readonly routingKey?: string | undefined;

@@ -68,7 +68,7 @@ export function longBytes(bytes: Buffer): Buffer {
 }
 
 /** A field of a table. The value is still encoded, and begins with its type letter, so a copy keeps its exact type. */
-export type Entry = readonly [name: string, value: Buffer];
+type Entry = readonly [name: string, value: Buffer];
 
 export function entriesOf(table: Buffer): Entry[] {
   return readAll(table, (reader) => [reader.shortString(), reader.encoded(() => nextValue(reader, 0))]);

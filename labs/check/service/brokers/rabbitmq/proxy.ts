@@ -11,7 +11,7 @@ import type { Session } from './session.ts';
 
 const CONNECTIONS_MAX = 1000;
 
-export interface ProxyParts extends Omit<Client, 'onConsumers'> {
+interface ProxyParts extends Omit<Client, 'onConsumers'> {
   /** What makes the instance ready: a consumer on an input, on any queue, or something else than a consumer. */
   readonly readiness: 'input' | 'any' | 'none';
 }

@@ -13,7 +13,7 @@ const TRACKED = /^(exchange\.|queue\.|basic\.(consume|get)$)/;
 const REQUESTS_MAX = 1000;
 const [BASIC, PUBLISH] = [60, 40];
 
-export type Wiring = Omit<Channel, 'isOpen' | 'transaction' | 'fail'> & {
+type Wiring = Omit<Channel, 'isOpen' | 'transaction' | 'fail'> & {
   /** Whether the client has said that it understands a `basic.cancel` from the broker. */
   readonly notifiesCancel: boolean;
   onExclusiveQueue(name: string): void;

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Table } from './fields.ts';
 
-export interface Queue {
+interface Queue {
   readonly isDurable: boolean;
   readonly isExclusive: boolean;
   readonly isAutoDelete: boolean;

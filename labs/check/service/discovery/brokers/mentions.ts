@@ -4,7 +4,7 @@ import { type BrokerName, KAFKA, RABBITMQ } from '../../broker-terms.ts';
 import { productOf } from '../addresses.ts';
 import { DEFAULT_PORTS, type KnownBrokers } from './known.ts';
 
-export interface Mention {
+interface Mention {
   readonly broker: BrokerName;
   readonly start: number;
   readonly end: number;

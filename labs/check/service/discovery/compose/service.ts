@@ -25,7 +25,7 @@ export interface Layer extends Source {
   readonly definition: Mapping;
 }
 
-export interface Port {
+interface Port {
   readonly target: number;
   /** Undefined if the engine chooses the port. */
   readonly published: Address | undefined;

@@ -9,7 +9,7 @@ import { CHOICES, PLAN_UNIT_MS, PLANS_PER_SEED, type Plan, type Step } from './p
 
 const STEPS_PER_KIND = 2;
 
-export interface Bounds {
+interface Bounds {
   readonly kinds: readonly string[];
   readonly instances: number;
   readonly planMs: number;

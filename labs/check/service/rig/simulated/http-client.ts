@@ -2,7 +2,7 @@
 import { Connection, Pool, type ResponseReader } from './connection.ts';
 import type { Process } from './process.ts';
 
-export interface PostOptions {
+interface PostOptions {
   readonly idempotencyKey?: string;
   /** Default: none. */
   readonly timeoutMs?: number;

@@ -15,14 +15,14 @@ import { type Script, Service, send } from './script.ts';
 import { type Bounds, VirtualClock } from './virtual-clock.ts';
 
 /** One service, or several by name. */
-export type Scripts = Script | Readonly<Record<string, Script>>;
+type Scripts = Script | Readonly<Record<string, Script>>;
 
 export interface Conditions extends MachineOptions {
   /** The time before the script of a new instance begins. Default: 100. */
   readonly startMs?: number;
 }
 
-export interface Simulation extends Conditions, Bounds {
+interface Simulation extends Conditions, Bounds {
   /** Default: a new one. */
   readonly clock?: VirtualClock;
   /** Gets the histories. */

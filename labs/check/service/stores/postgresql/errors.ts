@@ -8,7 +8,7 @@ import { canFail, type ListedError, WORK, WRITES } from '../../protocols/protoco
 import { type Statement, splitStatements } from '../../protocols/sql.ts';
 import { DIALECT } from './dialect.ts';
 
-export interface PostgresError extends ListedError {
+interface PostgresError extends ListedError {
   /** By their type codes in an ErrorResponse. */
   fields(statement: Pick<Statement, 'role' | 'shape'>): Readonly<Record<string, string>>;
 }

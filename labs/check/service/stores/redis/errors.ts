@@ -5,7 +5,7 @@
 import { namedError } from '../../phrases/faults.en.ts';
 import { type ListedError, type Request, WORK, WRITES } from '../../protocols/protocol.ts';
 
-export interface RedisError extends ListedError {
+interface RedisError extends ListedError {
   readonly message: string;
   rejects(command: Request): boolean;
 }

@@ -26,7 +26,7 @@ const LEASE_MS = 120_000;
 const RENEWALS_PER_LEASE = 6;
 const LOOKS_PER_LEASE = 120;
 
-export interface NamespaceParts {
+interface NamespaceParts {
   readonly server: AmqpAddress;
   readonly clock: Clock;
   readonly leaseMs?: number | undefined;
@@ -34,7 +34,7 @@ export interface NamespaceParts {
   onRefusal(reason: string): void;
 }
 
-export interface OpenNamespace {
+interface OpenNamespace {
   /** To use in place of the server's. */
   readonly address: AmqpAddress;
   stop(): Promise<void>;

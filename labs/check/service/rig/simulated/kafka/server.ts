@@ -19,7 +19,7 @@ type FetchRequest = Topics<{ partition: number; fetchOffset: number; partitionMa
   maxWaitMs: number;
 };
 
-export interface ProduceRequest {
+interface ProduceRequest {
   readonly acks: number;
   readonly topicData: readonly {
     readonly name: string;
@@ -27,7 +27,7 @@ export interface ProduceRequest {
   }[];
 }
 
-export class Log {
+class Log {
   startOffset = 0;
   endOffset = 0;
   readonly #batches: { readonly nextOffset: number; readonly bytes: Buffer }[] = [];

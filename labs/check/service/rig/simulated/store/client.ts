@@ -11,14 +11,14 @@ interface Response {
   error?: SqlError;
 }
 
-export interface Selection {
+interface Selection {
   readonly where?: Row;
   readonly limit?: number;
   /** `FOR UPDATE SKIP LOCKED`. */
   readonly locks?: boolean;
 }
 
-export class Statements {
+class Statements {
   readonly #query: (sql: string) => Promise<Response>;
 
   constructor(query: (sql: string) => Promise<Response>) {
