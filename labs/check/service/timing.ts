@@ -96,6 +96,8 @@ export const DRAIN_MS = 20;
 export const TIMED_WORK_MS_MIN = 400;
 /** For the estimate: the batch and the probe of a run, apart from the service's own work. */
 export const RUN_MS = 500;
+/** How long the other jobs wait while one measures the service for a backlog. */
+export const SIZING_MS_MAX = 10_000;
 /** The time for the repeats of one violation. */
 export const REPEATS_MS = 45_000;
 export const QUICK_REPEATS_MS = 15_000;

@@ -87,6 +87,7 @@ export const backlog: FaultDefinition = {
   phase: 'waiting',
   cost: 20,
   isFaultless: true,
+  measuresPace: true,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'start' }] : []),
   size: sizeOf,
   smallerSizes: (_, size) => (size < FULL ? [] : [4 * SMALLEST, FULL].filter((each) => each < size)),
@@ -101,9 +102,10 @@ export const backlog: FaultDefinition = {
       size = sizeOf(scene);
       const soonMs = size === LARGE ? 0 : size * (size === FULL ? LARGE_MESSAGE_MS_MAX : 0.8 * messageMsOf(profile));
       const ms = await drain(scene, size, soonMs);
-      if (ms === null) return;
+      if (ms === null) break;
       profile.messageMs = Math.max(1, ms / size);
     }
+    profile.isSized = true;
   },
 
   finish({ rig: { http, conversation }, batch }) {

@@ -148,6 +148,8 @@ export interface FaultDefinition extends FaultPlugin {
   readonly withoutWait?: string;
   /** Its run shows how long the service retries, and what it does then. */
   readonly showsPolicy?: true;
+  /** It measures how fast the service is, and sets `Profile.isSized` when that has decided its size. */
+  readonly measuresPace?: true;
   /** It only loads the service. */
   readonly isFaultless?: true;
   /** It starts a second instance, which may fence the first. */

@@ -24,6 +24,8 @@ export interface Profile {
   bufferMs: number;
   /** The time per message in a backlog, once it has been measured. */
   messageMs: number | null;
+  /** A backlog has reached its final size, so the load on the machine no longer changes that. */
+  isSized?: boolean;
   /** Whether a commit follows the work at once. Otherwise the service commits on a timer, or never. */
   commitsPromptly: boolean;
   /** The batch for timed faults. It is large enough to keep a fast service busy. */

@@ -69,7 +69,8 @@ function choose(plan: CheckPlan, job: number): Attempted | undefined {
   // A random plan takes the size of its backlog from an earlier measurement.
   const isLong = ({ fault: { kind, plan: steps } }: Attempted): boolean =>
     pluginOf(kind).phase === 'waiting' && steps === undefined && leaderOf(kind) === undefined;
-  return open.find((each) => each.job === job && !isLast(each)) ?? open.find(isLong) ?? open[0];
+  const own = open.find((each) => each.job === job && !isLast(each));
+  return own ?? open.find(({ fault }) => definitionOf(fault.kind)?.measuresPace) ?? open.find(isLong) ?? open[0];
 }
 
 /** The job also gets the scenarios that reuse the instances or the measurements of this one. */

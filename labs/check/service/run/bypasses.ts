@@ -23,14 +23,15 @@ const LATER_PAUSE_FACTOR = 100;
 
 export class Bypasses {
   /** Looks as often as it can while the service handles messages. */
-  #isEager = true;
+  #isEager: boolean;
   readonly #search: Search;
   readonly #watched = new Map<Instance, Connections>();
   readonly #paths = new Set<string>();
   #cancel: (() => void) | undefined;
   #lookedAtMs = 0;
 
-  constructor(search: Search) {
+  constructor(search: Search, isEager = true) {
+    this.#isEager = isEager;
     this.#search = search;
   }
 

@@ -43,7 +43,8 @@ export class Job implements Search {
     this.rig = rig;
     this.feed = new Feed(rig);
     this.profile = initialProfile(rig.settings.stuckTimeoutMs);
-    this.#bypasses = new Bypasses(this);
+    // All jobs run the same program, and looking often is most of mqlab's own work before the faults.
+    this.#bypasses = new Bypasses(this, number === 1);
     this.#report = (activity, finding) => {
       this.activity = activity;
       onActivity(this, finding);

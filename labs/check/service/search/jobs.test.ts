@@ -62,6 +62,15 @@ test.for([
   expect(findings.map((each) => each!.kind).sort()).toEqual(one.violations.map(({ kind }) => kind).sort());
 });
 
+test('no other fault begins while a job measures the service for its backlog', async () => {
+  const clock = new VirtualClock();
+  const beganAtMs = new Map<string, number>();
+  const onProgress = ({ activity }: CheckProgress) =>
+    activity?.type === 'injecting' && !beganAtMs.has(activity.fault) && beganAtMs.set(activity.fault, clock.now());
+  await simulate(correct, { jobs: 2, faults: 'duplicate,backlog', onProgress }, { clock });
+  expect(beganAtMs.get('duplicate@adjacent')! - beganAtMs.get('backlog@start')!).toBeGreaterThan(1000);
+});
+
 test('a job whose service does not start stops the check before any fault, and the error names it', async () => {
   const texts: string[] = [];
   const result = check((job) => (job === 2 ? (service) => service.exit(1) : correct), {

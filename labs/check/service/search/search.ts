@@ -9,6 +9,7 @@
  */
 
 import { destinationIn, titleOf } from '../broker-terms.ts';
+import { definitionOf } from '../faults/list.ts';
 import type { Profile, Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { coverageOf } from '../judge/coverage.ts';
@@ -37,7 +38,7 @@ import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
 import { type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
-import { REPORT_INTERVAL_MS } from '../timing.ts';
+import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
 import type { Confirmed } from './confirm.ts';
 import { Job } from './job.ts';
@@ -130,8 +131,11 @@ export class FaultSearch implements Search {
     const obstacles = this.jobs.map((job) => whyUnusable(job, lead));
     this.outOfReach.push(...obstacles.flatMap((each) => each ?? []));
     const usable = this.jobs.filter((_, at) => obstacles[at] === undefined);
+    const sizer = usable.find(({ number }) => measuresPace(nextStep(this.#plan, number)[0]));
     await this.#onEach(usable, async (job) => {
       let isOver = await job.examiner.examineBaseline(firsts.get(job)!);
+      // The work of the other jobs would make the service look slower, and its backlog smaller.
+      if (!isOver && sizer && sizer !== job) await job.rig.until(() => sizer.profile.isSized === true, SIZING_MS_MAX);
       while (!isOver) {
         job.rig.requireRunning();
         job.examiner.settle();
@@ -269,6 +273,10 @@ export class FaultSearch implements Search {
   #report(job = this.jobs[0]!, finding?: EarlyFinding): void {
     this.rig.settings.onProgress?.(progressOf(this.#plan, this.jobs, job, finding));
   }
+}
+
+function measuresPace(step: Step): boolean {
+  return step.type === 'run' && definitionOf(step.fault.kind)?.measuresPace === true;
 }
 
 /** One line for each reason. */
