@@ -8,7 +8,7 @@ import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { EXERCISES, isOnRabbitmq, LANGUAGES } from '../exercises/catalog.ts';
 import { feedbackOf } from '../exercises/feedback.ts';
 import { grade } from '../exercises/grade.ts';
@@ -33,10 +33,12 @@ export interface ExerciseFlags {
   readonly language?: string;
   readonly lang?: string;
   readonly broker?: string;
+  readonly jobs?: string;
   readonly json?: boolean;
 }
 
 const EXIT_CODES = { pass: 0, fail: 1, error: 2, inconclusive: 3 } as const;
+const JOBS_MAX = 16;
 const PIPE_INTERVAL_MS = 15_000;
 
 export function list(flags: ExerciseFlags): void {
@@ -83,6 +85,7 @@ export async function check(directory: string, given: readonly string[], flags: 
   const lang = langOf(flags, workspace.lang);
   const words = WORDS[lang];
   const broker = brokerOf(workspace, flags, lang);
+  const jobs = flags.jobs === undefined ? undefined : wholeNumber('--jobs', flags.jobs, 1, JOBS_MAX);
   const site = { directory: resolve(directory), words };
   const command = async (scratch: string): Promise<readonly string[]> => {
     if (given.length > 0) return given;
@@ -101,6 +104,7 @@ export async function check(directory: string, given: readonly string[], flags: 
       directory: site.directory,
       lang,
       broker,
+      jobs,
       command,
       onProgress(step) {
         if (!process.stderr.isTTY && performance.now() < nextLineAtMs) return;

@@ -35,6 +35,7 @@ export function exerciseCommand(): Command {
         '--broker <url>',
         'For an exercise on RabbitMQ: a test server, as amqp://USER:PASSWORD@HOST:PORT/VHOST (default: start rabbitmq-server)',
       ),
+      flag('--jobs <n>', 'Try N faults at once, each on its own copy of the service (default: up to 4)'),
       flag('--json', 'Print the grade as one line of JSON'),
     ],
   })

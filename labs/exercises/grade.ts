@@ -44,6 +44,8 @@ export interface Submission {
   readonly lang?: Lang;
   /** The URL of a RabbitMQ to use in place of the installed one. */
   readonly broker?: string | undefined;
+  /** How many faults are tried at once. Default: what suits the exercise and the machine. */
+  readonly jobs?: number | undefined;
   /** Builds the service and returns its command line. `scratch` is deleted after the check. */
   command(scratch: string): Promise<readonly string[]>;
   onProgress?(progress: CheckProgress): void;
@@ -75,9 +77,17 @@ export async function grade(submission: Submission): Promise<Grade> {
 }
 
 async function runChecks(submission: Submission, command: readonly string[], scratch: string): Promise<Grade> {
-  const { exercise, directory: cwd, lang = 'en', broker, onProgress } = submission;
+  const { exercise, directory: cwd, lang = 'en', broker, jobs, onProgress } = submission;
   const { runCheck } = await import('./run-check.ts');
-  const given = { command, cwd, lang, storyNames: storyNamesOf(exercise, lang), onProgress, ...(broker && { broker }) };
+  const given = {
+    command,
+    cwd,
+    lang,
+    jobs,
+    storyNames: storyNamesOf(exercise, lang),
+    onProgress,
+    ...(broker && { broker }),
+  };
   const results: ServiceResult[] = [];
   for (const [at, check] of exercise.checks.entries()) {
     const result = await runCheck(exercise, check, join(scratch, `shop-${at}`), given);

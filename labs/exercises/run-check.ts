@@ -10,7 +10,7 @@ import { type Check, type Exercise, isOnRabbitmq } from './catalog.ts';
 import { addTicketFaults } from './faults/list.ts';
 
 const ENV = { NODE_NO_WARNINGS: '1', KAFKAJS_NO_PARTITIONER_WARNING: '1' };
-const JOBS_MAX = 4;
+const JOBS = 4;
 const STUCK_SECONDS = 10;
 /** A random plan is as long as the checker's outage. */
 const PLAN_SECONDS = 4;
@@ -27,7 +27,10 @@ export async function runCheck(
 ): Promise<ServiceResult> {
   // Each job would start its own RabbitMQ, which takes longer than it saves.
   const hasOwnServer = isOnRabbitmq(exercise) && given.broker === undefined;
-  const jobs = hasOwnServer ? 1 : Math.min(JOBS_MAX, 2 * availableParallelism(), check.faults.length);
+  const jobs = Math.min(
+    given.jobs ?? (hasOwnServer ? 1 : Math.min(JOBS, 2 * availableParallelism())),
+    check.faults.length,
+  );
   try {
     return await checkOn(jobs, exercise, check, stem, given);
   } catch (error) {

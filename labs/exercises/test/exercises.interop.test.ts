@@ -11,6 +11,7 @@ import { CHECK_MS_MAX, dependenciesOf, type Outcome, submit } from './submit.ts'
 const EXIT_CODES: Readonly<Record<string, number>> = { pass: 0, 'no effect': 2 };
 /** A machine that is too busy to start a process in time causes these. They are not verdicts. */
 const NO_VERDICT = ['no grade', 'error', 'inconclusive'];
+const WITH_JOBS = /^(early-commit|double-charge|dual-write) node (starter|solution)$/;
 const START_INTERVAL_MS = 3000;
 
 /** The checks that wait longest start first. */
@@ -43,7 +44,9 @@ async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> 
   const url = await urlFor(attempt);
   nextStartAtMs = Math.max(performance.now(), nextStartAtMs + START_INTERVAL_MS);
   await sleep(Math.max(0, nextStartAtMs - performance.now()));
-  const outcome = await submit(attempt, url);
+  // Many checks already share the cores, and each further job costs a start and a run without faults.
+  const jobs = WITH_JOBS.test(attempt.title) ? undefined : 1;
+  const outcome = await submit(attempt, { broker: url, jobs });
   const isUnjudged = 'grade' in outcome && NO_VERDICT.includes(outcome.grade);
   return isUnjudged && tries > 1 ? gradeOf(attempt, tries - 1) : outcome;
 }

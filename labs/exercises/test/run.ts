@@ -20,7 +20,7 @@ for (const { exercise, language } of selected) await dependenciesOf(exercise, la
 const sharing = selected.filter(({ exercise, needsRestart }) => isOnRabbitmq(exercise) && !needsRestart);
 const rabbitmq = sharing.length > 0 && whyNoRabbitmq() === null ? await startSharedRabbitmq(sharing.length) : undefined;
 const results = await inParallel(selected, Number(values.parallel), async (attempt) => {
-  const outcome = await submit(attempt, sharing.includes(attempt) ? rabbitmq?.nextUrl() : undefined);
+  const outcome = await submit(attempt, { broker: sharing.includes(attempt) ? rabbitmq?.nextUrl() : undefined });
   const title = attempt.title.padEnd(width);
   if ('missing' in outcome) {
     console.log(`${title}  ${outcome.missing}`);

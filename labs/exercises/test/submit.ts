@@ -39,14 +39,17 @@ export async function dependenciesOf(exercise: Exercise, language: Language): Pr
   return missing ?? join(cache, TOOLCHAINS[language].installed);
 }
 
-/**
- * @param broker The URL of a RabbitMQ.
- * @param launcher The `mqlab.js` to run.
- */
+interface Options {
+  /** The URL of a RabbitMQ. */
+  readonly broker?: string | undefined;
+  readonly jobs?: number | undefined;
+  /** The `mqlab.js` to run. */
+  readonly launcher?: string;
+}
+
 export async function submit(
   { exercise, language, source }: Attempt,
-  broker?: string,
-  launcher = CLI,
+  { broker, jobs, launcher = CLI }: Options = {},
 ): Promise<Outcome | Missing> {
   const dependencies = await dependenciesOf(exercise, language);
   if (typeof dependencies !== 'string') return dependencies;
@@ -59,14 +62,8 @@ export async function submit(
     if (language === 'java') cpSync(dependencies, installed, { recursive: true });
     else symlinkSync(dependencies, installed);
     const beganMs = performance.now();
-    const args = [
-      launcher,
-      'exercise',
-      'check',
-      directory,
-      '--json',
-      ...(broker === undefined ? [] : ['--broker', broker]),
-    ];
+    const flags = Object.entries({ broker, jobs }).flatMap(([name, value]) => (value ? `--${name}=${value}` : []));
+    const args = [launcher, 'exercise', 'check', directory, '--json', ...flags];
     const { code, text } = await runTool(process.execPath, args, CHECK_MS_MAX);
     const { kind, verdict = 'no grade', untested = [] } = JSON.parse(/^\{"exercise".*/m.exec(text)?.[0] ?? '{}');
     // A service that did not start must not count as one that did nothing.

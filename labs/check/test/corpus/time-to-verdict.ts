@@ -55,7 +55,7 @@ function example(launcher: string): Variant {
 
 function exercise(title: string, launcher: string): Variant {
   return async () => {
-    const outcome = await submit(ATTEMPTS.find((each) => each.title === title)!, undefined, launcher);
+    const outcome = await submit(ATTEMPTS.find((each) => each.title === title)!, { launcher });
     if ('missing' in outcome || outcome.grade !== 'pass')
       throw new Error(`Expected a pass: ${JSON.stringify(outcome)}`);
     return [];
