@@ -8,7 +8,8 @@ test('a record sent while the broker is down arrives after the restart', async (
     const kafka = new Kafka({
       brokers: [broker.bootstrapServers],
       logLevel: logLevel.NOTHING,
-      retry: { initialRetryTime: 100, retries: 10 },
+      // About a minute. Under Jest, the default retries of KafkaJS end after a few seconds.
+      retry: { initialRetryTime: 100, maxRetryTime: 1000, retries: 60 },
     });
     const producer = kafka.producer();
     await producer.connect();
