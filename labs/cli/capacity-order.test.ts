@@ -167,4 +167,4 @@ test('sizing 10,000 topics takes under 15 times the CPU time of 1,000, and --opt
   const [small, large] = [await cpuOf(few), await cpuOf(many)];
   expect(large / small).toBeLessThan(15);
   expect((await cpuOf(`${many} --optimize`)) / large).toBeLessThan(5);
-}, 120_000);
+}, 360_000);

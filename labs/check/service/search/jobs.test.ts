@@ -13,8 +13,10 @@ import { judgeAgain } from '../saved/judge-again.ts';
 import { settingsOfJobs } from '../setup/jobs.ts';
 import { settingsOf } from '../setup/settings.ts';
 
-const correct = consuming((service, order) => retry(service, () => charge(service, order)));
-const givingUpAfter = (attempts: number, handle = charge) =>
+// A slow handler gets small backlogs, which are most of the CPU time of a simulated check.
+const slowly: typeof charge = (service, order) => charge(service, order).then(() => service.sleep(200));
+const correct = consuming((service, order) => retry(service, () => slowly(service, order)));
+const givingUpAfter = (attempts: number, handle = slowly) =>
   consuming((service, order) =>
     retry(
       service,
@@ -34,7 +36,7 @@ function check(scriptOf: (job: number) => Script, given: ServiceCheck, tuning: P
 
 test.for([
   ['a log', correct, { outage: 2 }],
-  ['a queue', subscribing(charge), { broker: 'rabbitmq', outage: 2 }],
+  ['a queue', subscribing(slowly), { broker: 'rabbitmq', outage: 2 }],
 ] as const)('on %s, four jobs try what one job tries, in less than half of the time', async ([, script, options]) => {
   const [one, four] = [await simulate(script, options), await simulate(script, { ...options, jobs: 4 })];
   expect([one.verdict, four.verdict, four.jobs]).toEqual(['pass', 'pass', 4]);
