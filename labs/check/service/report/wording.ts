@@ -201,10 +201,10 @@ export function triedLines(result: ServiceResult): [kind: string, points: string
 }
 
 export function jobsLines({ jobs, violations }: ServiceResult): string[] {
-  const where = violations.map(({ kind, job }) => ` The ${kind} messages are those of job ${job}.`);
+  const where = violations.map(({ kind, job }) => ` Job ${job} found the violation (${kind}).`);
   return jobs === undefined
     ? []
-    : [`${jobs} side by side. The parts of the time are their means.${[...new Set(where)].join('')}`];
+    : [`${jobs} in parallel. The time breakdown is the average per job.${[...new Set(where)].join('')}`];
 }
 
 export function timeLine({ seconds, time, starts, broker = '' }: ServiceResult): string {

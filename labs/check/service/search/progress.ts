@@ -20,7 +20,7 @@ export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, find
     job,
   );
   const shown: Activity = activity.type === 'baseline' && !rig.isUp ? { type: 'starting' } : activity;
-  // A finding stands for as long as any job has it.
+  // The first job that sees a finding announces it, and the last one withdraws it.
   const isNews = finding && !jobs.some((each) => each !== job && each.examiner.hasAnnounced(finding.kind));
   return {
     tried: coverageOf(entries).tried,
