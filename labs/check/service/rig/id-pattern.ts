@@ -31,9 +31,9 @@ export class IdPattern {
 
   /** Each id once, in the order of the text. */
   find(text: string): string[] {
-    return this.#ids.size === 0
-      ? []
-      : [...new Set(text.match(this.#compiled)?.flatMap((each) => this.#idOf(each) ?? []))];
+    const found = (this.#ids.size > 0 && text.match(this.#compiled)) || [];
+    const ids = found.map((each) => this.#idOf(each)).filter((id) => id !== undefined);
+    return ids.length < 2 ? ids : [...new Set(ids)];
   }
 
   replace(text: string, by: string): string {

@@ -1,5 +1,6 @@
 /** The choices from which correct services are generated, and the speeds at which they run. */
 import fc from 'fast-check';
+import type { ServiceCheck } from '../../../options.ts';
 import type { Conditions } from '../simulate.ts';
 
 export interface Design {
@@ -35,7 +36,15 @@ export interface Design {
 export interface Case {
   readonly design: Design;
   readonly conditions: Required<Conditions>;
+  /** The part of a default check that it gets. Without `shard`, it gets every fault. */
+  readonly check: Pick<ServiceCheck, 'shard' | 'jobs'>;
 }
+
+/**
+ * Each run judges the messages of all earlier runs again, so a whole check costs more than its shards together. A shard
+ * also begins with a fault that a whole check gives only after many others.
+ */
+const SHARDS = 8;
 
 const designs: fc.Arbitrary<Design> = fc
   .record({
@@ -74,5 +83,12 @@ export const cases: fc.Arbitrary<Case> = fc.record({
     seed: fc.integer({ min: 1, max: 1_000_000 }),
     startMs: fc.constantFrom(100, 20, 1000, 6000),
     latencyMs: fc.constantFrom(0.5, 0.1, 2, 5),
+  }),
+  check: fc.record({
+    shard: fc.option(
+      fc.integer({ min: 1, max: SHARDS }).map((at) => `${at}/${SHARDS}`),
+      { nil: undefined, freq: 40 },
+    ),
+    jobs: fc.oneof({ arbitrary: fc.constant(1), weight: 9 }, fc.constant(2)),
   }),
 });

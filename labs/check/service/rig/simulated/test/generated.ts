@@ -1,4 +1,4 @@
-/** Gives a generated correct service a whole default check. */
+/** Gives a generated correct service a default check, or a shard of one. */
 import type { ServiceResult } from '../../../result.ts';
 import { simulate } from '../simulate.ts';
 import type { Bounds } from '../virtual-clock.ts';
@@ -12,8 +12,8 @@ const BOUNDS: Bounds = { msMax: 35 * 60_000, stepsMax: 3_000_000 };
 export const INCONCLUSIVE_SHARE_MAX = 0.02;
 
 /** @throws NoEndError or CheckSetupError */
-export function checkOf({ design, conditions }: Case): Promise<ServiceResult> {
-  return simulate(scriptOf(design), optionsOf(design), { ...conditions, ...BOUNDS });
+export function checkOf({ design, conditions, check }: Case): Promise<ServiceResult> {
+  return simulate(scriptOf(design), { ...optionsOf(design), ...check }, { ...conditions, ...BOUNDS });
 }
 
 export function describe({ verdict, reason, violations }: ServiceResult): string {
