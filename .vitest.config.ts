@@ -6,16 +6,27 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import NoSkips from './core/test/architecture/no-skips.ts';
 
-/** These start several processes or change their own, so each file gets a separate worker process. */
-const withProcesses = [
+/**
+ * These change their process or leave servers in it, so each file gets a worker process of its own. That costs over a
+ * second of CPU time, because the worker loads and compiles the code again.
+ */
+const isolated = [
   'labs/kit/targets/',
   'labs/kit/mutations/mutation.test.ts',
   'core/cli/commands/',
   'core/cli/image-code.test.ts',
   'core/cli/launcher.test.ts',
   'core/cli/start-image.test.ts',
-  'labs/check/service/',
-  'labs/cli/',
+  'labs/check/service/rig/history-bound.test.ts',
+  'labs/check/service/rig/machine.test.ts',
+  'labs/check/service/rig/real/',
+  'labs/check/service/rules.test.ts',
+  'labs/check/service/verdicts.test.ts',
+  'labs/cli/check-secrets.test.ts',
+  'labs/cli/exercise.test.ts',
+  'labs/cli/flags-read.test.ts',
+  'labs/cli/lab-run.test.ts',
+  'labs/cli/test/upgrade/',
   'core/testing/',
   'labs/package/',
   'core/test/bad-input/',
@@ -37,7 +48,6 @@ const first = [
   'labs/cli/ownership.interop',
   'labs/package/older-node/node20.interop',
   'bench/peers/peers.interop',
-  'labs/kit/labs.test.ts',
   'core/test/faults/',
   'core/test/frameworks/',
   'core/test/foreign/short-transactions',
@@ -54,7 +64,12 @@ const first = [
   'labs/docs/test/ci-recipes.interop',
   'labs/kit/mutations/mutation.interop',
   'labs/playground/engine/browser.interop',
-  ...withProcesses,
+  // A shared worker ends when the next file is isolated, so those go together.
+  ...isolated,
+  'labs/kit/labs.test.ts',
+  'labs/check/consumer/',
+  'labs/check/service/',
+  'labs/cli/',
   'core/test/behaviours/',
   'reports/generated-files',
   'core/sim-cluster/storage-search',
@@ -68,7 +83,7 @@ const generated = ['**/node_modules/**', 'reports/out/**'];
 const interop = '{core,labs,bench,reports}/**/*.interop.test.ts';
 const corpus = 'labs/check/test/corpus/corpus.interop.test.ts';
 const exercises = 'labs/exercises/test/exercises.interop.test.ts';
-const processes = withProcesses.map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path));
+const processes = isolated.map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path));
 
 /**
  * Node.js loads the product code itself. Vitest would transform it again in every run, and turn each use of an import
@@ -102,9 +117,11 @@ export default defineConfig({
     pool: 'forks',
     // Many tests wait for processes and timers, so it takes four workers to keep two cores busy.
     maxWorkers: 4,
+    // The simulations allocate fast. A large young generation saves them a tenth of their CPU time.
+    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
     // `vi.mock` replaces only the imports of a module that Vitest loads.
     server: { deps: { external: [productCode], inline: [/\/labs\/cli\/(?:lab|exercise)-run\.ts$/] } },
-    setupFiles: ['core/test/save-compile-cache.ts', 'core/test/seed-properties.ts'],
+    setupFiles: ['core/test/reset-helpers.ts', 'core/test/save-compile-cache.ts', 'core/test/seed-properties.ts'],
     sequence: { sequencer: LongestFirst },
     ...(process.env.MQLAB_NO_SKIPS === '1' ? { reporters: ['default', new NoSkips()] } : {}),
     projects: [

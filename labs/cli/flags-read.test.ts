@@ -107,6 +107,9 @@ const BASES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>
 const VALUES: Readonly<Record<string, string>> = {
   '--command-config': pathOfFile('settings.properties'),
   '--control': String((control.address() as AddressInfo).port),
+  // Root can listen on port 1, which other tests expect to be closed.
+  '--port': '0',
+  '--control-port': '0',
   '--command-property': 'request.timeout.ms=20000',
   '--topic': 't',
   '--allow-principal': 'User:a',

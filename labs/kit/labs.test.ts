@@ -20,6 +20,7 @@ import { coverageOf, decide } from './verdict.ts';
 const SEEDS_SEARCHED = Array.from({ length: 150 }, (_, index) => seedOf(SEED_DEFAULT, index));
 const PLANS_HELD = 3;
 
+const inputName = nameInput(input);
 const labs = await Promise.all(labNames().map(loadLab));
 
 function inSimulator({ scenarios }: Lab, ...variants: readonly Variant[]): Scenario[] {
@@ -51,7 +52,7 @@ describe.each(labs)('the $name lab', (lab) => {
         variant,
         target: 'sim',
         client: 'mqlab',
-        input: nameInput(input),
+        input: inputName,
       } as const;
       const { run } = await runReplay(lab.name, replayToken({ ...where, seed, plan }));
       expect(run.historyHash).toBe(planRun.historyHash);

@@ -135,7 +135,6 @@ function keyOf(name: string, { line, fields }: Row, key: string | undefined): st
 
 /** A short identifier of the input records, used in replay tokens. */
 export function nameInput(input: readonly InputRecord[]): string {
-  const hash = createHash('sha256');
-  for (const { key, value } of input) hash.update(`${key}\n${value}\n`);
-  return hash.digest('hex').slice(0, 8);
+  const text = input.map(({ key, value }) => `${key}\n${value}\n`).join('');
+  return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }

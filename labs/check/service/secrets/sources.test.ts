@@ -1,4 +1,4 @@
-// `cli/check-leaks.test.ts` runs a check with the sources that need no server.
+// `cli/check-leaks.interop.test.ts` runs a check with the sources that need no server.
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -71,7 +71,7 @@ function mqlab(
     execFile(
       process.execPath,
       [join(import.meta.dirname, 'main.ts'), 'check', ...words],
-      { cwd, env },
+      { cwd, env: { ...env, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE } },
       (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
     ),
   );
