@@ -113,9 +113,9 @@ test('an effect that was set aside shows its deviation, and its violation is mar
 });
 
 test.for<[Name, string, string, RegExp]>([
-  ['repeats a mail', '', '--ignore mails', /stopped at a violation.*again with --ignore 'mails'/],
-  ['repeats a mail', '', '--expect at-least-once', /stopped at a violation/],
-  ['commits first', '', '--expect at-most-once', /stopped at a violation/],
+  ['repeats a mail', '', '--ignore mails', /no longer counts.*again with --ignore 'mails'/],
+  ['repeats a mail', '', '--expect at-least-once', /no longer counts/],
+  ['commits first', '', '--expect at-most-once', /no longer counts/],
   ['claims a mail', '--expect at-most-once', '--expect exactly-once', /left out faults/],
 ])(
   'a service that %s, checked with "%s" and judged with "%s", is inconclusive',

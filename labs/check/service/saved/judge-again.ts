@@ -153,7 +153,7 @@ function sightingsUnder(chosen: Chosen, { events, deviations = [] }: SavedRun): 
 /** Why runs that show no violation under other guarantees are not a pass, if they are not. */
 function whyUndecided(saved: SavedHistory, { deviations }: Summary, chosen: Chosen): string | undefined {
   if (judgeAgain(saved).violations.length > 0)
-    return 'The check stopped at a violation that no longer counts, so it did not try every fault.';
+    return 'The violation that the check found no longer counts. After a violation, a check stops judging the earlier messages and may leave out faults, so it can miss another one.';
   const open = deviations.find(
     (each) => chosen.isNew(each) && (each.excuse === undefined || (each.excuse === 'copy' && chosen.countsCopies)),
   );
