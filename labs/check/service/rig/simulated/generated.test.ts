@@ -3,8 +3,12 @@ import { expect, test } from 'vitest';
 import { cases } from './test/designs.ts';
 import { checkOf, describe } from './test/generated.ts';
 
-// `npm run generated-services` checks more, and also fast handlers, whose checks cost more CPU time.
-const cheap = cases.filter(({ design, check }) => check.shard !== undefined && design.handlerMs >= 60);
+// `npm run generated-services` also checks the others. A fast handler costs more CPU time, and a slow relay can leave a
+// check inconclusive, because the run without faults ends before it has changed the outbox.
+const cheap = cases.filter(
+  ({ design: { handlerMs, work, timerMs }, check }) =>
+    check.shard !== undefined && handlerMs >= 60 && (work !== 'outbox' || timerMs < 5000),
+);
 
 test.for(['log', 'queue'])('a correct consumer of a %s passes a shard of a default check', (broker) =>
   fc.assert(
