@@ -147,10 +147,10 @@ try {
       const [seconds, cpu, longest] = (['seconds', 'cpuPerCore', 'longest'] as const).map(
         (field) => `${median(samples.map((each) => each[field])).toFixed(0)} s`,
       );
+      // A grade does not list its faults.
+      const fault = samples[0]!.tried.size > 0 ? longest : 'Not listed';
       const range = `${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)}`;
-      table.push(
-        `| ${subject} | ${name} | ${seconds} | ${median(ratios).toFixed(2)} (${range}) | ${cpu} | ${longest} |`,
-      );
+      table.push(`| ${subject} | ${name} | ${seconds} | ${median(ratios).toFixed(2)} (${range}) | ${cpu} | ${fault} |`);
       const other = new Set(samples.flatMap(({ tried }, at) => [...tried.symmetricDifference(base[at]!.tried)]));
       if (other.size > 0) console.log(`${subject}, ${name}: tried in only one of a pair: ${[...other].join(', ')}`);
     }
