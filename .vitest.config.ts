@@ -117,8 +117,6 @@ export default defineConfig({
     pool: 'forks',
     // Many tests wait for processes and timers, so it takes four workers to keep two cores busy.
     maxWorkers: 4,
-    // The simulations allocate fast. A large young generation saves them a tenth of their CPU time.
-    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
     // `vi.mock` replaces only the imports of a module that Vitest loads.
     server: { deps: { external: [productCode], inline: [/\/labs\/cli\/(?:lab|exercise)-run\.ts$/] } },
     setupFiles: ['core/test/reset-helpers.ts', 'core/test/save-compile-cache.ts', 'core/test/seed-properties.ts'],
