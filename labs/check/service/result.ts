@@ -187,6 +187,8 @@ export interface ServiceResult {
   readonly points: Readonly<Record<string, string>>;
   /** What the check could not try, and why. */
   readonly outOfReach: readonly string[];
+  /** Those of `outOfReach` that weaken the verdict, such as a backlog that was cut short. Absent in earlier releases. */
+  readonly gaps?: readonly string[];
   /** Seconds spent waiting for instances to start, with a fault in progress, and on everything else. The mean of the jobs. */
   readonly time: {
     readonly startup: number;

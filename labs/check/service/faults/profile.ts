@@ -50,6 +50,8 @@ export interface Profile {
   deferred: ReadonlySet<string>;
   /** What it cannot try or judge. */
   readonly notes: string[];
+  /** Where a verdict rests on less than it should: a fault that was cut short, or a wait that was too long. */
+  readonly gaps: string[];
   /** Why a search without a violation is inconclusive, whatever faults it tries. */
   gap?: string;
   /** The search tries only the quick profile, by choice or because it has found a duplicate. */
@@ -92,6 +94,7 @@ export function initialProfile(stuckMs: number): Profile {
     badRecords: new Set(),
     warnings: [],
     notes: [],
+    gaps: [],
     suspicions: [],
     deferred: new Set(),
     relay: { awaited: 0, delayMs: 0, isAnonymous: false },

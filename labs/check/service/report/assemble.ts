@@ -79,6 +79,7 @@ export function resultOf(
           `A backlog of over ${POLL_RECORDS} messages, the default of max.poll.records: at ${Math.round(messageMs)} ms per message, it was scaled to ${backlog} messages.`,
         ]
       : [];
+  const gaps = [...new Set(all((job) => job.profile.gaps)), ...smallBacklog];
   const totalMs = rig.clock.real() - rig.startedAtMs;
   const startup = sum((job) => job.rig.spentMs.startup) / jobs.length;
   const inFaults = sum((job) => job.rig.spentMs.faults) / jobs.length;
@@ -147,7 +148,8 @@ export function resultOf(
         isToBroker({ protocol }) || label === '' ? [] : [[service ? `${service}/${point}` : point, label]],
       ),
     ),
-    outOfReach: [...search.outOfReach, ...smallBacklog, ...new Set(excused.flatMap(maskedLossOf))],
+    outOfReach: [...gaps, ...search.outOfReach, ...new Set(excused.flatMap(maskedLossOf))],
+    gaps,
     time: {
       ...{ startup: secondsOf(startup), faults: secondsOf(inFaults), other: secondsOf(totalMs - startup - inFaults) },
       ...(rig.broker.serverMs && { server: secondsOf(rig.broker.serverMs) }),
