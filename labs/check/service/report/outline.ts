@@ -154,7 +154,7 @@ function factsOf(result: ServiceResult): Field[] {
     ...labeled('Retries', retryLines(result)),
     ...labeled('Exits', exitLines(result)),
     ...labeled('Guarantee', effects.length === 0 ? [expect] : []),
-    ...labeled('Order', ordered ? ['Checked for each key'] : []),
+    ...labeled('Order', ordered ? ['Checked for each key, on the first effect of each message'] : []),
     ...commands.map((code): Field => ['Command', { code }]),
     ...labeled('Broker', result.broker === undefined ? [] : [result.broker]),
     ...labeled('Client', client === null ? [] : [client]),

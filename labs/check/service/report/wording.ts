@@ -53,6 +53,8 @@ function passLine(result: ServiceResult): string {
     promised.size > 1
       ? 'kept the guarantee of each effect'
       : `processed each message ${([...promised][0] ?? expect).replaceAll('-', ' ')}`;
+  // A redelivery may repeat an older message after a newer one, and that is not judged.
+  const order = ordered ? ", with each message's first effect in order," : '';
   const accepted = (result.accepted ?? []).filter(({ status }) => status === 'occurred').length;
   const ignored = (result.unjudged ?? []).filter(({ reason }) => reason === IGNORED).length;
   const besides = [
@@ -63,7 +65,7 @@ function passLine(result: ServiceResult): string {
   // The guarantee did not hold under a fault that gave a warning.
   const passed = faults.tried - runs.filter(({ outcome }) => outcome === 'warning').length;
   return [
-    `${service} ${accepted > 0 ? 'had no new violation' : `${kept}${ordered ? ' and in order' : ''}`}`,
+    `${service} ${accepted > 0 ? 'had no new violation' : kept + order}`,
     ` under ${passed < faults.total ? `${passed} of ` : ''}${counted(faults.total, 'fault')}`,
     shard === undefined ? '' : ` in shard ${shard}`,
     profile === 'quick' ? ' in the quick profile' : '',

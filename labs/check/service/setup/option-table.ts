@@ -172,7 +172,7 @@ export const GROUPS = {
     deadLetterTopic: flag(texts, '<name>', { only: KAFKA }).about(
       'Dead-letter topics that mqlab does not recognize by their use or their name.',
     ),
-    ordered: flag(t.on).about('Also checks that the messages of one key take effect in order.'),
+    ordered: flag(t.on).about('Also checks that the messages of one key have their first effects in order.'),
     keys: flag(t.integer(1000), '<n>', { default: 1 }).about('With `ordered`: the number of keys per partition.'),
     minConcurrency: flag(t.integer(1000), '<n>').about(
       'How many requests to `{http}` must be in flight at once during a backlog.',
