@@ -149,7 +149,7 @@ export interface ServiceCheck {
   readonly ignore?: string | readonly string[];
   /** Dead-letter topics that mqlab does not recognize by their use or their name. */
   readonly deadLetterTopic?: string | readonly string[];
-  /** Also checks that the messages of one key take effect in order. */
+  /** Also checks that the messages of one key have their first effects in order. */
   readonly ordered?: boolean;
   /** With `ordered`: the number of keys per partition. Default: 1. */
   readonly keys?: number;

@@ -10,6 +10,7 @@ import { freePorts } from '../../../core/local-cluster/free-ports.ts';
 import { skipped } from '../../../core/test/foreign/harness.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, TEST_USER, whyNoRabbitmq } from '../harness/rabbitmq.ts';
 import { runCheck } from '../harness/run-check.ts';
+import { Topology } from './brokers/rabbitmq/topology.ts';
 import { checkService } from './check-service.ts';
 import type { ServiceCheck } from './options.ts';
 import { directoryFor } from './test/checks.ts';
@@ -63,7 +64,7 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
   () => {
     let server: SharedRabbitmq;
     beforeAll(async () => {
-      server = await startSharedRabbitmq(14);
+      server = await startSharedRabbitmq(15);
     }, 400_000);
     afterAll(() => server.stop());
 
@@ -74,6 +75,37 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
       const channel = await connection.createChannel();
       return [url, channel.on('error', () => {})];
     }
+
+    test('without its bindings, a message takes the alternate exchanges that the proxy predicts', async (context) => {
+      const [, channel] = await open(context);
+      // `a~b` makes b the alternate exchange of a, and `a>b` binds it. `a=q` binds a queue, and `a-q` unbinds it again.
+      const cases = ['a-q', 'a-q a~b', 'a-q a~b b=r', 'a-q a~b b=q', 'a-q a~b b~c c=r', 'a-q a~b b~a', 'a~b b=r'];
+      cases.push('a>b b-q a~c c=r', 'a>b b-q b~c c=r', 'a-q a~b b>c c=r b=q');
+      for (const [at, text] of cases.entries()) {
+        const topology = new Topology();
+        const links = text.split(' ').map(([from, link, to]) => [`${from}${at}`, link!, `${to}${at}`] as const);
+        for (const name of new Set(links.flatMap(([from, link, to]) => (link === '>' ? [from, to] : from)))) {
+          const alternate = links.find(([from, link]) => from === name && link === '~')?.[2];
+          const table = alternate === undefined ? {} : { 'alternate-exchange': alternate };
+          await channel.assertExchange(name, 'direct', { arguments: table });
+          topology.exchanges.set(name, { type: 'direct', table });
+        }
+        const queues = [`q${at}`, `r${at}`];
+        for (const queue of queues) await channel.assertQueue(queue);
+        for (const [exchange, link, to] of links.filter(([, each]) => each !== '~')) {
+          topology.bind({ exchange, routingKey: 'k', table: {}, to, isToExchange: link === '>' });
+          await (link === '>' ? channel.bindExchange(to, exchange, 'k') : channel.bindQueue(to, exchange, 'k'));
+          if (link === '-') await channel.unbindQueue(to, exchange, 'k');
+        }
+        let isReturned = false;
+        channel.once('return', () => (isReturned = true));
+        channel.publish(`a${at}`, 'k', Buffer.from('order'), { mandatory: true });
+        const reached: string[] = [];
+        for (const queue of queues) if (await channel.get(queue, { noAck: true })) reached.push(queue);
+        const predicted = topology.alternateRoute({ exchange: `a${at}`, routingKey: 'k', headers: {} }).sort();
+        expect({ text, reached, isReturned }).toEqual({ text, reached: predicted, isReturned: predicted.length === 0 });
+      }
+    });
 
     async function fill(channel: Channel, queue: string): Promise<void> {
       for (const text of ['a', 'b', 'c']) channel.sendToQueue(queue, Buffer.from(text));

@@ -25,9 +25,22 @@ export const nack: FaultDefinition = {
   step: { code: 15, rank: 7, family: 'broker', applies: ({ produces }) => produces.length > 0, start: failingAtBroker },
 };
 
+const DIVERTED = sentence('diverted', {
+  en: ({ request, to }: { request: RequestName; to: readonly string[] }, c) => [
+    `No queue was bound for ${c.named(request)}, so an alternate exchange routed it to ${to.map(c.name).join(' and ')}.`,
+    'unroutable',
+  ],
+  zh: ({ request, to }, c) => [
+    t`${c.named(request)}没有匹配的绑定，备用交换机把它路由到了${to.map(c.name).join('、')}。`,
+    '无法路由',
+  ],
+});
+
 export const unroutable: FaultDefinition = {
   description: 'No queue is bound for a message, as while a consumer replaces its binding. RabbitMQ still confirms it.',
-  details: 'A `mandatory` message is returned. It finds an ignored return.',
+  details:
+    'An alternate exchange gets it. If that routes it to no queue, a `mandatory` message is returned. It finds an ignored return.',
+  sentences: [DIVERTED],
   titleZh: '消息无法路由',
   needs: ['routing'],
   phase: 'last',
@@ -36,8 +49,10 @@ export const unroutable: FaultDefinition = {
   points: ({ produces }) => produces.slice(0, 1),
 
   inject(moment) {
-    const isMandatory = moment.call.isMandatory === true;
-    noteFailure(moment, 'unroutable', { type: 'unroutable', request: requestName(moment), isMandatory });
+    const { isMandatory = false, alternates: to = [] } = moment.call;
+    const request = requestName(moment);
+    if (to.length > 0) note(moment, 'unroutable', DIVERTED({ request, to }));
+    else noteFailure(moment, 'unroutable', { type: 'unroutable', request, isMandatory });
     return 'unroutable';
   },
 };

@@ -6,7 +6,7 @@ import type { TransientError } from '../stores/transient-errors.ts';
  *     action        Kafka                   RabbitMQ                        HTTP
  *     error         a retriable error       not stored, and basic.nack      503
  *     denied        an error that is not    the channel closes with 403
- *     unroutable                            not stored, and basic.return
+ *     unroutable                            an alternate exchange, or basic.return
  */
 export type Action =
   | 'pass'

@@ -48,6 +48,8 @@ export interface Call {
   /** For a Produce request. A `basic.publish` has 0 without confirms, and otherwise -1. */
   readonly acks?: number;
   readonly isMandatory?: boolean;
+  /** The destinations that get a published message under the action `unroutable`. */
+  readonly alternates?: readonly string[];
   /** The name of the error with which the broker responds to the action `error`. */
   readonly retriableError?: string;
   /** Makes a Produce request that is held fail when it is released, as that action would. */

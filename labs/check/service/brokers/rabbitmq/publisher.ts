@@ -4,7 +4,7 @@
  * Invariant: RabbitMQ numbers only the messages that reach it, so confirms are translated to the service's numbers.
  */
 
-import { PUBLISH } from '../../broker-terms.ts';
+import { PUBLISH, queueNamed } from '../../broker-terms.ts';
 import type { PublishedEvent } from '../../judge/history.ts';
 import type { Call } from '../../rig/conversation.ts';
 import { type Channel, whenCommitted } from './channel.ts';
@@ -48,6 +48,7 @@ export class Publisher {
     const { host, conversation, instance } = channel;
     const envelope = host.envelopeOf(method, command.content!);
     const destinations = await host.destinationsOf(envelope);
+    const alternates = host.topology.alternateRoute(envelope);
     const messages = conversation.messages.in(envelope.text);
     const ids = messages.filter((each) => conversation.batch.has(each)).map(({ id }) => id);
     const isAnswered = this.#hasConfirms || channel.transaction !== undefined;
@@ -64,25 +65,32 @@ export class Publisher {
       ...{ instance, channel: PUBLISH, protocol: 'amqp', acks: isAnswered ? -1 : 0, isMandatory: method.mandatory },
       label: destinations.map(([destination]) => destination).join(', '),
       points: conversation.pointsOf(PUBLISH, messages, instance.service),
+      alternates: alternates.map(queueNamed),
     };
     const action = channel.isOpen ? conversation.call(call) : 'pass';
     if (action instanceof Promise && !(await action.then(() => instance.isAlive))) return false;
+    const isDiverted = action === 'unroutable' && alternates.length > 0;
+    // The real bindings stay, so an exchange of mqlab's stands in for the alternate exchange.
+    const exchange = isDiverted ? await host.provisioner.entranceTo(alternates) : undefined;
     if (!channel.isOpen) return true;
     const sent: Sent = { number: ++this.#count, envelope, events, copies: [] };
     if (action === 'disconnect') channel.reset();
     else if (action === 'error') this.#reject(sent);
-    else if (action === 'unroutable') this.#return(command, method, sent);
+    else if (action === 'unroutable' && !isDiverted) this.#return(command, method, sent);
     else if (action === 'denied')
       channel.fail(
         REPLY.accessRefused,
         `ACCESS_REFUSED - write access to exchange '${method.exchange || 'amq.default'}' refused`,
       );
     else {
-      channel.toServer(command.frames);
+      channel.toServer(exchange === undefined ? command.frames : withMethod(command, { ...method, exchange }));
+      if (isDiverted) for (const event of events) Object.assign(event, { to: queueNamed(alternates[0]!) });
       this.#sent.set(++this.#forwarded, sent);
       if (!isAnswered) this.#sent.delete(this.#forwarded - UNCONFIRMED_KEPT);
       whenCommitted(channel, () => {
-        sent.copies = destinations.flatMap((each) => host.queues.store(messages, each, envelope, instance));
+        sent.copies = isDiverted
+          ? host.queues.divert(messages, destinations, alternates, envelope, instance)
+          : destinations.flatMap((each) => host.queues.store(messages, each, envelope, instance));
         for (const message of messages) message.outputAtMs = conversation.now();
       });
       if (action === 'drop-response') channel.reset();

@@ -125,6 +125,30 @@ export class Queues implements Ledger {
     });
   }
 
+  /**
+   * Stores a message that alternate exchanges have routed to `queues`. In a queue that it would not usually reach, and
+   * that the service does not consume, it is a dead letter: kept, but without its effect.
+   */
+  divert(
+    messages: readonly Message[],
+    usual: readonly (readonly [destination: string, queue: string])[],
+    queues: readonly string[],
+    envelope: Envelope,
+    by: Holder,
+  ): Copy[] {
+    const isMissed = usual.some(([, queue]) => !queues.includes(queue));
+    return queues.flatMap((queue) => {
+      const destination = queueNamed(queue);
+      if (!this.consumed.has(queue) && !usual.some((each) => each[1] === queue)) {
+        if (!this.outputs.has(destination)) this.#roles.set(destination, 'dead-letter');
+        // The queue may also be an ordinary output, for other routing keys.
+        for (const each of isMissed ? messages : [])
+          Object.assign(each, { deadLetter: destination, hasFailedCall: true });
+      }
+      return this.store(messages, [destination, queue], envelope, by);
+    });
+  }
+
   /** Takes back what RabbitMQ has not stored after all. */
   withdraw(envelope: Envelope, copies: readonly Copy[]): void {
     for (const envelopes of this.outputs.values()) envelopes.delete(envelope);

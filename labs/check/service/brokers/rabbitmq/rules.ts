@@ -86,7 +86,7 @@ const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
   'not-mandatory': [
     'rabbitmq',
     'RabbitMQ drops a message that no queue gets, and still confirms it. Without the mandatory flag, the publisher is not told.',
-    `${RETURNS} If an alternate exchange keeps such messages, or they need no consumer, add --faults=-unroutable.`,
+    `${RETURNS} Or declare an alternate exchange with a queue. If a policy sets one, or such messages need no consumer, add --faults=-unroutable.`,
   ],
   'ignored-return': [
     'rabbitmq',

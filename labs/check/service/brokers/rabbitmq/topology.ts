@@ -68,19 +68,31 @@ export class Topology {
   }
 
   /** The queues that get a message. */
-  route(route: Route, visited = new Set<string>()): string[] {
+  route(route: Route): string[] {
+    return this.#follow(route, true, new Set());
+  }
+
+  /** The queues that get it through alternate exchanges, while the queues that usually get it are not bound. */
+  alternateRoute(route: Route): string[] {
+    return route.exchange === '' ? [] : this.#follow(route, false, new Set());
+  }
+
+  #follow(route: Route, areQueuesBound: boolean, visited: Set<string>): string[] {
     const { exchange, routingKey } = route;
     if (exchange === '') return this.queues.has(routingKey) ? [routingKey] : [];
     if (visited.has(exchange)) return [];
     visited.add(exchange);
     const matching = this.#bindings.filter(
-      (each) => each.exchange === exchange && matches(this.typeOf(exchange), each, route),
+      (each) =>
+        each.exchange === exchange &&
+        (areQueuesBound || each.isToExchange) &&
+        matches(this.typeOf(exchange), each, route),
     );
     const alternate = this.exchanges.get(exchange)?.table['alternate-exchange'];
     if (matching.length === 0 && typeof alternate === 'string')
-      return this.route({ ...route, exchange: alternate }, visited);
+      return this.#follow({ ...route, exchange: alternate }, true, visited);
     const queues = matching.flatMap(({ to, isToExchange }) =>
-      isToExchange ? this.route({ ...route, exchange: to }, visited) : to,
+      isToExchange ? this.#follow({ ...route, exchange: to }, areQueuesBound, visited) : to,
     );
     return [...new Set(queues)];
   }

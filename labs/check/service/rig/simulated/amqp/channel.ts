@@ -77,6 +77,17 @@ export class Channel {
     await this.#request({ name: 'queue.declare', ticket: 0, queue, durable, ...flags, table });
   }
 
+  /** Declares a fanout exchange, and the queue that is bound to it. */
+  async declareExchange(exchange: string, { queue = '', alternate = '' } = {}): Promise<void> {
+    const table = alternate === '' ? NOTHING : tableFor({ 'alternate-exchange': alternate });
+    const flags = { passive: false, durable: true, autoDelete: false, internal: false, nowait: false };
+    await this.#request({ name: 'exchange.declare', ticket: 0, exchange, type: 'fanout', ...flags, table });
+    if (queue === '') return;
+    await this.declare(queue);
+    const route = { exchange, routingKey: '' };
+    await this.#request({ name: 'queue.bind', ticket: 0, queue, ...route, nowait: false, table: NOTHING });
+  }
+
   consume(queue: string, { prefetch = 10, noAck = false } = {}): Promise<void> {
     const flags = { noLocal: false, noAck, exclusive: false, nowait: false };
     const table = tableFor({ prefetch });
@@ -106,9 +117,13 @@ export class Channel {
   }
 
   /** Resolves with the confirm. @throws AmqpError */
-  async publish(queue: string, value: string, { isPersistent = true, mandatory = true } = {}): Promise<void> {
+  async publish(
+    queue: string,
+    value: string,
+    { isPersistent = true, mandatory = true, exchange = '' } = {},
+  ): Promise<void> {
     if (this.#error !== undefined) throw this.#error;
-    const route = { exchange: '', routingKey: queue };
+    const route = { exchange, routingKey: queue };
     const message = { ...route, body: Buffer.from(value), headers: {}, messageId: '', isPersistent };
     this.#socket.write(
       contentFrames({ name: 'basic.publish', ticket: 0, ...route, mandatory, immediate: false }, message),
@@ -138,7 +153,9 @@ export class Channel {
   #onCommand({ method, content }: Command): void {
     const value = String(content?.body);
     switch (method?.name) {
+      case 'exchange.declare-ok':
       case 'queue.declare-ok':
+      case 'queue.bind-ok':
       case 'basic.consume-ok':
         return this.#requests.shift()?.resolve();
       case 'basic.deliver':

@@ -51,6 +51,16 @@ export class ServerConnection {
         });
         return this.#send({ name: 'queue.declare-ok', queue, messageCount: 0, consumerCount: 0 });
       }
+      case 'exchange.declare': {
+        const { exchange, type, table } = method as MethodOf<'exchange.declare'>;
+        queues.topology.exchanges.set(exchange, { type, table: tableOf(table) });
+        return this.#send({ name: 'exchange.declare-ok' });
+      }
+      case 'queue.bind': {
+        const { exchange, routingKey, queue } = method as MethodOf<'queue.bind'>;
+        queues.topology.bind({ exchange, routingKey, table: {}, to: queue });
+        return this.#send({ name: 'queue.bind-ok' });
+      }
       case 'confirm.select':
         this.#published = 0;
         return;
