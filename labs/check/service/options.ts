@@ -204,7 +204,7 @@ export interface ServiceCheck {
   /** The prefix of the topics and groups that are created on that cluster. Default: `mqlab-`. */
   readonly topicPrefix?: string;
 
-  /** The language of each violation's headline and story. Causes, fixes and errors are in English. Default: `en`. */
+  /** The language of each violation's headline, cause, fix and story. Causes, fixes and errors are in English. Default: `en`. */
   readonly lang?: 'en' | 'zh' | undefined;
   /** What stories call effects and dependencies, by their names, such as `{ DATABASE_URL: 'the database' }`. */
   readonly storyNames?: Readonly<Record<string, string>> | undefined;

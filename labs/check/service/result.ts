@@ -129,7 +129,7 @@ export interface ServiceResult {
   readonly accepted?: readonly AcceptResult[];
   /** Absent only in a saved result of an earlier release. */
   readonly profile?: 'quick' | 'default';
-  /** The language of the violations' headlines and stories, if the check had the option `lang`. */
+  /** The language of the violations' headlines, causes, fixes and stories, if the check had the option `lang`. */
   readonly lang?: 'en' | 'zh' | undefined;
   /** The number of jobs, if there were several. */
   readonly jobs?: number;

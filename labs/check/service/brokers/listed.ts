@@ -7,6 +7,7 @@ import type { Phrase } from '../phrases/parts.ts';
 import type { BrokerDefinition } from '../rig/broker.ts';
 import type { Settings } from '../rig/setup.ts';
 import type { Rule } from './rules.ts';
+import type { RuleZh } from './rules.zh.ts';
 
 export interface ListedBroker extends BrokerDefinition {
   readonly options: BrokerOptions;
@@ -18,6 +19,11 @@ export interface ListedBroker extends BrokerDefinition {
   readonly rules: Readonly<Partial<Record<Cause, Rule>>>;
   /** Invariant: for each entry, the corpus has a service that fails with it, and the same service after following it. */
   readonly advice: readonly Advice[];
+  /** The same rules in Chinese, and the fix of each piece of advice by its id. */
+  readonly zh: {
+    readonly rules: Readonly<Partial<Record<Cause, RuleZh>>>;
+    readonly advice: Readonly<Record<string, string>>;
+  };
   /**
    * Recognizes the client, and the framework that owns its loop.
    * @param signs The `clientNames` that its proxy has collected.

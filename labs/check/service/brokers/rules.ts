@@ -10,6 +10,11 @@ export const IDEMPOTENT = `${ATOMIC} For an HTTP call, send the id as an Idempot
 export const LONGER = 'If it only needs longer, raise --stuck-timeout.';
 
 export const GENERAL_RULES = {
+  unknown: [
+    'lost',
+    'The history does not show why.',
+    "Replay the fault, and follow the message through the steps and the service's log to where it was last seen.",
+  ],
   erased: [
     'lost',
     'The write succeeded, but a new instance then dropped or emptied tables, as a schema script does that runs at every start.',

@@ -37,6 +37,8 @@ export type QueueCause =
 
 export type Cause =
   | QueueCause
+  /** The history supports none of the others. */
+  | 'unknown'
   | 'weak-acks'
   | 'erased'
   | 'key-reused'

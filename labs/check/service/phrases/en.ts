@@ -44,6 +44,7 @@ export const EN = {
     lane: (name: string): string => name.replace(/^the /, ''),
     /** Names that begin with an article are capitalized. Ids and variables keep their case. */
     sentence: (text: string): string => text.replace(/^the /, 'The '),
+    joined: (sentences: readonly string[]): string => sentences.join(' '),
     /** @param rest A sentence without its subject. */
     withPronoun: (rest: string): string => `It${rest}`,
     /** @param isContinued An earlier step has the same sentence. */
@@ -116,12 +117,22 @@ export const EN = {
       `The service made no progress on ${id}${isAfterFault ? ', which was sent after the fault had ended,' : ''} for ${seconds} s.`,
   },
 
+  /** They follow a cause or a fix. */
+  remarks: {
+    onlyIn: (effects: readonly string[]): string => `In this run, that affected only ${effects.join(', ')}.`,
+    bookkeeping: (effect: string, flag: string): string => `If ${effect} only records attempts, add ${flag}.`,
+    outbox: (broker: string): string =>
+      `A send to ${broker} cannot be part of that step, so use an outbox, or publish also when the id is already recorded. Delete or mark an outbox row only after ${broker} acknowledges it.`,
+    sequence: "The messages of a sequence share their entity's id, so deduplicate on an event id or a version.",
+    oldestFirst: 'Also check that --effects lists the oldest effect first.',
+  },
+
   headline: ({ service, kind, ids, more, isAmbiguous, isFaultless, reproduced, attempts }: Headline): string =>
     [
       `${service} ${VERBS[kind]} ${isAmbiguous ? 'at least one of ' : ''}${ids.join(', ')}`,
       more > 0 ? ` and ${more} more` : '',
       isFaultless ? ' without any fault' : '',
-      reproduced === 0 ? ' (seen once)' : ` (reproduced ${reproduced} of ${attempts} times)`,
+      ` (${reproduced === 0 ? 'seen once' : attempts === 1 ? 'reproduced once' : `reproduced ${reproduced} of ${attempts} times`})`,
     ].join(''),
 
   headings: {

@@ -61,6 +61,7 @@ export const ZH: Phrases = {
     caller: '调用方',
     lane: (name) => name,
     sentence: (text) => text,
+    joined: (sentences) => sentences.join(''),
     withPronoun: (rest) => t`它${rest.trimStart()}`,
     repeated: (sentence, count, isContinued) =>
       sentence.replace(/。$/, `，${isContinued ? '又重复了' : '共'} ${count} 次。`),
@@ -118,6 +119,15 @@ export const ZH: Phrases = {
     unsettled: (id, seconds) => t`过了${seconds}秒，${id}仍未被确认。`,
     stall: (id, seconds, isAfterFault) =>
       t`${id}等了${seconds}秒，始终没有进展。${isAfterFault ? '这条消息是故障结束后才发送的。' : ''}`,
+  },
+
+  remarks: {
+    onlyIn: (effects) => t`这一次只影响了${effects.join('、')}。`,
+    bookkeeping: (effect, flag) => t`如果${effect}只是记录尝试次数，请加上${flag}。`,
+    outbox: (broker) =>
+      t`向${broker}发送消息无法放进这个原子操作，所以要使用本地消息表（outbox），或者在 id 已存在时也照常发送。等${broker}确认之后，才能删除或标记表里的记录。`,
+    sequence: '同一序列的消息共用实体的 id，所以要按事件 id 或版本号去重。',
+    oldestFirst: '另请确认 --effects 是按从旧到新的顺序输出的。',
   },
 
   headline({ service, kind, ids, more, isAmbiguous, isFaultless, reproduced, attempts }) {

@@ -1,6 +1,8 @@
 /** Chooses the words for a cause and its fix from those of the brokers. */
+import type { Language } from '@mqlab/reports/language/languages.ts';
 import { BROKERS, brokerNamed } from '../brokers/list.ts';
 import { GENERAL_RULES, type Rule } from '../brokers/rules.ts';
+import { GENERAL_RULES_ZH, type RuleZh } from '../brokers/rules.zh.ts';
 import type { Cause } from '../judge/cause.ts';
 
 /** For each cause, the words of the first broker that has any. */
@@ -8,6 +10,12 @@ export const RULES: Readonly<Record<Cause, Rule>> = Object.assign(
   {},
   GENERAL_RULES,
   ...BROKERS.map(({ rules }) => rules).toReversed(),
+);
+
+const RULES_ZH: Readonly<Record<Cause, RuleZh>> = Object.assign(
+  {},
+  GENERAL_RULES_ZH,
+  ...BROKERS.map(({ zh }) => zh.rules).toReversed(),
 );
 
 /** The questions of the study guide that a diagnosis can link to. */
@@ -19,21 +27,30 @@ export const QUESTIONS: readonly string[] = [
   ),
 ];
 
-export const ADVICE = BROKERS.flatMap(({ advice }) =>
-  advice.map(([id, client, causes, fix]) => ({ id, client, causes, fix })),
+export const ADVICE = BROKERS.flatMap(({ advice, zh }) =>
+  advice.map(([id, client, causes, fix]) => ({ id, client, causes, fix, fixZh: zh.advice[id]! })),
 );
 
-export function ruleOf(cause: Cause, broker?: string): Rule {
-  return brokerNamed(broker).rules[cause] ?? RULES[cause];
+export function ruleOf(cause: Cause, broker?: string, lang: Language = 'en'): Rule {
+  const { rules, zh } = brokerNamed(broker);
+  const rule = rules[cause] ?? RULES[cause];
+  return lang === 'en' ? rule : [rule[0], ...(zh.rules[cause] ?? RULES_ZH[cause])];
 }
 
 /** The number of attempts that a piece of advice claims. */
 const CLAIMED_ATTEMPTS: Readonly<Record<string, number>> = { 'spring-error-handler': 10 };
 
 /** @param attempts How often the service tried the message. If that contradicts the advice, the general rule applies. */
-export function fixOf(cause: Cause, client: string | undefined, attempts?: number, broker?: string): string {
+export function fixOf(
+  cause: Cause,
+  client: string | undefined,
+  attempts?: number,
+  broker?: string,
+  lang: Language = 'en',
+): string {
   const advice = ADVICE.find((each) => each.client === client && each.causes.includes(cause));
   const claimed = advice && CLAIMED_ATTEMPTS[advice.id];
   const isContradicted = claimed !== undefined && attempts !== undefined && attempts !== claimed;
-  return advice === undefined || isContradicted ? ruleOf(cause, broker)[2] : advice.fix;
+  if (advice === undefined || isContradicted) return ruleOf(cause, broker, lang)[2];
+  return lang === 'en' ? advice.fix : advice.fixZh;
 }

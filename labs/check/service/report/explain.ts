@@ -15,7 +15,7 @@ const DENIED_FALLBACK =
 export type Explained = Omit<Violation, 'reproduced' | 'attempts' | 'replay' | 'messages'>;
 
 export function explained(sighting: Sighting, client: string | undefined, telling: Telling = {}): Explained {
-  const diagnosis = diagnosisOf(sighting, client);
+  const diagnosis = diagnosisOf(sighting, client, telling.lang);
   const fault = scenarioOf(sighting.history).fault.name;
   const warning = fault === 'none' && diagnosis.causeId === 'offset-reset' ? 'offset-reset' : toleratedAs(sighting);
   return {

@@ -1,8 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { expect, test } from 'vitest';
-import { brokerNamed } from '../brokers/list.ts';
+import { BROKERS, brokerNamed } from '../brokers/list.ts';
 import { SENTENCES } from '../faults/list.ts';
+import type { Cause } from '../judge/cause.ts';
 import { brokerIn, type Event, eventsOf } from '../judge/history.ts';
 import { sightingsIn } from '../judge/sightings.ts';
 import { FAULTS_EN, type Fact, namedError } from '../phrases/faults.en.ts';
@@ -14,6 +15,7 @@ import type { SavedHistory } from '../saved/format.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
 import { DIRECTORY, kept } from '../saved/test/kept.ts';
 import { settingsOf } from '../setup/settings.ts';
+import { ADVICE, RULES, ruleOf } from './advice.ts';
 import { reportFiles } from './report.ts';
 import { storyOf } from './story.ts';
 import { violationLines } from './summary.ts';
@@ -21,6 +23,7 @@ import { violationLines } from './summary.ts';
 const FAILING = readdirSync(DIRECTORY)
   .map((file) => file.replace('.json', ''))
   .filter((name) => kept(name).expected.startsWith('fail'));
+const LANGUAGES = ['en', 'zh'] as const;
 const HAN = /\p{Script=Han}/u;
 /** Two words in a row, or one that only a sentence has. */
 const ENGLISH = /\b[A-Za-z][a-z]+ (?!offset|topic)[a-z]{2,}\b|\b(Instance|Caller|It|[Tt]he|was|and|rows?|records?)\b/;
@@ -78,6 +81,30 @@ test.for(FAILING)('the Chinese labels of %s fit in the diagram, and its lines in
   expect(labels.filter((label) => !svg.includes(`>${label}</text>`))).toEqual([]);
   const lines = violationLines(result, { ...violation, log: [] }).join('\n');
   expect(Math.max(...lines.split('\n').map(widthOf))).toBeLessThanOrEqual(110);
+});
+
+test.for(FAILING)('the cause and the fix of %s are Chinese too', (name) => {
+  const [english, chinese] = (['en', 'zh'] as const).map((lang) => judgeAgain(kept(name), lang).violations[0]!);
+  expect(chinese!.causeId).toBe(english!.causeId);
+  expect(chinese!.cause).toMatch(/^[^.]*\p{Script=Han}.*。$/u);
+  expect(chinese!.fix).toMatch(/\p{Script=Han}.*。$/u);
+});
+
+test('each Chinese cause and fix names the flags, settings and calls of the English one', () => {
+  const codeIn = (text: string): string[] => text.match(/--[a-z-]+|[\w.]+=[\w-]+|\w+\(\)|basic\.\w+|x-[a-z-]+/g) ?? [];
+  const pairs = [
+    ...BROKERS.flatMap(({ name }) =>
+      (Object.keys(RULES) as Cause[]).map((cause) => LANGUAGES.map((lang) => ruleOf(cause, name, lang).join(' '))),
+    ),
+    ...ADVICE.map(({ fix, fixZh }) => [fix, fixZh]),
+  ];
+  for (const [english, chinese] of pairs) {
+    expect(chinese, english).toMatch(HAN);
+    expect(
+      codeIn(english!).filter((code) => !chinese!.includes(code)),
+      english,
+    ).toEqual([]);
+  }
 });
 
 test.for(['en', 'zh'] as const)('a delivery comes from RabbitMQ, and an automatic ack has no arrow (%s)', (lang) => {

@@ -247,7 +247,7 @@ export const GROUPS = {
   },
   Stories: {
     lang: flag(t.oneOf(languages), '<language>', { alsoWith: ['--example', '--judge'] }).about(
-      "The language of each violation's headline and story: `en` (default) or `zh`.",
+      "The language of each violation's headline, cause, fix and story: `en` (default) or `zh`.",
     ),
     storyNames: key(t.map(text), 'What stories call effects and dependencies, such as `DATABASE_URL: the database`.'),
   },

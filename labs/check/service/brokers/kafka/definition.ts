@@ -3,9 +3,11 @@
 import { KAFKA } from '../../broker-terms.ts';
 import type { ListedBroker } from '../listed.ts';
 import { ADVICE } from './advice.ts';
+import { ADVICE_ZH } from './advice.zh.ts';
 import { clientOf } from './clients.ts';
 import { options } from './options.ts';
 import { RULES } from './rules.ts';
+import { RULES_ZH } from './rules.zh.ts';
 import { stepOf } from './story.ts';
 
 const ELSE = 'If it uses RabbitMQ, add --broker rabbitmq. On Kafka, it';
@@ -42,6 +44,7 @@ export const kafka: ListedBroker = {
   stepOf,
   rules: RULES,
   advice: ADVICE,
+  zh: { rules: RULES_ZH, advice: ADVICE_ZH },
   clientOf,
   open: async (settings, conversation) => (await import('./broker.ts')).KafkaBroker.open(settings, conversation),
 };

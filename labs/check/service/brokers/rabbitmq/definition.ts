@@ -3,10 +3,12 @@
 import { ACK, PUBLISH, RABBITMQ } from '../../broker-terms.ts';
 import type { ListedBroker } from '../listed.ts';
 import { ADVICE } from './advice.ts';
+import { ADVICE_ZH } from './advice.zh.ts';
 import { causeOf } from './cause.ts';
 import { clientOf } from './clients.ts';
 import { options } from './options.ts';
 import { RULES } from './rules.ts';
+import { RULES_ZH } from './rules.zh.ts';
 import { stepOf } from './story.ts';
 
 const ADDRESS =
@@ -36,6 +38,7 @@ export const rabbitmq: ListedBroker = {
   causeOf,
   rules: RULES,
   advice: ADVICE,
+  zh: { rules: RULES_ZH, advice: ADVICE_ZH },
   clientOf,
   open: async (settings, conversation) => (await import('./broker.ts')).RabbitMq.open(settings, conversation),
 };

@@ -121,7 +121,7 @@ const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
 };
 
 /** The causes that both brokers have, but in other words. */
-const SHARED_RULES: Readonly<Partial<Record<Cause, Rule>>> = {
+const SHARED_RULES = {
   'key-reused': [
     'consume-once',
     'Two different messages have the same idempotency key, so the second was ignored.',
@@ -259,6 +259,6 @@ const SHARED_RULES: Readonly<Partial<Record<Cause, Rule>>> = {
     'The service does not process enough messages at the same time.',
     'Raise the prefetch count, process the deliveries concurrently, and acknowledge each by itself.',
   ],
-};
+} satisfies Partial<Record<Cause, Rule>>;
 
 export const RULES = { ...QUEUE_RULES, ...SHARED_RULES };
