@@ -1,6 +1,9 @@
 import { errorsOf, failing } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
+import type { ObservedPoint } from './profile.ts';
 import { failWith } from './steps.ts';
+
+const isLate = ({ role }: ObservedPoint): boolean => role === 'unknown' || role === 'commit';
 
 export const serverError: FaultDefinition = {
   description: 'A dependency responds once with one of its transient errors, such as a deadlock or HTTP 429.',
@@ -12,15 +15,20 @@ export const serverError: FaultDefinition = {
   picks: { rank: 220, count: -2 },
   weakerForms: ['dependency-error', 'lost-response'],
 
-  /** Each request gets an error, and each error of a dependency is tried. A write gets those that are still untried. */
+  /**
+   * Each request gets an error, and each error of a dependency is tried. A write gets those that are still untried.
+   * Plain writes come first, because a routine may only read.
+   */
   points({ calls }) {
     const tried = new Set<string>();
-    return calls.flatMap((call) => {
+    const variants = new Map<ObservedPoint, string[]>();
+    for (const call of calls.toSorted((a, b) => Number(isLate(a)) - Number(isLate(b)))) {
       const all = errorsOf(call).map(({ label }) => label);
       const fresh = call.role === 'read' ? [] : all.filter((name) => !tried.has(`${call.channel} ${name}`));
       for (const name of fresh) tried.add(`${call.channel} ${name}`);
-      return (fresh.length > 0 ? fresh : all.slice(0, 1)).map((variant) => ({ ...call, variant }));
-    });
+      variants.set(call, fresh.length > 0 ? fresh : all.slice(0, 1));
+    }
+    return calls.flatMap((call) => variants.get(call)!.map((variant) => ({ ...call, variant })));
   },
 
   inject(moment) {

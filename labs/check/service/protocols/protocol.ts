@@ -41,6 +41,8 @@ export interface Request {
   /** The label without values, so that it is the same for each message. */
   readonly shape: string;
   readonly role: Role;
+  /** Those of all its statements, if they differ. */
+  readonly roles?: readonly Role[];
   /** Tables, collections, Redis keys or the URL path. */
   readonly targets: readonly string[];
   readonly expectsResponse: boolean;
@@ -88,12 +90,25 @@ export interface ListedError extends TransientError {
 export const WRITES: readonly Role[] = ['write', 'delete'];
 export const WORK: readonly Role[] = [...WRITES, 'read', 'unknown'];
 
+/** A request can get the errors of each of its statements, such as those of a write that comes with its COMMIT. */
 export function canFail(
   { roles, rolesInTransaction = [] }: ListedError,
-  role: Role,
+  request: Pick<Request, 'role' | 'roles'>,
   isInTransaction: boolean,
 ): boolean {
-  return roles.includes(role) || (isInTransaction && rolesInTransaction.includes(role));
+  return rolesOf(request).some(
+    (role) => roles.includes(role) || (isInTransaction && rolesInTransaction.includes(role)),
+  );
+}
+
+export function rolesOf({ role, roles = [role] }: Pick<Request, 'role' | 'roles'>): readonly Role[] {
+  return roles;
+}
+
+/** The role of statements that are sent together. */
+export function combined(parts: readonly Pick<Request, 'role' | 'roles'>[]): Pick<Request, 'role' | 'roles'> {
+  const roles = [...new Set(parts.flatMap(rolesOf))];
+  return { role: strongest(roles), ...(roles.length > 1 && { roles }) };
 }
 
 /** The client gets `frame` instead of the server's next `size` bytes, or nothing if it is null. */

@@ -4,7 +4,7 @@
  * Invariant: a statement that may write is never `read` or `session`.
  */
 import { mentionsSecret } from './masking.ts';
-import { type Access, type Request, type Role, strongest } from './protocol.ts';
+import { type Access, combined, type Request, type Role } from './protocol.ts';
 import { LABEL_CHARACTERS_MAX, labelOf, type Mask } from './text.ts';
 
 export interface Dialect {
@@ -16,9 +16,8 @@ export interface Dialect {
   readonly spansDatabases?: true;
 }
 
-export interface Statement {
+export interface Statement extends Pick<Request, 'role' | 'roles'> {
   readonly sql: string;
-  readonly role: Role;
   readonly targets: readonly string[];
   readonly accesses: readonly Access[];
   /** The database that is selected after it. */
@@ -30,7 +29,7 @@ export interface Statement {
 
 /** A decoded parameter. Numbers are kept as text, so that none loses digits. */
 export type Value = { readonly text: string; readonly isNumber: boolean } | null;
-export type Description = Pick<Request, 'text' | 'label' | 'shape' | 'role' | 'targets' | 'accesses'>;
+export type Description = Pick<Request, 'text' | 'label' | 'shape' | 'role' | 'roles' | 'targets' | 'accesses'>;
 
 export const NUMBER = String.raw`(?<![\w$])(?:0x[\da-f]+|\d+(?:\.\d+)?(?:e[+-]?\d+)?)\b`;
 export const ESCAPED = String.raw`'(?:[^'\\]+|\\[^]|'')*(?:'|\\?$)`;
@@ -95,7 +94,7 @@ export function parseStatement(sql: string, dialect: Dialect, selected?: string)
   append(sql.slice(at));
   bare = bare.replace(/\s+/g, ' ').trim();
   const statements = bare.split(';').map((each) => each.trim());
-  const role = strongest(statements.map((each) => roleOf(each, dialect)));
+  const roles = combined(statements.filter(Boolean).map((each) => ({ role: roleOf(each, dialect) })));
   const written = statements.flatMap((each) => tablesOf(each, WRITTEN, dialect));
   const targets = written.length > 0 ? written : tablesOf(bare, READ, dialect);
   let database = selected;
@@ -108,7 +107,7 @@ export function parseStatement(sql: string, dialect: Dialect, selected?: string)
     : [];
   for (const [, name = 'of pg_notify', isEmpty] of notifications)
     accesses.push({ kind: isEmpty ? 'notify' : 'publish', name, database });
-  return { sql, role, targets: [...new Set(targets)], accesses, database, shape: shapeOf(bare), parts };
+  return { sql, ...roles, targets: [...new Set(targets)], accesses, database, shape: shapeOf(bare), parts };
 }
 
 /** The statements of a query, without the empty ones. */
@@ -201,13 +200,12 @@ function shapeOf(bare: string): string {
 
 /** The statements that one request executes, each with its parameters. */
 export function describe(executions: readonly (readonly [Statement, readonly Value[]])[], mask?: Mask): Description {
-  const role = strongest(executions.map(([statement]) => statement.role));
   const labels = executions.slice(0, 8).map(([statement, values]) => withValues(statement, values));
   return {
     text: executions.flatMap(([{ sql }, values]) => [sql, ...values.map((value) => value?.text ?? '')]).join('\n'),
     label: labelOf(shorten(labels.join('; ')), mask),
     shape: [...new Set(executions.map(([{ shape }]) => shape))].join('; '),
-    role,
+    ...combined(executions.map(([statement]) => statement)),
     targets: [...new Set(executions.flatMap(([statement]) => statement.targets))],
     accesses: [...new Set(executions.flatMap(([statement]) => statement.accesses))],
   };

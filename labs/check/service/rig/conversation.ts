@@ -42,6 +42,8 @@ export interface Call {
   readonly protocol: ProtocolName | BrokerProtocol | 'unknown';
   /** For a request to a dependency. */
   readonly role?: Role;
+  /** Those of all its statements, if they differ. */
+  readonly roles?: readonly Role[];
   readonly shape?: string;
   /** It takes effect only with a later COMMIT. */
   readonly isInTransaction?: boolean;

@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { hasOverlap } from '../judge/failed-calls.ts';
 import type { RequestEvent } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
-import { type Request, type Response, type Role, strongest, WORK } from '../protocols/protocol.ts';
+import { combined, type Request, type Response, type Role, WORK } from '../protocols/protocol.ts';
 import type { Decoder } from '../stores/detect.ts';
 import type { Action, Conversation } from './conversation.ts';
 import type { Excuses } from './excuses.ts';
@@ -98,7 +98,8 @@ export class DependencyCalls {
     conversation.traits.protocols.set(name, protocol);
     for (const each of all)
       if (this.#isOpaque || !each.expectsResponse) conversation.wire.note(name, this.#decoder, each);
-    const role = strongest(all.map((request) => request.role));
+    const roles = combined(all);
+    const { role } = roles;
     const isLabeled =
       this.#isOpaque && (this.requested.length > 0 || conversation.traits.readableDependencies.has(name));
     const joined = isLabeled
@@ -127,7 +128,17 @@ export class DependencyCalls {
     this.#boundary = all.findLast((each) => BOUNDARIES.includes(each.role)) ?? this.#boundary;
     // Whether a BEGIN arrives together with its statement is a matter of timing.
     const shape = requests.flatMap((each) => (each.role === 'begin' && role !== 'begin' ? [] : each.shape)).join('; ');
-    return conversation.call({ instance, channel: name, label, points, protocol, role, shape, isInTransaction, abort });
+    return conversation.call({
+      instance,
+      channel: name,
+      label,
+      points,
+      protocol,
+      ...roles,
+      shape,
+      isInTransaction,
+      abort,
+    });
   }
 
   /** @param toClient Undefined if the service does not get the bytes. */

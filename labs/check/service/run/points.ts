@@ -40,7 +40,7 @@ export function pointsIn(
   const shapes = new Map<string, number>();
   for (const each of [...inMiddle, ...atEnd]) {
     const { call, point } = each;
-    const { channel, label, protocol, role, isInTransaction, instance } = call;
+    const { channel, label, protocol, role, roles, isInTransaction, instance } = call;
     const isAtEnd = !inMiddle.includes(each);
     const shape = `${instance.service} ${channel} ${call.shape || point}`;
     const count = shapes.get(shape) ?? 0;
@@ -57,7 +57,11 @@ export function pointsIn(
     }
     names.add(`${instance.service} ${point}`);
     shapes.set(shape, count + 1);
-    const request = { ...(role && { role, shape: call.shape }), ...(isInTransaction && { isInTransaction }) };
+    const request = {
+      ...(role && { role, shape: call.shape }),
+      ...(roles && { roles }),
+      ...(isInTransaction && { isInTransaction }),
+    };
     found.points.push({ point, channel, label, protocol, service: instance.service, isAtEnd, ...request });
   }
   return found;

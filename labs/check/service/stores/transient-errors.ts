@@ -8,11 +8,14 @@ export type { TransientError };
 interface Target {
   readonly protocol: string;
   readonly role?: Role;
+  readonly roles?: readonly Role[];
   readonly isInTransaction?: boolean;
 }
 
 /** The errors that a real server can return for a request. The first can also last for one message alone. */
-export function transientErrorsOf({ protocol, role = 'unknown', isInTransaction }: Target): readonly TransientError[] {
+export function transientErrorsOf({ protocol, isInTransaction, ...request }: Target): readonly TransientError[] {
   const errors = protocolNamed(protocol)?.errors ?? [];
-  return errors.filter((error) => canFail(error, role, isInTransaction === true));
+  return errors.filter((error) =>
+    canFail(error, { ...request, role: request.role ?? 'unknown' }, isInTransaction === true),
+  );
 }

@@ -31,7 +31,7 @@ export const RESPONSE_LOST: Failure = {
 
 /** The errors with which the server itself can respond to a call. */
 export function errorsOf(
-  call: Pick<Call, 'channel' | 'protocol' | 'role' | 'isInTransaction' | 'acks' | 'retriableError'>,
+  call: Pick<Call, 'channel' | 'protocol' | 'role' | 'roles' | 'isInTransaction' | 'acks' | 'retriableError'>,
 ): Failure[] {
   const { retriableError: label } = call;
   if (label !== undefined) return [{ action: 'error', label, cause: { type: 'error', text: label } }];

@@ -73,7 +73,7 @@ class MongoSession implements Session {
   fail(requests: readonly Request[], { name }: TransientError): boolean {
     const error = MONGO_ERRORS.find((each) => each.name === name);
     if (error === undefined) return false;
-    const targets = requests.filter(({ role, transactionId }) => canFail(error, role, transactionId !== null));
+    const targets = requests.filter(({ role, transactionId }) => canFail(error, { role }, transactionId !== null));
     if (targets.length === 0 || !targets.every((each) => each.expectsResponse)) return false;
     for (const request of targets) this.#errors.set(request, error);
     return true;

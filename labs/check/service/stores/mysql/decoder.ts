@@ -240,7 +240,7 @@ class MysqlSession implements Session {
     const error = MYSQL_ERRORS.find((each) => each.name === name);
     // ROLLBACK does not end an XA transaction.
     if (error === undefined || (error.code === ER_LOCK_DEADLOCK && this.#usesXa)) return false;
-    const targets = requests.filter(({ role }) => canFail(error, role, true));
+    const targets = requests.filter((each) => canFail(error, each, true));
     if (targets.length === 0 || !targets.every((each) => this.#commands.has(each))) return false;
     for (const request of targets) this.#commands.get(request)!.error = error;
     return true;

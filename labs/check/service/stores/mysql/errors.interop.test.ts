@@ -71,6 +71,18 @@ describe.skipIf(whyNoMariadb() !== null)('MySQL', () => {
     expect([message.hasFailedCall, second.hasFailedCall]).toEqual([true, true]);
   });
 
+  test('a procedure and a transaction in one request get the errors of a write', async () => {
+    const { client, other, id, state, write, failNext } = await open();
+    await other.query(`CREATE OR REPLACE PROCEDURE p() ${write}`);
+    for (const statement of [`CALL p() -- ${id}`, `BEGIN; ${write}; COMMIT`]) {
+      for (const [name, errno] of Object.entries({ 'read-only': 1290, deadlock: 1213 })) {
+        failNext(name);
+        await expect(client.query(statement)).rejects.toMatchObject({ errno });
+      }
+    }
+    expect(await state()).toEqual([{ open: 0, n: 0 }]);
+  });
+
   test('a multi-statement query runs up to the failing statement, 30 times', async () => {
     const { client, state, write, failNext } = await open();
     for (let attempt = 0; attempt < 30; attempt++) {

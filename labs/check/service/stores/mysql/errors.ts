@@ -31,7 +31,7 @@ export const MYSQL_ERRORS: readonly MysqlError[] = [
   },
   {
     ...namedError('read-only', '1290'),
-    roles: WRITES,
+    roles: [...WRITES, 'unknown'],
     code: 1290,
     state: 'HY000',
     message: 'The MySQL server is running with the --read-only option so it cannot execute this statement',
@@ -41,7 +41,7 @@ export const MYSQL_ERRORS: readonly MysqlError[] = [
 /** Runs the statements of `sql` up to the first that can have the error, and then raises it. */
 export function failingQuery(error: MysqlError, sql = ''): string {
   const statements = splitStatements(sql, DIALECT);
-  const index = statements.findIndex(({ role }) => canFail(error, role, true));
+  const index = statements.findIndex((each) => canFail(error, each, true));
   const signal = `SIGNAL SQLSTATE '${error.state}' SET MYSQL_ERRNO = ${error.code}, MESSAGE_TEXT = '${error.message}'`;
   return [...statements.slice(0, Math.max(0, index)).map((each) => each.sql), signal].join(';');
 }

@@ -228,7 +228,7 @@ class PostgresSession implements Session {
     const error = POSTGRES_ERRORS.find((each) => each.name === name);
     let hasFailed = false;
     for (const request of requests) {
-      if (error === undefined || !canFail(error, request.role, true)) continue;
+      if (error === undefined || !canFail(error, request, true)) continue;
       const failure = failureOf(request.bytes, this.#executed.get(request) ?? [], error);
       // The COMMIT of an aborted transaction is a ROLLBACK without an error.
       if (failure === null || (failure.isAtCommit && (hasFailed || this.#isAborted))) continue;

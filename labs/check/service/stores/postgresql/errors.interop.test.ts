@@ -69,6 +69,19 @@ describe.skipIf(whyNoPostgres() !== null).for(['simple', 'extended'])('PostgreSQ
     expect(message.writes).toEqual([]);
   });
 
+  test('a routine, a CTE and a transaction in one request get the error of a read-only server', async () => {
+    const { client, other, id, query, insert, count, failNext } = await open();
+    await other.query(`CREATE OR REPLACE PROCEDURE p() LANGUAGE sql AS $$${insert}$$;
+      CREATE OR REPLACE FUNCTION f() RETURNS void LANGUAGE sql AS $$${insert}$$`);
+    const statements = ['CALL p()', 'SELECT f()', `WITH w AS (${insert} RETURNING k) SELECT k FROM w`];
+    for (const statement of [...statements, ...(queryMode === 'simple' ? [`BEGIN; ${insert}; COMMIT`] : [])]) {
+      failNext('read-only');
+      await expect(query(`${statement} -- ${id}`)).rejects.toMatchObject({ code: '25006' });
+      await client.query('ROLLBACK');
+    }
+    expect(await count()).toBe(0);
+  });
+
   test('a savepoint and a named statement outlast 30 errors', async () => {
     const { client, query, insert, count, failNext } = await open();
     const attempt = () =>

@@ -37,10 +37,10 @@ export const POSTGRES_ERRORS: readonly PostgresError[] = [
   },
   {
     ...namedError('read-only', '25006'),
-    roles: WRITES,
-    fields: ({ shape }) => ({
+    roles: [...WRITES, 'unknown'],
+    fields: (statement) => ({
       C: '25006',
-      M: `cannot execute ${/\b(insert|update|delete|merge)\b|^(?!with)\w+/i.exec(shape)?.[0].toUpperCase() ?? 'SELECT'} in a read-only transaction`,
+      M: `cannot execute ${writeOf(statement)} in a read-only transaction`,
       R: 'PreventCommandIfReadOnly',
     }),
   },
@@ -73,7 +73,7 @@ export interface Failure {
 export function failureOf(request: Buffer, executed: readonly Statement[], error: PostgresError): Failure | null {
   const messages = messagesOf(request);
   const isTarget = ({ role, shape }: Statement): boolean =>
-    canFail(error, role, true) && !/^commit prepared/i.test(shape);
+    canFail(error, { role }, true) && !/^commit prepared/i.test(shape);
   let executions = 0;
   for (const [at, bytes] of messages.entries()) {
     const type = String.fromCharCode(bytes[0]!);
@@ -102,6 +102,12 @@ export function failureOf(request: Buffer, executed: readonly Statement[], error
     }
   }
   return null;
+}
+
+/** The server names the statement inside a routine, which the proxy cannot see. */
+function writeOf({ role, shape }: Pick<Statement, 'role' | 'shape'>): string {
+  if (role === 'unknown') return 'INSERT';
+  return /\b(insert|update|delete|merge)\b|^(?!with)\w+/i.exec(shape)?.[0].toUpperCase() ?? 'SELECT';
 }
 
 function errorResponse(fields: Readonly<Record<string, string>>): Buffer {

@@ -15,7 +15,8 @@ import {
 } from '../../protocols/protocol.ts';
 import { labelOf, type Mask, ResponseText, textOfBytes, withoutValues } from '../../protocols/text.ts';
 import { counted } from '../../text/words.ts';
-import { type Failure, failuresOf, REDIS_ERRORS } from './errors.ts';
+import { type Command, type Failure, failuresOf, REDIS_ERRORS } from './errors.ts';
+import { commandsOfCall, commandsOfSource, SCRIPT } from './scripts.ts';
 
 const COMMANDS: Partial<Record<Role, string>> = {
   session: 'AUTH HELLO CLIENT PING ECHO INFO SELECT QUIT RESET COMMAND CONFIG ACL CLUSTER SCRIPT TIME READONLY UNWATCH',
@@ -25,9 +26,12 @@ const COMMANDS: Partial<Record<Role, string>> = {
   read: `GET MGET GETRANGE GETBIT BITCOUNT STRLEN EXISTS TYPE TTL PTTL KEYS SCAN DBSIZE HGET HMGET HGETALL HEXISTS HKEYS
     HVALS HLEN HSCAN LRANGE LLEN LINDEX LPOS SISMEMBER SMISMEMBER SMEMBERS SCARD SSCAN SINTER SUNION SDIFF SRANDMEMBER
     ZSCORE ZMSCORE ZRANGE ZREVRANGE ZRANGEBYSCORE ZREVRANGEBYSCORE ZRANK ZREVRANK ZCARD ZCOUNT ZSCAN XRANGE XREVRANGE
-    XLEN XREAD XPENDING PFCOUNT JSON.GET`,
+    XLEN XREAD XPENDING PFCOUNT JSON.GET BITFIELD_RO BITPOS DUMP EVAL_RO EVALSHA_RO FCALL_RO EXPIRETIME PEXPIRETIME
+    GEODIST GEOHASH GEOPOS GEORADIUS_RO GEORADIUSBYMEMBER_RO GEOSEARCH HRANDFIELD HSTRLEN HTTL HPTTL LCS LOLWUT MEMORY
+    OBJECT RANDOMKEY SINTERCARD SORT_RO SUBSTR TOUCH XINFO ZDIFF ZINTER ZINTERCARD ZLEXCOUNT ZRANDMEMBER ZRANGEBYLEX
+    ZREVRANGEBYLEX ZUNION JSON.MGET JSON.TYPE FT.SEARCH FT.AGGREGATE TS.GET TS.RANGE BF.EXISTS BF.MEXISTS`,
   delete: `DEL UNLINK GETDEL HDEL SREM SPOP ZREM ZPOPMIN ZPOPMAX BZPOPMIN BZPOPMAX ZREMRANGEBYSCORE ZREMRANGEBYRANK LREM
-    LPOP RPOP BLPOP BRPOP LTRIM XDEL XTRIM XACK FLUSHDB FLUSHALL JSON.DEL`,
+    LPOP RPOP BLPOP BRPOP LTRIM XDEL XTRIM XACK FLUSHDB FLUSHALL JSON.DEL ZREMRANGEBYLEX`,
   write: `SET SETNX SETEX PSETEX MSET MSETNX GETSET GETEX APPEND SETRANGE SETBIT INCR INCRBY INCRBYFLOAT DECR DECRBY
     EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST RENAME RENAMENX COPY HSET HSETNX HMSET HINCRBY HINCRBYFLOAT LPUSH RPUSH
     LPUSHX RPUSHX LSET LINSERT LMOVE BLMOVE RPOPLPUSH BRPOPLPUSH SADD SMOVE ZADD ZINCRBY XADD PFADD GEOADD PUBLISH
@@ -36,7 +40,6 @@ const COMMANDS: Partial<Record<Role, string>> = {
 const ROLES = new Map(
   Object.entries(COMMANDS).flatMap(([role, names]) => names.split(/\s+/).map((name) => [name, role as Role] as const)),
 );
-const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
 /** After these, responses no longer correspond to requests one to one. */
 const UNPAIRED = /^([PS]?SUBSCRIBE|MONITOR|P?SYNC|CLIENT REPLY)\b/i;
 const KINDS: readonly (readonly [RegExp, Access['kind']])[] = [
@@ -81,6 +84,7 @@ class RedisSession implements Session {
   #queued: Request[] = [];
   readonly #transactions = new WeakMap<Request, readonly Request[]>();
   readonly #failures = new WeakMap<Request, Failure>();
+  readonly #scripts = new WeakMap<Request, readonly Command[]>();
   readonly #mask: Mask | undefined;
 
   constructor(mask?: Mask) {
@@ -92,7 +96,13 @@ class RedisSession implements Session {
     const frame = readFrame(input);
     if (frame === null) return null;
     const [first, ...args] = frame.leaves.map(textOfBytes);
-    const request = requestOf(input.subarray(0, frame.size), first!.toUpperCase(), args, this.#mask);
+    const command = first!.toUpperCase();
+    if (command === 'SCRIPT' && /^load$/i.test(args[0] ?? '')) commandsOfSource(args[1] ?? '');
+    const script = commandsOfCall(command, args[0])?.map((shape) => ({ shape, role: roleOf(shape) }));
+    const isReading = script?.every(({ role }) => role === 'read' || role === 'session');
+    const role = isReading ? 'read' : roleOf(command);
+    const request = requestOf(input.subarray(0, frame.size), command, args, role, this.#mask);
+    if (script !== undefined) this.#scripts.set(request, script);
     if (/^(SELECT|RESET)$/.test(request.shape)) this.database = args[0] ?? '0';
     if (UNPAIRED.test(`${first} ${args[0]}`)) this.continuesAs = 'tcp';
     if (this.inTransaction) {
@@ -107,7 +117,12 @@ class RedisSession implements Session {
   fail(requests: readonly Request[], { name }: TransientError): boolean {
     const error = REDIS_ERRORS.find((each) => each.name === name);
     if (error === undefined) return false;
-    const failures = failuresOf(requests, error, (request) => this.#transactions.get(request));
+    const failures = failuresOf(
+      requests,
+      error,
+      (request) => this.#transactions.get(request),
+      (request) => this.#scripts.get(request),
+    );
     for (const [request, failure] of failures) this.#failures.set(request, failure);
     return failures.size > 0;
   }
@@ -119,7 +134,9 @@ class RedisSession implements Session {
   replace(bytes: Buffer): Replacement | null {
     const failure = this.#requests[0] && this.#failures.get(this.#requests[0]);
     const frame = failure && readFrame(bytes);
-    return frame && frame.type !== '>' ? { size: frame.size, frame: failure.reply } : null;
+    return frame && frame.type !== '>'
+      ? { size: frame.size, frame: failure.reply(bytes.subarray(0, frame.size)) }
+      : null;
   }
 
   readResponse(bytes: Buffer, respond: (response: Response) => void): number {
@@ -140,8 +157,11 @@ class RedisSession implements Session {
   }
 }
 
-function requestOf(bytes: Buffer, command: string, args: readonly string[], mask?: Mask): Request {
-  const role = ROLES.get(command) ?? 'unknown';
+function roleOf(command: string): Role {
+  return ROLES.get(command) ?? 'unknown';
+}
+
+function requestOf(bytes: Buffer, command: string, args: readonly string[], role: Role, mask?: Mask): Request {
   if (command === 'SCRIPT') return { ...sessionRequest(bytes, command), accesses: accessesInScript(args[1]) };
   if (role === 'session') return sessionRequest(bytes, command);
   const isScript = SCRIPT.test(command);

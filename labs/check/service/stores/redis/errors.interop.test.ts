@@ -2,6 +2,8 @@ import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startRedis, whyNoRedis } from '../../../../kit/test/redis-server.ts';
 import { proxied } from '../../rig/test/proxied.ts';
+import { transientErrorsOf } from '../transient-errors.ts';
+import { protocol } from './decoder.ts';
 
 async function open() {
   const server = await startRedis();
@@ -39,6 +41,50 @@ describe.skipIf(whyNoRedis() !== null)('Redis', () => {
       expect(await observe(() => failNext(name))).toEqual(await observe(cause));
       expect(message.writes).toEqual([]);
     });
+
+    test('in a script, at its first write', async () => {
+      const { client, admin, id, port, failNext } = await open();
+      const body = "redis.call('GET', KEYS[1])\nreturn redis.call('INCR', KEYS[1])";
+      const sha = String(await admin.script('LOAD', body));
+      await admin.function('LOAD', `#!lua name=l\nredis.register_function('f', function(KEYS) ${body} end)`);
+      const calls = [
+        () => client.evalsha(sha, 1, id),
+        () => client.eval(body, 1, id),
+        () => client.eval(`#!lua\n${body}`, 1, id),
+        () => client.eval("redis.pcall('INCR', KEYS[1]) return 7", 1, id),
+        () => client.evalsha('0'.repeat(40), 1, id),
+        () => client.fcall('f', 1, id),
+        () => client.multi().get(id).eval(body, 1, id).exec(),
+        () => client.multi().eval(body, 1, id).set(id, 1).exec(),
+      ];
+      const injected: string[] = [];
+      for (const call of calls) {
+        failNext(name);
+        injected.push(String(await call().catch(String)));
+      }
+      await (name === 'oom' ? admin.config('SET', 'maxmemory', 1) : admin.replicaof('127.0.0.1', port));
+      for (const [at, call] of calls.entries()) expect(injected[at]).toBe(String(await call().catch(String)));
+      expect(await client.get(id)).toBe(null);
+    });
+  });
+
+  test('each command gets the errors that its flags allow, and a script those of its commands', async () => {
+    const { admin } = await open();
+    const errorsOf = (...args: string[]): string[] =>
+      ['oom', 'read-only'].filter((name) => {
+        const session = protocol.open();
+        const frame = `*${args.length}\r\n${args.map((each) => `$${each.length}\r\n${each}\r\n`).join('')}`;
+        const request = session.readRequest(Buffer.from(frame))!;
+        const error = transientErrorsOf({ protocol: 'redis', ...request }).find((each) => each.name === name);
+        return error !== undefined && session.fail!([request], error);
+      });
+    for (const [name, , flags] of (await admin.call('COMMAND')) as [string, number, string[]][]) {
+      if (!flags.includes('write') && !flags.includes('readonly')) continue;
+      const errors = flags.includes('write') ? [...(flags.includes('denyoom') ? ['oom'] : []), 'read-only'] : [];
+      const inScript = errorsOf('EVAL', `return redis.call('${name}', KEYS[1])`, '1', 'k');
+      expect([name, errorsOf(name, 'k', '1', 'k'), inScript]).toEqual([name, errors, errors]);
+    }
+    expect(errorsOf('EVAL', 'local r = redis; r.call(ARGV[1])', '0')).toEqual(['oom', 'read-only']);
   });
 
   test('LOADING also rejects a read, 30 times', async () => {
