@@ -150,7 +150,10 @@ export interface ServiceResult {
   readonly faults: { readonly tried: number; readonly total: number };
   /** The most that the service was put through. 0 means that it was not tried. */
   readonly limits: {
+    /** The longest time without a break for which a dependency or the broker was down. */
     readonly outageSeconds: number;
+    /** The same for the broker alone. Absent if it was never down. */
+    readonly brokerOutageSeconds?: number;
     readonly backlogMessages: number;
     /** How long mqlab waited at the end for messages in an outbox or a retry topic. */
     readonly lateSeconds: number;

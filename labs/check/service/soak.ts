@@ -65,6 +65,9 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
     limits: {
       ...a.limits,
       outageSeconds: Math.max(a.limits.outageSeconds, b.limits.outageSeconds),
+      ...(b.limits.brokerOutageSeconds !== undefined && {
+        brokerOutageSeconds: Math.max(a.limits.brokerOutageSeconds ?? 0, b.limits.brokerOutageSeconds),
+      }),
       lateSeconds: Math.max(a.limits.lateSeconds, b.limits.lateSeconds),
       soakSeconds: Math.round((a.limits.soakSeconds ?? 0) + b.seconds),
     },

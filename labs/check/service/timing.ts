@@ -52,9 +52,10 @@ export const SHUTDOWN_MS = 8000;
 /** The default of Kubernetes. A service gets this long only while it has unfinished work. */
 export const GRACE_PERIOD_MS = 30_000;
 export const DEFAULT_OUTAGE_MS = 10_000;
-/** A full backlog is given if it takes no longer than the first of these. Otherwise it is scaled to the second. */
-export const FULL_BACKLOG_MS_MAX = 15_000;
+/** The work in a backlog that has to be cut short. */
 export const SCALED_BACKLOG_MS = 5000;
+/** A backlog goes beyond the required size, to fill queues and Fetch responses, if the service drains it within this time. */
+export const DEEP_BACKLOG_MS_MAX = 12_000;
 /** A handler that is this fast gets a large backlog. */
 export const LARGE_MESSAGE_MS_MAX = 1.5;
 /** A backlog does not outlast a longer `max.poll.interval.ms`. */
@@ -67,6 +68,11 @@ export const SOAK_ROUND_MS = 300_000;
 export function lastingMsOf(settings: { outageMs: number }): Record<'errors' | 'hang' | 'longHang' | 'random', number> {
   const ms = Math.min(settings.outageMs, DEFAULT_OUTAGE_MS);
   return { errors: 4.5 * ms, hang: 1.2 * ms, longHang: 3.6 * ms, random: 3 * ms };
+}
+
+/** The longest time that a backlog may take to drain. A handler of 10 ms can be five times slower, and still get it. */
+export function backlogMsMaxOf({ outageMs }: { outageMs: number }): number {
+  return 3 * Math.max(outageMs, DEFAULT_OUTAGE_MS / 2);
 }
 
 // Upper limits of waits for an event.

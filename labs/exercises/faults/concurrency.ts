@@ -2,10 +2,11 @@
  * The checker's `backlog`, after a pilot whose calls wait for each other. On a busy machine, a call could otherwise end
  * before the service has had the CPU time to start the others.
  */
-import { backlog, giveBacklog } from '../../check/service/faults/backlog.ts';
+import { backlog } from '../../check/service/faults/backlog.ts';
 import { held } from '../../check/service/faults/conditions/calls.ts';
 import { under } from '../../check/service/faults/conditions/condition.ts';
 import { stageOf } from '../../check/service/faults/conditions/stage.ts';
+import { giveBacklog } from '../../check/service/faults/pace.ts';
 import type { FaultPlugin } from '../../check/service/faults/plugin.ts';
 import { awaitEffects } from '../../check/service/rig/readings.ts';
 import { TIMER_MS } from '../../check/service/timing.ts';

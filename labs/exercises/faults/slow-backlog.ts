@@ -2,11 +2,12 @@
  * The checker's `latency`, with a backlog that fits the service, because a concurrent one needs a larger backlog. The
  * calls are fast at first, for a service that sizes a batch by the last one. One whole batch is then slow.
  */
-import { giveBacklog } from '../../check/service/faults/backlog.ts';
+
 import { quietlySlow } from '../../check/service/faults/conditions/calls.ts';
 import { under } from '../../check/service/faults/conditions/condition.ts';
 import { stageOf } from '../../check/service/faults/conditions/stage.ts';
 import { latency } from '../../check/service/faults/latency.ts';
+import { giveBacklog } from '../../check/service/faults/pace.ts';
 import type { FaultPlugin, Scene } from '../../check/service/faults/plugin.ts';
 import { isWork } from '../../check/service/faults/profile.ts';
 import { awaitEffects } from '../../check/service/rig/readings.ts';

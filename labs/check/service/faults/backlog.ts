@@ -1,70 +1,34 @@
 import { sentence } from '../phrases/sentence.ts';
-import {
-  FULL_BACKLOG_MS_MAX,
-  LARGE_MESSAGE_MS_MAX,
-  POLL_INTERVAL_MS_MAX,
-  REACTION_MS,
-  SCALED_BACKLOG_MS,
-  TRAFFIC_INTERVAL_MS,
-} from '../timing.ts';
+import { REACTION_MS, TRAFFIC_INTERVAL_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
 import { type Condition, together } from './conditions/condition.ts';
+import { backlogSizeOf, FULL, SMALLEST, sizeWithin } from './dose.ts';
+import { buildBacklog, drain, pilotSizeOf, retrySizeOf } from './pace.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
-import { FULL_SIZE, handlerMsOf, isWork, messageMsOf, type Search } from './profile.ts';
-import { awaitBatch, canTakeMore } from './steps.ts';
+import { isWork, messageMsOf } from './profile.ts';
+import { canTakeMore } from './steps.ts';
 
-/** The default of `max.poll.records`. */
-export const POLL_RECORDS = 500;
-/** The first partition gets most of a backlog, so that it alone has more than one poll. */
-const FIRST_SHARE = 0.87;
-const FULL = 600;
-/** For a handler that is very fast. It fills the queues inside clients and services, which often hold 1,000. */
-const LARGE = 5000;
-const SMALLEST = 12;
 const GROWTH_MIN = 1.1;
-const PILOT_SIZE_MAX = 90;
 
-function sizeOf(search: Search): number {
-  const messageMs = messageMsOf(search.profile);
-  if (messageMs <= LARGE_MESSAGE_MS_MAX && search.profile.messageMs !== null) return LARGE;
-  if (FULL * messageMs <= FULL_BACKLOG_MS_MAX) return FULL;
-  const ms = Math.max(SCALED_BACKLOG_MS, 1.6 * intervalToOutlast(search));
-  // A service that keeps the order of each key needs several keys for each request in flight.
-  const smallest = SMALLEST * (search.rig.settings.minConcurrency ?? 1);
-  return Math.min(FULL, Math.max(smallest, Math.round(ms / messageMs)));
-}
-
-/** The time that the group allows for one poll, or 0 if that is too long or a full poll fits in it. */
-function intervalToOutlast({ rig, profile }: Search): number {
-  const { pollIntervalMs } = rig.conversation.traits;
-  const canOutlast = pollIntervalMs <= POLL_INTERVAL_MS_MAX && POLL_RECORDS * messageMsOf(profile) > pollIntervalMs;
-  return canOutlast ? pollIntervalMs : 0;
-}
-
-/** Gives a backlog, and returns how long its effects took, or null if they take longer than `msMax`. */
-async function drain(scene: Scene, size: number, msMax: number): Promise<number | null> {
-  const beganMs = scene.rig.now();
-  giveBacklog(scene, size);
-  return (await awaitBatch(scene, msMax)) ? scene.rig.now() - beganMs : null;
-}
-
-/** A small batch is dominated by fixed delays, so a larger one measures the handler. Returns its size. */
-export async function measurePace(scene: Scene): Promise<number> {
-  const { profile } = scene;
-  const pilot = Math.min(PILOT_SIZE_MAX, Math.max(SMALLEST, Math.round(REACTION_MS / messageMsOf(profile))));
-  const pilotMs = await drain(scene, pilot, 3 * pilot * messageMsOf(profile) + 1000);
-  // The time until the first effect is paid once, not for each message.
-  const fixedMs = Math.min(profile.workMs, pilotMs ?? 0) * (pilot > 2 * SMALLEST ? 0.5 : 0);
-  profile.messageMs = pilotMs === null ? messageMsOf(profile) : Math.max(1, (pilotMs - fixedMs) / pilot);
-  return pilot;
-}
-
-export function giveBacklog(scene: Scene, size: number): void {
-  const { feed, profile } = scene;
-  const { lanes } = feed.source;
-  const laneOf = (at: number): number => (lanes === 1 || at < FIRST_SHARE * size ? 0 : 1 + (at % (lanes - 1)));
-  scene.give(Array.from({ length: size }, (_, at) => feed.createIn(laneOf(at))));
-  profile.limits.backlog = Math.max(profile.limits.backlog, size);
+/** Gives larger and larger backlogs, until the next would not be larger or not be affordable. */
+async function grow(scene: Scene): Promise<void> {
+  const { rig, profile } = scene;
+  // The estimate of the run without faults is too high, so a size that it allows needs no pilot.
+  const allowed = backlogSizeOf(scene, messageMsOf(profile));
+  for (let size = allowed >= FULL ? allowed : pilotSizeOf(scene); ; ) {
+    profile.backlogSize = size;
+    if (size >= FULL) rig.clock.after(REACTION_MS, () => (profile.isSized = true));
+    const drained = await drain(scene, size);
+    if (drained === null) {
+      // The service may only be waiting for more messages.
+      profile.backlogSize = Math.max(size, allowed);
+      return allowed > size ? buildBacklog(scene, allowed) : undefined;
+    }
+    const busyMs = size < FULL ? Infinity : (drained.ms - drained.pauseMs) / size;
+    const next = Math.max(backlogSizeOf(scene, drained.ms / size, busyMs), retrySizeOf(scene, drained));
+    if (next <= GROWTH_MIN * size && (next < FULL || size >= FULL)) return;
+    size = next;
+  }
 }
 
 const BACKLOG = sentence('backlog', {
@@ -80,8 +44,8 @@ export const backlog: FaultDefinition = {
   description: 'No fault, but more messages than one poll returns.',
   queueDescription: 'No fault, but a large backlog in the queue.',
   details:
-    '600 messages at once, or 5,000 for a very fast handler. One that would need over 15 s gets fewer, sized to ' +
-    'outlast a `max.poll.interval.ms` of up to 30 s.',
+    'It exceeds the limits that the client shows, and fills its Fetch responses. See ' +
+    '[the size of a fault](check-faults.md#the-size-of-a-fault).',
   titleZh: '消息积压',
   sentences: [BACKLOG, NORMAL_TRAFFIC],
   phase: 'waiting',
@@ -89,22 +53,14 @@ export const backlog: FaultDefinition = {
   isFaultless: true,
   measuresPace: true,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'start' }] : []),
-  size: sizeOf,
+  size: (search) => search.profile.backlogSize ?? backlogSizeOf(search, messageMsOf(search.profile)),
   smallerSizes: (_, size) => (size < FULL ? [] : [4 * SMALLEST, FULL].filter((each) => each < size)),
 
   async load(scene) {
     const { rig, profile } = scene;
     if (rig.http !== undefined) rig.http.peak = 0;
-    if (profile.messageMs !== null) return giveBacklog(scene, scene.size);
-    const pilot = await measurePace(scene);
-    // On a busy machine the pilot can overestimate the handler. A backlog that drains too soon is given again, larger.
-    for (let size = pilot; sizeOf(scene) > GROWTH_MIN * size; ) {
-      size = sizeOf(scene);
-      const soonMs = size === LARGE ? 0 : size * (size === FULL ? LARGE_MESSAGE_MS_MAX : 0.8 * messageMsOf(profile));
-      const ms = await drain(scene, size, soonMs);
-      if (ms === null) break;
-      profile.messageMs = Math.max(1, ms / size);
-    }
+    rig.conversation.hasFullFetches = true;
+    await (profile.backlogSize === undefined ? grow(scene) : buildBacklog(scene, scene.size));
     profile.isSized = true;
   },
 
@@ -126,18 +82,17 @@ export const backlog: FaultDefinition = {
 
 function heavyTraffic(scene: Scene): Condition {
   const { rig, feed, profile } = scene;
-  // Before a backlog has measured the handler, a flush interval would count as work.
-  const isUnmeasured = profile.messageMs === null && profile.bufferMs > REACTION_MS;
-  const messageMs = isUnmeasured ? handlerMsOf(profile) / FULL_SIZE : messageMsOf(profile);
-  const size = Math.min(FULL, Math.ceil((2 * REACTION_MS) / messageMs));
+  const size = Math.min(FULL, sizeWithin(scene, 2 * REACTION_MS));
   return (stage) => {
     stage.note(rig.conversation.broker, 'backlog', BACKLOG({ size }));
     profile.limits.backlog = Math.max(profile.limits.backlog, size);
+    rig.conversation.hasFullFetches = true;
     const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
       if (canTakeMore(scene, size / 2)) scene.give(feed.create(size));
     });
     return () => {
       stop();
+      rig.conversation.hasFullFetches = false;
       stage.note(rig.conversation.broker, 'normal traffic', NORMAL_TRAFFIC({}));
     };
   };

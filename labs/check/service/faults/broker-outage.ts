@@ -6,6 +6,7 @@ import { under } from './conditions/condition.ts';
 import { beginOutage, setMode, stageOf } from './conditions/stage.ts';
 import { outlast } from './outage.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
+import { noteOutage } from './profile.ts';
 import { note } from './steps.ts';
 
 /** A client that backs off exponentially gives up late, so the coordinator can stay away this much longer. */
@@ -29,9 +30,9 @@ const COORDINATOR_BACK = sentence('coordinator-back', {
 
 export const brokerOutage: FaultDefinition = {
   description:
-    'The broker is unreachable for half of --outage. Then the coordinator is unavailable for at least as long.',
+    'The broker is unreachable for --outage, or for 5 s without it. Then the coordinator is unavailable for a while.',
   queueDescription: 'The broker is unreachable for --outage.',
-  details: 'It stays away longer if the client backs off. An `--outage` over 10 s also hits an idle consumer in full.',
+  details: 'That is half of `--outage`, or longer if the client backs off. One over 10 s also hits an idle consumer.',
   titleZh: 'broker 不可用',
   sentences: [BROKER_DOWN, NO_COORDINATOR, COORDINATOR_BACK],
   phase: 'waiting',
@@ -47,9 +48,8 @@ export const brokerOutage: FaultDefinition = {
 
   /** A consumer that is at work waits in its commit. An idle one gets the error from its poll. */
   async load(scene) {
-    const { rig, feed, profile, size } = scene;
+    const { rig, feed, size } = scene;
     await under(stageOf(scene), unavailable(rig.conversation.broker, 'down'), () => rig.wait(rig.settings.outageMs));
-    profile.limits.outageMs = rig.settings.outageMs;
     scene.give(feed.create(size));
   },
 
@@ -59,21 +59,31 @@ export const brokerOutage: FaultDefinition = {
     const { broker } = rig.conversation;
     const outage = beginOutage(moment, broker, 'down', ({ service }) => service === call.instance.service);
     const hasCoordinator = rig.supports('groups');
-    note(moment, 'broker down', BROKER_DOWN({ seconds: outageMs / (hasCoordinator ? 2000 : 1000) }));
+    // By default, both parts share the time of one outage.
+    const isShared = hasCoordinator && !rig.settings.hasOwnOutage;
+    const downMs = isShared ? outageMs / 2 : outageMs;
+    note(moment, 'broker down', BROKER_DOWN({ seconds: downMs / 1000 }));
     release();
     if (!hasCoordinator) {
       await outlast(moment, outage, () => {});
+      noteOutage(moment, broker, downMs);
       return note(moment, 'healed', { type: 'kafka-outage-ended', isCoordinator: false });
     }
     let backAtMs = 0;
-    const secondHalf = (): void => {
+    const withoutCoordinator = (): void => {
+      noteOutage(moment, broker, downMs);
       setMode(moment, outage, 'unavailable');
       backAtMs = rig.now();
       note(moment, 'no coordinator', NO_COORDINATOR({}));
     };
-    await outlast(moment, outage, secondHalf, () =>
-      rig.until(() => !isBackingOff(moment, outage), EXTENSION * outageMs),
-    );
+    await outlast(moment, outage, isShared ? withoutCoordinator : () => {}, async () => {
+      if (!isShared) {
+        withoutCoordinator();
+        await rig.supervise();
+        await rig.wait(outageMs / 2);
+      }
+      await rig.until(() => !isBackingOff(moment, outage), EXTENSION * outageMs);
+    });
     const seconds = Math.round((rig.now() - backAtMs) / 1000);
     rig.conversation.noteFault(call.instance.name, 'healed', COORDINATOR_BACK({ seconds }));
     for (const instance of rig.running) instance.session.onOutageEnded?.();

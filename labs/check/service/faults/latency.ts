@@ -1,18 +1,19 @@
 import { HANDLER_SILENCE_MS, lastingMsOf, SLOW_CALL_MS } from '../timing.ts';
-import { giveBacklog } from './backlog.ts';
 import { isWorkOrCommit, quietlySlow, slow } from './conditions/calls.ts';
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
+import { deepSizeWithin } from './dose.ts';
+import { giveBacklog, measurePace } from './pace.ts';
 import type { FaultDefinition } from './plugin.ts';
-import { isWork, messageMsOf } from './profile.ts';
+import { isWork, type Search } from './profile.ts';
 
-const SIZE_MIN = 24;
-/** More than the queues inside clients and services hold, which is often 1,000. */
-const SIZE_MAX = 2500;
+function sizeOf(search: Search): number {
+  return deepSizeWithin(search, lastingMsOf(search.rig.settings).hang / 2);
+}
 
 export const latency: FaultDefinition = {
   description: 'Every call is slow while the service drains a backlog.',
-  details: 'It adds 300 ms for 12 s, and the backlog has up to 2,500 messages.',
+  details: 'It adds 300 ms for 12 s. The backlog has up to 2,500 messages.',
   titleZh: '所有调用变慢',
   phase: 'waiting',
   cost: { runsWith: 'backlog' },
@@ -20,12 +21,13 @@ export const latency: FaultDefinition = {
   outlasts: 'timeout',
   points: ({ work, isConsumer, search }) =>
     isConsumer && search.feed.source.isLog && work.length > 0 ? [{ point: 'backlog' }] : [],
-  size: ({ rig, profile }) =>
-    Math.min(SIZE_MAX, Math.max(SIZE_MIN, Math.round(lastingMsOf(rig.settings).hang / 2 / messageMsOf(profile)))),
+  size: sizeOf,
   smallerSizes: () => [],
 
   async load(scene) {
-    const { rig, feed, size, batch } = scene;
+    const { rig, feed, profile, batch } = scene;
+    if (profile.messageMs === null) await measurePace(scene);
+    const size = sizeOf(scene);
     const isOver = (): boolean =>
       !feed.isBusy &&
       rig.now() - rig.conversation.activeAtMs > 2 * SLOW_CALL_MS &&

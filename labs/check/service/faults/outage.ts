@@ -7,7 +7,7 @@ import { unavailable } from './conditions/calls.ts';
 import { beginOutage, setMode } from './conditions/stage.ts';
 import { retire } from './instances.ts';
 import { type FaultDefinition, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
-import type { Search } from './profile.ts';
+import { noteOutage, type Search } from './profile.ts';
 import { note, withTraffic } from './steps.ts';
 
 /** The outage begins before a new instance gets its first message. */
@@ -25,7 +25,7 @@ export async function outlast(
   secondHalf: () => void,
   extend?: () => Promise<unknown>,
 ): Promise<void> {
-  const { rig, profile } = scene;
+  const { rig } = scene;
   const { outageMs } = rig.settings;
   await withTraffic(scene, async () => {
     await rig.wait(outageMs / 2);
@@ -34,7 +34,6 @@ export async function outlast(
     await rig.wait(outageMs / 2);
     await extend?.();
   }).finally(() => rig.conversation.outages.delete(outage));
-  profile.limits.outageMs = outageMs;
 }
 
 function underTraffic(channel: string): Spot {
@@ -102,6 +101,7 @@ export const outage: FaultDefinition = {
     conversation.noteFault(name, 'outage', fact, { to: channel });
     scene.give(feed.create(size));
     await outlast(scene, down, () => {});
+    noteOutage(scene, channel, settings.outageMs);
     conversation.noteFault(name, 'healed', AVAILABLE({ to: channel }));
     if (fault.point === COLD && down.failures.length === 0)
       scene.skip('The service did not try to connect during the outage.', true);
@@ -131,6 +131,7 @@ export const outage: FaultDefinition = {
       if (instance.joinAtMs !== null && rig.conversation.traits.consumers.has(instance.service)) propose('join');
     };
     await Promise.all([observe(), outlast(moment, down, () => setMode(moment, down, 'down'))]);
+    noteOutage(moment, channel, rig.settings.outageMs);
     // The rule for early acknowledgements needs a request that names its message.
     if (isInMemory() && message === null) propose('crash', 'hold-then-kill');
     rig.conversation.noteFault(instance.name, 'healed', AVAILABLE({ to: channel }));

@@ -24,6 +24,8 @@ export interface Profile {
   bufferMs: number;
   /** The time per message in a backlog, once it has been measured. */
   messageMs: number | null;
+  /** The size at which `backlog` has stopped growing. */
+  backlogSize?: number;
   /** A backlog has reached its final size, so the load on the machine no longer changes that. */
   isSized?: boolean;
   /** Whether a commit follows the work at once. Otherwise the service commits on a timer, or never. */
@@ -62,8 +64,8 @@ export interface Profile {
   isGraceful?: boolean | undefined;
   /** With `--send`: how many messages were awaited at the broker, their longest delay, and whether records lack ids. */
   readonly relay: { awaited: number; delayMs: number; isAnonymous: boolean };
-  /** The longest outage and the largest backlog so far. */
-  readonly limits: { outageMs: number; backlog: number };
+  /** The longest outage of anything, that of the broker, and the largest backlog so far. */
+  readonly limits: { outageMs: number; brokerOutageMs: number; backlog: number };
 }
 
 /** What every step of the search works with. */
@@ -98,7 +100,7 @@ export function initialProfile(stuckMs: number): Profile {
     suspicions: [],
     deferred: new Set(),
     relay: { awaited: 0, delayMs: 0, isAnonymous: false },
-    limits: { outageMs: 0, backlog: 0 },
+    limits: { outageMs: 0, brokerOutageMs: 0, backlog: 0 },
   };
 }
 
@@ -115,6 +117,12 @@ export function quietMsOf(profile: Profile): number {
 /** Until a backlog has measured it, the estimate includes fixed delays and is too high. */
 export function messageMsOf({ messageMs, timed }: Profile): number {
   return messageMs ?? Math.max(1, timed.workMs / timed.size);
+}
+
+/** Records for how long a channel has been unavailable without a break. */
+export function noteOutage({ rig, profile: { limits } }: Search, channel: string, ms: number): void {
+  limits.outageMs = Math.max(limits.outageMs, ms);
+  if (channel === rig.conversation.broker) limits.brokerOutageMs = Math.max(limits.brokerOutageMs, ms);
 }
 
 /** A request by which the handler does its work. */

@@ -10,8 +10,9 @@ import { awaitEffects, isMissing, readEffects } from '../rig/readings.ts';
 import { GRACE_PERIOD_MS, REACTION_MS, SHUTDOWN_MS, TRAFFIC_INTERVAL_MS } from '../timing.ts';
 import type { Failure } from './conditions/calls.ts';
 import { nameOfCall } from './conditions/calls.ts';
+import { sizeWithin } from './dose.ts';
 import type { Moment, Scene } from './plugin.ts';
-import { messageMsOf, type Search } from './profile.ts';
+import type { Search } from './profile.ts';
 
 /** Traffic pauses at a lag of a few seconds of work, but of at least this many messages. */
 const TRAFFIC_LAG_MIN = 16;
@@ -128,9 +129,9 @@ export function canTakeMore({ feed, batch }: Scene, lagMax: number): boolean {
 
 /** Gives a message to every partition at a steady rate while `work` runs. It pauses while the service is far behind. */
 export async function withTraffic(scene: Scene, work: () => Promise<void>): Promise<void> {
-  const { feed, profile } = scene;
+  const { feed } = scene;
   const { source } = feed;
-  const lagMax = Math.max(TRAFFIC_LAG_MIN, (2 * REACTION_MS) / messageMsOf(profile));
+  const lagMax = Math.max(TRAFFIC_LAG_MIN, sizeWithin(scene, 2 * REACTION_MS));
   let isOver = false;
   const give = async (): Promise<void> => {
     while (!(await scene.rig.until(() => isOver, (source.isLog ? 1 : 4) * TRAFFIC_INTERVAL_MS))) {

@@ -2,10 +2,10 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { isToBroker } from '../broker-terms.ts';
-import { POLL_RECORDS } from '../faults/backlog.ts';
+import { backlogGapsOf } from '../faults/dose.ts';
 import { retiresGracefully } from '../faults/instances.ts';
 import { definitionOf, kindsOn, pluginOf } from '../faults/list.ts';
-import { messageMsOf, type Profile } from '../faults/profile.ts';
+import type { Profile } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
 import { brokenBy, coverageOf, guaranteesOf } from '../judge/coverage.ts';
@@ -71,14 +71,9 @@ export function resultOf(
   );
   const { tried, total } = coverageOf(faults);
   const backlog = most((job) => job.profile.limits.backlog);
-  const messageMs = messageMsOf(jobs.find((job) => job.profile.limits.backlog === backlog)!.profile);
+  const brokerOutageMs = most((job) => job.profile.limits.brokerOutageMs);
   const { pollIntervalMs } = rig.conversation.traits;
-  const smallBacklog =
-    rig.supports('groups') && backlog > 0 && backlog <= POLL_RECORDS
-      ? [
-          `A backlog of over ${POLL_RECORDS} messages, the default of max.poll.records: at ${Math.round(messageMs)} ms per message, it was scaled to ${backlog} messages.`,
-        ]
-      : [];
+  const smallBacklog = backlogGapsOf(jobs.find((job) => job.profile.limits.backlog === backlog)!);
   const gaps = [...new Set(all((job) => job.profile.gaps)), ...smallBacklog];
   const totalMs = rig.clock.real() - rig.startedAtMs;
   const startup = sum((job) => job.rig.spentMs.startup) / jobs.length;
@@ -111,6 +106,7 @@ export function resultOf(
     faults: { tried, total },
     limits: {
       outageSeconds: secondsOf(most((job) => job.profile.limits.outageMs)),
+      ...(brokerOutageMs > 0 && { brokerOutageSeconds: secondsOf(brokerOutageMs) }),
       backlogMessages: backlog,
       lateSeconds: secondsOf(most(({ examiner }) => examiner.lateMs)),
       ...(Number.isFinite(pollIntervalMs) && { pollIntervalSeconds: secondsOf(pollIntervalMs) }),

@@ -100,7 +100,7 @@ export function scopeLine({ profile, shard, leftOut = [], runs, verdict }: Servi
 
 /** What a verdict rests on, in one line. */
 export function limitsLine({
-  limits: { outageSeconds, backlogMessages, lateSeconds, soakSeconds },
+  limits: { outageSeconds, brokerOutageSeconds = outageSeconds, backlogMessages, lateSeconds, soakSeconds },
   deadLetters,
   runs,
 }: ServiceResult): string {
@@ -108,7 +108,8 @@ export function limitsLine({
     .flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : (definitionOf(kind) ?? [])))
     .filter(({ outlasts }) => outlasts === '--outage');
   const isOfBroker = outages.length > 0 && outages.every(({ step }) => step?.family === 'broker');
-  const scope = isOfBroker ? ' (of the broker only)' : '';
+  const shorter = brokerOutageSeconds < outageSeconds ? ` (${brokerOutageSeconds} s for the broker)` : '';
+  const scope = isOfBroker ? ' (of the broker only)' : shorter;
   return [
     outageSeconds === 0 ? 'No outage was tried' : `Longest outage ${outageSeconds} s${scope}`,
     backlogMessages === 0 ? 'no backlog was tried' : `largest backlog ${backlogMessages} messages`,

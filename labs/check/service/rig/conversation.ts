@@ -94,6 +94,10 @@ export interface Traits {
   readsUncommitted: boolean;
   /** The time after which the group drops a member that is still at work on one poll. */
   pollIntervalMs: number;
+  /** Its limits on a Fetch response, and on one partition in it. */
+  readonly fetchBytes: Set<number>;
+  /** Its highest limit on unacknowledged deliveries. 0 is none. */
+  prefetch: number;
   /** The dependencies whose requests or responses contain ids. */
   readonly readableDependencies: Set<string>;
   /** The dependencies that it reads while it has no message, or from which it learns of messages. */
@@ -139,6 +143,8 @@ export class Conversation {
     startsAtBeginning: false,
     readsUncommitted: false,
     pollIntervalMs: Number.POSITIVE_INFINITY,
+    fetchBytes: new Set(),
+    prefetch: 0,
   };
   /** By id, for requests that do not name their topics. */
   readonly topicNames = new Map<string, string>();
@@ -180,6 +186,8 @@ export class Conversation {
   overflow: string | null = null;
   /** In the current run, a Fetch response has one batch per partition, as it does if the batches are large. */
   hasShortFetches = false;
+  /** In the current run, one batch fills a Fetch response. The other partitions come back empty, whatever they have. */
+  hasFullFetches = false;
   /** The messages of the current run. */
   batch = new Set<Message>();
   /** In the current run, calls can fail without reaching a proxy. */
@@ -233,6 +241,7 @@ export class Conversation {
     this.history = [];
     this.overflow = null;
     this.hasShortFetches = false;
+    this.hasFullFetches = false;
     this.batch = new Set();
     this.firstDeliveryAtMs = null;
     this.hasHiddenFailures = false;

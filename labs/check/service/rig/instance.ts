@@ -34,6 +34,8 @@ export class Instance {
   rebalanceAtMs = 0;
   /** Returns a promise to delay a heartbeat until it resolves. */
   beforeHeartbeat: (() => Promise<void> | undefined) | undefined;
+  /** The same for a Fetch request. */
+  beforeFetch: (() => Promise<void>) | undefined;
   /** If set, one partition fails in the next Fetch response that has records. Gets its name. */
   onDeniedFetch: ((partition: string) => void) | undefined;
   /** How it ended, if mqlab did not ask it to. */

@@ -148,13 +148,23 @@ export function isHeld(message: Message, readings: Readings, rig: Rig): boolean 
   return mayBeHeld({ ...evidence, isInRetryTopic: isInRetryTopic(message, rig) }, rig.routine);
 }
 
-/** Waits until no message is missing. Returns when that was last seen to be otherwise, or null after `msMax`. */
-export async function awaitEffects(rig: Rig, messages: readonly Message[], msMax: number): Promise<number | null> {
+/**
+ * Waits until no message is missing. Returns when that was last seen to be otherwise, or null after `msMax`.
+ *
+ * @param givesUp Gets the number of missing messages after each reading, and can end the wait.
+ */
+export async function awaitEffects(
+  rig: Rig,
+  messages: readonly Message[],
+  msMax: number,
+  givesUp?: (missing: number) => boolean,
+): Promise<number | null> {
   const beganMs = rig.now();
   let busyAtMs = 0;
   for (let at = beganMs; at < beganMs + msMax; at = rig.now()) {
     const readings = await readEffects(rig).catch(() => null);
     if (readings !== null && !messages.some((each) => isMissing(each, readings, rig))) return busyAtMs;
+    if (givesUp?.(messages.filter((each) => readings === null || isMissing(each, readings, rig)).length)) return null;
     busyAtMs = at;
     // A reading can cost a process, so a long wait takes few.
     await rig.wait(Math.min(READ_INTERVAL_MS_MAX, (rig.now() - beganMs) / 8));

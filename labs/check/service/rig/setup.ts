@@ -93,6 +93,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly timeLimitMs: number;
   readonly stuckTimeoutMs: number;
   readonly outageMs: number;
+  /** The user has chosen that length. */
+  readonly hasOwnOutage: boolean;
   readonly lateTimeoutMs: number;
   /** Credentials for mqlab's own connections that are in the service's configuration files. */
   readonly readerEnv?: Readonly<Record<string, string>>;

@@ -96,6 +96,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
     timeLimitMs: millisecondsOf(options, 'timeLimit'),
     stuckTimeoutMs: millisecondsOf(options, 'stuckTimeout'),
     outageMs: millisecondsOf(options, 'outage'),
+    hasOwnOutage: options.outage !== undefined,
     soakMs: options.soak === undefined ? 0 : millisecondsOf(options, 'soak'),
     lateTimeoutMs: millisecondsOf(options, 'lateTimeout'),
     ...ofBroker,

@@ -98,6 +98,7 @@ export class KafkaFaults {
     if (api === 'Metadata') return this.onMetadata(body) ?? 'pass';
     if (api === 'SyncGroup' && conversation.rebalanceDelays.size > 0) return [...conversation.rebalanceDelays][0]!();
     if (api.endsWith('Heartbeat')) return instance.beforeHeartbeat?.() ?? 'pass';
+    if (api === 'Fetch' && instance.beforeFetch !== undefined) return instance.beforeFetch();
     const { messages, label } = this.#subjectOf(api, body);
     if (messages.length === 0) return 'pass';
     const points = conversation.pointsOf(api, messages, instance.service);

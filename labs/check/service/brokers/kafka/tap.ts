@@ -1,7 +1,7 @@
 /**
  * Reads one instance's Kafka traffic in its proxy: its client, group membership, positions and commits.
  *
- * It changes four things, each within what a broker may do. Fetches return early, KIP-848 heartbeats are frequent,
+ * It changes four things, each within what a broker may do. Fetches return early or full, KIP-848 heartbeats are frequent,
  * OffsetCommit v1 is accepted, and a missing committed offset can be replaced by `groupStart`.
  */
 
@@ -39,6 +39,8 @@ import type { KafkaSession } from './session.ts';
 const LATEST_TIMESTAMP = -1;
 const EARLIEST_TIMESTAMP = -2;
 const READ_UNCOMMITTED = 0;
+/** Some clients adapt their limits. */
+const FETCH_LIMITS_MAX = 8;
 /** Their responses matter even if the instance is killed first. */
 const AWAITED = ['Produce', 'OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'JoinGroup', 'ConsumerGroupHeartbeat'];
 
@@ -213,6 +215,7 @@ export class KafkaTap implements Translator {
       const topic = topicOf(entry, this.#conversation);
       if (isChangelog(topic)) continue;
       if (request.isolationLevel === READ_UNCOMMITTED && offsets.inputs.has(topic)) traits.readsUncommitted = true;
+      if (offsets.inputs.has(topic)) this.#onFetchLimits(request.maxBytes, entry.partitions[0]?.partitionMaxBytes);
       if (this.#conversation.hasShortFetches)
         for (const each of entry.partitions) Object.assign(each, { partitionMaxBytes: 1 });
       for (const { partition, fetchOffset: offset } of entry.partitions) {
@@ -220,6 +223,8 @@ export class KafkaTap implements Translator {
         this.#onPosition({ topic, partition, offset });
       }
     }
+    // A broker returns the first batch whatever its size, and has a limit of its own: `fetch.max.bytes`.
+    if (this.#conversation.hasFullFetches) Object.assign(request, { maxBytes: 1 });
     return ({ responses }: ResponseOf<typeof Fetch>) => {
       this.#denyPartition(responses);
       for (const entry of this.#instance.isAlive ? responses : []) {
@@ -230,6 +235,11 @@ export class KafkaTap implements Translator {
         }
       }
     };
+  }
+
+  #onFetchLimits(...limits: readonly (number | undefined)[]): void {
+    const { fetchBytes } = this.#conversation.traits;
+    for (const bytes of limits) if (bytes !== undefined && fetchBytes.size < FETCH_LIMITS_MAX) fetchBytes.add(bytes);
   }
 
   /** Prefers a partition without records, so that the error arrives together with the records of another. */

@@ -56,7 +56,7 @@ const METHODS = {
   'queue.delete-ok': [50, 41, {}],
   'queue.unbind': [50, 50, { ...QUEUE, ...ROUTE, table: 'bytes' }],
   'queue.unbind-ok': [50, 51, {}],
-  'basic.qos': [60, 10, {}],
+  'basic.qos': [60, 10, { prefetchSize: 'long', prefetchCount: 'short', global: 'bit' }],
   'basic.consume': [60, 20, { ...QUEUE, consumerTag: 'text', noLocal: 'bit', noAck: 'bit', exclusive: 'bit', ...END }],
   'basic.consume-ok': [60, 21, { consumerTag: 'text' }],
   'basic.cancel': [60, 30, { consumerTag: 'text', nowait: 'bit' }],

@@ -68,6 +68,9 @@ export class Session {
       case 'basic.cancel':
         if (method.nowait) this.consumer.onCancelled(method.consumerTag);
         break;
+      case 'basic.qos':
+        channel.conversation.traits.prefetch = Math.max(channel.conversation.traits.prefetch, method.prefetchCount);
+        break;
       case 'confirm.select':
         this.#publisher.selectConfirms();
         break;

@@ -4,7 +4,7 @@ import type { FaultEvent } from '../../judge/history.ts';
 import type { Call, Outage } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
 import type { Scene } from '../plugin.ts';
-import type { Search } from '../profile.ts';
+import { noteOutage, type Search } from '../profile.ts';
 import type { Stage } from './condition.ts';
 
 /** @param tags Added to each event, to tell overlapping conditions apart. */
@@ -22,8 +22,10 @@ export function stageOf(scene: Scene, tags: Pick<FaultEvent, 'kind' | 'step'> = 
     },
     cutOff(channel, mode) {
       const outage = beginOutage(scene, channel, mode, isOwn);
+      const beganMs = rig.now();
       return () => {
         conversation.outages.delete(outage);
+        if (mode === 'down') noteOutage(scene, channel, rig.now() - beganMs);
         if (channel === conversation.broker) for (const instance of rig.running) instance.session.onOutageEnded?.();
       };
     },

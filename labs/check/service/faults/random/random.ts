@@ -1,7 +1,7 @@
 import type { Event } from '../../judge/history.ts';
-import { measurePace } from '../backlog.ts';
 import type { Heal } from '../conditions/condition.ts';
 import { stageOf } from '../conditions/stage.ts';
+import { measurePace } from '../pace.ts';
 import type { FaultDefinition, Scene } from '../plugin.ts';
 import { withTraffic } from '../steps.ts';
 import { Fleet } from './fleet.ts';
@@ -38,7 +38,7 @@ export const randomOf = (definitionOf: Definitions): FaultDefinition => ({
  * as long as the plan is. A step that has hit the service lasts for its own time from then on.
  */
 async function play(plan: Plan, scene: Scene, fleet: Fleet, definitionOf: Definitions): Promise<void> {
-  const { rig, profile } = scene;
+  const { rig } = scene;
   const { observers } = rig.conversation;
   const beganMs = rig.now();
   const waiting = new Set(plan.steps);
@@ -58,8 +58,6 @@ async function play(plan: Plan, scene: Scene, fleet: Fleet, definitionOf: Defini
         if ((hitAtMs.has(step) ? nowMs - hitAtMs.get(step)! : planMs - step.atMs) < step.forMs) continue;
         active.delete(step);
         heal();
-        if (definitionOf(step.kind)!.outlasts === '--outage')
-          profile.limits.outageMs = Math.max(profile.limits.outageMs, step.forMs);
       }
       for (const step of waiting) {
         if (planMs < step.atMs) continue;

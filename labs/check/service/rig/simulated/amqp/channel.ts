@@ -88,9 +88,10 @@ export class Channel {
     await this.#request({ name: 'queue.bind', ticket: 0, queue, ...route, nowait: false, table: NOTHING });
   }
 
-  consume(queue: string, { prefetch = 10, noAck = false } = {}): Promise<void> {
+  async consume(queue: string, { prefetch = 10, noAck = false } = {}): Promise<void> {
     const flags = { noLocal: false, noAck, exclusive: false, nowait: false };
-    const table = tableFor({ prefetch });
+    const table = NOTHING;
+    this.#send({ name: 'basic.qos', prefetchSize: 0, prefetchCount: prefetch, global: false });
     this.#isCancelled = false;
     return this.#request({ name: 'basic.consume', ticket: 0, queue, consumerTag: queue, ...flags, table });
   }

@@ -1,8 +1,7 @@
 /**
  * Serves the queues in AMQP 0-9-1, so that the real proxy reads the frames and injects its faults.
  *
- * It leaves out the responses that the proxy only passes on, such as those of the handshake. The proxy does not decode
- * `basic.qos`, so the prefetch limit is the consumer's argument `prefetch`.
+ * It leaves out the responses that the proxy only passes on, such as those of the handshake.
  */
 import { tableOf } from '../../../brokers/rabbitmq/fields.ts';
 import { type Command, CommandReader, methodFrame, PROTOCOL_HEADER } from '../../../brokers/rabbitmq/frames.ts';
@@ -20,6 +19,7 @@ export class ServerConnection {
   /** By delivery tag. */
   readonly #unsettled = new Map<number, Stored>();
   #deliveries = 0;
+  #prefetch = Infinity;
   /** Undefined without confirms. */
   #published: number | undefined;
   #isChannelOpen = true;
@@ -61,6 +61,9 @@ export class ServerConnection {
         queues.topology.bind({ exchange, routingKey, table: {}, to: queue });
         return this.#send({ name: 'queue.bind-ok' });
       }
+      case 'basic.qos':
+        this.#prefetch = (method as MethodOf<'basic.qos'>).prefetchCount || Infinity;
+        return;
       case 'confirm.select':
         this.#published = 0;
         return;
@@ -87,9 +90,9 @@ export class ServerConnection {
     }
   }
 
-  #consume({ queue, consumerTag, noAck, table }: MethodOf<'basic.consume'>): void {
+  #consume({ queue, consumerTag, noAck }: MethodOf<'basic.consume'>): void {
     if (!this.#queues.topology.queues.has(queue)) return this.#fail(REPLY.notFound, `NOT_FOUND - no queue '${queue}'`);
-    const prefetch = Number(tableOf(table).prefetch);
+    const prefetch = this.#prefetch;
     const deliver = (message: Stored): void => {
       const { exchange, routingKey, isRedelivered: redelivered } = message;
       const deliveryTag = ++this.#deliveries;

@@ -14,6 +14,7 @@ import { EARLIEST, LATEST } from './server.ts';
 const SESSION_TIMEOUT_MS = 45_000;
 const COMMIT_TIMEOUT_MS = 60_000;
 const PARTITION_BYTES_MAX = 1024 * 1024;
+const FETCH_BYTES_MAX = 50 * PARTITION_BYTES_MAX;
 const RETRY_MS = 100;
 const FENCED: readonly ErrorCode[] = [ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.ILLEGAL_GENERATION];
 
@@ -31,6 +32,8 @@ export interface ConsumerOptions {
   readonly heartbeatMs?: number;
   /** Runs inside `poll`, before the consumer gives up its partitions. It may have lost them already. */
   onRevoked?(): unknown;
+  /** Gets the high watermark of each partition that a Fetch response has no records for. */
+  onEmpty?(end: Lane & { readonly offset: number }): void;
 }
 
 export interface ConsumerRecord extends Lane {
@@ -64,6 +67,7 @@ export class Consumer {
       ...{ topics: ['orders'], groupId: 'billing', offsetReset: 'earliest', readsUncommitted: false },
       ...{ autoCommitMs: Infinity, maxPollRecords: 500, maxPollIntervalMs: 300_000, heartbeatMs: 3000 },
       onRevoked: () => {},
+      onEmpty: () => {},
       ...options,
     };
     this.#coordinator = new KafkaClient(process);
@@ -178,12 +182,14 @@ export class Consumer {
     const topics = byTopic(partitions, ({ partition, fetchOffset }) => {
       return { partition, fetchOffset, partitionMaxBytes: PARTITION_BYTES_MAX };
     });
-    const request = { topics, maxWaitMs, isolationLevel: readsUncommitted ? 0 : 1 };
+    const request = { topics, maxWaitMs, maxBytes: FETCH_BYTES_MAX, isolationLevel: readsUncommitted ? 0 : 1 };
     try {
       for (const { name, partitions: found } of (await this.#broker.request('Fetch', request)).responses) {
-        for (const { partitionIndex, errorCode, records } of found) {
+        for (const { partitionIndex, errorCode, highWatermark, records } of found) {
           const own = partitions.find(({ topic, partition }) => topic === name && partition === partitionIndex)!;
-          if (errorCode === ErrorCode.NONE) this.#buffer(own, records);
+          if (errorCode === ErrorCode.NONE && records.length === 0)
+            this.#options.onEmpty({ topic: name, partition: partitionIndex, offset: highWatermark });
+          else if (errorCode === ErrorCode.NONE) this.#buffer(own, records);
           else if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE) throw new KafkaError(errorCode);
           else Object.assign(own, (await this.#positionsOf([own], offsetReset, true))[0]);
         }

@@ -17,6 +17,7 @@ interface Topics<Partition> {
 type InGroup = { readonly groupId: string };
 type FetchRequest = Topics<{ partition: number; fetchOffset: number; partitionMaxBytes: number }> & {
   maxWaitMs: number;
+  maxBytes: number;
 };
 
 interface ProduceRequest {
@@ -111,12 +112,14 @@ export class KafkaServer {
     }),
     Fetch: async (request: FetchRequest) => {
       await this.#awaitRecords(request);
+      let room = request.maxBytes;
       const responses = eachPartition(request, (topic, { partition, fetchOffset, partitionMaxBytes }) => {
         const log = this.log(topic, partition);
         const isInRange = fetchOffset >= log.startOffset && fetchOffset <= log.endOffset;
         const errorCode: ErrorCode = isInRange ? NONE : ErrorCode.OFFSET_OUT_OF_RANGE;
-        const records = log.read(isInRange ? fetchOffset : Infinity, partitionMaxBytes);
-        return { partitionIndex: partition, errorCode, records };
+        const records = log.read(isInRange && room > 0 ? fetchOffset : Infinity, Math.min(room, partitionMaxBytes));
+        room -= records.length;
+        return { partitionIndex: partition, errorCode, highWatermark: log.endOffset, records };
       });
       return { responses };
     },
