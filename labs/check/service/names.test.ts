@@ -86,7 +86,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
       {
         why: 'A sentence for people may give an example',
         files: /./,
-        text: /\b(such as|or a|The|An) [^'`\n]*/g,
+        text: /(\b(such as|or a|The|An) |例如)[^'`\n]*/g,
       },
     ],
   },

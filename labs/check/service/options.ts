@@ -48,8 +48,10 @@ export interface TopicOptions {
 /** A known finding that does not fail the check. */
 export interface AcceptEntry {
   readonly kind: ViolationKind | WarningKind;
-  /** The exact name of one effect. Required for `lost`, `duplicated` and `reordered`, and not allowed otherwise. */
+  /** The exact name of one effect. `lost`, `duplicated` and `reordered` need this or `effects`, and no other kind does. */
   readonly effect?: string;
+  /** Effects that one bug damages together. The name of a table, a key or a collection also covers its columns. */
+  readonly effects?: readonly string[];
   /** For `lost` and `stuck`: accepts the finding only under these kinds of fault. Default: under all. */
   readonly faults?: readonly string[];
   /** Why the team accepts it. */

@@ -12,7 +12,7 @@ export const LONGER = 'If it only needs longer, raise --stuck-timeout.';
 export const GENERAL_RULES = {
   unknown: [
     'lost',
-    'The history does not show why.',
+    'Unknown. The steps that mqlab observed support none of the usual causes.',
     "Replay the fault, and follow the message through the steps and the service's log to where it was last seen.",
   ],
   erased: [

@@ -10,7 +10,7 @@ export const LONGER = '如果服务只是恢复得慢，请调大 --stuck-timeou
 
 export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZh>> = {
   unknown: [
-    '记录下来的过程不足以判断原因。',
+    '无法判断。mqlab 观察到的步骤不符合任何一种常见原因。',
     '重放这个故障，并对照各个步骤和服务日志，找出这条消息最后一次出现的位置。',
   ],
   erased: [

@@ -26,7 +26,7 @@ const CAUSES: Partial<Record<ErrorCode, string>> = {
 };
 /** The values at these paths are text, even if they look like numbers. A path has one key per line. */
 const TEXT_PATH =
-  /^((services|stubs)\n.*\n|(sequence|setup|topics|accept)\n)?((env|headers?|dependenc(y|ies)|readers?|command|configs)(\n|$)|(topics?|key|id|name|cwd|effect|reason)$)/;
+  /^((services|stubs)\n.*\n|(sequence|setup|topics|accept)\n)?((env|headers?|dependenc(y|ies)|readers?|command|configs)(\n|$)|(topics?|key|id|name|cwd|effect|reason)$|(?<=accept\n)effects$)/;
 const MESSAGE_PATH = /^(((sequence|setup)\n)?message|stubs\n.*\nbody)(\n|$)/;
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[-+]?\d+)?$/i;
 const JSON_STRING = String.raw`"(?:[^"\\\n]|\\.)*"`;

@@ -41,6 +41,8 @@ export interface Scenario {
   readonly isGraceful?: boolean;
   /** An instance is killed when it has acknowledged a message before its call on this channel. `*` is any. */
   readonly watches?: string | undefined;
+  /** For a rule's kill that owes nothing to the scenario in whose run it came: that scenario. No token has it. */
+  readonly during?: Scenario;
   /** For overlapping faults. */
   readonly plan?: Plan;
 }

@@ -7,6 +7,7 @@ import { isErased } from './erasure.ts';
 import { isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
+import { mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
 export type { Habits };
@@ -151,7 +152,7 @@ const POLLS_MIN = 3;
 /** @param correct The broker's own view. It gets the part of the history that concerns the message. */
 export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Cause): Cause {
   const own = narrowed(given);
-  const general = generalCauseOf(given, factsOf(own));
+  const general = supported(generalCauseOf(given, factsOf(own)), own);
   return correct?.(general, { ...given, history: own.history }) ?? general;
 }
 
@@ -204,6 +205,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
   )?.source;
   const deliveries = fetches.filter(({ source }) => source === lastTopic);
   const place = deliveries[0] ? slotsOf(deliveries[0], [id])[0] : message?.places[0];
+  const slots = deliveries.flatMap((each) => slotsOf(each, [id]).map(({ lane, position }) => `${lane} ${position}`));
   const passes = (event: Event, type: 'acknowledged' | 'resumed'): boolean =>
     event.type === type && place !== undefined && covers(event, place);
   const isWork = (event: Event, of: string): boolean =>
@@ -259,6 +261,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isRedelivered: again !== undefined && (againAt < commitAt || isWorkedAgain || groups.size === 0),
     /** The service retried by seeking back, and stopped before the outage was over. */
     isRetriedBySeek: has(['outage']) && deliveries.length > 2 && commitAt < faultAt('healed'),
+    mayHaveMarked: mayHaveMarked(history, id, habits),
     isRedeliveredElsewhere: deliveries.some(({ process }) => process !== deliveries[0]!.process),
     isStarted: !habits.isVisible || isRefused || finding.isAnonymous === true || Number.isFinite(workAt),
     isCommittedFirst: habits.isVisible && commitAt < workAt && Number.isFinite(workAt),
@@ -275,6 +278,8 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isMarkedWhilePending: history.some(
       (each, at) => each.type === 'request' && at > workAt && at < endAt && each.outcome !== undefined,
     ),
+    /** One of its records came twice, or a call for it failed and may have been made again. */
+    isRepeated: has(['duplicate', ...FAILURES]) || new Set(slots).size < slots.length,
     isKilled: Number.isFinite(faultAt('SIGKILL')),
     exits: eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length,
     isBlocked: blocker !== undefined,
@@ -335,7 +340,7 @@ function lostByConsumer(facts: Facts): Cause {
   if (has(['new-group']) && !facts.isRedelivered) return 'no-offset';
   if (has(FAILURES) && !isStarted && exits === 0 && !facts.isKilled)
     return facts.isCommitted ? 'dropped-poll' : 'passed-uncommitted';
-  if (facts.isRedelivered && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
+  if (facts.isRedelivered && facts.mayHaveMarked && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
   if (facts.isFaultless) return 'skipped';
   // Each of the other causes is a commit.
   if (!facts.isCommitted) return 'passed-uncommitted';
@@ -387,9 +392,9 @@ function duplicated(facts: Facts): Cause {
   return isRedelivered ? 'redelivered' : 'repeated-call';
 }
 
-function reordered({ has, isAtProduce, isSequence, finding, producer }: Facts): Cause {
+function reordered({ has, isAtProduce, isSequence, finding, producer, isRepeated }: Facts): Cause {
   if (finding.isSplit) return 'split-key';
-  if (isSequence && finding.overtakenBy === undefined && !has(['slow-call'])) return 'stale-overwrite';
+  if (isSequence && finding.overtakenBy === undefined && !has(['slow-call']) && isRepeated) return 'stale-overwrite';
   // An idempotent producer keeps the order of its own retries, and an error that lasts reaches the service's code.
   const isOwnRetry = has(['outage']) || (has(FAILURES) && producer?.isIdempotent === true);
   if (isAtProduce && !has(['slow-call']) && !isOwnRetry) return 'overtaken-produce';

@@ -8,7 +8,7 @@
  *   time that a live check would have waited, still lacks it.
  */
 import type { ViolationKind } from '../result.ts';
-import { type Acceptance, isAccepted } from './accepted.ts';
+import { type Acceptance, hasEffects, isAccepted } from './accepted.ts';
 import type { FinalWait } from './context.ts';
 import { concluded, effectFindingsIn, isAlike, readingsIn } from './deviations.ts';
 import { type EffectReading, eventsOf, type History, type Read, scenarioOf } from './history.ts';
@@ -151,10 +151,10 @@ function excuseOf(finding: Finding, history: History, isTolerated: boolean): Dev
   return isOfCopies(finding, history) ? 'copy' : undefined;
 }
 
-/** What the user has accepted. A search that continues after a duplicate also accepts the further ones. */
+/** What the user has accepted. A search that continues after a violation also accepts the further ones. */
 export function acceptedIn(history: History): Acceptance[] {
   const { accepted = [] } = scenarioOf(history).promises;
-  return accepted.filter(({ kind, effect }) => effect !== undefined || !isMinor(kind as ViolationKind));
+  return accepted.filter((each) => hasEffects(each) || !(each.kind === 'lost' || isMinor(each.kind as ViolationKind)));
 }
 
 export function isOfCopies({ kind, ids, isAnonymous }: Finding, history: History): boolean {

@@ -52,7 +52,9 @@ export function sightingsFrom(all: readonly Finding[], history: History, lastId?
       2 * Number(BOOKKEEPING.test(wordsOf(effect ?? ''))) + Number(isAnonymous ?? false);
     const finding = findings.toSorted((a, b) => rank(a) - rank(b))[0]!;
     const { ids } = finding;
-    const id = kind === 'stuck' || kind === 'reordered' ? ids[0]! : (ids.find((each) => each === lastId) ?? ids[0]!);
+    const earlier = new Set(finalReadOf(history).messages.flatMap(({ id, isEarlier }) => (isEarlier ? id : [])));
+    const best = ids.find((each) => each === lastId) ?? ids.find((each) => !earlier.has(each));
+    const id = kind === 'stuck' || kind === 'reordered' ? ids[0]! : (best ?? ids[0]!);
     return { kind, ids, id, history, finding, findings };
   });
 }

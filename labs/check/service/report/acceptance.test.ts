@@ -17,7 +17,10 @@ const LOST: ServiceResult = {
 };
 
 test('a comment above the entry for a loss lists the kinds of fault for that effect', () => {
-  expect(entriesToPaste(LOST)).toMatch(/# .*\[outage, random\]\n.*"payments".*\n.*# .*\[denied\]\n.*"topic out"/);
+  expect(entriesToPaste(LOST), 'the faults that were left may show it too').not.toContain('#');
+  expect(entriesToPaste({ ...LOST, runs: [] })).toMatch(
+    /# .*\[outage, random\]\n.*"payments".*\n.*# .*\[denied\]\n.*"topic out"/,
+  );
   expect(parse(entriesToPaste(LOST)).accept).toEqual(
     seenUnder.map(({ effect }) => ({ kind: 'lost', effect, reason: '' })),
   );

@@ -2,6 +2,8 @@
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { RANDOM } from '../faults/random/plan.ts';
 import { groupBy } from '../group-by.ts';
+import { hasEffects } from '../judge/accepted.ts';
+import { withoutColumns } from '../judge/columns.ts';
 import type { AcceptEntry } from '../options.ts';
 import type { AcceptResult, ServiceResult, Violation } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
@@ -9,12 +11,16 @@ import { HAS_EFFECT, hasFaults } from '../setup/accept.ts';
 
 type Subject = Omit<AcceptEntry, 'reason'>;
 
+const MORE_FAULTS = 'Other kinds of fault may show it too. --all lists them.';
 const RANDOM_CAUTION =
   'An entry that lists random hides every cause under overlapping faults. Only those include a backlog and an outage in the quick profile. The default profile also tries them singly.';
 
 export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted'>): [label: string, text: string][] {
-  const lines = accepted.map(({ kind, effect, faults, reason, status }): [string, string] => {
-    const name = [kind, effect && `in ${effect}`, faults && `under ${faults.join(', ')}`].filter(Boolean).join(' ');
+  const lines = accepted.map((entry): [string, string] => {
+    const { kind, faults, reason, status } = entry;
+    const name = [kind, hasEffects(entry) && `in ${namesIn(entry)}`, faults && `under ${faults.join(', ')}`]
+      .filter(Boolean)
+      .join(' ');
     if (status === 'occurred') return ['Accepted', `${name}: ${reason}`];
     if (status === 'gone') return ['Obsolete', `${name} no longer occurs. Remove its entry from "accept".`];
     if (status === 'no-such-effect') return ['Obsolete', `${name} is in "accept", but no effect has that name.`];
@@ -31,9 +37,13 @@ export function acceptanceLines({ accepted = [] }: Pick<ServiceResult, 'accepted
 /** @param entries They have the same kind, and were seen under the same faults. */
 function cautionOf(entries: readonly AcceptResult[]): [string, string] {
   const { kind, seenUnder = [] } = entries[0]!;
-  const what = kind === 'stuck' ? 'stall after a fault' : `loss in ${entries.map(({ effect }) => effect).join(', ')}`;
+  const what = kind === 'stuck' ? 'stall after a fault' : `loss in ${entries.map(namesIn).join(', ')}`;
   const advice = seenUnder.length === 0 ? '' : ` ${limitAdvice(seenUnder)}`;
   return ['Caution', `An entry covers every cause, so no other ${what} can fail this check.${advice}`];
+}
+
+function namesIn({ effect, effects = [] }: Subject): string {
+  return effect ?? effects.join(', ');
 }
 
 function limitAdvice(faults: readonly string[]): string {
@@ -41,7 +51,7 @@ function limitAdvice(faults: readonly string[]): string {
 }
 
 export function nextStep(result: ServiceResult): string | undefined {
-  const left = result.runs.filter(({ outcome, reason }) => outcome === 'untried' && reason === undefined).length;
+  const left = leftOf(result);
   const isCutShort = left > 0 && result.violations.length > 0;
   const advice = result.hasTimedOut
     ? 'The time limit ended it, so raise --time-limit.'
@@ -61,27 +71,40 @@ export function nextStep(result: ServiceResult): string | undefined {
 function duplicateStep({ violations }: ServiceResult): string | undefined {
   const duplicate = violations.find(({ kind }) => kind === 'duplicated');
   if (duplicate === undefined) return undefined;
-  const flags = effectsOf(duplicate).map((name) => `--expect ${shellWord(`${name}=at-least-once`)}`);
+  const flags = withoutColumns(effectsOf(duplicate)).map((name) => `--expect ${shellWord(`${name}=at-least-once`)}`);
   const worst = { lost: 'loss', stuck: 'stall' }[violations[0]!.kind as string];
   const fix = worst === undefined ? 'Fix the duplicate.' : `Fix the ${worst} first, and then the duplicate.`;
   return `${fix} If duplicates are harmless by design, declare that with ${flags.join(' ')}.`;
 }
 
+/** The faults that the end of the search has left untried. */
+export function leftOf({ runs }: Pick<ServiceResult, 'runs'>): number {
+  return runs.filter(({ outcome, reason }) => outcome === 'untried' && reason === undefined).length;
+}
+
 /** The YAML that accepts every finding of the result, once the reasons are filled in. */
-export function entriesToPaste({ violations, warnings = [], accepted = [] }: ServiceResult): string {
+export function entriesToPaste(result: ServiceResult): string {
+  const { violations, warnings = [], accepted = [] } = result;
   const subjects: Subject[] = [...violations.flatMap(subjectsOf), ...warnings.map(({ kind }) => ({ kind }))];
-  const lines = [...groupBy(subjects, ({ kind, effect }) => `${kind} ${effect}`).values()].flatMap((same) => {
-    const { kind, effect } = same[0]!;
+  const isComplete = leftOf(result) === 0;
+  const lines = [...groupBy(subjects, (each) => `${each.kind} ${namesIn(each)}`).values()].flatMap((same) => {
+    const { kind, effect, effects } = same[0]!;
     const faults = [...new Set(same.flatMap((each) => each.faults ?? []))];
-    const entry = (limit: string): string =>
-      `  - { kind: ${kind}, ${effect === undefined ? '' : `effect: ${JSON.stringify(effect)}, `}${limit}reason: "" }`;
+    const where = effects ? `effects: [${effects.map(quoted).join(', ')}], ` : effect && `effect: ${quoted(effect)}, `;
+    const entry = (limit: string): string => `  - { kind: ${kind}, ${where ?? ''}${limit}reason: "" }`;
     if (faults.length === 0) return entry('');
     // A team that has limited an entry to some faults does not want one for all of them.
-    const isLimited = accepted.some((each) => each.kind === kind && each.faults);
-    return isLimited ? entry(`faults: [${faults.join(', ')}], `) : [`  # ${limitAdvice(faults)}`, entry('')];
+    if (accepted.some((each) => each.kind === kind && each.faults))
+      return [...(isComplete ? [] : [`  # ${MORE_FAULTS}`]), entry(`faults: [${faults.join(', ')}], `)];
+    // The faults that were not tried may show the same bug, and the next check would then fail.
+    return [...(isComplete ? [`  # ${limitAdvice(faults)}`] : []), entry('')];
   });
   // A second `accept` key would make the file invalid.
   return lines.length === 0 ? '' : [accepted.length === 0 ? 'accept:' : '  # Add to "accept":', ...lines].join('\n');
+}
+
+function quoted(name: string): string {
+  return JSON.stringify(name);
 }
 
 function subjectsOf(violation: Violation): Subject[] {
@@ -91,7 +114,12 @@ function subjectsOf(violation: Violation): Subject[] {
   const faultsOf = (effect?: string): string[] =>
     seenUnder.flatMap((each) => (effect === undefined || each.effect === effect ? each.faults : []));
   if (!HAS_EFFECT[kind]) return [{ kind, faults: faultsOf() }];
-  return effectsOf(violation).map((effect) => ({ kind, effect, faults: faultsOf(effect) }));
+  // The effects that were damaged under the same faults are one finding.
+  return [...groupBy(effectsOf(violation), (effect) => `${faultsOf(effect).toSorted()}`).values()].map((names) => ({
+    kind,
+    ...(names.length === 1 ? { effect: names[0]! } : { effects: withoutColumns(names) }),
+    faults: faultsOf(names[0]),
+  }));
 }
 
 function effectsOf({ effect, effects }: Violation): readonly string[] {

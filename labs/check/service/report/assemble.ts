@@ -7,7 +7,7 @@ import { retiresGracefully } from '../faults/instances.ts';
 import { definitionOf, kindsOn, pluginOf } from '../faults/list.ts';
 import type { Profile } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
-import { covers, isAccepted, type Subject } from '../judge/accepted.ts';
+import { covers, hasEffects, isAccepted, namesEffect, type Subject } from '../judge/accepted.ts';
 import { brokenBy, coverageOf, guaranteesOf } from '../judge/coverage.ts';
 import { bySeverity, type Finding } from '../judge/verdict.ts';
 import type { AcceptEntry } from '../options.ts';
@@ -15,6 +15,7 @@ import { type Fault, faultName } from '../plan/fault.ts';
 import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
 import { expectedOf, judgedEffects, judgedNames } from '../run/accounting.ts';
 import type { Confirmed } from '../search/confirm.ts';
+import { byCopy } from '../search/extent.ts';
 import type { Job } from '../search/job.ts';
 import type { FaultSearch } from '../search/search.ts';
 import { hasFaults } from '../setup/accept.ts';
@@ -63,7 +64,7 @@ export function resultOf(
     };
   };
   const confirmed = [...search.found.values()].sort(
-    (a, b) => bySeverity(a.sighting, b.sighting) || b.reproduced - a.reproduced,
+    (a, b) => bySeverity(a.sighting, b.sighting) || byCopy(a.sighting, b.sighting) || b.reproduced - a.reproduced,
   );
   const violations = confirmed.map(violationOf).map((each) => ({ ...each, headline: violationLine(settings, each) }));
   const warned = all(({ examiner }) => examiner.warned).map(
@@ -175,7 +176,8 @@ function acceptResultsOf({ rig, leftOut, found, interruption }: FaultSearch, see
   const effects = judgedNames(rig);
   const statusOf = (entry: AcceptEntry): AcceptResult['status'] => {
     if (seen.some((each) => covers(entry, each))) return 'occurred';
-    if (entry.effect !== undefined && effects.length > 0 && !effects.includes(entry.effect)) return 'no-such-effect';
+    if (hasEffects(entry) && effects.length > 0 && !effects.some((name) => namesEffect(entry, name)))
+      return 'no-such-effect';
     return isComplete ? 'gone' : 'not-seen';
   };
   return rig.accept.map((entry) => {

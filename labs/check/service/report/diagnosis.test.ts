@@ -138,6 +138,28 @@ test.for([
     [produce, fault('SIGKILL')],
     { isProducer: true, hasDatabase: false, hasHiddenStore: true },
   ],
+  // The call that failed belongs to an earlier attempt. The copy in the retry topic was committed without any.
+  [
+    'unknown',
+    'outage',
+    [
+      fetch(1),
+      { ...request('m1'), outcome: 'ERROR 57P01', isError: true },
+      fault('outage'),
+      { type: 'published', to: 'orders', ids: ['m1'], outcome: 'ok' },
+      steps(2),
+      fault('healed'),
+      commit(3),
+    ],
+    {},
+  ],
+  // The redelivery found no mark. It failed too.
+  [
+    'unawaited-failure',
+    'dependency-error',
+    [fetch(1), request('m1'), fault('connection closed'), fetch(1), { ...request('m1'), isError: true }, commit(2)],
+    {},
+  ],
   ['skipped', 'backlog', [fetch(1), commit(2)], {}],
   [
     'resumed-late',
@@ -309,7 +331,7 @@ test('the headline counts all lost messages, although the result lists only 100'
   } as const;
   const [sighting] = sightingsOf(history([scenario], messages, [keyed({})]), {});
   const violation = { ...explained(sighting!, undefined), reproduced: 0, attempts: 0 };
-  expect(violationLine({ service: 'app' }, violation)).toBe('app lost m0, m1, m2 and 108 more (seen once)');
+  expect(violationLine({ service: 'app' }, violation)).toBe('app lost m0 and 110 more (seen once)');
 });
 
 test('a shortened trace keeps its fault', () => {

@@ -5,6 +5,7 @@ import type { Language } from '@mqlab/reports/language/languages.ts';
 import { causeIn } from '../brokers/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { type Cause, isTopic } from '../judge/cause.ts';
+import { withoutColumns } from '../judge/columns.ts';
 import { brokerIn, finalReadOf, scenarioOf } from '../judge/history.ts';
 import { attemptsOf } from '../judge/policy.ts';
 import type { Sighting } from '../judge/sightings.ts';
@@ -66,5 +67,5 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined, lang
 function partAffected({ kind, findings, history }: Sighting): string[] {
   const affected = new Set(findings.flatMap(({ effect }) => effect ?? []));
   const hasOthers = finalReadOf(history).effects.some(({ name }) => !affected.has(name));
-  return kind === 'duplicated' && hasOthers ? [...affected] : [];
+  return kind === 'duplicated' && hasOthers ? withoutColumns([...affected]) : [];
 }

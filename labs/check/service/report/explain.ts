@@ -5,7 +5,7 @@ import { scenarioOf } from '../judge/history.ts';
 import { isAmbiguous, isDeniedFallback, type Sighting, toleratedAs, warningKindOf } from '../judge/sightings.ts';
 import type { Violation, Warning } from '../result.ts';
 import { diagnosisOf } from './diagnosis.ts';
-import { cutLogLine, logOf, storyOf } from './story.ts';
+import { cutLogLine, idsOf, logOf, storyOf } from './story.ts';
 import type { Telling } from './voice.ts';
 
 const IDS_MAX = 100;
@@ -18,10 +18,11 @@ export function explained(sighting: Sighting, client: string | undefined, tellin
   const diagnosis = diagnosisOf(sighting, client, telling.lang);
   const fault = scenarioOf(sighting.history).fault.name;
   const warning = fault === 'none' && diagnosis.causeId === 'offset-reset' ? 'offset-reset' : toleratedAs(sighting);
+  const ids = [...new Set([...idsOf(sighting), ...sighting.ids])];
   return {
     kind: sighting.kind,
-    ids: [sighting.id, ...sighting.ids.filter((id) => id !== sighting.id)].slice(0, IDS_MAX),
-    ...(sighting.ids.length > IDS_MAX && { idCount: sighting.ids.length }),
+    ids: ids.slice(0, IDS_MAX),
+    ...(ids.length > IDS_MAX && { idCount: ids.length }),
     ...(isAmbiguous(sighting) && { isAmbiguous: true }),
     fault,
     story: storyOf(sighting, undefined, telling),

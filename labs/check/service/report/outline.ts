@@ -10,6 +10,7 @@ import {
   effectColumns,
   effectRows,
   exitLines,
+  groupsOf,
   headline,
   jobsLines,
   limitsLine,
@@ -44,7 +45,7 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
       items:
         result.faults.tried + violations.length === 0
           ? []
-          : effectRows(result).map((cells, at) => ({ cells, tone: toneOf(effects[at]!, result) })),
+          : effectRows(result).map((cells, at) => ({ cells, tone: toneOf(groupsOf(effects)[at]![0]!, result) })),
     },
     fields('warn', ...unjudged.filter(([status]) => status === 'Unaccounted'), ...acceptanceLines(result)),
     { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },

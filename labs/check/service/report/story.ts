@@ -61,7 +61,8 @@ export function cutLogLine(line: string): string {
   return shortLogLine(line, LOG_CHARACTERS_MAX);
 }
 
-function idsOf({ id, finding, history }: Sighting): string[] {
+/** The messages that a story follows. */
+export function idsOf({ id, finding, history }: Sighting): string[] {
   if (finding.isAnonymous && finding.ids.length <= SUSPECTS_MAX)
     return [id, ...finding.ids.filter((each) => each !== id)];
   const blocker = finding.kind === 'stuck' ? blockerOf(history, id) : undefined;

@@ -4,11 +4,13 @@ import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { definitionOf } from '../faults/list.ts';
 import { groupBy } from '../group-by.ts';
+import { isColumnOf, rowOf } from '../judge/columns.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { isFaultless as onlyLoads } from '../plan/fault.ts';
 import type { EffectResult, RetryPolicy, ServiceResult, TriedFault, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
+import { literal } from '../text/words.ts';
 
 const IDS_SHOWN_MAX = 3;
 const NAMES_SHOWN_MAX = 20;
@@ -30,9 +32,17 @@ export function violationLine(
   violation: Omit<Violation, 'replay' | 'messages'>,
 ): string {
   const { kind, ids, idCount = ids.length, reproduced, attempts, fault, isAmbiguous = false } = violation;
-  const shown = { ids: ids.slice(0, IDS_SHOWN_MAX), more: Math.max(0, idCount - IDS_SHOWN_MAX) };
+  // It names the messages that the story follows, and counts the others.
+  const told = ids
+    .slice(0, IDS_SHOWN_MAX)
+    .filter((id, at) => at === 0 || violation.story.some(({ text }) => mentions(text, id)));
+  const shown = { ids: told, more: idCount - told.length };
   const isFaultless = onlyLoads({ kind: fault.split('@')[0]! });
   return PHRASES[lang].headline({ service, kind, ...shown, isAmbiguous, isFaultless, reproduced, attempts });
+}
+
+function mentions(text: string, id: string): boolean {
+  return new RegExp(`${literal(id)}(?!\\w)`).test(text);
 }
 
 export function headline(given: ServiceResult): string {
@@ -166,14 +176,30 @@ export function effectRows({ effects, verdict, faults, leftOut = [] }: ServiceRe
   return rowsOf(effects, verdict !== 'pass' && faults.tried < faults.total + leftOut.length);
 }
 
+type EffectRow = Record<keyof EffectResult, string>;
+
+/** The columns of one row that were damaged in the same way share a line. It has the values of the first. */
+export function groupsOf<T extends EffectRow>(effects: readonly T[]): T[][] {
+  const names = effects.map(({ name }) => name);
+  const keyOf = ({ name, expected, observed }: T): string => {
+    const kinds = observed.match(/(?<=^|; )\w+(?=:| \(accepted\))/g);
+    return kinds === null ? name : `${rowOf(name, names)} ${expected} ${kinds}`;
+  };
+  return [...groupBy(effects, keyOf).values()];
+}
+
 /** @param isPartial Not every fault was tried. */
-export function rowsOf(effects: readonly Record<keyof EffectResult, string>[], isPartial: boolean): string[][] {
-  return effects.map(({ name, perMessage, expected, observed }) => [
-    name,
-    perMessage,
-    expected.replaceAll('-', ' '),
-    isPartial && observed.endsWith(' once') ? `${observed} so far` : observed,
-  ]);
+export function rowsOf(effects: readonly EffectRow[], isPartial: boolean): string[][] {
+  return groupsOf(effects).map(([first, ...others]) => {
+    const { name, perMessage, expected, observed } = first!;
+    const isRow = others.some((each) => isColumnOf(each.name, name));
+    return [
+      others.length === 0 ? name : `${name} and ${counted(others.length, isRow ? 'column' : 'more column')}`,
+      perMessage,
+      expected.replaceAll('-', ' '),
+      isPartial && observed.endsWith(' once') ? `${observed} so far` : observed,
+    ];
+  });
 }
 
 /** One line for each reason why something is not judged. */

@@ -300,10 +300,15 @@ export class Rig implements Surroundings {
   /** The entries of `accept`. One may name an effect as the report shows it, with a secret masked. */
   get accept(): AcceptEntry[] {
     const names = [...this.sources, ...this.totals.effects].map(nameOf);
-    return (this.settings.accept ?? []).map((entry) => {
-      const [name, other] = names.filter((each) => each === entry.effect || this.masks.name(each) === entry.effect);
-      return name === undefined || other !== undefined ? entry : { ...entry, effect: name };
-    });
+    const unmasked = (shown: string): string => {
+      const [name, other] = names.filter((each) => each === shown || this.masks.name(each) === shown);
+      return name === undefined || other !== undefined ? shown : name;
+    };
+    return (this.settings.accept ?? []).map((entry) => ({
+      ...entry,
+      ...(entry.effect !== undefined && { effect: unmasked(entry.effect) }),
+      ...(entry.effects && { effects: entry.effects.map(unmasked) }),
+    }));
   }
 
   /** What is in a destination. For a topic, its committed records. */

@@ -45,9 +45,10 @@ export function isStrictAbout({ kind }: Fault, { settings: { strict, replay, fau
 /** A stall without a fault cannot be accepted, because no fault could be judged. One that is a warning stays one. */
 function acceptedUnder(fault: Fault, { rig, profile }: Search): Pick<Promises, 'accepted'> {
   const keepsStalls = fault.kind === 'none' || toleratesStall(fault.kind);
+  const kinds = [fault.kind, fault.during?.kind];
   const accepted = [
     ...rig.accept.flatMap(({ reason, faults, ...entry }) =>
-      (entry.kind === 'stuck' && keepsStalls) || faults?.includes(fault.kind) === false ? [] : entry,
+      (entry.kind === 'stuck' && keepsStalls) || faults?.some((each) => kinds.includes(each)) === false ? [] : entry,
     ),
     ...(profile.overlooked ?? []).map((kind) => ({ kind })),
   ];

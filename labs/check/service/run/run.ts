@@ -16,7 +16,7 @@ import type { History } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import { outcomeOfWait } from '../judge/waiting.ts';
-import { channelTo, type Fault, faultName, isFaultless } from '../plan/fault.ts';
+import { type Fault, faultName, isFaultless } from '../plan/fault.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { hasEffect, isMissing, readEffects } from '../rig/readings.ts';
@@ -110,7 +110,7 @@ export async function run(
 
     const judge = (): Pick<Run, 'history' | 'sightings'> => {
       markBadRecords(search, feed.sent.slice(first), isFaultless(fault));
-      return judged(search, fault, feed.sent.slice(since ?? first), settled, injection.message?.id);
+      return judged(search, watch.played(fault), feed.sent.slice(since ?? first), settled, injection.message?.id);
     };
     let result = judge();
     const sufferer = injection.instance ?? oldest;
@@ -131,12 +131,9 @@ export async function run(
     const isOutstanding = [...rig.totals.open].some((each) => isMissing(each, settled.readings, rig));
     if (result.sightings.length === 0 && !isOutstanding)
       rig.totals.checkpoint((each) => hasEffect(each, settled.readings, rig));
-    const { confirmed } = watch;
-    // A replay kills only if this run did.
-    const played = { ...fault, watches: confirmed && channelTo(confirmed.call!) };
     return {
-      fault: played,
-      confirmed,
+      fault: watch.played(fault),
+      confirmed: watch.confirmed,
       size,
       hasFired,
       isUnprobed,

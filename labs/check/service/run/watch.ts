@@ -2,7 +2,7 @@
 import { definitionOf, FAULTS } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { destinationOf } from '../judge/failed-calls.ts';
-import type { Event } from '../judge/history.ts';
+import { type Event, eventsOf } from '../judge/history.ts';
 import { EarlyAcknowledgements, type Suspicion } from '../judge/suspicions.ts';
 import { channelTo, type Fault } from '../plan/fault.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
@@ -14,6 +14,8 @@ import type { Call, Interceptor } from '../rig/conversation.ts';
 export class Watch {
   /** The suspicion for which it has killed. */
   confirmed: Suspicion | undefined;
+  /** The scenario that is this kill alone, if no other fault had concerned the message by then. */
+  #alone: Fault | undefined;
   readonly #search: Search;
   readonly #channel: Fault['watches'];
   readonly #rule = new EarlyAcknowledgements();
@@ -37,6 +39,13 @@ export class Watch {
     interceptors.delete(this.#intercept);
   }
 
+  /** What a run of this scenario has done so far. A replay kills only if it did. */
+  played(scenario: Fault): Fault {
+    const watches = this.confirmed && channelTo(this.confirmed.call!);
+    const own = { ...scenario, watches };
+    return this.#alone === undefined ? own : { ...this.#alone, watches, during: own };
+  }
+
   readonly #observe = (event: Event): void => {
     const { rig, profile } = this.#search;
     for (const suspicion of this.#rule.observe(event)) {
@@ -57,15 +66,19 @@ export class Watch {
     return Promise.resolve();
   };
 
-  #kill({ instance, channel }: Call, suspicion: Suspicion): void {
+  #kill({ instance, channel, points }: Call, suspicion: Suspicion): void {
     const { id, call } = suspicion;
     const fact = { type: 'killed-acknowledged', id, to: call!.to, isTopic: call!.type === 'published' } as const;
     this.stop();
     this.confirmed = suspicion;
     instance.kill();
     const kind = Object.keys(FAULTS).find((each) => definitionOf(each)!.confirms === suspicion.rule)!;
-    const about = { kind, ids: [id], to: channel };
-    this.#search.rig.conversation.noteFault(instance.name, 'SIGKILL', fact, about);
+    const { conversation, settings } = this.#search.rig;
+    const point = [...points].find(([message]) => message.id === id)![1];
+    const isUntouched = eventsOf(conversation.history, 'fault').every(({ ids }) => ids?.includes(id) === false);
+    if (isUntouched && this.#channel === '*')
+      this.#alone = { kind, point, ...(settings.services.length > 1 && { service: instance.service }) };
+    conversation.noteFault(instance.name, 'SIGKILL', fact, { kind, ids: [id], to: channel });
   }
 }
 

@@ -19,6 +19,7 @@ import { violationLine } from '../report/wording.ts';
 import type { EffectResult, ServiceResult, Violation } from '../result.ts';
 import { gapOf } from '../rig/accounts.ts';
 import { names } from '../rig/expectations.ts';
+import { byCopy } from '../search/extent.ts';
 import { type Choices, Chosen } from './choices.ts';
 import type { SavedHistory, SavedRun, Summary } from './saved-history.ts';
 
@@ -62,13 +63,18 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
     ...[...groupBy(others, ({ sighting }) => sighting.kind).values()].map(([first]) => first!),
   ];
   const violations = shown
+    .toSorted(
+      (a, b) =>
+        bySeverity(a.sighting, b.sighting) ||
+        byCopy(a.sighting, b.sighting) ||
+        (b.repeats?.reproduced ?? 0) - (a.repeats?.reproduced ?? 0),
+    )
     .map(({ sighting, repeats }) => {
       const { reproduced = 0, attempts = 0, isLasting = false } = repeats ?? {};
       const found = explained({ ...sighting, isLasting }, client ?? undefined, { lang });
       const violation = { ...found, reproduced, attempts, ...(flags && !repeats && { isRepeated: false as const }) };
       return { ...violation, headline: violationLine({ service, lang }, violation) };
-    })
-    .sort((a, b) => bySeverity(a, b) || b.reproduced - a.reproduced);
+    });
   const warned = weighed.flatMap(({ warning, repeats }) =>
     warning !== undefined && warning.kind === (repeats ?? warning).kind ? warningOf(warning, client ?? undefined) : [],
   );

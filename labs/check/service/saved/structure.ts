@@ -132,7 +132,11 @@ function scenarioOf(flag: v.GenericSchema) {
     target: v.optional(text),
     isStrict: flag,
     promises: object({
-      accepted: v.optional(v.array(object({ kind: name, effect: v.optional(text), faults: v.optional(texts) }))),
+      accepted: v.optional(
+        v.array(
+          object({ kind: name, effect: v.optional(text), effects: v.optional(texts), faults: v.optional(texts) }),
+        ),
+      ),
       minConcurrency: v.optional(number),
       ...all(maybe, 'ordered isBaseline isSequence'),
     }),
@@ -154,7 +158,11 @@ function fileOf(flag: v.GenericSchema) {
   return object({
     ...{ service: text, client: v.nullable(text), isStrict: flag, gap: v.nullable(name) },
     warnings: v.array(object({ kind: name, text, fix: text })),
-    accepted: v.optional(v.array(object({ kind: name, reason: text, status: name, faults: v.optional(texts) }))),
+    accepted: v.optional(
+      v.array(
+        object({ kind: name, reason: text, status: name, effects: v.optional(texts), faults: v.optional(texts) }),
+      ),
+    ),
     summary: v.optional(SUMMARY),
     runs: v.array(object({ repeats: v.optional(repeats), deviations: v.optional(deviations), events })),
   });

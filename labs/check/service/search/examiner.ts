@@ -7,6 +7,7 @@ import { isAccepted } from '../judge/accepted.ts';
 import type { FinalWait } from '../judge/context.ts';
 import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
+import { withOrigin } from '../judge/origin.ts';
 import { firstNewShortfall } from '../judge/shortfall.ts';
 import {
   isAbsence,
@@ -35,13 +36,14 @@ import { QUICK_REPEATS_MS, READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts
 import { Announcer } from './announcer.ts';
 import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.ts';
 import { isDoubtful, refute, withdraw } from './doubts.ts';
+import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
 import { shrink } from './shrink.ts';
 
 type Report = (activity: Activity, finding?: EarlyFinding) => void;
 
 export class Examiner {
   readonly evidence: Evidence;
-  /** By kind of violation, and with `--all` by its cause too. */
+  /** By kind of violation, and with `--all` by its cause too. One that needs a producer's duplicate has its own key. */
   readonly found = new Map<string, Confirmed>();
   /** The runs whose violations are only warnings. */
   readonly warned: Confirmed[] = [];
@@ -212,14 +214,16 @@ export class Examiner {
     for (const sighting of failures) {
       const isInDoubt = isDoubtful(search, sighting);
       if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
-      if (await this.#pursue({ run, sighting, reproduced: 0, attempts: 0 }, previous, later)) {
-        if (!isMinor(sighting.kind) || search.rig.settings.replay !== undefined || search.rig.settings.isBrief) {
+      const origin = [...this.#pending].find(([{ id }]) => id === sighting.id)?.[1].history;
+      const first = { run, sighting: withOrigin(sighting, origin), reproduced: 0, attempts: 0 };
+      if (await this.#pursue(first, previous, later)) {
+        if (!this.#mayHideMore(first)) {
           this.#keep(run.history);
           return true;
         }
-        search.profile.overlooked = [...(search.profile.overlooked ?? []), sighting.kind];
+        if (!needsCopy(sighting)) search.profile.overlooked = [...(search.profile.overlooked ?? []), sighting.kind];
       }
-      if (!search.rig.settings.all && !isInDoubt && this.found.has(sighting.kind)) break;
+      if (!search.rig.settings.all && !isInDoubt && this.found.has(this.#keyOf(sighting))) break;
     }
     this.#announcer.withdrawExcept([...this.found.values()].map(({ sighting }) => sighting.kind));
     if (warning !== undefined) {
@@ -230,8 +234,24 @@ export class Examiner {
       for (const message of run.batch) this.#pending.delete(message);
     }
     this.#keep([...run.history, ...later]);
+    const loss = search.profile.overlooked?.includes('lost') ? this.found.get('lost') : undefined;
+    if (loss !== undefined && !this.#mayHideMore(loss)) return true;
     if (run.sightings.length > 0 || isDisturbed) await this.#moveOn();
     return false;
+  }
+
+  /** Whether the search goes on after this violation: for a worse one, or for the other effects that it damages. */
+  #mayHideMore({ run, sighting }: Confirmed): boolean {
+    const { settings, accept } = this.#search.rig;
+    if (settings.replay !== undefined || settings.isBrief) return false;
+    if (isMinor(sighting.kind) || needsCopy(sighting)) return true;
+    const others = [...this.excused.values(), ...(this.found.get('lost')?.sighting.findings ?? [])];
+    return run.fault.kind !== 'none' && isPartialLoss(sighting, others, accept);
+  }
+
+  #keyOf(sighting: Sighting): string {
+    if (this.#search.rig.settings.all) return `${sighting.kind} ${causeIn(sighting)}`;
+    return needsCopy(sighting) ? `${sighting.kind} copy` : sighting.kind;
   }
 
   /**
@@ -279,13 +299,15 @@ export class Examiner {
   async #pursue(first: Confirmed, previous: Run | undefined, later: Event[]): Promise<boolean> {
     const search = this.#search;
     const { all, isBrief } = search.rig.settings;
-    const keyOf = ({ sighting }: Confirmed): string => (all ? `${sighting.kind} ${causeIn(sighting)}` : sighting.kind);
+    const keyOf = ({ sighting }: Confirmed): string => this.#keyOf(sighting);
     const key = keyOf(first);
     const earlier = this.found.get(key);
-    if (all && earlier !== undefined && earlier.reproduced > 0) {
+    const copied = this.found.get(`${first.sighting.kind} copy`);
+    const isRepeat = copied !== undefined && copied.reproduced > 0 && isSameBug(copied.sighting, first.sighting);
+    if (isRepeat || (all && earlier !== undefined && earlier.reproduced > 0)) {
       this.outcomes.set(faultName(first.run.fault), 'fail');
       this.#overlook(first.sighting.findings, first.run.fault);
-      return false;
+      return !all;
     }
     const keep = (confirmed: Confirmed): void => {
       this.found.set(key, confirmed);
@@ -299,7 +321,9 @@ export class Examiner {
     const isProof = (each: Sighting): boolean => !mustRepeat(each) && !isDoubtful(search, each);
     const isSettled = isBrief && first.run.sightings.some(isProof);
     for (const suspect of isSettled ? [] : suspectsOf(first, previous)) {
-      confirmed = await (suspect.plan ? shrink : confirm)(search, confirmed, suspect, keep, deadlineMs);
+      // If the kill alone does not repeat it, the scenario around it needs time too.
+      const untilMs = suspect.during === undefined ? deadlineMs : (search.rig.now() + deadlineMs) / 2;
+      confirmed = await (suspect.plan ? shrink : confirm)(search, confirmed, suspect, keep, untilMs);
       if (confirmed.reproduced > 0) break;
     }
     const isRefuted = confirmed.reproduced === 0 && isDoubtful(search, first.sighting);
@@ -313,6 +337,8 @@ export class Examiner {
       else this.found.set(key, earlier);
     }
     if (isRefuted) withdraw(search, first.sighting.findings);
+    const { during } = first.run.fault;
+    if (!isFalseAlarm && during !== undefined) this.outcomes.set(faultName(during), 'untried');
     if (!isFalseAlarm) this.outcomes.set(faultName(confirmed.run.fault), 'fail');
     // An entry of `accept` must also list the kinds of the runs that do not become the example.
     if (!isFalseAlarm && isAbsence(first.sighting) && (isKnown || confirmed.run.fault.kind !== first.run.fault.kind))
@@ -372,6 +398,7 @@ function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
 /** A violation can show up one run late. The fault of the run whose message it concerns is tried first. */
 function suspectsOf({ run: { fault, batch, hasFired }, sighting }: Confirmed, previous: Run | undefined): Fault[] {
   const { kind, ids } = sighting;
+  if (fault.during !== undefined) return [fault, fault.during];
   const isOwn = hasFired && batch.some(({ id }) => ids.includes(id));
   // Without a loss, the long wait for a commit added nothing.
   const withoutWait = definitionOf(fault.kind)?.withoutWait;

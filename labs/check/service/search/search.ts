@@ -41,6 +41,7 @@ import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
 import type { Confirmed } from './confirm.ts';
+import { isSameBug, needsCopy } from './extent.ts';
 import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
 
@@ -71,7 +72,9 @@ export class FaultSearch implements Search {
 
   get faults(): Attempted[] {
     return entriesOf(this.#plan).map((each) => {
-      const outcome = this.jobs[(each.job ?? 0) - 1]?.examiner.outcomes.get(faultName(each.fault));
+      const outcomes = this.jobs.map(({ examiner }) => examiner.outcomes.get(faultName(each.fault)));
+      // A job that repeats a violation may run a scenario that it has not taken.
+      const outcome = outcomes[(each.job ?? 0) - 1] ?? outcomes.find((its) => its === 'fail');
       return outcome === undefined ? each : { ...each, outcome };
     });
   }
@@ -221,6 +224,10 @@ export class FaultSearch implements Search {
     all.sort((a, b) => a.doubt - b.doubt || a.rank - b.rank);
     for (const [, ...later] of groupBy(all, ({ key }) => key).values())
       for (const { examiner, key } of later) examiner.giveUp(key);
+    const copied = [...this.found.values()].map(({ sighting }) => sighting).filter(needsCopy);
+    for (const { examiner } of this.rig.settings.all ? [] : this.jobs)
+      for (const [key, { sighting }] of examiner.found)
+        if (!needsCopy(sighting) && copied.some((each) => isSameBug(each, sighting))) examiner.giveUp(key);
   }
 
   /**

@@ -37,10 +37,13 @@ export function checkAccept(entries: readonly AcceptEntry[] = []): void {
   }
 }
 
-function problemOf({ kind, effect, faults, reason }: AcceptEntry): string | undefined {
+function problemOf({ kind, effect, effects, faults, reason }: AcceptEntry): string | undefined {
   if (!Object.hasOwn(HAS_EFFECT, kind)) return `"kind" must be one of ${Object.keys(HAS_EFFECT).join(', ')}`;
-  if (HAS_EFFECT[kind] && !effect) return `${kind} needs an "effect", which is a name in the result's table`;
-  if (!HAS_EFFECT[kind] && effect !== undefined) return `${kind} does not concern one effect, so remove "effect"`;
+  if (HAS_EFFECT[kind] && !effect && !effects?.length)
+    return `${kind} needs an "effect", which is a name in the result's table, or a list of "effects"`;
+  if (!HAS_EFFECT[kind] && (effect ?? effects) !== undefined)
+    return `${kind} does not concern one effect, so remove "${effects ? 'effects' : 'effect'}"`;
+  if (effect !== undefined && effects !== undefined) return 'use either "effect" or "effects"';
   if (faults !== undefined && !hasFaults(kind)) return '"faults" applies only to lost and stuck';
   if (faults?.length === 0 || faults?.some((each) => each !== 'none' && !Object.hasOwn(FAULTS, each)))
     return `"faults" must list some of none, ${Object.keys(FAULTS).join(', ')}`;

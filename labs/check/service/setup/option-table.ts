@@ -58,7 +58,8 @@ const topic = t.object<Api.TopicOptions>({
 });
 const accepted = t.object<Api.AcceptEntry>({
   kind: key(t.oneOf(Object.keys(HAS_EFFECT)), 'The kind of violation or warning. Required.'),
-  effect: key(text, 'The exact name of one effect. Required for `lost`, `duplicated` and `reordered`.'),
+  effect: key(text, 'The exact name of one effect. `lost`, `duplicated` and `reordered` need this or `effects`.'),
+  effects: key(t.list(text), 'Effects that one bug damages together. The name of a table also covers its columns.'),
   faults: key(t.list(text), 'For `lost` and `stuck`: accepts it only under these kinds of fault.'),
   reason: key(text, 'Why the team accepts it. Required.'),
 });

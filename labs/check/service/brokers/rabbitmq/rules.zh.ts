@@ -3,7 +3,7 @@ import { ATOMIC, IDEMPOTENT, LONGER, type RuleZh } from '../rules.zh.ts';
 import type { RULES } from './rules.ts';
 
 const AWAIT_CONFIRM =
-  '每条消息都要等到 confirm 之后，再向调用方返回成功或 ack 输入消息。收到 basic.nack 或 channel 关闭时，重新发送或向上报告失败。';
+  '每条消息都要等到 confirm 之后，再向调用方返回成功或 ack 输入消息。收到 basic.nack 或信道关闭时，重新发送或向上报告失败。';
 const CONFIRMS = `开启发布确认（publisher confirms）。${AWAIT_CONFIRM}`;
 const DEAD_LETTERS =
   '声明队列时加上 x-dead-letter-exchange，并给该交换机绑定一个持久化队列。队列已存在时请改用 policy，因为用不同的参数重新声明会报 PRECONDITION_FAILED。mqlab 看不到 policy，这种情况下请加上 --dead-letter-queue NAME。';
@@ -62,26 +62,26 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
   ],
   'ignored-return': ['RabbitMQ 退回了消息，服务却当作发送成功。被退回的消息同样会收到 confirm。', RETURNS],
   'no-recovery': [
-    '连接或 channel 已经关闭，服务却在没有可用连接的情况下继续运行。',
-    `连接或 channel 关闭后，要重新建立并恢复消费，或者直接退出，让服务被重新拉起。${LONGER}`,
+    '连接或信道已经关闭，服务却在没有可用连接的情况下继续运行。',
+    `连接或信道关闭后，要重新建立并恢复消费，或者直接退出，让服务被重新拉起。${LONGER}`,
   ],
   'stale-ack': [
-    '服务发送了一个当前 channel 上不存在的 delivery tag，RabbitMQ 因此关闭了该 channel。每个 tag 只能使用一次，而且只在投递它的 channel 上有效。',
-    '每条消息只确认一次，并且使用投递它的那个 channel。如果该 channel 已关闭，就什么都不要发，RabbitMQ 会重新投递。',
+    '服务发送了一个当前信道上不存在的 delivery tag，RabbitMQ 因此关闭了该信道。每个 tag 只能使用一次，而且只在投递它的信道上有效。',
+    '每条消息只确认一次，并且使用投递它的那个信道。如果该信道已关闭，就什么都不要发，RabbitMQ 会重新投递。',
   ],
   'ignored-cancel': [
     'RabbitMQ 取消了消费者，服务保持着连接，却不再消费。',
     `收到 basic.cancel 后，重新声明队列并消费，或者直接退出，让服务被重新拉起。${LONGER}`,
   ],
   'never-settled': [
-    '服务既没有确认也没有拒绝这条消息。只要 channel 不关闭，RabbitMQ 就不会重新投递，它还会一直占用一个 prefetch 名额。',
+    '服务既没有确认也没有拒绝这条消息。只要信道不关闭，RabbitMQ 就不会重新投递，它还会一直占用一个 prefetch 名额。',
     `每条代码路径都要给出答复：处理完或发现重复时发送 basic.ack，失败时发送 basic.nack。${LONGER}`,
   ],
   'requeue-loop': ['服务把一条每次都会失败的消息重新入队，RabbitMQ 立即再次投递，如此无限循环。', BAD_MESSAGE],
 
   'key-reused': [
     '两条不同的消息用了同一个幂等键，第二条因此被忽略。',
-    '用消息的 id 生成幂等键。delivery tag 在每个 channel 上都从 1 开始，不能用作幂等键。',
+    '用消息的 id 生成幂等键。delivery tag 在每个信道上都从 1 开始，不能用作幂等键。',
   ],
   'dead-lettered': [
     '这条消息本身没有问题，相关的调用也没有失败，却进了死信队列。',
@@ -165,7 +165,7 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
   ],
   'stopped-producer': [
     '故障结束后，服务仍在运行，却不再发送消息。',
-    `channel 或连接因出错而不可用时，要重新创建，或者直接退出，让服务被重新拉起。${LONGER}`,
+    `信道或连接因出错而不可用时，要重新创建，或者直接退出，让服务被重新拉起。${LONGER}`,
   ],
   sequential: ['服务同时处理的消息太少。', '调大 prefetch，并发处理消息，并逐条确认。'],
 };
