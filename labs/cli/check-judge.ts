@@ -8,7 +8,7 @@ import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
 import { attempt } from '../check/service/attempt.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
-import { field, hanging, table, unjudgedBlock, violationLines } from '../check/service/report/summary.ts';
+import { field, hanging, table, unjudgedBlock, violationLines, warningLines } from '../check/service/report/summary.ts';
 import { effectColumns, rowsOf } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
 import type { Choices } from '../check/service/saved/choices.ts';
@@ -67,7 +67,7 @@ function linesOf(judgment: Judgment): string[] {
     rows.length === 0 ? [] : table([effectColumns(judgment), ...rows]),
     accepted,
     unjudgedBlock(judgment),
-    ...warnings.map(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
+    ...warnings.map(warningLines),
   ];
   return blocks.filter(({ length }) => length > 0).flatMap((block, at) => (at === 0 ? block : ['', ...block]));
 }

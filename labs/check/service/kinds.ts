@@ -15,4 +15,5 @@ export type WarningKind =
   | 'lost-output'
   | 'stall'
   | 'bypass'
+  | 'avoidable-duplicate'
   | 'old-client';

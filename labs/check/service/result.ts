@@ -77,6 +77,12 @@ export interface Warning {
   readonly fix: string;
   /** For a fault: the token that runs it again. */
   readonly replay?: string;
+  /** These three are set for `avoidable-duplicate`. `count` is the number of messages that were processed again. */
+  readonly causeId?: string;
+  readonly count?: number;
+  readonly story?: readonly StoryLine[];
+  /** The effects that have identical duplicates in the run without faults. */
+  readonly effects?: readonly string[];
 }
 
 /** One row of the guarantee table. */

@@ -50,6 +50,11 @@ export const GENERAL_RULES = {
     'The service repeated a call whose outcome it did not know, and the call is not idempotent.',
     IDEMPOTENT,
   ],
+  'repeated-work': [
+    'consume-once',
+    'The service does the same work more than once for one message.',
+    'Look for a second code path, listener or timer that handles it, and for a batch that contains it twice or is not cleared.',
+  ],
   'stale-overwrite': [
     'order',
     'An older message of the entity was processed again, and overwrote newer state.',

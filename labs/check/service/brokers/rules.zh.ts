@@ -32,6 +32,10 @@ export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZ
   ],
   'no-deduplication': ['服务在写入前没有按 id 去重，所以重复的消息再次生效。', ATOMIC],
   'repeated-call': ['服务不知道上一次调用是否成功，于是又调用了一次，而这个调用不是幂等的。', IDEMPOTENT],
+  'repeated-work': [
+    '服务对同一条消息重复做了同样的处理。',
+    '检查是否有第二条代码路径、监听器或定时任务也在处理它，以及批次里是否包含它两次，或者处理后没有清空。',
+  ],
   'stale-overwrite': [
     '同一实体的旧消息被再次处理，覆盖了较新的状态。',
     '在实体上保存版本号或状态的先后次序，忽略不比它新的消息。比较和写入要在同一个原子操作里完成。',

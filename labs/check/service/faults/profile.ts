@@ -1,5 +1,6 @@
 /** What the search knows about the service's behavior. Faults choose their points and their waits from it. */
 import { isPublish, isToBroker } from '../broker-terms.ts';
+import type { History } from '../judge/history.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { ViolationKind, Warning } from '../result.ts';
 import type { Call } from '../rig/conversation.ts';
@@ -46,6 +47,10 @@ export interface Profile {
   readonly badRecords: Set<string>;
   /** What the check has noticed so far, besides violations. */
   readonly warnings: Warning[];
+  /** By id: how often the duplicated messages had taken effect at the latest verdict, and when the current run began. */
+  duplicated: { latest: Readonly<Record<string, number>>; before: Readonly<Record<string, number>> };
+  /** The run in which it stopped cleanly without any commit, and then read its messages again. */
+  uncommittedRestart?: History;
   /** Those that the search has yet to confirm. */
   readonly suspicions: Suspicion[];
   /** The destinations that it calls after an acknowledgement, where a kill for that has been tried or is listed. */
@@ -98,6 +103,7 @@ export function initialProfile(stuckMs: number): Profile {
     notes: [],
     gaps: [],
     suspicions: [],
+    duplicated: { latest: {}, before: {} },
     deferred: new Set(),
     relay: { awaited: 0, delayMs: 0, isAnonymous: false },
     limits: { outageMs: 0, brokerOutageMs: 0, backlog: 0 },

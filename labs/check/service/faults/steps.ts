@@ -108,7 +108,9 @@ export async function awaitExit({ rig }: Search, instance: Instance): Promise<vo
   }
   if (!hasExited) instance.kill();
   const seconds = Math.round((rig.now() - beganMs) / 1000);
-  if (hasExited) conversation.noteFault(instance.name, 'stopped', { type: 'stopped' });
+  // A JVM or a wrapper reports the signal even after an orderly shutdown.
+  const isClean = instance.child.exitCode === 0 || instance.hasSignedOff;
+  if (hasExited) conversation.noteFault(instance.name, 'stopped', { type: 'stopped', ...(isClean && { isClean }) });
   else conversation.noteFault(instance.name, 'SIGKILL', { type: 'killed-overdue', seconds });
 }
 

@@ -1,6 +1,7 @@
 /** Infers the likely cause of a violation from its history. `../brokers/` has the words for each cause. */
 
 import { destinationIn, isPublish } from '../broker-terms.ts';
+import { type AvoidableCause, avoidableCauseOf } from './avoidable.ts';
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isErased } from './erasure.ts';
@@ -38,6 +39,7 @@ export type QueueCause =
 
 export type Cause =
   | QueueCause
+  | AvoidableCause
   /** The history supports none of the others. */
   | 'unknown'
   | 'weak-acks'
@@ -85,7 +87,6 @@ export type Cause =
   | 'no-transaction'
   | 'kept-buffer'
   | 'two-instances'
-  | 'off-by-one'
   | 'redelivered'
   | 'repeated-call'
   | 'stale-overwrite'
@@ -97,7 +98,6 @@ export type Cause =
   | 'poison'
   | 'tombstone'
   | 'crash-loop'
-  | 'poll-interval'
   | 'orphaned-lock'
   | 'stopped-after-rebalance'
   | 'left-paused'
@@ -162,7 +162,7 @@ function generalCauseOf(given: Case, facts: Facts): Cause {
       if (isErased(given.history, given.id, given.finding.effect)) return 'erased';
       return weakAcks(facts) ?? (given.habits.isProducer && !facts.isConsumed ? lostByProducer : lostByConsumer)(facts);
     case 'duplicated':
-      return duplicated(facts);
+      return avoidableCauseOf(given) ?? duplicated(facts);
     case 'reordered':
       return reordered(facts);
     case 'stuck':

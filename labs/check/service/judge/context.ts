@@ -11,13 +11,16 @@ export interface ScenarioEvent {
   readonly isStrict: boolean;
   readonly promises: Promises;
   readonly habits: Habits;
-  /** These only select the advice. */
   readonly setup: {
     readonly services: number;
     readonly hasEffectsCommand: boolean;
     /** The effects that may only record attempts. */
     readonly bookkeeping: readonly string[];
+    /** The messages are the user's records, so one may have more effects than another. */
+    readonly hasVariedInput?: boolean;
   };
+  /** How often the messages that were duplicated in an earlier run had taken effect when this one began. */
+  readonly duplicatedBefore?: Readonly<Record<string, number>>;
 }
 
 export interface Promises {
@@ -41,6 +44,8 @@ export interface Habits {
   readonly commitsOffsetsInTransaction: boolean;
   /** Its commits reach the last record of a partition, and never pass it. */
   readonly commitsOneShort: boolean;
+  /** It has committed nothing, not even at a clean stop, and then read its messages again. */
+  readonly neverCommits?: boolean;
   /** It asks the broker for committed records only. */
   readonly readsCommitted?: boolean;
   readonly hasDatabase: boolean;

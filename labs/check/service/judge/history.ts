@@ -34,8 +34,9 @@ export type { Acknowledgement, Departure };
 
 /** What happened to messages in the broker. `../brokers/` derives these events, and words them. */
 export type BrokerEvent = Records &
+  /** `committed` is set if the instance read below this offset, although it could know that it was committed. */
   (
-    | { readonly type: 'delivered'; readonly isRedelivered?: boolean }
+    | { readonly type: 'delivered'; readonly isRedelivered?: boolean; readonly committed?: number }
     /** mqlab wrote them. A copy is a message that the lane already has. */
     | { readonly type: 'stored'; readonly isCopy?: boolean }
     /** An instance began to read the lane at `position`, and so does not get `records`. */
@@ -122,6 +123,8 @@ export interface RequestEvent {
   readonly ids: readonly string[];
   /** It contains no id, and belongs to `ids` only because it followed a request that did. */
   readonly isFollowing?: boolean;
+  /** The committed messages, of any run, for which the same request had already succeeded. */
+  readonly repeats?: readonly string[];
   /** Set when the dependency responds. */
   outcome?: string;
   isError?: boolean;
@@ -192,6 +195,10 @@ export type EventData =
   | { readonly type: 'failed'; readonly to: string; readonly ids: readonly string[] }
   /** The outputs of these messages went to topics whose lanes did not change meanwhile. */
   | { readonly type: 'partitioned'; readonly ids: readonly string[] }
+  /** A running instance learned of a rebalance. `isEvicted` means that it had lost its membership. */
+  | { readonly type: 'rebalanced'; readonly isEvicted?: boolean }
+  /** Each of these messages has this many identical rows, requests or records in the run without faults. */
+  | { readonly type: 'identical'; readonly effect: string; readonly ids: readonly string[]; readonly times: number }
   | { readonly type: 'log'; readonly line: string }
   | ScenarioEvent
   /** These effects also deviated without a fault, so what was expected of them is wrong. */

@@ -31,7 +31,7 @@ function keyOf(event: Event): string | undefined {
     if (outcome === undefined && request?.closedAtMs === undefined) return undefined;
     const result = isError || outcome === undefined ? outcome : shapeOf(outcome);
     const step = request && [shapeOf(request.label), request.isFollowing];
-    return JSON.stringify([type, process, to, ids, isError, result, step]);
+    return JSON.stringify([type, process, to, ids, isError, result, step, request?.repeats]);
   }
   switch (event.type) {
     case 'delivered':
@@ -41,6 +41,7 @@ function keyOf(event: Event): string | undefined {
       return JSON.stringify([rest, records.map(({ id }) => id)]);
     }
     case 'failed':
+    case 'rebalanced':
     case 'key-reused':
       return JSON.stringify({ ...event, atMs: 0 });
     default:

@@ -103,6 +103,11 @@ export const EN = {
       `For ${id}, ${place} has ${actual}. Without the fault, it gets ${expected}.`,
     repeated: (id: string, count: number, place: string | undefined): string =>
       `${id} took effect ${times(count)}${place === undefined ? '' : ` in ${place}`}.`,
+    identical: (id: string, count: number, place: string): string =>
+      `${id} has ${count} identical entries in ${place}.`,
+    processedAgain: (id: string): string => `${id} was processed again.`,
+    belowCommit: (id: string, offset: number, partition: string): string =>
+      `${id} was processed again, although the group had committed offset ${offset} of ${partition}.`,
     deadLetter: (id: string, topic: string): string =>
       `${id} is in the dead-letter ${titleOf(topic)}, and had no effect.`,
     notKept: (id: string): string => `${id} is not in the dead-letter topic with its key and value.`,
@@ -119,6 +124,9 @@ export const EN = {
 
   /** They follow a cause or a fix. */
   remarks: {
+    avoidableCount: (count: number): string =>
+      `${count} ${count === 1 ? 'message was' : 'messages were'} processed more than once, and no failure explains it.`,
+    avoidable: 'No failure explains this duplicate, so at-least-once still gives the warning avoidable-duplicate.',
     onlyIn: (effects: readonly string[]): string => `In this run, that affected only ${effects.join(', ')}.`,
     bookkeeping: (effect: string, flag: string): string => `If ${effect} only records attempts, add ${flag}.`,
     outbox: (broker: string): string =>

@@ -132,7 +132,8 @@ export const FAULTS_EN = {
     `${c.who} got ${signal}${timed(when, c)}.`,
     signal,
   ],
-  stopped: (_: None, c: Cast): Phrase => [`${c.who} exited.`, 'stopped'],
+  /** `isClean` means that it ran its own shutdown, and was not just ended by the signal. */
+  stopped: (_: { isClean?: boolean }, c: Cast): Phrase => [`${c.who} exited.`, 'stopped'],
   exited: ({ code, signal }: { code: number | null; signal: string | null }, c: Cast): Phrase => [
     signal === null ? `${c.who} exited with code ${code}.` : `${c.who} was ended by ${signal}.`,
     'exit',

@@ -108,6 +108,9 @@ export const ZH: Phrases = {
       t`${id}在${place}中的结果是${amountOf(actual)}。没有故障时应为${amountOf(expected)}。`,
     repeated: (id, count, place) =>
       place === undefined ? t`${id}生效了${count}次。` : t`${id}在${place}中出现了${count}次。`,
+    identical: (id, count, place) => t`${id}在${place}中有${count}条完全相同的记录。`,
+    processedAgain: (id) => t`${id}被再次处理。`,
+    belowCommit: (id, offset, partition) => t`消费者组已提交${partition}的 offset ${offset}，但${id}仍被再次处理。`,
     deadLetter: (id, topic) => t`${id}进了死信${placeOf(titleOf(topic))}，没有生效。`,
     notKept: (id) => t`${id}没有连同原来的 key 和 value 保存到死信 topic。`,
     notKeptInQueue: (id) => t`${id}没有原样保存到死信队列。`,
@@ -122,6 +125,8 @@ export const ZH: Phrases = {
   },
 
   remarks: {
+    avoidableCount: (count) => `有 ${count} 条消息被重复处理，而且没有任何故障可以解释。`,
+    avoidable: '没有任何故障可以解释这次重复，所以即使改为 at-least-once，也会有 avoidable-duplicate 警告。',
     onlyIn: (effects) => t`这一次只影响了${effects.join('、')}。`,
     bookkeeping: (effect, flag) => t`如果${effect}只是记录尝试次数，请加上${flag}。`,
     outbox: (broker) =>

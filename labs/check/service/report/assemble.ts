@@ -21,6 +21,7 @@ import type { FaultSearch } from '../search/search.ts';
 import { hasFaults } from '../setup/accept.ts';
 import { OBSTACLES, type Obstacle } from '../symptom.ts';
 import { REACTION_MS } from '../timing.ts';
+import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './avoidable.ts';
 import { clientOf } from './clients.ts';
 import { explained, warningOf } from './explain.ts';
 import { cutLogLine } from './story.ts';
@@ -80,7 +81,14 @@ export function resultOf(
   const startup = sum((job) => job.rig.spentMs.startup) / jobs.length;
   const inFaults = sum((job) => job.rig.spentMs.faults) / jobs.length;
   const broken = brokenBy(confirmed.map(({ sighting }) => sighting));
-  const noted = [...new Map(all((job) => job.profile.warnings).map((each) => [each.text, each])).values()];
+  const avoidable = all(({ examiner }) => examiner.avoidable.findings).map((each) => ({
+    ...avoidableWarningOf(each, settings),
+    replay: tokenFor({ ...each.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
+  }));
+  const noted = [
+    ...distinctWarnings(avoidable, violations),
+    ...new Map(all((job) => job.profile.warnings).map((each) => [each.text, each])).values(),
+  ];
   const failsOnWarning = settings.strict === true && noted.some(isNew);
   const warnings = [...noted, ...warned];
   const deadLetters = all(({ feed }) => feed.sent).filter(({ deadLetter }) => deadLetter !== undefined);
@@ -97,10 +105,13 @@ export function resultOf(
     leftOut: search.leftOut.map(faultName),
     deadLetters: deadLetters.length,
     badDeadLetters: deadLetters.filter(({ isPoison, isAborted }) => isPoison && !isAborted).length,
-    effects: guaranteesOf(
-      judgedEffects(rig).map((each) => expectedOf(each, rig)),
-      [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
-      all(({ examiner }) => examiner.evidence.deviations),
+    effects: withRoutineDuplicates(
+      guaranteesOf(
+        judgedEffects(rig).map((each) => expectedOf(each, rig)),
+        [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
+        all(({ examiner }) => examiner.evidence.deviations),
+      ),
+      avoidable.filter(isNew),
     ),
     unjudged: rig.accounts.rows,
     retries: all(({ policies }) => policies.values()),

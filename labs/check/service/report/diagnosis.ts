@@ -4,6 +4,7 @@ import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { causeIn } from '../brokers/list.ts';
 import type { Search } from '../faults/profile.ts';
+import { avoidableCauseOf } from '../judge/avoidable.ts';
 import { type Cause, isTopic } from '../judge/cause.ts';
 import { withoutColumns } from '../judge/columns.ts';
 import { brokerIn, finalReadOf, scenarioOf } from '../judge/history.ts';
@@ -46,6 +47,7 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined, lang
   const { effect } = sighting.finding;
   const isBookkeeping = sighting.kind !== 'lost' && effect !== null && setup.bookkeeping.includes(effect);
   const remarks = [
+    avoidableCauseOf(sighting) !== undefined && words.avoidable,
     isBookkeeping && words.bookkeeping(effect!, `--ignore ${shellQuoted(effect!)}`),
     causeId === 'marked-early' && isTopic(effect) && words.outbox(broker),
     habits.isSequence && BY_ID.includes(causeId) && words.sequence,

@@ -85,8 +85,9 @@ function violationBlocks(result: ServiceResult, violation: Violation, svg: strin
   );
 }
 
-function warningBlocks({ kind, text, fix, replay }: Warning): Block[] {
-  return [fields('warn', [kind, text], ['Fix', fix]), ...replayBlocks(replay)];
+function warningBlocks({ kind, text, fix, story, replay }: Warning): Block[] {
+  const steps: Block[] = story === undefined ? [] : [{ type: 'steps', items: story }];
+  return [fields('warn', [kind, text], ['Fix', fix]), ...steps, ...replayBlocks(replay)];
 }
 
 function fields(tone: Tone, ...items: Field[]): Block {

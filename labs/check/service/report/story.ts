@@ -33,6 +33,10 @@ const LOG_CHARACTERS_MAX = 240;
 
 /** The second argument is not used, and is accepted for programs written against release 3f08882. */
 export function storyOf(sighting: Sighting, _run?: unknown, telling: Telling = {}): StoryLine[] {
+  return storyEndingWith(sighting, telling, (voice) => outcomeOf(sighting, voice));
+}
+
+export function storyEndingWith(sighting: Sighting, telling: Telling, outcome: (voice: Voice) => string): StoryLine[] {
   const history = focused(sighting.history, sighting.id);
   const hasGroups =
     new Set(eventsOf(history, 'acknowledged').map(({ group, source }) => `${group} ${source}`)).size >
@@ -46,7 +50,7 @@ export function storyOf(sighting: Sighting, _run?: unknown, telling: Telling = {
   });
   const voice = new Voice(telling, new Set(history.map(({ process }) => process).filter((name) => / \d+$/.test(name))));
   const { grammar } = voice.phrases;
-  const text = grammar.sentence(outcomeOf(sighting, voice));
+  const text = grammar.sentence(outcome(voice));
   return [...condensed(steps, voice), { text, from: '', label: grammar.gist(text), isFault: true }];
 }
 
@@ -100,6 +104,7 @@ function eventsAbout(sighting: Sighting): Event[] {
         // Another group of the service fetches the message too.
         const isOtherGroup =
           event.isRedelivered === undefined &&
+          event.committed === undefined &&
           ((state.fetched.has(key) && !state.hasFault) || (isPassed && at > lastWorkAt));
         if (own.length === 0 || isOtherGroup) return false;
         state.fetched.add(key);

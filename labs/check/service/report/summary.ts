@@ -2,7 +2,7 @@
 
 import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { PHRASES } from '../phrases/phrases.ts';
-import type { ServiceResult, Violation } from '../result.ts';
+import type { ServiceResult, Violation, Warning } from '../result.ts';
 import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
 import { padded, wrapped } from './wide-text.ts';
 import {
@@ -45,7 +45,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
     acceptanceLines(result).map(([label, text]) => hanging(label.padEnd(STATUS_WIDTH), text)),
     [...retryLines(result), ...exitLines(result)].map((text) => hanging('', text)),
     unjudgedBlock(result),
-    warnings.flatMap(({ kind, text, fix }) => [field('Warning', `${kind}: ${text}`), field('', fix)]),
+    warnings.flatMap(warningLines),
     nextLines(result),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],
     isFail || points.length === 0 ? [] : ['Requests', ...points],
@@ -85,6 +85,11 @@ export function violationLines(
       ? []
       : [`${padded(headings.replay, ADVICE_WIDTH)}${commandName()} check --replay ${replay}`]),
   ];
+}
+
+export function warningLines({ kind, text, fix, story = [] }: Warning): string[] {
+  const steps = story.map((step, at) => hanging(`${String(at + 1).padStart(NAME_WIDTH + 2)}. `, step.text));
+  return [field('Warning', `${kind}: ${text}`), ...steps, field('', fix)];
 }
 
 function nextLines(result: ServiceResult): string[] {

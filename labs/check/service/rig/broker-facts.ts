@@ -50,8 +50,6 @@ interface Hints {
   readonly missingOutput?: string;
   /** For a service whose every publish is rejected. */
   readonly rejectedOutput: string;
-  /** With `acknowledgements`: the rest of a sentence about a service that sends none. */
-  readonly unacknowledged?: string;
   /** What is out of reach without a second instance. */
   alone(isConsumer: boolean): string;
 }

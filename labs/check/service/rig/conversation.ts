@@ -18,6 +18,7 @@ import { Wire } from '../stores/wire.ts';
 import { isErrorLine, shortLogLine } from '../text/log-line.ts';
 import type { Action } from './action.ts';
 import { Excuses } from './excuses.ts';
+import { FinishedSteps } from './finished-steps.ts';
 import { EVENTS_MAX, makeRoom } from './history-bound.ts';
 import type { Instance } from './instance.ts';
 import type { Ledger } from './ledger.ts';
@@ -121,6 +122,7 @@ export class Conversation {
   cast: BrokerCast = { broker: IMPLIED_BROKER };
   readonly clock: Clock;
   readonly wire: Wire;
+  readonly finishedSteps = new FinishedSteps();
   readonly traits: Traits = {
     clientNames: new Set(),
     groups: new Set(),

@@ -15,6 +15,7 @@ import type { Excuses } from './excuses.ts';
 import { effectTextOf } from './http-effect.ts';
 import type { Instance } from './instance.ts';
 import type { Message } from './messages.ts';
+import type { Place } from './place.ts';
 import { requestLabel } from './request-label.ts';
 
 const LABEL_CHARACTERS_MAX = 160;
@@ -112,9 +113,18 @@ export class DependencyCalls {
       ? [...points].flatMap(([each, point]) => (point.includes('#0+') ? [] : each))
       : this.requested;
     const ids = messages.filter((each) => conversation.batch.has(each)).map(({ id }) => id);
+    const repeats = this.#repeatsIn(all);
     // The handler's first request need not contain the id.
-    const isShown = ids.length > 0 || (label !== '' && conversation.firstDeliveryAtMs !== null && role !== 'begin');
-    const data: RequestEvent = { type: 'request', to: name, label, ids, ...(isFollowing && { isFollowing }) };
+    const isShown =
+      ids.length + repeats.length > 0 || (label !== '' && conversation.firstDeliveryAtMs !== null && role !== 'begin');
+    const data: RequestEvent = {
+      type: 'request',
+      to: name,
+      label,
+      ids,
+      ...(isFollowing && { isFollowing }),
+      ...(repeats.length > 0 && { repeats }),
+    };
     const event = isShown ? conversation.note(instance.name, data) : undefined;
     for (const request of all) this.#sent.set(request, { ...(event && { event }), messages });
     for (const request of all)
@@ -193,6 +203,20 @@ export class DependencyCalls {
     if (!this.#decoder.servesOneCaller) this.#excuses.onUnreachable(this.#channel.name);
   }
 
+  #stepOf({ shape }: Request): string {
+    return `${this.#channel.instance.service} ${this.#channel.name} ${shape}`;
+  }
+
+  #repeatsIn(requests: readonly Request[]): string[] {
+    const { finishedSteps, ledger, offsets } = this.#channel.conversation;
+    const isFinished = (place: Place): boolean => ledger.isPast(place) || offsets.finished(place) > place.offset;
+    const steps = requests.map((each) => this.#stepOf(each));
+    return this.requested
+      .filter((message) => steps.some((step) => finishedSteps.has(message, step)))
+      .filter((message) => ledger.duePlaces(message).length > 0 && ledger.duePlaces(message).every(isFinished))
+      .map(({ id }) => id);
+  }
+
   #transactionOf({ transactionId }: Request): unknown {
     return transactionId ?? this;
   }
@@ -219,6 +243,8 @@ export class DependencyCalls {
     if (event !== undefined && !event.isError)
       Object.assign(event, { outcome, isError, respondedAtMs: conversation.now() });
     const found = this.#onText(text, messages);
+    if (!isError && request.role !== 'session' && request.role !== 'begin')
+      conversation.finishedSteps.add(messages, this.#stepOf(request));
     if (!isError && request.accesses) conversation.wire.note(name, this.#decoder, request);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
     if (this.#decoder.protocol === 'http' || this.#decoder.protocol === 'http2') {

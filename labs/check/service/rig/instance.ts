@@ -21,6 +21,8 @@ export class Instance {
   isPaused = false;
   /** mqlab has asked it to end. */
   isSignaled = false;
+  /** After that, it has left its group or closed its connection to the broker in order. */
+  hasSignedOff = false;
   /** It started during a fault, so its start time is not typical. */
   isDelayed = false;
   /** The check is over, and the broker may be gone. */

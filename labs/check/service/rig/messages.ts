@@ -87,6 +87,8 @@ export class Messages implements Lens {
   #earlierEffects = '';
   #number: number | undefined;
   #inputAt = 0;
+  /** By id, the position of its record in the input file. */
+  readonly #inputPlaces = new Map<string, number>();
 
   private constructor(settings: Settings, input: readonly InputRecord[], random: Random) {
     this.#random = random;
@@ -124,10 +126,16 @@ export class Messages implements Lens {
     this.#inputAt = Math.max(0, this.#inputAt - records);
   }
 
+  /** The next messages reuse the records of the input file from that of this message on. */
+  rewindTo(id: string): void {
+    this.#inputAt = this.#inputPlaces.get(id) ?? this.#inputAt;
+  }
+
   next(partition: number): Message {
     const { steps, ordered, keys, partitions } = this.#settings;
     const input = this.#input[this.#inputAt++ % this.#input.length];
     const id = input === undefined ? this.#newId() : this.#idFor(input.key);
+    if (input !== undefined) this.#inputPlaces.set(id, this.#inputAt - 1);
     const record = input && withId(input.value, this.#settings.id!, input.key, id);
     const count = this.#counts[partition] ?? 0;
     this.#counts[partition] = count + 1;

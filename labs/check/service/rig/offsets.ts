@@ -21,6 +21,8 @@ export class Offsets<Message extends Placed> implements Ledger {
   readonly #logs = new Map<string, (Message | undefined)[][]>();
   /** By topic and group, the committed offset of each partition. */
   readonly #committed = new Map<string, Map<string, number[]>>();
+  /** By partition, an offset that a member had committed before it committed a lower one. */
+  readonly #rewoundFrom = new Map<string, number>();
   readonly #users = new Map<string, GroupUser>();
   readonly #newest = new Map<string, GroupUser>();
   /** The number of commits at the last record of an input partition, and past it. */
@@ -118,6 +120,15 @@ export class Offsets<Message extends Placed> implements Ledger {
     const groups = group === undefined ? this.groupsOf(topic) : [group];
     const offsets = groups.map((each) => this.#committed.get(topic)?.get(each)?.[partition] ?? 0);
     return offsets.length === 0 ? 0 : Math.min(...offsets);
+  }
+
+  /** The offset up to which the service has declared a partition done, even if a member has taken its own commit back. */
+  finished(place: Pick<Place, 'topic' | 'partition'>): number {
+    return Math.max(this.committed(place.topic, place.partition), this.#rewoundFrom.get(laneOf(place).lane) ?? 0);
+  }
+
+  onRewind(from: Place): void {
+    if (this.groupsOf(from.topic).length === 1) this.#rewoundFrom.set(laneOf(from).lane, from.offset);
   }
 
   isPast({ topic, partition, offset }: Place): boolean {

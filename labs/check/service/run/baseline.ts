@@ -5,8 +5,9 @@
  */
 
 import { isChangelog } from '../broker-terms.ts';
-import { FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
+import { COMMIT_WAIT_MS, FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
+import type { History } from '../judge/history.ts';
 import { routineOf, worksAfterCommit } from '../judge/holding.ts';
 import { NO_FAULT } from '../plan/fault.ts';
 import type { Warning } from '../result.ts';
@@ -17,9 +18,10 @@ import { appliedOf, awaitEffects, lacksEffect, readEffects } from '../rig/readin
 import { STEP_MS, TIMED_WORK_MS_MIN } from '../timing.ts';
 import { judged } from './case.ts';
 import { effectsError, latenessError } from './explain-setup.ts';
+import { listsCopies, noteIdentical } from './identical.ts';
 import { middlesOf } from './injection.ts';
 import { checkExpectations, learnEffects } from './learn.ts';
-import { awaitRecords, checkMainPath } from './main-path.ts';
+import { awaitRecords, checkMainPath, neverCommits, owesCommit } from './main-path.ts';
 import { idsOf, readOf } from './observe.ts';
 import { pointsIn } from './points.ts';
 import { lastOutputOf, markBadRecords, type Run } from './run.ts';
@@ -93,12 +95,46 @@ export async function baseline(search: Search): Promise<Run> {
   if (skipped !== null && isStrict && skippedRun?.sightings.length) return skippedRun;
   if (skipped !== null) profile.warnings.push(offsetResetWarning(search));
   profile.isBlocked = settled.stuck.length > 0;
-  const result = runOf(search, batch, settled);
+  if (!profile.isBlocked) noteIdentical(rig, batch, settled.readings);
+  let result = runOf(search, batch, settled);
   if (result.sightings.length > 0) return result;
   await checkMainPath(search, batch);
+  if (rig.supports('acknowledgements')) {
+    const unacknowledged = await awaitAcknowledgement(search, batch);
+    if (unacknowledged !== undefined) return unacknowledged;
+  } else if (await neverCommits(search, batch)) {
+    const repeated = await settleAgain(search, batch);
+    profile.uncommittedRestart = repeated.map((each) =>
+      each.type === 'scenario' ? { ...each, habits: { ...each.habits, neverCommits: true } } : each,
+    );
+    // The faults start from messages that have been processed once.
+    await again();
+    noteIdentical(rig, batch, (settled = await settle(search, batch)).readings);
+    result = runOf(search, batch, settled);
+    if (result.sightings.length > 0) return result;
+  }
   if (profile.commitsPromptly) await confirmPromptCommits(search);
   const violating = feed.source.isLog && !profile.points.some(isWork) ? await calibrate(search) : undefined;
   return violating ?? result;
+}
+
+/** Returns the run in which the service is stuck, if it acknowledges no message. */
+async function awaitAcknowledgement(search: Search, batch: readonly Message[]): Promise<Run | undefined> {
+  const { rig, profile } = search;
+  if (!owesCommit(search)) return undefined;
+  if (await rig.until(() => !owesCommit(search), COMMIT_WAIT_MS)) return undefined;
+  // Every wait now includes the acknowledgements.
+  profile.commitsPromptly = true;
+  const settled = await new Settling(search, batch, null).wait();
+  profile.isBlocked = profile.commitsPromptly = owesCommit(search);
+  return profile.isBlocked ? runOf(search, batch, settled) : undefined;
+}
+
+/** Waits for a restarted service to process its messages again. The sums then start from there. */
+async function settleAgain(search: Search, batch: readonly Message[]): Promise<History> {
+  const { history } = runOf(search, batch, await new Settling(search, batch, null).wait());
+  search.rig.totals.checkpoint(() => true);
+  return history;
 }
 
 async function hasDeviation(search: Search, messages: readonly Message[]): Promise<boolean> {
@@ -118,7 +154,7 @@ function runOf(search: Search, batch: readonly Message[], settled: Settled): Run
   return { fault: NO_FAULT, size: FULL_SIZE, hasFired: true, batch, settled, output: lastOutputOf(rig), ...result };
 }
 
-/** @throws CheckSetupError if no message works, or if the effects list every message several times. */
+/** @throws CheckSetupError if no message works, or if the effects list several different things for every message. */
 async function settle(search: Search, batch: readonly Message[]): Promise<Settled> {
   const { rig, feed } = search;
   await awaitRecords(search);
@@ -129,7 +165,7 @@ async function settle(search: Search, batch: readonly Message[]): Promise<Settle
     !lacksEffect(message, readings, rig) &&
     (readings.size > 0 || [...(readings.growth?.values() ?? [])].some(Boolean));
   const isRepeated = [...readings].some(([source, reading]) =>
-    batch.every((each) => appliedOf(each, source, reading, rig).times > 1),
+    batch.every((each) => appliedOf(each, source, reading, rig).times > 1 && !listsCopies(source, reading, each)),
   );
   const isForbidden = runOf(search, batch, settled).sightings.some(({ kind }) => kind === 'duplicated');
   // A service that reads only some partitions needs another option, not a fix.

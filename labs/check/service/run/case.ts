@@ -3,6 +3,7 @@
 import { IMPLIED_BROKER, isPublish, isToBroker } from '../broker-terms.ts';
 import { definitionOf } from '../faults/list.ts';
 import { isWork, type Search } from '../faults/profile.ts';
+import { duplicateCountsIn } from '../judge/avoidable.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
 import type { Event, History } from '../judge/history.ts';
 import { type Sighting, sightingsIn, toleratesStall, warningKindOf } from '../judge/sightings.ts';
@@ -24,6 +25,8 @@ export function judged(
   target?: string,
 ): { readonly history: History; readonly sightings: readonly Sighting[] } {
   const history = [...historyOf(search.rig, messages, settled), { ...scenarioFor(search, fault), target }];
+  const counts = [...duplicateCountsIn(history)].map(([id, { times }]) => [id, times]);
+  search.profile.duplicated.latest = Object.fromEntries(counts);
   return { history, sightings: sightingsIn(history) };
 }
 
@@ -75,7 +78,9 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
       services: rig.settings.services.length,
       hasEffectsCommand: rig.settings.effects !== undefined,
       bookkeeping: judgedEffects(rig).flatMap((each) => (each.isBookkeeping ? nameOf(each) : [])),
+      ...(rig.settings.input !== undefined && { hasVariedInput: true }),
     },
+    ...(Object.keys(profile.duplicated.before).length > 0 && { duplicatedBefore: profile.duplicated.before }),
     fault: {
       name: faultName(fault),
       kinds: definitionOf(fault.kind)?.parts?.[fault.variant!] ?? [fault.kind],
@@ -87,6 +92,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
       commitsOnTimer: !profile.commitsPromptly,
       commitsOffsetsInTransaction: traits.apis.has('TxnOffsetCommit'),
       commitsOneShort: rig.conversation.offsets.isOneShort,
+      ...(profile.uncommittedRestart && rig.conversation.commitAtMs === null && { neverCommits: true }),
       hasDatabase,
       hasHiddenStore: rig.settings.sqlite.length > 0,
       hasRelay:

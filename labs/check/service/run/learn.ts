@@ -21,6 +21,7 @@ import { type Batch, measure, type StateEffect } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
 import { type Collection, changedBetween, type Snapshot, type Subject } from '../stores/state.ts';
 import { judgedNames } from './accounting.ts';
+import { beforeStall } from './before-stall.ts';
 import { noEffectsError } from './explain-setup.ts';
 import { countAnonymous, learnOutputs, type OutputBatch } from './outputs.ts';
 import { candidatesOf, Stillness, snapshotOf } from './stillness.ts';
@@ -38,8 +39,10 @@ export async function learnEffects(search: Search, first: readonly Message[], or
   const { rig } = search;
   const watch = new Stillness(search);
   const batches = await observeBatches(search, watch, first, origin);
-  await learnOutputs(rig, watch.isBroken ? [] : candidatesOf(rig), batches);
-  if (batches.length > 1 && rig.stores) await learnStores(search, watch, batches);
+  const finished = watch.hasGivenUp ? beforeStall(rig, batches) : undefined;
+  const samples = finished ?? batches;
+  await learnOutputs(rig, watch.isBroken && !finished ? [] : candidatesOf(rig), samples);
+  if (samples.length > 1 && rig.stores) await learnStores(search, watch, samples);
   dropIgnored(search);
   const judged = judgedNames(rig);
   const isExpected = (name: string): boolean =>
@@ -49,7 +52,8 @@ export async function learnEffects(search: Search, first: readonly Message[], or
   const isWork = (name: string): boolean => !isFailureRecord(name.split('.')[0]!) || isExpected(name) || isAmount(name);
   if (!judged.some(isWork)) throw noEffectsError(search, first, judged);
   await readEffects(rig);
-  rig.totals.checkpoint(() => true);
+  const done = new Set(finished?.flatMap(({ subjects }) => subjects));
+  rig.totals.checkpoint((each) => finished === undefined || done.has(each));
   return batches.flatMap(({ subjects }) => subjects);
 }
 

@@ -92,7 +92,7 @@ export async function checkMainPath(search: Search, batch: readonly Message[]): 
     destinationIn(name) !== undefined && rig.deadLetters.isSuspect(destinationIn(name)!);
   if (rig.totals.effects.length === 0 && rig.sources.map(nameOf).every(isSuspect))
     throw await effectsError(search, batch, null);
-  const problem = rejectedStep(search, batch) ?? (await missingCommit(search, batch)) ?? loggedErrors(search, batch);
+  const problem = rejectedStep(search, batch) ?? (await failedCommit(search, batch)) ?? loggedErrors(search, batch);
   if (problem !== undefined) throw setupError(rig, { ...problem, text: `Without any fault, ${problem.text}` });
 }
 
@@ -135,34 +135,40 @@ function loggedErrors(search: Search, batch: readonly Message[]): Problem | unde
   };
 }
 
-/** A member of a group finishes a message by committing it, unless it keeps its offsets elsewhere. */
-async function missingCommit(search: Search, batch: readonly Message[]): Promise<Problem | undefined> {
-  const { rig, feed } = search;
-  const { conversation, settings, stores } = rig;
-  const { members, clientNames } = conversation.traits;
-  const hasCommitted = (): boolean => conversation.commitAtMs !== null;
-  if (!feed.source.isLog || members.size === 0 || hasCommitted() || isIgnored(NO_COMMIT, settings)) return undefined;
-  if (rig.supports('acknowledgements')) {
-    if (await rig.until(hasCommitted, Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs))) return undefined;
-    return {
-      text: `${settings.service} ${settings.brokerDefinition.hints.unacknowledged ?? 'acknowledged no message.'}`,
-      symptom: { type: 'no-commit' },
-    };
-  }
-  if (stores !== undefined && storedOffsetsIn(stores.latest).length > 0) return undefined;
-  const isFailing = errorLinesOf(search, batch).length >= batch.length;
-  // Effects that the user has listed define the main path. Kafka Streams commits every 30 s.
-  if (!isFailing && (!settings.isAutomatic || clientNames.has('assignor stream'))) return undefined;
-  if (await rig.until(hasCommitted, isFailing ? COMMIT_WAIT_MS : Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs)))
+/** Whether the service consumes as a member, has finished no message in the broker, and is expected to. */
+export function owesCommit({ rig: { conversation, settings }, feed }: Search): boolean {
+  const isMember = feed.source.isLog && conversation.traits.members.size > 0;
+  return isMember && conversation.commitAtMs === null && !isIgnored(NO_COMMIT, settings);
+}
+
+/** A service that logs an error for every message and commits none may fail at its last step. */
+async function failedCommit(search: Search, batch: readonly Message[]): Promise<Problem | undefined> {
+  const { rig } = search;
+  if (!owesCommit(search) || storesOffsets(search) || errorLinesOf(search, batch).length < batch.length)
     return undefined;
-  if (!isFailing && (await resumesPast(search, batch))) return undefined;
+  if (await rig.until(() => !owesCommit(search), COMMIT_WAIT_MS)) return undefined;
   return {
     text:
-      `${settings.service} committed nothing${isFailing ? ', and logged errors' : ', and a restart read the messages again'}. ` +
-      `Every message may fail before its commit.${topicHintOf(search)} If it commits rarely, lower the interval for the check. ` +
+      `${rig.settings.service} committed nothing, and logged errors. Every message may fail before its commit.` +
+      `${topicHintOf(search)} If it commits rarely, lower the interval for the check. ` +
       `If it never commits on purpose, add --ignore ${NO_COMMIT}.`,
     symptom: { type: 'no-commit' },
   };
+}
+
+function storesOffsets({ rig: { stores } }: Search): boolean {
+  return stores !== undefined && storedOffsetsIn(stores.latest).length > 0;
+}
+
+/** Whether a member of a group saves no position, so that it reads its messages again after a clean restart. */
+export async function neverCommits(search: Search, batch: readonly Message[]): Promise<boolean> {
+  const { rig } = search;
+  const { conversation, settings } = rig;
+  if (!owesCommit(search) || storesOffsets(search)) return false;
+  // Effects that the user has listed define the main path. Kafka Streams commits every 30 s.
+  if (!settings.isAutomatic || conversation.traits.clientNames.has('assignor stream')) return false;
+  if (await rig.until(() => !owesCommit(search), Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs))) return false;
+  return !(await resumesPast(search, batch));
 }
 
 /** Whether the service starts past its messages after a clean restart. It may also skip what it has not read. */

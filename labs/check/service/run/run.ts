@@ -92,6 +92,7 @@ export async function run(
   try {
     if (plugin.needsPair) await pairUp(injection, service);
     conversation.beginRun();
+    profile.duplicated.before = profile.duplicated.latest;
     injection.start();
     await retireFenced(search, injection, service);
     const stuckMs = profile.stuckMs + backoffMsOf(fault, rig);

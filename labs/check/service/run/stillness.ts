@@ -82,6 +82,8 @@ export class Stillness {
   readonly noisy = new Set<string>();
   /** The service keeps exiting, or keeps failing at its first records. */
   isBroken = false;
+  /** The latest wait ended because the service made no progress. */
+  hasGivenUp = false;
   readonly #search: Search;
   readonly #unprompted = new Map<string, number>();
   #longestGapMs = 0;
@@ -138,6 +140,7 @@ export class Stillness {
       const idleMs = readAtMs - Math.max(changedAtMs, conversation.activeAtMs);
       const isOver = now - changedAtMs > Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
       this.isBroken = rig.starts - starts > EXITS_MAX || (isOver && this.#failsAtFirstRecords);
+      this.hasGivenUp = this.isBroken || isOver;
       const isStill = !feed.isBusy && rig.isUp && isCaughtUp(rig) && idleMs > Math.max(stillMs, quietMsOf(profile));
       if (this.isBroken || isOver || (isStill && !this.#hasWorkLeft(laterStillMs === undefined))) return snapshot;
     }

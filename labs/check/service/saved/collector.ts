@@ -8,6 +8,7 @@ import { isAccepted } from '../judge/accepted.ts';
 import { bounded, distinct, type KeptRun, trimmed } from '../judge/evidence.ts';
 import { scenarioOf } from '../judge/history.ts';
 import { sightingsIn, toleratedAs } from '../judge/sightings.ts';
+import { avoidableWarningOf } from '../report/avoidable.ts';
 import { clientOf } from '../report/clients.ts';
 import type { AcceptResult, Warning } from '../result.ts';
 import { expectedOf, judgedEffects } from '../run/accounting.ts';
@@ -30,13 +31,14 @@ export class HistoryCollector {
       .filter(({ sighting }) => isNew(toleratedAs(sighting)!))
       .map((each) => [scenarioOf(each.sighting.history).fault.name, each] as const);
     const confirmed = [...examiner.found, ...warned];
+    const avoidable = examiner.avoidable.findings.map((each) => avoidableWarningOf(each, rig.settings));
     // One call gives an effect the same masked name everywhere.
     const { summary, shown, others, warnings, ...head } = rig.masked({
       summary: summaryOf(job),
       service: rig.settings.service,
       client: clientOf(rig.conversation.traits.clientNames, rig.framework)?.name ?? null,
       isStrict: rig.settings.strict === true,
-      warnings: profile.warnings.filter(({ kind }) => isNew(kind)),
+      warnings: [...avoidable, ...profile.warnings].filter(({ kind }) => isNew(kind)),
       shown: confirmed.map(([, { sighting, reproduced, attempts }]): SavedRun => {
         const { kind, isLasting, history } = sighting;
         const ids = sightingsIn(history).flatMap(({ findings }) => findings.flatMap((each) => each.ids));

@@ -14,6 +14,7 @@ import { acceptedIn, Evidence, isOfCopies } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, scenarioOf } from '../judge/history.ts';
 import { mustRepeat, type Sighting, sightingsFrom, sightingsIn, weigh } from '../judge/sightings.ts';
 import { bySeverity, violationsOf } from '../judge/verdict.ts';
+import { distinctWarnings, withRoutineDuplicates } from '../report/avoidable.ts';
 import { type Explained, explained, warningOf } from '../report/explain.ts';
 import { violationLine } from '../report/wording.ts';
 import type { EffectResult, ServiceResult, Violation } from '../result.ts';
@@ -79,7 +80,9 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
     warning !== undefined && warning.kind === (repeats ?? warning).kind ? warningOf(warning, client ?? undefined) : [],
   );
   // A restart of the broker may lose messages under at-most-once.
-  const warnings = saved.warnings.filter(({ kind }) => kind !== 'transient' || !chosen.isAtMostOnce);
+  const warnings = distinctWarnings(saved.warnings, violations).filter(
+    ({ kind }) => kind !== 'transient' || !chosen.isAtMostOnce,
+  );
   const gaps = [
     saved.gap?.replace(gapOf(summary.unjudged) ?? '', () => gapOf(chosen.unjudged) ?? '').trim(),
     saved.gap === null && runs.length === 0 && 'The history has no run.',
@@ -100,7 +103,10 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
     violations,
     warnings: [...warnings, ...warned],
     reason,
-    effects: guaranteesOf(chosen.effects, [...brokenBy(shown.map(({ sighting }) => sighting)), ...excused], deviations),
+    effects: withRoutineDuplicates(
+      guaranteesOf(chosen.effects, [...brokenBy(shown.map(({ sighting }) => sighting)), ...excused], deviations),
+      saved.warnings,
+    ),
     ...(given.summary && { unjudged: chosen.unjudged }),
     notJudged: guaranteesOf(setAside, [], deviations).map(({ expected, ...each }) => each),
     ...(summary.sequenceLength !== undefined && { sequenceLength: summary.sequenceLength }),

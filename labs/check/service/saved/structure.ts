@@ -40,7 +40,7 @@ const departure = v.picklist([
 
 const TRAFFIC = [
   event('stored', { ...records, isCopy: maybe }),
-  event('delivered', { ...records, isRedelivered: maybe }),
+  event('delivered', { ...records, isRedelivered: maybe, committed: v.optional(number) }),
   event('resumed', { ...records, position: number }),
   event('acknowledged', { ...records, group: v.optional(text), by: v.optional(by), offset: v.optional(number) }),
   event('moved', { ...records, reason: departure, to: texts }),
@@ -49,6 +49,7 @@ const TRAFFIC = [
   event('published', { to: text, ids: texts, ...response }),
   event('request', {
     ...{ to: text, label: text, ids: texts, isFollowing: maybe, closedAtMs: v.optional(number) },
+    repeats: v.optional(texts),
     ...response,
   }),
   event('key-reused', { ids: texts, by: text }),
@@ -58,6 +59,8 @@ const TRAFFIC = [
   }),
   event('failed', { to: text, ids: texts }),
   event('partitioned', { ids: texts }),
+  event('rebalanced', { isEvicted: maybe }),
+  event('identical', { effect: text, ids: texts, times: count }),
   event('log', { line: text }),
   event('withdrawn', { effects: texts }),
   event('concurrency', { peak: count, ids: texts }),
@@ -142,12 +145,13 @@ function scenarioOf(flag: v.GenericSchema) {
     }),
     habits: object({
       ...{ broker: v.optional(name), outputTopics: texts, readTopics: texts },
-      ...all(maybe, 'readsCommitted hasHiddenStore'),
+      ...all(maybe, 'readsCommitted neverCommits hasHiddenStore'),
       ...all(flag, 'isProducer commitsOnTimer commitsOffsetsInTransaction commitsOneShort'),
       ...all(flag, 'hasDatabase hasRelay isVisible isSequence'),
       producer: v.nullable(object({ acks: number, isIdempotent: flag })),
     }),
-    setup: object({ services: count, hasEffectsCommand: flag, bookkeeping: texts }),
+    setup: object({ services: count, hasEffectsCommand: flag, bookkeeping: texts, hasVariedInput: maybe }),
+    duplicatedBefore: v.optional(byId(amount)),
   });
 }
 
@@ -157,7 +161,9 @@ function fileOf(flag: v.GenericSchema) {
   const deviations = v.array(object({ ...deviation, ids: texts, isSure: flag }));
   return object({
     ...{ service: text, client: v.nullable(text), isStrict: flag, gap: v.nullable(name) },
-    warnings: v.array(object({ kind: name, text, fix: text })),
+    warnings: v.array(
+      object({ kind: name, text, fix: text, effects: v.optional(texts), story: v.optional(v.array(object({ text }))) }),
+    ),
     accepted: v.optional(
       v.array(
         object({ kind: name, reason: text, status: name, effects: v.optional(texts), faults: v.optional(texts) }),

@@ -39,6 +39,7 @@ export async function confirm(
 ): Promise<Confirmed> {
   const { kind } = first.sighting;
   const sizes = sizesOf(search, fault, kind);
+  const firstId = (fault.kind !== 'none' && first.run.batch[0]?.id) || first.sighting.id;
   let best = first;
   let isProven = !mustRepeat(first.sighting) && !isDoubtful(search, first.sighting);
   let attemptMs = scenarioTimeOf(first.run.history);
@@ -54,6 +55,8 @@ export async function confirm(
   const attempt = async (size: number, isFresh: boolean, patience: Patience): Promise<[Run, Sighting?]> => {
     if (isFresh || isLasting) await restart();
     await startOver(search);
+    // One record of `--input` may have stopped the service.
+    if (kind === 'stuck') search.rig.conversation.messages.rewindTo(firstId);
     const last = await run(search, fault, size, undefined, { patience, isFollowed: kind !== 'stuck' });
     const sighting = last.sightings.find((each) => each.kind === kind);
     if (sighting === undefined) return [last];

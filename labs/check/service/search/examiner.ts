@@ -34,6 +34,7 @@ import { withReads } from '../run/settle.ts';
 import type { Activity } from '../symptom.ts';
 import { QUICK_REPEATS_MS, READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
 import { Announcer } from './announcer.ts';
+import { AvoidableDuplicates } from './avoidable.ts';
 import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.ts';
 import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
@@ -47,6 +48,7 @@ export class Examiner {
   readonly found = new Map<string, Confirmed>();
   /** The runs whose violations are only warnings. */
   readonly warned: Confirmed[] = [];
+  readonly avoidable = new AvoidableDuplicates();
   /** By the name of a fault, if it did not pass. */
   readonly outcomes = new Map<string, TriedFault['outcome']>();
   /** One example of each kind, effect and kind of fault that was accepted, or overlooked after its kind had been found. */
@@ -74,6 +76,8 @@ export class Examiner {
   /** Returns true if the search is over. Faults would only repeat a violation that needs none. */
   async examineBaseline(first: Run): Promise<boolean> {
     this.since = this.#search.feed.sent.indexOf(first.batch[0]!);
+    const { uncommittedRestart } = this.#search.profile;
+    if (uncommittedRestart !== undefined) this.avoidable.add(uncommittedRestart, first.fault);
     const [sighting] = first.sightings;
     if (sighting !== undefined && causeIn(sighting) === 'offset-reset') {
       this.found.set(sighting.kind, { run: first, sighting, reproduced: 0, attempts: 0 });
@@ -92,6 +96,7 @@ export class Examiner {
     const previous = this.#previous;
     this.#previous = result;
     this.#examined = result;
+    this.avoidable.add(result.history, result.fault);
     const { readings, skipped, stuck } = result.settled;
     for (const message of result.batch) {
       if (isMissing(message, readings, rig, false) && !skipped.includes(message) && !stuck.includes(message))

@@ -21,6 +21,7 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   'lost-output': false,
   stall: false,
   bypass: false,
+  'avoidable-duplicate': false,
   'old-client': false,
 };
 

@@ -202,6 +202,31 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
     'Two instances processed the message at the same time, and nothing rejected the second write.',
     ATOMIC,
   ],
+  'below-commit': [
+    'consume-once',
+    'The service read records below the committed offset of its group, and processed them again.',
+    'After a start or a rebalance, fetch only when the committed offsets are loaded, and start there. Never seek or commit to an older offset.',
+  ],
+  'repeated-after-commit': [
+    'consume-once',
+    'The service finished and committed the message, and then did its work again without fetching it.',
+    'Remove a message from every buffer and retry list when its work is done.',
+  ],
+  'needless-redelivery': [
+    'consume-once',
+    'The service fetched the message again, although its work had succeeded and nothing had failed.',
+    'Seek back or restart the consumer only after a failure, and only to the first unfinished record.',
+  ],
+  'uncommitted-on-shutdown': [
+    'consume-once',
+    'The service finished the message, and shut down without committing it. The next instance processed it again.',
+    'On SIGTERM, stop polling, commit the finished records, wait for the response, and then close the consumer.',
+  ],
+  'never-commits': [
+    'consume-once',
+    'The service commits no offsets, so every restart processes all messages again.',
+    'Commit after the work. If it reads the whole topic at each start on purpose, add --ignore no-commit.',
+  ],
   'off-by-one': [
     'consume-once',
     'The service commits the offset of the record that it has processed. A group resumes at the committed offset, so that record comes again.',

@@ -140,6 +140,26 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     '分区被收回时，处理完并提交缓冲区里的消息，或者丢弃还没开始处理的那些。',
   ],
   'two-instances': ['两个实例同时处理了这条消息，第二次写入没有被拒绝。', ATOMIC],
+  'below-commit': [
+    '服务读取了消费者组已提交 offset 之前的消息，并再次处理。',
+    '启动或重平衡之后，先加载已提交的 offset，再从那里开始拉取。不要 seek 到更早的 offset，也不要提交更早的 offset。',
+  ],
+  'repeated-after-commit': [
+    '服务已处理完并提交了这条消息，之后没有重新拉取，却又处理了一遍。',
+    '消息处理完后，把它从所有缓冲区和重试列表中移除。',
+  ],
+  'needless-redelivery': [
+    '消息已处理成功，也没有发生任何故障，服务却再次拉取了它。',
+    '只在失败之后才 seek 回去或重启消费者，而且只回到第一条未完成的消息。',
+  ],
+  'uncommitted-on-shutdown': [
+    '服务处理完消息后，没有提交 offset 就停机了，下一个实例又处理了一遍。',
+    '收到 SIGTERM 后，停止 poll，提交已完成消息的 offset，等到响应后再关闭消费者。',
+  ],
+  'never-commits': [
+    '服务从不提交 offset，所以每次重启都会重新处理全部消息。',
+    '处理完成后提交 offset。如果服务本来就要在每次启动时读取整个 topic，请加上 --ignore no-commit。',
+  ],
   'off-by-one': [
     '服务提交的是刚处理完的那条消息的 offset。消费者组会从已提交的 offset 继续，所以这条消息会再来一次。',
     '提交该消息的 offset 加一。',

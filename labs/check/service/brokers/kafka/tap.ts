@@ -33,6 +33,7 @@ import {
 } from './bodies.ts';
 import type { Cluster } from './cluster.ts';
 import type { KafkaFaults } from './faults.ts';
+import { Floors } from './floors.ts';
 import { type OldRequests, upgradedCommit } from './old-requests.ts';
 import type { KafkaSession } from './session.ts';
 
@@ -62,6 +63,7 @@ export class KafkaTap implements Translator {
   readonly #conversation: Conversation;
   readonly #instance: Instance;
   readonly #session: KafkaSession;
+  readonly #floors: Floors;
 
   readonly #fetched = new Set<string>();
   readonly #apis = new Set<string>();
@@ -73,8 +75,9 @@ export class KafkaTap implements Translator {
     CreateTopics: (request) => this.#onCreateTopics(request),
     JoinGroup: (request) => this.#onJoin(request, true),
     ConsumerGroupHeartbeat: (request) => this.#onJoin(request, false),
-    Heartbeat: () => (response: Body) => response.errorCode !== ErrorCode.NONE && this.#instance.onRebalance(),
-    OffsetFetch: () => (response) => this.#startGroup(response),
+    Heartbeat: () => (response: Body) => response.errorCode !== ErrorCode.NONE && this.#onRebalance(response.errorCode),
+    LeaveGroup: () => this.#onLeave(),
+    OffsetFetch: (request) => this.#onOffsetFetch(request),
     ListOffsets: (request) => this.#onListOffsets(request),
     Fetch: (request) => this.#onFetch(request),
     Produce: (request) => this.#onProduce(request),
@@ -88,6 +91,7 @@ export class KafkaTap implements Translator {
     this.#conversation = parts.conversation;
     this.#instance = parts.instance;
     this.#session = parts.cluster.sessionOf(parts.instance);
+    this.#floors = new Floors(parts.conversation.offsets);
 
     parts.faults.onMetadata = (body) => this.#createTopics(body as RequestOf<typeof Metadata>);
   }
@@ -174,13 +178,43 @@ export class KafkaTap implements Translator {
     const timeouts = [request.rebalanceTimeoutMs, isSessionBound && request.sessionTimeoutMs].map(Number);
     traits.pollIntervalMs = Math.min(traits.pollIntervalMs, ...timeouts.filter((ms) => ms > 0));
     onMember(request.memberId);
-    if (isClassic || request.memberEpoch === 0) this.#instance.onJoin();
+    if (isClassic || request.memberEpoch === 0) {
+      this.#noteRebalance();
+      this.#instance.onJoin();
+      this.#floors.onJoin();
+    } else if ((request.memberEpoch as number) < 0) this.#onLeave();
     return (response: Body) => {
       onMember(response.memberId);
       if (isClassic) return;
       response.heartbeatIntervalMs = Math.min(response.heartbeatIntervalMs as number, HEARTBEAT_MS_MAX);
-      if (response.assignment !== null || response.errorCode !== ErrorCode.NONE) this.#instance.onRebalance();
+      if (response.assignment !== null || response.errorCode !== ErrorCode.NONE) this.#onRebalance(response.errorCode);
     };
+  }
+
+  #onRebalance(errorCode: unknown): void {
+    this.#instance.onRebalance();
+    this.#noteRebalance(errorCode === ErrorCode.UNKNOWN_MEMBER_ID);
+  }
+
+  /** A member that leaves without a signal has exceeded its poll interval, or starts over. */
+  #onLeave(): Follower {
+    if (this.#instance.isSignaled) this.#instance.hasSignedOff = true;
+    else this.#noteRebalance(true);
+    return undefined;
+  }
+
+  #noteRebalance(isEvicted = false): void {
+    const { name, readyAtMs, hasSignedOff } = this.#instance;
+    if (readyAtMs !== null && !hasSignedOff)
+      this.#conversation.note(name, { type: 'rebalanced', ...(isEvicted && { isEvicted }) });
+  }
+
+  #onOffsetFetch({ topics, groups }: RequestOf<typeof OffsetFetch>): Follower {
+    for (const entry of [...(topics ?? []), ...(groups ?? []).flatMap((group) => group.topics ?? [])]) {
+      const topic = topicOf(entry, this.#conversation);
+      for (const partition of entry.partitionIndexes ?? []) this.#floors.onOffsetFetch({ topic, partition });
+    }
+    return (response) => this.#startGroup(response);
   }
 
   #startGroup({ topics, groups }: ResponseOf<typeof OffsetFetch>): void {
@@ -210,7 +244,7 @@ export class KafkaTap implements Translator {
   #onFetch(request: RequestOf<typeof Fetch>): Follower {
     Object.assign(request, { minBytes: 1, maxWaitMs: Math.min(request.maxWaitMs, FETCH_WAIT_MS_MAX) });
     const { offsets, traits } = this.#conversation;
-    const positions = new Map<string, number>();
+    const positions = new Map<string, { readonly offset: number; readonly floor: number | undefined }>();
     for (const entry of request.topics) {
       const topic = topicOf(entry, this.#conversation);
       if (isChangelog(topic)) continue;
@@ -219,7 +253,7 @@ export class KafkaTap implements Translator {
       if (this.#conversation.hasShortFetches)
         for (const each of entry.partitions) Object.assign(each, { partitionMaxBytes: 1 });
       for (const { partition, fetchOffset: offset } of entry.partitions) {
-        positions.set(`${topic}-${partition}`, offset);
+        positions.set(`${topic}-${partition}`, { offset, floor: this.#floors.onFetch({ topic, partition, offset }) });
         this.#onPosition({ topic, partition, offset });
       }
     }
@@ -230,8 +264,8 @@ export class KafkaTap implements Translator {
       for (const entry of this.#instance.isAlive ? responses : []) {
         const topic = topicOf(entry, this.#conversation);
         for (const { partitionIndex: partition, records } of entry.partitions) {
-          const offset = positions.get(`${topic}-${partition}`);
-          if (offset !== undefined) this.#onRecords({ topic, partition, offset }, records);
+          const { offset, floor } = positions.get(`${topic}-${partition}`) ?? {};
+          if (offset !== undefined) this.#onRecords({ topic, partition, offset }, records, floor);
         }
       }
     };
@@ -279,7 +313,7 @@ export class KafkaTap implements Translator {
     this.#conversation.note(this.#instance.name, { type: 'resumed', ...passed, position: place.offset });
   }
 
-  #onRecords({ topic, partition, offset: from }: Place, bytes: unknown): void {
+  #onRecords({ topic, partition, offset: from }: Place, bytes: unknown, committed: number | undefined): void {
     const conversation = this.#conversation;
     const log = conversation.offsets.logOf(topic, partition);
     const found = batchesOf(bytes)
@@ -295,7 +329,12 @@ export class KafkaTap implements Translator {
     for (const { message, offset } of found) conversation.place(message, partition, offset, topic);
     const records = found.map(({ message: { id }, offset }) => ({ id, position: offset }));
     const messages = [...new Set(found.map(({ message }) => message))];
-    conversation.note(this.#instance.name, { type: 'delivered', ...laneOf({ topic, partition }), records });
+    conversation.note(this.#instance.name, {
+      type: 'delivered',
+      ...laneOf({ topic, partition }),
+      records,
+      ...(committed !== undefined && { committed }),
+    });
     this.#parts.faults.delivered.push(...messages);
     conversation.deliver(this.#instance, messages);
   }
@@ -358,6 +397,7 @@ export class KafkaTap implements Translator {
           .find((entry) => topicOf(entry, this.#conversation) === topic)
           ?.partitions.some((each) => each.partitionIndex === partition && each.errorCode === ErrorCode.NONE),
       );
+      if (accepted.length < offsets.length) this.#noteRebalance();
       if (isTransactional) this.#offsetsInTransaction.push(...accepted);
       else this.#commit(accepted);
     };
@@ -379,6 +419,7 @@ export class KafkaTap implements Translator {
       const covered = conversation.offsets.recordsBefore(each, conversation.offsets.committed(topic, partition, group));
       if (conversation.commit(group, partition, offset, topic))
         conversation.note(this.#instance.name, { type: 'acknowledged', ...covered, group, offset });
+      this.#floors.onCommit(group, each);
     }
   }
 }

@@ -28,8 +28,6 @@ export const rabbitmq: ListedBroker = {
     join: 'consume',
     address: { exited: ADDRESS, silent: ADDRESS },
     rejectedOutput: 'Check its exchange and routing key.',
-    unacknowledged:
-      'acknowledged no message, so RabbitMQ keeps them all, and delivers them again after every restart. Send basic.ack for each message when its work has finished.',
     alone: (isConsumer) =>
       `A second instance: ${isConsumer ? 'each has its own exclusive queue' : 'one instance of a publisher is checked'}.`,
   },

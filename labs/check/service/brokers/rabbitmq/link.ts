@@ -172,7 +172,9 @@ export class Link {
     } else if (method.name === 'connection.open') changed = { ...method, vhost };
     this.#toServer(changed === undefined ? command.frames : [methodFrame(0, changed)]);
     this.#hasOpened ||= method.name === 'connection.open';
-    if (method.name === 'connection.close') this.#onClosing();
+    if (method.name !== 'connection.close') return true;
+    this.#parts.instance.hasSignedOff ||= this.#parts.instance.isSignaled;
+    this.#onClosing();
     return true;
   }
 

@@ -208,6 +208,21 @@ const SHARED_RULES = {
     'Publishing and acknowledging are two steps, so a redelivered message publishes its output again.',
     'RabbitMQ cannot make them atomic. Deduplicate by id in the consumers of the output, and use --expect NAME=at-least-once.',
   ],
+  'repeated-after-commit': [
+    'consume-once',
+    'The service finished and acknowledged the message, and then did its work again without a new delivery.',
+    'Remove a message from every buffer and retry list when its work is done.',
+  ],
+  'needless-redelivery': [
+    'consume-once',
+    'The message returned to its queue, although its work had succeeded and nothing had failed.',
+    'Acknowledge a message when its work is done, on the channel that delivered it. Keep heartbeats running during long work.',
+  ],
+  'uncommitted-on-shutdown': [
+    'consume-once',
+    'The service finished the message, and shut down without acknowledging it. The next instance processed it again.',
+    'On SIGTERM, cancel the consumer, wait for the running handlers and their acknowledgements, and then close the channel.',
+  ],
   'two-instances': [
     'consume-once',
     'Two instances processed the message at the same time, and nothing rejected the second write.',

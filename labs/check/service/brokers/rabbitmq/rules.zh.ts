@@ -139,6 +139,18 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     '发送和确认是两个步骤，消息重新投递后又产生了一次输出。',
     'RabbitMQ 无法让这两步成为原子操作。请在下游消费端按 id 去重，并加上 --expect NAME=at-least-once。',
   ],
+  'repeated-after-commit': [
+    '服务已处理完并 ack 了这条消息，之后没有新的投递，却又处理了一遍。',
+    '消息处理完后，把它从所有缓冲区和重试列表中移除。',
+  ],
+  'needless-redelivery': [
+    '消息已处理成功，也没有发生任何故障，却又回到了队列。',
+    '处理完成后，在投递这条消息的 channel 上 ack。处理耗时较长时，要保证心跳不中断。',
+  ],
+  'uncommitted-on-shutdown': [
+    '服务处理完消息后，没有 ack 就停机了，下一个实例又处理了一遍。',
+    '收到 SIGTERM 后，先取消消费者，等正在运行的处理函数结束并 ack，再关闭 channel。',
+  ],
   'two-instances': ['两个实例同时处理了这条消息，第二次写入没有被拒绝。', ATOMIC],
   redelivered: ['RabbitMQ 没有收到确认，于是重新投递了消息，而处理逻辑不是幂等的。', IDEMPOTENT],
   'overtaken-produce': [
