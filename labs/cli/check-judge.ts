@@ -8,7 +8,7 @@ import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
 import { attempt } from '../check/service/attempt.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
-import { field, hanging, table, unjudgedBlock, violationLines, warningLines } from '../check/service/report/summary.ts';
+import { hanging, table, unjudgedBlock, violationLines, warningLines } from '../check/service/report/summary.ts';
 import { effectColumns, rowsOf } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
 import type { Choices } from '../check/service/saved/choices.ts';
