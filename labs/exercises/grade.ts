@@ -118,7 +118,7 @@ export function failureOf(result: ServiceResult, exercise: Exercise, lang: Lang)
   if (result.verdict === 'inconclusive') return { verdict: 'inconclusive', reason: inconclusiveReasonOf(result, lang) };
   const unmet = exercise.unmet?.(result);
   if (unmet) return { verdict: 'fail', ...unmet };
-  // The checker passes with half of its faults. A grade needs every worst case of the ticket.
+  // The checker can pass although a kind of fault was not tried. A grade needs every worst case of the ticket.
   const isMissed = (kind: string): boolean => {
     const own = result.runs.filter((each) => each.kind === kind);
     return own.length > 0 && own.every(({ outcome }) => outcome === 'untried');

@@ -1,6 +1,7 @@
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import { STEP_MS } from '../timing.ts';
+import { NO_INPUT } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { noteAtBroker } from './steps.ts';
 
@@ -20,6 +21,7 @@ export const aborted: FaultDefinition = {
   phase: 'last',
   cost: 1,
   smallerSizes: () => [],
+  whyNoPoint: NO_INPUT,
 
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'record' }] : []),
 

@@ -5,6 +5,7 @@ import type { Interceptor } from '../rig/conversation.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { HANDLER_SILENCE_MS } from '../timing.ts';
 import { retire } from './instances.ts';
+import { NO_INPUT } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { noteAtBroker } from './steps.ts';
 
@@ -25,6 +26,7 @@ export const addPartition: FaultDefinition = {
   needs: ['partitions'],
   phase: 'last',
   cost: 3.1,
+  whyNoPoint: NO_INPUT,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'topic' }] : []),
   smallerSizes: () => [],
 

@@ -3,6 +3,7 @@ import { REACTION_MS, TRAFFIC_INTERVAL_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
 import { type Condition, together } from './conditions/condition.ts';
 import { backlogSizeOf, FULL, SMALLEST, sizeWithin } from './dose.ts';
+import { NO_INPUT } from './obstacles.ts';
 import { buildBacklog, drain, pilotSizeOf, retrySizeOf } from './pace.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { isWork, messageMsOf } from './profile.ts';
@@ -52,6 +53,7 @@ export const backlog: FaultDefinition = {
   cost: 20,
   isFaultless: true,
   measuresPace: true,
+  whyNoPoint: NO_INPUT,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'start' }] : []),
   size: (search) => search.profile.backlogSize ?? backlogSizeOf(search, messageMsOf(search.profile)),
   smallerSizes: (_, size) => (size < FULL ? [] : [4 * SMALLEST, FULL].filter((each) => each < size)),

@@ -8,6 +8,7 @@ import { ACK_TIMEOUT } from '../rig/action.ts';
 import type { Instance } from '../rig/instance.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { REACTION_MS, STEP_MS, TIMER_MS } from '../timing.ts';
+import { NO_OUTPUT } from './obstacles.ts';
 import type { FaultDefinition, Moment, Scene } from './plugin.ts';
 import { during, hold, note, noteFailure, requestName } from './steps.ts';
 
@@ -127,6 +128,7 @@ export const cancel: FaultDefinition = {
   phase: 'no restart',
   cost: { inPlaceOf: 'evict' },
   picks: { rank: 120, count: 1 },
+  whyNoPoint: 'The service consumes nothing.',
   points: ({ isConsumer }) => (isConsumer ? [{ point: IDLE }] : []),
   smallerSizes: () => [],
 
@@ -166,6 +168,7 @@ export const lostAck: FaultDefinition = {
   phase: 'no restart',
   cost: { inPlaceOf: 'evict' },
   picks: { rank: 90, count: 1 },
+  whyNoPoint: 'The service acknowledges no delivery.',
   points: ({ commits }) => commits,
 
   inject(moment) {
@@ -192,6 +195,8 @@ export const lostConfirm: FaultDefinition = {
   phase: 'no restart',
   cost: { inPlaceOf: 'spread' },
   picks: { rank: 100, count: 1 },
+  whyNoPoint: NO_OUTPUT,
+  dose: 'a lost response',
   points: ({ produces }) => produces,
 
   inject(moment) {

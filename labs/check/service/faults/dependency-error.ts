@@ -1,8 +1,10 @@
 import type { Cause, RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { CLOSED, failing } from './conditions/calls.ts';
+import { NO_CALLS } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { noteFailure, requestName } from './steps.ts';
+import { mayWrite } from './writes.ts';
 
 const REJECTED = sentence('rejected', {
   en: ({ request, cause }: { request: RequestName; cause: Cause }, c) =>
@@ -18,6 +20,9 @@ export const dependencyError: FaultDefinition = {
   cost: 4,
   standsFor: 'failing dependencies',
   picks: { rank: 50, count: 5 },
+  whyNoPoint: NO_CALLS,
+  dose: 'a failed request',
+  fitsWrite: mayWrite,
   points: ({ calls }) => [
     ...calls,
     ...calls.filter(({ protocol }) => protocol === 'http').map((each) => ({ ...each, variant: 'http-503' })),

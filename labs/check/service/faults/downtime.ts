@@ -2,6 +2,7 @@ import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { TIMER_MS } from '../timing.ts';
 import { restartUnaided } from './instances.ts';
+import { NO_INPUT } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { awaitBatch, noteAtBroker } from './steps.ts';
 
@@ -19,6 +20,7 @@ export const downtime: FaultDefinition = {
   cost: 3.9,
   confirms: 'unsaved-position',
   weakerForms: ['sigterm'],
+  whyNoPoint: NO_INPUT,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: 'idle' }] : []),
   whyImpossible: () => platformLacks('sigterm'),
   smallerSizes: () => [],

@@ -5,6 +5,7 @@ import { LATENCY_MS } from '../timing.ts';
 import { quietlySlow } from './conditions/calls.ts';
 import { type Condition, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
+import { NO_INPUT } from './obstacles.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 
 const COPIES = 3;
@@ -22,6 +23,7 @@ export const duplicate: FaultDefinition = {
   phase: 'no restart',
   cost: 1.9,
   picks: { rank: 10, count: 2 },
+  whyNoPoint: NO_INPUT,
   points: ({ isFirst, search }) =>
     isFirst && search.feed.source.isLog ? [{ point: 'adjacent' }, { point: 'later' }] : [],
   smallerSizes: ({ point }) => (point === 'later' ? [2, 3] : [1, 2, 3]),

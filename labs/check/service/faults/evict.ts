@@ -1,6 +1,7 @@
 import type { RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
+import { NO_GROUP } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { hold, requestName } from './steps.ts';
 
@@ -20,6 +21,7 @@ export const evict: FaultDefinition = {
   phase: 'no restart',
   cost: 2,
   picks: { rank: 80, count: 1 },
+  whyNoPoint: NO_GROUP,
   points: ({ hasGroup, commits }) => (hasGroup ? commits : []),
 
   inject: (moment) => async (release) => {

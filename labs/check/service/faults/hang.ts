@@ -1,8 +1,10 @@
 /** A service needs no timeout to pass: in the end the connection closes, as it does after TCP keepalives. */
+
 import { eventsOf } from '../judge/history.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import { stageOf } from './conditions/stage.ts';
+import { NO_CALLS } from './obstacles.ts';
 import { firstCalls } from './outage.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { hold, noteFailure, requestName, withTraffic } from './steps.ts';
@@ -23,6 +25,7 @@ export const hang: FaultDefinition = {
   confirms: 'overlap',
   weakerForms: ['dependency-error', 'slow-call'],
   outlasts: 'timeout',
+  whyNoPoint: NO_CALLS,
   points: firstCalls,
   smallerSizes: () => [],
 

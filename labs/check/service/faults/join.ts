@@ -4,6 +4,7 @@ import type { Instance } from '../rig/instance.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { REACTION_MS, STEP_MS } from '../timing.ts';
 import { awaitSharing, duringRebalance, startSecond } from './instances.ts';
+import { NO_GROUP } from './obstacles.ts';
 import { type FaultDefinition, type Scene, TRAFFIC } from './plugin.ts';
 import { withTraffic } from './steps.ts';
 
@@ -26,6 +27,7 @@ export const join: FaultDefinition = {
   startsSecond: true,
   // A rebalance may move either partition, so it starts while both have work left.
   hitsAnyMessage: true,
+  whyNoPoint: NO_GROUP,
   points({ hasGroup, midBatch, isFirst, search }) {
     const isBuffering = isFirst && search.rig.supports('groups') && search.profile.bufferMs >= STEP_MS;
     return hasGroup ? [...(isBuffering ? [{ point: BUFFERED }] : []), ...midBatch, { point: TRAFFIC }] : [];

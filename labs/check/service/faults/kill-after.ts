@@ -1,4 +1,5 @@
 import { takesEffect } from './lost-response.ts';
+import { NO_WORK } from './obstacles.ts';
 import { BUSY_COMMIT, type FaultDefinition } from './plugin.ts';
 import { kill, requestName } from './steps.ts';
 
@@ -14,6 +15,7 @@ export const killAfter: FaultDefinition = {
   standsFor: 'crashes',
   // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.
   picks: { rank: 210, count: 2 },
+  whyNoPoint: NO_WORK,
   points({ work, acknowledged, commits, timed, hasGroup }) {
     const times = timed(KILL_TIMES);
     const busy = times.length > 0 && hasGroup && commits.length > 0 ? [{ point: BUSY_COMMIT }] : [];

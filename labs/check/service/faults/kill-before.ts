@@ -1,4 +1,5 @@
 import { SHORT_HOLD_MS } from '../timing.ts';
+import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { handlerMsOf } from './profile.ts';
 import { isCommit, kill, killIfOvertaken, requestName } from './steps.ts';
@@ -11,6 +12,7 @@ export const killBefore: FaultDefinition = {
   cost: 10,
   standsFor: 'crashes',
   picks: { rank: 170, count: -1, mayWait: true },
+  whyNoPoint: NO_WORK,
   // A crash rolls back a transaction wherever it happens, so the kill before its COMMIT stands for the others.
   points: ({ work, commits }) => [
     ...work.filter((each, at) => {

@@ -14,9 +14,10 @@ import { CLOSED, errorsOf, type Failure, failing, type Selector } from './condit
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import { FALLBACK, fallbacksOf, proposeFaultsAt } from './fallback.ts';
+import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
-import type { ObservedPoint } from './profile.ts';
 import { isOvertaken, note, requestName, withTraffic } from './steps.ts';
+import { mainWriteOf, mayWrite } from './writes.ts';
 
 const ATTEMPTS_MAX = 30;
 const EXITS_MAX = 3;
@@ -42,7 +43,10 @@ export const lastingError: FaultDefinition = {
   picks: { rank: 190, count: 2, mayWait: true },
   weakerForms: ['dependency-error', 'retriable-error', 'nack', 'outage'],
   outlasts: 'timeout',
-  points: ({ work }) => [...groupBy(work, ({ channel }) => channel).values()].map(lastWriteOf),
+  whyNoPoint: NO_WORK,
+  dose: 'a lasting error',
+  fitsWrite: mayWrite,
+  points: ({ work }) => [...groupBy(work, ({ channel }) => channel).values()].map(mainWriteOf),
   smallerSizes: () => [],
 
   inject(moment) {
@@ -121,19 +125,14 @@ export function keepFailing(
   return action;
 }
 
-/** An outage hits the first request. A failure of the last write also leaves earlier work behind. */
-function lastWriteOf(points: readonly ObservedPoint[]): ObservedPoint {
-  const named = points.filter(({ point }) => !point.includes('+'));
-  return named.findLast(({ role }) => role !== 'read') ?? named[0] ?? points[0]!;
-}
-
 function attemptsOf({ call: first, message }: Moment): Selector {
   let attempts = 1;
+  const lacksId = message !== null && first.points.get(message)?.includes('+') === true;
   return ({ channel, role, protocol, label, points }) => {
     // A write to another topic, such as a dead-letter topic, succeeds.
     const isSameTopic =
       !isToBroker({ protocol }) || label.split(', ').some((each) => first.label.split(', ').includes(each));
-    const isOwn = message === null || points.get(message)?.includes('+') === false;
+    const isOwn = message === null || points.get(message)?.includes('+') === lacksId;
     return channel === first.channel && role === first.role && isSameTopic && isOwn && attempts++ < ATTEMPTS_MAX;
   };
 }

@@ -19,6 +19,7 @@ export const latency: FaultDefinition = {
   cost: { runsWith: 'backlog' },
   weakerForms: ['slow-call', 'backlog'],
   outlasts: 'timeout',
+  whyNoPoint: 'It needs a consumer whose handler makes a request.',
   points: ({ work, isConsumer, search }) =>
     isConsumer && search.feed.source.isLog && work.length > 0 ? [{ point: 'backlog' }] : [],
   size: sizeOf,

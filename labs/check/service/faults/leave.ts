@@ -3,6 +3,7 @@ import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import { HEARTBEAT_WAIT_MS, STEP_MS } from '../timing.ts';
 import { duringRebalance, stopGracefully } from './instances.ts';
+import { NO_GROUP } from './obstacles.ts';
 import { type FaultDefinition, TRAFFIC } from './plugin.ts';
 import { withTraffic } from './steps.ts';
 
@@ -20,6 +21,7 @@ export const leave: FaultDefinition = {
   cost: { runsWith: 'join' },
   needsPair: true,
   hitsAnyMessage: true,
+  whyNoPoint: NO_GROUP,
   points: ({ hasGroup, midBatch }) => (hasGroup ? [...midBatch, { point: TRAFFIC }] : []),
   whyImpossible: () => platformLacks('sigterm'),
   smallerSizes: () => [],

@@ -1,10 +1,11 @@
 import { failing, isWorkOrCommit, RESPONSE_LOST } from './conditions/calls.ts';
+import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
 import { failWith } from './steps.ts';
 
 /** Whether a request changes anything by itself. If not, losing its response is the same as losing the request. */
-export function takesEffect({ role, isInTransaction }: ObservedPoint): boolean {
+export function takesEffect({ role, isInTransaction }: Pick<ObservedPoint, 'role' | 'isInTransaction'>): boolean {
   return role !== 'read' && !isInTransaction;
 }
 
@@ -14,6 +15,9 @@ export const lostResponse: FaultDefinition = {
   phase: 'no restart',
   cost: 4,
   picks: { rank: 60, count: 4 },
+  whyNoPoint: NO_WORK,
+  dose: 'a lost response',
+  fitsWrite: takesEffect,
   // Where they apply, `lost-confirm` and `lost-ack` lose the responses of the broker.
   points: ({ work, calls, commits, search: { rig } }) => [
     ...(rig.supports('confirms') ? calls : work).filter(takesEffect),

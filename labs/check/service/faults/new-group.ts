@@ -14,6 +14,7 @@ export const newGroup: FaultDefinition = {
   phase: 'restart',
   cost: 3.8,
   hitsAnyMessage: true,
+  whyNoPoint: 'It needs a consumer group whose handler calls a dependency.',
   points: ({ calls, hasGroup }) => (hasGroup ? calls.slice(0, 1) : []),
   whyLeftOut(search) {
     const { services, existingGroup } = search.rig.settings;

@@ -6,6 +6,7 @@ import { REACTION_MS, TIMER_MS } from '../timing.ts';
 import { unavailable } from './conditions/calls.ts';
 import { beginOutage, setMode } from './conditions/stage.ts';
 import { retire } from './instances.ts';
+import { NO_CALLS } from './obstacles.ts';
 import { type FaultDefinition, type Points, type Scene, type Spot, TRAFFIC } from './plugin.ts';
 import { noteOutage, type Search } from './profile.ts';
 import { note, withTraffic } from './steps.ts';
@@ -77,6 +78,7 @@ export const outage: FaultDefinition = {
   // A cold outage confirms a rule.
   isQuick: ({ point }) => point === COLD,
   outlasts: '--outage',
+  whyNoPoint: NO_CALLS,
   points: (points) => [...firstCalls(points), ...withoutCalls(points)],
   withoutPoint: underTraffic,
   smallerSizes: () => [],

@@ -38,6 +38,7 @@ export const pair: FaultDefinition = {
   cost: { runsWith: 'outage' },
   startsSecond: true,
   parts: Object.fromEntries(Object.entries(SECOND_FAULTS).map(([variant, [kind]]) => [variant, ['outage', kind]])),
+  whyNoPoint: 'It is tried after an outage that shows a retry loop, or with --faults pair.',
   points(points) {
     if (!points.search.rig.settings.faults.named.includes('pair')) return [];
     const variants = Object.keys(SECOND_FAULTS).filter((variant) => variant !== 'join' || points.hasGroup);

@@ -5,7 +5,8 @@
  *
  *     REDIS_ADDR#2     the second request to that dependency that contains the message's id
  *     DATABASE#1+2     the second request without an id after the first one with it (COMMIT)
- *     DATABASE#0+3     the third request after the delivery, if no request to the dependency contains an id
+ *     DATABASE#0+3     the third request after the delivery, if the requests do not show every id
+ *     DATABASE#write   the next write to that dependency, in place of a point that is missing or does not come again
  *     OffsetCommit#1   the first request of that Kafka API or AMQP method that covers the message
  *     timed:0.4        after 40 % of the time that a batch takes
  *     traffic          a word without `#` or `:` names a workload that the fault gives itself
@@ -16,6 +17,7 @@
  * service passes whether or not a wait ends early.
  */
 
+import type { Dose, Owing } from '../judge/coverage.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { Wording } from '../phrases/sentence.ts';
 import type { Capability } from '../rig/broker-facts.ts';
@@ -28,9 +30,10 @@ import type { Condition, Heal, Stage } from './conditions/condition.ts';
 import type { ObservedPoint, Search } from './profile.ts';
 import type { Plan } from './random/plan.ts';
 
-export interface Scenario {
-  readonly kind: string;
+export interface Scenario extends Owing {
   readonly point: string;
+  /** Its point is a write to a dependency, so another write can stand in for it. */
+  readonly isAtWrite?: boolean;
   /** Only the last message of a batch has this point, such as the COMMIT of a batch. */
   readonly isAtEnd?: boolean;
   /** Selects between the forms of a kind. */
@@ -171,6 +174,10 @@ export interface FaultPlugin extends Applicability, RunSetup {
   readonly queueDescription?: string;
   readonly phase: Phase;
   points(points: Points): readonly Spot[];
+  /** What it gives at a write, and a pass needs there. */
+  readonly dose?: Dose;
+  /** Whether it can hit this write. With a `dose`, it is then listed for every dependency that the service writes. */
+  fitsWrite?(call: Call): boolean;
   /** What happens at a point that is a request or a time. */
   inject?(moment: Moment): Exclude<Action, Promise<void>> | Script;
   /** Gives the messages and injects the fault, for a point that names a workload. */
@@ -183,6 +190,8 @@ interface Applicability {
   readonly needs?: readonly Capability[];
   /** The workload to try in its place if the service does not reach the point again. */
   withoutPoint?(channel: string): Spot;
+  /** Why a service may give it no point. */
+  readonly whyNoPoint?: string;
   /** Why it does not apply to this service, although it has points. */
   whyLeftOut?(search: Search): string | null;
   /** Why this platform cannot inject it. */

@@ -2,6 +2,7 @@
 
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
+import { NO_INPUT } from './obstacles.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { noteAtBroker } from './steps.ts';
 
@@ -38,6 +39,7 @@ export const poison: FaultDefinition = {
   sentences: [POISON],
   phase: 'last',
   cost: 6.1,
+  whyNoPoint: NO_INPUT,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: RECORD }] : []),
   smallerSizes: () => [],
 
@@ -65,6 +67,7 @@ export const tombstone: FaultDefinition = {
   titleZh: '墓碑消息',
   sentences: [TOMBSTONE],
   cost: { runsWith: 'poison' },
+  whyNoPoint: 'It is tried after the service has passed poison, or with --faults tombstone.',
   points: (points) => (points.search.rig.settings.faults.named.includes('tombstone') ? poison.points(points) : []),
   load: async (scene) => giveAround(scene, TOMBSTONE, () => null),
 };

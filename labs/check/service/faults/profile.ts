@@ -9,16 +9,25 @@ import type { Feed } from '../sources/feed.ts';
 import { REACTION_MS } from '../timing.ts';
 
 export interface ObservedPoint
-  extends Pick<Call, 'channel' | 'label' | 'protocol' | 'role' | 'roles' | 'shape' | 'isInTransaction'> {
+  extends Pick<Call, 'channel' | 'label' | 'protocol' | 'role' | 'roles' | 'shape' | 'isInTransaction' | 'bytes'> {
   readonly point: string;
   readonly service: string;
   /** No message in the middle of a batch had this point. */
   readonly isAtEnd: boolean;
 }
 
+/** A dependency that a service writes without faults. */
+export interface Written {
+  readonly service: string;
+  readonly channel: string;
+  /** A write has contained an id, so messages cause it. */
+  readonly hasIds: boolean;
+}
+
 export interface Profile {
   /** In the order in which they occurred. */
   points: readonly ObservedPoint[];
+  written: readonly Written[];
   /** From the delivery of a full batch until all its effects were visible. */
   workMs: number;
   /** From the delivery of a batch until the first request for it. It is long if the service collects records. */
@@ -88,6 +97,7 @@ export const FULL_SIZE = 6;
 export function initialProfile(stuckMs: number): Profile {
   return {
     points: [],
+    written: [],
     workMs: 0,
     bufferMs: 0,
     messageMs: null,

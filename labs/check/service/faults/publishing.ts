@@ -6,6 +6,7 @@ import { spaced as t } from '../phrases/spaced.ts';
 import { REACTION_MS } from '../timing.ts';
 import { errorsOf, failingAtBroker } from './conditions/calls.ts';
 import { noteClosed } from './connection.ts';
+import { NO_OUTPUT } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { failWith, hold, isOvertaken, note, noteFailure, requestName, withTraffic } from './steps.ts';
 
@@ -18,6 +19,8 @@ export const nack: FaultDefinition = {
   phase: 'no restart',
   cost: { inPlaceOf: 'leader-change' },
   picks: { rank: 30, count: 1 },
+  whyNoPoint: NO_OUTPUT,
+  dose: 'a failed request',
   points: ({ produces }) => produces,
 
   inject: (moment) => failWith(moment, errorsOf(moment.call)[0]!),
@@ -26,14 +29,11 @@ export const nack: FaultDefinition = {
 };
 
 const DIVERTED = sentence('diverted', {
-  en: ({ request, to }: { request: RequestName; to: readonly string[] }, c) => [
-    `No queue was bound for ${c.named(request)}, so an alternate exchange routed it to ${to.map(c.name).join(' and ')}.`,
+  en: ({ request, to }: { request: RequestName; to: string }, c) => [
+    `No queue was bound for ${c.named(request)}, so an alternate exchange routed it to ${c.name(to)}.`,
     'unroutable',
   ],
-  zh: ({ request, to }, c) => [
-    t`${c.named(request)}没有匹配的绑定，备用交换机把它路由到了${to.map(c.name).join('、')}。`,
-    '无法路由',
-  ],
+  zh: ({ request, to }, c) => [t`${c.named(request)}没有匹配的绑定，备用交换机把它路由到了${c.name(to)}。`, '无法路由'],
 });
 
 export const unroutable: FaultDefinition = {
@@ -46,12 +46,13 @@ export const unroutable: FaultDefinition = {
   phase: 'last',
   cost: { inPlaceOf: 'aborted' },
   isQuick: () => true,
+  whyNoPoint: NO_OUTPUT,
   points: ({ produces }) => produces.slice(0, 1),
 
   inject(moment) {
-    const { isMandatory = false, alternates: to = [] } = moment.call;
+    const { isMandatory = false, alternates: [to] = [] } = moment.call;
     const request = requestName(moment);
-    if (to.length > 0) note(moment, 'unroutable', DIVERTED({ request, to }));
+    if (to !== undefined) note(moment, 'unroutable', DIVERTED({ request, to }));
     else noteFailure(moment, 'unroutable', { type: 'unroutable', request, isMandatory });
     return 'unroutable';
   },
@@ -78,6 +79,7 @@ export const blocked: FaultDefinition = {
   needs: ['connections'],
   phase: 'waiting',
   cost: { inPlaceOf: 'retriable-error' },
+  whyNoPoint: NO_OUTPUT,
   points: ({ produces }) => produces.slice(0, 1),
   smallerSizes: () => [],
 

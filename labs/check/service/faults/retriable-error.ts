@@ -21,6 +21,8 @@ export const retriableError: FaultDefinition = {
   phase: 'no restart',
   cost: 2,
   picks: { rank: 150, count: 2 },
+  whyNoPoint: 'The service neither produces nor commits.',
+  dose: 'a failed request',
   points: ({ produces, commits, search }) => [
     ...produces,
     // Only the order depends on the requests behind it.

@@ -14,6 +14,7 @@ export const serverError: FaultDefinition = {
   // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.
   picks: { rank: 220, count: -2 },
   weakerForms: ['dependency-error', 'lost-response'],
+  whyNoPoint: 'No request was seen in a protocol whose errors mqlab can give.',
 
   /**
    * Each request gets an error, and each error of a dependency is tried. A write gets those that are still untried.

@@ -1,5 +1,6 @@
 import { SHORT_HOLD_MS } from '../timing.ts';
 import { held } from './conditions/calls.ts';
+import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { handlerMsOf, isWork } from './profile.ts';
 import { hold, note, requestName } from './steps.ts';
@@ -10,6 +11,7 @@ export const slowCall: FaultDefinition = {
   phase: 'no restart',
   cost: 3,
   picks: { rank: 160, count: 1 },
+  whyNoPoint: NO_WORK,
   points: ({ work }) => work,
 
   inject: (moment) => async () => {

@@ -34,6 +34,7 @@ export const spread: FaultDefinition = {
   phase: 'waiting',
   cost: 1,
   confirms: 'unkeyed-output',
+  whyNoPoint: 'It needs --ordered and an output topic.',
   points: ({ isFirst, search }) =>
     isFirst && search.rig.settings.ordered && outputsOf(search).length > 0 ? [{ point: 'output' }] : [],
   whyLeftOut: ({ rig }) => (rig.settings.partitions === 1 ? 'Left out by --partitions 1.' : null),

@@ -6,6 +6,7 @@ import type { Instance } from '../rig/instance.ts';
 import { HEARTBEAT_WAIT_MS } from '../timing.ts';
 import type { Heal, Stage } from './conditions/condition.ts';
 import { startSecond, workOf } from './instances.ts';
+import { NO_GROUP } from './obstacles.ts';
 import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsFileLock } from './pause.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { during, requestName } from './steps.ts';
@@ -40,6 +41,7 @@ export const zombie: FaultDefinition = {
   startsSecond: true,
   picks: { rank: 200, count: 1 },
   whyImpossible: () => platformLacks('pause-signals'),
+  whyNoPoint: NO_GROUP,
 
   /** A pause matters between a read and the write that rests on it. In a transaction, later writes hold locks. */
   points({ work, hasGroup, timed, commits, commitsOnTimer }) {

@@ -1,12 +1,24 @@
 /** What a search has covered, whether that is enough for a pass, and what each effect was seen to guarantee. */
 
+import { isDeepStrictEqual } from 'node:util';
+import { groupBy } from '../group-by.ts';
 import type { EffectResult, TriedFault } from '../result.ts';
 import type { Deviation } from './evidence.ts';
 import type { EffectReading } from './history.ts';
 import type { Sighting } from './sightings.ts';
 import type { Finding } from './verdict.ts';
 
+/** The first three are owed to each destination that the service writes, and a crash to each service. */
+export type Dose = 'a failed request' | 'a lost response' | 'a lasting error' | 'a crash';
+
+export interface Owing {
+  readonly kind: string;
+  /** What the scenario gives that a pass needs. */
+  readonly owed?: { readonly dose: Dose; readonly target: string };
+}
+
 interface Outcome {
+  readonly fault?: Owing;
   readonly outcome: TriedFault['outcome'];
   /** It cannot happen to this service, such as a rebalance if two instances cannot run together. */
   readonly isImpossible?: boolean;
@@ -21,17 +33,38 @@ interface Coverage {
   readonly gap: string | null;
 }
 
-/** A pass needs at least one fault, and at least half of those that are possible. */
+/**
+ * A pass needs at least one fault, and each dose that is owed to a target. One scenario gives a dose. It is not owed if
+ * none of its scenarios can happen to this service.
+ */
 export function coverageOf(outcomes: readonly Outcome[]): Coverage {
   const tried = outcomes.filter(({ outcome }) => outcome !== 'untried').length;
-  const possible = outcomes.filter(({ isImpossible }) => !isImpossible).length;
-  const total = outcomes.length;
-  if (tried > 0 && tried >= possible / 2) return { tried, total, gap: null };
-  return {
-    tried,
-    total,
-    gap: tried === 0 ? 'No fault could be tried.' : 'Over half of the faults could not be tried.',
-  };
+  const given = outcomes.flatMap(({ fault, outcome }) => (outcome === 'untried' ? [] : (fault ?? [])));
+  const missed = outcomes.flatMap(({ fault, isImpossible }) => (isImpossible ? [] : (fault ?? [])));
+  const lacking = without(missed, given);
+  const kinds = [...new Set(lacking.map(({ kind }) => `-${kind}`))].join(',');
+  const gap =
+    lacking.length > 0
+      ? `${dosesText(lacking)} mqlab saw no request at which to inject that. Make every message cause the write, within a few seconds: change --message, or shorten a flush interval. To pass without it, add --faults=${kinds}.`
+      : tried === 0
+        ? 'No fault could be tried.'
+        : null;
+  return { tried, total: outcomes.length, gap };
+}
+
+/** The doses that only the scenarios outside a profile or a shard would give, or undefined. */
+export function leftOutDoses(own: readonly Owing[], leftOut: readonly Owing[]): string | undefined {
+  return dosesText(without(leftOut, own)) || undefined;
+}
+
+function without(wanted: readonly Owing[], given: readonly Owing[]): Owing[] {
+  return wanted.filter(({ owed }) => owed !== undefined && !given.some((each) => isDeepStrictEqual(each.owed, owed)));
+}
+
+function dosesText(faults: readonly Owing[]): string {
+  return [...groupBy(faults, ({ owed }) => owed!.target)]
+    .map(([target, own]) => `${target} did not get ${[...new Set(own.map(({ owed }) => owed!.dose))].join(' or ')}.`)
+    .join(' ');
 }
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { coverageOf, guaranteesOf } from './coverage.ts';
+import { coverageOf, guaranteesOf, leftOutDoses } from './coverage.ts';
 import type { EffectReading, MessageState } from './history.ts';
 import { mayBeHeld, routineOf, type Write, worksAfterCommit } from './holding.ts';
 import { history, keyed, message, stallAt, total } from './test/histories.ts';
@@ -171,9 +171,24 @@ describe('coverage', () => {
     expect(coverageOf([tried, unreached, impossible, impossible])).toEqual({ tried: 1, total: 4, gap: null });
   });
 
-  test('coverageOf() reports a gap if no fault was injected, or if over half of the faults were not reached', () => {
+  test('coverageOf() reports a gap if no fault was injected', () => {
     expect(coverageOf([impossible]).gap).toMatch(/No fault/);
-    expect(coverageOf([tried, unreached, unreached]).gap).toMatch(/Over half/);
+    expect(coverageOf([tried, unreached, unreached]).gap).toBe(null);
+  });
+
+  const lost = (target: string) => ({ kind: 'lost-response', owed: { dose: 'a lost response', target } }) as const;
+
+  test('each target needs its dose once, unless that cannot happen to it', () => {
+    const others = [{ ...tried, fault: lost('DB') }, { ...unreached, fault: lost('DB') }, tried, tried];
+    expect(coverageOf([...others, { ...impossible, fault: lost('CACHE') }]).gap).toBe(null);
+    expect(coverageOf([...others, { ...unreached, fault: lost('CACHE') }]).gap).toMatch(
+      /^CACHE did not get a lost response\. .* --faults=-lost-response\.$/,
+    );
+  });
+
+  test('leftOutDoses() names what a profile has no scenario for', () => {
+    expect(leftOutDoses([lost('DB')], [lost('DB'), lost('CACHE')])).toBe('CACHE did not get a lost response.');
+    expect(leftOutDoses([lost('DB')], [lost('DB')])).toBeUndefined();
   });
 });
 

@@ -2,17 +2,21 @@
 
 import { COMMIT_APIS, isToBroker } from '../broker-terms.ts';
 import { ADDED_FAULTS, FAULTS, kindsOn, pluginOf } from '../faults/list.ts';
+import { NO_POINT } from '../faults/obstacles.ts';
 import { PHASES, type Points, type Spot, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import { durationOf, RANDOM } from '../faults/random/plan.ts';
 import { ACKNOWLEDGED } from '../sources/source.ts';
 import type { Fault } from './fault.ts';
 import { isLateAndQuick, type Listed, picksOf } from './order.ts';
+import { isFirstDose, spotsOf } from './owed.ts';
 import { DEFAULT_SEED, quickPlanOf, randomFaults } from './plans.ts';
 
 /** The longest plans have outages of over a minute, which outlast a session timeout. */
 const SOAK_STRETCHES = [1, 2, 4, 1, 7];
 const SEED_MAX = 1e6;
+const NO_FILE_ERRORS =
+  'No write to a database file failed, because no proxy sees those calls. How the service handles a failed write there is untested.';
 
 export interface Enumeration {
   /** Those of a default check. */
@@ -20,6 +24,10 @@ export interface Enumeration {
   /** Those of the quick profile. All but its plan are also among `faults`. */
   readonly quick: readonly Fault[];
   readonly outOfReach: readonly string[];
+  /** For each selected kind that has no scenario, why. */
+  readonly unlisted: ReadonlyMap<string, string>;
+  /** What no fault can reach, although the service writes it. */
+  readonly gaps: readonly string[];
 }
 
 export function enumerate(search: Search): Enumeration {
@@ -29,8 +37,16 @@ export function enumerate(search: Search): Enumeration {
   const own = kindsOn(search.rig.settings.brokerDefinition).map((kind) => [kind, FAULTS[kind]] as const);
   const all: (Listed & { rank: number })[] = byService.flatMap(({ service, points }) =>
     [...own, ...added].flatMap(([kind, plugin]) =>
-      plugin.points(points).map(({ point, isAtEnd, variant, phase = plugin.phase }: Spot) => ({
-        fault: { kind, point, ...(isAtEnd && { isAtEnd }), ...(variant && { variant }), ...(service && { service }) },
+      spotsOf(plugin, points, service).map(({ point, isAtEnd, variant, phase = plugin.phase, isAtWrite, owed }) => ({
+        fault: {
+          kind,
+          point,
+          ...(isAtEnd && { isAtEnd }),
+          ...(variant && { variant }),
+          ...(service && { service }),
+          ...(isAtWrite && { isAtWrite }),
+          ...(owed && { owed }),
+        },
         phase,
         // A `leave` takes over the two instances that the `join` before it leaves behind.
         rank: 2 * PHASES.indexOf(phase) + Number(point === TRAFFIC),
@@ -57,11 +73,16 @@ export function enumerate(search: Search): Enumeration {
   const isNamed = ({ kind }: Fault): boolean => search.profile.isQuick === true && chosen.named.includes(kind);
   const hasPlan = chosen.selected.includes(RANDOM) && chosen.named.length === 0;
   const plans = hasPlan ? byService.flatMap(({ service, points }) => quickPlanOf(points, service)) : [];
+  const isOwed = (fault: Fault): boolean =>
+    isFirstDose(fault, byService.find(({ service }) => service === (fault.service ?? ''))!.points);
+  const unlisted = chosen.selected.filter((kind) => !listed.some(({ fault }) => fault.kind === kind));
+  const failsRequests = chosen.selected.some((kind) => pluginOf(kind).fitsWrite !== undefined);
   return {
+    unlisted: new Map(unlisted.map((kind) => [kind, leftOut.get(kind) ?? pluginOf(kind).whyNoPoint ?? NO_POINT])),
+    gaps: failsRequests && search.rig.settings.sqlite.length > 0 ? [NO_FILE_ERRORS] : [],
     faults: [...picks, ...rest],
-    quick: [...picks, ...plans, ...rest.filter((each) => isLateAndQuick(each) || isNamed(each))],
+    quick: [...picks, ...plans, ...rest.filter((each) => isLateAndQuick(each) || isNamed(each) || isOwed(each))],
     outOfReach: [
-      ...[...leftOut].map(([kind, reason]) => `${kind}: ${reason}`),
       ...(unselected.length === 0
         ? []
         : [
@@ -144,7 +165,10 @@ function blindSpotsOf({ work, calls, isConsumer, hasGroup, search }: Points): st
 function unreadableDependencies({ rig, profile }: Search): string[] {
   const { traits } = rig.conversation;
   return rig.settings.dependencies.flatMap(({ name, tlsAdvice }) => {
-    if (traits.readableDependencies.has(name)) return [];
+    if (traits.readableDependencies.has(name))
+      return traits.positionalDependencies.has(name)
+        ? `The requests to ${name} show only some ids, so its fault points are counted from the delivery.`
+        : [];
     if (traits.protocols.get(name) === 'tls') {
       return `${name} uses TLS, so its requests cannot be read, and its fault points are counted from the delivery. ${tlsAdvice}`;
     }

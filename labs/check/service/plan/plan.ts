@@ -7,6 +7,7 @@
  * Invariant: no scenario disappears. It is open, taken, or left out by the profile or the shard.
  */
 import { pluginOf } from '../faults/list.ts';
+import { ANY_WRITE } from '../faults/writes.ts';
 import { destinationOf } from '../judge/failed-calls.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { TriedFault, ViolationKind } from '../result.ts';
@@ -200,10 +201,21 @@ export function unreachedText(point: string): string {
   return channelOf(point) === 'OffsetCommit' ? OBSTACLES['no-commit'] : OBSTACLES.unreached;
 }
 
-/** An outage needs no point, so it is tried without one that the service did not reach again. */
+/**
+ * Replaces a point that the service did not reach again. An outage needs none. A fault at a write moves to any write to
+ * that dependency, unless it has another one there.
+ */
 export function substituted(plan: CheckPlan, entry: Attempted): CheckPlan | undefined {
   const { fault, reason, isQuick, job } = entry;
-  const spot = reason === unreachedText(fault.point) && pluginOf(fault.kind).withoutPoint?.(channelOf(fault.point));
+  const channel = channelOf(fault.point);
+  const hasOther = entriesOf(plan).some(
+    ({ fault: other, reason: its }) =>
+      its === undefined &&
+      other.isAtWrite &&
+      faultName({ ...other, point: channelOf(other.point) }) === faultName({ ...fault, point: channel }),
+  );
+  const anyWrite = fault.isAtWrite && !hasOther && { point: channel + ANY_WRITE };
+  const spot = reason === unreachedText(fault.point) && (pluginOf(fault.kind).withoutPoint?.(channel) ?? anyWrite);
   const substitute = spot ? { ...fault, isAtEnd: false, ...spot } : undefined;
   if (substitute === undefined || isListed(plan, substitute)) return undefined;
   const taken = plan.taken.filter((each) => each !== entry);

@@ -46,6 +46,9 @@ export interface Call {
   /** Those of all its statements, if they differ. */
   readonly roles?: readonly Role[];
   readonly shape?: string;
+  readonly bytes?: number;
+  /** From 1, among the requests of its service to the dependency since the first delivery of the run. */
+  readonly position?: number;
   /** It takes effect only with a later COMMIT. */
   readonly isInTransaction?: boolean;
   /** For a Produce request. A `basic.publish` has 0 without confirms, and otherwise -1. */
@@ -101,6 +104,8 @@ export interface Traits {
   prefetch: number;
   /** The dependencies whose requests or responses contain ids. */
   readonly readableDependencies: Set<string>;
+  /** Those whose points are counted from the delivery, even if a request shows an id. */
+  readonly positionalDependencies: Set<string>;
   /** The dependencies that it reads while it has no message, or from which it learns of messages. */
   readonly polledDependencies: Set<string>;
   /** The dependencies that must be allowed to negotiate TLS. */
@@ -135,6 +140,7 @@ export class Conversation {
     consumers: new Set(),
     batchingServices: new Set(),
     readableDependencies: new Set(),
+    positionalDependencies: new Set(),
     polledDependencies: new Set(),
     encryptedDependencies: new Set(),
     brokerDependencies: new Map(),

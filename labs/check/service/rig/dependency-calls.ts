@@ -10,7 +10,7 @@ import type { RequestEvent } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
 import { combined, type Request, type Response, type Role, WORK } from '../protocols/protocol.ts';
 import type { Decoder } from '../stores/detect.ts';
-import type { Action, Conversation } from './conversation.ts';
+import type { Action, Call, Conversation } from './conversation.ts';
 import type { Excuses } from './excuses.ts';
 import { effectTextOf } from './http-effect.ts';
 import type { Instance } from './instance.ts';
@@ -92,7 +92,7 @@ export class DependencyCalls {
     const requests = all.filter(({ role }) => role !== 'session');
     const text = all.map((request) => request.text).join(this.#isOpaque ? '' : '\n');
     this.requested = conversation.messages.in(text);
-    const bytes = all.reduce((sum, each) => sum + each.bytes.length, 0);
+    const bytes = requests.reduce((sum, each) => sum + each.bytes.length, 0);
     if (this.requested.length === 0 && (requests.length === 0 || (this.#isOpaque && bytes <= EMPTY_PACKET_BYTES))) {
       return 'pass';
     }
@@ -109,9 +109,7 @@ export class DependencyCalls {
     const label = joined.length > LABEL_CHARACTERS_MAX ? `${joined.slice(0, LABEL_CHARACTERS_MAX - 1)}…` : joined;
     const points = this.#pointsOf(role);
     const isFollowing = this.requested.length === 0;
-    const messages = isFollowing
-      ? [...points].flatMap(([each, point]) => (point.includes('#0+') ? [] : each))
-      : this.requested;
+    const messages = isFollowing ? [...points.keys()] : this.requested;
     const ids = messages.filter((each) => conversation.batch.has(each)).map(({ id }) => id);
     const repeats = this.#repeatsIn(all);
     // The handler's first request need not contain the id.
@@ -142,7 +140,8 @@ export class DependencyCalls {
       instance,
       channel: name,
       label,
-      points,
+      ...this.#placeOf(points, role),
+      bytes,
       protocol,
       ...roles,
       shape,
@@ -187,6 +186,8 @@ export class DependencyCalls {
   onFailure(requests: readonly Request[]): void {
     const { name, conversation } = this.#channel;
     const excuses = this.#excuses;
+    // The ids that a request shows may be only some of those that it has.
+    if (conversation.traits.positionalDependencies.has(name)) excuses.onFailure([]);
     const owners = requests.map((each) => [
       ...conversation.messages.in(each.text),
       ...excuses.membersOf(this.#transactionOf(each)),
@@ -287,17 +288,24 @@ export class DependencyCalls {
     for (const { writes } of new Set(messages)) if (writes.push(write) > WRITES_MAX) writes.splice(1, 1);
   }
 
+  /** A request is named by its position if the ids of its dependency are unreliable, or if it may be a write without any. */
+  #placeOf(byId: ReadonlyMap<Message, string>, role: Role): Pick<Call, 'points' | 'position'> {
+    const { name, instance, conversation } = this.#channel;
+    const { readableDependencies, positionalDependencies } = conversation.traits;
+    if (conversation.firstDeliveryAtMs === null) return { points: byId };
+    const position = conversation.count(`${instance.service} ${name}`);
+    const isUnowned = byId.size + this.requested.length === 0 && ['write', 'delete', 'unknown'].includes(role);
+    if (readableDependencies.has(name) && !positionalDependencies.has(name) && !isUnowned)
+      return { points: byId, position };
+    return { points: new Map([...conversation.batch].map((message) => [message, `${name}#0+${position}`])), position };
+  }
+
   #pointsOf(role: Role): ReadonlyMap<Message, string> {
     const { name, instance, conversation } = this.#channel;
     if (this.requested.length > 0) return this.#anchorAt(this.requested);
     const now = conversation.now();
     const isIdle = now - conversation.activeAtMs > IDLE_MS && now - (instance.readyAtMs ?? now) > WARM_UP_MS;
     if (isIdle && !this.#isOpaque && role !== 'commit') conversation.traits.polledDependencies.add(name);
-    if (!conversation.traits.readableDependencies.has(name)) {
-      if (conversation.firstDeliveryAtMs === null) return new Map();
-      const point = `${name}#0+${conversation.count(`${instance.service} ${name}`)}`;
-      return new Map([...conversation.batch].map((message) => [message, point]));
-    }
     // A relay works beside the handler, so its requests must not shift the points of the handler's transaction.
     const isBeside = this.#isPoller && this.#shared.anchor?.connection.inTransaction === true;
     const isOwn = isBeside || this.#isOpaque || (this.#own !== undefined && this.#decoder.inTransaction);

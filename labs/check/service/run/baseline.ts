@@ -23,7 +23,7 @@ import { middlesOf } from './injection.ts';
 import { checkExpectations, learnEffects } from './learn.ts';
 import { awaitRecords, checkMainPath, neverCommits, owesCommit } from './main-path.ts';
 import { idsOf, readOf } from './observe.ts';
-import { pointsIn } from './points.ts';
+import { pointsIn, redeliveredIn } from './points.ts';
 import { lastOutputOf, markBadRecords, type Run } from './run.ts';
 import { type Settled, Settling } from './settle.ts';
 import { giveBatch, start } from './start.ts';
@@ -197,8 +197,11 @@ function learnPipeline({ rig }: Search, batch: readonly Message[]): void {
 }
 
 function learnHabits({ rig, feed, profile }: Search, batch: readonly Message[], calls: readonly Call[]): void {
-  const { points, omitted } = pointsIn(calls, batch, rig.conversation.traits.readableDependencies);
-  profile.points = points;
+  const { history, traits } = rig.conversation;
+  const redelivered = redeliveredIn(history, rig.settings.services.length > 1);
+  const { points, omitted, written, positional } = pointsIn(calls, batch, redelivered);
+  Object.assign(profile, { points, written });
+  for (const name of positional) traits.positionalDependencies.add(name);
   for (const [channel, shapes] of omitted) {
     const shown = [...shapes].slice(0, 3).map((shape) => `"${shape}"`);
     profile.notes.push(

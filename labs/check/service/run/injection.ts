@@ -3,6 +3,7 @@ import { isPlainCommit } from '../broker-terms.ts';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, type Moment, type Scene, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { COMMIT_WAIT_MS, type Search } from '../faults/profile.ts';
+import { ANY_WRITE, isPositional, mayWrite, writesOrCommits } from '../faults/writes.ts';
 import { channelOf, type Fault } from '../plan/fault.ts';
 import { type Action, type Call, COMMIT_APIS, type Interceptor } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
@@ -24,6 +25,7 @@ export class Injection {
   readonly #targets: readonly Message[];
   readonly #intercept: Interceptor = (call) => this.#onCall(call);
   #scripts = 0;
+  #hasSeenWrite = false;
   #error: unknown = null;
 
   /** @param batch Empty if the fault gives its messages itself. Messages that it gives later are added. */
@@ -67,6 +69,9 @@ export class Injection {
   get isPending(): boolean {
     const { conversation } = this.scene.rig;
     const { point } = this.scene.fault;
+    // A write may wait for a timer.
+    if (point.endsWith(ANY_WRITE))
+      return !this.hasFired && this.scene.rig.now() - conversation.deliveryAtMs < COMMIT_WAIT_MS;
     if (this.hasFired || !(point === BUSY_COMMIT || COMMIT_APIS.includes(channelOf(point)))) return false;
     const isCommitted = this.#batch.every((message) => conversation.isCommitted(message));
     return !isCommitted && this.scene.rig.now() - conversation.activeAtMs < COMMIT_WAIT_MS;
@@ -94,6 +99,13 @@ export class Injection {
   }
 
   end(): void {
+    const { fault, profile } = this.scene;
+    const written = profile.written.find(
+      ({ channel, service }) => channel + ANY_WRITE === fault.point && service === (fault.service ?? ''),
+    );
+    // Its only write had no id, and has not come again. So no message depends on it.
+    if (!this.hasFired && !this.#hasSeenWrite && written?.hasIds === false)
+      this.scene.skip(`The service did not write to ${written.channel} for these messages.`, true);
     this.hasFired = true;
     this.scene.rig.conversation.interceptors.delete(this.#intercept);
   }
@@ -111,8 +123,16 @@ export class Injection {
       this.#track(this.scene.rig.clock.sleep(delayMs).then(() => void this.#fire(call, null, delayMs)));
       return 'pass';
     }
+    if (point.endsWith(ANY_WRITE)) return call.channel === channelOf(point) ? this.#onAnyRequest(call) : 'pass';
     const message = this.#targets.find((each) => call.points.get(each) === point);
-    return message === undefined ? 'pass' : this.#fire(call, point.includes('#0+') ? null : message);
+    return message === undefined ? 'pass' : this.#fire(call, isPositional(point) ? null : message);
+  }
+
+  #onAnyRequest(call: Call): Action {
+    this.#hasSeenWrite ||= mayWrite(call);
+    if (!writesOrCommits(call) || pluginOf(this.scene.fault.kind).fitsWrite?.(call) === false) return 'pass';
+    const [message, point] = [...call.points][0]!;
+    return this.#fire(call, isPositional(point) ? null : message);
   }
 
   #fire(call: Call, message: Message | null, afterMs?: number): Action {

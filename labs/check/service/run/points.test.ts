@@ -21,7 +21,7 @@ function pointsFor(...requests: string[]) {
       } as unknown as Call;
     }),
   );
-  const { points, omitted } = pointsIn(calls, batch, new Set(['DB']));
+  const { points, omitted } = pointsIn(calls, batch);
   return { points: points.map(({ point }) => point), omitted: [...(omitted.get('DB') ?? [])] };
 }
 

@@ -1,10 +1,17 @@
-/** Finds the fault points in the calls of a run without faults. A request that gets no point is reported. */
-import type { ObservedPoint } from '../faults/profile.ts';
+/**
+ * Finds the fault points in the calls of a run without faults. A request that gets no point is reported.
+ *
+ * Invariant: a point is a request that the next batch is expected to make too. A retry or a redelivery gives none.
+ */
+import { isWork, type ObservedPoint, type Written } from '../faults/profile.ts';
+import { isPositional, mayWrite } from '../faults/writes.ts';
+import { groupBy } from '../group-by.ts';
+import { eventsOf, type History } from '../judge/history.ts';
 import { type Call, COMMIT_APIS } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
 import { middlesOf } from './injection.ts';
+import { choosePositions, needsPositions } from './positions.ts';
 
-const OPAQUE_POINTS_MAX = 8;
 /** A loop over the lines of an order repeats one statement. Its first rounds stand for the others. */
 const SAME_SHAPE_MAX = 3;
 
@@ -20,39 +27,92 @@ interface Seen {
   readonly point: string;
 }
 
+/** @param redelivered The ids of the messages that the broker delivered again from the same place. */
 export function pointsIn(
   calls: readonly Call[],
   batch: readonly Message[],
-  readable: ReadonlySet<string>,
-): FoundPoints {
-  const middles = middlesOf(batch);
-  const isOpaque = (point: string): boolean => point.includes('#0+');
-  const seen = calls.flatMap((call) =>
-    [...call.points]
-      .filter(([message, point]) => batch.includes(message) && !(isOpaque(point) && readable.has(call.channel)))
-      .map(([message, point]): Seen => ({ call, message, point })),
+  redelivered: ReadonlySet<string> = new Set(),
+): FoundPoints & { readonly written: Written[]; readonly positional: string[] } {
+  const named = recurringIn(calls, batch, redelivered);
+  const byId = choose(named, batch).points;
+  const requests = calls.filter((call) => call.position !== undefined);
+  const positional = [...groupBy(requests, ({ channel }) => channel)].flatMap(([channel, own]) => {
+    const hasPoint = byId.some((each) => each.channel === channel);
+    return needsPositions(own, batch, hasPoint) ? channel : [];
+  });
+  const routes = [...groupBy(requests, ({ instance, channel }) => `${instance.service} ${channel}`).values()];
+  const counted = routes
+    .filter(([first]) => positional.includes(first!.channel))
+    .map((own) => choosePositions(own, batch.length));
+  const message = middlesOf(batch)[0] ?? batch[0]!;
+  const seen = [
+    ...named.filter(({ call }) => !positional.includes(call.channel)),
+    ...counted.flatMap(({ chosen }) =>
+      chosen.map((call) => ({ call, message, point: `${call.channel}#0+${call.position}` })),
+    ),
+  ];
+  const order = new Map(calls.map((call, at) => [call, at]));
+  const found = choose(
+    seen.sort((a, b) => order.get(a.call)! - order.get(b.call)!),
+    batch,
   );
+  for (const call of counted.flatMap(({ omitted }) => omitted)) omit(found, call);
+  const written = routes.flatMap((own): Written[] => {
+    const writes = own.filter(mayWrite);
+    const hasIds = writes.some(({ points }) => [...points.values()].some((point) => !point.includes('+')));
+    return writes.slice(0, 1).map(({ channel, instance }) => ({ channel, service: instance.service, hasIds }));
+  });
+  return { ...found, written, positional };
+}
+
+/** @param isShared Several services may each get the same message. */
+export function redeliveredIn(history: History, isShared: boolean): Set<string> {
+  const deliveries = eventsOf(history, 'delivered').flatMap(({ process, lane, records }) =>
+    records.map(({ id, position }) => ({ id, key: `${isShared && process} ${lane} ${position} ${id}` })),
+  );
+  return new Set([...groupBy(deliveries, ({ key }) => key).values()].flatMap(([, again]) => again?.id ?? []));
+}
+
+/** The points that ids give, without the work after a redelivery, and without a repeat that only one message had. */
+function recurringIn(calls: readonly Call[], batch: readonly Message[], redelivered: ReadonlySet<string>): Seen[] {
+  const all = calls.flatMap((call) =>
+    [...call.points].flatMap(([message, point]) =>
+      batch.includes(message) && !isPositional(point) ? { call, message, point } : [],
+    ),
+  );
+  const holders = groupBy(all, ({ call, point }) => `${call.instance.service} ${point}`);
+  const [begun, repeating, made] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  return all.filter(({ call, message, point }) => {
+    const { instance, channel, shape, label } = call;
+    const own = `${instance.service} ${message.id}`;
+    if (channel === 'delivery' && begun.has(own) && redelivered.has(message.id)) repeating.add(own);
+    if (!isWork(call)) return true;
+    begun.add(own);
+    const isRepeat = made.size === made.add(`${own} ${channel} ${shape || label}`).size;
+    return !repeating.has(own) && !(isRepeat && holders.get(`${instance.service} ${point}`)!.length === 1);
+  });
+}
+
+function choose(seen: readonly Seen[], batch: readonly Message[]): FoundPoints {
+  const middles = middlesOf(batch);
   // The first message of a process also prepares statements and loads scripts, so it stands for no other.
-  const inMiddle = seen.filter(({ message }) => middles.includes(message));
+  const inMiddle = new Set(seen.filter(({ message, point }) => middles.includes(message) || isPositional(point)));
   const atEnd = seen.filter(({ message }) => middles.includes(batch[batch.indexOf(message) - 1]!));
   const found: FoundPoints = { points: [], omitted: new Map() };
   const names = new Set<string>();
   const shapes = new Map<string, number>();
-  for (const each of [...inMiddle, ...atEnd]) {
+  for (const each of new Set([...inMiddle, ...atEnd])) {
     const { call, point } = each;
-    const { channel, label, protocol, role, roles, isInTransaction, instance } = call;
-    const isAtEnd = !inMiddle.includes(each);
+    const { channel, label, protocol, role, roles, isInTransaction, bytes, instance } = call;
+    const isAtEnd = !inMiddle.has(each);
     const shape = `${instance.service} ${channel} ${call.shape || point}`;
     const count = shapes.get(shape) ?? 0;
     const isKnown = names.has(`${instance.service} ${point}`);
     // BEGIN changes nothing, so a fault there is the same as one before the next request.
     if (role === 'begin' || (COMMIT_APIS.includes(channel) && !point.endsWith('#1'))) continue;
     if ((isKnown || isAtEnd) && count > 0) continue;
-    const perMessage = Math.ceil(calls.filter((other) => other.channel === channel).length / batch.length);
-    const isBeyond = isOpaque(point) && Number(point.split('+')[1]) > Math.min(perMessage + 1, OPAQUE_POINTS_MAX);
-    if (isBeyond && perMessage <= OPAQUE_POINTS_MAX) continue;
-    if (isKnown || isBeyond || (count >= SAME_SHAPE_MAX && point.includes('+'))) {
-      found.omitted.set(channel, (found.omitted.get(channel) ?? new Set()).add(call.shape || 'an unreadable request'));
+    if (isKnown || (count >= SAME_SHAPE_MAX && point.includes('+'))) {
+      omit(found, call);
       continue;
     }
     names.add(`${instance.service} ${point}`);
@@ -61,8 +121,13 @@ export function pointsIn(
       ...(role && { role, shape: call.shape }),
       ...(roles && { roles }),
       ...(isInTransaction && { isInTransaction }),
+      ...(isPositional(point) && { bytes: bytes! }),
     };
     found.points.push({ point, channel, label, protocol, service: instance.service, isAtEnd, ...request });
   }
   return found;
+}
+
+function omit({ omitted }: FoundPoints, { channel, shape }: Call): void {
+  omitted.set(channel, (omitted.get(channel) ?? new Set()).add(shape || 'an unreadable request'));
 }

@@ -12,7 +12,7 @@ import { destinationIn, titleOf } from '../broker-terms.ts';
 import { definitionOf } from '../faults/list.ts';
 import type { Profile, Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
-import { coverageOf } from '../judge/coverage.ts';
+import { coverageOf, leftOutDoses } from '../judge/coverage.ts';
 import type { EarlyFinding } from '../options.ts';
 import { enumerate, soakFaults } from '../plan/enumerate.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
@@ -31,6 +31,7 @@ import {
   replayOf,
   withScenario,
 } from '../plan/plan.ts';
+import { untriedLines } from '../plan/untried.ts';
 import { CheckSetupError } from '../result.ts';
 import { names } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
@@ -58,6 +59,7 @@ export class FaultSearch implements Search {
   interruption: string | null = null;
   endedBy: 'time-limit' | 'interrupt' | undefined;
   #plan: CheckPlan;
+  #unlisted: ReadonlyMap<string, string> = new Map();
   #more: Iterator<Fault> | undefined;
   /** The first thing that has stopped the jobs. */
   #stop: { readonly cause: unknown; readonly job?: Job | undefined } | undefined;
@@ -130,6 +132,8 @@ export class FaultSearch implements Search {
       const listing = enumerate(lead);
       this.#plan = planOf(this.#plan.view, listing, lead.suspicionsOf(firsts.get(lead)!));
       this.outOfReach.push(...listing.outOfReach);
+      this.profile.gaps.push(...listing.gaps);
+      this.#unlisted = listing.unlisted;
     }
     const obstacles = this.jobs.map((job) => whyUnusable(job, lead));
     this.outOfReach.push(...obstacles.flatMap((each) => each ?? []));
@@ -208,7 +212,19 @@ export class FaultSearch implements Search {
     const bypasses = new Set(jobs.map((job) => job.finish(this.faults.length > 0)));
     for (const other of jobs.slice(1)) if (currentOf(this.#plan, other.number)) rig.accounts.addAll(other.rig.accounts);
     this.interruption = [...bypasses, ending, rig.accounts.gap].filter(Boolean).join(' ') || null;
-    this.outOfReach.push(...untriedLines(this.faults), ...new Set(jobs.flatMap(({ profile }) => profile.notes)));
+    const kinds = (isComplete ? rig.settings.faults.selected : []).map(
+      (kind) => [kind, this.#unlisted.get(kind)] as const,
+    );
+    const doses = leftOutDoses(
+      this.faults.map(({ fault }) => fault),
+      this.leftOut,
+    );
+    if (doses !== undefined)
+      this.outOfReach.push(`${rig.settings.part === undefined ? 'In the quick profile' : 'In this shard'}: ${doses}`);
+    this.outOfReach.push(
+      ...untriedLines(this.faults, this.#plan, new Map(kinds)),
+      ...new Set(jobs.flatMap(({ profile }) => profile.notes)),
+    );
   }
 
   /** Of the jobs that have found the same thing, the one whose scenario comes first reports it, if it could repeat it. */
@@ -284,17 +300,4 @@ export class FaultSearch implements Search {
 
 function measuresPace(step: Step): boolean {
   return step.type === 'run' && definitionOf(step.fault.kind)?.measuresPace === true;
-}
-
-/** One line for each reason. */
-function untriedLines(faults: readonly Attempted[]): string[] {
-  const skipped = faults.filter(({ outcome, reason }) => outcome === 'untried' && reason !== undefined);
-  return [...groupBy(skipped, ({ reason }) => reason!)].map(([reason, own]) => {
-    const names = own.map(({ fault, isImpossible }) =>
-      isImpossible && !faults.some((each) => each.fault.kind === fault.kind && each.outcome !== 'untried')
-        ? fault.kind
-        : faultName(fault),
-    );
-    return `${[...new Set(names)].join(', ')}: ${reason}`;
-  });
 }

@@ -5,7 +5,9 @@ import { HttpClient } from './http-client.ts';
 import { Consumer, type ConsumerOptions } from './kafka/consumer.ts';
 import { Producer, type ProducerOptions } from './kafka/producer.ts';
 import type { Process } from './process.ts';
+import { writeBlock } from './store/blocks.ts';
 import { DatabaseClient } from './store/client.ts';
+import type { Row } from './store/database.ts';
 
 /** The process exits with 0 when the script returns, and with 1 on an exception or an unhandled rejection. */
 export type Script = (service: Service) => Promise<unknown>;
@@ -34,6 +36,11 @@ export class Service {
 
   producer(options: ProducerOptions = {}): Producer {
     return new Producer(this.#process, options);
+  }
+
+  /** Writes to `DB` in a protocol that mqlab cannot decode. */
+  writeBlock(table: string, rows: readonly Row[], options?: Parameters<typeof writeBlock>[3]): Promise<void> {
+    return writeBlock(this.#process, table, rows, options);
   }
 
   /** Opens a connection to RabbitMQ. */

@@ -112,7 +112,7 @@ function responseReader(): ResponseReader<Response> {
   };
 }
 
-function insertOf(table: string, row: Row): string {
+export function insertOf(table: string, row: Row): string {
   return `INSERT INTO ${table} (${Object.keys(row).join(', ')}) VALUES (${Object.values(row).map(literalOf).join(', ')})`;
 }
 

@@ -5,6 +5,7 @@
 import type { Socket } from '../../../network.ts';
 import { assemble, type Collection, type Entry, entryOf, type Lens, type Schema } from '../../../stores/collection.ts';
 import type { Store } from '../../../stores/store.ts';
+import { GREETING, serveBlock } from './blocks.ts';
 import { type Database, type Row, SqlError, type Table, Transaction } from './database.ts';
 import { execute, type Result } from './statements.ts';
 import { encodeRows, messageOf, messageReader } from './wire.ts';
@@ -16,11 +17,14 @@ export function serve(socket: Socket, database: Database): void {
   const session = new Session(database);
   const read = messageReader();
   let last: Promise<unknown> | undefined;
+  let hasBlocks = false;
   const respond = (messages: Buffer[]): boolean =>
     socket.writable && socket.write(Buffer.concat([...messages, messageOf('Z', session.status)]));
   socket.on('error', () => {}).on('close', () => void last?.then(() => session.end('ROLLBACK')));
   socket.on('data', (chunk: Buffer) => {
-    if (last === undefined) last = Promise.resolve(respond([AUTHENTICATION_OK]));
+    hasBlocks ||= last === undefined && String(chunk) === GREETING;
+    if (hasBlocks) last = serveBlock(socket, chunk, (sql) => session.query(Buffer.from(`${sql}\0`)));
+    else if (last === undefined) last = Promise.resolve(respond([AUTHENTICATION_OK]));
     else for (const [, body] of read(chunk)) last = last.then(() => session.query(body)).then(respond);
   });
 }
