@@ -8,7 +8,14 @@ import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
 import { attempt } from '../check/service/attempt.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
-import { hanging, table, unjudgedBlock, violationLines, warningLines } from '../check/service/report/summary.ts';
+import {
+  findingLines,
+  hanging,
+  storyLines,
+  table,
+  unjudgedBlock,
+  warningLines,
+} from '../check/service/report/summary.ts';
 import { effectColumns, rowsOf } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
 import type { Choices } from '../check/service/saved/choices.ts';
@@ -49,7 +56,7 @@ export function judgmentOf(file: string, lang?: Language, choices: Choices = {},
 }
 
 function linesOf(judgment: Judgment): string[] {
-  const { verdict, service, violations, warnings, reason } = judgment;
+  const { verdict, service, violations, reason } = judgment;
   const accepted = acceptanceLines(judgment).map(([label, text]) => hanging(`${label}  `, text));
   const remark = reason ?? (verdict === 'fail' ? '--strict does not allow its warnings.' : '');
   const headline = hanging(
@@ -59,15 +66,16 @@ function linesOf(judgment: Judgment): string[] {
   const notJudged = judgment.notJudged.map((each) => ({ ...each, expected: 'not judged' }));
   const rows = rowsOf([...judgment.effects, ...notJudged], verdict !== 'pass');
   const storyOf = (each: Judgment['violations'][number]): string[] => [
-    ...violationLines(judgment, each),
+    ...storyLines(judgment, each, violations.length > 1),
     ...(each.isRepeated === false ? ['', hanging('', NOT_REPEATED)] : []),
   ];
   const blocks = [
-    ...(violations.length > 0 ? violations.map(storyOf) : [[headline]]),
+    ...(violations.length > 0 ? violations.map((each) => findingLines(judgment, each)) : [[headline]]),
+    ...violations.map(storyOf),
+    ...judgment.warnings.map(warningLines),
     rows.length === 0 ? [] : table([effectColumns(judgment), ...rows]),
     accepted,
     unjudgedBlock(judgment),
-    ...warnings.map(warningLines),
   ];
   return blocks.filter(({ length }) => length > 0).flatMap((block, at) => (at === 0 ? block : ['', ...block]));
 }

@@ -94,10 +94,7 @@ async function checkAndReport(options: ServiceCheck, output: Output, name: strin
     }
     if (!process.stderr.isTTY && performance.now() < nextLineAtMs) return;
     nextLineAtMs = performance.now() + PIPE_INTERVAL_MS;
-    const left =
-      secondsLeft === undefined
-        ? ''
-        : `, about ${secondsLeft < 100 ? `${secondsLeft} s` : `${Math.round(secondsLeft / 60)} min`} left`;
+    const left = secondsLeft === undefined ? '' : `, about ${durationText(secondsLeft)} left`;
     const elapsed = process.stderr.isTTY ? '' : ` after ${Math.round(process.uptime())} s`;
     progress.show(`check${elapsed}`, tried, total, `${text}${left}`);
   };
@@ -120,6 +117,13 @@ async function checkAndReport(options: ServiceCheck, output: Output, name: strin
     reportFiles(result, name).set(historyPath, sealedText(collector.saved(result.reason, result.accepted))),
   );
   return result;
+}
+
+/** Finer than the estimate deserves, so that it is seen to move. */
+function durationText(seconds: number): string {
+  if (seconds < 60) return `${seconds} s`;
+  const rounded = 5 * Math.round(seconds / 5);
+  return `${Math.floor(rounded / 60)} min${rounded % 60 === 0 ? '' : ` ${rounded % 60} s`}`;
 }
 
 /** Saves the options if the result has replay tokens, and makes the tokens lead to them. */

@@ -143,6 +143,8 @@ export interface ServiceResult {
   readonly shard?: string;
   /** The faults of a default check that the profile or the shard left out. They are not in `runs` or `faults`. */
   readonly leftOut?: readonly string[];
+  /** The kinds of fault that `faults` did not select. Absent if it selected all. */
+  readonly excludedKinds?: readonly string[];
   /** The number of messages that the service committed to a dead-letter topic. */
   readonly deadLetters: number;
   /** How many of them mqlab had made invalid on purpose. Absent only in a saved result of an earlier release. */

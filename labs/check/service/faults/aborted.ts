@@ -15,6 +15,7 @@ export const aborted: FaultDefinition = {
   details:
     'It must have no effect, and the service must continue after it. Its marker comes in a later Fetch response. ' +
     'Tried if named, or if the service uses `read_committed` or transactions.',
+  title: "a producer's aborted transaction",
   titleZh: '事务中止',
   sentences: [ABORTED],
   needs: ['transactions'],

@@ -21,6 +21,7 @@ const NEW_PARTITION = sentence('new-partition', {
 
 export const addPartition: FaultDefinition = {
   description: 'The topic gets another partition, and records arrive there before the group notices.',
+  title: 'a new partition',
   titleZh: '新增分区',
   sentences: [NEW_PARTITION],
   needs: ['partitions'],

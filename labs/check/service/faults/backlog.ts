@@ -47,6 +47,7 @@ export const backlog: FaultDefinition = {
   details:
     'It exceeds the limits that the client shows, and fills its Fetch responses. See ' +
     '[the size of a fault](check-faults.md#the-size-of-a-fault).',
+  title: 'a backlog',
   titleZh: '消息积压',
   sentences: [BACKLOG, NORMAL_TRAFFIC],
   phase: 'waiting',

@@ -33,6 +33,7 @@ export const brokerOutage: FaultDefinition = {
     'The broker is unreachable for --outage, or for 5 s without it. Then the coordinator is unavailable for a while.',
   queueDescription: 'The broker is unreachable for --outage.',
   details: 'That is half of `--outage`, or longer if the client backs off. One over 10 s also hits an idle consumer.',
+  title: 'an outage of the broker',
   titleZh: 'broker 不可用',
   sentences: [BROKER_DOWN, NO_COORDINATOR, COORDINATOR_BACK],
   phase: 'waiting',

@@ -18,6 +18,7 @@ const BROKER_RESTARTED = sentence('broker-restarted', {
 export const brokerRestart: FaultDefinition = {
   description: 'RabbitMQ shuts down cleanly and starts again, while messages wait in its queues.',
   details: 'mqlab then reads the queues. It finds a queue that is not durable, and transient messages.',
+  title: 'a restart of the broker',
   titleZh: 'RabbitMQ 重启',
   sentences: [BROKER_STOPPING, BROKER_RESTARTED],
   needs: ['restart'],

@@ -24,6 +24,7 @@ const OVERTAKEN = sentence('overtaken', {
 export const concurrent: FaultDefinition = {
   description: 'Several --send commands run at once, and their transactions commit in any order.',
   details: "First twelve at once. Then one caller's `COMMIT` waits until another's message is published.",
+  title: 'concurrent callers',
   titleZh: '并发请求',
   sentences: [OVERTAKEN],
   phase: 'no restart',

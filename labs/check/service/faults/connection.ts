@@ -45,6 +45,7 @@ export const connectionClose: FaultDefinition = {
   details:
     'The error is `CONNECTION_FORCED`. A handler waits for up to 6 s, until the service consumes again. It finds ' +
     'a missing recovery, and an ack with a stale delivery tag.',
+  title: 'a closed connection',
   titleZh: '连接被关闭',
   needs: ['connections'],
   phase: 'no restart',
@@ -87,6 +88,7 @@ export const channelClose: FaultDefinition = {
   description:
     'RabbitMQ closes a channel with an error, as after the acknowledgement timeout or a change of permissions.',
   details: 'A publisher gets `ACCESS_REFUSED`. It finds a client that recovers only its connection.',
+  title: 'a closed channel',
   titleZh: '信道被关闭',
   needs: ['connections'],
   phase: 'no restart',
@@ -122,6 +124,7 @@ const CONSUMER_CANCELLED = sentence('consumer-cancelled', {
 export const cancel: FaultDefinition = {
   description: "RabbitMQ cancels the consumer with basic.cancel, as when the queue's node fails.",
   details: 'It finds a consumer that stays up and idle.',
+  title: 'a cancelled consumer',
   titleZh: '消费者被取消',
   sentences: [CONSUMER_CANCELLED],
   needs: ['connections'],
@@ -162,6 +165,7 @@ const ACK_LOST = sentence('ack-lost', {
 export const lostAck: FaultDefinition = {
   description: 'The connection breaks before an acknowledgement reaches RabbitMQ.',
   details: 'It finds a handler that is not idempotent.',
+  title: 'a lost acknowledgement',
   titleZh: '消费确认丢失',
   sentences: [ACK_LOST],
   needs: ['acknowledgements'],
@@ -189,6 +193,7 @@ const CONFIRM_LOST = sentence('confirm-lost', {
 export const lostConfirm: FaultDefinition = {
   description: 'RabbitMQ stores a message, and the connection breaks before its confirm arrives.',
   details: 'It finds a publisher that hangs, or duplicates.',
+  title: 'a lost publisher confirm',
   titleZh: '发布确认丢失',
   sentences: [CONFIRM_LOST],
   needs: ['confirms'],

@@ -24,6 +24,7 @@ const OFFSET_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 export const denied: FaultDefinition = {
   description: 'A request fails with TOPIC_AUTHORIZATION_FAILED, as after a change of ACLs.',
   details: "It hits a Produce request, a commit or one partition's fetch. The service may stop, but not skip messages.",
+  title: 'a denied request',
   titleZh: '权限被拒',
   variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside is denied." },
   needs: ['permissions'],

@@ -14,6 +14,7 @@ const REJECTED = sentence('rejected', {
 
 export const dependencyError: FaultDefinition = {
   description: 'A request to a dependency fails once: a closed connection, or HTTP 503.',
+  title: 'one failed call',
   titleZh: '调用失败一次',
   sentences: [REJECTED],
   phase: 'no restart',

@@ -14,6 +14,7 @@ const DOWNTIME = sentence('downtime', {
 export const downtime: FaultDefinition = {
   description: 'The service stops cleanly, and messages arrive before it starts again.',
   details: 'It must find its position by itself.',
+  title: 'messages while the service is down',
   titleZh: '停机期间有新消息',
   sentences: [DOWNTIME],
   phase: 'restart',

@@ -18,6 +18,7 @@ const COPIES_FACT = sentence('copies', {
 export const duplicate: FaultDefinition = {
   description: 'The same message is in the broker twice, as after a retry of its sender.',
   details: 'Left out for `at-most-once` and for offsets in transactions, unless named.',
+  title: "a producer's duplicate",
   titleZh: '重复消息',
   sentences: [COPIES_FACT],
   phase: 'no restart',

@@ -15,6 +15,7 @@ const EVICTED = sentence('evicted', {
 
 export const evict: FaultDefinition = {
   description: 'The member is removed from the group while its commit is in flight.',
+  title: 'removal from the consumer group',
   titleZh: '被踢出消费者组',
   sentences: [EVICTED],
   needs: ['groups'],

@@ -18,6 +18,7 @@ export const hang: FaultDefinition = {
   description: 'A request gets no response, while its partition keeps receiving messages.',
   queueDescription: 'A request gets no response, while the queue keeps receiving messages.',
   details: 'Its connection closes after 12 s, or after 36 s if the service makes other calls meanwhile.',
+  title: 'a call that hangs',
   titleZh: '调用没有响应',
   sentences: [HUNG_UP],
   phase: 'waiting',

@@ -11,6 +11,7 @@ export const holdThenKill: FaultDefinition = {
   queueDescription:
     'A request is delayed until the service has acknowledged its message or marked it as sent. Then SIGKILL.',
   details: 'The delay is at most 6 s.',
+  title: 'a crash during a slow call',
   titleZh: '调用卡住时杀掉进程',
   phase: 'restart',
   cost: 8,

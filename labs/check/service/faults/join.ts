@@ -19,6 +19,7 @@ export const join: FaultDefinition = {
   description:
     'A second instance joins the group, in the middle of a batch, during steady traffic or while records are buffered.',
   queueDescription: 'A second instance starts to consume the queue, in the middle of a batch or during steady traffic.',
+  title: 'a second instance that joins',
   titleZh: '新实例加入',
   sentences: [JOINED],
   phase: 'waiting',

@@ -8,6 +8,7 @@ const KILL_TIMES = [0.09, 0.31, 0.53, 0.21, 0.44, 0.66, 0.14, 0.37, 0.61, 0.27];
 
 export const killAfter: FaultDefinition = {
   description: 'SIGKILL after a request is sent, before its response arrives.',
+  title: 'a crash after a request',
   titleZh: '请求发出后杀掉进程',
   phase: 'restart',
   kills: 'later',

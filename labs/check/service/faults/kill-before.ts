@@ -6,6 +6,7 @@ import { isCommit, kill, killIfOvertaken, requestName } from './steps.ts';
 
 export const killBefore: FaultDefinition = {
   description: 'SIGKILL before a request reaches its destination.',
+  title: 'a crash before a request arrives',
   titleZh: '请求送达前杀掉进程',
   phase: 'restart',
   kills: 'at once',

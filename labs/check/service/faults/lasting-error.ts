@@ -33,6 +33,7 @@ const FALLBACK_FAILED = sentence('fallback-failed', {
 export const lastingError: FaultDefinition = {
   description: "One message's call fails every time, until the service gives up or has retried for long.",
   details: 'See [the retry policy](check-faults.md#retry-policy).',
+  title: 'a call that keeps failing',
   titleZh: '调用持续失败',
   variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside fails too." },
   sentences: [FALLBACK_FAILED],

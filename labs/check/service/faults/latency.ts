@@ -14,6 +14,7 @@ function sizeOf(search: Search): number {
 export const latency: FaultDefinition = {
   description: 'Every call is slow while the service drains a backlog.',
   details: 'It adds 300 ms for 12 s. The backlog has up to 2,500 messages.',
+  title: 'a slow network',
   titleZh: '所有调用变慢',
   phase: 'waiting',
   cost: { runsWith: 'backlog' },

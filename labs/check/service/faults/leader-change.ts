@@ -18,6 +18,7 @@ const LEADER_CHANGE = sentence('leader-change', {
 export const leaderChange: FaultDefinition = {
   description: 'A partition gets a new leader. A write with acks=0 or acks=1 is lost with the old one.',
   details: 'Any other request gets `NOT_LEADER_OR_FOLLOWER`.',
+  title: 'a change of the partition leader',
   titleZh: 'leader 切换',
   sentences: [LEADER_CHANGE],
   needs: ['partitions'],

@@ -15,6 +15,7 @@ const LEFT = sentence('left', {
 export const leave: FaultDefinition = {
   description: 'A second instance leaves the group, in the middle of a batch or during steady traffic.',
   queueDescription: 'A second instance stops, in the middle of a batch or during steady traffic.',
+  title: 'an instance that leaves',
   titleZh: '实例退出消费者组',
   sentences: [LEFT],
   phase: 'waiting',

@@ -11,6 +11,7 @@ export function takesEffect({ role, isInTransaction }: Pick<ObservedPoint, 'role
 
 export const lostResponse: FaultDefinition = {
   description: 'A request is processed, and its response is lost.',
+  title: 'a lost response',
   titleZh: '响应丢失',
   phase: 'no restart',
   cost: 4,

@@ -9,6 +9,7 @@ import { noteAtBroker } from './steps.ts';
 
 export const newGroup: FaultDefinition = {
   description: 'A request to a dependency fails before the group has committed any offset.',
+  title: 'a failed call in a new consumer group',
   titleZh: '新消费者组遇到调用失败',
   needs: ['groups'],
   phase: 'restart',

@@ -71,6 +71,7 @@ export const outage: FaultDefinition = {
   description: 'A dependency is down for --outage. An HTTP service responds with 503 at first.',
   details:
     'The default is 10 s, under steady traffic. The service may exit meanwhile. It needs no point, so it also hits a replication stream.',
+  title: 'an outage of a dependency',
   titleZh: '依赖不可用',
   sentences: [OUTAGE, AVAILABLE],
   phase: 'waiting',

@@ -32,6 +32,7 @@ export const pair: FaultDefinition = {
   description: 'A shutdown, a rebalance or a crash while a call to a dependency keeps failing.',
   queueDescription: 'A shutdown, a second instance or a crash while a call to a dependency keeps failing.',
   details: 'Tried if the outage showed a retry loop.',
+  title: 'two faults together',
   titleZh: '两个故障叠加',
   sentences: [CUT_OFF, REACHABLE],
   phase: 'waiting',

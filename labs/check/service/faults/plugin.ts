@@ -118,7 +118,8 @@ export type Script = (release: () => void) => Promise<void>;
 export interface FaultDefinition extends FaultPlugin {
   /** Markdown that follows `description` in the manual. */
   readonly details?: string;
-  /** A few words that name it in Chinese. */
+  /** A few words that name it for a user, such as `a lost response`, and the same in Chinese. */
+  readonly title: string;
   readonly titleZh: string;
   /** Those that its events use, so that a saved history can be told in each language. */
   readonly sentences?: readonly Wording[];

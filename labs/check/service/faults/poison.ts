@@ -35,6 +35,7 @@ const POISON = sentence('poison', {
 export const poison: FaultDefinition = {
   description: 'A message that cannot be parsed.',
   details: 'Stopping there is a warning. Losing a valid message next to it fails the check.',
+  title: 'a malformed message',
   titleZh: '坏消息',
   sentences: [POISON],
   phase: 'last',
@@ -64,6 +65,7 @@ export const tombstone: FaultDefinition = {
   ...poison,
   needs: ['tombstones'],
   description: 'A tombstone, which is a record without a value.',
+  title: 'a record without a value',
   titleZh: '墓碑消息',
   sentences: [TOMBSTONE],
   cost: { runsWith: 'poison' },

@@ -14,6 +14,7 @@ export const nack: FaultDefinition = {
   description:
     'RabbitMQ cannot store a message, as when its queue is full or has no leader. A confirm is a basic.nack.',
   details: 'It finds a publisher that does not wait for the confirm, or does not check it.',
+  title: 'a message that the broker cannot store',
   titleZh: 'RabbitMQ 未能保存消息',
   needs: ['confirms'],
   phase: 'no restart',
@@ -41,6 +42,7 @@ export const unroutable: FaultDefinition = {
   details:
     'An alternate exchange gets it. If that routes it to no queue, a `mandatory` message is returned. It finds an ignored return.',
   sentences: [DIVERTED],
+  title: 'a message that no queue is bound for',
   titleZh: '消息无法路由',
   needs: ['routing'],
   phase: 'last',
@@ -74,6 +76,7 @@ export const blocked: FaultDefinition = {
   description:
     'A resource alarm blocks the connection for half of --outage. If the publisher does not wait, it then closes.',
   details: 'It finds messages that exist only in a buffer.',
+  title: 'a broker that blocks publishers',
   titleZh: '连接被阻塞',
   sentences: [BLOCKED, UNBLOCKED],
   needs: ['connections'],

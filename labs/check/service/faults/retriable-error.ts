@@ -15,6 +15,7 @@ const FAILED_LATE = sentence('failed-late', {
 export const retriableError: FaultDefinition = {
   description: 'A commit or a Produce request gets a retriable error, at once or when later requests are in flight.',
   details: 'The late error is tried with `--ordered`.',
+  title: 'a retriable error from the broker',
   titleZh: 'Kafka 返回可重试的错误',
   sentences: [FAILED_LATE],
   needs: ['retriable-errors'],

@@ -8,6 +8,7 @@ const isLate = ({ role }: ObservedPoint): boolean => role === 'unknown' || role 
 export const serverError: FaultDefinition = {
   description: 'A dependency responds once with one of its transient errors, such as a deadlock or HTTP 429.',
   details: 'See [the errors](check-faults.md#errors-of-dependencies).',
+  title: 'a transient error from a dependency',
   titleZh: '依赖返回临时错误',
   phase: 'no restart',
   cost: 6,

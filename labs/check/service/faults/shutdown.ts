@@ -9,6 +9,7 @@ function shutdown(signal: 'SIGTERM' | 'SIGINT'): FaultDefinition {
   return {
     description: `${signal} in the middle of a batch.`,
     queueDescription: `${signal} while messages are being processed.`,
+    title: `a shutdown by ${signal}`,
     titleZh: `收到 ${signal}`,
     phase: 'restart',
     cost: 4,

@@ -7,6 +7,7 @@ import { hold, note, requestName } from './steps.ts';
 
 export const slowCall: FaultDefinition = {
   description: 'One request is slow, so that others can overtake it.',
+  title: 'one slow call',
   titleZh: '某次调用变慢',
   phase: 'no restart',
   cost: 3,

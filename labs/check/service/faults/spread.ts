@@ -28,6 +28,7 @@ export const spread: FaultDefinition = {
   details:
     'Tried with `--ordered`. Left out with `--partitions 1`, and for a topic that the service reads or creates with ' +
     'one partition.',
+  title: 'output to several partitions',
   titleZh: '输出到多个分区',
   sentences: [PARTITIONS_FACT],
   needs: ['partitions'],

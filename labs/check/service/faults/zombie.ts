@@ -34,6 +34,7 @@ const RESUMED = sentence('resumed', {
 export const zombie: FaultDefinition = {
   description: 'The instance is paused, loses its partitions to a second one, and resumes.',
   queueDescription: 'The instance is paused, loses its connection and its messages to a second one, and resumes.',
+  title: 'a paused instance that resumes',
   titleZh: '实例假死后恢复',
   sentences: [PAUSED, RESUMED],
   phase: 'restart',

@@ -19,6 +19,13 @@ export function faultName({ kind, point, variant, service }: Fault): string {
   return kind === 'none' ? kind : `${kind}@${[service, point, variant].filter(Boolean).join('/')}`;
 }
 
+/** For people: `a lost response (DATABASE_URL)` for `lost-response@DATABASE_URL#1+2`. */
+export function faultTitle(name: string): string {
+  const [kind = '', place = ''] = name.split('@');
+  const channel = /^(.*?)#/.exec(place)?.[1];
+  return (definitionOf(kind)?.title ?? kind) + (channel === undefined || channel === 'delivery' ? '' : ` (${channel})`);
+}
+
 /** The dependency or Kafka API of a point. */
 export function channelOf(point: string): string {
   return point.replace(/[#:].*/, '');

@@ -43,7 +43,8 @@ export function resultOf(
   const violationOf = (confirmed: Confirmed): Violation => {
     const { run, sighting, reproduced, attempts } = confirmed;
     const job = jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].includes(confirmed));
-    const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
+    // The output of a run without faults may come from its start. After another run, it may be about that one.
+    const isFaultless = run.fault.kind === 'none' && !sighting.history.some(({ type }) => type === 'fault');
     const findings = [
       ...sighting.findings.map((each) => ({ ...each, under: run.fault.kind })),
       ...excused.filter((each) => each.kind === sighting.kind && isNew(each)),
@@ -92,6 +93,7 @@ export function resultOf(
   const failsOnWarning = settings.strict === true && noted.some(isNew);
   const warnings = [...noted, ...warned];
   const deadLetters = all(({ feed }) => feed.sent).filter(({ deadLetter }) => deadLetter !== undefined);
+  const excludedKinds = kindsOn(settings.brokerDefinition).filter((kind) => !settings.faults.selected.includes(kind));
   const result: ServiceResult = {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
@@ -103,6 +105,7 @@ export function resultOf(
     ...(settings.part && { shard: `${settings.part.index}/${settings.part.count}` }),
     ...(settings.lang && { lang: settings.lang }),
     leftOut: search.leftOut.map(faultName),
+    ...(excludedKinds.length > 0 && { excludedKinds }),
     deadLetters: deadLetters.length,
     badDeadLetters: deadLetters.filter(({ isPoison, isAborted }) => isPoison && !isAborted).length,
     effects: withRoutineDuplicates(

@@ -321,6 +321,13 @@ test('the trace of a wrong sum shows the failed request, and names no single mes
   expect(texts.at(-1)).toContain('A sum does not show which');
 });
 
+test('the step of a batch names the message of the story, and no other one', () => {
+  const batch = { ...request('m0'), label: "INSERT ('m0'), …", ids: ['m0', 'm1'], outcome: 'ok' };
+  expect(diagnosed('backlog', [fetch(0, 1), batch, commit(2)], 0).story[1]!.text).toBe(
+    `It sent "INSERT ('…'), …" for m1 to DB (result: ok).`,
+  );
+});
+
 test('the headline counts all lost messages, although the result lists only 100', () => {
   const messages = Array.from({ length: 111 }, (_, at) => message(`m${at}`, { progress: 'passed' }));
   const scenario = {

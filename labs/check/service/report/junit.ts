@@ -2,7 +2,8 @@
 import { escapeXml } from '@mqlab/reports/escape.ts';
 import type { ServiceResult, TriedFault, Violation } from '../result.ts';
 import { acceptanceLines } from './acceptance.ts';
-import { completed, limitsLine, scopeLine, unjudgedLines, violationLine } from './wording.ts';
+import { gapLines } from './opening.ts';
+import { completed, limitsLine, unjudgedLines, violationLine } from './wording.ts';
 
 export function junitOf(given: ServiceResult): string {
   const result = completed(given);
@@ -21,7 +22,7 @@ export function junitOf(given: ServiceResult): string {
   const repeats = others.filter(({ outcome }) => outcome === 'fail');
   const notes = [
     ...result.commands,
-    ...[scopeLine(result) ?? []].flat(),
+    ...gapLines(result),
     limitsLine(result),
     ...acceptanceLines(result).map((line) => line.join(': ')),
     ...unjudgedLines(result).map((line) => line.join(': ')),

@@ -18,7 +18,7 @@ import { settingsOf } from '../setup/settings.ts';
 import { ADVICE, RULES, ruleOf } from './advice.ts';
 import { reportFiles } from './report.ts';
 import { storyOf } from './story.ts';
-import { violationLines } from './summary.ts';
+import { summaryLines } from './summary.ts';
 
 const FAILING = readdirSync(DIRECTORY)
   .map((file) => file.replace('.json', ''))
@@ -79,7 +79,9 @@ test.for(FAILING)('the Chinese labels of %s fit in the diagram, and its lines in
   // A step about two messages can have two long ids.
   const labels = violation.story.map(({ label }) => label).filter((each) => HAN.test(each) && !each.includes('、'));
   expect(labels.filter((label) => !svg.includes(`>${label}</text>`))).toEqual([]);
-  const lines = violationLines(result, { ...violation, log: [] }).join('\n');
+  const lines = summaryLines({ ...result, violations: [{ ...violation, log: [] }] }, 'report')
+    .filter((line) => HAN.test(line))
+    .join('\n');
   expect(Math.max(...lines.split('\n').map(widthOf))).toBeLessThanOrEqual(110);
 });
 
@@ -184,7 +186,7 @@ test('storyNames replaces the names of effects and dependencies, but not the tex
 test('a Chinese report has Chinese headings and declares its language, unless it has no story', () => {
   const result = resultIn('hand-off', 'zh');
   const files = reportFiles(result, 'check');
-  expect(files.get('check.md')).toMatch(/丢失了 order-.*## 事情经过.*可能的原因.*重放这个故障.*背景知识.*易错点/s);
+  expect(files.get('check.md')).toMatch(/丢失了 order-.*可能的原因.*## 事情经过.*重放这个故障.*背景知识.*易错点/s);
   expect(files.get('check.html')).toContain('<html lang="zh">');
   const passed = reportFiles({ ...result, verdict: 'pass', violations: [] }, 'check');
   expect(passed.get('check.html')).toContain('<html lang="en">');

@@ -8,15 +8,17 @@ import { HOSTILE, resultWith } from './test/results.ts';
 
 const summaryWith = (text: string) => reportFiles(resultWith('fail', text), 'check').get('check.md')!;
 
-test('the job summary has the verdict, the scope, the guarantees, accepted findings and the next step, in order', () => {
+test('the job summary has the verdict, what to do, the gaps, the guarantees and accepted findings, in order', () => {
   const summary = summaryWith('balance');
   const starts = [
     '# FAIL: balance duplicated',
-    'This is shard 1/4',
+    '**Likely cause:**',
+    '**Fix:**',
+    '**Next step:** Fix',
+    '**Gap:** This is shard 1/4',
     '| Effect',
     '**Accepted:** lost in audit',
     '**Caution:** An entry covers every cause',
-    '**Next step:** Fix',
   ];
   const blocks = summary.split('\n\n');
   expect(starts.map(({ length }, at) => blocks[at]!.slice(0, length))).toEqual(starts);

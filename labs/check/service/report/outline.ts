@@ -1,11 +1,12 @@
-/** What the report of a check says, and in which order: the verdict, the guarantees, what to fix, and the evidence. */
+/** What the report of a check says, and in which order: the verdict, what to do, the gaps, the guarantees and the evidence. */
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import type { EffectResult, ServiceResult, TriedFault, Violation, Warning } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
-import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
+import { acceptanceLines, entriesToPaste } from './acceptance.ts';
 import { backgroundOf } from './background.ts';
 import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';
+import { gapLines, whatToDo } from './opening.ts';
 import {
   effectColumns,
   effectRows,
@@ -15,7 +16,6 @@ import {
   jobsLines,
   limitsLine,
   retryLines,
-  scopeLine,
   timeLine,
   unjudgedLines,
   violationLine,
@@ -33,11 +33,15 @@ const ACCEPT_CAPTION = 'To report only new findings, add this to mqlab.yaml and 
 /** @param diagrams The SVG of each violation. */
 export function outlineOf(result: ServiceResult, diagrams: readonly string[]): Block[] {
   const { verdict, violations, warnings, effects } = result;
-  const next = nextStep(result);
+  const next = whatToDo(result);
+  const { headings } = PHRASES[result.lang ?? 'en'];
+  const [first] = violations;
   const unjudged = unjudgedLines(result);
   return withoutEmpty([
     { type: 'verdict', word: verdict.toUpperCase(), text: headline(result), tone: TONES[verdict]! },
-    { type: 'paragraph', text: scopeLine(result) ?? '' },
+    first === undefined ? fields('bad') : fields('bad', [headings.cause, first.cause], [headings.fix, first.fix]),
+    { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
+    fields('warn', ...gapLines(result).map((text): Field => ['Gap', text])),
     {
       type: 'table',
       columns: effectColumns(result),
@@ -48,7 +52,6 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
           : effectRows(result).map((cells, at) => ({ cells, tone: toneOf(groupsOf(effects)[at]![0]!, result) })),
     },
     fields('warn', ...unjudged.filter(([status]) => status === 'Unaccounted'), ...acceptanceLines(result)),
-    { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
     ...violations.flatMap((each, at) => violationBlocks(result, each, diagrams[at]!)),
     ...section('Warnings', ...warnings.flatMap(warningBlocks)),
     ...section('Accept a known finding', ...captioned(ACCEPT_CAPTION, entriesToPaste(result), 'yaml')),
@@ -76,7 +79,8 @@ function violationBlocks(result: ServiceResult, violation: Violation, svg: strin
   const { headings } = PHRASES[lang];
   return section(
     result.violations.length > 1 ? violationLine(result, violation) : headings.story,
-    fields('bad', [headings.cause, cause], [headings.fix, fix]),
+    // The report opens with those of the first.
+    ...(violation === result.violations[0] ? [] : [fields('bad', [headings.cause, cause], [headings.fix, fix])]),
     { type: 'steps', items: story },
     { type: 'diagram', svg },
     ...captioned(headings.logCaption, log.join('\n'), 'text'),

@@ -3,6 +3,7 @@ import type { ServiceResult } from '../result.ts';
 import { junitOf } from './junit.ts';
 import { reportFiles } from './report.ts';
 import { summaryLines } from './summary.ts';
+import { resultWith } from './test/results.ts';
 import { headline, limitsLine } from './wording.ts';
 
 const step = (text: string, to: string) => ({ text, from: 'Instance 1', to, label: text, isFault: false });
@@ -108,4 +109,28 @@ test('a pass calls dead letters an exception only if a valid message is among th
   expect(headline(passWith({ deadLetters: 1, badDeadLetters: 1 }))).toMatch(/faults, and dead-lettered 1 bad message /);
   for (const badDeadLetters of [1, undefined])
     expect(headline(passWith({ deadLetters: 2, badDeadLetters }))).toMatch(/faults, except for 2 dead letters$/);
+});
+
+test('a result opens with the verdict, what to do, and the gaps in its coverage', () => {
+  const failed = resultWith('fail', 'payments');
+  const run = { description: '', outcome: 'untried', seconds: 0 } as const;
+  const base = { ...failed, shard: undefined, warnings: [], accepted: [], gaps: ['The backlog was cut short.'] };
+  const opening = (result: Partial<ServiceResult>): string[] =>
+    summaryLines({ ...base, ...result } as ServiceResult, 'report').filter((line) => /^\S/.test(line));
+  expect(
+    opening({})
+      .slice(0, 6)
+      .map((line) => line.split('  ')[0]),
+  ).toEqual(['FAIL', 'Likely cause', 'Fix', 'Next', 'Gap', 'What happened']);
+  const unreached = { ...run, fault: 'join@start', kind: 'join', reason: 'One instance only.' };
+  expect(opening({ verdict: 'pass', violations: [], profile: 'default', runs: [unreached] }).slice(1, 4)).toEqual([
+    'Next    The check found nothing to fix.',
+    'Gap     The backlog was cut short.',
+    'Gap     1 fault could not be tried: join. "Not tried" has the reasons.',
+  ]);
+  const runs = [{ ...run, fault: 'hang@DB#1', kind: 'hang' }];
+  expect(opening({ verdict: 'inconclusive', violations: [], reasonId: 'interrupt', runs }).slice(1, 3)).toEqual([
+    expect.stringMatching(/^Next {4}For a verdict, run the check to its end/),
+    'Gap     The search ended before 1 fault: hang.',
+  ]);
 });

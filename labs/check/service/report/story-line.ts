@@ -8,6 +8,7 @@ import type { Phrase } from '../phrases/parts.ts';
 import { phraseOf } from '../phrases/phrases.ts';
 import type { StoryLine } from '../result.ts';
 import { castOf } from '../rig/broker-facts.ts';
+import { literal } from '../text/words.ts';
 import { CALLER, type Voice } from './voice.ts';
 
 interface LateResponse
@@ -33,6 +34,14 @@ export interface Line extends StoryLine {
   readonly isForeign?: boolean;
   /** Where a diagram draws it, if that does not start at its subject, `from`. */
   readonly lanes?: Pick<StoryLine, 'from' | 'to'>;
+}
+
+export function mentions(text: string, id: string): boolean {
+  return patternOf(id).test(text);
+}
+
+function patternOf(id: string): RegExp {
+  return new RegExp(`(?<![\\da-z])${literal(id)}(?![\\da-z])`, 'gi');
 }
 
 export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice: Voice): Line {
@@ -68,11 +77,20 @@ export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice:
       return event.type === 'acknowledged' && event.by === 'auto' ? { ...step, lanes: { from: broker } } : step;
     }
     case 'request': {
-      const { label, outcome } = event;
+      const { outcome } = event;
+      const others = isAnonymous(event) ? [] : event.ids.filter((id) => !ids.includes(id));
+      // The label of a batch may show only its other messages.
+      const isOfOthers = own(event.ids).length > 0 && !ids.some((id) => mentions(event.label, id));
+      const label = isOfOthers
+        ? others
+            .filter((id) => event.label.includes(id))
+            .reduce((text, id) => text.replace(patternOf(id), '…'), event.label)
+        : event.label;
       const [to, messages] = [voice.name(event.to), own(event.ids)];
       if (label === '') return line(calls.unreadable(who, messages, to, outcome), to);
       // In a story about two messages, a label such as "POST /events" does not say which one is meant.
-      const isUnclear = ids.length > 1 && !isAnonymous(event) && !messages.every((id) => label.includes(id));
+      const isUnclear =
+        (ids.length > 1 || label !== event.label) && !isAnonymous(event) && !messages.every((id) => label.includes(id));
       return line(calls.request(who, label, isUnclear ? messages : [], to, outcome), to);
     }
     case 'response': {

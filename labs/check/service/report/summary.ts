@@ -3,7 +3,8 @@
 import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';
-import { acceptanceLines, entriesToPaste, nextStep } from './acceptance.ts';
+import { acceptanceLines, entriesToPaste } from './acceptance.ts';
+import { gapLines, whatToDo } from './opening.ts';
 import { padded, wrapped } from './wide-text.ts';
 import {
   commandName,
@@ -16,7 +17,6 @@ import {
   jobsLines,
   limitsLine,
   retryLines,
-  scopeLine,
   timeLine,
   triedByKind,
   unjudgedLines,
@@ -30,23 +30,27 @@ const ADVICE_WIDTH = 14;
 
 export function summaryLines(given: ServiceResult, report: string): string[] {
   const result = completed(given);
-  const { verdict, violations, client, outOfReach, warnings, discovered } = result;
+  const { verdict, violations, client, discovered, gaps = [] } = result;
+  const outOfReach = result.outOfReach.filter((line) => !gaps.includes(line));
   const kinds = [...triedByKind(result)];
   const tried = kinds.map(([kind, { length }]) => (length === 1 ? kind : `${kind} (${length})`)).join(', ');
   const points = Object.entries(result.points).map(([point, label]) => hanging(`  ${point.padEnd(17)} `, label));
   const isFail = violations.length > 0;
-  const scope = scopeLine(result);
+  const step = whatToDo(result);
+  const labeled = (label: string, text: string): string =>
+    isFail ? hanging(padded(label, ADVICE_WIDTH), text) : field(label, text);
   const blocks = [
     ...(isFail
-      ? violations.map((each) => violationLines(result, each))
+      ? violations.map((each) => findingLines(result, each))
       : [[hanging(`${verdict.toUpperCase()}  `, headline(result))]]),
-    isFail || scope === undefined ? [] : [hanging('', scope)],
+    [...(step === undefined ? [] : [labeled('Next', step)]), ...gapLines(result).map((text) => labeled('Gap', text))],
+    ...violations.map((each) => storyLines(result, each, violations.length > 1)),
+    ...result.warnings.map(warningLines),
     tableLines(result),
     acceptanceLines(result).map(([label, text]) => hanging(label.padEnd(STATUS_WIDTH), text)),
     [...retryLines(result), ...exitLines(result)].map((text) => hanging('', text)),
     unjudgedBlock(result),
-    warnings.flatMap(warningLines),
-    nextLines(result),
+    pasteLines(result),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],
     isFail || points.length === 0 ? [] : ['Requests', ...points],
     isFail || outOfReach.length === 0 ? [] : ['Not tried', ...outOfReach.map((text) => hanging('  - ', text))],
@@ -62,49 +66,53 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
   return blocks.filter(({ length }) => length > 0).flatMap((block, at) => (at === 0 ? block : ['', ...block]));
 }
 
-export function violationLines(
-  result: Pick<ServiceResult, 'service' | 'lang'>,
-  violation: Omit<Violation, 'replay' | 'messages'> & { readonly replay?: string },
-): string[] {
-  const { story, log, cause, fix, replay } = violation;
+type Told = Omit<Violation, 'replay' | 'messages'> & { readonly replay?: string };
+type Teller = Pick<ServiceResult, 'service' | 'lang'>;
+
+/** What went wrong, and what to do about it. */
+export function findingLines(result: Teller, violation: Told): string[] {
+  const { headings } = PHRASES[result.lang ?? 'en'];
+  return [
+    hanging('FAIL  ', violationLine(result, violation)),
+    '',
+    hanging(padded(headings.cause, ADVICE_WIDTH), violation.cause),
+    hanging(padded(headings.fix, ADVICE_WIDTH), violation.fix),
+  ];
+}
+
+/** The evidence. @param isOneOfMany Its heading must say which violation it belongs to. */
+export function storyLines(result: Teller, violation: Told, isOneOfMany = false): string[] {
+  const { story, log, replay } = violation;
   const { lang = 'en' } = result;
   const { headings } = PHRASES[lang];
   const guide = headings.studyAt(guideUrl(violation, lang), `${commandName()} report serve`);
   const logLine = (line: string, at: number): string =>
     `${padded(at === 0 ? headings.log : '', NAME_WIDTH)}| ${visibleName(line.replaceAll('\t', '  '))}`;
   return [
-    hanging('FAIL  ', violationLine(result, violation)),
-    '',
+    isOneOfMany ? hanging(`${headings.story}  `, violationLine(result, violation)) : headings.story,
     ...story.map(({ text }, at) => hanging(`${String(at + 1).padStart(3)}. `, text)),
     ...(log.length === 0 ? [] : ['', ...log.map(logLine)]),
     '',
-    hanging(padded(headings.cause, ADVICE_WIDTH), cause),
-    hanging(padded(headings.fix, ADVICE_WIDTH), fix),
-    padded(headings.study, ADVICE_WIDTH) + guide,
     ...(replay === undefined
       ? []
       : [`${padded(headings.replay, ADVICE_WIDTH)}${commandName()} check --replay ${replay}`]),
+    padded(headings.study, ADVICE_WIDTH) + guide,
   ];
 }
 
 export function warningLines({ kind, text, fix, story = [] }: Warning): string[] {
   const steps = story.map((step, at) => hanging(`${String(at + 1).padStart(NAME_WIDTH + 2)}. `, step.text));
-  return [field('Warning', `${kind}: ${text}`), ...steps, field('', fix)];
+  return [field('Warning', `${kind}: ${text}`), field('', fix), ...steps];
 }
 
-function nextLines(result: ServiceResult): string[] {
-  const [step, entries] = [nextStep(result), entriesToPaste(result)];
+function pasteLines(result: ServiceResult): string[] {
+  const entries = entriesToPaste(result);
   const offer =
     result.verdict === 'fail'
       ? 'To accept these findings for now, add this to mqlab.yaml with your reasons:'
       : 'Warnings change the exit code only with --strict. To accept them, add this to mqlab.yaml, with a reason for each entry:';
-  return [
-    ...(step === undefined ? [] : [field('Next', step)]),
-    // Without indentation, it can be pasted as it is.
-    ...(entries === ''
-      ? []
-      : [field(step === undefined ? 'Next' : '', offer), '', ...entries.split('\n').map(visibleName)]),
-  ];
+  // Without indentation, it can be pasted as it is.
+  return entries === '' ? [] : [hanging('', offer), '', ...entries.split('\n').map(visibleName)];
 }
 
 function tableLines(result: ServiceResult): string[] {

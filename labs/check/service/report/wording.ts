@@ -10,7 +10,7 @@ import { isFaultless as onlyLoads } from '../plan/fault.ts';
 import type { EffectResult, RetryPolicy, ServiceResult, TriedFault, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
-import { literal } from '../text/words.ts';
+import { mentions } from './story-line.ts';
 
 const IDS_SHOWN_MAX = 3;
 const NAMES_SHOWN_MAX = 20;
@@ -39,10 +39,6 @@ export function violationLine(
   const shown = { ids: told, more: idCount - told.length };
   const isFaultless = onlyLoads({ kind: fault.split('@')[0]! });
   return PHRASES[lang].headline({ service, kind, ...shown, isAmbiguous, isFaultless, reproduced, attempts });
-}
-
-function mentions(text: string, id: string): boolean {
-  return new RegExp(`${literal(id)}(?!\\w)`).test(text);
 }
 
 export function headline(given: ServiceResult): string {
@@ -105,7 +101,7 @@ export function scopeLine({ profile, shard, leftOut = [], runs, verdict }: Servi
   const tried = new Set(runs.flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : kind)));
   const kinds = [...new Set(leftOut.map((name) => name.split('@')[0]!))].filter((kind) => !tried.has(kind));
   const whole = kinds.length === 0 ? '' : ` These kinds had no run of their own: ${kinds.join(', ')}.`;
-  return `The quick profile shortened the lasting faults, and left out ${counted(leftOut.length, 'fault')}.${whole} Run the default profile before a merge.`;
+  return `The quick profile shortened the lasting faults, and left out ${counted(leftOut.length, 'fault')}.${whole}`;
 }
 
 /** What a verdict rests on, in one line. */

@@ -2,6 +2,7 @@
 import { scenarioOf } from '../judge/history.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
 import type { EarlyFinding } from '../options.ts';
+import { faultTitle } from '../plan/fault.ts';
 import type { ViolationKind } from '../result.ts';
 
 const SYMPTOMS: Readonly<Record<ViolationKind, string>> = {
@@ -30,7 +31,7 @@ export class Announcer {
     for (const sighting of sightings.filter(({ kind }) => !this.#announced.has(kind))) {
       const { kind, id, history } = sighting;
       const { name } = scenarioOf(history).fault;
-      const when = name === 'none' ? 'without any fault' : `after ${name}`;
+      const when = name === 'none' ? 'without any fault' : `after ${faultTitle(name)}`;
       const text = `${isAmbiguous(sighting) ? 'A message' : id} ${SYMPTOMS[kind]} ${when}. This is not confirmed yet.`;
       this.#announced.add(kind);
       this.#tell({ kind, text, isWithdrawn: false });

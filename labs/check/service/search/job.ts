@@ -32,6 +32,8 @@ export class Job implements Search {
   /** By dependency. */
   readonly policies = new Map<string, RetryPolicy>();
   activity: Activity = { type: 'baseline' };
+  /** When it began its latest scenario, in real time. */
+  scenarioAtMs = 0;
   readonly #bypasses: Bypasses;
   readonly #report: (activity: Activity, finding?: EarlyFinding) => void;
   /** The writes under all faults but the last ones have been accounted for. */
@@ -66,8 +68,9 @@ export class Job implements Search {
     const fault = rig.settings.replay === undefined ? { ...listed, watches } : listed;
     const isWarning = warningKindOf(fault.kind) !== undefined && !isStrictAbout(fault, rig);
     const patience = isWarning ? { stuckMs: profile.stuckMs / 2, exitsMax: BRIEF_EXITS_MAX } : {};
-    this.#report({ type: 'injecting', fault: faultName(fault) });
     const beganMs = rig.clock.real();
+    this.scenarioAtMs = beganMs;
+    this.#report({ type: 'injecting', fault: faultName(fault) });
     const options = { keepsPair, isFollowed, patience };
     const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, options);
     rig.requireRunning();

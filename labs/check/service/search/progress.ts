@@ -1,24 +1,17 @@
 /** Tells the caller of a check how far its jobs are. */
 import { coverageOf } from '../judge/coverage.ts';
 import type { CheckProgress, EarlyFinding } from '../options.ts';
-import { secondsLeftOf } from '../plan/estimate.ts';
-import { type CheckPlan, entriesOf, isDue } from '../plan/plan.ts';
+import { estimateMsOf, paceOf } from '../plan/estimate.ts';
+import { faultTitle } from '../plan/fault.ts';
+import { type CheckPlan, currentOf, entriesOf, isDue } from '../plan/plan.ts';
 import type { Activity } from '../symptom.ts';
 import type { Job } from './job.ts';
 
 /** @param job The one whose activity is shown, unless another is examining a finding. */
 export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, finding?: EarlyFinding): CheckProgress {
   const { rig, activity } = jobs.find(({ activity: { type } }) => type === 'examining' || type === 'repeating') ?? job;
-  const { all, replay } = plan.view;
   const entries = entriesOf(plan);
-  const left = entries.filter((each) => each.outcome === 'untried' && !each.reason && isDue(plan, each));
-  const hasFound = jobs.some(({ examiner, profile }) => examiner.found.size > (profile.overlooked?.length ?? 0));
-  const isSearching = left.length > 0 && (!hasFound || all === true) && replay === undefined;
-  // How long one fault takes is up to the service. Only over many does it average out.
-  const seconds = secondsLeftOf(
-    left.map(({ fault }) => fault),
-    job,
-  );
+  const isSearching = activity.type === 'injecting' && plan.endsAt === undefined && plan.view.replay === undefined;
   const shown: Activity = activity.type === 'baseline' && !rig.isUp ? { type: 'starting' } : activity;
   // The first job that sees a finding announces it, and the last one withdraws it.
   const isNews = finding && !jobs.some((each) => each !== job && each.examiner.hasAnnounced(finding.kind));
@@ -27,9 +20,24 @@ export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, find
     total: entries.length,
     text: textOf(shown),
     activity: shown,
-    ...(isSearching && { secondsLeft: Math.round(seconds / Math.min(jobs.length, left.length)) }),
+    ...(isSearching && { secondsLeft: secondsLeftOf(plan, jobs) }),
     ...(isNews && { finding: job.rig.masked(finding) }),
   };
+}
+
+/** How long one fault takes is up to the service. The finished ones show how far off the estimates are. */
+function secondsLeftOf(plan: CheckPlan, jobs: readonly Job[]): number {
+  const [lead] = jobs as [Job];
+  const finished = plan.taken.filter(({ tries }) => tries > 0);
+  const pace = paceOf(finished, lead);
+  const running = jobs.map(({ number, rig, scenarioAtMs }) => {
+    const current = currentOf(plan, number);
+    if (current === undefined || current.tries > 0 || current.reason !== undefined) return 0;
+    return Math.max(0, pace * estimateMsOf(current.fault, lead) - (rig.clock.real() - scenarioAtMs));
+  });
+  const open = plan.open.filter((each) => isDue(plan, each)).map(({ fault }) => pace * estimateMsOf(fault, lead));
+  const all = [...running, ...open];
+  return Math.ceil(Math.max(1, ...all, all.reduce((sum, ms) => sum + ms) / jobs.length) / 1000);
 }
 
 function textOf(activity: Activity): string {
@@ -39,13 +47,13 @@ function textOf(activity: Activity): string {
     case 'starting':
       return 'starting the service';
     case 'baseline':
-      return 'running without faults';
+      return 'learning what the service does without faults';
     case 'injecting':
-      return activity.fault;
+      return faultTitle(activity.fault);
     case 'examining':
-      return `${activity.kind}: examining`;
+      return `looking into a possible violation (${activity.kind})`;
     case 'repeating':
-      return `${activity.kind}: repeating ${activity.fault === 'none' ? 'without a fault' : activity.fault}`;
+      return `reproducing the violation (${activity.kind}) ${activity.fault === 'none' ? 'without a fault' : `with ${faultTitle(activity.fault)}`}`;
     case 'waiting':
       return `waiting up to ${activity.seconds} s for effects that are missing or late`;
   }

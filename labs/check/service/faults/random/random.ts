@@ -14,6 +14,7 @@ type Definitions = (kind: string) => FaultDefinition | undefined;
 export const randomOf = (definitionOf: Definitions): FaultDefinition => ({
   description: 'Faults start and end at random, and overlap, while two instances get steady traffic.',
   details: 'See [random faults](check-faults.md#random-faults).',
+  title: 'several faults at once',
   titleZh: '随机故障组合',
   phase: 'waiting',
   cost: 21,

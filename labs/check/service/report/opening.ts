@@ -1,0 +1,45 @@
+/** What follows the verdict at the top of every result: what to do, and where the coverage has gaps. */
+import type { ServiceResult, TriedFault } from '../result.ts';
+import { counted } from '../rig/effect-source.ts';
+import { nextStep } from './acceptance.ts';
+import { scopeLine } from './wording.ts';
+
+const KINDS_SHOWN_MAX = 12;
+
+/** Besides the fixes of violations and warnings, and the reason of an inconclusive verdict. */
+export function whatToDo(result: ServiceResult): string | undefined {
+  const { verdict, violations, warnings, profile, reasonId } = result;
+  if (violations.length > 0) return nextStep(result);
+  if (reasonId === 'interrupt')
+    return 'For a verdict, run the check to its end. --profile quick and --jobs shorten it.';
+  if (verdict === 'inconclusive') return undefined;
+  const steps = [
+    warnings.length > 0 && `Fix or accept the ${warnings.length === 1 ? 'warning' : 'warnings'}.`,
+    verdict === 'pass' && profile === 'quick' && 'Run the default profile before a merge.',
+  ];
+  return steps.filter(Boolean).join(' ') || 'The check found nothing to fix.';
+}
+
+/** After a violation, the faults that were left are no gap: they could not change the verdict. */
+export function gapLines(result: ServiceResult): string[] {
+  const { runs, violations, gaps = [], excludedKinds = [], shard } = result;
+  if (violations.length > 0) return [...gaps, ...(shard === undefined ? [] : [scopeLine(result)!])];
+  const untried = runs.filter(({ outcome }) => outcome === 'untried');
+  const unreached = untried.filter(({ reason }) => reason !== undefined);
+  const left = untried.filter(({ reason }) => reason === undefined);
+  const lines = [
+    left.length > 0 && `The search ended before ${counted(left.length, 'fault')}: ${kindsOf(left)}.`,
+    ...gaps,
+    unreached.length > 0 &&
+      `${counted(unreached.length, 'fault')} could not be tried: ${kindsOf(unreached)}. "Not tried" has the reasons.`,
+    excludedKinds.length > 0 && `--faults left out ${counted(excludedKinds.length, 'kind')} of fault.`,
+    scopeLine(result),
+  ];
+  return lines.filter((line) => typeof line === 'string');
+}
+
+function kindsOf(runs: readonly TriedFault[]): string {
+  const kinds = [...new Set(runs.map(({ kind }) => kind))];
+  const more = kinds.length - KINDS_SHOWN_MAX;
+  return kinds.slice(0, KINDS_SHOWN_MAX).join(', ') + (more > 0 ? ` and ${counted(more, 'other kind')}` : '');
+}
