@@ -179,6 +179,8 @@ export interface ServiceResult {
   readonly discovered: readonly string[];
   readonly expect: Guarantee;
   readonly ordered: boolean;
+  /** With `ordered`: the effects that show no order, such as sums. Absent in earlier releases. */
+  readonly unordered?: readonly string[];
   /** With a sequence: its number of messages. `perMessage` is then the effect of all of them. */
   readonly sequenceLength?: number;
   /** On RabbitMQ: the server's name and version. */

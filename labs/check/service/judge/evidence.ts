@@ -10,8 +10,9 @@
 import type { ViolationKind } from '../result.ts';
 import { type Acceptance, hasEffects, isAccepted } from './accepted.ts';
 import type { FinalWait } from './context.ts';
+import { showsOrder } from './coverage.ts';
 import { concluded, effectFindingsIn, isAlike, readingsIn } from './deviations.ts';
-import { type EffectReading, eventsOf, type History, type Read, scenarioOf } from './history.ts';
+import { type EffectReading, eventsOf, finalReadOf, type History, type Read, scenarioOf } from './history.ts';
 import { isAbsence, isMinor, type Sighting, sightingsFrom, sightingsIn, weigh } from './sightings.ts';
 import { tallyOf } from './tally.ts';
 import type { Finding } from './verdict.ts';
@@ -45,6 +46,8 @@ interface Followed {
 }
 
 export class Evidence {
+  /** The effects whose order a run has shown. */
+  readonly ordered = new Set<string>();
   readonly #limits: FinalWait['limits'];
   readonly #followed: Followed[] = [];
   #runs: { readonly events: History; readonly own: readonly Followed[] }[] = [];
@@ -67,6 +70,8 @@ export class Evidence {
    * @param isInDoubt Whether the finding may only mean that a wrong expectation was learned.
    */
   add(history: History, isInDoubt?: (finding: Finding) => boolean): void {
+    const { isSequence } = scenarioOf(history).promises;
+    for (const each of finalReadOf(history).effects) if (showsOrder(each, isSequence)) this.ordered.add(each.name);
     const sightings = sightingsIn(history);
     const own = this.#follow(history, sightings, isInDoubt);
     if (weigh(sightings).warning !== undefined) return;

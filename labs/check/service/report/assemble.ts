@@ -27,6 +27,9 @@ import { explained, warningOf } from './explain.ts';
 import { cutLogLine } from './story.ts';
 import { violationLine } from './wording.ts';
 
+const NO_ORDER =
+  'The order was not judged, because no effect shows one. For --ordered, judge rows, records or requests with the id.';
+
 export function resultOf(
   search: FaultSearch,
   tokenFor: (fault: Fault) => string,
@@ -77,7 +80,10 @@ export function resultOf(
   const brokerOutageMs = most((job) => job.profile.limits.brokerOutageMs);
   const { pollIntervalMs } = rig.conversation.traits;
   const smallBacklog = backlogGapsOf(jobs.find((job) => job.profile.limits.backlog === backlog)!);
-  const gaps = [...new Set(all((job) => job.profile.gaps)), ...smallBacklog];
+  const ordered = all(({ examiner }) => examiner.evidence.ordered);
+  const unordered = judgedNames(rig).filter((name) => !ordered.includes(name));
+  const lacksOrder = settings.ordered === true && ordered.length === 0 && violations.length === 0;
+  const gaps = [...new Set(all((job) => job.profile.gaps)), ...smallBacklog, ...(lacksOrder ? [NO_ORDER] : [])];
   const totalMs = rig.clock.real() - rig.startedAtMs;
   const startup = sum((job) => job.rig.spentMs.startup) / jobs.length;
   const inFaults = sum((job) => job.rig.spentMs.faults) / jobs.length;
@@ -139,6 +145,7 @@ export function resultOf(
     ],
     expect: settings.expect,
     ordered: settings.ordered ?? false,
+    ...(settings.ordered && { unordered }),
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
     client: client?.title ?? null,
     ...(rig.broker.title && { broker: rig.broker.title }),

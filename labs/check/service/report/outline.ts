@@ -15,6 +15,7 @@ import {
   headline,
   jobsLines,
   limitsLine,
+  orderText,
   retryLines,
   timeLine,
   unjudgedLines,
@@ -153,14 +154,14 @@ function triedTable(runs: readonly TriedFault[]): Block {
 }
 
 function factsOf(result: ServiceResult): Field[] {
-  const { commands, client, discovered, effects, expect, ordered } = result;
+  const { commands, client, discovered, effects, expect } = result;
   const labeled = (label: string, texts: readonly string[]): Field[] => texts.map((text) => [label, text]);
   return [
     ['Limits', limitsLine(result)],
     ...labeled('Retries', retryLines(result)),
     ...labeled('Exits', exitLines(result)),
     ...labeled('Guarantee', effects.length === 0 ? [expect] : []),
-    ...labeled('Order', ordered ? ['Checked for each key, on the first effect of each message'] : []),
+    ...labeled('Order', orderText(result) !== '' ? ['Checked for each key, on the first effect of each message'] : []),
     ...commands.map((code): Field => ['Command', { code }]),
     ...labeled('Broker', result.broker === undefined ? [] : [result.broker]),
     ...labeled('Client', client === null ? [] : [client]),

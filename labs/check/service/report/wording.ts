@@ -52,15 +52,13 @@ export function headline(given: ServiceResult): string {
 }
 
 function passLine(result: ServiceResult): string {
-  const { service, expect, ordered, faults, warnings, runs, profile, shard } = result;
+  const { service, expect, faults, warnings, runs, profile, shard } = result;
   if (shard !== undefined && faults.tried === 0) return `Shard ${shard} has no fault that applies to ${service}`;
   const promised = new Set(result.effects.map(({ expected }) => expected));
   const kept =
     promised.size > 1
       ? 'kept the guarantee of each effect'
       : `processed each message ${([...promised][0] ?? expect).replaceAll('-', ' ')}`;
-  // A redelivery may repeat an older message after a newer one, and that is not judged.
-  const order = ordered ? ", with each message's first effect in order," : '';
   const accepted = (result.accepted ?? []).filter(({ status }) => status === 'occurred').length;
   const ignored = (result.unjudged ?? []).filter(({ reason }) => reason === IGNORED).length;
   const besides = [
@@ -71,13 +69,20 @@ function passLine(result: ServiceResult): string {
   // The guarantee did not hold under a fault that gave a warning.
   const passed = faults.tried - runs.filter(({ outcome }) => outcome === 'warning').length;
   return [
-    `${service} ${accepted > 0 ? 'had no new violation' : kept + order}`,
+    `${service} ${accepted > 0 ? 'had no new violation' : kept + orderText(result)}`,
     ` under ${passed < faults.total ? `${passed} of ` : ''}${counted(faults.total, 'fault')}`,
     shard === undefined ? '' : ` in shard ${shard}`,
     profile === 'quick' ? ' in the quick profile' : '',
     deadLettersText(result),
     besides.length === 0 ? '' : `, with ${besides.join(' and ')}`,
   ].join('');
+}
+
+/** A redelivery may repeat an older message after a newer one, and that is not judged. */
+export function orderText({ ordered, effects, unordered = [] }: ServiceResult): string {
+  const judged = effects.flatMap(({ name }) => (unordered.includes(name) ? [] : name));
+  if (!ordered || (judged.length === 0 && unordered.length > 0)) return '';
+  return `, with each message's first effect in order${unordered.length > 0 ? ` (in ${judged.join(', ')})` : ''},`;
 }
 
 function deadLettersText({ deadLetters, badDeadLetters }: ServiceResult): string {
