@@ -193,6 +193,8 @@ export interface ServiceResult {
   readonly reasonId?: 'coverage' | 'time-limit' | 'interrupt';
   /** Set if the time limit ended the search. After a violation, the verdict is still `fail`. */
   readonly hasTimedOut?: true;
+  /** With `hasTimedOut`: the last lines that the service had printed. */
+  readonly output?: readonly string[];
   /** Set if Ctrl-C or another signal ended the search. */
   readonly isInterrupted?: true;
   readonly runs: readonly TriedFault[];

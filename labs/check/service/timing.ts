@@ -31,6 +31,10 @@ export const MEMBER_SILENCE_MS = 3200;
 export const CONSUMER_SILENCE_MS = 4000;
 /** Longer than the usual interval of a flush, an outbox poll or an automatic commit. */
 export const TIMER_MS = 6200;
+/** After this time, a relay with the usual interval of 5 s has polled once. */
+export const FIRST_POLL_MS = 5400;
+/** The writes within this time count as one beat of a timer. It is a little less than the usual interval of 1 s. */
+export const BURST_MS = 850;
 /** A client is backing off if a brief fault takes longer than this. */
 export const BACKOFF_MS_MIN = 1200;
 /** Apart from its own work, a service reacts to an error within this time. */

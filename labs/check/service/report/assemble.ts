@@ -151,7 +151,7 @@ export function resultOf(
     ...(rig.broker.title && { broker: rig.broker.title }),
     reason: violations.length > 0 || interruption === null ? null : interruption,
     ...(violations.length === 0 && reasonIdOf(search)),
-    ...(search.endedBy === 'time-limit' && { hasTimedOut: true }),
+    ...(search.endedBy === 'time-limit' && { hasTimedOut: true, output: search.output! }),
     ...(search.endedBy === 'interrupt' && { isInterrupted: true }),
     runs: faults.map(({ fault, outcome, reason, ms }) => ({
       fault: faultName(fault),

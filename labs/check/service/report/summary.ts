@@ -3,6 +3,7 @@
 import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';
+import { shortLogLine } from '../text/log-line.ts';
 import { acceptanceLines, entriesToPaste } from './acceptance.ts';
 import { gapLines, whatToDo } from './opening.ts';
 import { padded, wrapped } from './wide-text.ts';
@@ -44,6 +45,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
       ? violations.map((each) => findingLines(result, each))
       : [[hanging(`${verdict.toUpperCase()}  `, headline(result))]]),
     [...(step === undefined ? [] : [labeled('Next', step)]), ...gapLines(result).map((text) => labeled('Gap', text))],
+    isFail ? [] : outputLines(result),
     ...violations.map((each) => storyLines(result, each, violations.length > 1)),
     ...result.warnings.map(warningLines),
     tableLines(result),
@@ -103,6 +105,14 @@ export function storyLines(result: Teller, violation: Told, isOneOfMany = false)
 export function warningLines({ kind, text, fix, story = [] }: Warning): string[] {
   const steps = story.map((step, at) => hanging(`${String(at + 1).padStart(NAME_WIDTH + 2)}. `, step.text));
   return [field('Warning', `${kind}: ${text}`), field('', fix), ...steps];
+}
+
+function outputLines({ output }: ServiceResult): string[] {
+  if (output === undefined) return [];
+  if (output.length === 0) return [field('Output', 'The service printed nothing.')];
+  return output.map(
+    (line, at) => `${padded(at === 0 ? 'Output' : '', NAME_WIDTH)}| ${visibleName(shortLogLine(line, 2 * WIDTH))}`,
+  );
 }
 
 function pasteLines(result: ServiceResult): string[] {

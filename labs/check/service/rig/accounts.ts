@@ -61,6 +61,12 @@ export class Accounts {
     this.add([...other.#rows.values()]);
   }
 
+  /** Sets some rows aside, whatever their reason was. */
+  excuse(isExcused: (name: string) => boolean, reason: string): void {
+    for (const { name, reason: former } of this.#rows.values())
+      if (former !== IGNORED && isExcused(name)) this.#rows.set(name, { name, reason, isUnaccounted: false });
+  }
+
   /** The first reason for a name stays, unless a later one makes it unaccounted for. */
   add(rows: readonly Masked[]): void {
     for (const row of rows) {

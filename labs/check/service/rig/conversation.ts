@@ -17,6 +17,7 @@ import { protocolNamed } from '../stores/list.ts';
 import { Wire } from '../stores/wire.ts';
 import { isErrorLine, shortLogLine } from '../text/log-line.ts';
 import type { Action } from './action.ts';
+import { Background } from './background.ts';
 import { Excuses } from './excuses.ts';
 import { FinishedSteps } from './finished-steps.ts';
 import { EVENTS_MAX, makeRoom } from './history-bound.ts';
@@ -128,6 +129,7 @@ export class Conversation {
   readonly clock: Clock;
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
+  readonly background = new Background();
   readonly traits: Traits = {
     clientNames: new Set(),
     groups: new Set(),

@@ -107,8 +107,9 @@ export class DependencyCalls {
       ? requestLabel(text, conversation.mask)
       : requests.flatMap(({ label }) => label || []).join('; ');
     const label = joined.length > LABEL_CHARACTERS_MAX ? `${joined.slice(0, LABEL_CHARACTERS_MAX - 1)}…` : joined;
-    const points = this.#pointsOf(role);
     const isFollowing = this.requested.length === 0;
+    const isBackground = isFollowing && requests.every((each) => conversation.background.isDetached(name, each));
+    const points = isBackground ? new Map<Message, string>() : this.#pointsOf(role);
     const messages = isFollowing ? [...points.keys()] : this.requested;
     const ids = messages.filter((each) => conversation.batch.has(each)).map(({ id }) => id);
     const repeats = this.#repeatsIn(all);
@@ -123,7 +124,7 @@ export class DependencyCalls {
       ...(isFollowing && { isFollowing }),
       ...(repeats.length > 0 && { repeats }),
     };
-    const event = isShown ? conversation.note(instance.name, data) : undefined;
+    const event = isShown && !isBackground ? conversation.note(instance.name, data) : undefined;
     for (const request of all) this.#sent.set(request, { ...(event && { event }), messages });
     for (const request of all)
       if (request.expectsResponse && this.#pending.size < PENDING_MAX) this.#pending.add(request);
@@ -259,6 +260,7 @@ export class DependencyCalls {
       return;
     }
     if (request.role === 'commit' && request.targets.length === 0) return;
+    if (conversation.deliveryAtMs > 0) conversation.background.onWrite(request, conversation.now());
     if (this.#uncommitted.length < UNCOMMITTED_MAX)
       this.#uncommitted.push({ messages: [...messages, ...found], request });
     else if (messages.length + found.length > 0)
@@ -305,7 +307,9 @@ export class DependencyCalls {
     if (this.requested.length > 0) return this.#anchorAt(this.requested);
     const now = conversation.now();
     const isIdle = now - conversation.activeAtMs > IDLE_MS && now - (instance.readyAtMs ?? now) > WARM_UP_MS;
-    if (isIdle && !this.#isOpaque && role !== 'commit') conversation.traits.polledDependencies.add(name);
+    // A heartbeat over HTTP is no poll. A poll that is a POST shows itself when its response has an id.
+    const mayPoll = this.#decoder.protocol.startsWith('http') ? role === 'read' : role !== 'commit';
+    if (isIdle && !this.#isOpaque && mayPoll) conversation.traits.polledDependencies.add(name);
     // A relay works beside the handler, so its requests must not shift the points of the handler's transaction.
     const isBeside = this.#isPoller && this.#shared.anchor?.connection.inTransaction === true;
     const isOwn = isBeside || this.#isOpaque || (this.#own !== undefined && this.#decoder.inTransaction);

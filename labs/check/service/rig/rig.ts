@@ -115,7 +115,10 @@ export class Rig implements Surroundings {
     );
     this.conversation.cast = castOf(settings.brokerDefinition);
     this.deadLetters = new DeadLetters(settings, this.conversation);
-    this.conversation.onProduce = (instance, topic, message) => this.deadLetters.onProduce(instance, topic, message);
+    this.conversation.onProduce = (instance, topic, message) => {
+      this.conversation.background.withMessages.add(topic);
+      this.deadLetters.onProduce(instance, topic, message);
+    };
     this.accounts = new Accounts(settings.ignore);
     this.httpRoutes = new HttpRoutes(messages);
     this.processes = machine.openProcesses(settings.cwd);

@@ -11,6 +11,7 @@ import {
   type StateEffect,
 } from '../stores/learn.ts';
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
+import { isSameTable } from './background.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Machine } from './machine.ts';
@@ -128,11 +129,6 @@ export class Stores {
   close(): Promise<void> {
     return this.#state.close();
   }
-}
-
-function isSameTable(a: string, b: string): boolean {
-  const [first, second] = [a, b].map((name) => name.toLowerCase().split('.').at(-1));
-  return first === second;
 }
 
 /** The numbers in the latest value of each key. */

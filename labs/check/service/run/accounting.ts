@@ -6,6 +6,7 @@
 
 import { isInternal, titleOf } from '../broker-terms.ts';
 import type { EffectReading } from '../judge/history.ts';
+import { BACKGROUND, familyOf } from '../rig/background.ts';
 import { type EffectSource, nameOf, perMessageOf } from '../rig/effect-source.ts';
 import { guaranteeOf } from '../rig/expectations.ts';
 import type { Rig } from '../rig/rig.ts';
@@ -34,9 +35,11 @@ export function expectedOf(
 
 /** Why a topic is not an output of the service, if it is not. */
 export function whyNoOutput(topic: string, rig: Rig): string | undefined {
-  const { ledger, traits } = rig.conversation;
+  const { ledger, traits, background } = rig.conversation;
   const noun = titleOf(topic).split(' ')[0];
   if (rig.deadLetters.has(topic)) return `a dead-letter ${noun}`;
+  if (!background.withMessages.has(topic) && [...traits.fetchedTopics].some((each) => familyOf(each) === topic))
+    return 'control traffic without ids, which the service reads itself';
   if (ledger.inputs.has(topic) || traits.fetchedTopics.has(topic))
     return `the service reads it back, as it would a retry ${noun}`;
   if (rig.settings.expectations.has(titleOf(topic))) return 'only some messages reach it, and it excuses no loss';
@@ -71,4 +74,9 @@ export function accountForWrites(rig: Rig, isAfterRisks = false): void {
   const rows = [...outputs, ...(stores?.audit() ?? [])];
   const excused = { reason: 'first written under a fault that only gives a warning', isUnaccounted: false };
   accounts.add(rows.map((row) => (isAfterRisks && row.reason === ONLY_UNDER_FAULTS ? { ...row, ...excused } : row)));
+  listBackground(rig);
+}
+
+export function listBackground({ accounts, conversation: { background } }: Rig): void {
+  accounts.excuse((name) => background.explains(name), BACKGROUND);
 }

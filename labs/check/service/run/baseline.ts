@@ -28,6 +28,7 @@ import { lastOutputOf, markBadRecords, type Run } from './run.ts';
 import { type Settled, Settling } from './settle.ts';
 import { giveBatch, start } from './start.ts';
 import { observeIdleStores } from './stillness.ts';
+import { noteEarlyOutputs } from './traffic.ts';
 
 export { isWork };
 
@@ -46,6 +47,7 @@ export async function baseline(search: Search): Promise<Run> {
     return 'pass';
   };
   const before = await observeIdleStores(search);
+  noteEarlyOutputs(rig);
   conversation.interceptors.add(record);
   let skippedRun: Run | undefined;
   let { batch, skipped } = await start(search, async (early) => {

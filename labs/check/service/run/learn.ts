@@ -16,15 +16,17 @@ import type { Message } from '../rig/messages.ts';
 import { readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { isTotal, type Total } from '../rig/totals.ts';
+import { editsBetween } from '../stores/difference.ts';
 import { collectionIn, type Learned, setAside, unaccounted, usageIn } from '../stores/effect.ts';
 import { type Batch, measure, type StateEffect } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
 import { type Collection, changedBetween, type Snapshot, type Subject } from '../stores/state.ts';
-import { judgedNames } from './accounting.ts';
+import { judgedNames, listBackground } from './accounting.ts';
 import { beforeStall } from './before-stall.ts';
 import { noEffectsError } from './explain-setup.ts';
-import { countAnonymous, learnOutputs, type OutputBatch } from './outputs.ts';
-import { candidatesOf, Stillness, snapshotOf } from './stillness.ts';
+import { learnOutputs, listAnonymous, type OutputBatch } from './outputs.ts';
+import { Stillness, snapshotOf } from './stillness.ts';
+import { addedTextsIn, candidatesOf } from './traffic.ts';
 
 const LATER_SIZES = [4, 7];
 const REPEATED_RECORDS = 5;
@@ -38,12 +40,18 @@ type Observed = Omit<Batch, 'subjects'> & OutputBatch;
 export async function learnEffects(search: Search, first: readonly Message[], origin: Snapshot): Promise<Message[]> {
   const { rig } = search;
   const watch = new Stillness(search);
-  const batches = await observeBatches(search, watch, first, origin);
+  const early = await observeBatches(search, watch, first, origin);
+  // A relay that begins late does the work for several batches at once, so they count as the first one.
+  const isPremature = early.length > 1 && !watch.hasGivenUp && (await watch.awaitFirstPoll());
+  const given = early.flatMap(({ subjects }) => subjects);
+  const batches = isPremature ? await observeBatches(search, watch, given, origin) : early;
   const finished = watch.hasGivenUp ? beforeStall(rig, batches) : undefined;
   const samples = finished ?? batches;
   await learnOutputs(rig, watch.isBroken && !finished ? [] : candidatesOf(rig), samples);
   if (samples.length > 1 && rig.stores) await learnStores(search, watch, samples);
   dropIgnored(search);
+  listBackground(rig);
+  rig.conversation.background.learningMs = rig.clock.real() - rig.startedAtMs;
   const judged = judgedNames(rig);
   const isExpected = (name: string): boolean =>
     [...rig.settings.expectations.keys()].some((each) => each !== '*' && names(each, name));
@@ -66,7 +74,7 @@ async function observeBatches(
   const { rig, feed } = search;
   await watch.wait();
   const batches = [
-    { before: origin, after: await snapshotOf(rig, true), subjects: first, anonymous: await countAnonymous(rig) },
+    { before: origin, after: await snapshotOf(rig, true), subjects: first, anonymous: await listAnonymous(rig) },
   ];
   checkReadable(batches[0]!.after, rig);
   if (first.every(({ deadLetter }) => deadLetter !== undefined) || watch.isBroken) return batches;
@@ -74,7 +82,7 @@ async function observeBatches(
     const subjects = Array.from({ length: size }, (_, at) => feed.createIn(at < 3 ? 0 : at % feed.source.lanes));
     feed.give(subjects);
     const after = await watch.wait(watch.laterStillMs);
-    return { before: batches.at(-1)!.after, after, subjects, anonymous: await countAnonymous(rig) };
+    return { before: batches.at(-1)!.after, after, subjects, anonymous: await listAnonymous(rig) };
   };
   for (const size of LATER_SIZES) batches.push(await observe(size));
   const hasChanged = ({ before, after }: Observed): boolean => changedBetween(before, after).length > 0;
@@ -107,11 +115,14 @@ async function learnStores(search: Search, watch: Stillness, batches: readonly O
   });
   accounts.add(masked);
   const isOwn = await ownEffectFilter(search, watch);
+  const { background } = rig.conversation;
+  const isUnprompted = ({ name, collection }: StateEffect): boolean => background.changes(collection, name);
+  sampleTables(rig, batches);
   const problemOf = (effect: StateEffect): Learned | undefined => {
-    const { name, kind, collection, isRunningAmount } = effect;
+    const { name, kind, isRunningAmount } = effect;
     if (!isOwn(effect)) return setAside(name, 'written by the setup');
-    if (kind !== 'total' || isRunningAmount || !watch.noisy.has(collection)) return undefined;
-    return unaccounted(name, 'its table also changes while there is no message');
+    if (kind !== 'total' || isRunningAmount || !isUnprompted(effect)) return undefined;
+    return unaccounted(name, 'it also changes while there is no message');
   };
   const readerOf = (effect: StateEffect): EffectSource | Total =>
     effect.kind === 'total' ? stores.totalOf(effect) : stores.sourceOf(effect);
@@ -123,10 +134,22 @@ async function learnStores(search: Search, watch: Stillness, batches: readonly O
     } else if (isTotal(reader)) rig.totals.effects.push(reader);
     else rig.sources.push(reader);
   }
+  for (const { name } of stores.latest.collections)
+    if (!effects.some(({ kind, collection }) => kind === 'total' && collection === name)) background.detach(name);
   for (const effect of stores.overruled.filter((each) => problemOf(each) === undefined)) {
     const { store, collection } = effect;
     const { isShortLived } = collectionIn(stores.latest, store, collection).schema;
     rig.setAside.push({ effect: readerOf(effect), judgedIf: 'named', ...(isShortLived && { group: collection }) });
+  }
+}
+
+function sampleTables({ conversation, stores }: Rig, batches: readonly Batch[]): void {
+  for (const { store, name } of stores!.latest.collections) {
+    const samples = batches.slice(1).map(({ before, after, subjects }) => {
+      const edits = editsBetween(collectionIn(before, store, name), collectionIn(after, store, name));
+      return { messages: subjects.length, texts: addedTextsIn(edits) };
+    });
+    conversation.background.samples.set(name, samples);
   }
 }
 

@@ -1,5 +1,6 @@
 /** Learns what one message sends to topics and HTTP routes: records and requests with its id, or a number without. */
 import { destinationIn } from '../broker-terms.ts';
+import { BACKGROUND } from '../rig/background.ts';
 import { counted, type EffectSource, nameOf } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
 import { finalTextOf, type Reading, readingOf } from '../rig/readings.ts';
@@ -7,19 +8,19 @@ import type { Rig } from '../rig/rig.ts';
 import { fitAmount } from '../stores/amounts.ts';
 import { AT_STARTUP, setAside, unaccounted } from '../stores/effect.ts';
 import { whyNoOutput } from './accounting.ts';
-import { candidatesOf } from './stillness.ts';
+import { candidatesOf } from './traffic.ts';
 
-/** A batch, with the number of records or requests without an id that each output had after it. */
+/** A batch, with the records or requests without an id that each output had after it. */
 export interface OutputBatch {
   readonly subjects: readonly Message[];
-  readonly anonymous: ReadonlyMap<EffectSource, number>;
+  readonly anonymous: ReadonlyMap<EffectSource, readonly string[]>;
 }
 
-export async function countAnonymous(rig: Rig): Promise<OutputBatch['anonymous']> {
-  const counts = new Map<EffectSource, number>();
+export async function listAnonymous(rig: Rig): Promise<OutputBatch['anonymous']> {
+  const texts = new Map<EffectSource, string[]>();
   // A topic does not exist if its creation is not allowed.
-  for (const source of candidatesOf(rig)) counts.set(source, await anonymousIn(source, rig).catch(() => 0));
-  return counts;
+  for (const source of candidatesOf(rig)) texts.set(source, await anonymousIn(source, rig).catch(() => []));
+  return texts;
 }
 
 /** Adds each candidate to the effects or to the accounts. */
@@ -45,7 +46,17 @@ export async function learnOutputs(
 }
 
 function learnAnonymous(rig: Rig, source: EffectSource, name: string, batches: readonly OutputBatch[]): void {
-  const counts = batches.map(({ anonymous }) => anonymous.get(source) ?? 0);
+  const { background } = rig.conversation;
+  const lists = batches.map(({ anonymous }) => anonymous.get(source) ?? []);
+  const countOf = (texts: readonly string[]): number =>
+    texts.filter((text) => !background.includes(nameOf(source), text)).length;
+  background.samples.set(
+    nameOf(source),
+    batches
+      .slice(1)
+      .map(({ subjects }, at) => ({ messages: subjects.length, texts: lists[at + 1]!.slice(lists[at]!.length) })),
+  );
+  const counts = lists.map(countOf);
   const observations = batches
     .slice(1)
     .map(({ subjects }, at) => ({ subjects, amount: counts[at + 1]! - counts[at]! }));
@@ -56,9 +67,12 @@ function learnAnonymous(rig: Rig, source: EffectSource, name: string, batches: r
       name,
       `its ${source.unit}s have no id, and their number does not follow the messages`,
     );
-    if (count > 0) rig.accounts.add((count === counts[0] ? setAside(name, AT_STARTUP) : irregular).masked);
+    if (lists.at(-1)!.length > 0)
+      rig.accounts.add((count === counts[0] ? setAside(name, AT_STARTUP) : irregular).masked);
+    background.detach(nameOf(source));
     return;
   }
+  if (background.has(nameOf(source))) rig.accounts.add(setAside(`${name} (while idle)`, BACKGROUND).masked);
   rig.totals.effects.push({
     name,
     perMessage: Number.isNaN(Number(amount.text))
@@ -69,13 +83,13 @@ function learnAnonymous(rig: Rig, source: EffectSource, name: string, batches: r
     // Under load, one request may cover several messages.
     isTentative: true,
     amountOf: amount.of,
-    refresh: async () => void (count = await anonymousIn(source, rig)),
+    refresh: async () => void (count = countOf(await anonymousIn(source, rig))),
     value: () => count,
   });
 }
 
-async function anonymousIn(source: EffectSource, { conversation }: Rig): Promise<number> {
-  return (await source.read()).filter(({ text }) => conversation.messages.in(text).length === 0).length;
+async function anonymousIn(source: EffectSource, { conversation }: Rig): Promise<string[]> {
+  return (await source.read()).flatMap(({ text }) => (conversation.messages.in(text).length === 0 ? text : []));
 }
 
 /** Returns whether the source is an effect. A bug without faults can leave some messages without it. */

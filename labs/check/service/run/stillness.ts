@@ -1,20 +1,27 @@
-/** Watches the stores, topics and HTTP calls before their effects are known, and tells when nothing changes any more. */
+/** Watches the stores, topics and HTTP calls before their effects are known, and tells when the work is over. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
-import { isChangelog, isInternal, titleOf } from '../broker-terms.ts';
+import { isChangelog } from '../broker-terms.ts';
 import { quietMsOf, type Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
-import type { EffectSource } from '../rig/effect-source.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { changedBetween, type Snapshot } from '../stores/state.ts';
-import { HANDLER_SILENCE_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN, STEP_MS, TIMER_MS } from '../timing.ts';
+import {
+  FIRST_POLL_MS,
+  HANDLER_SILENCE_MS,
+  PROCESS_SILENCE_MS,
+  READ_INTERVAL_MS_MIN,
+  STEP_MS,
+  TIMER_MS,
+} from '../timing.ts';
 import { bypassesOf } from './bypasses.ts';
 import { awaitRecords } from './main-path.ts';
 import { isCaughtUp } from './settle.ts';
+import { candidatesOf, isHandled, outputTopicsOf, Traffic } from './traffic.ts';
 
-const UNPROMPTED_CHANGES_MAX = 2;
+const UNEXPLAINED_CHANGES_MAX = 2;
 const EXITS_MAX = 4;
 const EMPTY: Snapshot = { collections: [] };
 
@@ -50,27 +57,6 @@ export async function snapshotOf({ stores }: Rig, isThorough = false): Promise<S
   });
 }
 
-function outputTopicsOf(rig: Rig): string[] {
-  const { ledger, traits } = rig.conversation;
-  return [...traits.producedTopics].filter(
-    (topic) => !ledger.inputs.has(topic) && !rig.deadLetters.has(topic) && !isInternal(topic),
-  );
-}
-
-/** The topics and HTTP calls that may be effects. */
-export function candidatesOf(rig: Rig): EffectSource[] {
-  if (!rig.settings.isAutomatic) return [];
-  const topics = outputTopicsOf(rig).filter((topic) => topic !== rig.settings.effectsTopic);
-  const sources = topics.map((topic) =>
-    Object.assign(rig.topicSource(topic), { flag: titleOf(topic), allowsDuplicates: 'default' }),
-  );
-  return [...sources, ...rig.httpRoutes.sources.values()];
-}
-
-function isHandled(message: Message, { conversation }: Rig): boolean {
-  return conversation.isCommitted(message) || message.writes.length > 0 || message.outputAtMs !== null;
-}
-
 /** How long nothing may change. `laterMs` is undefined for the first batch. */
 function stillMsOf(hasChanged: boolean, isPrompt: boolean, laterMs: number | undefined): number {
   if (laterMs === undefined) return isPrompt ? PROCESS_SILENCE_MS : TIMER_MS;
@@ -78,79 +64,123 @@ function stillMsOf(hasChanged: boolean, isPrompt: boolean, laterMs: number | und
 }
 
 export class Stillness {
-  /** The tables that the service changes while it has no message, such as a heartbeat. */
-  readonly noisy = new Set<string>();
   /** The service keeps exiting, or keeps failing at its first records. */
   isBroken = false;
   /** The latest wait ended because the service made no progress. */
   hasGivenUp = false;
   readonly #search: Search;
-  readonly #unprompted = new Map<string, number>();
+  readonly #traffic: Traffic;
+  readonly #unexplained = new Map<string, number>();
+  /** When the wait for each message ended. */
+  readonly #finishedAtMs = new Map<Message, number>();
   #longestGapMs = 0;
-  #sizes = '';
+  /** A wait has ended at its bound although the messages were handled, and later ones would too. */
+  #isRestless = false;
+  #readAtMs = 0;
 
   constructor(search: Search) {
+    const { rig } = search;
     this.#search = search;
+    this.#traffic = new Traffic(search, rig.stores?.latest ?? EMPTY);
   }
 
   get laterStillMs(): number {
-    return Math.min(TIMER_MS, STEP_MS + 1.5 * this.#longestGapMs + (this.#hasBackgroundWork ? PROCESS_SILENCE_MS : 0));
+    return Math.min(TIMER_MS, STEP_MS + 1.5 * this.#longestGapMs + (this.#hasDeferredWork ? PROCESS_SILENCE_MS : 0));
   }
 
-  get #hasBackgroundWork(): boolean {
+  get #hasDeferredWork(): boolean {
     const { rig, feed } = this.#search;
     const isDeferred = feed.sent.some(({ declaredAtMs, seenAtMs }) => declaredAtMs !== null && seenAtMs > declaredAtMs);
     return rig.conversation.traits.polledDependencies.size > 0 || (isDeferred && feed.source.isLog);
   }
 
+  /** Each earlier message was sent on, and one of the latest has not been. A relay may do that on its timer. */
+  get #lacksOutput(): boolean {
+    const { sent } = this.#search.feed;
+    const first = sent.findIndex(({ outputAtMs, deadLetter }) => outputAtMs === null && deadLetter === undefined);
+    return this.#finishedAtMs.size > 0 && first >= this.#finishedAtMs.size;
+  }
+
+  /** Waits until the work for the latest messages is over. Background traffic does not count as work. */
   async wait(laterStillMs?: number): Promise<Snapshot> {
     const { rig, feed, profile } = this.#search;
     const { conversation, settings } = rig;
+    const traffic = this.#traffic;
     const starts = rig.starts;
     await awaitRecords(this.#search);
-    let snapshot = rig.stores?.latest ?? EMPTY;
-    let changedAtMs = rig.now();
-    let readAtMs = changedAtMs;
-    for (let hasChanged = false; ; await rig.wait(2 * READ_INTERVAL_MS_MIN)) {
+    traffic.messages = feed.sent.length - this.#finishedAtMs.size || feed.sent.length;
+    traffic.changedAtMs.clear();
+    const beganMs = rig.now();
+    const patienceMs = Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
+    const changedAtMs = (): number => Math.max(beganMs, ...traffic.changedAtMs.values());
+    let [progress, progressAtMs] = [0, beganMs];
+    for (; ; await rig.wait(2 * READ_INTERVAL_MS_MIN)) {
       await rig.supervise();
-      // A large store takes seconds to read, and a change may be as old as the start of the previous read.
-      const [earlier, earlierAtMs] = [snapshot, readAtMs];
-      readAtMs = rig.now();
-      this.#watchTables();
-      snapshot = await snapshotOf(rig);
-      await rig.readDeadLetters();
-      const sources = [...rig.sources, ...candidatesOf(rig)];
-      const effects = await Promise.all(sources.map((each) => each.read().catch(() => [])));
-      const changed = changedBetween(earlier, snapshot).filter((name) => this.#isPrompted(name, earlierAtMs));
+      const [earlierAtMs, readAtMs] = [changedAtMs(), rig.now()];
+      const { snapshot, changed } = await this.#look();
       const now = rig.now();
-      const latest = effects.flatMap(({ length }) => length || []).join();
-      if (changed.length > 0 || latest !== this.#sizes) {
-        this.#longestGapMs = Math.max(this.#longestGapMs, readAtMs - Math.max(changedAtMs, conversation.deliveryAtMs));
-        hasChanged = true;
-        changedAtMs = now;
-      }
-      this.#sizes = latest;
+      if (changed.length > 0)
+        this.#longestGapMs = Math.max(this.#longestGapMs, readAtMs - Math.max(earlierAtMs, conversation.deliveryAtMs));
+      const latest = traffic.reached + feed.sent.filter((each) => isHandled(each, rig)).length;
+      if (latest !== progress) [progress, progressAtMs] = [latest, now];
+      const hasChanged = traffic.changedAtMs.size > 0;
       const isPrompt =
         feed.source.isLog &&
         hasChanged &&
         conversation.isAllCommitted &&
-        !this.#hasBackgroundWork &&
+        !this.#hasDeferredWork &&
         settings.services.length === 1;
-      const stillMs = stillMsOf(hasChanged, isPrompt, laterStillMs);
-      const idleMs = readAtMs - Math.max(changedAtMs, conversation.activeAtMs);
-      const isOver = now - changedAtMs > Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
-      this.isBroken = rig.starts - starts > EXITS_MAX || (isOver && this.#failsAtFirstRecords);
-      this.hasGivenUp = this.isBroken || isOver;
+      const stillMs = this.#lacksOutput ? TIMER_MS : stillMsOf(hasChanged, isPrompt, laterStillMs);
+      const idleMs = readAtMs - Math.max(changedAtMs(), conversation.activeAtMs);
       const isStill = !feed.isBusy && rig.isUp && isCaughtUp(rig) && idleMs > Math.max(stillMs, quietMsOf(profile));
-      if (this.isBroken || isOver || (isStill && !this.#hasWorkLeft(laterStillMs === undefined))) return snapshot;
+      const hasWorkLeft = this.#hasWorkLeft(laterStillMs === undefined);
+      // Traffic that repeats an id can last for ever, and yet is no background.
+      const isEndless = now - progressAtMs > (this.#isRestless && !hasWorkLeft ? TIMER_MS : 2 * patienceMs + TIMER_MS);
+      const isOver = isEndless || now - changedAtMs() > patienceMs;
+      const isBusy = !hasWorkLeft && isCaughtUp(rig) && now - conversation.activeAtMs < TIMER_MS;
+      this.#isRestless ||= isOver && isBusy;
+      this.isBroken = rig.starts - starts > EXITS_MAX || (isOver && this.#failsAtFirstRecords);
+      this.hasGivenUp = this.isBroken || (isOver && !isBusy);
+      if (!(this.isBroken || isOver || (isStill && !hasWorkLeft))) continue;
+      for (const message of feed.sent) if (!this.#finishedAtMs.has(message)) this.#finishedAtMs.set(message, now);
+      return snapshot;
     }
+  }
+
+  /**
+   * Any row may be that of an outbox, whose relay shows itself only with its first poll. Waits for that, and returns
+   * whether the service has resumed its work on messages that had seemed to be finished.
+   */
+  async awaitFirstPoll(): Promise<boolean> {
+    const { rig, feed } = this.#search;
+    if (!feed.source.isLog || this.#isRestless) return false;
+    const hasResumed = (): boolean => [...this.#finishedAtMs].some(([{ seenAtMs }, atMs]) => seenAtMs > atMs);
+    const hasRows = rig.stores?.latest.collections.some(({ entries }) => entries.some(({ ids }) => ids.length > 0));
+    const leftMs = Math.max(...rig.running.map(({ readyAtMs }) => readyAtMs ?? 0)) + FIRST_POLL_MS - rig.now();
+    if (!hasRows || leftMs <= 0) return hasResumed();
+    if (await rig.until(hasResumed, leftMs)) return true;
+    // No proxy sees a worker that moves rows within SQLite.
+    const { reached } = this.#traffic;
+    await this.#look();
+    return this.#traffic.reached > reached;
+  }
+
+  async #look(): Promise<{ readonly snapshot: Snapshot; readonly changed: readonly string[] }> {
+    const { rig } = this.#search;
+    const [earlier, atMs] = [rig.stores?.latest ?? EMPTY, rig.now()];
+    this.#watchTables();
+    const snapshot = await snapshotOf(rig);
+    await rig.readDeadLetters();
+    for (const name of changedBetween(earlier, snapshot)) this.#requireOwn(name, this.#readAtMs);
+    this.#readAtMs = atMs;
+    return { snapshot, changed: await this.#traffic.look(snapshot, atMs, [...rig.sources, ...candidatesOf(rig)]) };
   }
 
   /** Further batches would only wait behind those. */
   get #failsAtFirstRecords(): boolean {
     const { rig, feed } = this.#search;
     const isFailing = feed.source.isLog && rig.conversation.errorLines.length > 0 && !isCaughtUp(rig);
-    return isFailing && this.#sizes === '' && !feed.sent.some((each) => isHandled(each, rig));
+    return isFailing && this.#traffic.reached === 0 && !feed.sent.some((each) => isHandled(each, rig));
   }
 
   /**
@@ -171,23 +201,21 @@ export class Stillness {
     rig.stores.tables.push(...sources.filter((source) => !rig.stores!.tables.includes(source)));
   }
 
-  /** Whether a change can be the work for a message. @throws CheckSetupError if it is another program's. */
-  #isPrompted(name: string, sinceMs: number): boolean {
-    const { rig } = this.#search;
+  /**
+   * @param sinceMs The earliest time at which the table may have changed.
+   * @throws CheckSetupError if it keeps changing while the service sends no write.
+   */
+  #requireOwn(name: string, sinceMs: number): void {
+    const { rig, feed } = this.#search;
     const { activeAtMs, writeAtMs, traits } = rig.conversation;
-    if (this.noisy.has(name) || isIgnored(name, rig.settings)) return false;
-    // Without ids in its requests, the handler's work cannot be told from other changes.
-    if (sinceMs - activeAtMs < HANDLER_SILENCE_MS || !rig.isUp) return true;
-    // The setup command writes to the database directly, not through a proxy.
-    if (typeof rig.settings.setup === 'string' && !this.#search.feed.isIdle) return true;
-    const count = (this.#unprompted.get(name) ?? 0) + 1;
-    this.#unprompted.set(name, count);
     const isVisible = traits.readableDependencies.size > 0 && rig.settings.sqlite.length === 0;
-    if (count <= (isVisible ? UNPROMPTED_CHANGES_MAX : 5 * UNPROMPTED_CHANGES_MAX + 3 * this.#search.feed.sent.length))
-      return true;
-    if (sinceMs - writeAtMs > HANDLER_SILENCE_MS && isVisible && bypassesOf(this.#search).length === 0)
+    if (!isVisible || !rig.isUp || isIgnored(name, rig.settings)) return;
+    if (sinceMs - Math.max(activeAtMs, writeAtMs) <= HANDLER_SILENCE_MS) return;
+    // The setup command writes to the database directly, not through a proxy.
+    if (typeof rig.settings.setup === 'string' && !feed.isIdle) return;
+    const count = (this.#unexplained.get(name) ?? 0) + 1;
+    this.#unexplained.set(name, count);
+    if (count > UNEXPLAINED_CHANGES_MAX && bypassesOf(this.#search).length === 0)
       throw otherWriter([name], 'while the service sent no write');
-    this.noisy.add(name);
-    return false;
   }
 }

@@ -15,6 +15,7 @@ import { baseline } from '../run/baseline.ts';
 import { Bypasses } from '../run/bypasses.ts';
 import { isStrictAbout } from '../run/case.ts';
 import { fullSizeOf, type Run, run, UnreadableError } from '../run/run.ts';
+import { auditBackground, awaitSlowBackground } from '../run/slow-background.ts';
 import { Feed } from '../sources/feed.ts';
 import type { Activity } from '../symptom.ts';
 import { Examiner } from './examiner.ts';
@@ -94,7 +95,9 @@ export class Job implements Search {
     });
     const isOver = await this.examiner.finalRead();
     accountForWrites(this.rig, this.#hasAccounted);
+    if (!this.#hasAccounted) await auditBackground(this.rig);
     this.#hasAccounted = true;
+    if (this.examiner.found.size === 0 && !this.profile.isBlocked) await awaitSlowBackground(this);
     return isOver;
   }
 

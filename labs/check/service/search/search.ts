@@ -37,7 +37,7 @@ import { names } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
-import { type Run, UnreadableError } from '../run/run.ts';
+import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
@@ -45,6 +45,7 @@ import type { Confirmed } from './confirm.ts';
 import { isSameBug, needsCopy } from './extent.ts';
 import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
+import { whereabouts } from './time-limit.ts';
 
 export type { Attempted };
 
@@ -58,11 +59,13 @@ export class FaultSearch implements Search {
   /** Why the search ended early, or covered too little. */
   interruption: string | null = null;
   endedBy: 'time-limit' | 'interrupt' | undefined;
+  /** The last lines of the service when the time limit ended the search. */
+  output: readonly string[] | undefined;
   #plan: CheckPlan;
   #unlisted: ReadonlyMap<string, string> = new Map();
   #more: Iterator<Fault> | undefined;
   /** The first thing that has stopped the jobs. */
-  #stop: { readonly cause: unknown; readonly job?: Job | undefined } | undefined;
+  #stop: { readonly cause: unknown; readonly job?: Job | undefined; readonly where?: string } | undefined;
 
   constructor(rig: Rig, ...others: readonly Rig[]) {
     this.jobs = [rig, ...others].map((each, at) => new Job(each, at + 1, (job, found) => this.#report(job, found)));
@@ -199,6 +202,10 @@ export class FaultSearch implements Search {
   }
 
   #stopAll(cause: unknown, job?: Job): void {
+    if (this.#stop === undefined && cause instanceof TimeLimitError) {
+      this.#stop = { cause, job, where: whereabouts(job!) };
+      this.output = lastOutputOf(job!.rig);
+    }
     this.#stop ??= { cause, job };
     for (const { rig } of this.jobs) rig.interrupt();
   }
@@ -256,7 +263,7 @@ export class FaultSearch implements Search {
       const gaps = this.jobs.map(({ profile, rig }) => profile.gap ?? rig.broker.incompatibility);
       return gaps.find((each) => each !== undefined) ?? this.#coverageGap();
     }
-    const { cause, job } = this.#stop;
+    const { cause, job, where } = this.#stop;
     const stalls = this.jobs
       .flatMap(({ examiner }) => examiner.dropUnconfirmed())
       .map((each) => ` A stall after ${faultName(each)} was not confirmed.`)
@@ -269,7 +276,7 @@ export class FaultSearch implements Search {
     }
     if (!(cause instanceof TimeLimitError)) throw this.jobs.length > 1 ? errorOfJob(cause, job!) : cause;
     this.endedBy = 'time-limit';
-    return `The time limit of ${this.rig.settings.timeLimitMs / 1000} s ended the search.${stalls} Raise --time-limit.`;
+    return `The time limit of ${this.rig.settings.timeLimitMs / 1000} s ended the search ${where}.${stalls} Raise --time-limit.`;
   }
 
   /** A shard may have only faults that do not apply to the service. The other shards then decide. */

@@ -141,8 +141,9 @@ export class RabbitMq implements Broker {
 
   get #looksTransient(): boolean {
     const { habits, topology, queues } = this.host;
+    // A queue that has had no message, such as a framework's control queue, has none to lose.
     const isUsed = (name: string): boolean =>
-      queues.pipeline.has(queueNamed(name)) || queues.outputs.has(queueNamed(name));
+      queues.pipeline.has(queueNamed(name)) || this.#conversation.background.withMessages.has(queueNamed(name));
     return habits.hasTransientOutput || [...topology.queues].some(([name, queue]) => isUsed(name) && !queue.isDurable);
   }
 

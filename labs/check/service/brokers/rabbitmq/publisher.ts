@@ -6,6 +6,7 @@
 
 import { PUBLISH, queueNamed } from '../../broker-terms.ts';
 import type { PublishedEvent } from '../../judge/history.ts';
+import { familyOf } from '../../rig/background.ts';
 import type { Call } from '../../rig/conversation.ts';
 import { type Channel, whenCommitted } from './channel.ts';
 import { type Command, methodFrame, withMethod } from './frames.ts';
@@ -47,9 +48,11 @@ export class Publisher {
     const channel = this.#channel;
     const { host, conversation, instance } = channel;
     const envelope = host.envelopeOf(method, command.content!);
-    const destinations = await host.destinationsOf(envelope);
-    const alternates = host.topology.alternateRoute(envelope);
     const messages = conversation.messages.in(envelope.text);
+    const destinations = (await host.destinationsOf(envelope)).map(
+      ([to, queue]) => [messages.length > 0 ? to : familyOf(to), queue] as const,
+    );
+    const alternates = host.topology.alternateRoute(envelope);
     const ids = messages.filter((each) => conversation.batch.has(each)).map(({ id }) => id);
     const isAnswered = this.#hasConfirms || channel.transaction !== undefined;
     const events = (ids.length === 0 ? [] : destinations).map(([to]) =>

@@ -26,7 +26,7 @@ interface Source<Item> {
 }
 
 export function optionsOf({ broker, work, heartbeat, isOrdered }: Design): ServiceCheck {
-  const hasDatabase = ['query', 'row'].includes(heartbeat) || !['forward', 'call'].includes(work);
+  const hasDatabase = ['query', 'row', 'sample'].includes(heartbeat) || !['forward', 'call'].includes(work);
   return {
     ...(broker === 'queue' && { broker: 'rabbitmq' }),
     ...(!hasDatabase && { dependencies: {} }),
@@ -36,16 +36,35 @@ export function optionsOf({ broker, work, heartbeat, isOrdered }: Design): Servi
 
 export function scriptOf(design: Design): Script {
   return async (service) => {
-    if (design.heartbeat !== 'none') void service.every(1000, () => beat(service, design).catch(() => {}));
+    const beat = heartbeatOf(service, design);
+    if (design.heartbeat !== 'none') void service.every(design.heartbeatMs, () => beat().catch(() => {}));
     if (design.broker === 'log') return run(service, design, (forget) => logOf(service, design, forget));
     return run(service, design, () => queueOf(service, design));
   };
 }
 
-async function beat(service: Service, { heartbeat }: Design): Promise<unknown> {
-  if (heartbeat === 'log') return service.log('alive');
-  if (heartbeat === 'query') return service.db.select('flags');
-  return service.db.upsert('workers', { id: 'billing', seen_at: new Date(service.now()).toISOString() });
+function heartbeatOf(service: Service, { heartbeat, broker }: Design): () => Promise<unknown> {
+  const status = () => ({ id: 'billing', seen_at: new Date(service.now()).toISOString() });
+  switch (heartbeat) {
+    case 'query':
+      return () => service.db.select('flags');
+    case 'row':
+      return () => service.db.upsert('workers', status());
+    case 'sample':
+      return () => service.db.insert('samples', { load: Math.round(100 * service.random()) });
+    case 'call':
+      return () => service.http.post('/status', status(), { timeoutMs: 5000 });
+    case 'publish': {
+      if (broker === 'queue') {
+        const channel = service.channel();
+        return async () => channel.publish('status', JSON.stringify(status()));
+      }
+      const producer = service.producer();
+      return () => producer.send('status', JSON.stringify(status()));
+    }
+    default:
+      return async () => service.log('alive');
+  }
 }
 
 async function logOf(service: Service, design: Design, onRevoked: () => void): Promise<Source<ConsumerRecord>> {

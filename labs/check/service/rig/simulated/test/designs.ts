@@ -23,11 +23,9 @@ export interface Design {
   readonly onError: 'retry' | 'exit' | 'redeliver' | 'dead-letter';
   readonly onBadMessage: 'skip' | 'dead-letter';
   readonly isGraceful: boolean;
-  /**
-   * What it does every second, whether or not it has messages. A heartbeat to a topic or over HTTP is left out, because
-   * the run without faults then lasts until the time limit.
-   */
-  readonly heartbeat: 'none' | 'log' | 'query' | 'row';
+  /** What it does on a timer, whether or not it has messages. `publish` goes to a topic or a queue. */
+  readonly heartbeat: 'none' | 'log' | 'query' | 'row' | 'sample' | 'publish' | 'call';
+  readonly heartbeatMs: number;
   /** The check has `--ordered`. */
   readonly isOrdered: boolean;
   readonly handlerMs: number;
@@ -57,10 +55,11 @@ const designs: fc.Arbitrary<Design> = fc
     onError: fc.constantFrom('retry', 'exit', 'redeliver', 'dead-letter'),
     onBadMessage: fc.constantFrom('skip', 'dead-letter'),
     isGraceful: fc.boolean(),
-    heartbeat: fc.constantFrom('none', 'log', 'query', 'row'),
+    heartbeat: fc.constantFrom('none', 'log', 'query', 'row', 'sample', 'publish', 'call'),
     isOrdered: fc.boolean(),
     // A check gives a fast handler thousands of messages, which takes ten times the CPU time.
     handlerMs: fc.oneof({ arbitrary: fc.constantFrom(100, 60, 250, 600), weight: 9 }, fc.constantFrom(20, 5, 0)),
+    heartbeatMs: fc.constantFrom(1000, 1000, 300, 2000, 5000, 15_000),
   })
   .map((design) => ({
     ...design,
