@@ -1,6 +1,5 @@
 import { isToBroker } from '../broker-terms.ts';
 import { REACTION_MS, SHORT_HOLD_MS, TIMER_MS } from '../timing.ts';
-import { NO_WORK } from './obstacles.ts';
 import { firstCalls } from './outage.ts';
 import type { FaultDefinition, Moment, Spot } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
@@ -22,7 +21,7 @@ export const holdThenKill: FaultDefinition = {
   // Most of its yield comes from a rule, which moves it to the front.
   picks: { rank: 70, count: 1 },
   outlasts: 'timer',
-  whyNoPoint: NO_WORK,
+  whyNoPoint: 'It needs a request of the handler that the fault hang does not already hold.',
 
   points(points): Spot[] {
     const { work, hasGroup, isConsumer, commitsOnTimer, search } = points;

@@ -6,6 +6,7 @@ import { NO_POINT } from '../faults/obstacles.ts';
 import { PHASES, type Points, type Spot, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import { durationOf, RANDOM } from '../faults/random/plan.ts';
+import { isPositional } from '../faults/writes.ts';
 import { ACKNOWLEDGED } from '../sources/source.ts';
 import type { Fault } from './fault.ts';
 import { isLateAndQuick, type Listed, picksOf } from './order.ts';
@@ -145,7 +146,8 @@ function pointsOf(search: Search, service: string): Points {
 
 function blindSpotsOf({ work, calls, isConsumer, hasGroup, search }: Points): string[] {
   const { effects, isAutomatic } = search.rig.settings;
-  const writes = calls.filter(({ role }) => role !== 'read' && role !== 'commit').length;
+  // A position can belong to a login, or to the next message.
+  const writes = calls.filter(({ role, point }) => role !== 'read' && role !== 'commit' && !isPositional(point)).length;
   const texts = [
     isConsumer &&
       work.length === 0 &&
@@ -170,7 +172,7 @@ function unreadableDependencies({ rig, profile }: Search): string[] {
         ? `The requests to ${name} show only some ids, so its fault points are counted from the delivery.`
         : [];
     if (traits.protocols.get(name) === 'tls') {
-      return `${name} uses TLS, so its requests cannot be read, and its fault points are counted from the delivery. ${tlsAdvice}`;
+      return `${name} uses TLS, so its requests cannot be read, and its fault points are counted from the delivery. For its server's own errors too, ${tlsAdvice}.`;
     }
     return profile.points.some(({ channel }) => channel === name)
       ? `No request to ${name} contains an id, so its fault points are counted from the delivery.`
