@@ -198,10 +198,11 @@ function isRepeatedAfterCommit(trail: Trail, { failureAtMs }: Facts): boolean {
 
 /** Whether an instance finished the message, and then stopped cleanly without acknowledging it. */
 function isLeftByShutdown(trail: Trail, { cleanStops }: Facts): boolean {
-  const { deliveries, redeliveries, calls } = trail;
+  const { deliveries, redeliveries, calls, acknowledgements } = trail;
   const { process } = calls[0] ?? deliveries[0]!;
   const stopAtMs = cleanStops.get(process);
   if (stopAtMs === undefined || redeliveries.every((each) => each.process === process)) return false;
+  if (acknowledgements.some((each) => each.process === process)) return false;
   const isRolledBack = calls.some((each) => each.type === 'request' && /^(ROLLBACK|ABORT)/i.test(each.label));
   return !isRolledBack && isFinishedBy(stopAtMs, trail);
 }

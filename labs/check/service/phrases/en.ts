@@ -103,8 +103,7 @@ export const EN = {
       `For ${id}, ${place} has ${actual}. Without the fault, it gets ${expected}.`,
     repeated: (id: string, count: number, place: string | undefined): string =>
       `${id} took effect ${times(count)}${place === undefined ? '' : ` in ${place}`}.`,
-    identical: (id: string, count: number, place: string): string =>
-      `${id} has ${count} identical entries in ${place}.`,
+    identical: (id: string, count: number, place: string): string => `${id} had ${count} identical writes to ${place}.`,
     processedAgain: (id: string): string => `${id} was processed again.`,
     belowCommit: (id: string, offset: number, partition: string): string =>
       `${id} was processed again, although the group had committed offset ${offset} of ${partition}.`,

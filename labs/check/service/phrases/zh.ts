@@ -108,7 +108,7 @@ export const ZH: Phrases = {
       t`${id}在${place}中的结果是${amountOf(actual)}。没有故障时应为${amountOf(expected)}。`,
     repeated: (id, count, place) =>
       place === undefined ? t`${id}生效了${count}次。` : t`${id}在${place}中出现了${count}次。`,
-    identical: (id, count, place) => t`${id}在${place}中有${count}条完全相同的记录。`,
+    identical: (id, count, place) => t`${id}向${place}写入了${count}次完全相同的内容。`,
     processedAgain: (id) => t`${id}被再次处理。`,
     belowCommit: (id, offset, partition) => t`消费者组已提交${partition}的 offset ${offset}，但${id}仍被再次处理。`,
     deadLetter: (id, topic) => t`${id}进了死信${placeOf(titleOf(topic))}，没有生效。`,

@@ -141,7 +141,7 @@ export function resultOf(
       ...discovered,
       ...(rig.broker.notes ?? []),
       ...new Set(all((job) => job.rig.deadLetters.guesses)),
-      ...timerHintOf(profile),
+      ...(violations.some(({ kind, fault }) => kind === 'stuck' && fault === 'none') ? [] : timerHintOf(profile)),
     ],
     expect: settings.expect,
     ordered: settings.ordered ?? false,

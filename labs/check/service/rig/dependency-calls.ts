@@ -280,7 +280,8 @@ export class DependencyCalls {
     return found;
   }
 
-  #applied(messages: readonly Message[], { shape, targets, role, isLease }: Request): void {
+  #applied(messages: readonly Message[], request: Request): void {
+    const { shape, targets, role, isLease } = request;
     const { name: channel, instance, conversation } = this.#channel;
     conversation.writeAtMs = conversation.now();
     conversation.traits.tracksOutput ||=
@@ -288,6 +289,8 @@ export class DependencyCalls {
     const atMs = conversation.writeAtMs;
     const write: Write = { channel, shape, targets, isDelete: role === 'delete', atMs, ...(isLease && { isLease }) };
     for (const { writes } of new Set(messages)) if (writes.push(write) > WRITES_MAX) writes.splice(1, 1);
+    if (request.accesses?.some(({ increments }) => increments?.length))
+      for (const each of conversation.messages.in(request.text)) conversation.finishedSteps.onWrite(each, request);
   }
 
   /** A request is named by its position if the ids of its dependency are unreliable, or if it may be a write without any. */

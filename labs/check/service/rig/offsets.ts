@@ -23,6 +23,8 @@ export class Offsets<Message extends Placed> implements Ledger {
   readonly #committed = new Map<string, Map<string, number[]>>();
   /** By partition, an offset that a member had committed before it committed a lower one. */
   readonly #rewoundFrom = new Map<string, number>();
+  /** By topic, the groups that have asked for its offsets, and whether each has run beside another. */
+  readonly #readers = new Map<string, Map<string, boolean>>();
   readonly #users = new Map<string, GroupUser>();
   readonly #newest = new Map<string, GroupUser>();
   /** The number of commits at the last record of an input partition, and past it. */
@@ -124,7 +126,22 @@ export class Offsets<Message extends Placed> implements Ledger {
 
   /** The offset up to which the service has declared a partition done, even if a member has taken its own commit back. */
   finished(place: Pick<Place, 'topic' | 'partition'>): number {
+    const hasCommitted = (group: string): boolean => this.#committed.get(place.topic)?.has(group) === true;
+    // One of several groups may still be at the beginning.
+    if (
+      [...(this.#readers.get(place.topic) ?? [])].some(
+        ([group, isOneOfSeveral]) => isOneOfSeveral && !hasCommitted(group),
+      )
+    )
+      return 0;
     return Math.max(this.committed(place.topic, place.partition), this.#rewoundFrom.get(laneOf(place).lane) ?? 0);
+  }
+
+  onReader(group: string, topic: string): void {
+    const readers = this.#readers.get(topic) ?? new Map<string, boolean>();
+    this.#readers.set(topic, readers.set(group, readers.get(group) ?? false));
+    const running = [...readers.keys()].filter((each) => each === group || this.#users.get(each)?.isAlive);
+    if (running.length > 1) for (const each of running) readers.set(each, true);
   }
 
   onRewind(from: Place): void {

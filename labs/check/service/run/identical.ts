@@ -6,6 +6,7 @@
  */
 import { attempt } from '../attempt.ts';
 import { groupBy } from '../group-by.ts';
+import { isSameTable } from '../rig/background.ts';
 import { type EffectSource, nameOf } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
 import { appliedOf, type Reading, type Readings } from '../rig/readings.ts';
@@ -92,10 +93,20 @@ function listedContents(reading: Reading): (message: Message) => Content[] {
     });
 }
 
-/** Undefined if the source is not in a store. Only the effect that counts the entries has contents. */
-function storedContents(source: EffectSource, { stores }: Rig): ((message: Message) => Content[]) | undefined {
+/** Undefined if the source is not in a store. The contents of an amount are the requests that add to it. */
+function storedContents(
+  source: EffectSource,
+  { stores, conversation }: Rig,
+): ((message: Message) => Content[]) | undefined {
   const effect = stores?.effects.find(({ name }) => name === nameOf(source));
   if (effect === undefined) return undefined;
+  const isOwn = (target: string): boolean => isSameTable(conversation.messages.generalize(target), effect.collection);
+  const incrementsOf = (message: Message): Content[] =>
+    conversation.finishedSteps
+      .incrementsOf(message)
+      .flatMap(({ text, targets }) => (targets.some(isOwn) ? { text, seconds: [] } : []));
+  const isAmount = effect.kind === 'keyed' && /^[+-][\d.]+$/.test(effect.perMessage);
+  if (isAmount || effect.isRunningAmount) return incrementsOf;
   if (!effect.name.endsWith(effect.collection)) return () => [];
   const collection = collectionIn(stores!.latest, effect.store, effect.collection);
   const textsOf = ({ cells }: Entry): string => [...cells.values()].map(({ text }) => text).join(' ');

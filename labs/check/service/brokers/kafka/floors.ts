@@ -16,8 +16,8 @@ export class Floors {
   /** What was committed when the instance started or last joined. */
   #atJoin = new Map<string, number>();
   readonly #fetched = new Map<string, number>();
-  /** By group and partition, its own highest commit. */
-  readonly #committed = new Map<string, number>();
+  /** Its own latest commit. */
+  readonly #latest = new Map<string, number>();
 
   constructor(offsets: Offsets<Placed>) {
     this.#offsets = offsets;
@@ -28,27 +28,36 @@ export class Floors {
     this.#atJoin = new Map(this.#offsets.ends.map((end) => [laneOf(end).lane, this.#offsets.finished(end)]));
   }
 
-  onOffsetFetch(place: Pick<Place, 'topic' | 'partition'>): void {
+  onOffsetFetch(group: string, place: Pick<Place, 'topic' | 'partition'>): void {
+    this.#offsets.onReader(group, place.topic);
     this.#raise(place, this.#offsets.finished(place));
   }
 
-  /** Call it after the broker has stored the commit. */
-  onCommit(group: string, place: Place): void {
-    const key = `${group} ${laneOf(place).lane}`;
-    const highest = Math.max(place.offset, this.#committed.get(key) ?? 0);
-    this.#committed.set(key, highest);
-    if (place.offset < highest) this.#offsets.onRewind({ ...place, offset: highest });
-    this.#raise(place, Math.min(highest, this.#offsets.finished(place)));
+  /**
+   * Call it after the broker has stored the commit. Its response may be lost, so only the commit before it counts.
+   *
+   * @param previous The group's offset until then.
+   */
+  onCommit(place: Place, previous: number): void {
+    const { lane } = laneOf(place);
+    const own = this.#latest.get(lane) ?? 0;
+    if (place.offset === own) return;
+    this.#latest.set(lane, place.offset);
+    if (place.offset < own && own === previous) this.#offsets.onRewind({ ...place, offset: own });
+    this.#raise(place, Math.min(own, this.#offsets.finished(place)));
   }
 
-  /** Returns the floor if the fetch starts below it. */
+  /** Returns the committed offset if the fetch starts below the floor. */
   onFetch(place: Place): number | undefined {
     const { lane } = laneOf(place);
     if (place.offset < (this.#fetched.get(lane) ?? Infinity)) this.#raise(place, this.#atJoin.get(lane) ?? 0);
     this.#fetched.set(lane, place.offset);
-    // The member of another instance may have moved the group's offset back.
-    const floor = Math.min(this.#known.get(lane) ?? 0, this.#offsets.finished(place));
-    return place.offset < floor ? floor : undefined;
+    // Another member may have moved the group's offset back.
+    const finished = this.#offsets.finished(place);
+    const floor = Math.min(this.#known.get(lane) ?? 0, finished);
+    this.#known.set(lane, floor);
+    // A lost response explains a return to the last batch, but not to one before it.
+    return place.offset < floor ? Math.max(floor, Math.min(this.#latest.get(lane) ?? 0, finished)) : undefined;
   }
 
   #raise(place: Pick<Place, 'topic' | 'partition'>, offset: number): void {

@@ -209,10 +209,12 @@ export class KafkaTap implements Translator {
       this.#conversation.note(name, { type: 'rebalanced', ...(isEvicted && { isEvicted }) });
   }
 
-  #onOffsetFetch({ topics, groups }: RequestOf<typeof OffsetFetch>): Follower {
-    for (const entry of [...(topics ?? []), ...(groups ?? []).flatMap((group) => group.topics ?? [])]) {
-      const topic = topicOf(entry, this.#conversation);
-      for (const partition of entry.partitionIndexes ?? []) this.#floors.onOffsetFetch({ topic, partition });
+  #onOffsetFetch(request: RequestOf<typeof OffsetFetch>): Follower {
+    for (const { groupId, topics } of [request, ...(request.groups ?? [])]) {
+      for (const entry of topics ?? []) {
+        const topic = topicOf(entry, this.#conversation);
+        for (const partition of entry.partitionIndexes ?? []) this.#floors.onOffsetFetch(groupId, { topic, partition });
+      }
     }
     return (response) => this.#startGroup(response);
   }
@@ -416,10 +418,11 @@ export class KafkaTap implements Translator {
     const conversation = this.#conversation;
     for (const each of offsets) {
       const { group, topic, partition, offset } = each;
-      const covered = conversation.offsets.recordsBefore(each, conversation.offsets.committed(topic, partition, group));
+      const previous = conversation.offsets.committed(topic, partition, group);
+      const covered = conversation.offsets.recordsBefore(each, previous);
       if (conversation.commit(group, partition, offset, topic))
         conversation.note(this.#instance.name, { type: 'acknowledged', ...covered, group, offset });
-      this.#floors.onCommit(group, each);
+      this.#floors.onCommit(each, previous);
     }
   }
 }

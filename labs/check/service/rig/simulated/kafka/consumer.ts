@@ -158,7 +158,13 @@ export class Consumer {
 
   async #positionsOf(lanes: readonly Lane[], fallback: string, ignoresCommitted = false): Promise<Partition[]> {
     const { groupId } = this.#membership;
-    const request = { groupId, topics: byTopic(lanes, ({ partition }) => ({ partitionIndex: partition })) };
+    const request = {
+      groupId,
+      topics: byTopic(lanes, ({ partition }) => ({ partitionIndex: partition })).map((each) => ({
+        ...each,
+        partitionIndexes: each.partitions.map(({ partitionIndex }) => partitionIndex),
+      })),
+    };
     const { topics } = await this.#atCoordinator(() => this.#coordinator.request('OffsetFetch', request));
     const partitions: Partition[] = [];
     for (const { name: topic, partitions: found } of topics) {

@@ -107,6 +107,39 @@ describe('work below the committed offset', () => {
     },
   );
 
+  test('is not the batch to which a consumer returns because its commit seems to have failed', async () => {
+    const script: Script = async (service) => {
+      const [consumer, seen] = [service.consumer(), new Set<string>()];
+      for (;;) {
+        const records = await consumer.poll();
+        for (const order of ordersIn(...records)) await charge(service, order);
+        const beganMs = service.now();
+        await consumer.commit();
+        // The client has had to retry.
+        if (service.now() - beganMs < 50 || records.length === 0 || seen.has(records[0]!.value!)) continue;
+        seen.add(records[0]!.value!);
+        for (const record of records.toReversed()) consumer.seek(record);
+      }
+    };
+    const result = await check(script, 'lost-response');
+    expect(result.runs.map(({ fault }) => fault)).toContain('lost-response@OffsetCommit#1');
+    expect(gistOf(result)).toEqual(['pass']);
+  });
+
+  test('is not the first read of a second group', async () => {
+    const file: string[] = [];
+    const script: Script = (service) =>
+      Promise.all([
+        consuming((_, { id }) => service.db.claim('seen', { id: `billing ${id}` }))(service),
+        service.sleep(300).then(() =>
+          consuming(async (_, { id }) => (await service.db.claim('seen', { id: `mail ${id}` })) && file.push(id), {
+            groupId: 'mail',
+          })(service),
+        ),
+      ]);
+    expect(gistOf(await check(script, 'duplicate', { effects: () => file }))).toEqual(['pass']);
+  });
+
   test('is named before "not idempotent" under exactly-once', async () => {
     const script: Script = async (service) => {
       const consumer = service.consumer();
@@ -265,7 +298,7 @@ describe('the warning', () => {
     const result = await check(script, 'evict', { strict: true });
     expect(result.verdict).toBe('fail');
     expect(summaryLines(result, '').join('\n')).toMatch(
-      /avoidable-duplicate: \d+ messages were[\s\S]* 1\. Instance 1 fetched/,
+      /avoidable-duplicate: \d+ messages were[\s\S]* \d\. .* fetched order-/,
     );
     const accepted = await check(script, 'evict', {
       strict: true,

@@ -74,7 +74,17 @@ test('an effect with identical rows is not reported as exactly once', async () =
   const { verdict, effects, warnings } = await check(script);
   expect(verdict).toBe('pass');
   expect(effects.find(({ name }) => name === 'deliveries')!.observed).toBe('duplicated without any fault');
-  expect(warnings[0]!.story!.at(-1)!.text).toMatch(/has 2 identical entries in deliveries/);
+  expect(warnings[0]!.story!.at(-1)!.text).toMatch(/had 2 identical writes to deliveries/);
+});
+
+test.for([
+  [[5, 5], 1],
+  [[5, 1], 0],
+] as const)('the increments %j of one row give %i warnings', async ([amounts, count]) => {
+  const script = consuming(async (service, { id }) => {
+    for (const amount of amounts) await service.db.add('invoices', id, 'total', amount);
+  });
+  expect((await check(script, { expect: 'at-least-once' })).warnings).toHaveLength(count);
 });
 
 test('identical calls fail a check that lists them as exactly-once effects', async () => {
