@@ -124,6 +124,7 @@ const zh: ObservationWords = {
     'no-acks': 'acks=0 的 Produce 请求没有响应，无法让它报错。',
     'no-confirms': '没有开启发布确认，发布消息不会收到响应，无法让它报错。',
     'exits-on-error': '调用一失败服务就退出，无法让调用持续失败。',
+    'no-recovery': '服务没有再次发出恢复时的那些调用。',
     'no-fallback': '服务没有再把这条消息写入死信或重试 topic。',
   },
   fault: (name) => `${faultInChinese(name)}（${name}）`,

@@ -68,6 +68,8 @@ async function checkOn(
     return await checkAndCollect(options, undefined, {
       isBrief: true,
       plansMax: 1,
+      // An exercise lists its faults.
+      skipsRecovery: true,
       // The rule for early acknowledgements needs a kill, which a check without crashes must not have.
       combined: [...(overlapping ?? []), ...(check.faults.includes('kill-pending') ? ['hold-then-kill'] : [])],
       // Only a bad record has a value that is not a string.

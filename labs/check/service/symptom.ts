@@ -50,6 +50,7 @@ export const OBSTACLES = {
   'no-acks': 'A Produce request with acks=0 gets no response.',
   'no-confirms': 'A publisher without confirms gets no response.',
   'exits-on-error': 'The service exits when a call fails, so no call keeps failing.',
+  'no-recovery': 'The service did not repeat the calls of its recovery.',
   'no-fallback': 'The service did not put the message aside again.',
 };
 

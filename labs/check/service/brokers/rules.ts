@@ -70,6 +70,11 @@ export const GENERAL_RULES = {
     'After the fault, the service was running, but processed no more messages.',
     `Reconnect and retry, or exit when the consumer has stopped, so that the service is restarted. Give calls a timeout, and locks an expiry. ${LONGER}`,
   ],
+  'failed-recovery': [
+    'keeps-failing',
+    'A call failed while the service was recovering from an earlier failure. The service neither repeated its recovery nor exited.',
+    'Retry the whole recovery until it succeeds, or exit so that the service is restarted. Do not continue with a default, and do not let the error end only a thread or a task.',
+  ],
   'late-relay': [
     'dual-write',
     'Without any fault, the service acknowledged the message but did not publish it in time.',

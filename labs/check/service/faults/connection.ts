@@ -10,6 +10,8 @@ import { OBSTACLES } from '../symptom.ts';
 import { REACTION_MS, STEP_MS, TIMER_MS } from '../timing.ts';
 import { NO_OUTPUT } from './obstacles.ts';
 import type { FaultDefinition, Moment, Scene } from './plugin.ts';
+import { isWork } from './profile.ts';
+import { followRecovery, RECOVERY_VARIANT } from './recovery.ts';
 import { during, hold, note, noteFailure, requestName } from './steps.ts';
 
 const IDLE = 'idle';
@@ -30,6 +32,10 @@ async function outlastRecovery(moment: Moment): Promise<void> {
   if (hasRecovered()) await hold(moment, () => false, STEP_MS / 2);
 }
 
+function firstPointOf({ profile, call, fault }: Moment): string {
+  return profile.points.find((each) => each.service === call.instance.service && isWork(each))?.point ?? fault.point;
+}
+
 /** Ends something of an idle instance, and then gives it messages. */
 async function whileIdle(scene: Scene, end: (instance: Instance) => void): Promise<void> {
   const { rig, feed, fault, size } = scene;
@@ -48,6 +54,7 @@ export const connectionClose: FaultDefinition = {
   title: 'a closed connection',
   titleZh: '连接被关闭',
   needs: ['connections'],
+  variantDescriptions: RECOVERY_VARIANT,
   phase: 'no restart',
   cost: { inPlaceOf: 'new-group' },
   picks: { rank: 110, count: 2 },
@@ -56,6 +63,8 @@ export const connectionClose: FaultDefinition = {
 
   inject: (moment) => async () => {
     const { rig, call } = moment;
+    // Its other point would show the same recovery.
+    if (moment.fault.point === firstPointOf(moment)) followRecovery(moment, call.instance);
     note(moment, 'connection closed', { type: 'connection-forced', when: during(moment) });
     noteClosed(moment);
     if (!rig.broker.connections!.close(call.instance)) return moment.skip('The service had no connection.');
@@ -127,6 +136,7 @@ export const cancel: FaultDefinition = {
   title: 'a cancelled consumer',
   titleZh: '消费者被取消',
   sentences: [CONSUMER_CANCELLED],
+  variantDescriptions: RECOVERY_VARIANT,
   needs: ['connections'],
   phase: 'no restart',
   cost: { inPlaceOf: 'evict' },
@@ -137,6 +147,7 @@ export const cancel: FaultDefinition = {
 
   load: (scene) =>
     whileIdle(scene, (instance) => {
+      followRecovery(scene, instance);
       if (scene.rig.broker.connections!.cancelConsumers(instance))
         scene.rig.conversation.noteFault(instance.name, 'basic.cancel', CONSUMER_CANCELLED({}));
       else scene.skip('The service polls with basic.get, so it has no consumer to cancel.', true);

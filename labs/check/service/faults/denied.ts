@@ -10,10 +10,11 @@ import { awaitEffects } from '../rig/readings.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { PROBE_INTERVAL_MS, REACTION_MS } from '../timing.ts';
 import { CLOSED, type Failure } from './conditions/calls.ts';
-import { FALLBACK } from './fallback.ts';
+import { evictAtCommit } from './evict.ts';
 import { retire } from './instances.ts';
 import { keepFailing } from './lasting-error.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
+import { FALLBACK, failRecovery, RECOVERY } from './recovery.ts';
 import { note, requestName } from './steps.ts';
 
 /** librdkafka rejects sends locally until its next metadata refresh, so the first new messages may fail too. */
@@ -26,7 +27,10 @@ export const denied: FaultDefinition = {
   details: "It hits a Produce request, a commit or one partition's fetch. The service may stop, but not skip messages.",
   title: 'a denied request',
   titleZh: '权限被拒',
-  variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside is denied." },
+  variantDescriptions: {
+    [FALLBACK]: "One message's call keeps failing, and the write that puts it aside is denied.",
+    [RECOVERY]: 'The member is removed from the group, and is then denied its offsets.',
+  },
   needs: ['permissions'],
   phase: 'last',
   cost: 8,
@@ -43,6 +47,7 @@ export const denied: FaultDefinition = {
   },
 
   inject(moment) {
+    if (moment.fault.variant === RECOVERY) return (release) => denyRecovery(moment, release);
     if (moment.fault.variant !== FALLBACK) return (release) => denyOnce(moment, release);
     return keepFailing(moment, denialOf, () => restartIfStopped(moment));
   },
@@ -64,6 +69,11 @@ async function denyOnce(moment: Moment, release: () => void): Promise<void> {
   } else if (!(await denyNext(moment, release))) {
     return moment.skip(`The service sent no ${fault.variant} request in time.`, true);
   }
+  await restartIfStopped(moment);
+}
+
+async function denyRecovery(moment: Moment, release: () => void): Promise<void> {
+  await Promise.all([failRecovery(moment, moment.call.instance, 'denied'), evictAtCommit(moment, release)]);
   await restartIfStopped(moment);
 }
 

@@ -3,6 +3,7 @@ import { sentence } from '../phrases/sentence.ts';
 import { CLOSED, failing } from './conditions/calls.ts';
 import { NO_CALLS } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
+import { followRecovery, isFirstWrite, RECOVERY_FAILED, RECOVERY_VARIANT } from './recovery.ts';
 import { noteFailure, requestName } from './steps.ts';
 import { mayWrite } from './writes.ts';
 
@@ -16,7 +17,8 @@ export const dependencyError: FaultDefinition = {
   description: 'A request to a dependency fails once: a closed connection, or HTTP 503.',
   title: 'one failed call',
   titleZh: '调用失败一次',
-  sentences: [REJECTED],
+  sentences: [REJECTED, RECOVERY_FAILED],
+  variantDescriptions: RECOVERY_VARIANT,
   phase: 'no restart',
   cost: 4,
   standsFor: 'failing dependencies',
@@ -31,6 +33,7 @@ export const dependencyError: FaultDefinition = {
 
   inject(moment) {
     const is503 = moment.fault.variant === 'http-503';
+    if (!is503 && isFirstWrite(moment)) followRecovery(moment, moment.call.instance);
     const cause: Cause = is503 ? { type: 'status', status: 503 } : { type: 'closed' };
     noteFailure(moment, is503 ? 'HTTP 503' : 'connection closed', REJECTED({ request: requestName(moment), cause }));
     return is503 ? 'error' : 'disconnect';

@@ -20,16 +20,16 @@ export const FULL = 600;
 /** These overflow the queues inside clients and services, which often hold 100 or 1,000 messages. */
 const SHALLOW = 120;
 const DEEP = 1200;
-export const DEEPEST = 2500;
+const DEEPEST = 2500;
 /** For a handler that is very fast. */
-export const LARGE = 5000;
+const LARGE = 5000;
 export const SMALLEST = 12;
 /** The first partition gets most of a backlog, so that it alone exceeds the client's limits. */
 export const FIRST_SHARE = 0.87;
 const MARGIN = 1.2;
 
 /** More than one poll, and more than the prefetch limit. */
-export function requiredBacklogOf({ rig }: Search): number {
+function requiredBacklogOf({ rig }: Search): number {
   const beyondPrefetch = Math.ceil(MARGIN * rig.conversation.traits.prefetch);
   // A higher limit stands for none.
   return beyondPrefetch > LARGE ? FULL : Math.max(FULL, beyondPrefetch);

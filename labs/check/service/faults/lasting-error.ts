@@ -10,12 +10,12 @@ import type { Call } from '../rig/conversation.ts';
 import { isHeld } from '../rig/readings.ts';
 import { OBSTACLES } from '../symptom.ts';
 import { lastingMsOf, QUICK_FAULT_MS, REACTION_MS } from '../timing.ts';
-import { CLOSED, errorsOf, type Failure, failing, type Selector } from './conditions/calls.ts';
+import { CLOSED, errorsOf, type Failure, failing, type Selector, transientFailureOf } from './conditions/calls.ts';
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
-import { FALLBACK, fallbacksOf, proposeFaultsAt } from './fallback.ts';
 import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
+import { FALLBACK, fallbacksOf, proposeFaultsAt } from './recovery.ts';
 import { isOvertaken, note, requestName, withTraffic } from './steps.ts';
 import { mainWriteOf, mayWrite } from './writes.ts';
 
@@ -73,10 +73,6 @@ function someMessages(hits: Selector, period: number): Selector {
   return (call: Call) =>
     hits(call) &&
     [...call.points].some(([message, point]) => point.includes('#0+') || (!point.includes('+') && isChosen(message)));
-}
-
-function transientFailureOf(call: Call): Failure {
-  return errorsOf(call)[0] ?? CLOSED;
 }
 
 /**

@@ -2,6 +2,7 @@ import { failing, isWorkOrCommit, RESPONSE_LOST } from './conditions/calls.ts';
 import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
+import { followRecovery, RECOVERY_VARIANT } from './recovery.ts';
 import { failWith } from './steps.ts';
 
 /** Whether a request changes anything by itself. If not, losing its response is the same as losing the request. */
@@ -13,6 +14,7 @@ export const lostResponse: FaultDefinition = {
   description: 'A request is processed, and its response is lost.',
   title: 'a lost response',
   titleZh: '响应丢失',
+  variantDescriptions: RECOVERY_VARIANT,
   phase: 'no restart',
   cost: 4,
   picks: { rank: 60, count: 4 },
@@ -25,7 +27,10 @@ export const lostResponse: FaultDefinition = {
     ...(rig.supports('acknowledgements') ? [] : commits),
   ],
 
-  inject: (moment) => failWith(moment, RESPONSE_LOST),
+  inject(moment) {
+    followRecovery(moment, moment.call.instance);
+    return failWith(moment, RESPONSE_LOST);
+  },
 
   step: {
     code: 3,

@@ -9,7 +9,7 @@ const PILOT_SIZE_MAX = 90;
 /** A batch that has mostly waited is followed by one that is this much larger. */
 const GROWTH = 5;
 
-export interface Drain {
+interface Drain {
   readonly size: number;
   readonly ms: number;
   /** The longest time without a request or an effect, such as the wait for a flush timer. */

@@ -4,6 +4,7 @@ import { OBSTACLES } from '../symptom.ts';
 import { SHORT_HOLD_MS } from '../timing.ts';
 import { errorsOf, failingAtBroker } from './conditions/calls.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
+import { followRecovery, RECOVERY_VARIANT } from './recovery.ts';
 import { failWith, hold, noteFailure, requestName } from './steps.ts';
 
 const FAILED_LATE = sentence('failed-late', {
@@ -19,6 +20,7 @@ export const retriableError: FaultDefinition = {
   titleZh: 'Kafka 返回可重试的错误',
   sentences: [FAILED_LATE],
   needs: ['retriable-errors'],
+  variantDescriptions: RECOVERY_VARIANT,
   phase: 'no restart',
   cost: 2,
   picks: { rank: 150, count: 2 },
@@ -33,6 +35,7 @@ export const retriableError: FaultDefinition = {
 
   inject(moment) {
     if (moment.fault.variant === 'late') return () => failLate(moment);
+    followRecovery(moment, moment.call.instance);
     return failWith(moment, errorsOf(moment.call)[0]!);
   },
 

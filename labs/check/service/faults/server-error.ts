@@ -1,6 +1,7 @@
 import { errorsOf, failing } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
+import { followRecovery, isFirstWrite, RECOVERY, RECOVERY_VARIANT } from './recovery.ts';
 import { failWith } from './steps.ts';
 
 const isLate = ({ role }: ObservedPoint): boolean => role === 'unknown' || role === 'commit';
@@ -10,6 +11,7 @@ export const serverError: FaultDefinition = {
   details: 'See [the errors](check-faults.md#errors-of-dependencies).',
   title: 'a transient error from a dependency',
   titleZh: '依赖返回临时错误',
+  variantDescriptions: RECOVERY_VARIANT,
   phase: 'no restart',
   cost: 6,
   // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.
@@ -34,7 +36,10 @@ export const serverError: FaultDefinition = {
   },
 
   inject(moment) {
-    const failure = errorsOf(moment.call).find(({ label }) => label === moment.fault.variant);
+    const { call, fault } = moment;
+    const errors = errorsOf(call);
+    const failure = fault.variant === RECOVERY ? errors[0] : errors.find(({ label }) => label === fault.variant);
+    if (failure !== undefined && failure === errors[0] && isFirstWrite(moment)) followRecovery(moment, call.instance);
     if (failure !== undefined) return failWith(moment, failure);
     moment.skip('The request at this point cannot get this error.');
     return 'pass';

@@ -47,6 +47,7 @@ export type Cause =
   | 'key-reused'
   | 'dead-lettered'
   | 'failed-fallback'
+  | 'failed-recovery'
   | 'failed-schema-lookup'
   | 'unread-topic'
   | 'marked-early'
@@ -332,6 +333,7 @@ function lostByConsumer(facts: Facts): Cause {
   if (facts.isDeadLettered) return facts.hasPoison ? 'poison-batch' : 'dead-lettered';
   if (facts.hasPoison) return 'poison-batch';
   if (facts.hasFailedFallback) return 'failed-fallback';
+  if (has(['recovery'])) return 'failed-recovery';
   if (facts.isInUnreadTopic) return 'unread-topic';
   if (facts.isRegistryDown && exits === 0) return 'failed-schema-lookup';
   if (facts.isSkippedOnResume) return facts.isFaultless ? 'offset-reset' : 'resumed-late';
@@ -413,6 +415,7 @@ function stuck(facts: Facts): Cause {
   if (facts.hasConflict && (isRepeating || isBlocked))
     return facts.outputTopics.length > 0 ? 'retry-conflict' : 'crash-loop';
   if (exits >= CRASH_LOOP_EXITS || isBlocked || (has(['duplicate']) && !isRedelivered)) return 'crash-loop';
+  if (has(['recovery'])) return 'failed-recovery';
   if (facts.isPolling) return 'orphaned-lock';
   if (has(REBALANCES)) return has(['outage']) ? 'left-paused' : 'stopped-after-rebalance';
   if (has(['backlog', 'concurrent'])) return 'hung';

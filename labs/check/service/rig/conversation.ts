@@ -27,6 +27,7 @@ import type { Message, Messages } from './messages.ts';
 import { Offsets } from './offsets.ts';
 
 const FAILURES_MAX = 5000;
+const USUAL_CALLS_MAX = 1000;
 const LOG_LINES_MAX = 300;
 const LOG_CHARACTERS_MAX = 1000;
 
@@ -59,6 +60,10 @@ export interface Call {
   readonly alternates?: readonly string[];
   /** The name of the error with which the broker responds to the action `error`. */
   readonly retriableError?: string;
+  /** For a request to the broker that concerns no message: what each action responds with. The client raises it. */
+  readonly errors?: { readonly error?: string; readonly denied?: string };
+  /** Clients also make it by themselves at any time, such as a new connection or a Metadata request. */
+  readonly isRoutine?: boolean;
   /** Makes a Produce request that is held fail when it is released, as that action would. */
   reject?(action: 'error' | 'denied'): void;
   /** Closes the connection of a held request to a dependency. The request never arrives. */
@@ -160,6 +165,8 @@ export class Conversation {
   readonly topicNames = new Map<string, string>();
   /** The first failure applies. Without one, the call waits until every hold has ended. */
   readonly interceptors = new Set<Interceptor>();
+  /** These come first, and also get the calls that concern no message. They cannot hold one, and end with the run. */
+  readonly upkeep = new Set<Interceptor>();
   /** They see each event as it is recorded. */
   readonly observers = new Set<(event: Event) => void>();
   /** The calls that an interceptor keeps from their destination. */
@@ -220,6 +227,9 @@ export class Conversation {
   readonly #topic: string;
   readonly #counts = new Map<string, number>();
   readonly #excuses = new Map<string, Excuses>();
+  /** The kinds of call between the first delivery and the first fault of the check. */
+  readonly #usual = new Set<string>();
+  #hasHadFault = false;
   #logLines = 0;
   #hasFault = false;
 
@@ -256,6 +266,7 @@ export class Conversation {
     this.firstDeliveryAtMs = null;
     this.hasHiddenFailures = false;
     this.blocked.clear();
+    this.upkeep.clear();
     for (const excuses of this.#excuses.values()) excuses.beginRun();
     this.errorLines = [];
     this.#counts.clear();
@@ -278,6 +289,7 @@ export class Conversation {
 
   noteFault(process: string, label: string, what: Deed, about: Partial<FaultEvent> = {}): void {
     this.#hasFault = true;
+    this.#hasHadFault ||= this.#usual.size > 0;
     this.note(process, { ...about, type: 'fault', label, ...recordOf(what, process, this.cast) });
   }
 
@@ -341,7 +353,17 @@ export class Conversation {
     return this.#counts.get(name)!;
   }
 
+  isUsual(call: Call): boolean {
+    return this.#usual.has(kindOf(call));
+  }
+
   call(call: Call): Action {
+    if (!this.#hasHadFault && this.firstDeliveryAtMs !== null && this.#usual.size < USUAL_CALLS_MAX)
+      this.#usual.add(kindOf(call));
+    for (const intercept of call.instance.isAlive ? this.upkeep : []) {
+      const action = intercept(call);
+      if (action !== 'pass') return action;
+    }
     if (call.points.size === 0 || !call.instance.isAlive) return 'pass';
     const holds: Promise<void>[] = [];
     for (const intercept of [...this.interceptors, this.intercept]) {
@@ -401,4 +423,8 @@ export class Conversation {
   get isAllCommitted(): boolean {
     return this.ledger.isAllCommitted;
   }
+}
+
+function kindOf({ instance, channel, shape }: Call): string {
+  return `${instance.service} ${channel} ${shape}`;
 }

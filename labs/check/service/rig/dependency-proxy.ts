@@ -70,7 +70,8 @@ export class DependencyProxy {
   accept(client: Socket): void {
     const { name, instance, conversation } = this.#route;
     client.on('error', () => {});
-    if (conversation.outageOf(name, instance)?.mode === 'down') {
+    const call = { instance, channel: name, label: '', points: new Map(), protocol: 'tcp', isRoutine: true } as const;
+    if (conversation.outageOf(name, instance)?.mode === 'down' || conversation.call(call) !== 'pass') {
       conversation.noteFailure(name, instance);
       conversation.excusesOf(instance).onUnreachable(name);
       return void client.resetAndDestroy();

@@ -43,6 +43,8 @@ export interface Tuning {
   readonly signal?: AbortSignal;
   /** How many of a seed's random plans are tried. Default: all. */
   readonly plansMax?: number;
+  /** No fault is repeated with errors in the service's recovery. */
+  readonly skipsRecovery?: boolean;
   /** Whether a record in a dead-letter topic counts as the dead letter of a message. Default: each does. */
   isDeadLetter?(record: DeadLetter): boolean;
 }

@@ -8,7 +8,7 @@ import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { COMMIT_APIS, KAFKA } from '../../broker-terms.ts';
 import type { PublishedEvent } from '../../judge/history.ts';
 import { type Action, DENIED } from '../../rig/action.ts';
-import type { Conversation } from '../../rig/conversation.ts';
+import type { Call, Conversation } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
 import type { Message } from '../../rig/messages.ts';
 import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './bodies.ts';
@@ -19,6 +19,16 @@ export const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORD
 const COORDINATOR_APIS =
   /^(FindCoordinator|JoinGroup|SyncGroup|(ConsumerGroup)?Heartbeat|(Txn)?OffsetCommit|OffsetFetch|Add\w+ToTxn|EndTxn)$/;
 
+const UNEXPECTED = 'UNKNOWN_SERVER_ERROR';
+const GROUP_DENIED = 'GROUP_AUTHORIZATION_FAILED';
+/** The requests by which a client finds its place again. Clients hide the retriable errors of these. */
+const LOOKUPS: Readonly<Record<string, Pick<Call, 'errors' | 'isRoutine'>>> = {
+  OffsetFetch: { errors: { error: UNEXPECTED, denied: GROUP_DENIED } },
+  ListOffsets: { errors: { error: UNEXPECTED, denied: DENIED } },
+  FindCoordinator: { errors: { denied: GROUP_DENIED }, isRoutine: true },
+  Metadata: { errors: { denied: DENIED }, isRoutine: true },
+};
+
 type Decision = Action | 'no-coordinator';
 type Applied = Exclude<Decision, Promise<void>> | 'hold';
 
@@ -27,6 +37,11 @@ export const RULES: readonly (readonly [Applied, RuleInput])[] = [
   ['drop-response', { action: 'drop-response' }],
   ['disconnect', { action: 'disconnect' }],
   ['no-coordinator', { action: 'error', error: 'COORDINATOR_NOT_AVAILABLE' }],
+  ...Object.entries(LOOKUPS).flatMap(([api, { errors }]) =>
+    Object.entries(errors!).map(
+      ([applied, error]) => [applied, { api, action: 'error', error }] as [Applied, RuleInput],
+    ),
+  ),
   ['error', { api: 'Produce', action: 'error', error: RETRIABLE_ERRORS.Produce }],
   ['error', { action: 'error', error: RETRIABLE_ERRORS.commit }],
   ['denied', { action: 'error', error: DENIED }],
@@ -95,6 +110,11 @@ export class KafkaFaults {
     if (outage?.mode === 'down') return 'disconnect';
     if (api === 'FindCoordinator') conversation.noteFailure(KAFKA, instance);
     if (outage !== undefined && COORDINATOR_APIS.test(api)) return 'no-coordinator';
+    if (api in LOOKUPS) {
+      const lookup = { instance, channel: api, label: '', points: new Map(), ...LOOKUPS[api] };
+      const action = conversation.call({ ...lookup, protocol: 'kafka' });
+      if (action !== 'pass') return action;
+    }
     if (api === 'Metadata') return this.onMetadata(body) ?? 'pass';
     if (api === 'SyncGroup' && conversation.rebalanceDelays.size > 0) return [...conversation.rebalanceDelays][0]!();
     if (api.endsWith('Heartbeat')) return instance.beforeHeartbeat?.() ?? 'pass';

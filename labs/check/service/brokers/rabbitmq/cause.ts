@@ -46,7 +46,9 @@ const OF_OUTBOXES: readonly Cause[] = ['dual-write', 'retry-conflict', 'failed-f
 
 export function causeOf(general: Cause, { history, id, finding }: Case): Cause {
   const specific = queueCauseOf(history, id, finding);
-  const isOutweighed = specific === 'ignored-confirm' && OF_OUTBOXES.includes(general);
+  const isOutweighed =
+    (specific === 'ignored-confirm' && OF_OUTBOXES.includes(general)) ||
+    (general === 'failed-recovery' && finding.kind === 'stuck');
   return (isOutweighed ? undefined : specific) ?? ON_QUEUES[general] ?? general;
 }
 

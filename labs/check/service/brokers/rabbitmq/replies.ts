@@ -11,3 +11,8 @@ export const REPLY = {
 } as const;
 
 export const FORCED = "CONNECTION_FORCED - broker forced connection closure with reason 'shutdown'";
+
+/** A reply text has at most 255 bytes. */
+export function nodeDownText(queue: string): string {
+  return `NOT_FOUND - home node 'rabbit@node2' of durable queue '${queue.slice(0, 50)}' in vhost '/' is down or inaccessible`;
+}

@@ -6,6 +6,7 @@ import { tableOf } from './fields.ts';
 import { type Command, methodFrame } from './frames.ts';
 import type { Method, MethodOf } from './methods.ts';
 import { Publisher } from './publisher.ts';
+import { nodeDownText, REPLY } from './replies.ts';
 
 /** No channel gets this many deliveries, so RabbitMQ closes one that acknowledges it. */
 const UNKNOWN_TAG = 2 ** 52;
@@ -90,6 +91,7 @@ export class Session {
         break;
       default:
         if (!TRACKED.test(method.name) || !channel.isOpen) break;
+        if (this.#failsAtQueue(method)) return true;
         await channel.host.admit(method);
         if ('nowait' in method && method.nowait) this.#apply(method, method);
         else if (this.#requests.push(method) > REQUESTS_MAX) this.#requests.shift();
@@ -126,6 +128,18 @@ export class Session {
       default:
     }
     channel.toClient(command.frames);
+  }
+
+  /** A durable queue is unavailable while its node is down. Returns whether a fault has closed the channel for that. */
+  #failsAtQueue(method: Method): boolean {
+    if (method.name !== 'queue.declare' && method.name !== 'basic.consume') return false;
+    const { host, conversation, instance } = this.#channel;
+    const queue = host.topology.queues.get(method.queue);
+    if (!queue?.isDurable || queue.isExclusive) return false;
+    const call = { instance, channel: method.name, label: '', shape: method.queue, points: new Map() };
+    if (conversation.call({ ...call, protocol: 'amqp', errors: { error: 'NOT_FOUND' } }) === 'pass') return false;
+    this.fail(REPLY.notFound, nodeDownText(method.queue));
+    return true;
   }
 
   #takeRequestOf({ name }: Method): Method | undefined {

@@ -46,6 +46,10 @@ export function errorsOf(
   }));
 }
 
+export function transientFailureOf(call: Call): Failure {
+  return errorsOf(call)[0] ?? CLOSED;
+}
+
 export function failing(hits: Selector, failureOf: (call: Call) => Failure | undefined): Condition {
   return (stage) => {
     const note = noterOf(stage);

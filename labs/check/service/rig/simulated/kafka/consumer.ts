@@ -24,6 +24,8 @@ export interface ConsumerOptions {
   readonly groupId?: string;
   /** Default: `earliest`. */
   readonly offsetReset?: 'earliest' | 'latest';
+  /** A failed OffsetFetch in a rebalance counts as no offset, which is a bug. */
+  readonly resetsOnError?: boolean;
   readonly readsUncommitted?: boolean;
   /** Commits what earlier polls have returned, at this interval and before a rebalance. Default: never. */
   readonly autoCommitMs?: number;
@@ -66,6 +68,7 @@ export class Consumer {
     this.#options = {
       ...{ topics: ['orders'], groupId: 'billing', offsetReset: 'earliest', readsUncommitted: false },
       ...{ autoCommitMs: Infinity, maxPollRecords: 500, maxPollIntervalMs: 300_000, heartbeatMs: 3000 },
+      resetsOnError: false,
       onRevoked: () => {},
       onEmpty: () => {},
       ...options,
@@ -150,7 +153,10 @@ export class Consumer {
         return synced.errorCode === ErrorCode.NONE ? synced.assignment : undefined;
       });
       if (assignment === undefined) continue;
-      this.#partitions = await this.#positionsOf(assignment, offsetReset);
+      this.#partitions = await this.#positionsOf(assignment, offsetReset).catch((error: unknown) => {
+        if (!this.#options.resetsOnError) throw error;
+        return this.#positionsOf(assignment, offsetReset, true);
+      });
       this.#state = 'stable';
       return;
     }
@@ -165,16 +171,16 @@ export class Consumer {
         partitionIndexes: each.partitions.map(({ partitionIndex }) => partitionIndex),
       })),
     };
-    const { topics } = await this.#atCoordinator(() => this.#coordinator.request('OffsetFetch', request));
+    const { topics } = ignoresCommitted
+      ? { topics: byTopic(lanes, ({ partition }) => ({ partitionIndex: partition, committedOffset: -1 })) }
+      : await this.#atCoordinator(() => this.#coordinator.request('OffsetFetch', request));
     const partitions: Partition[] = [];
     for (const { name: topic, partitions: found } of topics) {
       for (const { partitionIndex: partition, committedOffset } of found) {
         const query = { partitionIndex: partition, timestamp: fallback === 'latest' ? LATEST : EARLIEST };
         const list = () => this.#broker.request('ListOffsets', { topics: [{ name: topic, partitions: [query] }] });
         const position =
-          committedOffset >= 0 && !ignoresCommitted
-            ? committedOffset
-            : (await this.#broker.retrying(list)).topics[0]!.partitions[0]!.offset;
+          committedOffset >= 0 ? committedOffset : (await this.#broker.retrying(list)).topics[0]!.partitions[0]!.offset;
         partitions.push({ topic, partition, position, fetchOffset: position, buffered: [] });
       }
     }

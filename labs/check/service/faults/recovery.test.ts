@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { kafka } from '../brokers/kafka/definition.ts';
-import { fallbacksOf, proposeFaultsAt } from './fallback.ts';
+import { fallbacksOf, proposeFaultsAt } from './recovery.ts';
 import { selectionOf } from './selection.ts';
 
 const message = { id: 'order-1' };
@@ -19,7 +19,11 @@ test.for([
   ['a read', false, { ...insert, role: 'read', shape: 'SELECT' }],
   ["another message's dead letter", false, { ...produce, label: 'orders.DLT', points: new Map([[{}, 'Produce#1']]) }],
 ] as const)('%s is a fallback: %s', ([, expected, call]) => {
-  const isFallback = fallbacksOf({ message, profile: { points: [insert, produce] } } as never);
+  const isFallback = fallbacksOf({
+    message,
+    rig: { conversation: { isUsual: () => false } },
+    profile: { points: [insert, produce] },
+  } as never);
   expect(isFallback({ points: new Map([[message, `${call.channel}#1`]]), ...call } as never)).toBe(expected);
 });
 
