@@ -61,6 +61,7 @@ export type Cause =
   | 'unawaited-produce'
   | 'failed-produce'
   | 'skipped'
+  | 'unfetched'
   | 'dropped-poll'
   | 'no-offset'
   | 'skipped-on-shutdown'
@@ -343,7 +344,7 @@ function lostByConsumer(facts: Facts): Cause {
   if (has(FAILURES) && !isStarted && exits === 0 && !facts.isKilled)
     return facts.isCommitted ? 'dropped-poll' : 'passed-uncommitted';
   if (facts.isRedelivered && facts.mayHaveMarked && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
-  if (facts.isFaultless) return 'skipped';
+  if (facts.isFaultless) return has(['backlog']) && !facts.isConsumed ? 'unfetched' : 'skipped';
   // Each of the other causes is a commit.
   if (!facts.isCommitted) return 'passed-uncommitted';
   if (has(['outage']) && isInterrupted) return 'gave-up-interrupted';

@@ -77,6 +77,11 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
     'After a failure, the service tried to put the message aside, as in a dead-letter topic. It moved on although that write had not succeeded.',
     'Wait for that write and check its result before the commit. If it fails, retry it or exit.',
   ],
+  unfetched: [
+    'lost',
+    'During a backlog, the consumer moved past records that it had never fetched. A full Fetch response has no records for some partitions, although they are behind their high watermark.',
+    'Advance the position only past records that a response contains, never to the high watermark. If the client library does that, upgrade it.',
+  ],
   skipped: [
     'lost',
     'The service moved past the message without processing it. It dropped fetched records, for example when it paused, seeked or filtered.',

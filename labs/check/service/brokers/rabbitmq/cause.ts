@@ -34,6 +34,7 @@ export const ON_QUEUES: Readonly<Partial<Record<Cause, Cause>>> = {
   'unawaited-produce': 'early-ack',
   'skipped-on-shutdown': 'skipped',
   'dropped-poll': 'skipped',
+  unfetched: 'skipped',
   'passed-uncommitted': 'never-settled',
   'producer-retry': 'republished',
   'kept-buffer': 'redelivered',

@@ -23,7 +23,7 @@ describe('a consumer that takes an empty partition of a Fetch response to be at 
     ['a busy', 150, 20],
   ] as const)('loses messages on %s machine', async ([, handlerMs, latencyMs]) => {
     const { violations } = await simulate(script(true, handlerMs), BACKLOG, { latencyMs });
-    expect(violations).toMatchObject([{ kind: 'lost', fault: 'backlog@start' }]);
+    expect(violations).toMatchObject([{ kind: 'lost', fault: 'backlog@start', causeId: 'unfetched' }]);
   });
 
   test('passes if it keeps its position', async () => {
