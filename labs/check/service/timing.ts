@@ -90,6 +90,8 @@ export const COMMAND_MS_MAX = 60_000;
 export const JOIN_MS_MAX = 20_000;
 /** How long a service that prints nothing and has not connected may take. */
 export const SILENCE_MS_MAX = 30_000;
+/** A timer of the service, such as its session timeout. A longer `--late-timeout` raises this. */
+export const OWN_TIMER_MS_MAX = 90_000;
 /** A run waits no longer than this for a message that is held. */
 export const HELD_GRACE_MS_MAX = 2000;
 

@@ -65,6 +65,11 @@ export const GENERAL_RULES = {
     'Without any fault, the service kept running but stopped processing. A call or a worker may hang, or an error may have ended its loop.',
     `Take a thread dump, or read its log, to see where it waits. Give calls a timeout, and exit when the consumer has stopped. ${LONGER}`,
   ],
+  'left-behind': [
+    'keeps-failing',
+    'After the fault, the service processed other messages, but never finished this one.',
+    'Retry a failed message or dead-letter it, and resume whatever was paused for it. If the retry only comes later, raise --late-timeout.',
+  ],
   stopped: [
     'keeps-failing',
     'After the fault, the service was running, but processed no more messages.',

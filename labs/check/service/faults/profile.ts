@@ -46,6 +46,8 @@ export interface Profile {
   lossGraceMs: number;
   /** How long the service may make no progress. */
   stuckMs: number;
+  /** One of its own timers has outlasted a wait, so later runs do not wait for it. */
+  hasLongTimer?: boolean;
   /** By service: why two instances cannot run together, once that has been seen. */
   singleInstance: Map<string, { readonly reason: string; readonly isFenced: boolean }>;
   /** False while a loss is repeated: its first run has shown that waiting for an outbox does not help. */

@@ -8,6 +8,7 @@ import { isErased } from './erasure.ts';
 import { isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
+import { unfinishedOf } from './progress.ts';
 import { mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
@@ -103,6 +104,7 @@ export type Cause =
   | 'orphaned-lock'
   | 'stopped-after-rebalance'
   | 'left-paused'
+  | 'left-behind'
   | 'stopped'
   | 'stopped-producer'
   | 'hung'
@@ -287,6 +289,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isBlocked: blocker !== undefined,
     isRepeating: history.filter((each) => isWork(each, id)).length > 1,
     isTriedOnce: !isRefused && eventsOf(history, 'failed').filter(({ ids }) => ids.includes(id)).length === 1,
+    isLeftBehind: unfinishedOf(history).stuck.get(id)?.isOvertaken === true,
     isPolling:
       effects.some((each) => each.kind !== 'total' && !each.byId[id]?.times) && polls(history.slice(since + 1), id),
   };
@@ -420,5 +423,6 @@ function stuck(facts: Facts): Cause {
   if (facts.isPolling) return 'orphaned-lock';
   if (has(REBALANCES)) return has(['outage']) ? 'left-paused' : 'stopped-after-rebalance';
   if (has(['backlog', 'concurrent'])) return 'hung';
+  if (facts.isLeftBehind) return 'left-behind';
   return isProducer && !isConsumed ? 'stopped-producer' : 'stopped';
 }

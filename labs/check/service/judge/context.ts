@@ -127,7 +127,17 @@ export interface BatchWait {
   readonly effectAtMs: number;
   readonly deliveryAtMs: number;
   readonly activeAtMs: number;
+  readonly timer?: TimerWait | undefined;
   readonly limits: Limits;
+}
+
+/** A timer of the service that has been running since its last progress, such as its session timeout. */
+export interface TimerWait {
+  readonly isRunning: boolean;
+  /** By then, the service has had time to react to its end. */
+  readonly untilMs: number;
+  /** The longest time without progress that mqlab waits for it. */
+  readonly waitMs: number;
 }
 
 export interface Limits {
@@ -145,6 +155,8 @@ export interface Limits {
   readonly held: 'await' | 'leave' | 'ignore';
   /** The service acknowledges each message by itself, so one that stays unacknowledged holds a prefetch slot. */
   readonly awaitsAcknowledgements?: boolean;
+  /** A service that processes later messages gets `lateMs` for the others. Absent in earlier releases. */
+  readonly awaitsOvertaken?: boolean;
   /** The totals already lack an earlier message, so they say nothing about this batch. */
   readonly ignoresTotals: boolean;
 }

@@ -77,6 +77,8 @@ export interface MessageState {
   readonly isInBroker?: boolean;
   /** It is uncommitted in a topic that the service reads only after a failure. */
   readonly isInRetryTopic?: boolean;
+  /** The service has published it to its own input again, as for a delayed retry, and has not finished that copy. */
+  readonly isRescheduled?: boolean;
   /** Left out if it has all of its effects. */
   readonly writes?: readonly Write[];
   /** A call for it failed, or one that may have been for it. */

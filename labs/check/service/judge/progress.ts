@@ -1,7 +1,7 @@
 /** Follows the messages through the reads of a history. An effect in a later read refutes a loss or a stall. */
 import { eventsOf, type History, type MessageState } from './history.ts';
 import { isMissing, lacksEffect, tallyOf } from './tally.ts';
-import { outcomeOfWait } from './waiting.ts';
+import { goesOn, outcomeOfWait } from './waiting.ts';
 
 /**
  * Where a message was when the run ended.
@@ -19,6 +19,8 @@ interface Stall {
   readonly idleMs: number;
   /** The message was given after the fault had ended. */
   readonly isProbe: boolean;
+  /** The service processed later messages meanwhile. */
+  readonly isOvertaken: boolean;
 }
 
 /** By id, the messages that the service has moved past without an effect, and those on which it makes no progress. */
@@ -38,7 +40,9 @@ export function unfinishedOf(history: History): { passed: Set<string>; stuck: Ma
     for (const { id } of [...outcome.passed, ...skipped]) passed.add(id);
     if (wait.kind !== 'batch' && wait.kind !== 'probes') continue;
     const [sinceMs, isProbe] = wait.kind === 'batch' ? [wait.progressAtMs, wait.isProbe] : [wait.beganAtMs, true];
-    for (const { id } of outcome.stuck) stuck.set(id, { idleMs: read.atMs - sinceMs, isProbe });
+    const isOvertaken =
+      outcome.stuck.length > 0 && wait.kind === 'batch' && wait.limits.awaitsOvertaken === true && goesOn(read);
+    for (const { id } of outcome.stuck) stuck.set(id, { idleMs: read.atMs - sinceMs, isProbe, isOvertaken });
   }
   return { passed, stuck };
 }

@@ -70,7 +70,8 @@ export function tallyOf({ messages, effects, service }: ReadEvent): Tally<Messag
       byId.filter(({ guarantee }) => isStrict || guarantee !== 'at-most-once').map((each) => each.byId[id]?.times ?? 0),
     isInTotals: ({ id }) => sums.some(({ amounts }) => Object.hasOwn(amounts, id)),
     isHeld(message) {
-      const { writes = [], isInRetryTopic = false } = message;
+      const { writes = [] } = message;
+      const isInRetryTopic = Boolean(message.isInRetryTopic || message.isRescheduled);
       const evidence = { ...habits, writes, isInRetryTopic, isPartlyApplied: isPartlyApplied(message, tally) };
       return mayBeHeld(evidence, service.routine);
     },

@@ -117,6 +117,8 @@ export const EN = {
     allDeadLetters: (seconds: number, topic: string): string =>
       `For ${seconds} s after the fault, every new message${!isQueued(topic) ? ' of the partition' : ''} went to ${topic}.`,
     unsettled: (id: string, seconds: number): string => `${id} was still unacknowledged after ${seconds} s.`,
+    leftBehind: (id: string, seconds: number): string =>
+      `The service processed later messages, but had not finished ${id} after ${seconds} s.`,
     stall: (id: string, seconds: number, isAfterFault: boolean): string =>
       `The service made no progress on ${id}${isAfterFault ? ', which was sent after the fault had ended,' : ''} for ${seconds} s.`,
   },

@@ -120,6 +120,7 @@ export const ZH: Phrases = {
     allDeadLetters: (seconds, topic) =>
       t`故障后的${seconds}秒里，${!isQueued(topic) ? '该分区的' : ''}新消息全都进了${placeOf(topic)}。`,
     unsettled: (id, seconds) => t`过了${seconds}秒，${id}仍未被确认。`,
+    leftBehind: (id, seconds) => t`服务处理了后面的消息，但过了${seconds}秒仍未处理完${id}。`,
     stall: (id, seconds, isAfterFault) =>
       t`${id}等了${seconds}秒，始终没有进展。${isAfterFault ? '这条消息是故障结束后才发送的。' : ''}`,
   },

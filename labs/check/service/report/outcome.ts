@@ -60,11 +60,12 @@ function placeOf(effect: string, voice: Voice): string {
 
 function stallOf({ id, history }: Sighting, { phrases: { outcomes } }: Voice): string {
   const exits = eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length;
-  const { idleMs, isProbe } = unfinishedOf(history).stuck.get(id)!;
+  const { idleMs, isProbe, isOvertaken } = unfinishedOf(history).stuck.get(id)!;
   const seconds = Math.round(idleMs / 1000);
   const { deadLetter } = finalReadOf(history).messages.find((each) => each.id === id) ?? {};
   if (exits >= CRASH_LOOP_EXITS) return outcomes.crashLoop(id, exits);
   if (deadLetter !== undefined) return outcomes.allDeadLetters(seconds, deadLetter);
+  if (isOvertaken) return outcomes.leftBehind(id, seconds);
   const last = history.findLast((each) => 'records' in each && each.records.some((record) => record.id === id));
   if (hasQueues(history) && last?.type === 'delivered') return outcomes.unsettled(id, seconds);
   return outcomes.stall(id, seconds, isProbe && history.some(({ type }) => type === 'fault'));

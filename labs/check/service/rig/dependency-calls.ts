@@ -141,7 +141,7 @@ export class DependencyCalls {
       instance,
       channel: name,
       label,
-      ...this.#placeOf(points, role),
+      ...(isBackground ? { points } : this.#placeOf(points, role)),
       bytes,
       protocol,
       ...roles,

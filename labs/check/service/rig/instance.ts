@@ -143,8 +143,19 @@ export interface Session {
   evict(): Promise<void>;
   /** The process has ended, and is about to be evicted. Ends what it has left open, unless another has taken it over. */
   end?(others: readonly Instance[]): Promise<void>;
+  /** The timers that the instance may be waiting for, if it has made no progress since then. They may have ended. */
+  timersSince?(sinceMs: number): Timer[];
   /** Called when the broker is reachable again. */
   onOutageEnded?(): void;
+}
+
+export interface Timer {
+  /** Such as `session timeout`. */
+  readonly name: string;
+  readonly ms: number;
+  readonly endsAtMs: number;
+  /** The service does not wait for it, but may take this long. It is stuck if mqlab's own wait ends first. */
+  readonly isLimit?: boolean;
 }
 
 export interface Member {

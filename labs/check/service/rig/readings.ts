@@ -139,13 +139,22 @@ export function isInRetryTopic(message: Message, rig: Rig): boolean {
   );
 }
 
+/** Whether the service has replaced a message by a copy in its own input, and has not finished that copy. */
+export function isRescheduled({ places, forwardedTo }: Message, { conversation: { ledger } }: Rig): boolean {
+  const own = places.filter(({ topic }) => ledger.inputs.has(topic) && forwardedTo.has(topic));
+  return own.some((place) => ledger.isPast(place)) && own.some((place) => !ledger.isPast(place));
+}
+
 /** Whether an outbox or a retry topic may still have a message. */
 export function isHeld(message: Message, readings: Readings, rig: Rig): boolean {
   const isPartlyApplied = tally.isPartlyApplied(message, tallyOf(readings, rig));
   const { polledDependencies: polled, tracksOutput } = rig.conversation.traits;
   const isSequence = rig.settings.sequence !== undefined;
   const evidence = { writes: message.writes, isPartlyApplied, polled, tracksOutput, isSequence };
-  return mayBeHeld({ ...evidence, isInRetryTopic: isInRetryTopic(message, rig) }, rig.routine);
+  return mayBeHeld(
+    { ...evidence, isInRetryTopic: isInRetryTopic(message, rig) || isRescheduled(message, rig) },
+    rig.routine,
+  );
 }
 
 /**

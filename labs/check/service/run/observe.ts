@@ -4,7 +4,7 @@ import type { ServiceState, Wait } from '../judge/context.ts';
 import type { EffectReading, MessageState, Read } from '../judge/history.ts';
 import type { Message } from '../rig/messages.ts';
 import { slotOf } from '../rig/place.ts';
-import { appliedOf, hasEffect, isInRetryTopic, lacksEffect, type Readings } from '../rig/readings.ts';
+import { appliedOf, hasEffect, isInRetryTopic, isRescheduled, lacksEffect, type Readings } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { expectedOf } from './accounting.ts';
 
@@ -65,6 +65,7 @@ function stateOf(message: Message, readings: Readings, rig: Rig, setAside?: Read
     isForwarded: message.forwardedTo.size > 0,
     isInBroker: message.places.length > 0,
     isInRetryTopic: isInRetryTopic(message, rig),
+    ...(isRescheduled(message, rig) && { isRescheduled: true }),
     ...(mayBeMissing && { writes: [...message.writes] }),
     ...(deadLetter !== undefined && { deadLetter }),
   };

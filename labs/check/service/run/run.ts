@@ -210,13 +210,15 @@ export function markBadRecords({ rig, profile }: Search, messages: readonly Mess
  */
 async function probe(search: Search, injection: Injection, patience: Patience): Promise<Settled> {
   const { rig, feed } = search;
-  const beganMs = rig.now();
+  // The first round may have waited for a timer of the service.
+  let beganMs: number | undefined;
   for (let batch = feed.createRound(); ; ) {
     feed.give(batch);
     const settled = readable(
       await new Settling(search, batch, injection, { ...patience, awaitsHeld: true, isProbe: true }).wait(),
     );
     if (settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
+    beganMs ??= rig.now();
     const wait = { kind: 'probes', ids: idsOf(batch), beganAtMs: beganMs, stuckMs: patience.stuckMs! } as const;
     const read = readOf(rig, batch, settled.readings, wait);
     const { isOver, open: failed } = outcomeOfWait(read);

@@ -15,6 +15,7 @@ import type { Rig } from '../rig/rig.ts';
 import { BUSY_READ_INTERVAL_MS, READ_INTERVAL_MS_MAX, READ_INTERVAL_MS_MIN, RETRY_MS, TIMER_MS } from '../timing.ts';
 import type { Injection } from './injection.ts';
 import { idsOf, readOf } from './observe.ts';
+import { Timers } from './timers.ts';
 
 /** Later traffic can make a service commit past a message, or flush a buffer. */
 const FOLLOW_UP_SIZES = [1, 12, 120];
@@ -44,6 +45,8 @@ export interface Patience {
   readonly isProbe?: boolean;
   readonly stuckMs?: number;
   readonly exitsMax?: number;
+  /** Earlier runs have shown that the timers of the service do not end its stall. */
+  readonly ignoresTimers?: boolean;
 }
 
 export class Settling {
@@ -63,6 +66,9 @@ export class Settling {
   #effectAtMs = 0;
   /** A position in the history. */
   #faultEndsAtMs = 0;
+  /** Undefined if they are not waited for. */
+  #timers: Timers | undefined;
+  #hasOffered = false;
   #followUps = 0;
   #followUpAtMs = 0;
 
@@ -75,6 +81,8 @@ export class Settling {
     this.#injection = injection;
     this.#patience = { awaitsHeld: injection === null, ...patience };
     this.#startsAtProgress = search.rig.starts;
+    if (injection !== null && !patience.ignoresTimers && !search.rig.settings.isBrief)
+      this.#timers = new Timers(search);
   }
 
   async wait(): Promise<Settled> {
@@ -102,12 +110,18 @@ export class Settling {
       if (isQuiet && this.#readError === null && this.#missing === 0) this.#injection?.onComplete();
       const isStill = isQuiet && this.#readError === null && rig.conversation.activeAtMs === activeAtMs && rig.isUp;
       const read = this.#observe(beganMs, isStill);
-      const { isOver, open } = outcomeOfWait(read);
+      const { isOver, open, isOutwaited } = outcomeOfWait(read);
       if (isOver) {
         const times = { completeAtMs: this.#completeAtMs, idleMs: readAtMs - this.#progressAtMs };
         return withReads(this.#search, { readings: this.#readings, readError: this.#readError, ...times }, [read]);
       }
+      if (isOutwaited) {
+        await this.#timers!.giveUp();
+        this.#timers = undefined;
+        this.#onProgress();
+      }
       if (isStill) this.#followUp(open);
+      this.#offerMore();
     }
   }
 
@@ -125,12 +139,14 @@ export class Settling {
       held: !profile.waitsForHeld ? 'ignore' : awaitsHeld ? 'await' : 'leave',
       ...(rig.supports('acknowledgements') && profile.commitsPromptly && { awaitsAcknowledgements: true }),
       ignoresTotals,
+      awaitsOvertaken: !rig.settings.isBrief,
     };
   }
 
   #observe(atMs: number, isStill: boolean): Read {
     const { rig, feed } = this.#search;
     const { isAllCommitted, deliveryAtMs, activeAtMs, batch } = rig.conversation;
+    const timer = this.#timers?.observe(this.#progressAtMs);
     const wait: BatchWait = {
       kind: 'batch',
       ids: idsOf(this.#batch),
@@ -143,6 +159,7 @@ export class Settling {
       progressAtMs: this.#progressAtMs,
       starts: rig.starts - this.#startsAtProgress,
       effectAtMs: this.#effectAtMs,
+      ...(timer && { timer }),
       limits: this.#limits,
     };
     const relevant = new Set([...this.#batch, ...batch, ...(rig.totals.effects.length > 0 ? rig.totals.open : [])]);
@@ -186,6 +203,17 @@ export class Settling {
   #reached(): number {
     const requests = eventsOf(this.#search.rig.conversation.eventsSince(this.#faultEndsAtMs), 'request');
     return new Set(requests.flatMap(({ ids, outcome, isError }) => (outcome === undefined || isError ? [] : ids))).size;
+  }
+
+  /** Before a pause counts as a stall, new messages show whether the service has stopped, or only put some aside. */
+  #offerMore(): void {
+    const { rig, feed } = this.#search;
+    const { stuckMs, lateMs, awaitsOvertaken } = this.#limits;
+    const isDue =
+      rig.now() - this.#progressAtMs > stuckMs / 2 && awaitsOvertaken && lateMs > stuckMs && this.#followUps === 0;
+    if (this.#hasOffered || !isDue || this.#injection === null || !feed.source.isLog || !rig.isUp) return;
+    this.#hasOffered = true;
+    feed.give(feed.createRound());
   }
 
   #followUp(waiting: readonly MessageState[]): void {

@@ -98,6 +98,7 @@ function readOf(flag: v.GenericSchema) {
     ...all(flag, 'hasFailedCall isPoison isAborted isEarlier needsCommit isCommitted isInputCommitted'),
     ...all(flag, 'isForwarded isInBroker isInRetryTopic'),
     places: v.array(object({ ...lane, position: number })),
+    isRescheduled: maybe,
     deadLetter: v.optional(text),
     writes: v.optional(v.array(object({ channel: text, shape: text, targets: texts, isDelete: flag, atMs: number }))),
   });
@@ -106,7 +107,9 @@ function readOf(flag: v.GenericSchema) {
     ...all(flag, 'isProbe isStill isCaughtUp isAllCommitted hasWorked'),
     ...all(number, 'progressAtMs effectAtMs deliveryAtMs activeAtMs'),
     fault: v.nullable(object(all(flag, 'hasFired isPending'))),
+    timer: v.optional(object({ isRunning: v.boolean(), untilMs: number, waitMs: number })),
     limits: object({
+      awaitsOvertaken: maybe,
       ...all(number, 'graceMs stuckMs lateMs startMs startsMax workMs commitMs'),
       ...{ held: v.picklist(['await', 'leave', 'ignore']), awaitsAcknowledgements: maybe, ignoresTotals: flag },
     }),

@@ -77,7 +77,9 @@ export async function confirm(
         hasTried = true;
         // Two runs have shown that waiting does not help.
         const isSure = kind === 'stuck' && reproduced > 0;
-        const patience = isSure ? { stuckMs: Math.min(0.9 * stuckMs, stuckMs / 5 + 2 * profile.workMs) } : {};
+        const patience = isSure
+          ? { stuckMs: Math.min(0.9 * stuckMs, stuckMs / 5 + 2 * profile.workMs), ignoresTimers: true }
+          : {};
         const [last, sighting] = await attempt(size, isFresh, patience);
         attemptMs = search.rig.now() - beganMs;
         isProven ||= sighting !== undefined;

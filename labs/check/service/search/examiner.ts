@@ -31,6 +31,7 @@ import { promisesUnder } from '../run/case.ts';
 import { idsOf, readOf } from '../run/observe.ts';
 import { type Run, startOver, UnreadableError } from '../run/run.ts';
 import { withReads } from '../run/settle.ts';
+import { noteRescheduled } from '../run/timers.ts';
 import type { Activity } from '../symptom.ts';
 import { QUICK_REPEATS_MS, READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
 import { Announcer } from './announcer.ts';
@@ -201,6 +202,7 @@ export class Examiner {
         const readyAtMs = Math.min(beganMs, read.service.readyAtMs || beganMs);
         const waitedMs = missing.length > 0 ? rig.now() - readyAtMs : isFirst ? 0 : rig.now() - beganMs;
         this.lateMs = Math.max(this.lateMs, waitedMs);
+        noteRescheduled(this.#search, pending, readings);
         return { readings, wait, missing };
       }
       if (isFirst) this.#report({ type: 'waiting', seconds: limits.lateMs / 1000 });

@@ -1,6 +1,7 @@
 /** The group members and the transactional ids of one instance. */
-import type { Instance, Member, Session, Sessions } from '../../rig/instance.ts';
+import type { Instance, Member, Session, Sessions, Timer } from '../../rig/instance.ts';
 import { MEMBER_SILENCE_MS } from '../../timing.ts';
+import { MemberTimers } from './member-timers.ts';
 
 interface Coordinator extends Sessions {
   sessionOf(instance: Instance): KafkaSession;
@@ -13,6 +14,7 @@ export class KafkaSession implements Session {
   readonly members = new Map<string, Member>();
   /** By member id, the time of its latest request. */
   readonly heardAtMs = new Map<string, number>();
+  readonly timers: MemberTimers;
   readonly #cluster: Coordinator;
   readonly #instance: Instance;
   #hasEnded = false;
@@ -20,6 +22,7 @@ export class KafkaSession implements Session {
   constructor(cluster: Coordinator, instance: Instance) {
     this.#cluster = cluster;
     this.#instance = instance;
+    this.timers = new MemberTimers(instance.clock);
   }
 
   get isMember(): boolean {
@@ -29,6 +32,10 @@ export class KafkaSession implements Session {
   get identities(): string[] {
     const instanceIds = [...this.members.values()].flatMap(({ groupInstanceId }) => groupInstanceId ?? []);
     return [...instanceIds, ...this.transactionalIds];
+  }
+
+  timersSince(sinceMs: number): Timer[] {
+    return this.timers.since(sinceMs);
   }
 
   async evict(): Promise<void> {

@@ -34,6 +34,7 @@ import {
 import type { Cluster } from './cluster.ts';
 import type { KafkaFaults } from './faults.ts';
 import { Floors } from './floors.ts';
+import type { JoinRequest } from './member-timers.ts';
 import { type OldRequests, upgradedCommit } from './old-requests.ts';
 import type { KafkaSession } from './session.ts';
 
@@ -75,8 +76,8 @@ export class KafkaTap implements Translator {
     CreateTopics: (request) => this.#onCreateTopics(request),
     JoinGroup: (request) => this.#onJoin(request, true),
     ConsumerGroupHeartbeat: (request) => this.#onJoin(request, false),
-    Heartbeat: () => (response: Body) => response.errorCode !== ErrorCode.NONE && this.#onRebalance(response.errorCode),
-    LeaveGroup: () => this.#onLeave(),
+    Heartbeat: (request) => this.#onHeartbeat(request),
+    LeaveGroup: (request) => this.#onLeave(request),
     OffsetFetch: (request) => this.#onOffsetFetch(request),
     ListOffsets: (request) => this.#onListOffsets(request),
     Fetch: (request) => this.#onFetch(request),
@@ -115,7 +116,8 @@ export class KafkaTap implements Translator {
     this.#parts.cluster.namespace?.onRequest(api, request, response);
     if (!AWAITED.includes(api.name) || request.acks === 0) return;
     const responded = response().catch(() => {});
-    if (api.name === 'JoinGroup') return;
+    if (api.name === 'JoinGroup')
+      return void responded.then(this.#session.timers.onJoin(request as Body & JoinRequest));
     this.writes.add(responded);
     void responded.then(() => this.writes.delete(responded));
   }
@@ -182,7 +184,7 @@ export class KafkaTap implements Translator {
       this.#noteRebalance();
       this.#instance.onJoin();
       this.#floors.onJoin();
-    } else if ((request.memberEpoch as number) < 0) this.#onLeave();
+    } else if ((request.memberEpoch as number) < 0) this.#onLeave(request);
     return (response: Body) => {
       onMember(response.memberId);
       if (isClassic) return;
@@ -197,7 +199,8 @@ export class KafkaTap implements Translator {
   }
 
   /** A member that leaves without a signal has exceeded its poll interval, or starts over. */
-  #onLeave(): Follower {
+  #onLeave({ groupId }: Body): Follower {
+    this.#session.timers.onLeave(groupId as string);
     if (this.#instance.isSignaled) this.#instance.hasSignedOff = true;
     else this.#noteRebalance(true);
     return undefined;
@@ -217,6 +220,13 @@ export class KafkaTap implements Translator {
       }
     }
     return (response) => this.#startGroup(response);
+  }
+
+  #onHeartbeat({ groupId }: Body): Follower {
+    return ({ errorCode }: Body) => {
+      this.#session.timers.onHeartbeat(groupId as string, errorCode !== ErrorCode.NONE);
+      if (errorCode !== ErrorCode.NONE) this.#instance.onRebalance();
+    };
   }
 
   #startGroup({ topics, groups }: ResponseOf<typeof OffsetFetch>): void {

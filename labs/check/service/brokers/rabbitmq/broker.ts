@@ -170,7 +170,10 @@ export class RabbitMq implements Broker {
   }
 
   sessionOf(instance: Instance): Session {
-    return { evict: async () => this.#proxyOf(instance).disconnect() };
+    return {
+      evict: async () => this.#proxyOf(instance).disconnect(),
+      timersSince: () => this.#proxyOf(instance).timers,
+    };
   }
 
   inputOf(rig: RigView): Input {

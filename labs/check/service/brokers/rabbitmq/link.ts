@@ -22,6 +22,10 @@ export class Link {
   /** Resolves when RabbitMQ has closed its side. */
   readonly ended: Promise<void>;
   readonly sessions = new Map<number, Session>();
+  /** The negotiated heartbeat timeout, or 0. */
+  heartbeatMs = 0;
+  /** When mqlab cut it without a word, which a client may notice only by its heartbeat. */
+  resetAtMs: number | undefined;
   readonly #parts: Client;
   readonly #client: Socket;
   readonly #server: Socket;
@@ -73,7 +77,10 @@ export class Link {
 
   /** Cuts the connection, as a network failure does. Requests that are held never arrive. */
   reset(): void {
-    if (!this.#client.destroyed && !this.#isCut) this.#client.resetAndDestroy();
+    if (!this.#client.destroyed && !this.#isCut) {
+      if (!this.#isClosing) this.resetAtMs = this.#parts.conversation.now();
+      this.#client.resetAndDestroy();
+    }
     this.#cut();
   }
 
@@ -171,6 +178,7 @@ export class Link {
       changed = { ...method, mechanism: 'PLAIN', response: Buffer.from(`\0${username}\0${password}`) };
     } else if (method.name === 'connection.open') changed = { ...method, vhost };
     this.#toServer(changed === undefined ? command.frames : [methodFrame(0, changed)]);
+    if (method.name === 'connection.tune-ok') this.heartbeatMs = 1000 * method.heartbeat;
     this.#hasOpened ||= method.name === 'connection.open';
     if (method.name !== 'connection.close') return true;
     this.#parts.instance.hasSignedOff ||= this.#parts.instance.isSignaled;

@@ -22,7 +22,7 @@ const DELIVERY = { deliveryTag: 'longlong', redelivered: 'bit', ...ROUTE } as co
 /** The class id, the method id, and the arguments in the order of the wire. They are left out if nothing reads them. */
 const METHODS = {
   'connection.start-ok': [10, 11, { table: 'bytes', mechanism: 'text', response: 'bytes', locale: 'text' }],
-  'connection.tune-ok': [10, 31, {}],
+  'connection.tune-ok': [10, 31, { channelMax: 'short', frameMax: 'long', heartbeat: 'short' }],
   'connection.open': [10, 40, { vhost: 'text', capabilities: 'text', insist: 'bit' }],
   'connection.close': [10, 50, CLOSE],
   'connection.close-ok': [10, 51, {}],

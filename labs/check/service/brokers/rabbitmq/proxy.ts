@@ -3,6 +3,7 @@
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
 import type { Listener, Socket } from '../../network.ts';
 import { ACK_TIMEOUT } from '../../rig/action.ts';
+import type { Timer } from '../../rig/instance.ts';
 import { laneOf } from '../../rig/place.ts';
 import type { Client } from './channel.ts';
 import { Link } from './link.ts';
@@ -10,6 +11,8 @@ import { REPLY } from './replies.ts';
 import type { Session } from './session.ts';
 
 const CONNECTIONS_MAX = 1000;
+/** A client gives up after two heartbeat timeouts. Its next heartbeat fails within one, so a long second one is left out. */
+const SECOND_HEARTBEAT_ENDS_MS_MAX = 60_000;
 
 interface ProxyParts extends Omit<Client, 'onConsumers'> {
   /** What makes the instance ready: a consumer on an input, on any queue, or something else than a consumer. */
@@ -21,6 +24,9 @@ export class AmqpProxy {
   readonly #links = new Set<Link>();
   /** Also those of links that have ended, until the service closes them. */
   readonly #sockets = new Set<Socket>();
+  /** One for each connection that was reset, until the instance tries to open another. */
+  readonly timers: Timer[] = [];
+  #acceptedAtMs = 0;
   #server!: Listener;
 
   private constructor(parts: ProxyParts) {
@@ -85,12 +91,22 @@ export class AmqpProxy {
     socket.allowHalfOpen = false;
     const { host, conversation, instance } = this.#parts;
     conversation.noteFailure(RABBITMQ, instance);
+    this.timers.shift();
+    this.#acceptedAtMs = conversation.now();
     if (conversation.outageOf(RABBITMQ, instance) !== undefined || host.rejection !== null)
       return void socket.on('error', () => {}).resetAndDestroy();
     const link = new Link(socket, { host, conversation, instance, onConsumers: () => this.#onConsumers() });
     this.#links.add(link);
     this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
-    void link.ended.then(() => this.#links.delete(link));
+    void link.ended.then(() => this.#onEnded(link));
+  }
+
+  #onEnded(link: Link): void {
+    const { resetAtMs, heartbeatMs: ms } = link;
+    this.#links.delete(link);
+    if (resetAtMs === undefined || ms === 0 || this.#acceptedAtMs > resetAtMs) return;
+    const endsAtMs = resetAtMs + Math.max(ms, Math.min(2 * ms, SECOND_HEARTBEAT_ENDS_MS_MAX));
+    this.timers.push({ name: 'heartbeat timeout', ms, endsAtMs });
   }
 
   #onConsumers(): void {

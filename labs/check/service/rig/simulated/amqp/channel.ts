@@ -19,6 +19,8 @@ export class AmqpError extends Error {
 }
 
 export interface ChannelOptions {
+  /** It is only announced. Default: none. */
+  readonly heartbeatSeconds?: number;
   /** Default: true. Without confirms, `publish` resolves at once. */
   readonly confirms?: boolean;
 }
@@ -52,7 +54,7 @@ export class Channel {
   #isCancelled = false;
   #wake = (): void => {};
 
-  constructor(process: Process, { confirms = true }: ChannelOptions) {
+  constructor(process: Process, { confirms = true, heartbeatSeconds: heartbeat = 0 }: ChannelOptions) {
     const reader = new CommandReader();
     this.#process = process;
     this.#hasConfirms = confirms;
@@ -64,6 +66,7 @@ export class Channel {
     const login = { table: CAPABILITIES, mechanism: 'PLAIN', response: NOTHING, locale: 'en_US' };
     this.#socket.write(PROTOCOL_HEADER);
     this.#send({ name: 'connection.start-ok', ...login }, 0);
+    this.#send({ name: 'connection.tune-ok', channelMax: 0, frameMax: 0, heartbeat }, 0);
     this.#send({ name: 'connection.open', vhost: '/', capabilities: '', insist: false }, 0);
     this.#send({ name: 'channel.open' });
     if (confirms) this.#send({ name: 'confirm.select' });

@@ -11,6 +11,7 @@ import { isRetriable, KafkaClient, KafkaError } from './client.ts';
 import type { Lane } from './group.ts';
 import { EARLIEST, LATEST } from './server.ts';
 
+const HEARTBEAT_MS = 3000;
 const SESSION_TIMEOUT_MS = 45_000;
 const COMMIT_TIMEOUT_MS = 60_000;
 const PARTITION_BYTES_MAX = 1024 * 1024;
@@ -32,6 +33,9 @@ export interface ConsumerOptions {
   readonly maxPollRecords?: number;
   readonly maxPollIntervalMs?: number;
   readonly heartbeatMs?: number;
+  /** Default: `heartbeatMs`. */
+  readonly firstHeartbeatMs?: number;
+  readonly sessionTimeoutMs?: number;
   /** Runs inside `poll`, before the consumer gives up its partitions. It may have lost them already. */
   onRevoked?(): unknown;
   /** Gets the high watermark of each partition that a Fetch response has no records for. */
@@ -67,7 +71,9 @@ export class Consumer {
     this.#process = process;
     this.#options = {
       ...{ topics: ['orders'], groupId: 'billing', offsetReset: 'earliest', readsUncommitted: false },
-      ...{ autoCommitMs: Infinity, maxPollRecords: 500, maxPollIntervalMs: 300_000, heartbeatMs: 3000 },
+      ...{ autoCommitMs: Infinity, maxPollRecords: 500, maxPollIntervalMs: 300_000, heartbeatMs: HEARTBEAT_MS },
+      sessionTimeoutMs: SESSION_TIMEOUT_MS,
+      firstHeartbeatMs: options.heartbeatMs ?? HEARTBEAT_MS,
       resetsOnError: false,
       onRevoked: () => {},
       onEmpty: () => {},
@@ -135,7 +141,7 @@ export class Consumer {
   }
 
   async #join(): Promise<void> {
-    const { topics, maxPollIntervalMs: rebalanceTimeoutMs, offsetReset, onRevoked } = this.#options;
+    const { topics, maxPollIntervalMs: rebalanceTimeoutMs, sessionTimeoutMs, offsetReset, onRevoked } = this.#options;
     if (this.#partitions.length > 0) {
       await this.#autoCommit();
       await onRevoked();
@@ -143,7 +149,7 @@ export class Consumer {
     [this.#state, this.#partitions] = ['joining', []];
     this.#partitionCounts = String(await this.#broker.partitionCounts(topics));
     for (;;) {
-      const request = { ...this.#membership, topics, sessionTimeoutMs: SESSION_TIMEOUT_MS, rebalanceTimeoutMs };
+      const request = { ...this.#membership, topics, sessionTimeoutMs, rebalanceTimeoutMs };
       const assignment = await this.#atCoordinator(async () => {
         const joined = await this.#coordinator.exchange('JoinGroup', request, rebalanceTimeoutMs + 5000);
         if (joined.memberId === undefined) throw new KafkaError(joined.errorCode);
@@ -227,9 +233,9 @@ export class Consumer {
   }
 
   async #sendHeartbeats(): Promise<void> {
-    const { heartbeatMs, maxPollIntervalMs } = this.#options;
-    while (this.#state !== 'closed') {
-      await this.#process.sleep(heartbeatMs);
+    const { heartbeatMs, firstHeartbeatMs, maxPollIntervalMs } = this.#options;
+    for (let ms = firstHeartbeatMs; this.#state !== 'closed'; ms = heartbeatMs) {
+      await this.#process.sleep(ms);
       const membership = this.#membership;
       if (!['stable', 'rejoins'].includes(this.#state) || membership.memberId === '') continue;
       if (this.#process.now() - this.#polledAtMs > maxPollIntervalMs) await this.#leave();
