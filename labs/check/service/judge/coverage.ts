@@ -67,12 +67,6 @@ function dosesText(faults: readonly Owing[]): string {
     .join(' ');
 }
 
-/** Whether a reading shows an order. A sum has none, and a single value only as the end of a sequence. */
-export function showsOrder(effect: EffectReading, isSequence = false): boolean {
-  if (effect.kind !== 'keyed') return effect.kind === 'value' && isSequence;
-  return Object.values(effect.byId).some((each) => each?.position !== undefined);
-}
-
 /**
  * @param violations What the guarantees forbid.
  * @param deviations Every difference from exactly once that a run has shown.

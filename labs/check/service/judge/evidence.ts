@@ -10,7 +10,6 @@
 import type { ViolationKind } from '../result.ts';
 import { type Acceptance, hasEffects, isAccepted } from './accepted.ts';
 import type { FinalWait } from './context.ts';
-import { showsOrder } from './coverage.ts';
 import { concluded, effectFindingsIn, isAlike, readingsIn } from './deviations.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type Read, scenarioOf } from './history.ts';
 import { isAbsence, isMinor, type Sighting, sightingsFrom, sightingsIn, weigh } from './sightings.ts';
@@ -138,6 +137,12 @@ export class Evidence {
       if (atMs >= each.dueAtMs! && each.ids.every((id) => listed.get(id)?.isInputCommitted)) each.dueAtMs = undefined;
     }
   }
+}
+
+/** Whether a reading shows an order. A sum has none, and a single value only as the end of a sequence. */
+function showsOrder(effect: EffectReading, isSequence = false): boolean {
+  if (effect.kind !== 'keyed') return effect.kind === 'value' && isSequence;
+  return Object.values(effect.byId).some((each) => each?.position !== undefined);
 }
 
 function isStanding({ ids, deviation }: Followed): boolean {

@@ -7,7 +7,7 @@ import type { FaultPlugin, Points, Scenario, Spot } from '../faults/plugin.ts';
 import { ANY_WRITE, mainWriteOf, writesOrCommits } from '../faults/writes.ts';
 import { channelOf } from './fault.ts';
 
-export type OwedSpot = Spot & Pick<Scenario, 'owed' | 'isAtWrite'>;
+type OwedSpot = Spot & Pick<Scenario, 'owed' | 'isAtWrite'>;
 
 export function spotsOf(plugin: FaultPlugin, points: Points, service: string): OwedSpot[] {
   const { dose, kills } = plugin;

@@ -101,7 +101,7 @@ export function canFail(
   );
 }
 
-export function rolesOf({ role, roles = [role] }: Pick<Request, 'role' | 'roles'>): readonly Role[] {
+function rolesOf({ role, roles = [role] }: Pick<Request, 'role' | 'roles'>): readonly Role[] {
   return roles;
 }
 
@@ -162,7 +162,7 @@ export const FRAME_BYTES_MAX = 8 * 1024 * 1024;
 
 const WEAKEST_FIRST: readonly Role[] = ['session', 'begin', 'read', 'rollback', 'unknown', 'write', 'delete', 'commit'];
 
-export function strongest(roles: readonly Role[]): Role {
+function strongest(roles: readonly Role[]): Role {
   return roles.reduce((a, b) => (WEAKEST_FIRST.indexOf(b) > WEAKEST_FIRST.indexOf(a) ? b : a), 'session');
 }
 

@@ -150,3 +150,12 @@ test('the quick profile fails a write to each dependency, however many requests 
   const result = await check(reading, ['-lasting-error', '-random', '-backlog'], { profile: 'quick' });
   expect(passedIn(result)).toContain('dependency-error@DB#6');
 });
+
+test('a heartbeat is owed no fault, and gives no point', async () => {
+  const beating: Script = (service) => {
+    void service.every(100, () => service.http.post('/heartbeat', {}).catch(() => {}));
+    return consuming(charge)(service);
+  };
+  const result = await check(beating, ['dependency-error']);
+  expect([result.verdict, result.runs.map(({ fault }) => fault)]).toEqual(['pass', ['dependency-error@DB#1']]);
+});
