@@ -55,6 +55,8 @@ export class Background {
   readonly lifecycle = new Set<string>();
   /** By name, one for each batch of the run without faults after the first. */
   readonly samples = new Map<string, readonly Sample[]>();
+  /** It reads a dependency while it has no message, or learns of messages there. A heartbeat only writes. */
+  hasPolls = false;
   /** From the start of the check until the effects were known. */
   learningMs = 0;
   readonly #known = new Map<string, Known>();

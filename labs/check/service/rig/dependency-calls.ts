@@ -274,6 +274,7 @@ export class DependencyCalls {
     if (found.every((message) => requested.includes(message)) && this.requested.length > 0) return [];
     if (found.length === 0) return [];
     conversation.traits.polledDependencies.add(name);
+    conversation.background.hasPolls = true;
     this.#isPoller = true;
     this.#excuses.onReceived(found);
     this.#anchorAt(found);
@@ -312,7 +313,10 @@ export class DependencyCalls {
     const isIdle = now - conversation.activeAtMs > IDLE_MS && now - (instance.readyAtMs ?? now) > WARM_UP_MS;
     // A heartbeat over HTTP is no poll. A poll that is a POST shows itself when its response has an id.
     const mayPoll = this.#decoder.protocol.startsWith('http') ? role === 'read' : role !== 'commit';
-    if (isIdle && !this.#isOpaque && mayPoll) conversation.traits.polledDependencies.add(name);
+    if (isIdle && !this.#isOpaque && mayPoll) {
+      conversation.traits.polledDependencies.add(name);
+      conversation.background.hasPolls ||= role !== 'write' && role !== 'begin';
+    }
     // A relay works beside the handler, so its requests must not shift the points of the handler's transaction.
     const isBeside = this.#isPoller && this.#shared.anchor?.connection.inTransaction === true;
     const isOwn = isBeside || this.#isOpaque || (this.#own !== undefined && this.#decoder.inTransaction);

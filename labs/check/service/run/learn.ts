@@ -17,7 +17,7 @@ import { readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { isTotal, type Total } from '../rig/totals.ts';
 import { editsBetween } from '../stores/difference.ts';
-import { collectionIn, type Learned, setAside, unaccounted, usageIn } from '../stores/effect.ts';
+import { collectionIn, entriesOf, type Learned, setAside, unaccounted, usageIn } from '../stores/effect.ts';
 import { type Batch, measure, type StateEffect } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
 import { type Collection, changedBetween, type Snapshot, type Subject } from '../stores/state.ts';
@@ -164,7 +164,7 @@ function typicalOf(batches: readonly Batch[], { settings }: Rig): readonly Batch
     );
   });
   const countsOf = ({ id }: Subject): number[] =>
-    collections.map(({ entries }) => entries.filter(({ ids }) => ids.length === 1 && ids[0] === id).length);
+    collections.map((each) => entriesOf(each, id).filter(({ ids }) => ids.length === 1).length);
   const subjects = batches.flatMap((batch) => batch.subjects);
   const withEntries = subjects.filter((each) => countsOf(each).some(Boolean));
   const [typical = []] = [...groupBy(withEntries, (each) => countsOf(each).join()).values()].sort(

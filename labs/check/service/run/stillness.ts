@@ -9,10 +9,12 @@ import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { changedBetween, type Snapshot } from '../stores/state.ts';
 import {
+  BUSY_READ_INTERVAL_MS,
   FIRST_POLL_MS,
   HANDLER_SILENCE_MS,
   PROCESS_SILENCE_MS,
   READ_INTERVAL_MS_MIN,
+  SHORT_HOLD_MS,
   STEP_MS,
   TIMER_MS,
 } from '../timing.ts';
@@ -91,7 +93,7 @@ export class Stillness {
   get #hasDeferredWork(): boolean {
     const { rig, feed } = this.#search;
     const isDeferred = feed.sent.some(({ declaredAtMs, seenAtMs }) => declaredAtMs !== null && seenAtMs > declaredAtMs);
-    return rig.conversation.traits.polledDependencies.size > 0 || (isDeferred && feed.source.isLog);
+    return rig.conversation.background.hasPolls || (isDeferred && feed.source.isLog);
   }
 
   /** Each earlier message was sent on, and one of the latest has not been. A relay may do that on its timer. */
@@ -114,7 +116,7 @@ export class Stillness {
     const patienceMs = Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
     const changedAtMs = (): number => Math.max(beganMs, ...traffic.changedAtMs.values());
     let [progress, progressAtMs] = [0, beganMs];
-    for (; ; await rig.wait(2 * READ_INTERVAL_MS_MIN)) {
+    for (; ; await this.#pause()) {
       await rig.supervise();
       const [earlierAtMs, readAtMs] = [changedAtMs(), rig.now()];
       const { snapshot, changed } = await this.#look();
@@ -163,6 +165,15 @@ export class Stillness {
     const { reached } = this.#traffic;
     await this.#look();
     return this.#traffic.reached > reached;
+  }
+
+  /** A large store takes long to read. While the service is at work, that would mostly slow it down. */
+  async #pause(): Promise<void> {
+    const { rig } = this.#search;
+    const readMs = rig.now() - this.#readAtMs;
+    await rig.wait(2 * READ_INTERVAL_MS_MIN);
+    const isQuiet = (): boolean => rig.now() - rig.conversation.activeAtMs > SHORT_HOLD_MS;
+    if (readMs > READ_INTERVAL_MS_MIN) await rig.until(isQuiet, Math.min(2 * readMs, BUSY_READ_INTERVAL_MS));
   }
 
   async #look(): Promise<{ readonly snapshot: Snapshot; readonly changed: readonly string[] }> {

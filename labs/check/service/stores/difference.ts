@@ -16,8 +16,13 @@ const GENERATED = /[\da-f]{8}-[\da-f]{4}-|[\da-f]{13}|\b\d[\da-z]{19}/i;
 export function editsBetween(before: Collection, after: Collection): Edit[] {
   if (before.digest === after.digest) return [];
   const unmatched = new Map<number, Entry[]>();
-  for (const entry of [...before.entries, ...after.replaced]) append(unmatched, entry.hash, entry);
-  const added = [...after.entries, ...before.replaced].filter(({ hash }) => unmatched.get(hash)?.pop() === undefined);
+  // Most tables only grow at their end.
+  let same = 0;
+  while (same < before.entries.length && before.entries[same]!.hash === after.entries[same]?.hash) same++;
+  for (const entry of [...before.entries.slice(same), ...after.replaced]) append(unmatched, entry.hash, entry);
+  const added = [...after.entries.slice(same), ...before.replaced].filter(
+    ({ hash }) => unmatched.get(hash)?.pop() === undefined,
+  );
   const removed = new Set([...unmatched.values()].flat().map((entry) => ({ entry })));
   const byKey = new Map([...removed].map((each) => [each.entry.key, each]));
   const pairsByCells = !after.schema.primaryKey?.length && added.length * removed.size <= COMPARISONS_MAX;

@@ -1,8 +1,8 @@
 /**
- * Reads the tables of a database repeatedly, at a cost that depends on what changed. A small table is read whole when
+ * Reads the tables of a database repeatedly, at a cost that depends on what changed. A small table is read again when
  * its checksum changes, and a large one has a `Mirror`.
  */
-import { assemble, type Collection, EntryCache, type Row, type Schema } from './collection.ts';
+import { assemble, type Collection, type Entry, EntryCache, entryOf, type Row, type Schema } from './collection.ts';
 import { type LargeTable, Mirror } from './mirror.ts';
 import { LARGE_ROWS, type Scope, TableError } from './store.ts';
 import { isWritten, unqualified } from './wire.ts';
@@ -13,6 +13,13 @@ export interface Table extends Pick<Collection, 'name' | 'aliases'> {
   /** A checksum of the content, or null if there are more rows than `limit`. */
   checksum(limit: number): Promise<string | null>;
   rows(): Promise<Row[]>;
+  /** For a store that can say which rows have changed, so that the others are not read again. */
+  readonly versioned?: {
+    /** One for each row. It changes whenever the row does. */
+    versions(): Promise<string[]>;
+    /** In the order of the versions. */
+    rowsOf(versions: readonly string[]): Promise<Row[]>;
+  };
   large(): Promise<LargeTable>;
 }
 
@@ -21,6 +28,8 @@ export type UnreadTable = Pick<Collection, 'name' | 'aliases' | 'problem' | 'may
 export const NO_SELECT = 'the user lacks the SELECT privilege on it';
 /** A table that was small in the warm-up is read whole up to this size. */
 const GROWN_ROWS_MAX = 1_000_000;
+/** The proxies get no turn while these are parsed. */
+const ROWS_PER_QUERY = 2000;
 
 export class Tables {
   readonly #store: string;
@@ -65,6 +74,7 @@ class TableReader {
   #collection: Collection | undefined;
   #checksum = '';
   #definition = '';
+  #byVersion = new Map<string, Entry>();
 
   constructor(store: string) {
     this.#store = store;
@@ -75,6 +85,7 @@ class TableReader {
     const definition = JSON.stringify(schema, (_, value) => value ?? null);
     if (definition !== this.#definition || this.mirror?.isOutgrown) {
       [this.mirror, this.#checksum, this.#definition] = [undefined, '', definition];
+      this.#byVersion.clear();
     }
     const wasSmall = scope.phase === 'measuring' && this.#collection !== undefined;
     const checksum = this.mirror ? null : await table.checksum(wasSmall ? GROWN_ROWS_MAX : LARGE_ROWS);
@@ -86,10 +97,23 @@ class TableReader {
       return this.mirror.isOutgrown ? this.read(table, scope, isNamed) : collection;
     }
     if (checksum !== this.#checksum) {
-      const entries = this.#cache.entriesOf(await table.rows(), scope.lens, schema);
+      const entries = await this.#entriesOf(table, scope);
       this.#collection = assemble(this.#store, name, schema, entries);
       this.#checksum = checksum;
     }
     return this.#collection!;
+  }
+
+  async #entriesOf({ versioned, rows, schema }: Table, { lens }: Scope): Promise<Entry[]> {
+    if (versioned === undefined) return this.#cache.entriesOf(await rows(), lens, schema);
+    const [known, versions] = [this.#byVersion, await versioned.versions()];
+    const fresh = versions.filter((each) => !known.has(each));
+    for (let at = 0; at < fresh.length; at += ROWS_PER_QUERY) {
+      const some = fresh.slice(at, at + ROWS_PER_QUERY);
+      for (const [index, row] of (await versioned.rowsOf(some)).entries())
+        known.set(some[index]!, entryOf(row, lens, schema));
+    }
+    if (known.size > versions.length) this.#byVersion = new Map(versions.map((each) => [each, known.get(each)!]));
+    return versions.map((each) => known.get(each)!);
   }
 }

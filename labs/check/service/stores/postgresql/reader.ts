@@ -164,6 +164,7 @@ async function tableOf(session: Session, parts: readonly Relation[]): Promise<Ta
   const names = (is: (column: Column) => boolean): string[] => columns.filter(is).map((each) => each.name);
   const types = Object.fromEntries(columns.map((column) => [column.name, typeOf(column)]));
   const source = parts.length === 1 ? `ONLY ${quoted} t WHERE true` : `${quoted} t WHERE tableoid IN (${oids})`;
+  const selected = columns.map((each) => `${expressionOf(each)} AS ${quote(each.name)}`).join();
   return {
     name,
     aliases,
@@ -174,8 +175,32 @@ async function tableOf(session: Session, parts: readonly Relation[]): Promise<Ta
       );
       return Number(row!.count) > limit ? null : `${row!.count} ${row!.sum}`;
     },
-    rows: () => query(`SELECT ${columns.map((each) => `${expressionOf(each)} AS ${quote(each.name)}`)} FROM ${source}`),
+    rows: () => query(`SELECT ${selected} FROM ${source}`),
+    ...(parts.length === 1 && { versioned: versionedOf(session, quoted, selected) }),
     large: async () => largeOf(session, source, columns, (await query(WRITES, [oids]))[0]!),
+  };
+}
+
+/** A version is a row's place and the transaction that wrote it. A rewrite of the table changes its file. */
+function versionedOf({ query }: Session, quoted: string, selected: string): NonNullable<Table['versioned']> {
+  return {
+    async versions() {
+      const [{ file, all }] = (await query(
+        `SELECT pg_relation_filenode($1::regclass) AS file, string_agg(ctid::text || xmin::text, ' ') AS all FROM ONLY ${quoted}`,
+        [quoted],
+      )) as [Row];
+      return all === null
+        ? []
+        : String(all)
+            .split(' ')
+            .map((each) => `${each} ${file}`);
+    },
+    rowsOf: (versions) =>
+      query(
+        `SELECT ${selected} FROM unnest($1::tid[]) WITH ORDINALITY u (place, rank)
+        JOIN ONLY ${quoted} t ON t.ctid = u.place ORDER BY u.rank`,
+        [versions.map((each) => each.slice(0, each.indexOf(')') + 1))],
+      ),
   };
 }
 
