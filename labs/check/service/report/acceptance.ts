@@ -78,7 +78,7 @@ function duplicateStep({ violations }: ServiceResult): string | undefined {
 }
 
 /** The faults that the end of the search has left untried. */
-export function leftOf({ runs }: Pick<ServiceResult, 'runs'>): number {
+function leftOf({ runs }: Pick<ServiceResult, 'runs'>): number {
   return runs.filter(({ outcome, reason }) => outcome === 'untried' && reason === undefined).length;
 }
 

@@ -141,7 +141,7 @@ export function table(cells: readonly (readonly string[])[]): string[] {
   return aligned.map((row) => row.join('   ').trimEnd());
 }
 
-export function field(name: string, text: string): string {
+function field(name: string, text: string): string {
   return hanging(name.padEnd(NAME_WIDTH), text);
 }
 
