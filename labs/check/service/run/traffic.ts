@@ -84,7 +84,7 @@ export class Traffic {
   /** How many messages the service may still be working on. */
   messages = Infinity;
   readonly #search: Search;
-  readonly #sizes = new Map<EffectSource, number>();
+  readonly #sizes = new Map<EffectSource, { readonly all: number; readonly anonymous: number }>();
   readonly #ids = new Map<string, Set<string>>();
   /** Those since anything last concerned a message. */
   readonly #bursts = new Map<string, Burst[]>();
@@ -142,21 +142,17 @@ export class Traffic {
   async #changeOf(source: EffectSource): Promise<Change | undefined> {
     const { messages } = this.#search.rig.conversation;
     const effects = await source.read().catch(() => undefined);
-    const size = this.#sizes.get(source) ?? 0;
-    if (effects === undefined || effects.length === size) return undefined;
-    this.#sizes.set(source, effects.length);
+    const earlier = this.#sizes.get(source) ?? { all: 0, anonymous: 0 };
+    if (effects === undefined || effects.length === earlier.all) return undefined;
     const name = nameOf(source);
-    // Only a source that the user has listed can change in the middle.
-    const added = effects.slice(this.#search.rig.sources.includes(source) ? 0 : size);
-    const found = added.map(({ text }) => messages.in(text));
-    const ids = this.#noteIds(
-      name,
-      found.flat().map(({ id }) => id),
-    );
+    const found = effects.map(({ text }) => messages.in(text).map(({ id }) => id));
+    const texts = effects.flatMap(({ text }, at) => (found[at]!.length === 0 ? text : []));
+    this.#sizes.set(source, { all: effects.length, anonymous: texts.length });
+    const ids = this.#noteIds(name, found.flat());
     return {
       name,
-      hasIds: found.some(({ length }) => length > 0),
-      texts: added.flatMap(({ text }, at) => (found[at]!.length === 0 ? text : [])),
+      hasIds: effects.length - texts.length !== earlier.all - earlier.anonymous,
+      texts: texts.slice(earlier.anonymous),
       partsOf: () => [{ name: ids.size === 0 ? name : `${name} (without the id)` }],
     };
   }

@@ -90,6 +90,19 @@ describe('traffic that no message caused', () => {
     expect({ verdict, requests: Object.values(points) }).toEqual({ verdict: 'pass', requests: ['POST /charges'] });
   });
 
+  test('does not delay the learning of a sequence whose listed effects include it', async () => {
+    const script = beating(
+      overHttp,
+      1000,
+      consuming(({ http }, order) => http.post('/events', order)),
+    );
+    const sequence = [1, 2].map((amount) => ({ message: JSON.stringify({ id: '{id}', amount }) }));
+    const options = { ...CHECK, message: undefined, sequence, effectsHttp: true, expect: 'at-least-once' };
+    const { verdict, seconds } = await simulate(script, { ...options, dependencies: {} } as ServiceCheck);
+    expect(verdict).toBe('pass');
+    expect(seconds).toBeLessThan(45);
+  });
+
   test('does not hide a loss', async () => {
     const early: Script = async (service) => {
       for (const consumer = service.consumer(); ; ) {

@@ -185,6 +185,6 @@ describe('a service that processes later messages', () => {
 
   test('is stuck at a message that it publishes again and again', async () => {
     const failing = (): Promise<never> => Promise.reject(new Error('Broken'));
-    expect(await check(rescheduling(2000, failing), { ...QUEUE, lateTimeout: 30 })).toMatchObject(STUCK);
+    expect(await check(rescheduling(5000, failing), { ...QUEUE, lateTimeout: 30 })).toMatchObject(STUCK);
   });
 });
