@@ -13,7 +13,7 @@ const SHAPES_MAX = 2000;
 const ROUTINE_WRITES_MIN = 3;
 
 /** What a topic, an HTTP route or a table has received while the service had no message. */
-export interface Beat {
+interface Beat {
   /** When it was first seen. */
   readonly sinceMs: number;
   /** The records, requests or new rows of each burst. */
@@ -29,7 +29,7 @@ export interface Part {
 }
 
 /** The records, requests or new rows without an id that came with some messages. */
-export interface Sample {
+interface Sample {
   readonly messages: number;
   readonly texts: readonly string[];
 }

@@ -81,7 +81,10 @@ export async function confirm(
           ? { stuckMs: Math.min(0.9 * stuckMs, stuckMs / 5 + 2 * profile.workMs), ignoresTimers: true }
           : {};
         const [last, sighting] = await attempt(size, isFresh, patience);
-        attemptMs = search.rig.now() - beganMs;
+        // Only this attempt waits for the timers of the service, so that time is not taken from the next ones.
+        const timersMs = sighting?.kind === 'stuck' && !isSure ? Math.max(0, last.settled.idleMs - stuckMs) : 0;
+        attemptMs = search.rig.now() - beganMs - timersMs;
+        deadlineMs += timersMs;
         isProven ||= sighting !== undefined;
         if (sighting === undefined && (at < sizes.length - 1 || (!isFresh && reproduced === 0))) break;
         if (sighting !== undefined) reproduced++;
