@@ -88,10 +88,11 @@ function heavyTraffic(scene: Scene): Condition {
   const size = Math.min(FULL, sizeWithin(scene, 2 * REACTION_MS));
   return (stage) => {
     stage.note(rig.conversation.broker, 'backlog', BACKLOG({ size }));
-    profile.limits.backlog = Math.max(profile.limits.backlog, size);
     rig.conversation.hasFullFetches = true;
     const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
-      if (canTakeMore(scene, size / 2)) scene.give(feed.create(size));
+      if (!canTakeMore(scene, size / 2)) return;
+      scene.give(feed.create(size));
+      profile.limits.backlog = Math.max(profile.limits.backlog, size);
     });
     return () => {
       stop();

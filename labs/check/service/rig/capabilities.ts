@@ -24,7 +24,10 @@ export interface Groups {
   deleteOffsets(partitions: readonly Place[]): Promise<void>;
 }
 
-/** Topics with partitions, whose leader the action `leader-change` replaces. */
+/**
+ * Topics with partitions, whose leader the action `leader-change` replaces. The broker obeys `Instance.beforeFetch` and
+ * `Conversation.hasFullFetches`.
+ */
 export interface Partitions {
   count(topic: string): Promise<number>;
   grow(topic: string, count: number): Promise<void>;
