@@ -58,7 +58,7 @@ export const RABBITMQ_VARIANTS: readonly Variant[] = [
     'if (message.fields.redelivered) return channel.ack(message);\n$&',
   ]),
   consumer('never settling a failed message', 'stuck', [REQUEUE, 'return;']),
-  consumer('never acknowledging', 'error', ['channel.ack(message);', ''], [/await channel.prefetch.*/, '']),
+  consumer('never acknowledging', 'stuck', ['channel.ack(message);', ''], [/await channel.prefetch.*/, '']),
   consumer('no idempotency key', 'duplicated', [/, \{ 'Idempotency-Key.* \}/, '']),
   consumer('an ack with multiple', ['lost', 'stuck'], ['channel.ack(message)', 'channel.ack(message, true)']),
   consumer('staying up without a consumer', 'stuck', STAYING_UP),

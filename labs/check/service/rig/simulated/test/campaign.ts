@@ -2,7 +2,7 @@
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { cases } from './designs.ts';
-import { checkOf, describe, INCONCLUSIVE_SHARE_MAX } from './generated.ts';
+import { checkOf, describe, INCONCLUSIVE_SHARE_MAX, outcomeOf } from './generated.ts';
 
 const REPORT_EVERY = 50;
 
@@ -20,7 +20,7 @@ const sample = fc.sample(cases, { seed, numRuns: from + count, unbiased: true })
 
 for (const [at, each] of sample.entries()) {
   const [outcome, text, tried] = await checkOf(each).then(
-    (result) => [result.verdict, describe(result), result.faults.tried] as const,
+    (result) => [outcomeOf(result), describe(result), result.faults.tried] as const,
     (error: Error) => ['error', error.stack, 0] as const,
   );
   counts[outcome]++;

@@ -16,10 +16,20 @@ export function checkOf({ design, conditions, check }: Case): Promise<ServiceRes
   return simulate(scriptOf(design), { ...optionsOf(design), ...check }, { ...conditions, ...BOUNDS });
 }
 
-export function describe({ verdict, reason, violations }: ServiceResult): string {
-  const stories = violations.flatMap(({ kind, fault, story }) => [
-    `${kind} under ${fault}`,
-    ...story.map(({ text }) => `  ${text}`),
-  ]);
-  return [verdict, reason ?? [], stories].flat().join('\n  ');
+/** A correct service has no avoidable duplicate, so that warning counts as a failure. */
+export function outcomeOf({ verdict, warnings }: ServiceResult): ServiceResult['verdict'] {
+  return warnings.some(({ kind }) => kind === 'avoidable-duplicate') ? 'fail' : verdict;
+}
+
+export function describe(result: ServiceResult): string {
+  const { reason, violations, warnings } = result;
+  const stories = [...violations, ...warnings].flatMap(({ kind, causeId, story, ...rest }) =>
+    story === undefined
+      ? []
+      : [
+          `${kind} ${'fault' in rest ? `under ${rest.fault}` : `by ${causeId}`}`,
+          ...story.map(({ text }) => `  ${text}`),
+        ],
+  );
+  return [outcomeOf(result), reason ?? [], stories].flat().join('\n  ');
 }
