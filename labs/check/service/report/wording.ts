@@ -68,8 +68,11 @@ function passLine(result: ServiceResult): string {
   ];
   // The guarantee did not hold under a fault that gave a warning.
   const passed = faults.tried - runs.filter(({ outcome }) => outcome === 'warning').length;
+  // The identical duplicates of the run without faults are part of what each effect was compared with.
+  const hasDuplicates = warnings.some(({ effects }) => effects !== undefined);
+  const claim = hasDuplicates ? 'had no further duplicate or loss' : kept + orderText(result);
   return [
-    `${service} ${accepted > 0 ? 'had no new violation' : kept + orderText(result)}`,
+    `${service} ${accepted > 0 ? 'had no new violation' : claim}`,
     ` under ${passed < faults.total ? `${passed} of ` : ''}${counted(faults.total, 'fault')}`,
     shard === undefined ? '' : ` in shard ${shard}`,
     profile === 'quick' ? ' in the quick profile' : '',

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { ServiceCheck } from '../../../options.ts';
+import { summaryLines } from '../../../report/summary.ts';
 import type { ServiceResult } from '../../../result.ts';
 import type { Script, Service } from '../script.ts';
 import { simulate } from '../simulate.ts';
@@ -71,8 +72,9 @@ test('an effect with identical rows is not reported as exactly once', async () =
       if (await db.claim('mails', { id })) for (const _ of [0, 1]) await db.insert('deliveries', { mail: id });
     }),
   );
-  const { verdict, effects, warnings } = await check(script);
-  expect(verdict).toBe('pass');
+  const result = await check(script);
+  const { effects, warnings } = result;
+  expect(summaryLines(result, '')[0]).toMatch(/^PASS +service had no further duplicate or loss/);
   expect(effects.find(({ name }) => name === 'deliveries')!.observed).toBe('duplicated without any fault');
   expect(warnings[0]!.story!.at(-1)!.text).toMatch(/had 2 identical writes to deliveries/);
 });
