@@ -6,7 +6,7 @@ const STEPS_MAX = 50;
 const CHARACTERS_MAX = 2000;
 
 /** A committed request that adds to a stored value. */
-export interface Increment {
+interface Increment {
   /** It may contain secrets, so it is only compared. */
   readonly text: string;
   /** The tables or keys. */

@@ -16,6 +16,8 @@ export class Floors {
   /** What was committed when the instance started or last joined. */
   #atJoin = new Map<string, number>();
   readonly #fetched = new Map<string, number>();
+  /** The offset that it has asked for, until it fetches from there. */
+  readonly #told = new Map<string, number>();
   /** Its own latest commit. */
   readonly #latest = new Map<string, number>();
 
@@ -30,6 +32,7 @@ export class Floors {
 
   onOffsetFetch(group: string, place: Pick<Place, 'topic' | 'partition'>): void {
     this.#offsets.onReader(group, place.topic);
+    this.#told.set(laneOf(place).lane, this.#offsets.finished(place));
     this.#raise(place, this.#offsets.finished(place));
   }
 
@@ -50,7 +53,11 @@ export class Floors {
   /** Returns the committed offset if the fetch starts below the floor. */
   onFetch(place: Place): number | undefined {
     const { lane } = laneOf(place);
-    if (place.offset < (this.#fetched.get(lane) ?? Infinity)) this.#raise(place, this.#atJoin.get(lane) ?? 0);
+    // After a rebalance, a client may finish and commit its old records before it moves to the offset that it got.
+    if (this.#told.get(lane) === place.offset) {
+      this.#told.delete(lane);
+      for (const each of [this.#known, this.#latest]) each.set(lane, place.offset);
+    } else if (place.offset < (this.#fetched.get(lane) ?? Infinity)) this.#raise(place, this.#atJoin.get(lane) ?? 0);
     this.#fetched.set(lane, place.offset);
     // Another member may have moved the group's offset back.
     const finished = this.#offsets.finished(place);
