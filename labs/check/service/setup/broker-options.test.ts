@@ -117,6 +117,8 @@ const OF_KAFKA: readonly Cause[] = [
     'no-offset',
     'failed-produce',
     'own-retry',
+    'below-commit',
+    'never-commits',
   ] as const),
   ...(['transaction-offsets', 'off-by-one', 'split-key', 'tombstone', 'mishandled-abort', 'read-uncommitted'] as const),
 ];
