@@ -68,7 +68,7 @@ describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
     const again = await start(cwd, '--replay', result.violations[0].replay).done;
     expect(again.code).toBe(1);
     expect(again.stdout).toMatch(
-      /^FAIL {2}service\.ts duplicated [\s\S]*1\. Instance 1 fetched[\s\S]*\nLikely cause [\s\S]*\nFix /,
+      /^FAIL {2}service\.ts duplicated [\s\S]*\nLikely cause [\s\S]*\nFix [\s\S]*1\. Instance 1 fetched/,
     );
   });
 

@@ -31,8 +31,8 @@ test.for([
 });
 
 test.concurrent.for([
-  ['push', 'ledger_fixed.py', 0, /^# PASS: .*\n\nThe quick profile/],
-  ['pull_request', 'ledger_fixed.py', 0, /^# PASS: .*\n\nThis is shard 1\/4/],
+  ['push', 'ledger_fixed.py', 0, /^# PASS: .*\n\n\*\*Next step:.*\*\*Gap:\*\* The quick profile/s],
+  ['pull_request', 'ledger_fixed.py', 0, /^# PASS: .*\n\n\*\*Next step:.*\*\*Gap:\*\* This is shard 1\/4/s],
   ['schedule', 'ledger.py', 1, /^# FAIL: ledger.py duplicated/],
 ] as const)(
   'on %s, the check of %s exits with %i, and leaves a job summary and JUnit XML',

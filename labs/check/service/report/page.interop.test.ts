@@ -37,10 +37,11 @@ describe.skipIf(chromiumPath === undefined)('check.html in Chromium', () => {
     },
   );
 
-  test("a phone's first screen has the broken guarantee, and passed and untried faults are folded", async () => {
+  test("a phone's first screen has the fix and the gaps, and passed and untried faults are folded", async () => {
     const page = await open(resultWith('fail', 'balance'));
-    const { y, height } = (await page.locator('tr.bad', { hasText: 'duplicated: order-7' }).boundingBox())!;
+    const { y, height } = (await page.getByText('This is shard 1/4').boundingBox())!;
     expect(y + height).toBeLessThan(844);
+    expect((await page.getByText('Fix', { exact: true }).first().boundingBox())!.y).toBeLessThan(y);
     const visible = () => page.locator('td code:visible').allTextContents();
     expect(await visible()).toEqual(['fail@DB#1', 'warning@DB#1', 'accepted@DB#1']);
     await page.getByText('Not tried: 1 fault').click();

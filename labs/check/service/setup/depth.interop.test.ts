@@ -35,7 +35,8 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
     context.expect(seen.map(({ kind }) => kind)).toEqual(['duplicated', 'lost']);
     context.expect(kindsOf(result)).toEqual(['lost', 'duplicated']);
     context.expect(nextStep(result)).toMatch(/^Fix the loss first.*http=at-least-once.*--all/);
-    context.expect(entriesToPaste(result)).toMatch(/# .*faults: \[dependency-error\]\n {2}- \{ kind: lost/);
+    // Only the next check shows all the faults to which the entry could be limited.
+    context.expect(entriesToPaste(result)).not.toContain('faults');
     // The later runs must not replace the output of the duplicate's run.
     context.expect(result.violations[1]!.log.join()).toContain(result.violations[1]!.ids[0]);
 
