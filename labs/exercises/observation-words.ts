@@ -8,6 +8,29 @@ import type { Lang } from './text.ts';
 /** Returns the ticket's name for an effect or a dependency. */
 type NameOf = (name: string) => string;
 
+const FAULTS_EN: Readonly<Record<TicketFault, string>> = {
+  deadline: 'a message that must be published in time',
+  'closed-connection': 'a connection that closes before the response',
+  'first-batch': 'errors for the first batch of a new consumer group',
+  concurrency: 'a backlog',
+  rebalance: 'a rebalance during the work',
+  'slow-backlog': 'slow calls during a backlog',
+  'bad-record': 'a malformed record',
+  'kill-pending': 'a crash while a request is pending',
+  'kill-in-transaction': 'a crash between two writes',
+  'failing-call': 'a call that hangs and then keeps failing',
+  'rejected-write': 'writes that Kafka keeps rejecting',
+  'bad-message': 'a malformed message',
+  'published-twice': "a publisher's duplicate",
+  'not-stored': 'messages that RabbitMQ cannot store',
+  'no-binding': 'messages that no queue is bound for',
+};
+
+function faultInEnglish(name: string): string {
+  const kind = name.split('@')[0]!;
+  return definitionOf(kind)?.title ?? FAULTS_EN[kind as TicketFault] ?? kind;
+}
+
 const en = {
   api: 'the API',
   apiCalls: 'the calls to the API',
@@ -23,7 +46,12 @@ const en = {
   untried: (fault: string, reason: string) => `${fault}: ${reason}`,
   counter: (done: number, total: number) => ` (${done} of ${total})`,
   /** @param text The checker's own words. */
-  activity: (_: Activity, text: string) => text,
+  /** A ticket has its own names for the places of a fault. */
+  activity(activity: Activity, text: string): string {
+    if (activity.type === 'injecting') return faultInEnglish(activity.fault);
+    if (activity.type !== 'repeating' || activity.fault === 'none') return text;
+    return `reproducing the violation (${activity.kind}) with ${faultInEnglish(activity.fault)}`;
+  },
 
   symptom(symptom: Symptom, nameOf: NameOf): string {
     switch (symptom.type) {
