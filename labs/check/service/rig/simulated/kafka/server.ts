@@ -112,13 +112,16 @@ export class KafkaServer {
     }),
     Fetch: async (request: FetchRequest) => {
       await this.#awaitRecords(request);
-      let room = request.maxBytes;
+      let bytesLeft = request.maxBytes;
       const responses = eachPartition(request, (topic, { partition, fetchOffset, partitionMaxBytes }) => {
         const log = this.log(topic, partition);
         const isInRange = fetchOffset >= log.startOffset && fetchOffset <= log.endOffset;
         const errorCode: ErrorCode = isInRange ? NONE : ErrorCode.OFFSET_OUT_OF_RANGE;
-        const records = log.read(isInRange && room > 0 ? fetchOffset : Infinity, Math.min(room, partitionMaxBytes));
-        room -= records.length;
+        const records = log.read(
+          isInRange && bytesLeft > 0 ? fetchOffset : Infinity,
+          Math.min(bytesLeft, partitionMaxBytes),
+        );
+        bytesLeft -= records.length;
         return { partitionIndex: partition, errorCode, highWatermark: log.endOffset, records };
       });
       return { responses };
