@@ -87,7 +87,9 @@ export function backlogGapsOf(search: Search): string[] {
   const [given, required] = [profile.limits.backlog, requiredBacklogOf(search)];
   const { prefetch } = rig.conversation.traits;
   const limit = required > FULL ? prefetch : POLL_RECORDS;
-  if (given === 0 || given > limit) return [];
+  // The quick profile says that it has left out `backlog`.
+  const isLeftOut = profile.isQuick === true && profile.backlogSize === undefined;
+  if (given === 0 || given > limit || isLeftOut) return [];
   const messageMs = messageMsOf(profile);
   const name =
     required > FULL ? ', the prefetch limit' : rig.supports('groups') ? ', the default of max.poll.records' : '';
