@@ -21,7 +21,9 @@ const REPEATS: readonly Cause[] = [
 ];
 
 /** Whether it rests on a message that mqlab put into the broker twice. Some teams can rule that out. */
-export function needsCopy({ history }: Sighting): boolean {
+export function needsCopy({ history, finding }: Sighting): boolean {
+  // Only first effects can overtake each other.
+  if (finding.overtakenBy !== undefined) return false;
   const isAlone = eventsOf(history, 'fault').every(({ step }) => step === undefined);
   return isAlone && eventsOf(history, 'stored').some(({ isCopy }) => isCopy);
 }

@@ -102,6 +102,33 @@ describe("a finding that needs a producer's duplicate", () => {
     expect(causesOf(await check(applying(false), options))).toEqual(['reordered stale-overwrite']);
   });
 
+  test('is not what overtaking in the same run is, so that gets no second finding', async () => {
+    const racing: Script = async (service) => {
+      const consumer = service.consumer();
+      for (;;) {
+        const orders = ordersIn(...(await consumer.poll()));
+        const started: Promise<void>[] = [];
+        // On a slow network, the others pass the first order, which makes more calls.
+        for (const order of orders) {
+          const lookups = async () => {
+            for (let left = order === orders[0] ? 4 : 0; left > 0; left--)
+              await service.db.select('charges', { limit: 1 });
+          };
+          const work = retry(service, async () => {
+            await lookups();
+            if ((await service.http.post('/mail', order)) !== 200) throw new Error('Not sent');
+          });
+          started.push(work);
+          await Promise.race([work, service.sleep(30)]);
+        }
+        await Promise.all(started);
+        if (orders.length > 0) await consumer.commit();
+      }
+    };
+    const options = { ordered: true, faults: ['duplicate', 'dependency-error'] };
+    expect((await check(racing, options)).violations.map(({ kind }) => kind)).toEqual(['reordered']);
+  });
+
   test.for([1, 2])('is not reported again for a redelivery, with %i jobs', async (jobs) => {
     const result = await check(consuming(chargeAgain), { faults: ['duplicate', 'kill-after', 'lost-response'], jobs });
     expect(causesOf(result)).toEqual(['duplicated no-deduplication']);
