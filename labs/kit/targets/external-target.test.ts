@@ -25,6 +25,18 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
+/** Sends until a lost response has duplicated a record, and returns its offset. The next response may be for Metadata. */
+async function duplicated(send: () => Promise<object>, dropNextResponse: () => void): Promise<number> {
+  const next = async () => ((await send()) as { offset: number }).offset;
+  let [before, offset] = [0, await next()];
+  for (let tries = 0; tries < 3 && offset - before !== 2; tries++) {
+    dropNextResponse();
+    [before, offset] = [offset, await next()];
+  }
+  expect(offset - before).toBe(2);
+  return offset;
+}
+
 test("killBroker() and startBroker() run the user's shell commands with the node id, and close() restarts a killed broker", async () => {
   const commandLog = join(directory, 'said');
   const echoCommand = (word: string): string => `echo ${word} {id} >> ${commandLog}`;
@@ -54,9 +66,10 @@ test('a lost response and a crash can be injected into an application on an exte
   const app = target.app('p1');
   const producer = await app.client('mqlab').producer({ acks: 1, idempotence: false, lingerMs: 0 });
   const record = { topic: 'lost-answers', partition: 0, key: null, value: 'v' };
-  expect((await producer.send(record)).outcome).toBe('ok');
-  target.dropNextResponse('p1');
-  expect(await producer.send(record)).toMatchObject({ outcome: 'ok', offset: 2 });
+  const offset = await duplicated(
+    () => producer.send(record),
+    () => target.dropNextResponse('p1'),
+  );
   let isHeard = false;
   target.cutLink('p1');
   void producer.send(record).then(() => {
@@ -64,7 +77,7 @@ test('a lost response and a crash can be injected into an application on an exte
   });
   target.crashApp('p1');
   expect(app.alive).toBe(false);
-  expect((await admin.offsets('lost-answers'))[0]!.end).toBe(3);
+  expect((await admin.offsets('lost-answers'))[0]!.end).toBe(offset + 1);
   expect(isHeard).toBe(false);
   await target.close();
 });
@@ -76,9 +89,10 @@ test('with 30 applications and no spare proxy, a kafkajs client is rejected but 
   await (await app.client('mqlab').admin()).createTopic('shared', 1);
   const producer = await app.client('mqlab').producer({ acks: 1, idempotence: false, lingerMs: 0 });
   const record = { topic: 'shared', partition: 0, key: null, value: 'v' };
-  await producer.send(record);
-  target.dropNextResponse(app.name);
-  expect(await producer.send(record)).toMatchObject({ outcome: 'ok', offset: 2 });
+  await duplicated(
+    () => producer.send(record),
+    () => target.dropNextResponse(app.name),
+  );
   await target.close();
 });
 
