@@ -46,8 +46,7 @@ export function resultOf(
   const violationOf = (confirmed: Confirmed): Violation => {
     const { run, sighting, reproduced, attempts } = confirmed;
     const job = jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].includes(confirmed));
-    // The output of a run without faults may come from its start. After another run, it may be about that one.
-    const isFaultless = run.fault.kind === 'none' && !sighting.history.some(({ type }) => type === 'fault');
+    const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
     const findings = [
       ...sighting.findings.map((each) => ({ ...each, under: run.fault.kind })),
       ...excused.filter((each) => each.kind === sighting.kind && isNew(each)),
