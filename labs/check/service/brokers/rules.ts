@@ -40,6 +40,11 @@ export const GENERAL_RULES = {
     'The relay moved past the event before its transaction had committed. Sequence numbers and timestamps are not in commit order.',
     'Select the events that are not yet marked as sent, not those after the last sequence number or timestamp.',
   ],
+  'pending-row': [
+    'dual-write',
+    'The row is stored, but never got the state that follows a send. No relay sent it again in the time that mqlab waited.',
+    'Let a relay send every row that is not marked as sent, also after a restart. If it only takes old rows, shorten that delay for the check, or raise --late-timeout.',
+  ],
   'no-deduplication': [
     'consume-once',
     'The service does not recognize the message by its id before this write, so a second copy takes effect again.',
@@ -59,6 +64,11 @@ export const GENERAL_RULES = {
     'order',
     'An older message of the entity was processed again, and overwrote newer state.',
     'Store a version or a rank of the state with the entity, and ignore a message that is not newer. Compare and write in one atomic step.',
+  ],
+  'unordered-batch': [
+    'order',
+    'One batch had the messages of a key in the wrong order. Its buffer does not keep the order, or several threads fill it.',
+    'Buffer in a list or a queue, not in a set or a hash map, and add the messages of one key from one thread.',
   ],
   hung: [
     'keeps-failing',

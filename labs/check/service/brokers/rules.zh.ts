@@ -30,6 +30,10 @@ export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZ
     '事件所在的事务还没提交，转发任务就越过了它。自增序号和时间戳的顺序并不等于提交顺序。',
     '按“尚未标记为已发送”来查询事件，不要按“大于上次的序号或时间戳”来查询。',
   ],
+  'pending-row': [
+    '记录已经写入数据库，却一直没有变成发送之后应有的状态。在 mqlab 等待的时间内，没有转发任务补发它。',
+    '让转发任务发送所有未标记为已发送的记录，重启后也一样。如果它只处理较旧的记录，请在检查时缩短这个延迟，或者调大 --late-timeout。',
+  ],
   'no-deduplication': ['服务在写入前没有按 id 去重，所以重复的消息再次生效。', ATOMIC],
   'repeated-call': ['服务不知道上一次调用是否成功，于是又调用了一次，而这个调用不是幂等的。', IDEMPOTENT],
   'repeated-work': [
@@ -39,6 +43,10 @@ export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZ
   'stale-overwrite': [
     '同一实体的旧消息被再次处理，覆盖了较新的状态。',
     '在实体上保存版本号或状态的先后次序，忽略不比它新的消息。比较和写入要在同一个原子操作里完成。',
+  ],
+  'unordered-batch': [
+    '同一个 key 的消息在一个批次里顺序颠倒了。要么缓冲区不保证顺序，要么有多个线程同时向它写入。',
+    '用列表或队列做缓冲区，不要用 Set 或哈希表。同一个 key 的消息只由一个线程写入缓冲区。',
   ],
   hung: [
     '没有注入任何故障，服务仍在运行，却不再处理消息。可能是某个调用或工作线程卡住了，也可能是异常终止了消费循环。',

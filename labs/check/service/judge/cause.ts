@@ -36,7 +36,8 @@ export type QueueCause =
   | 'stale-ack'
   | 'ignored-cancel'
   | 'never-settled'
-  | 'requeue-loop';
+  | 'requeue-loop'
+  | 'overtaken-redelivery';
 
 export type Cause =
   | QueueCause
@@ -76,6 +77,7 @@ export type Cause =
   | 'no-reconnect'
   | 'retry-conflict'
   | 'stored-unsent'
+  | 'pending-row'
   | 'dual-write'
   | 'unawaited-relay'
   | 'unflushed-shutdown'
@@ -98,6 +100,7 @@ export type Cause =
   | 'late-retry'
   | 'concurrent-instances'
   | 'concurrent-handler'
+  | 'unordered-batch'
   | 'poison'
   | 'tombstone'
   | 'crash-loop'

@@ -5,23 +5,27 @@
 import { REACTION_MS } from '../timing.ts';
 import type { Habits } from './context.ts';
 import { type CallEvent, isAnonymous, isCall, isRejected } from './failed-calls.ts';
-import { type Event, eventsOf, type History, slotsOf } from './history.ts';
+import { type Event, eventsOf, finalReadOf, type History, slotsOf } from './history.ts';
 
 interface Subject {
   readonly history: History;
   readonly id: string;
   readonly habits: Habits;
-  readonly finding: { readonly isAnonymous?: boolean };
+  readonly finding: { readonly isAnonymous?: boolean; readonly overtakenBy?: string };
 }
 
-/** Returns the cause, a weaker one, or `unknown`. */
-export function supported<C extends string>(cause: C, subject: Subject): C | 'unawaited-failure' | 'unknown' {
+type Correction = 'unawaited-failure' | 'pending-row' | 'unordered-batch' | 'unknown';
+
+/** Returns the cause, one that fits the history better, or `unknown`. */
+export function supported<C extends string>(cause: C, subject: Subject): C | Correction {
   const { history, id, habits, finding } = subject;
+  if ((cause === 'stored-unsent' || cause === 'unawaited-relay') && isPending(history, id)) return 'pending-row';
   // Nothing contradicts a cause if the work does not show, or if a sum does not tell which message it lacks.
   if (!habits.isVisible || finding.isAnonymous) return cause;
   if (!history.some((event) => concerns(event, id)))
     return cause === 'marked-early' || isFailure(cause) ? 'unknown' : cause;
   if (cause === 'repeated-call') return isCalledTwice(history, id) ? cause : 'unknown';
+  if (cause === 'concurrent-handler' && isReversedInOneCall(subject)) return 'unordered-batch';
   if (!isFailure(cause)) return cause;
   const attempt = lastAttemptOf(history, id);
   if (isRetry(subject, attempt) && !attempt.some((each) => isCall(each) && concerns(each, id))) return 'unknown';
@@ -93,6 +97,26 @@ function mayHaveBeenRefused(attempt: History, ack: (Event & { readonly type: 'ac
   const healed = eventsOf(attempt, 'fault').findLast(({ label }) => label === 'healed');
   // A commit, and an acknowledgement of several messages, can come much later than the work.
   return ack?.by !== 'ack' || healed === undefined || ack.atMs < healed.atMs + REACTION_MS;
+}
+
+/** The row of the message is stored, and lacks the final state that the others have. So no relay has let go of it. */
+function isPending(history: History, id: string): boolean {
+  const { effects } = finalReadOf(history);
+  const stored = effects.filter((each) => each.kind === 'keyed' && (each.byId[id]?.times ?? 0) > 0);
+  return effects.some(
+    (each) =>
+      each.kind === 'value' &&
+      each.byId[id]?.times === 0 &&
+      stored.some(({ name }) => each.name.startsWith(`${name}.`)),
+  );
+}
+
+/** The first call for either message has both. That shows their order in a batch, and nothing about threads. */
+function isReversedInOneCall({ history, id, finding: { overtakenBy } }: Subject): boolean {
+  if (overtakenBy === undefined) return false;
+  const first = history.filter(isCall).find((each) => concerns(each, id) || concerns(each, overtakenBy));
+  const [at, otherAt] = [id, overtakenBy].map((each) => first?.ids.indexOf(each) ?? -1) as [number, number];
+  return otherAt >= 0 && otherAt < at;
 }
 
 function isCalledTwice(history: History, id: string): boolean {

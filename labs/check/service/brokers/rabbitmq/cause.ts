@@ -49,13 +49,23 @@ export function causeOf(general: Cause, { history, id, finding }: Case): Cause {
   const specific = queueCauseOf(history, id, finding);
   const isOutweighed =
     (specific === 'ignored-confirm' && OF_OUTBOXES.includes(general)) ||
+    (specific === 'overtaken-redelivery' && general === 'late-retry') ||
     (general === 'failed-recovery' && finding.kind === 'stuck');
   return (isOutweighed ? undefined : specific) ?? ON_QUEUES[general] ?? general;
 }
 
 function queueCauseOf(history: History, id: string, finding: Finding): QueueCause | undefined {
   if (finding.kind === 'lost') return lost(history, id, finding);
+  if (finding.overtakenBy !== undefined) return overtaken(history, id, finding.overtakenBy);
   return finding.kind === 'stuck' ? stuck(history, id) : undefined;
+}
+
+/** An instance that gets two messages in the wrong order needs no concurrency to process them in that order. */
+function overtaken(history: History, id: string, otherId: string): QueueCause | undefined {
+  const deliveries = eventsOf(history, 'delivered');
+  const [own, other] = [id, otherId].map((each) => deliveries.findLast((event) => concerns(event, each)));
+  const isReversed = own?.isRedelivered && other?.isRedelivered && deliveries.indexOf(other) < deliveries.indexOf(own);
+  return isReversed && own.process === other.process ? 'overtaken-redelivery' : undefined;
 }
 
 function concerns(event: Event, id: string): boolean {

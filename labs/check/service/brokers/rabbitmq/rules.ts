@@ -113,6 +113,11 @@ const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
     'The service neither acknowledged nor rejected a message. RabbitMQ does not deliver it again while the channel is open, and it holds a slot of the prefetch window.',
     `Settle every delivery on every path: basic.ack after its work or for a duplicate, and basic.nack after a failure. ${LONGER}`,
   ],
+  'overtaken-redelivery': [
+    'order',
+    'A later message returned to the queue before an earlier one, and so was delivered again first.',
+    'Set the prefetch count to 1. Or, when you stop, requeue nothing: close the channel, which returns all unacknowledged messages in order.',
+  ],
   'requeue-loop': [
     'keeps-failing',
     'The service requeues a message that fails every time, so RabbitMQ delivers it again at once, without end.',

@@ -77,6 +77,10 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     '服务既没有确认也没有拒绝这条消息。只要信道不关闭，RabbitMQ 就不会重新投递，它还会一直占用一个 prefetch 名额。',
     `每条代码路径都要给出答复：处理完或发现重复时发送 basic.ack，失败时发送 basic.nack。${LONGER}`,
   ],
+  'overtaken-redelivery': [
+    '后面的消息比前面的消息先回到队列，于是先被重新投递。',
+    '把 prefetch 设为 1。或者停机时不要逐条重新入队，直接关闭 channel，未确认的消息会按原顺序回到队列。',
+  ],
   'requeue-loop': ['服务把一条每次都会失败的消息重新入队，RabbitMQ 立即再次投递，如此无限循环。', BAD_MESSAGE],
 
   'key-reused': [
