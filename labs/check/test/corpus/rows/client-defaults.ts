@@ -13,18 +13,27 @@ const CAUSES = {
   'producer-retry': ['duplicated', 'lost-response', [...AS_PRODUCER, '--expect', 'at-most-once']],
 } as const satisfies Partial<Record<Cause, readonly [ViolationKind, quick: string, flags: readonly string[]]>>;
 
-const ROWS: readonly (readonly [client: string, program: string, cause: keyof typeof CAUSES, advice: string])[] = [
+/** `first` is another bug of the same example, which the check finds before that one. */
+type Row = readonly [client: string, program: string, cause: keyof typeof CAUSES, advice: string, first?: Cause];
+
+const ROWS: readonly Row[] = [
   ['python-confluent', 'with_confluent_kafka.py', 'auto-commit', 'python-store-offsets'],
   ['python-confluent', 'with_confluent_kafka.py', 'producer-retry', 'python-idempotence'],
   ['python-aiokafka', 'with_aiokafka.py', 'auto-commit', 'aiokafka-commit'],
   ['python-aiokafka', 'with_aiokafka.py', 'weak-acks', 'aiokafka-idempotence'],
   ['go-sarama', 'sarama', 'weak-acks', 'sarama-idempotence'],
   ['go-kafka-go', 'kafka-go', 'commit-first', 'kafka-go-fetch'],
-  ['node-platformatic', 'platformatic.mjs', 'commit-first', 'platformatic-resume'],
+  ['node-platformatic', 'platformatic.mjs', 'commit-first', 'platformatic-resume', 'resumed-late'],
   ['node-platformatic', 'platformatic.mjs', 'producer-retry', 'platformatic-idempotence'],
 ];
 
-export const CLIENT_DEFAULTS: readonly Service[] = ROWS.flatMap(([client, program, cause, advice]) => {
+export const CLIENT_DEFAULTS: readonly Service[] = ROWS.flatMap(([client, program, cause, advice, first]) => {
   const [kind, quick, flags] = CAUSES[cause];
-  return pair(`${client}-${cause}`, program, kind, { isFromDefaults: true, flags, quick, cause, advice });
+  return pair(`${client}-${cause}`, program, kind, {
+    isFromDefaults: true,
+    flags,
+    quick,
+    cause: first ?? cause,
+    advice,
+  });
 });
