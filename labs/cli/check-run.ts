@@ -33,6 +33,7 @@ const PIPE_INTERVAL_MS = 15_000;
 export async function runCheck(words: readonly string[], flags: CheckFlags): Promise<void> {
   if (flags.judge !== undefined) {
     if (words.length > 0) throw new UsageError('--judge cannot be used with a command');
+    if (flags.out !== undefined) note('--judge writes no report, so --out has no effect.');
     process.exitCode = EXIT_CODES[judgeFile(flags.judge, flags as JudgeFlags)];
     return;
   }

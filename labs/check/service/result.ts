@@ -215,6 +215,8 @@ export interface ServiceResult {
   readonly starts: number;
   /** How often the service exited without a signal from mqlab. Absent only in a saved result of an earlier release. */
   readonly exits?: number;
+  /** The HTTP requests that did not count, because they repeated an `Idempotency-Key`. Absent if there were none. */
+  readonly repeatedKeys?: number;
 }
 
 /** The options are invalid, or the service does not work without faults. `mqlab check` exits with 2. */

@@ -21,7 +21,7 @@ export const holdThenKill: FaultDefinition = {
   // Most of its yield comes from a rule, which moves it to the front.
   picks: { rank: 70, count: 1 },
   outlasts: 'timer',
-  whyNoPoint: 'It needs a request of the handler that the fault hang does not already hold.',
+  whyNoPoint: 'It needs a second request to a dependency. The fault hang covers the first.',
 
   points(points): Spot[] {
     const { work, hasGroup, isConsumer, commitsOnTimer, search } = points;

@@ -1,6 +1,7 @@
 /** The steps that several faults share, and what they record for the story. */
 
 import { isToBroker } from '../broker-terms.ts';
+import { eventsOf } from '../judge/history.ts';
 import type { RequestName, When } from '../phrases/parts.ts';
 import type { Deed } from '../phrases/sentence.ts';
 import { COMMIT_APIS } from '../rig/conversation.ts';
@@ -35,7 +36,14 @@ export function during(moment: Moment, isStill = false): When | undefined {
   const { request, afterMs } = moment;
   if (request === 'none')
     return afterMs === undefined ? undefined : { type: 'after-delivery', ms: Math.round(afterMs) };
+  if (request === 'held' && hasGivenUp(moment)) return undefined;
   return { type: request === 'held' ? 'pending' : 'failing', request: requestName(moment), isStill };
+}
+
+/** Whether the instance has closed the connection of the request that is held, as after a timeout. */
+function hasGivenUp({ rig, call }: Moment): boolean {
+  const latest = eventsOf(rig.conversation.history, 'fault').findLast(({ process }) => process === call.instance.name);
+  return latest?.fact?.type === 'gave-up' && latest.fact.to === call.channel;
 }
 
 export function note({ rig, call }: Moment, label: string, what: Deed): void {

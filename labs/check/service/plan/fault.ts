@@ -23,7 +23,9 @@ export function faultName({ kind, point, variant, service }: Fault): string {
 export function faultTitle(name: string): string {
   const [kind = '', place = ''] = name.split('@');
   const channel = /^(.*?)#/.exec(place)?.[1];
-  return (definitionOf(kind)?.title ?? kind) + (channel === undefined || channel === 'delivery' ? '' : ` (${channel})`);
+  const { title = kind, step } = definitionOf(kind) ?? {};
+  // A fault of the broker only begins at that request.
+  return channel === undefined || channel === 'delivery' || step?.family === 'broker' ? title : `${title} (${channel})`;
 }
 
 /** The dependency or Kafka API of a point. */

@@ -99,6 +99,7 @@ export function resultOf(
   const warnings = [...noted, ...warned];
   const deadLetters = all(({ feed }) => feed.sent).filter(({ deadLetter }) => deadLetter !== undefined);
   const excludedKinds = kindsOn(settings.brokerDefinition).filter((kind) => !settings.faults.selected.includes(kind));
+  const repeatedKeys = sum(({ rig }) => (rig.http?.repeatedKeys ?? 0) + rig.httpRoutes.repeatedKeys);
   const result: ServiceResult = {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
@@ -173,6 +174,7 @@ export function resultOf(
     },
     starts: sum((job) => job.rig.starts),
     exits: sum((job) => job.rig.exits),
+    ...(repeatedKeys > 0 && { repeatedKeys }),
   };
   return jobs.reduce((masked, job) => job.rig.masked(masked), result);
 }

@@ -21,6 +21,8 @@ export { QUESTIONS } from './advice.ts';
 
 /** The fixes for these causes deduplicate by id. */
 const BY_ID: readonly Cause[] = ['marked-early', 'no-deduplication', 'redelivered', 'repeated-call', 'two-instances'];
+/** The name of `--effects-http`, or of a route. */
+const HTTP_EFFECT = /^http$|(^| )(POST|PUT|PATCH|DELETE) \//;
 
 type Diagnosis = Pick<Violation, 'cause' | 'causeId' | 'fix'> & { readonly question: string };
 
@@ -46,16 +48,20 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined, lang
   const { remarks: words, grammar } = PHRASES[lang];
   const { effect } = sighting.finding;
   const isBookkeeping = sighting.kind !== 'lost' && effect !== null && setup.bookkeeping.includes(effect);
+  // With several services, the client that was seen may be that of another one.
+  const attempts = attemptsOf(sighting.history, sighting.id);
+  const fix = fixOf(causeId, setup.services === 1 ? client : undefined, attempts, broker, lang);
   const remarks = [
+    BY_ID.includes(causeId) &&
+      HTTP_EFFECT.test(effect ?? '') &&
+      !fix.includes('Idempotency-Key') &&
+      words.idempotencyKey,
     avoidableCauseOf(sighting) !== undefined && words.avoidable,
     isBookkeeping && words.bookkeeping(effect!, `--ignore ${shellQuoted(effect!)}`),
     causeId === 'marked-early' && isTopic(effect) && words.outbox(broker),
     habits.isSequence && BY_ID.includes(causeId) && words.sequence,
     causeId === 'concurrent-handler' && fault.name === 'none' && setup.hasEffectsCommand && words.oldestFirst,
   ];
-  // With several services, the client that was seen may be that of another one.
-  const attempts = attemptsOf(sighting.history, sighting.id);
-  const fix = fixOf(causeId, setup.services === 1 ? client : undefined, attempts, broker, lang);
   const only = partAffected(sighting);
   return {
     cause: grammar.joined([cause, ...(only.length > 0 ? [words.onlyIn(only)] : [])]),

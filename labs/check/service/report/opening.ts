@@ -13,7 +13,9 @@ export function whatToDo(result: ServiceResult): string | undefined {
   if (reasonId === 'interrupt')
     return 'For a verdict, run the check to its end. --profile quick and --jobs shorten it.';
   if (verdict === 'inconclusive') return undefined;
+  const warned = result.runs.filter(({ outcome }) => outcome === 'warning');
   const steps = [
+    warned.length > 0 && `The guarantee did not hold under ${kindsOf(warned)}.`,
     warnings.length > 0 && `Fix or accept the ${warnings.length === 1 ? 'warning' : 'warnings'}.`,
     verdict === 'pass' && profile === 'quick' && 'Run the default profile before a merge.',
   ];

@@ -8,6 +8,7 @@ import { backgroundOf } from './background.ts';
 import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';
 import { gapLines, whatToDo } from './opening.ts';
 import {
+  duplicateLines,
   effectColumns,
   effectRows,
   exitLines,
@@ -158,6 +159,7 @@ function factsOf(result: ServiceResult): Field[] {
   const labeled = (label: string, texts: readonly string[]): Field[] => texts.map((text) => [label, text]);
   return [
     ['Limits', limitsLine(result)],
+    ...labeled('Duplicates', duplicateLines(result)),
     ...labeled('Retries', retryLines(result)),
     ...labeled('Exits', exitLines(result)),
     ...labeled('Guarantee', effects.length === 0 ? [expect] : []),

@@ -10,6 +10,7 @@ import { padded, wrapped } from './wide-text.ts';
 import {
   commandName,
   completed,
+  duplicateLines,
   effectColumns,
   effectRows,
   exitLines,
@@ -50,7 +51,7 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
     ...result.warnings.map(warningLines),
     tableLines(result),
     acceptanceLines(result).map(([label, text]) => hanging(label.padEnd(STATUS_WIDTH), text)),
-    [...retryLines(result), ...exitLines(result)].map((text) => hanging('', text)),
+    [...duplicateLines(result), ...retryLines(result), ...exitLines(result)].map((text) => hanging('', text)),
     unjudgedBlock(result),
     pasteLines(result),
     isFail || tried === '' ? [] : ['Tried', hanging('  ', tried)],

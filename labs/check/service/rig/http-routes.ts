@@ -15,6 +15,8 @@ class RouteEffects extends CollectedEffects {
 
 export class HttpRoutes {
   readonly sources = new Map<string, RouteEffects>();
+  /** The requests other than `PUT` and `DELETE` that did not count because of their key. */
+  repeatedKeys = 0;
   readonly #messages: Messages;
   readonly #keys = new Set<string>();
 
@@ -30,7 +32,10 @@ export class HttpRoutes {
     const route = this.sources.has(general) || this.sources.size < ROUTES_MAX ? general : FURTHER;
     if (key !== undefined) {
       const scoped = `${route} ${key} ${this.#messages.in(text).map(({ id }) => id)}`;
-      if (this.#keys.has(scoped)) return;
+      if (this.#keys.has(scoped)) {
+        if (!/\b(PUT|DELETE) \//.test(route)) this.repeatedKeys++;
+        return;
+      }
       if (this.#keys.size < KEYS_MAX) this.#keys.add(scoped);
     }
     const source = this.sources.get(route) ?? new RouteEffects(route, route, 'request');

@@ -41,6 +41,8 @@ export interface HttpStub extends EffectSource {
   readonly port: number;
   /** The most requests that were in flight at once. The caller may reset it. */
   peak: number;
+  /** The requests that it ignored because of their `Idempotency-Key`. */
+  repeatedKeys: number;
   /** Why a body could not be decoded, if one could not. */
   problem: string | null;
 }
@@ -55,7 +57,10 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
     const key = request.headers['idempotency-key'] ?? request.headers['x-idempotency-key'];
     const scopedKey = `${request.url} ${key}`;
     const [found, earlier] = [messages.in(text), key === undefined ? undefined : keys.get(scopedKey)];
-    if (earlier !== undefined) return void (found.includes(earlier) || parts.onKeyReused?.(found, earlier));
+    if (earlier !== undefined) {
+      stub.repeatedKeys++;
+      return void (found.includes(earlier) || parts.onKeyReused?.(found, earlier));
+    }
     if (key !== undefined && found.length > 0 && keys.size < KEYS_MAX) keys.set(scopedKey, found[0]!);
     effects.add({ text });
     if (!isRead(request))
@@ -112,7 +117,16 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
     (request, response) => void serve(request, response).catch(() => response.destroy()),
   );
   const { flag, name, unit } = effects;
-  const stub: HttpStub = { flag, name, unit, ...listener, peak: 0, problem: null, read: () => effects.read() };
+  const stub: HttpStub = {
+    flag,
+    name,
+    unit,
+    ...listener,
+    peak: 0,
+    repeatedKeys: 0,
+    problem: null,
+    read: () => effects.read(),
+  };
   return stub;
 }
 

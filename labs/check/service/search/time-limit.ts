@@ -1,5 +1,6 @@
 /** Says where a check was when its time limit ended it. */
 
+import { faultTitle } from '../plan/fault.ts';
 import { isHandled } from '../run/traffic.ts';
 import type { Activity } from '../symptom.ts';
 import type { Job } from './job.ts';
@@ -10,7 +11,8 @@ export function whereabouts(job: Job): string {
 }
 
 function phaseOf(activity: Activity): string {
-  if ('fault' in activity) return `${activity.type === 'repeating' ? 'in a repeat of' : 'under'} ${activity.fault}`;
+  if ('fault' in activity)
+    return `${activity.type === 'repeating' ? 'in a repeat of' : 'during'} ${faultTitle(activity.fault)}`;
   return activity.type === 'baseline' ? 'in the run without faults' : 'after a fault';
 }
 

@@ -124,8 +124,8 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
   ],
   'auto-commit': [
     'lost',
-    'An automatic commit stored the offset before the work had finished.',
-    'Turn automatic commits off, and commit an offset only after the work for its message has finished.',
+    'A periodic commit, automatic or in the code, stored the offset before the work had finished.',
+    'Turn automatic commits off, and commit only the offsets of messages whose work has finished.',
   ],
   'early-commit': [
     'lost',

@@ -85,7 +85,10 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     `分区被收回时，先等其中的消息处理完再提交。${PREFIX}`,
   ],
   'shutdown-commit': ['服务停机时，提交了还没处理完的消息。', '停机时先等进行中的处理结束再提交。处理失败就不要提交。'],
-  'auto-commit': ['消息还没处理完，offset 就被自动提交了。', '关闭自动提交，处理完消息后再手动提交 offset。'],
+  'auto-commit': [
+    '消息还没处理完，offset 就被定时提交了，可能是自动提交，也可能是代码里的提交。',
+    '关闭自动提交，只提交已经处理完的消息的 offset。',
+  ],
   'early-commit': ['消息还没处理完，offset 就已经提交了。', `处理完消息后再提交 offset。${PREFIX}`],
   'passed-uncommitted': [
     '服务继续处理后面的消息，没有再回到这一条。提交到 Kafka 的 offset 并没有越过它。',
