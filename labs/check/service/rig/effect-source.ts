@@ -2,6 +2,7 @@
 
 import type { Applied } from '../judge/history.ts';
 import { counted } from '../text/words.ts';
+import type { Message } from './messages.ts';
 
 export { counted };
 
@@ -19,6 +20,9 @@ export interface Effect {
   readonly applied?: Applied;
 }
 
+/** The effects of each message in one source, with their positions in it. */
+export type Reading = ReadonlyMap<Message, readonly (Effect & { readonly position: number })[]>;
+
 export interface EffectSource {
   /** The flag that selects it, or its name if mqlab has found it. */
   readonly flag: string;
@@ -34,6 +38,8 @@ export interface EffectSource {
   isValue?: boolean;
   /** For a sequence: the text of an entity's effects without faults. */
   finalText?: string;
+  /** Set if it has identical entries without faults. A message that lacks only those has lost nothing. */
+  lacksOnlyCopies?: (message: Message, reading: Reading) => boolean;
   /** Its guarantee is `at-least-once`, unless `--expect` has another. */
   readonly allowsDuplicates?: 'default';
   /** It looks like an audit table or an attempt counter. */

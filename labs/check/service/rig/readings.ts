@@ -5,7 +5,7 @@ import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
 import * as tally from '../judge/tally.ts';
 import { READ_INTERVAL_MS_MAX } from '../timing.ts';
-import { counted, type Effect, type EffectSource, nameOf } from './effect-source.ts';
+import { counted, type Effect, type EffectSource, nameOf, type Reading } from './effect-source.ts';
 import { guaranteeOf } from './expectations.ts';
 import type { Message } from './messages.ts';
 import type { Rig } from './rig.ts';
@@ -13,8 +13,7 @@ import { isTotal, type Total } from './totals.ts';
 
 const TEXT_CHARACTERS_MAX = 80;
 
-/** The effects of each message in one source, with their positions in it. */
-export type Reading = ReadonlyMap<Message, readonly (Effect & { readonly position: number })[]>;
+export type { Reading };
 
 export interface Readings extends ReadonlyMap<EffectSource, Reading> {
   /** How much each total has grown since its checkpoint. */
@@ -73,6 +72,12 @@ export async function readingOf(source: EffectSource, { conversation }: Rig): Pr
 
 /** What a source shows for a message, relative to the run without faults. */
 export function appliedOf(message: Message, source: EffectSource, reading: Reading, rig: Rig): Applied {
+  const applied = measuredOf(message, source, reading, rig);
+  const isShort = applied.times > 0 && applied.times < 1;
+  return isShort && source.lacksOnlyCopies?.(message, reading) ? { ...applied, times: 1 } : applied;
+}
+
+function measuredOf(message: Message, source: EffectSource, reading: Reading, rig: Rig): Applied {
   const effects = reading.get(message) ?? [];
   const [first] = effects;
   if (first === undefined) return { times: 0 };

@@ -6,6 +6,7 @@
  */
 import { attempt } from '../attempt.ts';
 import { groupBy } from '../group-by.ts';
+import { isColumnOf } from '../judge/columns.ts';
 import { isSameTable } from '../rig/background.ts';
 import { type EffectSource, nameOf } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
@@ -39,11 +40,25 @@ export function noteIdentical(rig: Rig, messages: readonly Message[], readings: 
     );
     const counts = usual.map((message) => ({ id: message.id, times: copiesOf(contentsOf(message), message) }));
     const repeated = counts.filter(({ times }) => times > 1);
+    const sample = usual.find(({ id }) => id === repeated[0]?.id);
+    if (sample !== undefined) excuseMissingCopies(rig, source, contentsOf(sample));
     for (const [, own] of groupBy(repeated, ({ times }) => String(times))) {
       const ids = own.map(({ id }) => id);
       rig.conversation.note('mqlab', { type: 'identical', effect: nameOf(source), ids, times: own[0]!.times });
     }
   }
+}
+
+/** @param usual What a message has without faults. */
+function excuseMissingCopies(rig: Rig, source: EffectSource, usual: readonly Content[]): void {
+  const distinctIn = (contents: readonly Content[]): number => new Set(contents.map(({ text }) => text)).size;
+  const lacksOnlyCopies = (message: Message, reading: Reading): boolean => {
+    const contents = (storedContents(source, rig) ?? listedContents(reading))(message);
+    return contents.length < usual.length && distinctIn(contents) >= distinctIn(usual);
+  };
+  // An amount is added up over the identical rows.
+  const columns = rig.sources.filter((each) => isColumnOf(nameOf(each), nameOf(source)));
+  for (const each of [source, ...columns]) each.lacksOnlyCopies = lacksOnlyCopies;
 }
 
 /** Whether a source lists the same thing several times for a message. A bare id does not show what it stands for. */

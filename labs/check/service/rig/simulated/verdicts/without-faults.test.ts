@@ -131,3 +131,31 @@ describe('one valid message that ends the consumer', () => {
     expect((await check(consuming(charge), inputWith(3))).verdict).toBe('pass');
   });
 });
+
+describe.for([
+  ['row', ROW],
+  ['call', CALL],
+  ['record', RECORD],
+] as const)('a service that writes each %s twice, until a fault', ([, write]) => {
+  /** Writes `usual` for each order. Once it has seen a copy of an order, it writes `later`. */
+  const changing = (usual: string[], later: string[]): Script => {
+    const seen = new Set<string>();
+    let hasSeenCopy = false;
+    return consuming(async (service, { id, amount }) => {
+      if (seen.has(id)) return void (hasSeenCopy = true);
+      seen.add(id);
+      for (const side of hasSeenCopy ? later : usual) await write(service, { order_id: id, amount, side });
+    });
+  };
+  const kindsOf = async (script: Script) =>
+    (await check(script, { faults: 'duplicate', expect: 'exactly-once' })).violations.map(({ kind }) => kind);
+
+  test('has lost nothing if it then writes each once', async () => {
+    expect(await kindsOf(changing(['debit', 'debit'], ['debit']))).toEqual([]);
+    expect(await kindsOf(changing(['debit', 'debit', 'credit'], ['debit', 'credit']))).toEqual([]);
+  });
+
+  test('has a loss if it then leaves out another entry', async () => {
+    expect(await kindsOf(changing(['debit', 'debit', 'credit'], ['debit', 'debit']))).toEqual(['lost']);
+  });
+});
