@@ -37,6 +37,7 @@ export type QueueCause =
   | 'ignored-cancel'
   | 'never-settled'
   | 'requeue-loop'
+  | 'reused-tag'
   | 'overtaken-redelivery';
 
 export type Cause =

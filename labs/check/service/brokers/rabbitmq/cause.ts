@@ -89,7 +89,26 @@ function lost(history: History, id: string, { isAnonymous: isInSum }: Finding): 
   );
   if (departure !== undefined) return DEPARTURES[departure.reason];
   if (acknowledgement?.by === 'auto') return 'automatic-ack';
+  if (acknowledgement?.by === 'ack' && hasWorked && isTagReused(history, id, acknowledgement)) return 'reused-tag';
   return unstored(history, sinceDelivery) ?? (acknowledgement?.by === 'multiple' ? 'multiple-ack' : undefined);
+}
+
+/** An instance that usually acknowledges after its work did so before it, after it had lost a channel with deliveries. */
+function isTagReused(history: History, id: string, acknowledgement: Event): boolean {
+  const own = history
+    .slice(0, history.indexOf(acknowledgement))
+    .filter(({ type, process }) => type === 'moved' || process === acknowledgement.process);
+  const [held, worked] = [new Set<string>(), new Set<string>()];
+  const counts = { afterWork: 0, beforeWork: 0, returned: 0 };
+  for (const event of own) {
+    if (isCall(event) && !isAnonymous(event)) for (const each of event.ids) worked.add(each);
+    for (const { id: each } of 'records' in event ? event.records : []) {
+      if (event.type === 'delivered') held.add(each);
+      if (event.type === 'acknowledged') counts[worked.has(each) ? 'afterWork' : 'beforeWork']++;
+      if (event.type === 'moved' && event.reason === 'unacknowledged' && held.has(each)) counts.returned++;
+    }
+  }
+  return !worked.has(id) && counts.returned > 0 && counts.afterWork > counts.beforeWork;
 }
 
 /** The service published the message, and RabbitMQ did not keep it. */

@@ -103,6 +103,11 @@ const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
     'The service sent a delivery tag that its channel did not have, so RabbitMQ closed that channel. A tag is valid once, and only on the channel that delivered it.',
     'Acknowledge each message once, on the channel that delivered it. If that channel has closed, send nothing: RabbitMQ delivers the message again.',
   ],
+  'reused-tag': [
+    'rabbitmq',
+    'A channel closed while the service held messages, and it seems to have acknowledged one of them on the new channel. There, the same delivery tag names another message, whose work had not begun.',
+    'Acknowledge each message on the channel that delivered it. If that channel has closed, send nothing: RabbitMQ delivers the message again.',
+  ],
   'ignored-cancel': [
     'rabbitmq',
     'RabbitMQ cancelled the consumer, and the service stayed connected without consuming.',

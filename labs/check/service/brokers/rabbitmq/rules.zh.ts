@@ -69,6 +69,10 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     '服务发送了一个当前信道上不存在的 delivery tag，RabbitMQ 因此关闭了该信道。每个 tag 只能使用一次，而且只在投递它的信道上有效。',
     '每条消息只确认一次，并且使用投递它的那个信道。如果该信道已关闭，就什么都不要发，RabbitMQ 会重新投递。',
   ],
+  'reused-tag': [
+    '信道关闭时服务还持有未确认的消息，之后很可能在新信道上确认了它们。同一个 delivery tag 在新信道上对应的是另一条消息，而那条消息还没开始处理。',
+    '只在投递消息的那个信道上确认。如果该信道已关闭，就什么都不要发，RabbitMQ 会重新投递。',
+  ],
   'ignored-cancel': [
     'RabbitMQ 取消了消费者，服务保持着连接，却不再消费。',
     `收到 basic.cancel 后，重新声明队列并消费，或者直接退出，让服务被重新拉起。${LONGER}`,
