@@ -114,7 +114,8 @@ function eventsAbout(sighting: Sighting): Event[] {
       case 'request':
         if (isAbout(event.ids) && !event.isFollowing)
           return Boolean(Object.assign(state, { anonymous: 0, handler: event.process }));
-        if ((event.ids.length > 0 || event.repeats) && !isAbout(event.ids)) state.handler = '';
+        // One that follows no other has an id, although that may be of an earlier run.
+        if ((event.ids.length > 0 || !event.isFollowing) && !isAbout(event.ids)) state.handler = '';
         // The request that the fault hit may be for this message, whichever one it followed.
         if (isAnonymous(event) && event.label !== '' && !state.hasFault && history[at + 1]?.type === 'fault')
           return true;

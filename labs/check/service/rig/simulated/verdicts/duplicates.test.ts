@@ -276,6 +276,12 @@ describe('a service that never commits', () => {
     expect(gistOf(await check(never, 'kill-before', { expect: 'exactly-once' }))).toEqual(['fail', 'never-commits']);
   });
 
+  test('gets a story without the other messages that it reads again', async () => {
+    const { warnings } = await check(never, 'dependency-error');
+    const ids = warnings[0]!.story!.flatMap(({ text }) => text.match(/order-\d+/g) ?? []);
+    expect(new Set(ids).size).toBe(1);
+  });
+
   test('may do so on purpose', async () => {
     expect(gistOf(await check(never, 'kill-before', { ignore: ['no-commit'] }))).toEqual(['pass']);
   });
