@@ -4,6 +4,7 @@ import type { History } from '../judge/history.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { ViolationKind, Warning } from '../result.ts';
 import type { Call } from '../rig/conversation.ts';
+import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REACTION_MS } from '../timing.ts';
@@ -54,6 +55,8 @@ export interface Profile {
   waitsForHeld: boolean;
   /** The last run ended with the service stuck, so the next one must clear it first. */
   isBlocked: boolean;
+  /** The messages that mqlab has skipped or reset in order to clear it. The service cannot have lost them. */
+  readonly discarded: Set<Message>;
   /** The records of `--input` that the service dead-letters without any fault, with `{id}` in place of their ids. */
   readonly badRecords: Set<string>;
   /** What the check has noticed so far, besides violations. */
@@ -78,7 +81,9 @@ export interface Profile {
   overlooked?: readonly ViolationKind[];
   /** The scenario that is replayed comes from a search without crashes. */
   isGraceful?: boolean | undefined;
-  /** With `--send`: how many messages were awaited at the broker, their longest delay, and whether records lack ids. */
+  /** Set if the service continues its work on finished messages: the steps that each message must reach. */
+  lateSteps?: readonly string[];
+  /** The longest delay of deferred work. With `--send`, how many messages were awaited, and whether records lack ids. */
   readonly relay: { awaited: number; delayMs: number; isAnonymous: boolean };
   /** The longest outage of anything, that of the broker, and the largest backlog so far. */
   readonly limits: { outageMs: number; brokerOutageMs: number; backlog: number };
@@ -110,6 +115,7 @@ export function initialProfile(stuckMs: number): Profile {
     singleInstance: new Map(),
     waitsForHeld: true,
     isBlocked: false,
+    discarded: new Set(),
     badRecords: new Set(),
     warnings: [],
     notes: [],

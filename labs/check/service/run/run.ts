@@ -271,8 +271,13 @@ export async function recover(search: Search): Promise<void> {
   const { rig, feed, profile } = search;
   for (const instance of rig.running) instance.kill();
   await rig.until(() => rig.instances.length === 0, START_MS_MAX);
+  const { ledger } = rig.conversation;
+  const pastIn = ({ places }: Message): number => places.filter((each) => ledger.isPast(each)).length;
+  const before = feed.sent.map(pastIn);
   await rig.reset();
   await feed.source.skipBacklog();
+  for (const [at, message] of feed.sent.entries())
+    if (rig.settings.reset !== undefined || pastIn(message) !== before[at]) profile.discarded.add(message);
   await arrange(search, null);
   await startOver(search);
   profile.isBlocked = false;

@@ -119,6 +119,7 @@ export class Examiner {
   async finalRead(): Promise<boolean> {
     const { rig, feed } = this.#search;
     if (this.#previous === undefined || this.#search.profile.isBlocked) return false;
+    for (const message of this.#search.profile.discarded) this.#pending.delete(message);
     const { readings, wait, missing } = await this.#awaitPending();
     const runs = [...new Set(missing.map((each) => this.#pending.get(each)!))];
     const run = runs[firstNewShortfall(runs.map(({ history }) => history))] ?? runs[0] ?? this.#previous;

@@ -188,3 +188,18 @@ describe('a service that processes later messages', () => {
     expect(await check(rescheduling(5000, failing), { ...QUEUE, lateTimeout: 30 })).toMatchObject(STUCK);
   });
 });
+
+test.for([
+  ['Kafka', consuming, FAILED_CALL],
+  ['RabbitMQ', subscribing, QUEUE],
+] as const)('the backlog that mqlab skips after a single stall on %s is not lost', async ([, loop, options]) => {
+  let hasStalled = false;
+  const script = loop((service, order) =>
+    charge(service, order).catch((error) => {
+      if (hasStalled) throw error;
+      hasStalled = true;
+      return service.sleep(NEVER);
+    }),
+  );
+  expect(await check(script, options)).toMatchObject({ verdict: 'pass', warnings: [{ kind: 'stall' }] });
+});
