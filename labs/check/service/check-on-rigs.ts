@@ -29,8 +29,11 @@ export async function checkOnRigs(
   { only, found = [], collector, tokenFor }: CheckContext,
 ): Promise<ServiceResult> {
   let lastNumbers: number[] = [];
+  let hasLateWork = only?.hasLateWork ?? false;
   const round = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
-    const rigs = await openAll(jobs.map((each, at) => open({ ...each, ...changes, lastNumber: lastNumbers[at] })));
+    const rigs = await openAll(
+      jobs.map((each, at) => open({ ...each, ...changes, hasLateWork, lastNumber: lastNumbers[at] })),
+    );
     const search = new FaultSearch(...rigs);
     try {
       await search.search(only, soakMs);
@@ -43,6 +46,10 @@ export async function checkOnRigs(
       await closeAll(rigs);
     }
     lastNumbers = rigs.map(({ conversation }) => conversation.messages.lastNumber ?? 0);
+    if (search.hasSeenLateWork && search.found.size === 0) {
+      hasLateWork = true;
+      return round({ ...changes, elapsedMs: search.rig.clock.real() - search.rig.startedAtMs }, soakMs);
+    }
     for (const job of search.jobs) collector?.add(job);
     return resultOf(search, tokenFor, found);
   };

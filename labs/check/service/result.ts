@@ -162,6 +162,8 @@ export interface ServiceResult {
     readonly outageSeconds: number;
     /** The same for the broker alone. Absent if it was never down. */
     readonly brokerOutageSeconds?: number;
+    /** The longest time for which one instance ran. Work on a slower timer may not have been seen. */
+    readonly uptimeSeconds?: number;
     readonly backlogMessages: number;
     /** How long mqlab waited at the end for messages in an outbox or a retry topic. */
     readonly lateSeconds: number;

@@ -68,6 +68,7 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
       ...(b.limits.brokerOutageSeconds !== undefined && {
         brokerOutageSeconds: Math.max(a.limits.brokerOutageSeconds ?? 0, b.limits.brokerOutageSeconds),
       }),
+      uptimeSeconds: Math.max(a.limits.uptimeSeconds ?? 0, b.limits.uptimeSeconds ?? 0),
       lateSeconds: Math.max(a.limits.lateSeconds, b.limits.lateSeconds),
       soakSeconds: Math.round((a.limits.soakSeconds ?? 0) + b.seconds),
     },

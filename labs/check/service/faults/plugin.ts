@@ -42,6 +42,8 @@ export interface Scenario extends Owing {
   readonly service?: string;
   /** In a replay token: the search tried no crashes, so it stopped spare instances with SIGTERM. */
   readonly isGraceful?: boolean;
+  /** In a replay: the check had to wait for work on a slow timer before it knew the effects. */
+  readonly hasLateWork?: boolean;
   /** An instance is killed when it has acknowledged a message before its call on this channel. `*` is any. */
   readonly watches?: string | undefined;
   /** For a rule's kill that owes nothing to the scenario in whose run it came: that scenario. No token has it. */

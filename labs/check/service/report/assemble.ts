@@ -43,6 +43,12 @@ export function resultOf(
   const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
   const excused = all(({ examiner }) => examiner.excused.values());
   const isNew = (subject: Subject): boolean => !isAccepted(subject, rig.accept);
+  const replayOf = (fault: Fault): string =>
+    tokenFor({
+      ...fault,
+      ...(retiresGracefully(search) && { isGraceful: true }),
+      ...(profile.lateSteps !== undefined && { hasLateWork: true }),
+    });
   const violationOf = (confirmed: Confirmed): Violation => {
     const { run, sighting, reproduced, attempts } = confirmed;
     const job = jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].includes(confirmed));
@@ -62,7 +68,7 @@ export function resultOf(
       ...(job && { job: job.number }),
       reproduced,
       attempts,
-      replay: tokenFor({ ...run.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
+      replay: replayOf(run.fault),
       messages: Math.min(run.size, run.batch.length),
       ...(isFaultless && { log: (run.output ?? []).map(cutLogLine) }),
     };
@@ -89,7 +95,7 @@ export function resultOf(
   const broken = brokenBy(confirmed.map(({ sighting }) => sighting));
   const avoidable = all(({ examiner }) => examiner.avoidable.findings).map((each) => ({
     ...avoidableWarningOf(each, settings),
-    replay: tokenFor({ ...each.fault, ...(retiresGracefully(search) && { isGraceful: true }) }),
+    replay: replayOf(each.fault),
   }));
   const noted = [
     ...distinctWarnings(avoidable, violations),
@@ -129,6 +135,7 @@ export function resultOf(
       outageSeconds: secondsOf(most((job) => job.profile.limits.outageMs)),
       ...(brokerOutageMs > 0 && { brokerOutageSeconds: secondsOf(brokerOutageMs) }),
       backlogMessages: backlog,
+      uptimeSeconds: Math.floor(most((job) => job.rig.uptimeMs) / 1000),
       lateSeconds: secondsOf(most(({ examiner }) => examiner.lateMs)),
       ...(Number.isFinite(pollIntervalMs) && { pollIntervalSeconds: secondsOf(pollIntervalMs) }),
     },

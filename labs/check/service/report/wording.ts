@@ -113,11 +113,8 @@ export function scopeLine({ profile, shard, leftOut = [], runs, verdict }: Servi
 }
 
 /** What a verdict rests on, in one line. */
-export function limitsLine({
-  limits: { outageSeconds, brokerOutageSeconds = outageSeconds, backlogMessages, lateSeconds, soakSeconds },
-  deadLetters,
-  runs,
-}: ServiceResult): string {
+export function limitsLine({ limits, deadLetters, runs }: ServiceResult): string {
+  const { outageSeconds, brokerOutageSeconds = outageSeconds, backlogMessages, lateSeconds, soakSeconds } = limits;
   const outages = runs
     .flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : (definitionOf(kind) ?? [])))
     .filter(({ outlasts }) => outlasts === '--outage');
@@ -128,6 +125,7 @@ export function limitsLine({
     outageSeconds === 0 ? 'No outage was tried' : `Longest outage ${outageSeconds} s${scope}`,
     backlogMessages === 0 ? 'no backlog was tried' : `largest backlog ${backlogMessages} messages`,
     counted(deadLetters, 'dead letter'),
+    ...(limits.uptimeSeconds ? [`longest uptime ${limits.uptimeSeconds} s`] : []),
     ...(soakSeconds === undefined ? [] : [`a soak of ${soakSeconds} s`]),
     ...(lateSeconds === 0 ? [] : [`waited ${Math.round(lateSeconds)} s for late messages`]),
   ].join(', ');

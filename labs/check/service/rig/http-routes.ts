@@ -1,6 +1,6 @@
 /** The HTTP requests that change something, by route. Each route may turn out to be an effect. */
 import { CollectedEffects } from './effect-source.ts';
-import type { Messages } from './messages.ts';
+import type { Message, Messages } from './messages.ts';
 
 const ROUTES_MAX = 100;
 const KEYS_MAX = 200_000;
@@ -19,9 +19,14 @@ export class HttpRoutes {
   repeatedKeys = 0;
   readonly #messages: Messages;
   readonly #keys = new Set<string>();
+  readonly #routes = new Map<Message, Set<string>>();
 
   constructor(messages: Messages) {
     this.#messages = messages;
+  }
+
+  routesOf(message: Message): ReadonlySet<string> {
+    return this.#routes.get(message) ?? new Set();
   }
 
   /** @param key The requests of a message with the same key count once. */
@@ -30,8 +35,10 @@ export class HttpRoutes {
       .generalize(path)
       .replace(/(?<=\/)[^/]+/g, (part) => (IDENTIFIER.test(part) || this.#messages.entities.has(part) ? '*' : part));
     const route = this.sources.has(general) || this.sources.size < ROUTES_MAX ? general : FURTHER;
+    const messages = this.#messages.in(text);
+    for (const each of messages) this.#routes.set(each, new Set(this.routesOf(each)).add(route));
     if (key !== undefined) {
-      const scoped = `${route} ${key} ${this.#messages.in(text).map(({ id }) => id)}`;
+      const scoped = `${route} ${key} ${messages.map(({ id }) => id)}`;
       if (this.#keys.has(scoped)) {
         if (!/\b(PUT|DELETE) \//.test(route)) this.repeatedKeys++;
         return;

@@ -85,6 +85,8 @@ export class Rig implements Surroundings {
   commandAddresses: Addresses = {};
   /** The longest time that an instance took to become ready. */
   startMs = 0;
+  /** The longest time for which an instance has been ready. */
+  uptimeMs = 0;
   /** With `--send` and no `{port}`: how long the first instance took to accept a message. */
   blindStartMs = 0;
   isFaultActive = false;
@@ -103,8 +105,8 @@ export class Rig implements Surroundings {
     this.#closers.push(clock.stop);
     this.machine = machine;
     this.clock = clock;
-    this.startedAtMs = clock.real();
-    this.#tickAtMs = this.startedAtMs;
+    this.#tickAtMs = clock.real();
+    this.startedAtMs = this.#tickAtMs - (settings.elapsedMs ?? 0);
     const inputs = [...new Set([settings.topic, ...settings.steps.map(({ topic }) => topic)])];
     this.settings = settings;
     this.conversation = new Conversation(
@@ -212,6 +214,8 @@ export class Rig implements Surroundings {
     if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);
     for (const [name, broker] of this.conversation.traits.brokerDependencies)
       throw new CheckSetupError(dependencyProblem(name, broker, this.conversation.broker));
+    for (const { isAlive, readyAtMs } of this.instances)
+      if (isAlive && readyAtMs !== null) this.uptimeMs = Math.max(this.uptimeMs, this.now() - readyAtMs);
     // An outage delays a start.
     if (latest?.readyAtMs && !latest.isDelayed)
       this.startMs = Math.max(this.startMs, latest.readyAtMs - latest.startedAtMs);

@@ -90,8 +90,12 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   /** Which of the `jobs` this is, from 1. */
   readonly job?: number;
   readonly soakMs: number;
-  /** In a soak: the number in the last id of the round before. */
+  /** The number in the last id of the round before. */
   readonly lastNumber?: number | undefined;
+  /** An earlier round has shown work on a slow timer, so the run without faults waits for it. */
+  readonly hasLateWork?: boolean;
+  /** The length of a round that was discarded. It counts toward the time limit. */
+  readonly elapsedMs?: number;
   readonly timeLimitMs: number;
   readonly stuckTimeoutMs: number;
   readonly outageMs: number;

@@ -20,6 +20,7 @@ import { judged } from './case.ts';
 import { effectsError, latenessError } from './explain-setup.ts';
 import { listsCopies, noteIdentical } from './identical.ts';
 import { middlesOf } from './injection.ts';
+import { awaitLateWork } from './late-work.ts';
 import { checkExpectations, learnEffects } from './learn.ts';
 import { awaitRecords, checkMainPath, neverCommits, owesCommit } from './main-path.ts';
 import { idsOf, readOf } from './observe.ts';
@@ -160,6 +161,7 @@ function runOf(search: Search, batch: readonly Message[], settled: Settled): Run
 async function settle(search: Search, batch: readonly Message[]): Promise<Settled> {
   const { rig, feed } = search;
   await awaitRecords(search);
+  await awaitLateWork(search, batch);
   const settled = await new Settling(search, batch, null).wait();
   const { readings } = settled;
   const works = (message: Message): boolean =>

@@ -111,7 +111,7 @@ export async function effectsError(
 /** @param found The effects that are not the service's work. */
 export function noEffectsError(search: Search, batch: readonly Message[], found: readonly string[]): CheckSetupError {
   const { rig } = search;
-  const { service, dependencies, sqlite } = rig.settings;
+  const { service, dependencies, sqlite, stuckTimeoutMs } = rig.settings;
   const problem = (): string => {
     if (found.length > 0)
       return `${service} wrote only to ${found.join(', ')}, which looks like a record of failures or attempts. If that is its work, add --expect ${shellQuoted(`${found[0]}=exactly-once`)}. ${formatHint(search, batch)}`;
@@ -133,7 +133,8 @@ export function noEffectsError(search: Search, batch: readonly Message[], found:
           : dependencies.length + sqlite.length === 0
             ? 'Name its database with --dependency NAME=ADDRESS or --sqlite FILE, or list the effects with --effects.'
             : 'If it needs existing rows, add them with --seed.';
-    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a ${rig.settings.brokerDefinition.hints.destination} or an HTTP call. ${where} ${formatHint(search, batch)}`;
+    const slow = `If it flushes on a timer or has a slow handler, raise --stuck-timeout (${stuckTimeoutMs / 1000} s) above that time.`;
+    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a ${rig.settings.brokerDefinition.hints.destination} or an HTTP call. ${where} ${slow} ${formatHint(search, batch)}`;
   };
   return setupError(rig, failureOf(search, batch) ?? { text: problem() });
 }

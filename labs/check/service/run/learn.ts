@@ -24,6 +24,7 @@ import { type Collection, changedBetween, type Snapshot, type Subject } from '..
 import { judgedNames, listBackground } from './accounting.ts';
 import { beforeStall } from './before-stall.ts';
 import { noEffectsError } from './explain-setup.ts';
+import { awaitLateWork, awaitNextStep, expectLateWork } from './late-work.ts';
 import { learnOutputs, listAnonymous, type OutputBatch } from './outputs.ts';
 import { Stillness, snapshotOf } from './stillness.ts';
 import { addedTextsIn, candidatesOf } from './traffic.ts';
@@ -42,8 +43,13 @@ export async function learnEffects(search: Search, first: readonly Message[], or
   const watch = new Stillness(search);
   const early = await observeBatches(search, watch, first, origin);
   // A relay that begins late does the work for several batches at once, so they count as the first one.
-  const isPremature = early.length > 1 && !watch.hasGivenUp && (await watch.awaitFirstPoll());
+  const isPremature = early.length > 1 && !watch.hasGivenUp && (await resumesWork(search, watch));
   const given = early.flatMap(({ subjects }) => subjects);
+  if (isPremature) {
+    await watch.wait();
+    expectLateWork(search);
+    await awaitLateWork(search, given);
+  }
   const batches = isPremature ? await observeBatches(search, watch, given, origin) : early;
   const finished = watch.hasGivenUp ? beforeStall(rig, batches) : undefined;
   const samples = finished ?? batches;
@@ -65,6 +71,12 @@ export async function learnEffects(search: Search, first: readonly Message[], or
   return batches.flatMap(({ subjects }) => subjects);
 }
 
+async function resumesWork(search: Search, watch: Stillness): Promise<boolean> {
+  if (await watch.awaitFirstPoll()) return true;
+  if (search.rig.settings.hasLateWork) await awaitNextStep(search);
+  return search.rig.settings.hasLateWork === true;
+}
+
 async function observeBatches(
   search: Search,
   watch: Stillness,
@@ -81,6 +93,7 @@ async function observeBatches(
   const observe = async (size: number): Promise<Observed> => {
     const subjects = Array.from({ length: size }, (_, at) => feed.createIn(at < 3 ? 0 : at % feed.source.lanes));
     feed.give(subjects);
+    await awaitLateWork(search, subjects);
     const after = await watch.wait(watch.laterStillMs);
     return { before: batches.at(-1)!.after, after, subjects, anonymous: await listAnonymous(rig) };
   };

@@ -37,6 +37,7 @@ import { names } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
+import { LateWorkError } from '../run/late-work.ts';
 import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
@@ -92,6 +93,11 @@ export class FaultSearch implements Search {
   /** By kind of violation, and with `--all` by its cause too. */
   get found(): Map<string, Confirmed> {
     return new Map(this.jobs.flatMap(({ examiner }) => [...examiner.found]));
+  }
+
+  /** It has ended early, because the effects have to be learned again. */
+  get hasSeenLateWork(): boolean {
+    return this.#stop?.cause instanceof LateWorkError;
   }
 
   get tried(): number {
@@ -268,6 +274,7 @@ export class FaultSearch implements Search {
       .flatMap(({ examiner }) => examiner.dropUnconfirmed())
       .map((each) => ` A stall after ${faultName(each)} was not confirmed.`)
       .join('');
+    if (cause instanceof LateWorkError) return cause.message;
     if (cause instanceof UnreadableError) return `The effects could not be read: ${cause.message}`;
     if (cause instanceof OverflowError) return `A run could not be judged, because it had ${cause.message}.`;
     if (cause instanceof InterruptedError) {

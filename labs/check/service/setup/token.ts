@@ -17,9 +17,9 @@ const TOKEN = /^mqc1\.([\da-f]{8})\.([\w-]+)$/;
 const POINT = /^[\w.#+:-]*$/;
 
 export function tokenOf(options: ServiceCheck, scenario: Fault): string {
-  const { kind, point, isAtEnd, variant, service, isGraceful, watches, plan } = scenario;
+  const { kind, point, isAtEnd, variant, service, isGraceful, watches, plan, hasLateWork } = scenario;
   const fault = [kind, point, isAtEnd && 'end', variant, service, isGraceful && 'term', watches]
-    .concat(plan && encodePlan(plan))
+    .concat(plan && encodePlan(plan), hasLateWork && 'late')
     .map((field) => field || '')
     .join(' ')
     .trimEnd();
@@ -53,7 +53,7 @@ export function withOptionsKey(token: string, key: string): string {
 
 export function parseToken(token: string): { readonly hash: string; readonly fault: Fault } {
   const [, hash, encoded = ''] = TOKEN.exec(token.trim()) ?? [];
-  const [kind = '', point = '', end, variant = '', service = '', stop, watches = '', steps = ''] = Buffer.from(
+  const [kind = '', point = '', end, variant = '', service = '', stop, watches = '', steps = '', late] = Buffer.from(
     encoded,
     'base64url',
   )
@@ -80,6 +80,7 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
       ...(watches && { watches }),
       ...(plan && { plan }),
       ...(stop === 'term' && { isGraceful: true }),
+      ...(late === 'late' && { hasLateWork: true }),
     },
   };
 }
