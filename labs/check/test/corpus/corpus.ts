@@ -142,7 +142,8 @@ function mismatchOf(outcome: CheckOutcome, service: Service, { quick, allowsRace
   if (expected === 'error') return exitCode === 2 ? null : 'exit code 2';
   if (expected === 'pass') {
     if (verdict !== 'pass' || exitCode !== 0) return 'pass';
-    if (outcome.warnings?.some(({ kind }) => kind === 'avoidable-duplicate')) return 'no avoidable duplicate';
+    const avoidable = (outcome.warnings ?? []).filter(({ kind }) => kind === 'avoidable-duplicate');
+    if (avoidable.some(({ causeId }) => causeId !== service.avoidable)) return 'no avoidable duplicate';
     const omitted = outcome.runs?.find((each) => each.outcome === 'untried' && each.reason === undefined);
     if (omitted !== undefined) return `a run of ${omitted.fault}, or a reason against it`;
     if (faults!.tried === 0) return 'at least one fault';

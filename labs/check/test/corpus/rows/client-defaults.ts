@@ -27,6 +27,12 @@ const ROWS: readonly Row[] = [
   ['node-platformatic', 'platformatic.mjs', 'producer-retry', 'platformatic-idempotence'],
 ];
 
+/**
+ * After a rebalance, version 2.12.1 keeps its buffered records and also fetches them again. A consumer therefore commits
+ * them, and then processes them a second time. It does the same on Apache Kafka 4.3.1.
+ */
+const REWINDING = 'node-platformatic';
+
 export const CLIENT_DEFAULTS: readonly Service[] = ROWS.flatMap(([client, program, cause, advice, first]) => {
   const [kind, quick, flags] = CAUSES[cause];
   return pair(`${client}-${cause}`, program, kind, {
@@ -35,5 +41,6 @@ export const CLIENT_DEFAULTS: readonly Service[] = ROWS.flatMap(([client, progra
     quick,
     cause: first ?? cause,
     advice,
+    ...(client === REWINDING && { avoidable: 'below-commit' }),
   });
 });

@@ -32,6 +32,8 @@ interface Details {
   readonly advice?: string;
   /** For a correct service: the names in its guarantee table. */
   readonly effects?: readonly string[];
+  /** For a correct service: the cause of an `avoidable-duplicate` that has been confirmed without the checker. */
+  readonly avoidable?: Cause;
   readonly hasDeadLetters?: boolean;
   /** What the check must print. */
   readonly output?: RegExp;
