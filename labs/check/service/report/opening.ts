@@ -14,9 +14,12 @@ export function whatToDo(result: ServiceResult): string | undefined {
     return 'For a verdict, run the check to its end. --profile quick and --jobs shorten it.';
   if (verdict === 'inconclusive') return undefined;
   const warned = result.runs.filter(({ outcome }) => outcome === 'warning');
+  const repeated = result.effects.filter(({ observed }) => observed === 'at least once');
   const steps = [
-    warned.length > 0 && `The guarantee did not hold under ${kindsOf(warned)}.`,
+    warned.length > 0 && `The guarantee did not hold under ${kindsOf(warned)}, which is only a warning.`,
     warnings.length > 0 && `Fix or accept the ${warnings.length === 1 ? 'warning' : 'warnings'}.`,
+    repeated.length > 0 &&
+      `Make sure that duplicates in ${repeated[0]!.name}${repeated.length > 1 ? ` and ${repeated.length - 1} more` : ''} do no harm.`,
     verdict === 'pass' && profile === 'quick' && 'Run the default profile before a merge.',
   ];
   return steps.filter(Boolean).join(' ') || 'The check found nothing to fix.';

@@ -1,6 +1,7 @@
 /** What a result says about a service whose only effect is an HTTP call. */
 import { expect, test } from 'vitest';
 import type { ServiceCheck } from '../../../options.ts';
+import { whatToDo } from '../../../report/opening.ts';
 import { duplicateLines } from '../../../report/wording.ts';
 import type { Script } from '../script.ts';
 import { simulate } from '../simulate.ts';
@@ -19,6 +20,7 @@ const mailing = (hasKey: boolean) =>
 test('a pass names the duplicates that it allowed, and the flag that forbids them', async () => {
   const result = await check(mailing(false), { faults: ['duplicate'] });
   expect(duplicateLines(result)).toEqual([expect.stringContaining("add --expect 'POST /mail=exactly-once'")]);
+  expect(whatToDo(result)).toContain('duplicates in POST /mail');
 });
 
 test('the fix for a duplicate call is an Idempotency-Key', async () => {
