@@ -1,5 +1,5 @@
-/** A loss can show only in a later run. Its story then needs the run in which the message was given. */
-import type { Event, History } from './history.ts';
+/** A loss or a relay's duplicate can show only in a later run. Its story then needs the run in which the message was given. */
+import { type Event, eventsOf, type History, slotsOf } from './history.ts';
 import { type Sighting, sightingsIn } from './sightings.ts';
 
 const TOLD: readonly Event['type'][] = [
@@ -16,7 +16,9 @@ const TOLD: readonly Event['type'][] = [
 
 /** @param earlier The history of the run that gave the message of the sighting. */
 export function withOrigin(sighting: Sighting, earlier: History | undefined): Sighting {
-  if (earlier === undefined || sighting.kind !== 'lost' || sighting.history.includes(earlier[0]!)) return sighting;
+  const isDelivered = eventsOf(sighting.history, 'delivered').some((each) => slotsOf(each, [sighting.id]).length > 0);
+  const isUntold = sighting.kind === 'lost' || (sighting.kind === 'duplicated' && !isDelivered);
+  if (earlier === undefined || !isUntold || sighting.history.includes(earlier[0]!)) return sighting;
   const history = [...earlier.filter(({ type }) => TOLD.includes(type)), ...sighting.history];
   return sightingsIn(history).find(({ kind, id }) => kind === sighting.kind && id === sighting.id) ?? sighting;
 }

@@ -79,7 +79,7 @@ export async function confirm(
         const isSure = kind === 'stuck' && reproduced > 0;
         const patience = isSure
           ? { stuckMs: Math.min(0.9 * stuckMs, stuckMs / 5 + 2 * profile.workMs), ignoresTimers: true }
-          : {};
+          : { awaitsHeld: kind === 'duplicated' && profile.lateSteps !== undefined };
         const [last, sighting] = await attempt(size, isFresh, patience);
         // Only this attempt waits for the timers of the service, so that time is not taken from the next ones.
         const timersMs = sighting?.kind === 'stuck' && !isSure ? Math.max(0, last.settled.idleMs - stuckMs) : 0;

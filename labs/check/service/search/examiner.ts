@@ -1,13 +1,11 @@
 /** Gathers the further evidence that the sightings of a run need, by later reads and repeats, and keeps the results. */
 
 import { causeIn } from '../brokers/list.ts';
-import { definitionOf, pluginOf } from '../faults/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import type { FinalWait } from '../judge/context.ts';
 import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
-import { withOrigin } from '../judge/origin.ts';
 import { firstNewShortfall } from '../judge/shortfall.ts';
 import {
   isAbsence,
@@ -40,6 +38,7 @@ import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.
 import { isDoubtful, refute, withdraw } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
 import { shrink } from './shrink.ts';
+import { suspectsOf, tracedTo } from './suspects.ts';
 
 type Report = (activity: Activity, finding?: EarlyFinding) => void;
 
@@ -222,8 +221,8 @@ export class Examiner {
     for (const sighting of failures) {
       const isInDoubt = isDoubtful(search, sighting);
       if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
-      const origin = [...this.#pending].find(([{ id }]) => id === sighting.id)?.[1].history;
-      const first = { run, sighting: withOrigin(sighting, origin), reproduced: 0, attempts: 0 };
+      const origin = [...this.#pending].find(([{ id }]) => id === sighting.id)?.[1];
+      const first = { ...tracedTo(origin, run, sighting), reproduced: 0, attempts: 0 };
       if (await this.#pursue(first, previous, later)) {
         if (!this.#mayHideMore(first)) {
           this.#keep(run.history);
@@ -401,17 +400,4 @@ function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
         text: `${sighting.id} was dead-lettered ${after}, although no call for it was seen to fail. This did not repeat.`,
         fix: 'Validate pooled connections, and retry a call before you give up on its message.',
       };
-}
-
-/** A violation can show up one run late. The fault of the run whose message it concerns is tried first. */
-function suspectsOf({ run: { fault, batch, hasFired }, sighting }: Confirmed, previous: Run | undefined): Fault[] {
-  const { kind, ids } = sighting;
-  if (fault.during !== undefined) return [fault, fault.during];
-  const isOwn = hasFired && batch.some(({ id }) => ids.includes(id));
-  // Without a loss, the long wait for a commit added nothing.
-  const withoutWait = definitionOf(fault.kind)?.withoutWait;
-  if (isOwn && withoutWait !== undefined && kind !== 'lost') return [{ ...fault, kind: withoutWait }, fault];
-  if (previous === undefined || pluginOf(previous.fault.kind).phase === 'last' || (isOwn && kind !== 'stuck'))
-    return [fault];
-  return isOwn ? [fault, previous.fault] : [previous.fault, fault];
 }
