@@ -68,6 +68,8 @@ export class Rig implements Surroundings {
   /** In the order in which they were started. An instance is removed when it has left its group. */
   readonly instances: Instance[] = [];
   readonly spentMs = { startup: 0, faults: 0 };
+  /** They run during every wait, and end the search by throwing. */
+  readonly guards = new Set<() => void>();
   broker!: Broker;
   encoding!: Encoding;
   /** Set if mqlab finds the effects by itself. */
@@ -209,6 +211,7 @@ export class Rig implements Surroundings {
     const now = this.clock.real();
     this.requireRunning();
     if (now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
+    for (const guard of this.guards) guard();
     const { latest } = this;
     const { rejection } = this.broker;
     if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);

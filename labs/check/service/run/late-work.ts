@@ -11,27 +11,37 @@ import { groupBy } from '../group-by.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
-import { PROCESS_SILENCE_MS } from '../timing.ts';
+import { PROCESS_SILENCE_MS, STEP_MS } from '../timing.ts';
 import { whyNoOutput } from './accounting.ts';
 
 export class LateWorkError extends Error {
   override readonly message = 'The service did more work for its messages than the run without faults had shown.';
 }
 
-/**
- * Call it after the run without faults.
- * @returns A function that throws LateWorkError once finished messages have reached a step that this run did not have.
- */
-export function watchForLateWork({ rig, feed }: Search): () => void {
-  if (!rig.settings.isAutomatic || !feed.source.isLog || rig.settings.hasLateWork) return () => {};
-  const learned = [...feed.sent];
-  const known = new Set(learned.flatMap((each) => stepsOf(each, rig)));
-  return () => {
-    // A crash erases what is only in memory, so later messages count too. Their writes may be attributed by position.
-    const later = feed.sent.slice(learned.length).filter(isSentLate);
-    const steps = [...learned.flatMap((each) => stepsOf(each, rig)), ...later.flatMap((each) => outputsOf(each, rig))];
-    if (frequentIn(steps, FULL_SIZE).some((step) => !known.has(step))) throw new LateWorkError();
-  };
+/** From now on, every wait throws LateWorkError once finished messages have reached a step that none has had so far. */
+export function watchForLateWork({ rig, feed }: Search): void {
+  const { conversation, settings } = rig;
+  if (!settings.isAutomatic || !feed.source.isLog || settings.hasLateWork) return;
+  const sinceMs = rig.now();
+  const learned = new Map(feed.sent.map((each) => [each.id, each]));
+  const known = new Set(feed.sent.flatMap((each) => stepsOf(each, rig)));
+  const inputs = [...conversation.ledger.inputs].map(titleOf);
+  // A redelivered message may take another path through the handler.
+  conversation.observers.add((event) => {
+    if (event.type === 'delivered' && inputs.includes(event.source))
+      for (const { id } of event.records) learned.delete(id);
+  });
+  const isNew = (step: string): boolean => !known.has(step);
+  const sentLate = new Set<Message>();
+  rig.guards.add(() => {
+    const resumed = [...learned.values()].filter((each) => each.seenAtMs > sinceMs && stepsOf(each, rig).some(isNew));
+    // A crash erases what is only in memory, so later messages count too. Only their outputs are sure to have the id.
+    const recentMs = rig.now() - STEP_MS;
+    for (const each of feed.sent)
+      if ((each.outputAtMs ?? 0) > recentMs && isSentLate(each) && outputsOf(each, rig).some(isNew)) sentLate.add(each);
+    // A heartbeat may name one message.
+    if (resumed.length > 1 || sentLate.size >= FULL_SIZE) throw new LateWorkError();
+  });
 }
 
 /** Leaves the service alone until one of its messages reaches another step, or for `--late-timeout`. */
@@ -44,7 +54,9 @@ export async function awaitNextStep({ rig, feed }: Search): Promise<void> {
 /** From now on, `awaitLateWork` waits for the steps that most of the first messages have reached. */
 export function expectLateWork({ rig, feed, profile }: Search): void {
   const steps = feed.sent.slice(0, FULL_SIZE).flatMap((each) => stepsOf(each, rig));
-  profile.lateSteps = frequentIn(steps, FULL_SIZE / 2);
+  profile.lateSteps = [...groupBy(steps, String)].flatMap(([step, { length }]) =>
+    length >= FULL_SIZE / 2 ? step : [],
+  );
 }
 
 /** Waits until the messages have reached the expected steps, and makes later waits long enough for that. */
@@ -90,8 +102,4 @@ function stepsOf(message: Message, rig: Rig): string[] {
 function outputsOf(message: Message, rig: Rig): string[] {
   const topics = [...message.forwardedTo].filter((topic) => whyNoOutput(topic, rig) === undefined);
   return [...topics.map(titleOf), ...rig.httpRoutes.routesOf(message)].filter((name) => !isIgnored(name, rig.settings));
-}
-
-function frequentIn(steps: readonly string[], countMin: number): string[] {
-  return [...groupBy(steps, String)].flatMap(([step, { length }]) => (length >= countMin ? step : []));
 }

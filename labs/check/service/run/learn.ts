@@ -24,7 +24,7 @@ import { type Collection, changedBetween, type Snapshot, type Subject } from '..
 import { judgedNames, listBackground } from './accounting.ts';
 import { beforeStall } from './before-stall.ts';
 import { noEffectsError } from './explain-setup.ts';
-import { awaitLateWork, awaitNextStep, expectLateWork } from './late-work.ts';
+import { awaitLateWork, awaitNextStep, expectLateWork, watchForLateWork } from './late-work.ts';
 import { learnOutputs, listAnonymous, type OutputBatch } from './outputs.ts';
 import { Stillness, snapshotOf } from './stillness.ts';
 import { addedTextsIn, candidatesOf } from './traffic.ts';
@@ -51,6 +51,7 @@ export async function learnEffects(search: Search, first: readonly Message[], or
     await awaitLateWork(search, given);
   }
   const batches = isPremature ? await observeBatches(search, watch, given, origin) : early;
+  if (!watch.hasGivenUp) watchForLateWork(search);
   const finished = watch.hasGivenUp ? beforeStall(rig, batches) : undefined;
   const samples = finished ?? batches;
   await learnOutputs(rig, watch.isBroken && !finished ? [] : candidatesOf(rig), samples);

@@ -14,7 +14,6 @@ import { accountForWrites } from '../run/accounting.ts';
 import { baseline } from '../run/baseline.ts';
 import { Bypasses } from '../run/bypasses.ts';
 import { isStrictAbout } from '../run/case.ts';
-import { watchForLateWork } from '../run/late-work.ts';
 import { fullSizeOf, type Run, run, UnreadableError } from '../run/run.ts';
 import { auditBackground, awaitSlowBackground } from '../run/slow-background.ts';
 import { Feed } from '../sources/feed.ts';
@@ -40,7 +39,6 @@ export class Job implements Search {
   readonly #report: (activity: Activity, finding?: EarlyFinding) => void;
   /** The writes under all faults but the last ones have been accounted for. */
   #hasAccounted = false;
-  #requireNoLateWork = (): void => {};
 
   /** @param onActivity Called when `activity` has changed. */
   constructor(rig: Rig, number: number, onActivity: (job: Job, finding?: EarlyFinding) => void) {
@@ -62,7 +60,6 @@ export class Job implements Search {
     this.#bypasses.start();
     const first = await baseline(this);
     this.#bypasses.endBaseline();
-    this.#requireNoLateWork = watchForLateWork(this);
     return first;
   }
 
@@ -78,7 +75,6 @@ export class Job implements Search {
     const options = { keepsPair, isFollowed, patience };
     const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, options);
     rig.requireRunning();
-    this.#requireNoLateWork();
     this.#notePolicy(result);
     const { hasFired, skipped, confirmed, sightings, isUnprobed = false, proposals = [] } = result;
     const measured = { ms: rig.clock.real() - beganMs, startMs: rig.startMs, hasSightings: sightings.length > 0 };
@@ -97,9 +93,7 @@ export class Job implements Search {
     await this.rig.stores?.refresh(true).catch((error: Error) => {
       throw new UnreadableError(error.message);
     });
-    this.#requireNoLateWork();
     const isOver = await this.examiner.finalRead();
-    this.#requireNoLateWork();
     accountForWrites(this.rig, this.#hasAccounted);
     if (!this.#hasAccounted) await auditBackground(this.rig);
     this.#hasAccounted = true;

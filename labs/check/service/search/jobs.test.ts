@@ -41,7 +41,8 @@ test.for([
   const [one, four] = [await simulate(script, options), await simulate(script, { ...options, jobs: 4 })];
   expect([one.verdict, four.verdict, four.jobs]).toEqual(['pass', 'pass', 4]);
   expect(outcomesOf(four)).toEqual(outcomesOf(one));
-  expect([four.effects, four.warnings, four.limits]).toEqual([one.effects, one.warnings, one.limits]);
+  expect([four.effects, four.warnings]).toEqual([one.effects, one.warnings]);
+  expect(four.limits).toEqual({ ...one.limits, uptimeSeconds: expect.any(Number) });
   expect(four.seconds).toBeLessThan(one.seconds / 2);
 });
 

@@ -7,6 +7,8 @@ import { type CheckPlan, currentOf, entriesOf, isDue } from '../plan/plan.ts';
 import type { Activity } from '../symptom.ts';
 import type { Job } from './job.ts';
 
+const LATE_WORK = 'learning again, because the service works on a timer (a shorter interval speeds up the check)';
+
 /** @param job The one whose activity is shown, unless another is examining a finding. */
 export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, finding?: EarlyFinding): CheckProgress {
   const { rig, activity } = jobs.find(({ activity: { type } }) => type === 'examining' || type === 'repeating') ?? job;
@@ -18,7 +20,7 @@ export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, find
   return {
     tried: coverageOf(entries).tried,
     total: entries.length,
-    text: textOf(shown),
+    text: shown.type === 'baseline' && (rig.settings.hasLateWork || job.profile.lateSteps) ? LATE_WORK : textOf(shown),
     activity: shown,
     ...(isSearching && { secondsLeft: secondsLeftOf(plan, jobs) }),
     ...(isNews && { finding: job.rig.masked(finding) }),

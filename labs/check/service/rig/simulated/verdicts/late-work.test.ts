@@ -14,10 +14,10 @@ const storing = consuming((service, order) =>
   ),
 );
 
-function relaying(marksFirst: boolean): Script {
+function relaying(marksFirst: boolean, intervalMs = INTERVAL_MS): Script {
   return (service) => {
     const producer = service.producer();
-    void service.every(INTERVAL_MS, async () => {
+    void service.every(intervalMs, async () => {
       for (const { id } of await service.db.select('jobs', { where: { state: 'new' } })) {
         if (marksFirst) await service.db.update('jobs', id!, { state: 'sent' });
         await producer.send('invoices', JSON.stringify({ id }));
@@ -52,6 +52,32 @@ describe('a relay that first polls after the run without faults', () => {
     const { limits } = await simulate(relaying(false), { faults: ['kill-before'] });
     expect(limits.uptimeSeconds).toBeGreaterThan(4);
     expect(limits.uptimeSeconds).toBeLessThan(INTERVAL_MS / 1000);
+  });
+});
+
+// The timer may fire between two batches, after the last one, during a fault, or while mqlab reads the effects.
+test.for([2500, 3500, 5500, 5700, 6000, 6500, 8000])('a relay that polls every %i ms is learned whole', async (ms) => {
+  const { verdict, effects } = await simulate(relaying(false, ms), { faults: ['duplicate'] });
+  expect(verdict).toBe('pass');
+  expect(effects).toContainEqual(expect.objectContaining({ name: 'jobs.state', perMessage: '= sent' }));
+});
+
+test("a relay's duplicate is attributed to its failed call, although a later run finds it", async () => {
+  const script: Script = (service) => {
+    const relay = async (): Promise<void> => {
+      for (const { id } of await service.db.select('jobs', { where: { state: 'new' } })) {
+        if ((await service.http.post('/mail', { id })) !== 200) return;
+        await service.db.update('jobs', id!, { state: 'sent' });
+      }
+    };
+    void service.every(8000, () => relay().catch(() => {}));
+    return storing(service);
+  };
+  const { violations } = await simulate(script, { faults: ['duplicate', 'dependency-error'], expect: 'exactly-once' });
+  expect(violations).toMatchObject([{ kind: 'duplicated', fault: 'dependency-error@DB#4' }]);
+  expect(violations[0]!.story.map(({ text }) => text).join('\n')).toMatch(/POST \/mail.*UPDATE jobs.*failed/s);
+  expect(await simulate(script, { expect: 'exactly-once', replay: violations[0]!.replay })).toMatchObject({
+    verdict: 'fail',
   });
 });
 
