@@ -2,11 +2,23 @@ import { expect, test } from 'vitest';
 import { backlogGapsOf, backlogSizeOf, deepSizeWithin, sizeWithin } from './dose.ts';
 import { initialProfile, type Search } from './profile.ts';
 
-const USUAL = { pollIntervalMs: Infinity, prefetch: 0, fetchBytes: [1 << 20, 50 << 20], bytes: 30, outageMs: 10_000 };
+const USUAL = {
+  pollIntervalMs: Infinity,
+  prefetch: 0,
+  fetchBytes: [1 << 20, 50 << 20],
+  bytes: 30,
+  outageMs: 10_000,
+  load: 0,
+};
 
 function searchOf(messageMs: number, given: Partial<typeof USUAL> = {}): Search {
-  const { bytes, outageMs, ...traits } = { ...USUAL, ...given };
-  const rig = { settings: { outageMs }, conversation: { traits }, supports: () => traits.prefetch === 0 };
+  const { bytes, outageMs, load, ...traits } = { ...USUAL, ...given };
+  const rig = {
+    settings: { outageMs },
+    machine: { load: () => load },
+    conversation: { traits },
+    supports: () => traits.prefetch === 0,
+  };
   const feed = { sent: [{ value: 'x'.repeat(bytes) }] };
   return { rig, feed, profile: { ...initialProfile(1000), messageMs } } as unknown as Search;
 }
@@ -16,6 +28,11 @@ test.for([
   [2, {}, 600],
   [50, {}, 600],
   [100, {}, 50],
+  [100, { load: 2 }, 50],
+  [100, { load: 4 }, 600],
+  [100, { load: 10, outageMs: 3000 }, 50],
+  [250, { load: 100 }, 20],
+  [30, { load: 10, bytes: 1024 }, 1413],
   [100, { outageMs: 20_000 }, 600],
   [100, { pollIntervalMs: 10_000 }, 160],
   [2, { bytes: 1024 }, 1413],

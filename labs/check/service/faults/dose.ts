@@ -7,6 +7,7 @@
 import {
   backlogMsMaxOf,
   DEEP_BACKLOG_MS_MAX,
+  DEFAULT_OUTAGE_MS,
   LARGE_MESSAGE_MS_MAX,
   POLL_INTERVAL_MS_MAX,
   REACTION_MS,
@@ -27,6 +28,14 @@ export const SMALLEST = 12;
 /** The first partition gets most of a backlog, so that it alone exceeds the client's limits. */
 export const FIRST_SHARE = 0.87;
 const MARGIN = 1.2;
+const SLOWDOWN_MAX = 4;
+
+/** How many times longer a backlog may take because other programs use the cores. A short `--outage` rules that out. */
+function slowdownOf({ rig: { settings, machine } }: Search): number {
+  if (settings.isBrief || settings.outageMs < DEFAULT_OUTAGE_MS) return 1;
+  // The check itself keeps about one process per core busy.
+  return Math.min(SLOWDOWN_MAX, Math.max(1, machine.load() - 1));
+}
 
 /** More than one poll, and more than the prefetch limit. */
 function requiredBacklogOf({ rig }: Search): number {
@@ -41,9 +50,10 @@ function requiredBacklogOf({ rig }: Search): number {
  */
 export function backlogSizeOf(search: Search, messageMs: number, busyMs = Infinity): number {
   const { settings } = search.rig;
-  const affordable = backlogMsMaxOf(settings) / messageMs;
+  const idleMs = messageMs / slowdownOf(search);
+  const affordable = backlogMsMaxOf(settings) / idleMs;
   if (busyMs <= LARGE_MESSAGE_MS_MAX && LARGE <= affordable) return LARGE;
-  const beyondFetch = sizesBeyondFetchOf(search).filter((each) => each * messageMs <= DEEP_BACKLOG_MS_MAX);
+  const beyondFetch = sizesBeyondFetchOf(search).filter((each) => each * idleMs <= DEEP_BACKLOG_MS_MAX);
   if (FULL <= affordable)
     return Math.max(FULL, ...beyondFetch, Math.min(requiredBacklogOf(search), Math.floor(affordable)));
   const ms = Math.max(SCALED_BACKLOG_MS, 1.6 * intervalToOutlast(search, messageMs));

@@ -29,6 +29,8 @@ export interface Machine {
   admit(settings: Settings): Promise<Settings>;
   /** The clock of one rig. */
   startClock(): Clock & { stop(): void };
+  /** The load average per core. */
+  load(): number;
   openProcesses(cwd: string): Processes;
   /** For `{port}`. */
   freePort(): Promise<number>;

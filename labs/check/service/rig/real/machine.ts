@@ -1,6 +1,6 @@
 /** The machine on which mqlab runs. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { realRandom } from '@mqlab/core/ports/real/random.ts';
@@ -24,6 +24,7 @@ export const REAL_MACHINE: Machine = {
     return settings;
   },
   startClock: () => withoutStarvation(CLOCK),
+  load: () => loadavg()[0]! / availableParallelism(),
   openProcesses: (cwd) => new Processes(cwd),
   freePort: async () => (await freePorts(1))[0]!,
   async newDirectory() {

@@ -23,13 +23,15 @@ export interface MachineOptions {
   readonly seed?: number;
   /** The mean time of one hop in the network. A call to a dependency has four. Default: 0.5. */
   readonly latencyMs?: number;
+  /** The load average per core that it reports. It slows nothing down. Default: 0. */
+  readonly load?: number;
 }
 
 /** Each dependency of the settings becomes an empty database. A machine serves one rig. */
 export function simulatedMachine(
   clock: VirtualClock,
   programs: ReadonlyMap<string, Program>,
-  { seed = 1, latencyMs = 0.5 }: MachineOptions = {},
+  { seed = 1, latencyMs = 0.5, load = 0 }: MachineOptions = {},
 ): Machine {
   const network = new MemoryNetwork(clock, new SimRandom(seed, 'network'), latencyMs);
   const databases = new Map<number, Database>();
@@ -55,6 +57,7 @@ export function simulatedMachine(
     },
     // Virtual time cannot be starved.
     startClock: () => ({ ...clock, stop: () => {} }),
+    load: () => load,
     openProcesses: () => new SimulatedProcesses({ clock, network, random: new SimRandom(seed, 'scripts') }, programs),
     freePort: async () => network.freePort(),
     newDirectory: () => Promise.reject(notSimulated('{dir}')),

@@ -80,6 +80,11 @@ test('a backlog that was cut short is a gap, and the option that it names closes
   expect(await simulate(slow, { ...BACKLOG, outage })).toMatchObject({ gaps: [], limits: { backlogMessages: 600 } });
 });
 
+test('a handler that a busy machine has slowed down still gets a full backlog', async () => {
+  const slow = consuming((service, order) => charge(service, order).then(() => service.sleep(60)));
+  expect(await simulate(slow, BACKLOG, { load: 10 })).toMatchObject({ gaps: [], limits: { backlogMessages: 600 } });
+});
+
 describe('an outage of the broker', () => {
   const forwarding =
     (deliveryTimeoutMs: number): Script =>
