@@ -80,6 +80,7 @@ export interface Warning {
   /** These three are set for `avoidable-duplicate`. `count` is the number of messages that were processed again. */
   readonly causeId?: string;
   readonly count?: number;
+  /** Also for a finding that did not repeat. */
   readonly story?: readonly StoryLine[];
   /** The effects that have identical duplicates in the run without faults. */
   readonly effects?: readonly string[];

@@ -24,7 +24,7 @@ import { REACTION_MS } from '../timing.ts';
 import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './avoidable.ts';
 import { clientOf } from './clients.ts';
 import { explained, warningOf } from './explain.ts';
-import { cutLogLine } from './story.ts';
+import { cutLogLine, storyOf } from './story.ts';
 import { violationLine } from './wording.ts';
 
 const NO_ORDER =
@@ -99,7 +99,7 @@ export function resultOf(
   }));
   const noted = [
     ...distinctWarnings(avoidable, violations),
-    ...new Map(all((job) => job.profile.warnings).map((each) => [each.text, each])).values(),
+    ...new Map(all(warningsOf).map((each) => [each.text, each])).values(),
   ];
   const failsOnWarning = settings.strict === true && noted.some(isNew);
   const warnings = [...noted, ...warned];
@@ -184,6 +184,13 @@ export function resultOf(
     ...(repeatedKeys > 0 && { repeatedKeys }),
   };
   return jobs.reduce((masked, job) => job.rig.masked(masked), result);
+}
+
+function warningsOf({ profile, examiner }: Job): Warning[] {
+  return profile.warnings.map((each) => {
+    const sighting = examiner.unrepeated.get(each);
+    return sighting === undefined ? each : { ...each, story: storyOf(sighting) };
+  });
 }
 
 function reasonIdOf({ endedBy, interruption, faults }: FaultSearch): Pick<ServiceResult, 'reasonId'> {

@@ -48,6 +48,8 @@ export class Examiner {
   readonly found = new Map<string, Confirmed>();
   /** The runs whose violations are only warnings. */
   readonly warned: Confirmed[] = [];
+  /** The evidence for each warning about something that did not repeat. */
+  readonly unrepeated = new Map<Warning, Sighting>();
   readonly avoidable = new AvoidableDuplicates();
   /** By the name of a fault, if it did not pass. */
   readonly outcomes = new Map<string, TriedFault['outcome']>();
@@ -335,7 +337,11 @@ export class Examiner {
     }
     const isRefuted = confirmed.reproduced === 0 && isDoubtful(search, first.sighting);
     const isUnproven = !isSettled && !isRefuted && confirmed.reproduced === 0 && mustRepeat(first.sighting);
-    if (isUnproven) search.profile.warnings.push(unrepeatedWarningOf(first));
+    if (isUnproven) {
+      const warning = unrepeatedWarningOf(first);
+      search.profile.warnings.push(warning);
+      this.unrepeated.set(warning, first.sighting);
+    }
     const isFalseAlarm = isRefuted || isUnproven || (await this.#hasComeLate(first, later));
     // The smallest run may show a cause that is already known.
     const isKnown = keyOf(confirmed) !== key && (this.found.get(keyOf(confirmed))?.reproduced ?? 0) > 0;

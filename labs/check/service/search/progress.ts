@@ -5,13 +5,14 @@ import { estimateMsOf, paceOf } from '../plan/estimate.ts';
 import { faultTitle } from '../plan/fault.ts';
 import { type CheckPlan, currentOf, entriesOf, isDue } from '../plan/plan.ts';
 import type { Activity } from '../symptom.ts';
+import { TIMER_MS } from '../timing.ts';
 import type { Job } from './job.ts';
-
-const LATE_WORK = 'learning again, because the service works on a timer (a shorter interval speeds up the check)';
+import { awaitedBy } from './time-limit.ts';
 
 /** @param job The one whose activity is shown, unless another is examining a finding. */
 export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, finding?: EarlyFinding): CheckProgress {
-  const { rig, activity } = jobs.find(({ activity: { type } }) => type === 'examining' || type === 'repeating') ?? job;
+  const subject = jobs.find(({ activity: { type } }) => type === 'examining' || type === 'repeating') ?? job;
+  const { rig, activity } = subject;
   const entries = entriesOf(plan);
   const isSearching = activity.type === 'injecting' && plan.endsAt === undefined && plan.view.replay === undefined;
   const shown: Activity = activity.type === 'baseline' && !rig.isUp ? { type: 'starting' } : activity;
@@ -20,7 +21,7 @@ export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, find
   return {
     tried: coverageOf(entries).tried,
     total: entries.length,
-    text: shown.type === 'baseline' && (rig.settings.hasLateWork || job.profile.lateSteps) ? LATE_WORK : textOf(shown),
+    text: detailOf(subject, shown) ?? textOf(shown),
     activity: shown,
     ...(isSearching && { secondsLeft: secondsLeftOf(plan, jobs) }),
     ...(isNews && { finding: job.rig.masked(finding) }),
@@ -40,6 +41,16 @@ function secondsLeftOf(plan: CheckPlan, jobs: readonly Job[]): number {
   const open = plan.open.filter((each) => isDue(plan, each)).map(({ fault }) => pace * estimateMsOf(fault, lead));
   const all = [...running, ...open];
   return Math.ceil(Math.max(1, ...all, all.reduce((sum, ms) => sum + ms) / jobs.length) / 1000);
+}
+
+/** Explains a wait that the estimate does not include. */
+function detailOf(job: Job, activity: Activity): string | undefined {
+  const { rig, profile } = job;
+  if (activity.type === 'baseline' && (rig.settings.hasLateWork || profile.lateSteps))
+    return 'learning again, because the service works on a timer (a shorter interval speeds up the check)';
+  const silentMs = Math.min(rig.now() - rig.conversation.activeAtMs, rig.clock.real() - job.scenarioAtMs);
+  if (activity.type !== 'injecting' || rig.isFaultActive || silentMs < TIMER_MS + profile.workMs) return undefined;
+  return rig.mask(`waiting for ${awaitedBy(job)} after ${textOf(activity)}`);
 }
 
 function textOf(activity: Activity): string {

@@ -1,4 +1,4 @@
-/** Says where a check was when its time limit ended it. */
+/** Says where a check was when its time limit ended it, and what it waits for. */
 
 import { faultTitle } from '../plan/fault.ts';
 import { isHandled } from '../run/traffic.ts';
@@ -16,7 +16,7 @@ function phaseOf(activity: Activity): string {
   return activity.type === 'baseline' ? 'in the run without faults' : 'after a fault';
 }
 
-function awaitedBy({ rig, feed }: Job): string {
+export function awaitedBy({ rig, feed }: Job): string {
   const { conversation, settings } = rig;
   const { service } = settings;
   if (rig.isFaultActive) return 'the fault to end';

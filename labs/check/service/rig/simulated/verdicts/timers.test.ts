@@ -201,5 +201,9 @@ test.for([
       return service.sleep(NEVER);
     }),
   );
-  expect(await check(script, options)).toMatchObject({ verdict: 'pass', warnings: [{ kind: 'stall' }] });
+  const progress: string[] = [];
+  const result = await check(script, { ...options, onProgress: ({ text }) => progress.push(text) });
+  expect(result).toMatchObject({ verdict: 'pass', warnings: [{ kind: 'stall' }] });
+  expect(result.warnings[0]!.story!.at(-1)!.text).toMatch(/order-\d+.* \d+ s/);
+  expect(progress).toContainEqual(expect.stringMatching(/^waiting for service to process order-.* after one failed/));
 });
