@@ -47,6 +47,11 @@ const OF_OUTBOXES: readonly Cause[] = ['dual-write', 'retry-conflict', 'failed-f
 
 export function causeOf(general: Cause, { history, id, finding }: Case): Cause {
   const specific = queueCauseOf(history, id, finding);
+  if (specific === undefined && (general === 'unawaited-failure' || general === 'gave-up')) {
+    // An outage hides the attempts at a message, so a failed call and an old delivery tag look the same.
+    const acknowledgement = eventsOf(history, 'acknowledged').findLast((each) => concerns(each, id));
+    if (acknowledgement?.by === 'ack' && isTagReused(history, id, acknowledgement)) return 'unknown';
+  }
   const isOutweighed =
     (specific === 'ignored-confirm' && OF_OUTBOXES.includes(general)) ||
     (specific === 'overtaken-redelivery' && general === 'late-retry') ||
