@@ -55,7 +55,7 @@ export interface Profile {
   waitsForHeld: boolean;
   /** The last run ended with the service stuck, so the next one must clear it first. */
   isBlocked: boolean;
-  /** The messages that mqlab has skipped or reset in order to clear it. The service cannot have lost them. */
+  /** The messages that mqlab has skipped or reset after a stall. They cannot be judged. */
   readonly discarded: Set<Message>;
   /** The records of `--input` that the service dead-letters without any fault, with `{id}` in place of their ids. */
   readonly badRecords: Set<string>;

@@ -1,4 +1,4 @@
-/** A loss or a relay's duplicate can show only in a later run. Its story then needs the run in which the message was given. */
+/** A loss or a relay's duplicate may appear in a later run. Its story then needs the run that sent the message. */
 import { type Event, eventsOf, type History, slotsOf } from './history.ts';
 import { type Sighting, sightingsIn } from './sightings.ts';
 

@@ -25,10 +25,9 @@ export function watchForLateWork({ rig, feed }: Search): void {
   const sinceMs = rig.now();
   const learned = new Map(feed.sent.map((each) => [each.id, each]));
   const known = new Set(feed.sent.flatMap((each) => stepsOf(each, rig)));
-  const inputs = [...conversation.ledger.inputs].map(titleOf);
   // A redelivered message may take another path through the handler.
   conversation.observers.add((event) => {
-    if (event.type === 'delivered' && inputs.includes(event.source))
+    if (event.type === 'delivered' && conversation.ledger.inputs.has(event.source))
       for (const { id } of event.records) learned.delete(id);
   });
   const isNew = (step: string): boolean => !known.has(step);

@@ -120,7 +120,10 @@ export class Examiner {
   async finalRead(): Promise<boolean> {
     const { rig, feed } = this.#search;
     if (this.#previous === undefined || this.#search.profile.isBlocked) return false;
-    for (const message of this.#search.profile.discarded) this.#pending.delete(message);
+    const { discarded, gaps } = this.#search.profile;
+    const unjudged = [...discarded].filter((message) => this.#pending.delete(message));
+    if (unjudged.length > 0 && rig.settings.reset !== undefined)
+      gaps.push('Some messages were not judged, because they were unfinished when mqlab ran --reset after a stall.');
     const { readings, wait, missing } = await this.#awaitPending();
     const runs = [...new Set(missing.map((each) => this.#pending.get(each)!))];
     const run = runs[firstNewShortfall(runs.map(({ history }) => history))] ?? runs[0] ?? this.#previous;

@@ -98,7 +98,7 @@ function lost(history: History, id: string, { isAnonymous: isInSum }: Finding): 
   return unstored(history, sinceDelivery) ?? (acknowledgement?.by === 'multiple' ? 'multiple-ack' : undefined);
 }
 
-/** An instance that usually acknowledges after its work did so before it, after it had lost a channel with deliveries. */
+/** Whether an instance lost a channel with deliveries, and then acknowledged before the work, which it rarely does. */
 function isTagReused(history: History, id: string, acknowledgement: Event): boolean {
   const own = history
     .slice(0, history.indexOf(acknowledgement))

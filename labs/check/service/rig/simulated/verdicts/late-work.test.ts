@@ -144,3 +144,19 @@ test('a flush every 30 s gets a verdict with the option that its setup error nam
   await expect(simulate(script, { faults })).rejects.toThrow('raise --stuck-timeout (20 s)');
   expect(await simulate(script, { faults, stuckTimeout: 40 })).toMatchObject({ verdict: 'pass' });
 });
+
+test('a write that only a redelivery causes does not start the check again', async () => {
+  const rewinding: Script = async (service) => {
+    const consumer = service.consumer();
+    for (;;)
+      for (const order of ordersIn(...(await consumer.poll())))
+        if (!(await service.db.claim('charges', order))) await service.db.update('charges', order.id, { amount: 5 });
+  };
+  const progress: string[] = [];
+  const { verdict } = await simulate(rewinding, {
+    faults: ['kill-before'],
+    onProgress: ({ text }) => progress.push(text),
+  });
+  expect(verdict).toBe('pass');
+  expect(progress.filter((text) => text.startsWith('learning again'))).toEqual([]);
+});

@@ -207,3 +207,16 @@ test.for([
   expect(result.warnings[0]!.story!.at(-1)!.text).toMatch(/order-\d+.* \d+ s/);
   expect(progress).toContainEqual(expect.stringMatching(/^waiting for service to process order-.* after one failed/));
 });
+
+test('a pass has a gap if --reset has erased the evidence for unfinished messages', async () => {
+  let hasStalled = false;
+  const script = consuming((service, order) =>
+    charge(service, order).catch((error) => {
+      if (hasStalled) throw error;
+      hasStalled = true;
+      return service.sleep(NEVER);
+    }),
+  );
+  const result = await check(script, { ...FAILED_CALL, reset: () => {} });
+  expect(result).toMatchObject({ verdict: 'pass', gaps: [expect.stringContaining('--reset')] });
+});
