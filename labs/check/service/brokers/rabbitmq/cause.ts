@@ -110,7 +110,10 @@ function isTagReused(history: History, id: string, acknowledgement: Event): bool
     for (const { id: each } of 'records' in event ? event.records : []) {
       if (event.type === 'delivered') held.add(each);
       if (event.type === 'acknowledged') counts[worked.has(each) ? 'afterWork' : 'beforeWork']++;
-      if (event.type === 'moved' && event.reason === 'unacknowledged' && held.has(each)) counts.returned++;
+      if (event.type !== 'moved' || event.reason !== 'unacknowledged' || !held.has(each)) continue;
+      counts.returned++;
+      // A short run may have no earlier acknowledgement. Work on an unacknowledged message shows the same order.
+      if (worked.has(each)) counts.afterWork++;
     }
   }
   return !worked.has(id) && counts.returned > 0 && counts.afterWork > counts.beforeWork;
