@@ -5,9 +5,7 @@ test('every message that the troubleshooting page quotes is in the source of mql
   const source = FILES.filter((path) => /^labs\/check\/service\/.*\.ts$/.test(path) && !/\btest\b/.test(path))
     .map(read)
     .join('\n');
-  const quoted = [...read('labs/docs/check-troubleshooting.md').matchAll(/^\| `([^`]+)` \|/gm)].map(
-    ([, text]) => text!,
-  );
+  const quoted = [...read('labs/docs/check-results.md').matchAll(/^\| `([^`]+)` \|/gm)].map(([, text]) => text!);
   expect(quoted.length).toBeGreaterThan(20);
   expect(quoted.filter((text) => !source.includes(text))).toEqual([]);
 });
