@@ -10,7 +10,10 @@ import type { Feed } from '../sources/feed.ts';
 import { REACTION_MS } from '../timing.ts';
 
 export interface ObservedPoint
-  extends Pick<Call, 'channel' | 'label' | 'protocol' | 'role' | 'roles' | 'shape' | 'isInTransaction' | 'bytes'> {
+  extends Pick<
+    Call,
+    'channel' | 'label' | 'protocol' | 'role' | 'roles' | 'shape' | 'isInTransaction' | 'bytes' | 'ownErrors'
+  > {
   readonly point: string;
   readonly service: string;
   /** No message in the middle of a batch had this point. */

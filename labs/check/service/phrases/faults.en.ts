@@ -7,12 +7,16 @@ import type { Cast, Cause, NamedError, Phrase, RequestName, When } from './parts
 
 export const ERRORS = {
   deadlock: 'a deadlock',
+  'internal-error': 'an internal error',
+  'item-rejected': 'a rejected item',
   loading: 'a loading error',
   'lock-wait-timeout': 'a lock wait timeout',
   'not-primary': 'a "not primary" error',
   oom: 'an out-of-memory error',
   'read-only': 'a read-only error',
+  'queue-full': 'a full queue',
   'serialization-failure': 'a serialization failure',
+  'slow-down': 'a rate limit error',
   'statement-timeout': 'a statement timeout',
   'write-conflict': 'a write conflict',
 };

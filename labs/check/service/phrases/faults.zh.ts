@@ -8,12 +8,16 @@ import { spaced as t } from './spaced.ts';
 const ERROR_NAMES = new Map(
   Object.entries({
     deadlock: '死锁',
+    'internal-error': '内部错误',
+    'item-rejected': '部分条目被拒绝',
     loading: '正在加载数据',
     'lock-wait-timeout': '锁等待超时',
     'not-primary': '不是主节点',
     oom: '内存不足',
     'read-only': '节点只读',
+    'queue-full': '队列已满',
     'serialization-failure': '事务串行化冲突',
+    'slow-down': '限流',
     'statement-timeout': '语句超时',
     'write-conflict': '写冲突',
   } satisfies typeof ERRORS),

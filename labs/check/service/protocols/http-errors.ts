@@ -1,5 +1,5 @@
 /** The transient errors of HTTP/1.1. The proxy sends them itself, as a gateway does. */
-import { STATUS_CODES } from 'node:http';
+import { type HttpResponse, httpResponse } from './http-api.ts';
 import { type ListedError, type Request, WORK } from './protocol.ts';
 
 export interface HttpError extends ListedError {
@@ -12,9 +12,8 @@ export const HTTP_ERRORS: readonly HttpError[] = [
   { name: 'http-504', text: 'HTTP 504', status: 504, roles: WORK, isAfterWork: true },
 ];
 
-export function errorResponse(status: number, connection: 'keep-alive' | 'close'): Buffer {
-  const headers = [...(status === 429 ? ['Retry-After: 1'] : []), 'Content-Length: 0', `Connection: ${connection}`];
-  return Buffer.from(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers.join('\r\n')}\r\n\r\n`);
+export function gatewayError(status: number): HttpResponse {
+  return httpResponse(status, '', status === 429 ? { 'retry-after': '1' } : {});
 }
 
 /** False also for a body whose head the server already has, after `Expect: 100-continue`. */

@@ -85,10 +85,11 @@ export function textInCharset(bytes: Buffer, contentType = ''): string {
 }
 
 function bodyText(body: Buffer, headers: Headers): string {
-  return textInCharset(
-    decompressed(body, headers.get('content-encoding')?.toLowerCase() ?? ''),
-    headers.get('content-type'),
-  );
+  return textInCharset(contentOf(body, headers), headers.get('content-type'));
+}
+
+export function contentOf(body: Buffer, headers: Headers): Buffer {
+  return decompressed(body, headers.get('content-encoding')?.toLowerCase() ?? '');
 }
 
 /** A body that cannot be decompressed is returned as it is. */

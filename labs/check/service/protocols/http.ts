@@ -2,22 +2,37 @@
  * HTTP/1.1. A request is a head with its body. With `Expect: 100-continue` the head is a request of its own, because
  * the client waits. A response body is not kept beyond its start, so it can have any size.
  */
-import { HTTP_ERRORS } from './http-errors.ts';
-import { describeHttp, type Headers, headersOf, responseText } from './http-message.ts';
-import { checkedSize, type Protocol, type Request, type Response, type Session, sessionRequest } from './protocol.ts';
+
+import { attempt } from '../attempt.ts';
+import type { ApiError, HttpApi, HttpResponse, Operation } from './http-api.ts';
+import { gatewayError, HTTP_ERRORS } from './http-errors.ts';
+import {
+  contentLength,
+  type Head,
+  isChunked,
+  REQUEST_LINE,
+  readBody,
+  readChunkHead,
+  readHead,
+  responseBytes,
+  SIGNATURE,
+  STATUS_LINE,
+  withBody,
+} from './http-framing.ts';
+import { contentOf, describeHttp, responseText } from './http-message.ts';
+import {
+  FRAME_BYTES_MAX,
+  type Protocol,
+  type Replacement,
+  type Request,
+  type Response,
+  type Session,
+  sessionRequest,
+  type TransientError,
+} from './protocol.ts';
 import { type Mask, RESPONSE_CHARACTERS_MAX } from './text.ts';
 
-const HEAD_BYTES_MAX = 64 * 1024;
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
-const REQUEST_LINE = /^([A-Z]+) (\S+) HTTP\/1\.[01]$/;
-const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/;
-
-interface Head {
-  /** The groups of the first line. */
-  readonly line: readonly string[];
-  readonly headers: Headers;
-  readonly size: number;
-}
 
 interface Download {
   readonly head: Head;
@@ -39,17 +54,8 @@ export const http: Protocol = {
     if (starts.some((each) => start.startsWith(each))) return 'yes';
     return starts.some((each) => each.startsWith(start)) ? 'maybe' : 'no';
   },
-  open: (mask) => new HttpSession(mask),
+  open: (mask, api) => new HttpSession(mask, api),
 };
-
-/** Replaces the Host header, for a server that routes by it. Bytes that do not start with a head stay as they are. */
-export function withHost(request: Buffer, host: string): Buffer {
-  const end = request.indexOf('\r\n\r\n');
-  const head = request.toString('latin1', 0, Math.max(0, end));
-  if (!REQUEST_LINE.test(head.split('\r\n', 1)[0]!)) return request;
-  const replaced = head.replace(/(\r\nhost:)[^\r]*/i, (_, name) => `${name} ${host}`);
-  return Buffer.concat([Buffer.from(replaced, 'latin1'), request.subarray(end)]);
-}
 
 class HttpSession implements Session {
   readonly inTransaction = false;
@@ -60,15 +66,20 @@ class HttpSession implements Session {
   #announced: Head | null = null;
   #download: Download | null = null;
   readonly #mask: Mask | undefined;
+  readonly #api: HttpApi | undefined;
+  readonly #operations = new WeakMap<Request, Operation>();
+  /** The requests of which the server gets only a part. */
+  readonly #partial = new WeakMap<Request, NonNullable<ReturnType<NonNullable<ApiError['partial']>>>>();
 
-  constructor(mask?: Mask) {
+  constructor(mask?: Mask, api?: HttpApi) {
     this.#mask = mask;
+    this.#api = api;
   }
 
   readRequest(input: Buffer): Request | null {
     const head = this.#announced ?? readHead(input, REQUEST_LINE);
     if (head === null) return null;
-    const [method, target] = head.line as [string, string];
+    const method = head.line[0]!;
     const hasBody = isChunked(head) || contentLength(head) > 0;
     if (this.#announced === null && hasBody && /100-continue/i.test(head.headers.get('expect') ?? '')) {
       this.#announced = head;
@@ -78,16 +89,80 @@ class HttpSession implements Session {
     }
     const body = readBody(input, this.#announced === null ? head.size : 0, head);
     if (body === null) return null;
-    const description = describeHttp(method, target, head.headers, body.content, this.#mask);
-    const request = { ...description, bytes: input.subarray(0, body.end), expectsResponse: true };
+    const request = this.#describe(head, body.content, input.subarray(0, body.end));
     if (this.#announced === null) this.#exchanges.push({ method, requests: [request] });
     else this.#exchanges.at(-1)!.requests.push(request);
     this.#announced = null;
     return request;
   }
 
+  #describe({ line, headers }: Head, content: Buffer, bytes: Buffer): Request {
+    const [method, target] = line as [string, string];
+    const plain = { ...describeHttp(method, target, headers, content, this.#mask), bytes, expectsResponse: true };
+    const [, path = '', query] = /^(?:\w+:\/\/[^/]*)?([^?]*)(.*)/.exec(target)!;
+    // The server rejects a malformed body, and the connection goes on.
+    const operation = attempt(() =>
+      this.#api?.operationOf(
+        { method, path, query: new URLSearchParams(query), headers, body: contentOf(content, headers) },
+        this.#mask,
+      ),
+    );
+    if (operation === undefined) return plain;
+    const { errors = [], outcomeOf, ...meaning } = operation;
+    const request = {
+      ...plain,
+      accesses: [],
+      ...meaning,
+      ownErrors: errors.map(({ response, partial, ...error }) => error),
+    };
+    this.#operations.set(request, operation);
+    return request;
+  }
+
+  /** Only a partial failure needs the server. The proxy sends any other error itself. */
+  fail([request, ...others]: readonly Request[], error: TransientError): boolean {
+    // After `Expect: 100-continue`, the server has the head already.
+    const head = attempt(() => readHead(request!.bytes, REQUEST_LINE));
+    if (!head || others.length > 0 || SIGNATURE.test(head.headers.get('authorization') ?? '')) return false;
+    const partial = this.#errorOf(request!, error)?.partial?.();
+    if (partial !== undefined) this.#partial.set(request!, partial);
+    return partial !== undefined;
+  }
+
+  rejectionOf(request: Request, error: TransientError): HttpResponse | undefined {
+    const status = HTTP_ERRORS.find(({ name }) => name === error.name)?.status;
+    return status === undefined ? this.#errorOf(request, error)?.response() : gatewayError(status);
+  }
+
+  #errorOf(request: Request, { name }: TransientError): ApiError | undefined {
+    return this.#operations.get(request)?.errors?.find((each) => each.name === name);
+  }
+
+  toServer(request: Request): Buffer {
+    const partial = this.#partial.get(request);
+    return partial === undefined ? request.bytes : withBody(request.bytes, partial.body);
+  }
+
+  replace(bytes: Buffer): Replacement | null {
+    const partial = this.#partial.get(this.#awaited!);
+    const whole = partial && readWhole(bytes);
+    return whole
+      ? { size: whole.size, frame: responseBytes(partial.complete(responseOf(whole.head, whole.body))) }
+      : null;
+  }
+
+  /** The request whose response comes next. */
+  get #awaited(): Request | undefined {
+    return this.#exchanges[0]?.requests.at(-1);
+  }
+
   readResponse(bytes: Buffer, respond: (response: Response) => void): number {
     if (this.#download !== null) return this.#readDownload(this.#download, bytes, respond);
+    if (this.#partial.has(this.#awaited!)) {
+      const whole = readWhole(bytes);
+      if (whole !== null) this.#finish({ head: whole.head, kept: [whole.body] }, respond);
+      return whole?.size ?? 0;
+    }
     const head = readHead(bytes, STATUS_LINE);
     if (head === null) return 0;
     const status = Number(head.line[0]);
@@ -121,7 +196,8 @@ class HttpSession implements Session {
       return chunk.end;
     }
     const size = Math.min(download.bytesLeft, bytes.length);
-    const kept = bytes.subarray(0, Math.min(size, RESPONSE_CHARACTERS_MAX + 1 - download.keptBytes));
+    const keptMax = this.#api === undefined ? RESPONSE_CHARACTERS_MAX + 1 : FRAME_BYTES_MAX;
+    const kept = bytes.subarray(0, Math.min(size, keptMax - download.keptBytes));
     if (kept.length > 0) download.kept.push(Buffer.from(kept));
     download.keptBytes += kept.length;
     download.bytesLeft -= size;
@@ -129,63 +205,24 @@ class HttpSession implements Session {
     return size;
   }
 
-  #finish({ head, kept }: Download, respond: (response: Response) => void): void {
+  #finish({ head, kept }: Pick<Download, 'head' | 'kept'>, respond: (response: Response) => void): void {
     this.#download = null;
-    const text = responseText(Buffer.concat(kept), head.headers);
+    const body = Buffer.concat(kept);
+    const text = responseText(body, head.headers);
     const outcome = head.line[0]!;
     for (const request of this.#exchanges.shift()?.requests ?? []) {
-      respond({ request, text, outcome, isError: Number(outcome) >= 400 });
+      const own = attempt(() => this.#operations.get(request)?.outcomeOf?.(responseOf(head, body)));
+      respond({ request, text, outcome, isError: Number(outcome) >= 400, ...own });
     }
   }
 }
 
-function readHead(bytes: Buffer, firstLine: RegExp): Head | null {
-  const start = bytes.subarray(0, HEAD_BYTES_MAX);
-  const end = start.indexOf('\r\n\r\n');
-  const [first, ...lines] = start.toString('latin1', 0, end === -1 ? undefined : end).split('\r\n');
-  const line = firstLine.exec(first!)?.slice(1);
-  if (end === -1 && start.length < HEAD_BYTES_MAX && (lines.length === 0 || line !== undefined)) return null;
-  if (end === -1 || line === undefined) throw new Error('Malformed head');
-  const fields = lines.map((each): [string, string] => {
-    const colon = each.indexOf(':');
-    return [each.slice(0, colon).toLowerCase(), each.slice(colon + 1).trim()];
-  });
-  return { line, headers: headersOf(fields), size: end + 4 };
+function readWhole(bytes: Buffer): { head: Head; body: Buffer; size: number } | null {
+  const head = readHead(bytes, STATUS_LINE);
+  const body = head && readBody(bytes, head.size, head);
+  return head && body && { head, body: body.content, size: body.end };
 }
 
-function isChunked({ headers }: Head): boolean {
-  return /chunked/i.test(headers.get('transfer-encoding') ?? '');
-}
-
-function contentLength({ headers }: Head): number {
-  const text = headers.get('content-length') ?? '0';
-  if (!/^\d{1,15}$/.test(text)) throw new Error('Malformed Content-Length');
-  return Number(text);
-}
-
-function readBody(bytes: Buffer, start: number, head: Head): { content: Buffer; end: number } | null {
-  if (!isChunked(head)) {
-    const end = start + checkedSize(contentLength(head));
-    return end > bytes.length ? null : { content: bytes.subarray(start, end), end };
-  }
-  const chunks: Buffer[] = [];
-  for (let at = start; ; ) {
-    const chunk = readChunkHead(bytes, at);
-    if (chunk === null) return null;
-    if (chunk.size === 0) return { content: Buffer.concat(chunks), end: chunk.end };
-    at = chunk.end + checkedSize(chunk.size);
-    chunks.push(bytes.subarray(chunk.end, at));
-  }
-}
-
-/** Reads the line end of the previous chunk and the size of the next. The last chunk includes the trailers. */
-function readChunkHead(bytes: Buffer, at: number): { size: number; end: number } | null {
-  const lineEnd = bytes.indexOf('\r\n', at + 1);
-  if (lineEnd === -1) return null;
-  const digits = /^(?:\r\n)?([\da-f]{1,12})(?:[; ].*)?$/i.exec(bytes.toString('latin1', at, lineEnd))?.[1];
-  if (digits === undefined) throw new Error('Malformed chunk size');
-  const size = Number.parseInt(digits, 16);
-  if (size > 0) return { size, end: lineEnd + 2 };
-  const end = bytes.indexOf('\r\n\r\n', lineEnd);
-  return end === -1 ? null : { size, end: end + 4 };
+function responseOf({ line, headers }: Head, body: Buffer): HttpResponse {
+  return { status: Number(line[0]), headers, body: contentOf(body, headers) };
 }

@@ -1,5 +1,6 @@
 /** What a dependency protocol implements, and what the proxy gets from it. Decoders are pure: no sockets, no timers. */
 
+import type { HttpApi, HttpResponse } from './http-api.ts';
 import type { Mask } from './text.ts';
 
 /** `http`, `http2`, `tls`, `tcp`, or the name of a store. */
@@ -27,6 +28,8 @@ export interface Access {
   readonly database?: string;
   /** The columns whose new value is computed from their old one. The empty name stands for all. */
   readonly increments?: readonly string[];
+  /** Tells the store's reader which entry was written, in that store's own notation. */
+  readonly key?: string;
 }
 
 export interface Request {
@@ -52,6 +55,8 @@ export interface Request {
   readonly idempotencyKey?: string | undefined;
   /** For a request to a store. */
   readonly accesses?: readonly Access[];
+  /** They come before those of its protocol. */
+  readonly ownErrors?: readonly TransientError[];
   /** For a protocol whose transactions are not bound to a connection. Null outside a transaction. */
   readonly transactionId?: string | null;
   /** The database that the connection has selected. */
@@ -65,6 +70,8 @@ export interface Response {
   /** Such as `INSERT 0 1`, `1 row`, `nil` or `200`. Empty for an opaque response. */
   readonly outcome: string;
   readonly isError: boolean;
+  /** What the request did, if only its response shows that. They also count for an error, which may be partial. */
+  readonly accesses?: readonly Access[];
   /** Set by the decoder on the last response of a frame after which no transaction is open, unless it is false. */
   readonly endsTransaction?: boolean;
 }
@@ -129,6 +136,7 @@ export interface Session {
   readResponse(bytes: Buffer, respond: (response: Response) => void): number;
   /** As in the `Decoder` of `../stores/detect.ts`. */
   fail?(requests: readonly Request[], error: TransientError): boolean;
+  rejectionOf?(request: Request, error: TransientError): HttpResponse | undefined;
   toServer?(request: Request): Buffer;
   /** After `fail`, it sees each frame before `readResponse`. Returns null if the frame is incomplete or stays as it is. */
   replace?(bytes: Buffer): Replacement | null;
@@ -153,8 +161,11 @@ export interface Protocol {
   matches(firstBytes: Buffer): Match;
   /** The readable part of a request of this protocol on a connection that has become opaque. */
   sketch?(text: string): string | undefined;
-  /** @param mask For labels and outcomes. Default: it hides only what stands as a password. */
-  open(mask?: Mask): Session;
+  /**
+   * @param mask For labels and outcomes. Default: it hides only what stands as a password.
+   * @param api That of the server, if it is a store that speaks HTTP.
+   */
+  open(mask?: Mask, api?: HttpApi): Session;
 }
 
 /** A larger request, or a larger frame of a response, makes the connection opaque. */

@@ -11,7 +11,7 @@ import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import type { BrokerCast } from '../phrases/parts.ts';
 import { recordOf } from '../phrases/phrases.ts';
 import type { Deed } from '../phrases/sentence.ts';
-import type { ProtocolName, Role } from '../protocols/protocol.ts';
+import type { ProtocolName, Role, TransientError } from '../protocols/protocol.ts';
 import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { protocolNamed } from '../stores/list.ts';
 import { Wire } from '../stores/wire.ts';
@@ -51,6 +51,8 @@ export interface Call {
   readonly bytes?: number;
   /** From 1, among the requests of its service to the dependency since the first delivery of the run. */
   readonly position?: number;
+  /** See `Request`. */
+  readonly ownErrors?: readonly TransientError[];
   /** It takes effect only with a later COMMIT. */
   readonly isInTransaction?: boolean;
   /** For a Produce request. A `basic.publish` has 0 without confirms, and otherwise -1. */

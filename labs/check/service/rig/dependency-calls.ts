@@ -147,6 +147,7 @@ export class DependencyCalls {
       ...roles,
       shape,
       isInTransaction,
+      ...(requests.length === 1 && requests[0]!.ownErrors && { ownErrors: requests[0]!.ownErrors }),
       abort,
     });
   }
@@ -239,7 +240,8 @@ export class DependencyCalls {
     for (const each of this.#uncommitted.splice(0)) if (!isAborted) this.#applied(each.messages, each.request);
   }
 
-  #onResponse({ request, text, outcome, isError }: Response): void {
+  #onResponse(response: Response): void {
+    const { request, text, outcome, isError } = response;
     const { name, conversation } = this.#channel;
     const { event, messages = [] } = this.#sent.get(request) ?? {};
     if (event !== undefined && !event.isError)
@@ -247,9 +249,9 @@ export class DependencyCalls {
     const found = this.#onText(text, messages);
     if (!isError && request.role !== 'session' && request.role !== 'begin')
       conversation.finishedSteps.add(messages, this.#stepOf(request));
-    if (!isError && request.accesses) conversation.wire.note(name, this.#decoder, request);
+    conversation.wire.noteResponse(name, this.#decoder, response);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
-    if (this.#decoder.protocol === 'http' || this.#decoder.protocol === 'http2') {
+    if (this.#decoder.protocol.startsWith('http') && request.accesses === undefined) {
       const effect = effectTextOf(request, conversation.messages);
       // HTTP defines PUT and DELETE as idempotent.
       const isIdempotent = /^(PUT|DELETE) /.test(request.shape) && conversation.messages.in(effect).length > 0;

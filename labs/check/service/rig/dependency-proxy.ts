@@ -16,8 +16,9 @@ import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Clock } from '../clock.ts';
 import { brokerGreetedBy } from '../discovery/brokers/greeting.ts';
 import { type Listener, NETWORK, type Network, type Socket } from '../network.ts';
-import { withHost } from '../protocols/http.ts';
-import { errorResponse, HTTP_ERRORS, isKeptAlive } from '../protocols/http-errors.ts';
+import type { HttpResponse } from '../protocols/http-api.ts';
+import { gatewayError, isKeptAlive } from '../protocols/http-errors.ts';
+import { responseBytes, withHost } from '../protocols/http-framing.ts';
 import type { Request, TransientError } from '../protocols/protocol.ts';
 import { Decoder } from '../stores/detect.ts';
 import { PROTOCOLS } from '../stores/list.ts';
@@ -34,7 +35,9 @@ const DROP_MS_MAX = 2000;
 const QUEUED_BYTES_MAX = 1024 * 1024;
 /** How long the dependency may work on the last request of a closed connection. */
 const LINGER_MS = 1000;
-const UNAVAILABLE = 503;
+/** The reader of a store that speaks HTTP learns from the response what was written. */
+const API_LINGER_MS = 10_000;
+const UNAVAILABLE = gatewayError(503);
 
 interface Route extends Channel {
   readonly address: Address;
@@ -101,7 +104,7 @@ class ProxiedConnection {
   readonly #route: Route;
   readonly #clock: Clock;
   readonly #client: Socket;
-  readonly #decoder = new Decoder((text) => this.#route.conversation.mask(text));
+  readonly #decoder: Decoder;
   readonly #calls: DependencyCalls;
   #server!: Socket;
   #queued: Request[] = [];
@@ -123,6 +126,7 @@ class ProxiedConnection {
     this.#route = route;
     this.#clock = route.conversation.clock;
     this.#client = client;
+    this.#decoder = new Decoder((text) => route.conversation.mask(text), route.conversation.wire.apis.get(route.name));
     this.#calls = new DependencyCalls(route, this.#decoder, shared);
   }
 
@@ -244,8 +248,8 @@ class ProxiedConnection {
   #inject(requests: readonly Request[], error: TransientError): void {
     this.#calls.onFailure(requests);
     if (this.#decoder.fail(requests, error)) return this.#forward(requests);
-    const status = HTTP_ERRORS.find(({ name }) => name === error.name)?.status;
-    if (status === undefined || !this.#canRespond) {
+    const response = this.#decoder.rejectionOf(requests.at(-1)!, error);
+    if (response === undefined || !this.#canRespond) {
       const { name, instance, conversation } = this.#route;
       const fact = { type: 'closed-instead', to: name } as const;
       if (!conversation.history.some((each) => each.type === 'fault' && isDeepStrictEqual(each.fact, fact)))
@@ -253,12 +257,12 @@ class ProxiedConnection {
       return this.#disconnect();
     }
     if (error.isAfterWork) {
-      this.#endDrop = () => this.#respondLast(requests, status);
+      this.#endDrop = () => this.#respondLast(requests, response);
       this.#forward(requests);
     } else if (requests.every((each) => each.role !== 'session' && isKeptAlive(each))) {
-      this.#onResponseBytes(Buffer.concat(requests.map(() => errorResponse(status, 'keep-alive'))));
+      this.#onResponseBytes(Buffer.concat(requests.map(() => responseBytes(response, 'keep-alive'))));
       this.#client.resume();
-    } else this.#refuse(requests, status);
+    } else this.#refuse(requests, response);
   }
 
   /** The client would take a response of the proxy for that of an earlier request. */
@@ -266,17 +270,17 @@ class ProxiedConnection {
     return this.#decoder.protocol === 'http' && this.#forwarded.every(({ role }) => role === 'session');
   }
 
-  #refuse(requests: readonly Request[], status: number): void {
+  #refuse(requests: readonly Request[], response: HttpResponse): void {
     if (!this.#canRespond) return this.#disconnect();
     this.#calls.onFailure(requests);
-    this.#respondLast(requests, status);
+    this.#respondLast(requests, response);
     this.#closeServer();
   }
 
-  #respondLast(requests: readonly Request[], status: number): void {
+  #respondLast(requests: readonly Request[], response: HttpResponse): void {
     if (!this.#client.writable) return;
-    for (const request of requests) this.#calls.onGatewayError(request, status);
-    this.#client.resume().end(errorResponse(status, 'close'));
+    for (const request of requests) this.#calls.onGatewayError(request, response.status);
+    this.#client.resume().end(responseBytes(response, 'close'));
   }
 
   #release(requests: readonly Request[]): void {
@@ -297,7 +301,7 @@ class ProxiedConnection {
     this.#awaitsResponse = true;
     for (const request of requests) if (this.#decoder.awaits(request)) this.#forwarded.push(request);
     const bytes = Buffer.concat(
-      requests.map((each) => (isHttp ? withHost(each.bytes, host) : this.#decoder.toServer(each))),
+      requests.map((each) => (isHttp ? withHost(this.#decoder.toServer(each), host) : this.#decoder.toServer(each))),
     );
     if (this.#server.write(bytes)) this.#client.resume();
     else this.#client.pause();
@@ -350,6 +354,6 @@ class ProxiedConnection {
     this.#calls.onClientClose();
     // Some servers cancel a request when the connection closes.
     if (!this.#awaitsResponse) this.#server.end();
-    this.#clock.after(LINGER_MS, () => this.#server.destroy());
+    this.#clock.after(conversation.wire.apis.has(name) ? API_LINGER_MS : LINGER_MS, () => this.#server.destroy());
   }
 }

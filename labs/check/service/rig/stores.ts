@@ -26,6 +26,7 @@ const OVERRULED_MAX = 32;
 export class Stores {
   /** The dependencies that are not a store that mqlab can read. */
   readonly unread: readonly string[];
+  readonly withoutLogin: readonly string[];
   /** Topics whose latest value per key is state, as the output of a Kafka Streams aggregation is. */
   readonly tables: EffectSource[] = [];
   /** Every message so far. */
@@ -40,6 +41,7 @@ export class Stores {
   private constructor(state: State, { messages }: Conversation) {
     this.#state = state;
     this.unread = state.unread;
+    this.withoutLogin = state.withoutLogin;
     this.#lens = messages;
   }
 

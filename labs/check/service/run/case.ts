@@ -64,10 +64,12 @@ export function promisesUnder(fault: Fault, search: Search): Promises {
 
 export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent {
   const { rig, feed, profile } = search;
-  const { traits, broker } = rig.conversation;
+  const { traits, broker, wire } = rig.conversation;
   const work = profile.points.filter(isWork);
   const produces = work.filter(({ channel }) => isPublish(channel));
-  const hasDatabase = work.some((each) => !isToBroker(each) && !['http', 'http2'].includes(each.protocol));
+  const hasDatabase = work.some(
+    (each) => !isToBroker(each) && (!each.protocol.startsWith('http') || wire.apis.has(each.channel)),
+  );
   return {
     type: 'scenario',
     process: 'mqlab',

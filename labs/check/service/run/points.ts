@@ -103,7 +103,7 @@ function choose(seen: readonly Seen[], batch: readonly Message[]): FoundPoints {
   const shapes = new Map<string, number>();
   for (const each of new Set([...inMiddle, ...atEnd])) {
     const { call, point } = each;
-    const { channel, label, protocol, role, roles, isInTransaction, bytes, instance } = call;
+    const { channel, label, protocol, role, roles, ownErrors, isInTransaction, bytes, instance } = call;
     const isAtEnd = !inMiddle.has(each);
     const shape = `${instance.service} ${channel} ${call.shape || point}`;
     const count = shapes.get(shape) ?? 0;
@@ -120,6 +120,7 @@ function choose(seen: readonly Seen[], batch: readonly Message[]): FoundPoints {
     const request = {
       ...(role && { role, shape: call.shape }),
       ...(roles && { roles }),
+      ...(ownErrors && { ownErrors }),
       ...(isInTransaction && { isInTransaction }),
       ...(isPositional(point) && { bytes: bytes! }),
     };

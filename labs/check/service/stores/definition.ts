@@ -1,4 +1,5 @@
 /** What `NAME/definition.ts` says about a store. The engine asks it for a property, and never for its name. */
+import type { HttpApi } from '../protocols/http-api.ts';
 import type { Protocol } from '../protocols/protocol.ts';
 import type { Login, Store } from './store.ts';
 
@@ -72,10 +73,11 @@ export interface ServerStore extends Product {
   readonly spring?: SpringSettings;
   readonly client?: Client;
 
-  /** A store that speaks HTTP has the generic `http`. Its probe then also tells it from other `http://` addresses. */
+  /** A store that speaks only HTTP has the generic `http`, an `api`, and no `probe`. */
   readonly protocol: Protocol;
   /** A request that changes nothing, and whether a response is this server's. */
-  readonly probe: { readonly request: Buffer; matches(response: Buffer): boolean };
+  readonly probe?: { readonly request: Buffer; matches(response: Buffer): boolean };
+  readonly api?: HttpApi;
 
   /** Loads its driver only now. */
   open(login: Login): Promise<Store>;

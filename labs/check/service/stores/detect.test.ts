@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { withHost } from '../protocols/http.ts';
+import { withHost } from '../protocols/http-framing.ts';
 import { FRAME_BYTES_MAX, type Request, type Response } from '../protocols/protocol.ts';
 import { Decoder } from './detect.ts';
 import { protocolNamed } from './list.ts';

@@ -6,6 +6,7 @@
  * - The requests that are returned, followed by the pending bytes, equal the client's input.
  */
 
+import type { HttpApi, HttpResponse } from '../protocols/http-api.ts';
 import { OpaqueSession, tcp } from '../protocols/opaque.ts';
 import {
   checkedSize,
@@ -36,8 +37,10 @@ export class Decoder {
   /** How much of the server's incomplete frame the client already has. */
   #passedBytes = 0;
   readonly #mask: Mask | undefined;
+  readonly #api: HttpApi | undefined;
 
-  constructor(mask?: Mask) {
+  constructor(mask?: Mask, api?: HttpApi) {
+    this.#api = api;
     this.#mask = mask;
   }
 
@@ -94,6 +97,11 @@ export class Decoder {
     if (!this.#replaces) this.#passedBytes = this.#server.bytes.length;
     this.#replaces = true;
     return true;
+  }
+
+  /** The response for an error that the proxy sends itself. */
+  rejectionOf(request: Request, error: TransientError): HttpResponse | undefined {
+    return this.#session?.rejectionOf?.(request, error);
   }
 
   /** What the server gets for a request. Call it once for each, in order. */
@@ -166,7 +174,7 @@ export class Decoder {
     const found = candidates.find((each) => each.matches(bytes) === 'yes');
     if (found === undefined && candidates.some((each) => each.matches(bytes) === 'maybe')) return null;
     this.protocol = (found ?? tcp).name;
-    this.#session = (found ?? tcp).open(this.#mask);
+    this.#session = (found ?? tcp).open(this.#mask, this.#api);
     return this.#session;
   }
 

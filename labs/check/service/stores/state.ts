@@ -14,7 +14,7 @@ import type { ServerStore } from './definition.ts';
 import { FILE_STORE } from './list.ts';
 import { loginOf, serverOf } from './login.ts';
 import { maskSecrets } from './masking.ts';
-import { type Login, type Scope, type Store, TableError, type Target } from './store.ts';
+import { type Login, NoLoginError, type Scope, type Store, TableError, type Target } from './store.ts';
 import { isWritten, usagesOf, Wire } from './wire.ts';
 
 export { type Collection, changedBetween, collectionOf, type Lens, type Snapshot } from './collection.ts';
@@ -66,8 +66,10 @@ const DATABASES_MAX = 32;
 const UNREADABLE: Store = { read: async () => [], close: async () => {} };
 
 export class State {
-  /** The names of the targets that are no supported store. */
+  /** The names of the targets that are not read. */
   readonly unread: string[] = [];
+  /** Those among them that mqlab could read with a login. */
+  readonly withoutLogin: string[] = [];
   readonly #sources: Source[] = [];
   readonly #lens: Lens;
   readonly #wire: Wire;
@@ -90,9 +92,14 @@ export class State {
     try {
       for (const target of targets) {
         const source = await connect(target, cwd);
-        const same = sources.find(({ place }) => place === source?.place);
-        if (source === undefined) unread.push(target.name);
-        else if (same === undefined) sources.push(source);
+        if (source === 'no login') state.withoutLogin.push(target.name);
+        if (typeof source !== 'object') {
+          unread.push(target.name);
+          continue;
+        }
+        if (source.server?.api !== undefined) wire.apis.set(target.name, source.server.api);
+        const same = sources.find(({ place }) => place === source.place);
+        if (same === undefined) sources.push(source);
         else {
           same.names.push(target.name);
           await source.store.close();
@@ -179,7 +186,7 @@ export class State {
 async function connect(
   { name, text, isFile, env, database, open }: StoreTarget,
   cwd: string,
-): Promise<Source | undefined> {
+): Promise<Source | 'no login' | undefined> {
   const named = { names: [name], label: name };
   if (isFile ?? (!/[:=]/.test(text) && FILE_STORE.extension.test(text))) {
     const given = resolve(cwd, text);
@@ -193,14 +200,15 @@ async function connect(
     const secrets = [...dependency.secrets];
     let place = `${address.host}:${address.port}`;
     try {
-      const server = await serverOf(dependency, address);
+      const { server, isHttp } = (await serverOf(dependency, address)) ?? {};
       if (server === undefined) return undefined;
-      const login = loginOf(dependency, address, server, env);
-      secrets.push(login.password ?? '');
+      const login = { ...loginOf(dependency, address, server, env), ...(isHttp && { isHttp }) };
+      secrets.push(login.password ?? '', login.token ?? '');
       place += login.database === undefined ? '' : `/${login.database}`;
       const databases = [login.database ?? server.defaultDatabase?.(login), database];
       return { ...named, server, login, databases, place, secrets, store: await (open ?? server.open)(login) };
     } catch (error) {
+      if (error instanceof NoLoginError) return 'no login';
       failure ??= explain({ ...named, place, secrets }, error);
     }
   }

@@ -33,12 +33,20 @@ export interface Login {
   readonly tls: { readonly rejectUnauthorized: boolean } | undefined;
   /** The database that has the user, if users belong to one. */
   readonly authSource?: string;
+  /** An API key, or the session token that goes with the password. */
+  readonly token?: string | undefined;
+  readonly region?: string | undefined;
+  /** The address is that of the store's HTTP API. */
+  readonly isHttp?: boolean;
 }
 
 /** A collection with more entries than this is large. */
 export const LARGE_ROWS = 20_000;
 export const CONNECT_TIMEOUT_MS = 5000;
 export const READ_TIMEOUT_MS = 60_000;
+
+/** A server that speaks HTTP wants a login, and mqlab has found none. Its requests are then judged instead. */
+export class NoLoginError extends Error {}
 
 /** A failure to read one table, collection or key. */
 export class TableError extends Error {
@@ -55,7 +63,7 @@ export interface Target {
   readonly kinds: Set<Access['kind']>;
   /** In lower case. */
   readonly increments: Set<string>;
-  /** The Redis keys that were written. */
+  /** The Redis keys that were written, or the `key` of each access. */
   readonly keys: Set<string>;
   writes: number;
 }

@@ -10,12 +10,18 @@ interface Target {
   readonly role?: Role;
   readonly roles?: readonly Role[];
   readonly isInTransaction?: boolean;
+  readonly ownErrors?: readonly TransientError[];
 }
 
 /** The errors that a real server can return for a request. The first can also last for one message alone. */
-export function transientErrorsOf({ protocol, isInTransaction, ...request }: Target): readonly TransientError[] {
-  const errors = protocolNamed(protocol)?.errors ?? [];
-  return errors.filter((error) =>
+export function transientErrorsOf({
+  protocol,
+  isInTransaction,
+  ownErrors = [],
+  ...request
+}: Target): readonly TransientError[] {
+  const general = (protocolNamed(protocol)?.errors ?? []).filter((error) =>
     canFail(error, { ...request, role: request.role ?? 'unknown' }, isInTransaction === true),
   );
+  return [...ownErrors, ...general];
 }

@@ -5,7 +5,8 @@
  */
 
 import { groupBy } from '../group-by.ts';
-import type { ProtocolName, Request } from '../protocols/protocol.ts';
+import type { HttpApi } from '../protocols/http-api.ts';
+import type { ProtocolName, Request, Response } from '../protocols/protocol.ts';
 import type { Collection, Lens, Usage } from './collection.ts';
 import type { Target } from './store.ts';
 
@@ -18,6 +19,8 @@ type Spoken = { readonly protocol: ProtocolName; readonly hasKeys?: boolean };
 export class Wire {
   /** The dependencies with requests that could not be decoded. */
   readonly opaque = new Set<string>();
+  /** By dependency: the API of a store that speaks HTTP. */
+  readonly apis = new Map<string, HttpApi>();
   readonly #lens: Lens;
   readonly #targets = new Map<string, Target>();
   #names = 0;
@@ -32,7 +35,7 @@ export class Wire {
 
   note(dependency: string, { protocol, hasKeys }: Spoken, request: Pick<Request, 'accesses' | 'database'>): void {
     if (protocol === 'tcp' || protocol === 'tls') this.opaque.add(dependency);
-    for (const { kind, name, database = request.database, increments = [] } of request.accesses ?? []) {
+    for (const { kind, name, key, database = request.database, increments = [] } of request.accesses ?? []) {
       const general = hasKeys ? patternOf(name, this.#lens) : name;
       const isChannel = kind === 'publish' || kind === 'notify';
       const target = this.#targetOf(dependency, database, isChannel ? `channel ${general}` : general);
@@ -41,7 +44,13 @@ export class Wire {
       target.writes++;
       for (const column of increments) this.#remember(target.increments, column.toLowerCase());
       if (hasKeys && name !== '') this.#remember(target.keys, name);
+      if (key !== undefined) this.#remember(target.keys, key);
     }
+  }
+
+  noteResponse(dependency: string, spoken: Spoken, { request, isError, ...response }: Response): void {
+    const accesses = response.accesses ?? (isError ? undefined : request.accesses);
+    if (accesses !== undefined) this.note(dependency, spoken, { accesses, database: request.database });
   }
 
   #targetOf(dependency: string, database: string | undefined, name: string): Target {

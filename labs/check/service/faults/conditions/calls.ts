@@ -31,7 +31,10 @@ export const RESPONSE_LOST: Failure = {
 
 /** The errors with which the server itself can respond to a call. */
 export function errorsOf(
-  call: Pick<Call, 'channel' | 'protocol' | 'role' | 'roles' | 'isInTransaction' | 'acks' | 'retriableError'>,
+  call: Pick<
+    Call,
+    'channel' | 'protocol' | 'role' | 'roles' | 'isInTransaction' | 'ownErrors' | 'acks' | 'retriableError'
+  >,
 ): Failure[] {
   const { retriableError: label } = call;
   if (label !== undefined) return [{ action: 'error', label, cause: { type: 'error', text: label } }];

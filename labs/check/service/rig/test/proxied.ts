@@ -1,6 +1,7 @@
 /** A dependency proxy in front of a test's server, with one message whose calls the test can fail. */
 import { onTestFinished } from 'vitest';
 import { eventsOf } from '../../judge/history.ts';
+import type { HttpApi } from '../../protocols/http-api.ts';
 import { settingsOf } from '../../setup/settings.ts';
 import { transientErrorsOf } from '../../stores/transient-errors.ts';
 import { Conversation } from '../conversation.ts';
@@ -8,10 +9,11 @@ import { DependencyProxy } from '../dependency-proxy.ts';
 import type { Instance } from '../instance.ts';
 import { Messages } from '../messages.ts';
 
-export async function proxied(serverUrl: string) {
+export async function proxied(serverUrl: string, api?: HttpApi) {
   const messages = await Messages.open(settingsOf({ command: 'x', topic: 'orders', effectsHttp: true }));
   const [conversation, message] = [new Conversation(messages, 1), messages.next(0)];
   conversation.batch.add(message);
+  if (api !== undefined) conversation.wire.apis.set('DB', api);
   const url = new URL(serverUrl);
   const address = { host: '127.0.0.1', port: Number(url.port) };
   const instance = { name: 'A', service: '', isAlive: true, isSignaled: false, clock: conversation.clock } as Instance;

@@ -7,12 +7,12 @@ import type { Wire } from '../wire.ts';
 export async function tap(address: string, wire: Wire): Promise<Disposable & { readonly url: string }> {
   const { hostname: host, port } = new URL(address);
   const server = createServer({ noDelay: true }, (client) => {
-    const decoder = new Decoder();
+    const decoder = new Decoder(undefined, wire.apis.get('DB'));
     const store = connect({ host, port: Number(port), noDelay: true });
     client.on('data', (chunk: Buffer) => decoder.fromClient(chunk)).on('error', () => store.destroy());
     store.on('error', () => client.destroy());
     store.on('data', (chunk: Buffer) => {
-      for (const { request, isError } of decoder.fromServer(chunk)) if (!isError) wire.note('DB', decoder, request);
+      for (const response of decoder.fromServer(chunk)) wire.noteResponse('DB', decoder, response);
     });
     client.pipe(store).pipe(client);
   });
