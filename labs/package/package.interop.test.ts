@@ -293,7 +293,7 @@ test("the CI recipes install the command and the tutorial's service without a pa
     'export npm_config_prefix="$PWD/global" npm_config_prefer_offline=true',
     githubScript('push')[0],
     'global/bin/mqlab check --help',
-    /^cp -r .*/m.exec(read('labs/docs/check-tutorial.md'))![0],
+    /^cp -r .*/m.exec(read('labs/docs/check.md'))![0],
   ];
   const { code, errors } = await run('bash', ['-ec', script.join('\n')], systemNode, cwd);
   expect(code, errors).toBe(0);

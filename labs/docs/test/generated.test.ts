@@ -78,8 +78,8 @@ test('check-keys.md and mqlab.schema.json match the table of options', async () 
     NOTICE,
     '# Keys of mqlab.yaml',
     `[\`mqlab check\`](check.md) reads these keys from \`mqlab.yaml\`, and flags override them. Except for those under Output,
-they are also the options of \`checkService\`. See [how the file is read](check-setup.md#how-mqlabyaml-is-read), and
-[completion in an editor](check-setup.md#completion-in-an-editor).`,
+they are also the options of \`checkService\`. See [how the file is read](check-config.md#how-mqlabyaml-is-read), and
+[completion in an editor](check-config.md#completion-in-an-editor).`,
     `A duration is a number of seconds, or a string such as \`90s\` or \`5m\`. A map of variables, addresses, headers or configs
 may also be a list of \`NAME=VALUE\`. In the tables, \`[]\` stands for an item of a list, and \`*\` for a name that you choose.`,
     ...keyRows().flatMap(([heading, rows]) => [`## ${heading}`, table(['Key', 'Type', 'Flag', 'Description'], rows)]),
@@ -97,7 +97,7 @@ test('check-fault-kinds.md matches the definitions of the faults', async () => {
     NOTICE,
     '# List of faults',
     `[\`mqlab check\`](check.md) tries these kinds of fault, and \`--faults\` selects among them by name.
-[The faults of a check](check-faults.md) explains where they are injected, and how they are combined.`,
+[Choose the faults](check-faults.md) explains where they are injected, and how they are combined.`,
     ...[...byBroker].flatMap(([broker, faults]) => [
       broker === undefined ? '## On every broker' : `## Only on ${broker}`,
       table(

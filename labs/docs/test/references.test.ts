@@ -84,11 +84,13 @@ test('the docs checks report a broken link, a missing path, and an unknown comma
   ).toEqual(['mqlab lab --al', 'mqlab labs', 'mqlab lab go', 'npm run lab']);
 });
 
-test('both READMEs link to every manual', () => {
-  for (const readme of ['README.md', 'labs/docs/README.zh.md']) {
-    const linked = parse(read(readme)).links.map((link) => posix.join(posix.dirname(readme), link.split('#')[0]!));
-    expect(MANUALS.filter((page) => page !== readme && !linked.includes(page))).toEqual([]);
-  }
+test('every manual is reachable from both READMEs through the index', () => {
+  const index = 'labs/docs/README.md';
+  const linkedFrom = (page: string): string[] =>
+    parse(read(page)).links.map((link) => posix.join(posix.dirname(page), link.split('#')[0]!));
+  for (const readme of ['README.md', 'labs/docs/README.zh.md']) expect(linkedFrom(readme)).toContain(index);
+  const reachable = ['README.md', index, ...linkedFrom(index)];
+  expect(MANUALS.filter((page) => !reachable.includes(page))).toEqual([]);
 });
 
 test('the environment page lists exactly the MQLAB_ variables that the code uses', () => {

@@ -5,7 +5,10 @@ test('every message that the troubleshooting page quotes is in the source of mql
   const source = FILES.filter((path) => /^labs\/check\/service\/.*\.ts$/.test(path) && !/\btest\b/.test(path))
     .map(read)
     .join('\n');
-  const quoted = [...read('labs/docs/check-results.md').matchAll(/^\| `([^`]+)` \|/gm)].map(([, text]) => text!);
+  const tables = read('labs/docs/check-results.md')
+    .split('\n\n')
+    .filter((block) => block.startsWith('| The message says |'));
+  const quoted = [...tables.join('\n').matchAll(/^\| `([^`]+)` \|/gm)].map(([, text]) => text!);
   expect(quoted.length).toBeGreaterThan(20);
   expect(quoted.filter((text) => !source.includes(text))).toEqual([]);
 });

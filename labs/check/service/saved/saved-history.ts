@@ -1,4 +1,4 @@
-/** The content of the history file that is saved beside a report. `labs/docs/check-history.md` describes it. */
+/** The content of the history file that is saved beside a report. README.md describes it. */
 import type { Deviation, KeptRun } from '../judge/evidence.ts';
 import type { EffectReading } from '../judge/history.ts';
 import type { AcceptResult, UnjudgedWrite, Violation, Warning } from '../result.ts';

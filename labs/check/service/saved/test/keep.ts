@@ -1,4 +1,4 @@
-// Trims a saved history to one run, and adds it to the tests. See labs/docs/check-history.md.
+// Trims a saved history to one run, and adds it to the tests. See ../README.md.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { finalReadOf, scenarioOf } from '../../judge/history.ts';
