@@ -103,6 +103,14 @@ export const AT_STARTUP = 'written only at startup or for the first messages';
 export const INSERTED_ONLY = 'a number that follows no field of the message, and is never updated';
 export const NOTHING: Learned = { effects: [], masked: [] };
 
+/** Stands for blank text in the name or the value of an effect. */
+export const EMPTY = "''";
+
+/** A column of a fixed width pads empty text with spaces or zero bytes. */
+export function isBlank(text: string): boolean {
+  return /^[\s\0]*$/.test(text);
+}
+
 export function setAside(name: string, reason: string): Learned {
   return { effects: [], masked: [{ name, reason, isUnaccounted: false }] };
 }

@@ -6,8 +6,10 @@ import type { Entry } from './collection.ts';
 import { type Decimal, signed, toNumber } from './decimal.ts';
 import { columnsIn } from './difference.ts';
 import {
+  EMPTY,
   guessed,
   INSERTED_ONLY,
+  isBlank,
   type Learned,
   MISSING,
   nameOf,
@@ -60,6 +62,7 @@ export function learnColumn(
   const cells = samples.flatMap(({ after }) => after.flatMap((entry) => entry.cells.get(column) ?? []));
   const textOf = (entries: readonly Entry[]): string => valuesOf(entries, column).join(', ');
   if (samples.every(({ before, after }) => before === undefined || textOf(before) === textOf(after))) return undefined;
+  if (samples.every(({ before = [], after }) => isBlank(textOf(before) + textOf(after)))) return undefined;
   // An existing entry that gets an id keeps the rest of its columns.
   if (column !== '$key' && !changes.some(({ edits }) => edits.some((each) => columnsIn(each).includes(column))))
     return undefined;
@@ -161,7 +164,7 @@ function valueCheck(column: string, samples: readonly Sample[], mayHoldAmount: b
   return {
     column,
     kind: 'value',
-    perMessage: `= ${isConstant ? shown(constant) : field}`,
+    perMessage: `= ${isConstant ? shown(constant) || EMPTY : field}`,
     mayBeOverwritten: !constant.includes('{id}'),
     isPartOfEntry:
       column === '' || ((isCopy || field !== undefined) && !isStatus(column)) || /(^|\.)_class$/.test(column),

@@ -263,3 +263,18 @@ test('changedBetween() names the tables whose contents differ between two snapsh
   expect(changedBetween(of({ a: 1 }), of({ a: null }))).toEqual(['t']);
   expect(changedBetween(of(), { collections: [] })).toEqual([]);
 });
+
+test.for(['', '   ', '\0\0'])('a status column that is inserted as %j is not an effect', async (status_msg) => {
+  const db: Tables = { spans: [], traces: [] };
+  const learned = await learnOn(db, (id) => {
+    db.spans!.push({ status_msg });
+    db.traces!.push({ id, status_msg });
+  });
+  expect([learned.perMessage, learned.irregular]).toEqual([{ spans: '+1 row', traces: '+1 row' }, []]);
+});
+
+test('clearing a status is an effect, whose name shows the empty text', async () => {
+  const seats = Array.from({ length: 30 }, (_, id) => ({ id, status: 'held' }));
+  const learned = await learnOn({ seats }, (_, n) => (seats[n]!.status = ''), { seats: { primaryKey: ['id'] } });
+  expect(await learned.deviations(() => {})).toEqual({ "seats.status['']": 0 });
+});

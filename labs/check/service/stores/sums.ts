@@ -10,8 +10,10 @@ import type { Cell, Entry } from './collection.ts';
 import { ONE, toNumber } from './decimal.ts';
 import { columnsIn, type Edit, naturalKeyOf, stepOf } from './difference.ts';
 import {
+  EMPTY,
   guessed,
   INSERTED_ONLY,
+  isBlank,
   type Learned,
   merged,
   NOTHING,
@@ -182,15 +184,18 @@ function learnSum(
 }
 
 /** The number of entries with each value, such as seats that are sold. */
-function learnValues({ study, column, includes }: Column, name: string, cells: readonly Cell[]): Learned {
-  const values = [...new Set(cells.filter(({ kind }) => kind !== 'id').map(({ text }) => text))];
+function learnValues({ study, column, includes, edits }: Column, name: string, cells: readonly Cell[]): Learned {
+  // Empty text is like a null, unless it replaces a value.
+  const isCleared = edits.flat().some(({ old }) => !isBlank(old?.cells.get(column)?.text ?? ''));
+  const isValue = ({ kind, text }: Cell): boolean => kind !== 'id' && (isCleared || !isBlank(text));
+  const values = [...new Set(cells.filter(isValue).map(({ text }) => text))];
   const effects = (values.length > ENTRY_EFFECTS_MAX || recordsPath(column) ? [] : values).flatMap((value) => {
     const gauge = gaugeOf((entry) => (includes(entry) && entry.cells.get(column)?.text === value ? ONE : 0n));
     const observations = observationsOf(study, gauge);
     const amount = observations.every((each) => each.amount > 0) ? fitAmount(observations) : undefined;
     // A second write would replace such a value, which must not look like a harmless repeat.
     if (amount === undefined || (!isStatus(column) && (/\d/.test(value) || BINARY.test(value)))) return [];
-    return totalOf(study, `${name}[${labelOf(value)}]`, gauge, amount, { isCount: true, isTentative: true });
+    return totalOf(study, `${name}[${labelOf(value) || EMPTY}]`, gauge, amount, { isCount: true, isTentative: true });
   });
   return { effects, masked: [] };
 }
