@@ -23,12 +23,32 @@ type Query = (sql: string) => Promise<Row[]>;
 const BUCKETS = 4096;
 const BUCKETS_PER_QUERY = 512;
 const ER_TABLEACCESS_DENIED = 1142;
+const NO_TLS = ['HANDSHAKE_NO_SSL_SUPPORT', 'HANDSHAKE_SSL_ERROR'];
 const SYSTEM_SCHEMAS = "'mysql', 'information_schema', 'performance_schema', 'sys'";
 
 export async function open(login: Login): Promise<Store> {
   const store = new MysqlStore(login);
   await store.connect();
   return store;
+}
+
+/**
+ * Prefers TLS, as MySQL's own clients do. A first login with `caching_sha2_password` needs that, or else the server's
+ * public key. A connection string that requires TLS never falls back.
+ */
+async function logIn({ host, port, user = userInfo().username, password, database, tls }: Login): Promise<Connection> {
+  const options = {
+    ...{ host, port, user, password, database },
+    ...{ supportBigNumbers: true, bigNumberStrings: true, dateStrings: true, jsonStrings: true },
+    connectTimeout: CONNECT_TIMEOUT_MS,
+    flags: ['-LOCAL_FILES'],
+  };
+  try {
+    return await createConnection({ ...options, ssl: tls ?? { rejectUnauthorized: false } });
+  } catch (error) {
+    if (tls !== undefined || !NO_TLS.includes((error as { code: string }).code)) throw error;
+    return createConnection({ ...options, allowPublicKeyRetrieval: true });
+  }
 }
 
 class MysqlStore implements Store {
@@ -45,13 +65,7 @@ class MysqlStore implements Store {
   }
 
   async connect(): Promise<Connection> {
-    const { host, port, user = userInfo().username, password, database, tls } = this.#login;
-    const connection = await createConnection({
-      ...{ host, port, user, password, database, ssl: tls },
-      ...{ supportBigNumbers: true, bigNumberStrings: true, dateStrings: true, jsonStrings: true },
-      connectTimeout: CONNECT_TIMEOUT_MS,
-      flags: ['-LOCAL_FILES'],
-    });
+    const connection = await logIn(this.#login);
     connection.on('error', () => (this.#connection = undefined));
     await connection.query('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY');
     await connection.query('SET SESSION lock_wait_timeout = 10');
