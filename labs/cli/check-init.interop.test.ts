@@ -73,6 +73,21 @@ test('an unpublished port stops --init only if a flag selects the Compose file',
   await expect(init(cwd, '--compose', 'compose.yaml', '--', 'app')).rejects.toMatchObject({ code: 2, stderr });
   expect(readdirSync(cwd)).toEqual(['compose.yaml']);
   writeFileSync(join(cwd, 'mqlab.schema.json'), 'mine');
-  expect(await init(cwd, '--', 'app')).toEqual({ stderr, stdout: expect.stringContaining('Wrote mqlab.yaml') });
+  expect(await init(cwd, '--', 'app')).toEqual({
+    stderr,
+    stdout: expect.stringMatching(/found no database.*Wrote mqlab.yaml/s),
+  });
   expect(readFileSync(join(cwd, 'mqlab.schema.json'), 'utf8')).toBe('mine');
+});
+
+test('--init writes no file that lacks a database of the Compose file', async (context) => {
+  const cwd = directoryFor(context);
+  const [stopped] = await freePorts(1);
+  writeFileSync(join(cwd, 'compose.yaml'), composeText('redis://api', `'${stopped}:6379'`));
+  const words = [join(import.meta.dirname, 'main.ts'), 'check', '--init', '--', process.execPath, SERVICE, 'http'];
+  await expect(promisify(execFile)(process.execPath, words, { cwd, env: {} })).rejects.toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/docker compose up -d api.*--ignore-compose/s),
+  });
+  expect(readdirSync(cwd)).toEqual(['compose.yaml']);
 });

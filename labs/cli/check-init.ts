@@ -124,12 +124,14 @@ export async function writeConfig(
   for (const line of needed) say(`Set     ${line}.`);
   if (!hasMessage && options.message === undefined && sampleServers === undefined)
     say('Edit    "message" is only a placeholder. Replace it with a message that the service accepts.');
+  if (settings.isAutomatic && settings.dependencies.length + settings.sqlite.length === 0)
+    say('Edit    mqlab found no database. If the service writes to one, add it to "dependencies".');
   if (schema.isNew) say(`Wrote ${schema.path}, with which an editor completes the keys. The check does not need it.`);
   const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
   say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: ${commandName()} check --profile quick`);
 }
 
-/** A Compose file that no flag has selected cannot stop a setup that works without it. */
+/** A Compose file that no flag has selected cannot stop a setup that works, and has its dependencies, without it. */
 async function find(
   given: ServiceCheck,
   { compose: files, composeService: service, ignoreCompose }: CheckFlags,
@@ -151,6 +153,11 @@ async function find(
       // Of two failed starts, the one with Compose's environment says more.
       throw composed ? error : new CheckSetupError(`${other.message}\nThe Compose file was not used. ${problem}`);
     });
+    const needed = Object.keys(composed?.options.dependencies ?? {});
+    if (plain.settings.dependencies.length < needed.length)
+      throw new CheckSetupError(
+        `${error.message}\nWithout the Compose file, mqlab does not find all of its dependencies (${needed.join(', ')}), so it wrote no ${DEFAULT_CONFIG}. If the service does not need them, add --ignore-compose.`,
+      );
     const unused = `A Compose file, which was not used. ${problem} To use it, delete ${DEFAULT_CONFIG} and run --init again.`;
     return { ...plain, found: [...plain.found, unused] };
   }

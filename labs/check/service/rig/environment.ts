@@ -41,15 +41,32 @@ export function environmentOf(
 ): NodeJS.ProcessEnv {
   const { placeholder, variables } = settings.brokerDefinition.address;
   const env = service?.env ?? settings.env ?? {};
+  const isOwnVariable = (name: string): boolean =>
+    name in inherited || (settings.configured ?? []).some((each) => each.name === name);
+  const exported = settings.dependencies.filter(
+    ({ name }) => service === undefined || isOwnVariable(name) || !isNamedAfterHost(name, env),
+  );
   return {
     ...inherited,
     // Output that is still in a buffer would be lost with the process.
     PYTHONUNBUFFERED: '1',
     ...(service !== undefined && { JAVA_TOOL_OPTIONS: inherited.JAVA_TOOL_OPTIONS ?? QUICK_JVM_START }),
     ...Object.fromEntries(placeholder in addresses ? variables.map((name) => [name, addresses[placeholder]]) : []),
-    ...Object.fromEntries(settings.dependencies.map(({ name }) => [name, addresses[name]])),
+    ...Object.fromEntries(exported.map(({ name }) => [name, addresses[name]])),
     ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, substitute(value, addresses)])),
   };
+}
+
+/**
+ * Whether a dependency has its name from the variable with its host, as `DB` has from `DB_HOST`. The service does not
+ * expect a variable `DB`, and a library such as Viper would take it for the whole section `db.*`.
+ */
+function isNamedAfterHost(name: string, env: Service['env']): boolean {
+  const stem = name.replace(/(?<=.)(_SERVER|_?DEPENDENCY(_\d+)?)$/, '');
+  return Object.entries(env).some(
+    ([variable, value]) =>
+      (value.includes(`{${name}.host}`) || value.includes(`_${name}.host}`)) && variable.includes(stem),
+  );
 }
 
 /** Whether a program is given the value of a placeholder. */

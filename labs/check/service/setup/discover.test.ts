@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { addressesOf, environmentOf } from '../rig/environment.ts';
 import { directoryFor } from '../test/checks.ts';
 import { discover } from './discover.ts';
 
@@ -42,3 +43,24 @@ test('the values of every configuration file are read, also with listed effects'
     expect.arrayContaining(['given', 'overridden', 'inactive', 'composed']),
   );
 });
+
+test.for([
+  ['DB', 'DB_HOST', '', false],
+  ['PG', 'PGHOST', '', false],
+  ['REDIS', 'SPRING_DATA_REDIS_HOST', '', false],
+  ['Db__DEPENDENCY', 'Db__Host', '', false],
+  ['DB', 'DB_HOST', 'DB=localhost:1', true],
+  ['DATABASE_URL', 'PGHOST', '', true],
+] as const)(
+  'the service gets a variable %s, besides its host in %s and with the .env %j: %s',
+  async ([name, variable, dotenv, isExported], context) => {
+    const cwd = directoryFor(context);
+    writeFileSync(join(cwd, '.env'), dotenv);
+    const wiring = { dependencies: { [name]: '127.0.0.1:1' }, env: { [variable]: `{${name}.host}` } };
+    const { settings } = await discover({ command: 'app', cwd, topic: 'orders', ...wiring });
+    const addresses = addressesOf(settings.dependencies[0]!, [2]);
+    expect(name in environmentOf(settings, addresses, settings.services[0], {})).toBe(isExported);
+    // A command such as --seed always gets it.
+    expect(environmentOf(settings, addresses, undefined, {})[name]).toBe('127.0.0.1:2');
+  },
+);

@@ -148,7 +148,7 @@ async function fromConfiguration(
         value.replace(/(?<=\{)[\w.]+(?=\.(host|port)\})/g, (each) => renamed.get(each) ?? each),
       ]);
     const aliases = [...renamed]
-      .filter(([name, unique]) => name !== unique)
+      .filter(([name, unique]) => name !== unique && !Object.values(all.env).includes(`{${name}.host}`))
       .map(([name, unique]) => [name, `{${unique}}`]);
     envs.set(service, Object.fromEntries([...env, ...aliases]));
     if (env.length > 0) found.push(`${service && `${service}: `}${env.map((pair) => pair.join('=')).join(', ')}.`);
