@@ -10,6 +10,7 @@ export type WarningKind =
   | 'denied'
   | 'unroutable'
   | 'transient'
+  | 'delivery-limit'
   | 'offset-reset'
   | 'dead-letter'
   | 'lost-output'

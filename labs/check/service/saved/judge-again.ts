@@ -79,9 +79,9 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
   const warned = weighed.flatMap(({ warning, repeats }) =>
     warning !== undefined && warning.kind === (repeats ?? warning).kind ? warningOf(warning, client ?? undefined) : [],
   );
-  // A restart of the broker may lose messages under at-most-once.
+  // A restart of the broker or a delivery limit may lose messages under at-most-once.
   const warnings = distinctWarnings(saved.warnings, violations).filter(
-    ({ kind }) => kind !== 'transient' || !chosen.isAtMostOnce,
+    ({ kind }) => (kind !== 'transient' && kind !== 'delivery-limit') || !chosen.isAtMostOnce,
   );
   const gaps = [
     saved.gap?.replace(gapOf(summary.unjudged) ?? '', () => gapOf(chosen.unjudged) ?? '').trim(),

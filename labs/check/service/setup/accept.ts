@@ -23,6 +23,7 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   bypass: false,
   'avoidable-duplicate': false,
   'old-client': false,
+  'delivery-limit': false,
 };
 
 /** Whether an entry of this kind can be limited to some kinds of fault. */

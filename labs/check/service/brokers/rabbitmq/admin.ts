@@ -40,6 +40,12 @@ export class Admin {
     this.#address = address;
   }
 
+  /** False if the version is unknown. */
+  isBefore(major: number, minor: number): boolean {
+    const [, ownMajor, ownMinor] = /^(\d+)\.(\d+)/.exec(this.version) ?? [];
+    return (Number(ownMajor) - major || Number(ownMinor) - minor) < 0;
+  }
+
   /** @param shown The server that an error names. @throws CheckSetupError */
   async connect(shown = this.#address): Promise<void> {
     await this.run(async () => {}).catch(async (error) => Promise.reject(await explainConnection(shown, error)));

@@ -25,6 +25,7 @@ import { openNamespace } from './namespace/namespace.ts';
 import { AmqpProxy } from './proxy.ts';
 import type { Copy } from './queues.ts';
 import { type OwnServer, startOwnServer } from './server.ts';
+import { deliveryLimitWarnings, versionNotes } from './versions.ts';
 import { VirtualHost } from './virtual-host.ts';
 
 const ISOLATED =
@@ -81,6 +82,7 @@ export class RabbitMq implements Broker {
     const { admin, topology } = broker.host;
     try {
       await admin.connect(given);
+      if (admin.isBefore(4, 0)) broker.host.queues.defaultDeliveryLimit = -1;
       if (definitions !== undefined) await createDefinitions(definitions, admin, topology);
     } catch (error) {
       await broker.close();
@@ -98,10 +100,15 @@ export class RabbitMq implements Broker {
     return [this.host.lastError ?? []].flat().map((each) => `RabbitMQ's last error was: ${each}`);
   }
 
-  /** Only a restart would turn this into a loss, and mqlab does not restart the user's server. */
   get warnings(): Warning[] {
-    const { faults, expect, service } = this.#settings;
-    const isPromised = faults.selected.includes('broker-restart') && expect !== 'at-most-once';
+    const { expect, service } = this.#settings;
+    return expect === 'at-most-once' ? [] : [...this.#transientWarnings, ...deliveryLimitWarnings(this.host, service)];
+  }
+
+  /** Only a restart would turn this into a loss, and mqlab does not restart the user's server. */
+  get #transientWarnings(): Warning[] {
+    const { faults, service } = this.#settings;
+    const isPromised = faults.selected.includes('broker-restart');
     if (this.#server !== undefined || !this.#looksTransient || !isPromised) return [];
     const text = `${service} uses a queue that is not durable, or publishes transient messages. A restart of RabbitMQ would lose them.`;
     const fix =
@@ -125,6 +132,7 @@ export class RabbitMq implements Broker {
       this.#server === undefined ? [ISOLATED, ...(hasGaps ? [FOR_GAPS] : [])].join(' ') : [],
       policies.length > 0 ? `The policies in --definitions (${policies.join(', ')}) do not apply. ${FOR_POLICY}` : [],
       queues.hasAssumedPolicy ? assumption : [],
+      versionNotes(this.host),
     ].flat();
   }
 

@@ -13,6 +13,8 @@ export interface Client {
 
 export interface Channel extends Client {
   readonly number: number;
+  /** The service's own user, if its login shows it. */
+  readonly user: string | undefined;
   /** False as soon as RabbitMQ is bound to ignore further requests on it. */
   isOpen: boolean;
   /** With `tx.select`: what takes effect at the next `tx.commit`. */

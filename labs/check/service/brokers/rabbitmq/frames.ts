@@ -10,6 +10,8 @@ import { AmqpError } from './fields.ts';
 import {
   decodeHeader,
   decodeMethod,
+  type EncodedProperties,
+  editProperties,
   encodeMethod,
   hasContent,
   type Known,
@@ -115,6 +117,17 @@ export function frameOf(type: number, channel: number, payload: Buffer): Buffer 
 /** The frames of a command with another method, and another content header for the same body. */
 export function withHeader({ channel, frames }: Command, method: Known, change: (payload: Buffer) => Buffer): Buffer[] {
   return [methodFrame(channel, method), frameOf(HEADER, channel, change(payloadOf(frames[1]!))), ...frames.slice(2)];
+}
+
+/** A command whose message has other properties. See `editProperties`. */
+export function withProperties(command: Command, edit: (old: EncodedProperties) => EncodedProperties): Command {
+  const { channel, frames, content } = command;
+  const payload = editProperties(payloadOf(frames[1]!), edit);
+  return {
+    ...command,
+    content: { body: content!.body, properties: decodeHeader(payload).properties },
+    frames: frames.with(1, frameOf(HEADER, channel, payload)),
+  };
 }
 
 /** The frames of a command with another method, and the same message. */

@@ -17,6 +17,7 @@ import type { Known, Method } from './methods.ts';
 import { Refusal, reasonOf } from './refusal.ts';
 import { FORCED, REPLY } from './replies.ts';
 import { Session } from './session.ts';
+import { restoreUserId, userOf } from './user-id.ts';
 
 export class Link {
   /** Resolves when RabbitMQ has closed its side. */
@@ -33,6 +34,7 @@ export class Link {
   readonly #exclusiveQueues = new Set<string>();
   #waitingBytes = 0;
   #capabilities: Table = {};
+  #user: string | undefined;
   #isPumping = false;
   #hasClientLeft = false;
   #hasOpened = false;
@@ -64,7 +66,7 @@ export class Link {
     );
     this.#server.on('data', (chunk: Buffer) =>
       this.#guarded(() => {
-        for (const command of responses.read(chunk)) this.#fromServer(command);
+        for (const command of responses.read(chunk)) this.#fromServer(restoreUserId(command));
       }),
     );
     for (const socket of [client, this.#server]) socket.on('error', () => {}).on('drain', () => this.#regulate());
@@ -174,6 +176,7 @@ export class Link {
     if (method.name === 'connection.start-ok') {
       const { product, version, platform, connection_name: name, capabilities } = tableOf(method.table);
       this.#capabilities = (capabilities ?? {}) as Table;
+      this.#user = userOf(method);
       if (clientNames.size < 20) clientNames.add(['amqp', product, version, platform, name].join('\t'));
       changed = { ...method, mechanism: 'PLAIN', response: Buffer.from(`\0${username}\0${password}`) };
     } else if (method.name === 'connection.open') changed = { ...method, vhost };
@@ -213,6 +216,7 @@ export class Link {
     const session = new Session({
       ...this.#parts,
       number,
+      user: this.#user,
       notifiesCancel: this.#capabilities.consumer_cancel_notify === true,
       toServer: (frames) => this.#toServer(frames),
       toClient: (frames) => this.#toClient(frames),

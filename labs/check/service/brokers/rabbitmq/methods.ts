@@ -92,7 +92,26 @@ export interface Properties {
   readonly correlationId: string;
   readonly expiration: string;
   readonly messageId: string;
+  readonly userId?: string | undefined;
 }
+
+/** In their order in a content header, up to the last one that the proxy changes. A number is a size in bytes. */
+const PROPERTY_TYPES = {
+  contentType: 'shortString',
+  contentEncoding: 'shortString',
+  headers: 'longBytes',
+  deliveryMode: 1,
+  priority: 1,
+  correlationId: 'shortString',
+  replyTo: 'shortString',
+  expiration: 'shortString',
+  messageId: 'shortString',
+  timestamp: 8,
+  type: 'shortString',
+  userId: 'shortString',
+} as const;
+
+export type EncodedProperties = { -readonly [Name in keyof typeof PROPERTY_TYPES]?: Buffer | undefined };
 
 const NAMES = new Map(Object.entries(METHODS).map(([name, [classId, id]]) => [`${classId}.${id}`, name as Name]));
 const SIZES = { short: 2, long: 4, longlong: 8 } as const;
@@ -152,7 +171,27 @@ export function decodeHeader(payload: Buffer): { readonly bodyBytes: number; rea
   const headers = next(() => tableOf(reader.longBytes())) ?? {};
   const [deliveryMode, _priority] = [next(() => reader.integer(1)), next(() => reader.integer(1))];
   const [correlationId, _replyTo, expiration, messageId] = [text(), text(), text(), text()];
-  return { bodyBytes, properties: { headers, isPersistent: deliveryMode === 2, correlationId, expiration, messageId } };
+  const [_timestamp, _type, userId] = [next(() => reader.take(8)), text(), next(() => reader.shortString())];
+  const isPersistent = deliveryMode === 2;
+  return { bodyBytes, properties: { headers, isPersistent, correlationId, expiration, messageId, userId } };
+}
+
+/** The payload of a content header in which the properties that `edit` returns are replaced. Undefined removes one. */
+export function editProperties(payload: Buffer, edit: (old: EncodedProperties) => EncodedProperties): Buffer {
+  const reader = new FieldReader(payload);
+  const head = reader.take(12);
+  let flags = reader.integer(2);
+  const old: EncodedProperties = {};
+  const names = Object.keys(PROPERTY_TYPES) as (keyof EncodedProperties)[];
+  const flagAt = (at: number): number => 0x8000 >> at;
+  for (const [at, name] of names.entries()) {
+    const type = PROPERTY_TYPES[name];
+    if (flags & flagAt(at))
+      old[name] = typeof type === 'number' ? reader.take(type) : reader.encoded(() => reader[type]());
+  }
+  const edited = { ...old, ...edit(old) };
+  for (const [at, name] of names.entries()) flags = edited[name] ? flags | flagAt(at) : flags & ~flagAt(at);
+  return Buffer.concat([head, unsigned(flags, 2), ...names.flatMap((name) => edited[name] ?? []), reader.rest()]);
 }
 
 /** The payload of a content header with other headers and another `reply_to`. A missing property stays missing. */
@@ -160,14 +199,8 @@ export function changeProperties(
   payload: Buffer,
   change: { headers(table: Buffer): Buffer; replyTo?(queue: string): string },
 ): Buffer {
-  const reader = new FieldReader(payload);
-  const parts = [reader.take(14)];
-  const flags = payload.readUInt16BE(12);
-  const text = (): Buffer => reader.encoded(() => reader.shortString());
-  const octet = (): Buffer => reader.take(1);
-  const headers = (): Buffer => longBytes(change.headers(reader.longBytes()));
-  const replyTo = (): Buffer => (change.replyTo ? shortString(change.replyTo(reader.shortString())) : text());
-  for (const [at, next] of [text, text, headers, octet, octet, text, replyTo].entries())
-    if ((flags >> (15 - at)) & 1) parts.push(next());
-  return Buffer.concat([...parts, reader.rest()]);
+  return editProperties(payload, ({ headers, replyTo }) => ({
+    headers: headers && longBytes(change.headers(new FieldReader(headers).longBytes())),
+    replyTo: replyTo && change.replyTo ? shortString(change.replyTo(new FieldReader(replyTo).shortString())) : replyTo,
+  }));
 }

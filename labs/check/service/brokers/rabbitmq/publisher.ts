@@ -13,6 +13,7 @@ import { type Command, methodFrame, withMethod } from './frames.ts';
 import type { MethodOf } from './methods.ts';
 import type { Copy, Envelope } from './queues.ts';
 import { REPLY } from './replies.ts';
+import { hideUserId, userIdError } from './user-id.ts';
 
 const OUTCOMES = { confirmed: 'basic.ack', nacked: 'basic.nack', returned: 'basic.return' } as const;
 /** Without confirms, this many are kept, for a return or a channel error that follows. */
@@ -47,11 +48,20 @@ export class Publisher {
   async publish(command: Command, method: MethodOf<'basic.publish'>): Promise<boolean> {
     const channel = this.#channel;
     const { host, conversation, instance } = channel;
+    const error = userIdError(command, channel.user);
+    if (error !== undefined) {
+      host.lastError = error;
+      conversation.noteFault(instance.name, 'channel error', { type: 'channel-closed', text: error });
+      channel.fail(REPLY.preconditionFailed, error);
+      return true;
+    }
     const envelope = host.envelopeOf(method, command.content!);
     const messages = conversation.messages.in(envelope.text);
     const destinations = (await host.destinationsOf(envelope)).map(
       ([to, queue]) => [messages.length > 0 ? to : familyOf(to), queue] as const,
     );
+    host.habits.republishesDeaths ||=
+      'x-death' in envelope.headers && destinations.some(([, queue]) => host.topology.deadLetterRoute(queue, envelope));
     const alternates = host.topology.alternateRoute(envelope);
     const ids = messages.filter((each) => conversation.batch.has(each)).map(({ id }) => id);
     const isAnswered = this.#hasConfirms || channel.transaction !== undefined;
@@ -86,7 +96,7 @@ export class Publisher {
         `ACCESS_REFUSED - write access to exchange '${method.exchange || 'amq.default'}' refused`,
       );
     else {
-      channel.toServer(exchange === undefined ? command.frames : withMethod(command, { ...method, exchange }));
+      channel.toServer(withMethod(hideUserId(command), { ...method, exchange: exchange ?? method.exchange }));
       if (isDiverted) for (const event of events) Object.assign(event, { to: queueNamed(alternates[0]!) });
       this.#sent.set(++this.#forwarded, sent);
       if (!isAnswered) this.#sent.delete(this.#forwarded - UNCONFIRMED_KEPT);

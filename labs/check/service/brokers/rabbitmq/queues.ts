@@ -40,7 +40,7 @@ export interface Copy extends Place {
 /** These are RabbitMQ's decision, which the service has configured. The message needs no other excuse. */
 const LIMITS: readonly Departure[] = ['expired', 'delivery-limit', 'overflow'];
 /** Since RabbitMQ 4.0. */
-const DEFAULT_DELIVERY_LIMIT = 20;
+export const DEFAULT_DELIVERY_LIMIT = 20;
 
 export class Queues implements Ledger {
   readonly inputs = new Set<string>();
@@ -53,6 +53,10 @@ export class Queues implements Ledger {
   hasAssumedPolicy = false;
   readonly #open = new Map<string, Set<Copy>>();
   readonly #roles = new Map<string, 'retry' | 'dead-letter'>();
+  /** That of the server. A negative one is no limit. */
+  defaultDeliveryLimit = DEFAULT_DELIVERY_LIMIT;
+  /** The queues that have redelivered a valid message beyond `DEFAULT_DELIVERY_LIMIT`, with no dead-letter queue for it. */
+  readonly droppingAtDefaultLimit = new Set<string>();
   readonly #conversation: Conversation;
   readonly #topology: Topology;
   readonly #policyQueue: string | undefined;
@@ -165,6 +169,10 @@ export class Queues implements Ledger {
     const waiting = own() ?? ready().find((each) => this.#topology.reach([each.queue], each.envelope).has(queue));
     if (waiting !== undefined && waiting.queue !== queue) this.remove([waiting], 'expired');
     const copy = own() ?? this.place(message, queue, envelope);
+    if (copy.deliveries > DEFAULT_DELIVERY_LIMIT && !message.isPoison && this.#policyQueue === undefined) {
+      const route = this.#topology.deadLetterRoute(queue, envelope);
+      if (route === undefined || this.#topology.route(route).length === 0) this.droppingAtDefaultLimit.add(queue);
+    }
     return Object.assign(copy, { isReady: false, missedAtMs: undefined, deliveries: copy.deliveries + 1, holder });
   }
 
@@ -203,7 +211,8 @@ export class Queues implements Ledger {
   /** Why RabbitMQ may have removed a copy, according to the declarations. */
   reasonFor(copy: Copy): Departure | undefined {
     const table = this.#topology.queues.get(copy.queue)?.table ?? {};
-    const limit = table['x-queue-type'] === 'quorum' ? Number(table['x-delivery-limit'] ?? DEFAULT_DELIVERY_LIMIT) : -1;
+    const limit =
+      table['x-queue-type'] === 'quorum' ? Number(table['x-delivery-limit'] ?? this.defaultDeliveryLimit) : -1;
     if (limit >= 0 && copy.deliveries >= limit) return 'delivery-limit';
     if (this.#conversation.now() - copy.storedAtMs >= this.#ttlMsOf(copy.queue, copy.envelope)) return 'expired';
     return 'x-max-length' in table || 'x-max-length-bytes' in table ? 'overflow' : undefined;

@@ -53,6 +53,75 @@ describe.skipIf(missing !== null && skipped('the namespace on RabbitMQ', missing
     return (await connection.createConfirmChannel()).on('error', () => {});
   }
 
+  test.for(['billing', 'guest'])(
+    'after a login as %s, user_id is kept in a delivery and a return',
+    async (user, context) => {
+      const proxy = await openProxy(other);
+      context.onTestFinished(proxy.close);
+      const channel = await channelOf(proxy.url.replace('guest', user), context);
+      const properties = { userId: 'billing', headers: { tenant: 'a' }, timestamp: 7, type: 'invoice', appId: 'shop' };
+      await channel.assertQueue('invoices');
+      channel.sendToQueue('invoices', Buffer.from('1'), properties);
+      await channel.waitForConfirms();
+      expect(((await channel.get('invoices')) as GetMessage).properties).toEqual(properties);
+      channel.sendToQueue('amq.missing', Buffer.from('2'), { ...properties, mandatory: true });
+      expect((await once(channel, 'return'))[0].properties).toEqual(properties);
+    },
+  );
+
+  test("the user_id of another user gets RabbitMQ's error", async (context) => {
+    const proxy = await openProxy(other);
+    context.onTestFinished(proxy.close);
+    const errorAt = async (url: string): Promise<string> => {
+      const channel = await channelOf(url, context);
+      channel.sendToQueue('invoices', Buffer.from('1'), { userId: 'billing' });
+      return (await once(channel, 'error'))[0].message;
+    };
+    expect(await errorAt(proxy.url.replace('guest', 'app'))).toBe(await errorAt(other));
+  });
+
+  test.for([
+    [21, {}, false],
+    [22, {}, true],
+    [22, { 'x-delivery-limit': 50 }, false],
+    [22, { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'parked' }, false],
+    [22, { 'x-dead-letter-exchange': 'amq.fanout' }, true],
+  ] as const)(
+    'RabbitMQ 3 warns of a loss on 4: %i deliveries from a quorum queue with %j',
+    async ([count, table, isLost], context) => {
+      const { url, host, broker, messages, close } = await openProxy(other);
+      context.onTestFinished(close);
+      const channel = await channelOf(url, context);
+      await channel.assertQueue('parked');
+      await channel.assertQueue('orders', { arguments: { 'x-queue-type': 'quorum', ...table } });
+      channel.sendToQueue('orders', Buffer.from(messages.next(0).id));
+      await channel.waitForConfirms();
+      let deliveries = 0;
+      for (
+        let message = await channel.get('orders');
+        message && ++deliveries < count;
+        message = await channel.get('orders')
+      )
+        channel.reject(message, true);
+      const isOld = host.admin.isBefore(4, 0);
+      expect(deliveries).toBe(isOld || 'x-delivery-limit' in table ? count : 21);
+      expect(broker.warnings.some(({ kind }) => kind === 'delivery-limit')).toBe(isOld && isLost);
+      expect(broker.notes.join().includes('no delivery limit')).toBe(isOld && !('x-delivery-limit' in table));
+    },
+  );
+
+  test('a note names each behavior that a later RabbitMQ changes', async (context) => {
+    const { url, host, broker, close } = await openProxy(other);
+    context.onTestFinished(close);
+    context.skip(!host.admin.isBefore(4, 0), 'needs RabbitMQ 3');
+    const channel = await channelOf(url, context);
+    expect(broker.notes.join()).not.toContain('Since');
+    await channel.assertQueue('wait', { durable: false, deadLetterExchange: 'amq.fanout' });
+    channel.sendToQueue('wait', Buffer.from('1'), { headers: { 'x-death': [] } });
+    await channel.waitForConfirms();
+    expect(broker.notes.join()).toMatch(/x-death.*neither durable nor exclusive/);
+  });
+
   test("no program changes another application's messages or topology", { timeout: 600_000 }, async () => {
     const property = fc.asyncProperty(programs(true), async (steps) => {
       const proxy = await openProxy(shared);

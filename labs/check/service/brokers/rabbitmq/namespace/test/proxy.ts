@@ -10,7 +10,13 @@ export async function openProxy(url: string, leaseMs?: number) {
   const conversation = new Conversation(await Messages.open(settings), 1, []);
   const broker = await RabbitMq.open(settings, conversation, leaseMs);
   const proxy = await broker.openProxy(new Instance('Program', broker, undefined as never), conversation);
-  return { url: proxy.addresses.amqp!, host: broker.host, close: () => proxy.close().then(() => broker.close()) };
+  return {
+    url: proxy.addresses.amqp!,
+    host: broker.host,
+    broker,
+    messages: conversation.messages,
+    close: () => proxy.close().then(() => broker.close()),
+  };
 }
 
 if (import.meta.main) console.log((await openProxy(process.argv[2]!, Number(process.argv[3]))).url);
