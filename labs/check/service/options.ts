@@ -102,7 +102,7 @@ export interface ServiceCheck {
   readonly key?: string;
   /** `string` (default), `long`, `int`, `uuid`, or a schema as `FILE[:TYPE]`. */
   readonly keyFormat?: string;
-  /** `order-{n}` (default), `uuid`, `number`, or another template with `{n}`. */
+  /** `order-{n}` (default), `uuid`, `number`, `ulid`, `hex32` (or 16 to 128 digits), or another template with `{n}`. */
   readonly idFormat?: string;
   /** An `.avsc` or `.proto` file as `FILE[:TYPE]`. The JSON of `message` is encoded with it. */
   readonly schema?: string;

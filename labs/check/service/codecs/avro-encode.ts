@@ -188,7 +188,7 @@ function convertBytes(type: Type, value: unknown, path: string, context: Context
   }
   if (typeof value !== 'string') throw mismatch(path, 'a string', value);
   const size = kindOf(type) === 'fixed' ? sizeOf(type) : undefined;
-  if (size === 16 && UUID.test(value)) return uuidBytes(value);
+  if (size === 16 && (UUID.test(value) || /^[\da-f]{32}$/i.test(value))) return uuidBytes(value);
   // Avro's JSON encoding has one character per byte.
   const bytes = Buffer.from(value, /[\u0100-\uffff]/.test(value) ? 'utf8' : 'latin1');
   if (size === undefined || bytes.length === size) return bytes;

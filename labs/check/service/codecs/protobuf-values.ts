@@ -87,6 +87,8 @@ function withoutBigNumbers(_: string, value: unknown): unknown {
 
 function bytesOf(text: string): Buffer {
   if (UUID.test(text)) return uuidBytes(text);
+  // OpenTelemetry's JSON has its trace and span ids in hex.
+  if (/^(?!\d+$)([\da-f]{16}){1,2}$/.test(text)) return Buffer.from(text, 'hex');
   const decoded = Buffer.from(text, 'base64');
   return decoded.toString('base64') === text && !/^\d+$/.test(text) ? decoded : Buffer.from(text);
 }

@@ -1,6 +1,7 @@
 /** Derives the templates of a check from sampled records. */
 import type { ConsumerRecord } from '@mqlab/core';
 import { attempt } from '../attempt.ts';
+import { fixedFormatOf } from '../id-formats.ts';
 import { idScore, likeliest } from './id-field.ts';
 import { bare, isJsonObject, jsonText, mapLeaves, numberText, parseJson, UUID } from './json.ts';
 import { isText, protobufFields, schemalessText } from './schemaless.ts';
@@ -13,7 +14,7 @@ export interface Sample {
   readonly key: string | undefined;
   readonly keyFormat: 'string' | 'long' | 'int' | 'uuid';
   readonly headers: Readonly<Record<string, string>>;
-  /** `uuid`, `number`, or a template with `{n}`. Undefined if `message` is. */
+  /** A value of `--id-format`. Undefined if `message` is. */
   readonly idFormat: string | undefined;
   /** What was guessed, and what the user still has to provide. */
   readonly notes: readonly string[];
@@ -68,7 +69,7 @@ export function suggestTemplates(topic: string, records: readonly SampledRecord[
     message: id && jsonText(message),
     ...suggestKey(newest.key, isId, notes),
     headers: suggestHeaders(newest, isId, notes),
-    idFormat: id && idFormatOf(id.text),
+    idFormat: id && (fixedFormatOf(id.text) ?? idFormatOf(id.text)),
     notes,
   };
 }

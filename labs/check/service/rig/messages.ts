@@ -9,6 +9,7 @@ import { resolve } from 'node:path';
 import type { Random } from '@mqlab/core/ports/random.ts';
 import { realRandom } from '@mqlab/core/ports/real/random.ts';
 import { type InputRecord, readInput } from '../../../kit/records-file/input.ts';
+import { fixedFormatOf, isFixedFormat, newFixedId } from '../id-formats.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Lens } from '../stores/collection.ts';
 import { IdPattern, similarId } from './id-pattern.ts';
@@ -141,7 +142,8 @@ export class Messages implements Lens {
     this.#counts[partition] = count + 1;
     const customer = partition + 1 + partitions * (Math.floor(count / MESSAGES_PER_KEY) % keys);
     const isUuid = this.#format === 'uuid' && input === undefined;
-    const n = (!isUuid && /\d+$/.exec(id)?.[0]) || String(this.#nextNumber());
+    const isNumbered = input === undefined ? !isUuid && !isFixedFormat(this.#format) : !fixedFormatOf(id);
+    const n = (isNumbered && /\d+$/.exec(id)?.[0]) || String(this.#nextNumber());
     const ownKey = isUuid ? this.defaultKey.replace('{uuid}', id) : this.defaultKey;
     const sharedKey = fill(this.defaultKey, {
       id: `customer-${customer}`,
@@ -247,6 +249,7 @@ export class Messages implements Lens {
   #newId(): string {
     const format = this.#format;
     if (format === 'uuid') return this.#newUuid();
+    if (isFixedFormat(format)) return newFixedId(format, this.#random, this.#nextNumber());
     let id: string;
     do id = (format === 'number' ? '{n}' : format).replaceAll('{n}', String(this.#nextNumber()));
     while (this.isUsed(id));

@@ -112,7 +112,9 @@ export const GROUPS = {
     keyFormat: flag(text, '<format>', { ...NOT_SENT, only: KAFKA }).about(
       '`string` (default), `long`, `int`, `uuid`, or a schema as `FILE[:TYPE]`.',
     ),
-    idFormat: flag(text, '<format>').about('`order-{n}` (default), `uuid`, `number`, or another template with `{n}`.'),
+    idFormat: flag(text, '<format>').about(
+      '`order-{n}` (default), `uuid`, `number`, `ulid`, `hex32` (or 16 to 128 digits), or another template with `{n}`.',
+    ),
     input: flag(text, '<file>', NOT_SENT).about(
       'A CSV, JSON or NDJSON file of messages. Its fields fill `message` as `{FIELD}`.',
     ),

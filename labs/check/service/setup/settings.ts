@@ -6,6 +6,7 @@ import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
+import { FIXED_FORMATS, isFixedFormat } from '../id-formats.ts';
 import type { ServiceCheck, StepOptions, TopicOptions } from '../options.ts';
 import type { BrokerDefinition } from '../rig/broker.ts';
 import { uses } from '../rig/environment.ts';
@@ -207,8 +208,8 @@ function checkDependencyPorts(
 function checkMessages(options: ServiceCheck, steps: readonly Step[]): void {
   const { send, input, id, idFormat, setup, sequence, message, schema, encode } = options;
   if ((input === undefined) !== (id === undefined)) fail('--input and --id must be given together');
-  if (idFormat !== undefined && !/^(uuid|number)$|\{n\}/.test(idFormat))
-    fail(`--id-format ${idFormat}: expected uuid, number, or a template with {n}`);
+  if (idFormat !== undefined && !/^(uuid|number)$|\{n\}/.test(idFormat) && !isFixedFormat(idFormat))
+    fail(`--id-format ${idFormat}: expected uuid, number, ${FIXED_FORMATS}, or a template with {n}`);
   if (typeof setup === 'string' && !ID.test(setup)) fail('The "setup" command must contain {id}');
   if (sequence !== undefined && message !== undefined) fail('Use only one of "sequence" and --message');
   if (schema !== undefined && encode !== undefined) fail('Use only one of --schema and --encode');

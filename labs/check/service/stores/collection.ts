@@ -6,6 +6,7 @@
  */
 import { parse } from 'lossless-json';
 import { attempt } from '../attempt.ts';
+import { fixedFormatOf } from '../id-formats.ts';
 import type { Access } from '../protocols/protocol.ts';
 import { textOfBytes } from '../protocols/text.ts';
 import { type Decimal, parseDecimal, toNumber } from './decimal.ts';
@@ -101,6 +102,7 @@ export interface Snapshot {
 
 export const SHORT_TTL_SECONDS = 15 * 60;
 const DEPTH_MAX = 8;
+const ID_BYTES_MAX = 64;
 const EMPTY_DIGEST = '0:0';
 const DAY_MS = 86_400_000;
 const TIMESTAMP = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.,]*(?:Z| ?[+-][\d:]+| UTC)?)?$/;
@@ -211,7 +213,7 @@ export function entryOf(
   const cells = new Map<string, Cell>();
   const lists = new Map<string, readonly unknown[]>();
   const visit = (path: string, raw: unknown, level: number): void => {
-    const value = level < DEPTH_MAX ? structured(raw) : textOf(raw);
+    const value = level < DEPTH_MAX ? (binaryIdIn(raw, lens) ?? structured(raw)) : textOf(raw);
     if (value === null || value === undefined) return;
     if (value instanceof Date || schema.types?.[path] === 'time')
       cells.set(path, { kind: 'time', text: textOf(value), value: secondsOf(value) });
@@ -242,6 +244,13 @@ export function entryOf(
   const hash = hashOf(textOfRow(row));
   const key = schema.primaryKey?.map((column) => textOf(row[column]).split('\0')[0]).join(', ') || `#${hash}`;
   return { ids: owners, key, hash, cells, arrays: new Map([...lists].map(([path, all]) => [path, all.map(element)])) };
+}
+
+/** The hexadecimal id whose bytes a value is. */
+function binaryIdIn(raw: unknown, lens: Lens): string | undefined {
+  if (!(raw instanceof Uint8Array) || raw.length > ID_BYTES_MAX) return undefined;
+  const hex = Buffer.from(raw).toString('hex');
+  return fixedFormatOf(hex) && lens.generalize(hex) === '{id}' ? hex : undefined;
 }
 
 /** Decodes bytes, and parses JSON text without rounding its numbers. */
