@@ -158,6 +158,10 @@ export interface Protocol {
   readonly hasKeys?: true;
   /** A request for optional encryption, and the response after which the client continues without it. */
   readonly encryption?: { matches(firstBytes: Buffer): Match; readonly refusal: string };
+  /** The response to a server's greeting after which both sides start TLS. The proxy terminates it. */
+  readonly tlsRequest?: { matches(firstBytes: Buffer): Match; readonly size: number };
+  /** A server's greeting without its offer of compression. */
+  withoutCompression?(greeting: Buffer): Buffer;
   matches(firstBytes: Buffer): Match;
   /** The readable part of a request of this protocol on a connection that has become opaque. */
   sketch?(text: string): string | undefined;

@@ -118,6 +118,8 @@ export interface Traits {
   readonly polledDependencies: Set<string>;
   /** The dependencies that must be allowed to negotiate TLS. */
   readonly encryptedDependencies: Set<string>;
+  /** Each `SERVICE/DEPENDENCY` whose client has accepted the proxy's certificate. */
+  readonly terminatedTls: Set<string>;
   /** The dependencies to which the service has spoken a broker's protocol. */
   readonly brokerDependencies: Map<string, BrokerName>;
   /** The services that have had several messages in one transaction of a dependency. */
@@ -152,6 +154,7 @@ export class Conversation {
     positionalDependencies: new Set(),
     polledDependencies: new Set(),
     encryptedDependencies: new Set(),
+    terminatedTls: new Set(),
     brokerDependencies: new Map(),
     protocols: new Map(),
     producer: null,

@@ -7,7 +7,7 @@
  * - A held request is dropped if the instance closes the connection. A forwarded one still completes.
  * - A response is observed to its end, however it is split, also if the instance never gets it.
  * - Nothing is forwarded for a client of Kafka or RabbitMQ.
- * - Bytes pass unchanged, except for injected errors, HTTP's Host header and PostgreSQL's optional TLS negotiation.
+ * - Bytes pass unchanged, except for injected errors, HTTP's Host header and the negotiation of TLS and compression.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -21,8 +21,9 @@ import { gatewayError, isKeptAlive } from '../protocols/http-errors.ts';
 import { responseBytes, withHost } from '../protocols/http-framing.ts';
 import type { Request, TransientError } from '../protocols/protocol.ts';
 import { Decoder } from '../stores/detect.ts';
-import { PROTOCOLS } from '../stores/list.ts';
+import { PROTOCOLS, protocolNamed } from '../stores/list.ts';
 import { type Channel, DependencyCalls, type LastAnchor } from './dependency-calls.ts';
+import { terminateTls } from './tls-termination.ts';
 
 /** Clients write the parts of a pipeline or of an opaque request separately. */
 const GATHER_MS = 2;
@@ -103,7 +104,7 @@ export class DependencyProxy {
 class ProxiedConnection {
   readonly #route: Route;
   readonly #clock: Clock;
-  readonly #client: Socket;
+  #client: Socket;
   readonly #decoder: Decoder;
   readonly #calls: DependencyCalls;
   #server!: Socket;
@@ -157,7 +158,8 @@ class ProxiedConnection {
     this.#cancelFlush?.();
     this.#undecided = null;
     const offers = this.#start === 'started' ? [] : PROTOCOLS.flatMap(({ encryption }) => encryption ?? []);
-    if (offers.some((each) => each.matches(chunk) === 'maybe')) {
+    const tlsRequest = this.#start === 'new' ? protocolNamed(this.#decoder.protocol)?.tlsRequest : undefined;
+    if ([...offers, tlsRequest].some((each) => each?.matches(chunk) === 'maybe')) {
       this.#undecided = chunk;
       return this.#flushLater();
     }
@@ -175,8 +177,32 @@ class ProxiedConnection {
       return void this.#client.write(offer.refusal);
     }
     this.#start = 'started';
+    if (tlsRequest?.matches(chunk) === 'yes' && !conversation.traits.encryptedDependencies.has(name))
+      return void this.#terminateTls(chunk, tlsRequest.size);
     this.#enqueue(this.#decoder.fromClient(chunk));
     if (this.#decoder.pendingBytes > 0) this.#flushLater();
+  }
+
+  /** If that fails, the client's next connections have TLS with the server itself. */
+  async #terminateTls(received: Buffer, requestBytes: number): Promise<void> {
+    const { name, instance, conversation } = this.#route;
+    const { encryptedDependencies, terminatedTls } = conversation.traits;
+    const key = `${instance.service}/${name}`;
+    const result = await terminateTls({ client: this.#client, server: this.#server }, received, requestBytes);
+    if (typeof result === 'string') {
+      if (result === 'refused' || (!terminatedTls.has(key) && !instance.isSignaled)) encryptedDependencies.add(name);
+      conversation.excusesOf(instance).onUnreachable(name);
+      return this.#disconnect();
+    }
+    terminatedTls.add(key);
+    this.#server = result.server
+      .on('data', (chunk: Buffer) => this.#onResponseBytes(chunk))
+      .on('drain', () => this.#client.resume());
+    this.#client = result.client
+      .on('data', (chunk: Buffer) => this.#onRequestBytes(chunk))
+      .on('end', () => this.#onClientEnd())
+      .on('drain', () => this.#server.resume())
+      .resume();
   }
 
   #flushLater(): void {
@@ -325,7 +351,9 @@ class ProxiedConnection {
 
   #onResponseBytes(chunk: Buffer): void {
     const toClient = (bytes: Buffer): void => {
-      if (!this.#client.write(bytes)) this.#server.pause();
+      const greeter = this.#start === 'new' ? protocolNamed(this.#decoder.protocol) : undefined;
+      const greeting = greeter?.matches(bytes) === 'yes' ? greeter.withoutCompression?.(bytes) : undefined;
+      if (!this.#client.write(greeting ?? bytes)) this.#server.pause();
     };
     this.#calls.onResponseBytes(chunk, this.#endDrop === undefined && this.#client.writable ? toClient : undefined);
     this.#forwarded = this.#forwarded.filter((request) => this.#decoder.awaits(request));

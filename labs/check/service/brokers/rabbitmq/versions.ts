@@ -12,7 +12,7 @@ export function versionNotes(host: VirtualHost): string[] {
   const unlimited = unlimitedQueues(host);
   return [
     unlimited.length > 0 &&
-      `RabbitMQ ${admin.version} has no delivery limit for ${unlimited.join(', ')}. Since 4.0, a quorum queue drops or dead-letters a message after ${DEFAULT_DELIVERY_LIMIT} redeliveries. Set x-delivery-limit to get the same behavior from both.`,
+      `RabbitMQ ${admin.version} has no delivery limit for ${unlimited.join(', ')}. Since 4.0, a quorum queue drops or dead-letters a message after ${DEFAULT_DELIVERY_LIMIT} redeliveries.`,
     admin.isBefore(4, 0) &&
       habits.republishesDeaths &&
       'The service republishes messages with their x-death header. Since RabbitMQ 4.0, the count in it then starts again, so it cannot limit the retries.',

@@ -1,6 +1,7 @@
-/** MongoDB's wire protocol: OP_MSG, and OP_QUERY for the handshake. A compressed connection becomes opaque. */
+/** MongoDB's wire protocol: OP_MSG, and OP_QUERY for the handshake. The server is offered no compressor. */
 
-import { Binary, type Document, deserialize } from 'bson';
+import { Binary, type Document, deserialize, serialize } from 'bson';
+import { attempt } from '../../attempt.ts';
 import { Cursor } from '../../protocols/cursor.ts';
 import {
   type Access,
@@ -81,6 +82,7 @@ class MongoSession implements Session {
 
   toServer(request: Request): Buffer {
     const { bytes } = request;
+    if (/^(hello|ismaster)$/i.test(request.shape)) return attempt(() => withoutCompressors(bytes)) ?? bytes;
     return this.#errors.has(request) ? substituteFor(readSections(bytes), bytes.readInt32LE(4)) : bytes;
   }
 
@@ -106,6 +108,22 @@ class MongoSession implements Session {
     respond({ request: exchange.request, ...resultOf(reply, this.#mask) });
     return bytes.length;
   }
+}
+
+/** A client compresses only with a compressor that the server has chosen from those in its handshake. */
+function withoutCompressors(hello: Buffer): Buffer {
+  const isQuery = hello.readInt32LE(12) === OP.query;
+  if (!isQuery && hello.readUInt32LE(HEADER_BYTES) & FLAG.checksumPresent) return hello;
+  // The flags are followed by a collection and two counts, or by the kind of the section.
+  const start = isQuery ? hello.indexOf(0, HEADER_BYTES + 4) + 9 : HEADER_BYTES + 5;
+  const end = start + hello.readInt32LE(start);
+  const document = deserialize(hello.subarray(start, end), { promoteValues: false });
+  const command: Document = document.$query ?? document;
+  if (!command.compression?.some((name: string) => name !== 'none')) return hello;
+  command.compression = [];
+  const changed = Buffer.concat([hello.subarray(0, start), serialize(document), hello.subarray(end)]);
+  changed.writeInt32LE(changed.length);
+  return changed;
 }
 
 function requestOf(bytes: Buffer, command: Document, expectsResponse: boolean, mask?: Mask): Request {

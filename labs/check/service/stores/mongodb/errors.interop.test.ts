@@ -1,4 +1,4 @@
-import { type ClientSession, MongoClient } from 'mongodb';
+import { type ClientSession, MongoClient, type MongoClientOptions } from 'mongodb';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type MongoServer, startMongo, whyNoMongo } from '../../../../kit/test/mongo-server.ts';
 import { errorOf, proxied } from '../../rig/test/proxied.ts';
@@ -12,9 +12,9 @@ describe.skipIf(whyNoMongo() !== null)('MongoDB', () => {
   });
   afterAll(() => server.stop());
 
-  async function open() {
+  async function open(options: MongoClientOptions = {}) {
     const rig = await proxied(server.url);
-    const client = new MongoClient(rig.url, { directConnection: true, heartbeatFrequencyMS: 500 });
+    const client = new MongoClient(rig.url, { directConnection: true, heartbeatFrequencyMS: 500, ...options });
     onTestFinished(() => client.close());
     const orders = client.db().collection('orders');
     await orders.deleteMany();
@@ -27,6 +27,16 @@ describe.skipIf(whyNoMongo() !== null)('MongoDB', () => {
     };
     return { ...rig, client, orders, add, begin, count: async () => (await orders.findOne())!.n };
   }
+
+  // With an API version, the handshake is an OP_MSG.
+  test.for([{}, { serverApi: '1' }] as const)(
+    'a client with compressors and %j gets injected errors',
+    async (options) => {
+      const { add, begin, failNext } = await open({ compressors: ['zlib'], ...options });
+      failNext('write-conflict');
+      await expect(add(begin())).rejects.toMatchObject({ codeName: 'WriteConflict' });
+    },
+  );
 
   test('an injected write conflict equals the real one', async () => {
     const { orders, add, begin, failNext } = await open();

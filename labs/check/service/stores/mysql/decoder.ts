@@ -16,23 +16,13 @@ import { type Description, describe, describePrepared, parseStatement, type Valu
 import { labelOf, type Mask } from '../../protocols/text.ts';
 import { DIALECT } from './dialect.ts';
 import { ER_LOCK_DEADLOCK, MYSQL_ERRORS } from './errors.ts';
+import { CLIENT, FLAGS_AT, tlsRequest, withoutCompression } from './handshake.ts';
 import { type Capabilities, type Prepared, type ResponseKind, ResponseReader } from './response.ts';
 import { bytesForServer, type Command } from './substitutes.ts';
 import { hasBit, queryText, readBinaryValue, readLength } from './values.ts';
 
 const HEADER_BYTES = 4;
 const PROTOCOL_VERSION = 10;
-const CLIENT = {
-  mysql: 1,
-  connectWithDb: 1 << 3,
-  compress: 1 << 5,
-  protocol41: 1 << 9,
-  ssl: 1 << 11,
-  deprecateEof: 1 << 24,
-  optionalMetadata: 1 << 25,
-  zstd: 1 << 26,
-  queryAttributes: 1 << 27,
-} as const;
 const MARIADB_CACHE_METADATA = 1 << 4;
 const COM = {
   quit: 0x01,
@@ -62,6 +52,8 @@ export const protocol: Protocol = {
   speaksFirst: 'server',
   errors: MYSQL_ERRORS,
   servesOneCaller: true,
+  tlsRequest,
+  withoutCompression,
   matches(bytes) {
     if (bytes.length <= HEADER_BYTES) return bytes.subarray(2).every((byte) => byte === 0) ? 'maybe' : 'no';
     return bytes.readUInt16LE(2) === 0 && bytes[HEADER_BYTES] === PROTOCOL_VERSION ? 'yes' : 'no';
@@ -285,7 +277,7 @@ class MysqlSession implements Session {
   #readGreeting(cursor: Cursor): void {
     cursor.cString();
     const fixed = cursor.take(31);
-    const flags = fixed.readUInt16LE(13) | (fixed.readUInt16LE(18) << 16);
+    const flags = fixed.readUInt16LE(FLAGS_AT.low) | (fixed.readUInt16LE(FLAGS_AT.high) << 16);
     this.#offered = { flags, mariadb: flags & CLIENT.mysql ? 0 : fixed.readUInt32LE(27) };
   }
 }
