@@ -165,7 +165,8 @@ describe('Protobuf', () => {
     ['order-15', '0a08 6f726465722d3135'],
     ['AQID', '0a03 010203'],
     [UUID, `0a10 ${UUID.replaceAll('-', '')}`],
-  ])('a bytes field is encoded from the text, base64 or UUID string %s', async (text, bytes) => {
+    ['00f067aa0ba902b7', '0a08 00f067aa0ba902b7'],
+  ])('a bytes field is encoded from the text, base64, hex or UUID string %s', async (text, bytes) => {
     expect(await encode({ schema: `${PROTO}:OrderCancelled` }, `{"order_id":"${text}"}`)).toEqual(hex(bytes));
   });
 

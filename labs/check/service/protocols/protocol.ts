@@ -144,6 +144,13 @@ export interface Session {
   end?(respond: (response: Response) => void): void;
 }
 
+/** Sits between one client and the rest of the proxy, from the server's greeting on. It may keep an incomplete frame. */
+export interface CompressionFilter {
+  /** @throws If the bytes are malformed. */
+  fromClient(chunk: Buffer): Buffer;
+  toClient(bytes: Buffer): Buffer;
+}
+
 /** `maybe` asks for more bytes. */
 export type Match = 'yes' | 'no' | 'maybe';
 
@@ -160,8 +167,8 @@ export interface Protocol {
   readonly encryption?: { matches(firstBytes: Buffer): Match; readonly refusal: string };
   /** The response to a server's greeting after which both sides start TLS. The proxy terminates it. */
   readonly tlsRequest?: { matches(firstBytes: Buffer): Match; readonly size: number };
-  /** A server's greeting without its offer of compression. */
-  withoutCompression?(greeting: Buffer): Buffer;
+  /** For a server whose greeting offers compression. */
+  withoutCompression?(): CompressionFilter;
   matches(firstBytes: Buffer): Match;
   /** The readable part of a request of this protocol on a connection that has become opaque. */
   sketch?(text: string): string | undefined;

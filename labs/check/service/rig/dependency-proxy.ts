@@ -13,13 +13,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { attempt } from '../attempt.ts';
 import type { Clock } from '../clock.ts';
 import { brokerGreetedBy } from '../discovery/brokers/greeting.ts';
 import { type Listener, NETWORK, type Network, type Socket } from '../network.ts';
 import type { HttpResponse } from '../protocols/http-api.ts';
 import { gatewayError, isKeptAlive } from '../protocols/http-errors.ts';
 import { responseBytes, withHost } from '../protocols/http-framing.ts';
-import type { Request, TransientError } from '../protocols/protocol.ts';
+import type { CompressionFilter, Request, TransientError } from '../protocols/protocol.ts';
 import { Decoder } from '../stores/detect.ts';
 import { PROTOCOLS, protocolNamed } from '../stores/list.ts';
 import { type Channel, DependencyCalls, type LastAnchor } from './dependency-calls.ts';
@@ -113,6 +114,7 @@ class ProxiedConnection {
   #state: 'idle' | 'gathering' | 'holding' | 'closed' = 'idle';
   /** `declined` means that the client has just been told that the server has no TLS. */
   #start: 'new' | 'declined' | 'started' = 'new';
+  #filter: CompressionFilter | undefined;
   #cancelFlush: (() => void) | undefined;
   #awaitsResponse = false;
   /** The forwarded requests whose responses may be incomplete. */
@@ -152,8 +154,10 @@ class ProxiedConnection {
       .on('close', () => this.#state !== 'holding' && this.#client.destroySoon());
   }
 
-  #onRequestBytes(received: Buffer): void {
+  #onRequestBytes(sent: Buffer): void {
     if (this.#state === 'closed') return;
+    const received = attempt(() => this.#filter?.fromClient(sent) ?? sent);
+    if (received === undefined) return this.#disconnect();
     const chunk = this.#undecided === null ? received : Buffer.concat([this.#undecided, received]);
     this.#cancelFlush?.();
     this.#undecided = null;
@@ -177,7 +181,8 @@ class ProxiedConnection {
       return void this.#client.write(offer.refusal);
     }
     this.#start = 'started';
-    if (tlsRequest?.matches(chunk) === 'yes' && !conversation.traits.encryptedDependencies.has(name))
+    // A filter cannot read TLS that passes through.
+    if (tlsRequest?.matches(chunk) === 'yes' && (this.#filter || !conversation.traits.encryptedDependencies.has(name)))
       return void this.#terminateTls(chunk, tlsRequest.size);
     this.#enqueue(this.#decoder.fromClient(chunk));
     if (this.#decoder.pendingBytes > 0) this.#flushLater();
@@ -351,9 +356,10 @@ class ProxiedConnection {
 
   #onResponseBytes(chunk: Buffer): void {
     const toClient = (bytes: Buffer): void => {
-      const greeter = this.#start === 'new' ? protocolNamed(this.#decoder.protocol) : undefined;
-      const greeting = greeter?.matches(bytes) === 'yes' ? greeter.withoutCompression?.(bytes) : undefined;
-      if (!this.#client.write(greeting ?? bytes)) this.#server.pause();
+      const { name, conversation } = this.#route;
+      if (this.#start === 'new' && !conversation.traits.encryptedDependencies.has(name))
+        this.#filter ??= protocolNamed(this.#decoder.protocol)?.withoutCompression?.();
+      if (!this.#client.write(this.#filter?.toClient(bytes) ?? bytes)) this.#server.pause();
     };
     this.#calls.onResponseBytes(chunk, this.#endDrop === undefined && this.#client.writable ? toClient : undefined);
     this.#forwarded = this.#forwarded.filter((request) => this.#decoder.awaits(request));

@@ -14,9 +14,10 @@ import {
 } from '../../protocols/protocol.ts';
 import { type Description, describe, describePrepared, parseStatement, type Value } from '../../protocols/sql.ts';
 import { labelOf, type Mask } from '../../protocols/text.ts';
+import { MysqlCompression } from './compression.ts';
 import { DIALECT } from './dialect.ts';
 import { ER_LOCK_DEADLOCK, MYSQL_ERRORS } from './errors.ts';
-import { CLIENT, FLAGS_AT, tlsRequest, withoutCompression } from './handshake.ts';
+import { CLIENT, FLAGS_AT, tlsRequest } from './handshake.ts';
 import { type Capabilities, type Prepared, type ResponseKind, ResponseReader } from './response.ts';
 import { bytesForServer, type Command } from './substitutes.ts';
 import { hasBit, queryText, readBinaryValue, readLength } from './values.ts';
@@ -53,7 +54,7 @@ export const protocol: Protocol = {
   errors: MYSQL_ERRORS,
   servesOneCaller: true,
   tlsRequest,
-  withoutCompression,
+  withoutCompression: () => new MysqlCompression(),
   matches(bytes) {
     if (bytes.length <= HEADER_BYTES) return bytes.subarray(2).every((byte) => byte === 0) ? 'maybe' : 'no';
     return bytes.readUInt16LE(2) === 0 && bytes[HEADER_BYTES] === PROTOCOL_VERSION ? 'yes' : 'no';

@@ -1,4 +1,4 @@
-/** The capability flags of MySQL's handshake, and how the proxy keeps a connection readable. */
+/** The capability flags of MySQL's handshake, and its request for TLS. */
 import { matchPrefix, type Protocol } from '../../protocols/protocol.ts';
 
 export const CLIENT = {
@@ -14,7 +14,6 @@ export const CLIENT = {
 } as const;
 /** The two halves of a greeting's flags, counted from the end of the server's version. */
 export const FLAGS_AT = { low: 13, high: 18 } as const;
-const VERSION_AT = 5;
 /** An SSLRequest is the fixed part of a login, which is always longer. */
 const SSL_REQUEST_HEADER = Buffer.of(32, 0, 0, 1);
 const SSL_REQUEST_BYTES = 36;
@@ -26,13 +25,3 @@ export const tlsRequest: NonNullable<Protocol['tlsRequest']> = {
     return match === 'yes' && bytes.length < SSL_REQUEST_BYTES ? 'maybe' : match;
   },
 };
-
-export function withoutCompression(greeting: Buffer): Buffer {
-  const fixedAt = greeting.indexOf(0, VERSION_AT) + 1;
-  const [low, high] = [fixedAt + FLAGS_AT.low, fixedAt + FLAGS_AT.high];
-  if (fixedAt === 0 || greeting.length < high + 2) return greeting;
-  const changed = Buffer.from(greeting);
-  changed.writeUInt16LE(greeting.readUInt16LE(low) & ~CLIENT.compress, low);
-  changed.writeUInt16LE(greeting.readUInt16LE(high) & ~(CLIENT.zstd >> 16), high);
-  return changed;
-}
