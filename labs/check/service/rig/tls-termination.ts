@@ -11,7 +11,7 @@ import type { Socket } from '../network.ts';
  * `refused` means that TLS has to pass through: a side has rejected the handshake, or the client has a certificate.
  * After `closed`, the client may have rejected the certificate without an alert.
  */
-export type Termination = { readonly client: Socket; readonly server: Socket } | 'refused' | 'closed';
+type Termination = { readonly client: Socket; readonly server: Socket } | 'refused' | 'closed';
 
 const DAY_MS = 86_400_000;
 let context: Promise<SecureContext> | undefined;
