@@ -4,7 +4,7 @@
  *
  *     frame = size (3) | sequence (1) | size before compression, or 0 without it (3) | packets
  */
-import { inflateSync } from 'node:zlib';
+import { unzipSync } from 'node:zlib';
 import type { CompressionFilter } from '../../protocols/protocol.ts';
 import { CLIENT, FLAGS_AT, tlsRequest } from './handshake.ts';
 
@@ -60,7 +60,7 @@ export class MysqlCompression implements CompressionFilter {
     for (let size: number; (size = sizeAt(this.#client, FRAME_HEADER_BYTES)) > 0; ) {
       const payload = this.#client.subarray(FRAME_HEADER_BYTES, size);
       const maxOutputLength = this.#client.readUIntLE(4, 3);
-      parts.push(maxOutputLength === 0 ? payload : inflateSync(payload, { maxOutputLength }));
+      parts.push(maxOutputLength === 0 ? payload : unzipSync(payload, { maxOutputLength }));
       this.#sequence = this.#client[3]! + 1;
       this.#client = this.#client.subarray(size);
     }
