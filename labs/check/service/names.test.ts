@@ -77,8 +77,8 @@ const FAMILIES: Readonly<Record<string, Family>> = {
     ],
   },
   stores: {
-    names: /postgres|pgsql|mysql|mariadb|mongo(?!ck)|(?<!a)redis|valkey|sqlite|\b(5432|3306|6379|27017)\b/i,
-    home: /^stores\/((postgresql|mysql|mongodb|redis|sqlite)\/|list\.ts)/,
+    names: /clickhouse|postgres|pgsql|mysql|mariadb|mongo(?!ck)|(?<!a)redis|valkey|sqlite|\b(5432|3306|6379|27017)\b/i,
+    home: /^stores\/((clickhouse|postgresql|mysql|mongodb|redis|sqlite)\/|list\.ts)/,
     exceptions: [
       { why: 'A simulation is of one store', files: /^rig\/simulated\// },
       { why: '`sqlite` is the name of a released option', files: /./, text: /(?<![\w/'])sqlite\b(?![/'])/g },

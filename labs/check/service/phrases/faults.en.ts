@@ -9,6 +9,7 @@ export const ERRORS = {
   deadlock: 'a deadlock',
   'internal-error': 'an internal error',
   'item-rejected': 'a rejected item',
+  'insert-timeout': 'a timeout',
   loading: 'a loading error',
   'lock-wait-timeout': 'a lock wait timeout',
   'not-primary': 'a "not primary" error',
@@ -18,6 +19,7 @@ export const ERRORS = {
   'serialization-failure': 'a serialization failure',
   'slow-down': 'a rate limit error',
   'statement-timeout': 'a statement timeout',
+  'too-many-parts': 'a "too many parts" error',
   'write-conflict': 'a write conflict',
 };
 

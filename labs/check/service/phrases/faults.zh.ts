@@ -10,6 +10,7 @@ const ERROR_NAMES = new Map(
     deadlock: '死锁',
     'internal-error': '内部错误',
     'item-rejected': '部分条目被拒绝',
+    'insert-timeout': '写入超时',
     loading: '正在加载数据',
     'lock-wait-timeout': '锁等待超时',
     'not-primary': '不是主节点',
@@ -19,6 +20,7 @@ const ERROR_NAMES = new Map(
     'serialization-failure': '事务串行化冲突',
     'slow-down': '限流',
     'statement-timeout': '语句超时',
+    'too-many-parts': '数据 part 过多',
     'write-conflict': '写冲突',
   } satisfies typeof ERRORS),
 );

@@ -50,6 +50,8 @@ export interface Schema {
   readonly unique?: readonly string[];
   /** `serial` is assigned by the store in insertion order. `float` has single precision. */
   readonly types?: Readonly<Record<string, 'serial' | 'reference' | 'time' | 'float' | undefined>>;
+  /** The store merges an inserted entry into the one with the same key, and adds up these columns. */
+  readonly upserts?: { readonly increments: readonly string[] };
   /** The entries are listed in insertion order, or in its reverse. */
   readonly isOrdered?: boolean;
   /** The primary key is a name that users know, such as a Redis key. */

@@ -3,6 +3,7 @@ import { http } from '../protocols/http.ts';
 import { http2 } from '../protocols/http2.ts';
 import { tls } from '../protocols/opaque.ts';
 import type { Protocol } from '../protocols/protocol.ts';
+import { clickhouse } from './clickhouse/definition.ts';
 import type { Client, FileStore, ServerStore } from './definition.ts';
 import { mongodb } from './mongodb/definition.ts';
 import { mysql } from './mysql/definition.ts';
@@ -11,7 +12,7 @@ import { redis } from './redis/definition.ts';
 import { sqlite } from './sqlite/definition.ts';
 
 /** A bare `HOST:PORT` is probed in this order. If an address fits several, it is that of the first. */
-export const SERVERS: readonly ServerStore[] = [redis, postgresql, mysql, mongodb];
+export const SERVERS: readonly ServerStore[] = [redis, postgresql, mysql, mongodb, clickhouse];
 export const FILE_STORE: FileStore = sqlite;
 
 export const CLIENTS: readonly Client[] = [...SERVERS, FILE_STORE].flatMap(({ client }) => client ?? []);

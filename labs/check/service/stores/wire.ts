@@ -7,7 +7,7 @@
 import { groupBy } from '../group-by.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
 import type { ProtocolName, Request, Response } from '../protocols/protocol.ts';
-import type { Collection, Lens, Usage } from './collection.ts';
+import type { Collection, Lens, Schema, Usage } from './collection.ts';
 import type { Target } from './store.ts';
 
 const TARGETS_MAX = 5000;
@@ -120,6 +120,7 @@ export function usagesOf(targets: readonly Target[], collections: readonly Colle
     const isVisible = found !== undefined || (hasKeys && name !== FURTHER);
     return [...new Set(found?.map((each) => each.name) ?? [name])].map((each) => ({ target, name: each, isVisible }));
   });
+  const schemas = new Map(collections.map(({ name, schema }) => [name, schema]));
   const hasScript =
     place.isBlind || (!hasKeys && targets.some(({ name, kinds }) => name === '' && kinds.has('script')));
   return [...groupBy(matched, ({ name }) => name)]
@@ -136,7 +137,18 @@ export function usagesOf(targets: readonly Target[], collections: readonly Colle
         isVisible: own[0]!.isVisible,
       }),
     )
-    .filter(isWritten);
+    .filter(isWritten)
+    .map((usage) => withUpserts(usage, schemas.get(usage.name)));
+}
+
+/** Whether an insert adds an entry may be up to the collection, which no request shows. */
+function withUpserts(usage: Usage, { upserts }: Schema = {}): Usage {
+  if (upserts === undefined || !usage.kinds.has('insert')) return usage;
+  return {
+    ...usage,
+    kinds: new Set([...usage.kinds].map((kind) => (kind === 'insert' ? 'set' : kind))),
+    increments: new Set([...usage.increments, ...upserts.increments.map(unqualified)]),
+  };
 }
 
 /** Whether a request has computed a column from its old value. */
