@@ -10,7 +10,7 @@ type Meaning =
   /** A database that no proxy can stand in front of. */
   | { readonly kind: 'unproxied'; readonly reason: string };
 
-const PRODUCTS: readonly Pick<ServerStore, 'mentions' | 'schemes' | 'urlScheme' | 'port'>[] = [
+const PRODUCTS: readonly Pick<ServerStore, 'mentions' | 'schemes' | 'urlScheme' | 'port' | 'needsPort'>[] = [
   ...SERVERS,
   { mentions: /mssql|sql_?server/i, schemes: /mssql|sqlserver/, urlScheme: 'sqlserver', port: 1433 },
 ];
@@ -28,9 +28,9 @@ const NOT_CALLED =
   /(^|_)(APP|PUBLIC|FRONTEND|CORS|ORIGINS?|REDIRECT|CALLBACK|SENTRY|ZIPKIN|JAEGER|OTLP|TRACING|MANAGEMENT|EUREKA|PROXY)_(BASE_)?(UR[LI]|DSN|ENDPOINT)$|^(BASE_)?URL$|CORS|ORIGIN|OTLP|ZIPKIN|EUREKA|OAUTH|OIDC|SWAGGER|SPRINGDOC/;
 
 /** @param text A name, or a port. */
-export function productOf(text: string): { readonly scheme: string; readonly port: number } | undefined {
-  const found = PRODUCTS.find(({ mentions, port }) => mentions.test(text) || text === String(port));
-  return found && { scheme: found.urlScheme, port: found.port };
+export function productOf(text: string): { readonly scheme: string; readonly port: number | undefined } | undefined {
+  const found = PRODUCTS.find(({ mentions, port, needsPort }) => mentions.test(text) || (!needsPort && text === String(port)));
+  return found && { scheme: found.urlScheme, port: found.needsPort ? undefined : found.port };
 }
 
 export function isDatabaseName(name: string): boolean {

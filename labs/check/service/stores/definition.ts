@@ -63,6 +63,8 @@ type Variable = (...suffixes: string[]) => string | undefined;
 export interface ServerStore extends Product {
   /** Matches the name of a variable, or the path of a Unix socket, that concerns it. */
   readonly mentions: RegExp;
+  /** Its clients have different default ports, so a host alone is not an address. */
+  readonly needsPort?: true;
   /** For a URL that mqlab builds from a host and a port. */
   readonly urlScheme: string;
   /** The names of its container images, and of the tools around it. */

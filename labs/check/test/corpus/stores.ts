@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
+import { type ClickhouseServer, startClickhouse, whyNoClickhouse } from '../../../kit/test/clickhouse-server.ts';
 import { type MariadbServer, startMariadb, whyNoMariadb } from '../../../kit/test/mariadb-server.ts';
 import { type MongoServer, startMongo, whyNoMongo } from '../../../kit/test/mongo-server.ts';
 import { type PostgresServer, startPostgres, whyNoPostgres } from '../../../kit/test/postgres-server.ts';
@@ -18,6 +19,8 @@ import { shellQuote } from '../../harness/run-check.ts';
 export type Store =
   | 'redis-address'
   | 'redis-url'
+  | 'clickhouse-http'
+  | 'clickhouse-native'
   | 'postgres'
   | 'jdbc'
   | 'spring-datasource'
@@ -54,6 +57,7 @@ export function whyNoProgram(program: string): string | null {
 /** The reason why the store is not available, or null. */
 export function whyNoStore(store: Store): string | null {
   if (store === 'ledger') return whyNoProgram('curl');
+  if (store.startsWith('clickhouse')) return whyNoClickhouse();
   if (store === 'sqlite') return whyNoProgram('sqlite3');
   if (store === 'mariadb') return whyNoMariadb();
   if (store === 'mongodb') return whyNoMongo();
@@ -65,6 +69,7 @@ export function whyNoStore(store: Store): string | null {
 export const OF_ONE_JOB: readonly (Store | undefined)[] = ['redis-address', 'ledger'];
 
 export class Stores {
+  #clickhouse: Promise<ClickhouseServer> | undefined;
   #postgres: Promise<PostgresServer> | undefined;
   #mariadb: Promise<MariadbServer> | undefined;
   #mongo: Promise<MongoServer> | undefined;
@@ -83,6 +88,7 @@ export class Stores {
     for (let job = 1; job <= jobs; job++) {
       const name = stem + job;
       if (store === 'sqlite') opened.push(openSqlite(join(directory, `${name}.db`), isEmpty));
+      else if (store === 'clickhouse-http' || store === 'clickhouse-native') opened.push(await this.#openClickhouse(name, store === 'clickhouse-http'));
       else if (store === 'mariadb') opened.push(await this.#openMariadb(name));
       else if (store === 'mongodb') opened.push(await this.#openMongo(name));
       else opened.push(await this.#openPostgres(name, store, isEmpty));
@@ -98,7 +104,7 @@ export class Stores {
   }
 
   async close(): Promise<void> {
-    await Promise.allSettled([this.#postgres, this.#mariadb, this.#mongo].map(async (each) => (await each)?.stop()));
+    await Promise.allSettled([this.#clickhouse, this.#postgres, this.#mariadb, this.#mongo].map(async (each) => (await each)?.stop()));
   }
 
   async #openMariadb(name: string): Promise<OpenStore> {
@@ -107,6 +113,13 @@ export class Stores {
     await connection.query(`CREATE DATABASE ${name}`).finally(() => connection.end());
     const address = new URL(name, server.url).href;
     return { flags: ['--dependency', `DATABASE_URL=${address}`], address, close: async () => {} };
+  }
+
+  async #openClickhouse(name: string, isHttp: boolean): Promise<OpenStore> {
+    const server = await (this.#clickhouse ??= startClickhouse());
+    await server.run(`CREATE DATABASE ${name}`);
+    const address = new URL(name, isHttp ? server.httpUrl : server.url).href;
+    return { flags: ['--dependency', `CLICKHOUSE_URL=${address}`], address, close: async () => {} };
   }
 
   async #openMongo(name: string): Promise<OpenStore> {

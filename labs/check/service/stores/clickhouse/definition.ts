@@ -16,6 +16,7 @@ export const clickhouse: ServerStore = {
       : undefined,
 
   mentions: /click_?house|^CH_/i,
+  needsPort: true,
   urlScheme: 'clickhouse',
   images: /clickhouse/,
   tools: /clickhouse-(client|backup)|tabix|\bch-ui/,

@@ -39,6 +39,17 @@ export const STATE: readonly Service[] = [
     cause: 'redelivered',
     isInCi: true,
   }),
+  ...pair('node-clickhouse-retry', 'clickhouse-retry.mjs', 'duplicated', {
+    store: 'clickhouse-http',
+    flags,
+    quick: 'server-error',
+    cause: 'repeated-call',
+  }),
+  ...pair('python-clickhouse-skipped-batch', 'clickhouse_skipped_batch.py', 'lost', {
+    store: 'clickhouse-native',
+    flags,
+    quick: 'server-error',
+  }),
   ...pair('node-sqlite-upsert', 'sqlite-upsert.mjs', 'duplicated', {
     store: 'sqlite',
     flags,
