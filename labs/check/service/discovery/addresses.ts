@@ -29,7 +29,9 @@ const NOT_CALLED =
 
 /** @param text A name, or a port. */
 export function productOf(text: string): { readonly scheme: string; readonly port: number | undefined } | undefined {
-  const found = PRODUCTS.find(({ mentions, port, needsPort }) => mentions.test(text) || (!needsPort && text === String(port)));
+  const found = PRODUCTS.find(
+    ({ mentions, port, needsPort }) => mentions.test(text) || (!needsPort && text === String(port)),
+  );
   return found && { scheme: found.urlScheme, port: found.needsPort ? undefined : found.port };
 }
 

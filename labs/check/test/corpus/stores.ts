@@ -88,7 +88,8 @@ export class Stores {
     for (let job = 1; job <= jobs; job++) {
       const name = stem + job;
       if (store === 'sqlite') opened.push(openSqlite(join(directory, `${name}.db`), isEmpty));
-      else if (store === 'clickhouse-http' || store === 'clickhouse-native') opened.push(await this.#openClickhouse(name, store === 'clickhouse-http'));
+      else if (store === 'clickhouse-http' || store === 'clickhouse-native')
+        opened.push(await this.#openClickhouse(name, store === 'clickhouse-http'));
       else if (store === 'mariadb') opened.push(await this.#openMariadb(name));
       else if (store === 'mongodb') opened.push(await this.#openMongo(name));
       else opened.push(await this.#openPostgres(name, store, isEmpty));
@@ -104,7 +105,9 @@ export class Stores {
   }
 
   async close(): Promise<void> {
-    await Promise.allSettled([this.#clickhouse, this.#postgres, this.#mariadb, this.#mongo].map(async (each) => (await each)?.stop()));
+    await Promise.allSettled(
+      [this.#clickhouse, this.#postgres, this.#mariadb, this.#mongo].map(async (each) => (await each)?.stop()),
+    );
   }
 
   async #openMariadb(name: string): Promise<OpenStore> {

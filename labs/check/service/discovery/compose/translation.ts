@@ -39,6 +39,11 @@ export class Translation {
   /** Returns false if the text is not an address in the project's network. */
   addDependency(name: string, text: string): boolean {
     const dependency = parsed(text) ?? parsed(`${text}:${this.#network.defaultPort(text)}`);
+    const [, host = ''] = /^(?:[\w+:]+\/\/(?:[^/]*@)?)?([\w.-]+)(?:[/?]|$)/.exec(text) ?? [];
+    if (dependency === undefined && this.#network.serviceAt(host) && this.#network.defaultPort(host) === undefined) {
+      this.problems.push(`${name} names ${host} without a port. Add the port, or --dependency ${name}=ADDRESS.`);
+      return true;
+    }
     if (!dependency?.addresses.every(({ host }) => this.#network.has(host))) return false;
     this.#names.set(addressText(dependency.address), name);
     delete this.env[name];

@@ -1,8 +1,16 @@
-import { expect, test } from 'vitest';
+import { expect, type TestContext, test } from 'vitest';
 import { discoverDependencies } from '../../discovery/discover.ts';
 import { fromCompose } from '../../setup/compose.ts';
 import { directoryWith } from '../../test/checks.ts';
 import { parseDependency } from '../address.ts';
+
+async function composed(env: unknown, context: TestContext): Promise<string[]> {
+  const file = `services:
+  olap: { image: 'clickhouse/clickhouse-server:25.3', ports: ['18123:8123', '19000:9000'] }
+  app: { build: ., environment: ${JSON.stringify(env)} }`;
+  const found = await fromCompose({ command: 'run', cwd: directoryWith(context, { 'compose.yaml': file }) }, {}, {});
+  return Object.values(found!.options.dependencies ?? {});
+}
 
 test.for([
   ['SINK=jdbc:ch://localhost:8123/shop', 'jdbc:ch://localhost:8123/shop'],
@@ -24,18 +32,21 @@ test.for([
   [{ SINK_HOST: 'olap', SINK_PORT: '8123' }, ['clickhouse://127.0.0.1:18123']],
   [{ CLICKHOUSE_HOST: 'olap', CLICKHOUSE_PORT: '9000' }, ['clickhouse://127.0.0.1:19000']],
   [{ SINK_HOST: 'olap' }, []],
-  [{ CLICKHOUSE_HOST: 'olap' }, []],
 ])('the Compose environment %j has the dependencies %j', async ([env, expected], context) => {
-  const file = `services:
-  olap: { image: 'clickhouse/clickhouse-server:25.3', ports: ['18123:8123', '19000:9000'] }
-  app: { build: ., environment: ${JSON.stringify(env)} }`;
-  const found = await fromCompose({ command: 'run', cwd: directoryWith(context, { 'compose.yaml': file }) }, {}, {});
-  expect(Object.values(found!.options.dependencies ?? {})).toEqual(expected);
+  expect(await composed(env, context)).toEqual(expected);
 });
 
-test.for(['clickhouse://app:pw@db/shop', 'jdbc:clickhouse://db', 'jdbc:ch:http://db?user=a', 'clickhouse+http://[::1]'])(
-  '%s is rejected, because it has no port',
-  (text) => expect(() => parseDependency('DB', text)).toThrow('add the port'),
+test('Compose does not choose between the two ports', async (context) => {
+  await expect(composed({ CLICKHOUSE_HOST: 'olap' }, context)).rejects.toThrow('names olap without a port');
+});
+
+test.for([
+  'clickhouse://app:pw@db/shop',
+  'jdbc:clickhouse://db',
+  'jdbc:ch:http://db?user=a',
+  'clickhouse+http://[::1]',
+])('%s is rejected, because it has no port', (text) =>
+  expect(() => parseDependency('DB', text)).toThrow('add the port'),
 );
 
 test.for(['clickhouse://db:9440?secure=true', 'clickhouses://db:9440', 'jdbc:ch:https://db:8443'])(

@@ -49,6 +49,7 @@ export const STATE: readonly Service[] = [
     store: 'clickhouse-native',
     flags,
     quick: 'server-error',
+    cause: 'unawaited-failure',
   }),
   ...pair('node-sqlite-upsert', 'sqlite-upsert.mjs', 'duplicated', {
     store: 'sqlite',
