@@ -77,8 +77,9 @@ const FAMILIES: Readonly<Record<string, Family>> = {
     ],
   },
   stores: {
-    names: /clickhouse|postgres|pgsql|mysql|mariadb|mongo(?!ck)|(?<!a)redis|valkey|sqlite|\b(5432|3306|6379|27017)\b/i,
-    home: /^stores\/((clickhouse|postgresql|mysql|mongodb|redis|sqlite)\/|list\.ts)/,
+    names:
+      /postgres|pgsql|mysql|mariadb|mongo(?!ck)|(?<!a)redis|valkey|sqlite|elasticsearch|opensearch|minio|clickhouse|\b(5432|3306|6379|27017)\b/i,
+    home: /^stores\/((postgresql|mysql|mongodb|redis|sqlite|elasticsearch|s3|clickhouse)\/|list\.ts)/,
     exceptions: [
       { why: 'A simulation is of one store', files: /^rig\/simulated\// },
       { why: '`sqlite` is the name of a released option', files: /./, text: /(?<![\w/'])sqlite\b(?![/'])/g },

@@ -1,12 +1,19 @@
 /** Runs a database server for a test, in a temporary directory. */
-import { spawn } from 'node:child_process';
+import { type SpawnOptions, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 const OUTPUT_CHARACTERS_MAX = 4000;
 
 export function isOnPath(program: string): boolean {
-  return (process.env.PATH ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)));
+  return pathOf(program) !== undefined;
+}
+
+export function pathOf(program: string): string | undefined {
+  return (process.env.PATH ?? '')
+    .split(delimiter)
+    .map((directory) => join(directory, program))
+    .find(existsSync);
 }
 
 /** Resolves when the server prints `ready`, with a function that stops it and deletes `directory`. */
@@ -14,8 +21,9 @@ export async function startServerProcess(
   [program, ...args]: readonly string[],
   ready: string,
   directory: string,
+  options: SpawnOptions = {},
 ): Promise<() => Promise<void>> {
-  const server = spawn(program!, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const server = spawn(program!, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = new Promise<void>((resolve) => server.once('close', () => resolve()));
   const stop = async (): Promise<void> => {
     server.kill('SIGKILL');

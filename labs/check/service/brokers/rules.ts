@@ -20,6 +20,16 @@ export const GENERAL_RULES = {
     'The write succeeded, but a new instance then dropped or emptied tables, as a schema script does that runs at every start.',
     'Create the schema with migrations that keep existing data. If only the test configuration recreates it, turn that off for the check.',
   ],
+  overwritten: [
+    'lost',
+    'The write succeeded, but the service later wrote other messages under the same name, which replaced the object.',
+    'Give each object a name that no other batch can get, also after a restart and in another instance, such as one with a UUID.',
+  ],
+  'unread-error': [
+    'keeps-failing',
+    'The response had the status 200, and reported a failure in its body. The service did not send that write again.',
+    'Check the body of each response, and every item of a bulk response. Retry what was rejected until it is stored, or fail before the message is committed or acknowledged.',
+  ],
   'marked-early': [
     'consume-once',
     'The message was marked as processed before its work was done, so a retry or a redelivery found that mark and skipped the rest.',

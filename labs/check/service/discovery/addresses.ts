@@ -16,7 +16,7 @@ const PRODUCTS: readonly Pick<ServerStore, 'mentions' | 'schemes' | 'urlScheme' 
 ];
 const SCHEMES = anyOf(PRODUCTS.map(({ schemes }) => schemes));
 export const DATABASE_PORTS = PRODUCTS.map(({ port }) => port);
-const OTHER_STORES = 'oracle|cassandra|scylla|couch|cockroach|neo4j|elastic|opensearch|memcache|influx';
+const OTHER_STORES = 'oracle|cassandra|scylla|couch|cockroach|neo4j|elastic|memcache|influx';
 const DATABASE_NAME = new RegExp(`(^|_)(DB|DATABASE|DATASOURCE|SQL)(_|$)|ConnectionString|${OTHER_STORES}`, 'i');
 const DATABASE_SCHEME = new RegExp(`^(jdbc:|r2dbc:|[\\w+:.-]*(${SCHEMES}|${OTHER_STORES})[\\w+]*:(//|host=))`, 'i');
 const DATABASE_SYNTAX =

@@ -52,7 +52,8 @@ interface Launch extends Program {
 }
 
 const REGISTRY = /SCHEMA_?REGISTRY(_(URL|URI|ENDPOINT))?$/;
-const CREDENTIAL = /(USER|USERNAME|PASSWORD|PASS|PWD|DATABASE|DB|NAME)$/;
+const CREDENTIAL = /(USER|USERNAME|PASSWORD|PASS|PWD|DATABASE|DB|NAME|KEY|KEY_ID|REGION|BUCKET)$/;
+const PREFIXES = SERVERS.flatMap(({ variablePrefixes }) => variablePrefixes);
 const SPRING = SERVERS.flatMap(({ spring }) => spring ?? []);
 
 export async function discoverDependencies(launch: Launch): Promise<Discovered> {
@@ -80,7 +81,9 @@ export async function discoverDependencies(launch: Launch): Promise<Discovered> 
   const covered = new Set(brokers.map(({ setting }) => setting.name));
   for (const setting of settings.values()) {
     const { name, value, references = [] } = setting;
-    const isCredential = CREDENTIAL.test(name) && isDatabaseName(name.replace(/PASSWORD$/, 'USER'));
+    const isOfStore =
+      isDatabaseName(name.replace(/PASSWORD$/, 'USER')) || PREFIXES.some((each) => name.startsWith(each));
+    const isCredential = CREDENTIAL.test(name) && isOfStore;
     if (isCredential && !value.includes('${')) found.readerEnv[name] = value;
     if (covered.has(name) || /\{(bootstrap|amqp|closed|registry|http|port)\}|(?<!\$)\{[\w.]+\}$/.test(value)) continue;
     const isAddress =

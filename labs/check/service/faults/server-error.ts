@@ -1,8 +1,12 @@
+import type { ERRORS } from '../phrases/faults.en.ts';
 import { errorsOf, failing } from './conditions/calls.ts';
 import type { FaultDefinition } from './plugin.ts';
 import type { ObservedPoint } from './profile.ts';
 import { followRecovery, isFirstWrite, RECOVERY, RECOVERY_VARIANT } from './recovery.ts';
 import { failWith } from './steps.ts';
+
+/** These come inside a successful response, so a handler of every other error can miss them. */
+const SILENT: readonly unknown[] = ['item-rejected', 'internal-error'] satisfies (keyof typeof ERRORS)[];
 
 const isLate = ({ role }: ObservedPoint): boolean => role === 'unknown' || role === 'commit';
 
@@ -16,6 +20,7 @@ export const serverError: FaultDefinition = {
   cost: 6,
   // Earlier kinds find its bugs in the corpus. It is picked for handlers that treat each failure differently.
   picks: { rank: 220, count: -2 },
+  isQuick: ({ variant }) => SILENT.includes(variant),
   weakerForms: ['dependency-error', 'lost-response'],
   whyNoPoint: 'No request was seen in a protocol whose errors mqlab can give.',
 

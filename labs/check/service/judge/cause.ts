@@ -4,8 +4,8 @@ import { destinationIn, isPublish } from '../broker-terms.ts';
 import { type AvoidableCause, avoidableCauseOf } from './avoidable.ts';
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
-import { isErased } from './erasure.ts';
-import { isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
+import { isErased, isLocated, overwrittenIn } from './erasure.ts';
+import { failedOnlyInside200, isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { unfinishedOf } from './progress.ts';
@@ -47,6 +47,8 @@ export type Cause =
   | 'unknown'
   | 'weak-acks'
   | 'erased'
+  | 'overwritten'
+  | 'unread-error'
   | 'key-reused'
   | 'dead-lettered'
   | 'failed-fallback'
@@ -159,9 +161,12 @@ const POLLS_MIN = 3;
 
 /** @param correct The broker's own view. It gets the part of the history that concerns the message. */
 export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Cause): Cause {
+  const { kind, effect } = given.finding;
+  if (kind === 'lost' && isLocated(effect) && overwrittenIn(given.history).has(given.id)) return 'overwritten';
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
-  return correct?.(general, { ...given, history: own.history }) ?? general;
+  const cause = correct?.(general, { ...given, history: own.history }) ?? general;
+  return cause === 'gave-up' && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
 }
 
 function generalCauseOf(given: Case, facts: Facts): Cause {

@@ -1,8 +1,17 @@
-/** Recognizes an effect that was stored, and then deleted with its table. */
+/** Recognizes an effect that was stored, and then overwritten, or deleted with its table. */
 import { eventsOf, type History } from './history.ts';
 
 const OF_TABLE = /^\s*(drop table|truncate)\b/i;
 const OF_EVERYTHING = /^\s*(flushdb|flushall)\b/i;
+
+export function overwrittenIn(history: History): Set<string> {
+  return new Set(eventsOf(history, 'request').flatMap(({ overwrites = [] }) => overwrites));
+}
+
+/** Whether an effect can be what is stored at a URL or an object key. */
+export function isLocated(effect: string | null): boolean {
+  return effect === '--effects' || /\bPUT \/|^\S+\/\*/.test(effect ?? '');
+}
 
 /** Whether a write of the message to the effect's table succeeded, and another instance then emptied that table. */
 export function isErased(history: History, id: string, effect: string | null): boolean {

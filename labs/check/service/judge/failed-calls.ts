@@ -88,3 +88,9 @@ export function alwaysRejected(history: History, ids: readonly string[]): CallEv
         : ids.every((id) => calls.some((each) => each.ids.includes(id)))),
   )?.[0];
 }
+
+/** Whether a message had one failed call, whose response had the status 200. A retry would show that the error was read. */
+export function failedOnlyInside200(history: History, id: string): boolean {
+  const failed = eventsOf(history, 'request').filter(({ ids, isError }) => isError && ids.includes(id));
+  return failed.length === 1 && /^200\b/.test(failed[0]!.outcome ?? '');
+}

@@ -127,6 +127,8 @@ export interface RequestEvent {
   readonly isFollowing?: boolean;
   /** The committed messages, of any run, for which the same request had already succeeded. */
   readonly repeats?: readonly string[];
+  /** The messages, of any run, whose object it has replaced. */
+  overwrites?: readonly string[];
   /** Set when the dependency responds. */
   outcome?: string;
   isError?: boolean;

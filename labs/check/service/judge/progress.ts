@@ -1,4 +1,5 @@
 /** Follows the messages through the reads of a history. An effect in a later read refutes a loss or a stall. */
+import { isLocated, overwrittenIn } from './erasure.ts';
 import { eventsOf, type History, type MessageState } from './history.ts';
 import { isMissing, lacksEffect, tallyOf } from './tally.ts';
 import { goesOn, outcomeOfWait } from './waiting.ts';
@@ -53,10 +54,15 @@ export function progressOf(history: History): JudgedMessage[] {
   if (read === undefined) return [];
   const { passed, stuck } = unfinishedOf(history);
   const tally = tallyOf(read);
+  const overwritten = overwrittenIn(history);
+  // An outbox may still hold its other effects.
+  const isWithout = ({ id }: MessageState): boolean =>
+    read.effects.some((each) => each.kind !== 'total' && isLocated(each.name) && !each.byId[id]?.times);
   const of = (message: MessageState): Progress => {
     if (passed.has(message.id) || message.deadLetter !== undefined) return 'passed';
     if (stuck.has(message.id)) return 'open';
     if (!isMissing(message, tally)) return 'done';
+    if (overwritten.has(message.id) && message.isEarlier && message.isCommitted && isWithout(message)) return 'passed';
     // The final wait gives every held message its time, although it names only those of one run.
     if (read.wait?.kind === 'final' && message.isInputCommitted && !lacksEffect(message, tally)) return 'done';
     if (tally.isHeld(message)) return 'held';

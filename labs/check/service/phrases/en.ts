@@ -113,6 +113,7 @@ export const EN = {
     notKeptInQueue: (id: string): string => `${id} is not in the dead-letter queue with its body unchanged.`,
     partial: (id: string, present: string, absent: string): string => `${id} is in ${present}, but not in ${absent}.`,
     missing: (id: string, place: string): string => `${id} never appeared in ${place}.`,
+    overwritten: (id: string, place: string): string => `${id} was in ${place} until that request overwrote it.`,
     crashLoop: (id: string, exits: number): string => `The service exited ${exits} times and never got past ${id}.`,
     allDeadLetters: (seconds: number, topic: string): string =>
       `For ${seconds} s after the fault, every new message${!isQueued(topic) ? ' of the partition' : ''} went to ${topic}.`,

@@ -15,7 +15,6 @@ export const ERRORS = {
   'not-primary': 'a "not primary" error',
   oom: 'an out-of-memory error',
   'read-only': 'a read-only error',
-  'queue-full': 'a full queue',
   'serialization-failure': 'a serialization failure',
   'slow-down': 'a rate limit error',
   'statement-timeout': 'a statement timeout',

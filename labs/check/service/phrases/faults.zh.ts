@@ -16,7 +16,6 @@ const ERROR_NAMES = new Map(
     'not-primary': '不是主节点',
     oom: '内存不足',
     'read-only': '节点只读',
-    'queue-full': '队列已满',
     'serialization-failure': '事务串行化冲突',
     'slow-down': '限流',
     'statement-timeout': '语句超时',

@@ -116,6 +116,7 @@ export const ZH: Phrases = {
     notKeptInQueue: (id) => t`${id}没有原样保存到死信队列。`,
     partial: (id, present, absent) => t`${present}中有${id}，${absent}中却没有。`,
     missing: (id, place) => t`${id}始终没有出现在${place}中。`,
+    overwritten: (id, place) => t`${id}原本在${place}中，被这次请求覆盖了。`,
     crashLoop: (id, exits) => t`服务退出了${exits}次，始终卡在${id}。`,
     allDeadLetters: (seconds, topic) =>
       t`故障后的${seconds}秒里，${!isQueued(topic) ? '该分区的' : ''}新消息全都进了${placeOf(topic)}。`,

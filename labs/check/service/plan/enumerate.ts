@@ -80,7 +80,10 @@ export function enumerate(search: Search): Enumeration {
   const failsRequests = chosen.selected.some((kind) => pluginOf(kind).fitsWrite !== undefined);
   return {
     unlisted: new Map(unlisted.map((kind) => [kind, leftOut.get(kind) ?? pluginOf(kind).whyNoPoint ?? NO_POINT])),
-    gaps: failsRequests && search.rig.settings.sqlite.length > 0 ? [NO_FILE_ERRORS] : [],
+    gaps: [
+      ...(failsRequests && search.rig.settings.sqlite.length > 0 ? [NO_FILE_ERRORS] : []),
+      ...judgedByRequests(search),
+    ],
     faults: [...picks, ...rest],
     quick: [...picks, ...plans, ...rest.filter((each) => isLateAndQuick(each) || isNamed(each) || isOwed(each))],
     outOfReach: [
@@ -162,6 +165,17 @@ function blindSpotsOf({ work, calls, isConsumer, hasGroup, search }: Points): st
     !hasGroup && search.rig.settings.brokerDefinition.hints.alone(isConsumer),
   ];
   return texts.flatMap((text) => text || []);
+}
+
+function judgedByRequests({ rig: { stores, httpRoutes, settings } }: Search): string[] {
+  const routes = [...httpRoutes.sources.keys()];
+  const written = (stores?.unread ?? []).filter((name) => routes.some((route) => route.startsWith(`${name} `)));
+  return (settings.effects === undefined ? written : []).map((name) => {
+    const fix = stores!.withoutLogin.includes(name)
+      ? `To read it, mqlab needs a login: --reader ${name}=http://USER:PASSWORD@HOST:PORT.`
+      : 'If it is a store, list its contents with --effects.';
+    return `Only the requests to ${name} were judged, not what it stores. ${fix}`;
+  });
 }
 
 function unreadableDependencies({ rig, profile }: Search): string[] {

@@ -1,6 +1,6 @@
 /** What a store that speaks HTTP implements. `http.ts` does the framing, and the API gives requests their meaning. */
 import type { Headers } from './http-message.ts';
-import type { Request, Response, TransientError } from './protocol.ts';
+import type { HttpResponse, Request, Response, TransientError } from './protocol.ts';
 import type { Mask } from './text.ts';
 
 export interface HttpRequest {
@@ -13,12 +13,7 @@ export interface HttpRequest {
   readonly body: Buffer;
 }
 
-export interface HttpResponse {
-  readonly status: number;
-  readonly headers: Headers;
-  /** Without its transfer encoding and its content encoding. */
-  readonly body: Buffer;
-}
+export type { HttpResponse };
 
 export interface ApiError extends TransientError {
   /** What the client gets. The server gets the request only if the error `isAfterWork`. */
@@ -33,7 +28,7 @@ export interface ApiError extends TransientError {
 /** One request to a store. What it leaves out is as for any HTTP request. */
 export interface Operation
   extends Pick<Request, 'role'>,
-    Partial<Pick<Request, 'text' | 'label' | 'shape' | 'targets' | 'accesses' | 'database'>> {
+    Partial<Pick<Request, 'text' | 'label' | 'shape' | 'targets' | 'accesses' | 'database' | 'location'>> {
   /** The first is used for a call that keeps failing. Those of any HTTP server follow them. */
   readonly errors?: readonly ApiError[];
   /** Corrects what the status alone says. */

@@ -47,6 +47,10 @@ export function readBody(bytes: Buffer, start: number, head: Head): { content: B
     const end = start + checkedSize(contentLength(head));
     return end > bytes.length ? null : { content: bytes.subarray(start, end), end };
   }
+  return readChunks(bytes, start);
+}
+
+export function readChunks(bytes: Buffer, start: number): { content: Buffer; end: number } | null {
   const chunks: Buffer[] = [];
   for (let at = start; ; ) {
     const chunk = readChunkHead(bytes, at);

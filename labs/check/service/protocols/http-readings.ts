@@ -62,7 +62,7 @@ function jsonUnescaped(text: string): string {
   return text.replace(/\\(?:u[\da-fA-F]{4}|["\\/nrt])/g, (sequence) => JSON.parse(`"${sequence}"`));
 }
 
-function xmlUnescaped(text: string): string {
+export function xmlUnescaped(text: string): string {
   return text.replace(/&(?:#(x[\da-fA-F]{1,5}|\d{1,6})|(amp|lt|gt|quot|apos));/g, (_, code?: string, name?: string) =>
     code === undefined ? XML_ENTITIES[name!]! : String.fromCodePoint(Number(`0${code}`)),
   );

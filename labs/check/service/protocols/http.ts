@@ -54,10 +54,10 @@ export const http: Protocol = {
     if (starts.some((each) => start.startsWith(each))) return 'yes';
     return starts.some((each) => each.startsWith(start)) ? 'maybe' : 'no';
   },
-  open: (mask, api) => new HttpSession(mask, api),
+  open: (mask) => new HttpSession(mask),
 };
 
-class HttpSession implements Session {
+export class HttpSession implements Session {
   readonly inTransaction = false;
   continuesAs?: 'tcp';
   /** Each has the requests that one final response completes. */

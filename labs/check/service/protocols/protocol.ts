@@ -1,6 +1,5 @@
 /** What a dependency protocol implements, and what the proxy gets from it. Decoders are pure: no sockets, no timers. */
 
-import type { HttpApi, HttpResponse } from './http-api.ts';
 import type { Mask } from './text.ts';
 
 /** `http`, `http2`, `tls`, `tcp`, or the name of a store. */
@@ -55,6 +54,8 @@ export interface Request {
   readonly idempotencyKey?: string | undefined;
   /** For a request to a store. */
   readonly accesses?: readonly Access[];
+  /** The object whose whole content it replaces. */
+  readonly location?: string;
   /** They come before those of its protocol. */
   readonly ownErrors?: readonly TransientError[];
   /** For a protocol whose transactions are not bound to a connection. Null outside a transaction. */
@@ -118,6 +119,14 @@ export function combined(parts: readonly Pick<Request, 'role' | 'roles'>[]): Pic
   return { role: strongest(roles), ...(roles.length > 1 && { roles }) };
 }
 
+export interface HttpResponse {
+  readonly status: number;
+  /** By lower-case name. */
+  readonly headers: ReadonlyMap<string, string>;
+  /** Without its transfer encoding and its content encoding. */
+  readonly body: Buffer;
+}
+
 /** The client gets `frame` instead of the server's next `size` bytes, or nothing if it is null. */
 export interface Replacement {
   readonly size: number;
@@ -172,11 +181,8 @@ export interface Protocol {
   matches(firstBytes: Buffer): Match;
   /** The readable part of a request of this protocol on a connection that has become opaque. */
   sketch?(text: string): string | undefined;
-  /**
-   * @param mask For labels and outcomes. Default: it hides only what stands as a password.
-   * @param api That of the server, if it is a store that speaks HTTP.
-   */
-  open(mask?: Mask, api?: HttpApi): Session;
+  /** @param mask For labels and outcomes. Default: it hides only what stands as a password. */
+  open(mask?: Mask): Session;
 }
 
 /** A larger request, or a larger frame of a response, makes the connection opaque. */

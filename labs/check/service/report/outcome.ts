@@ -1,6 +1,7 @@
 /** The last sentence of a story: what the final read showed. */
 
 import { brokerNamed } from '../brokers/list.ts';
+import { isLocated, overwrittenIn } from '../judge/erasure.ts';
 import { brokerIn, eventsOf, finalReadOf, type History } from '../judge/history.ts';
 import { unfinishedOf } from '../judge/progress.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
@@ -44,6 +45,7 @@ export function outcomeOf(sighting: Sighting, voice: Voice): string {
   if (deadLetter !== undefined) return outcomes.deadLetter(id, deadLetter);
   if (eventsOf(history, 'fault').some(({ fact }) => fact?.type === 'bad-record' && fact.id === id))
     return hasQueues(history) ? outcomes.notKeptInQueue(id) : outcomes.notKept(id);
+  if (isLocated(effect) && overwrittenIn(history).has(id)) return outcomes.overwritten(id, placeOf(effect, voice));
   const present = effects.find((each) => each.kind !== 'total' && (each.byId[id]?.times ?? 0) > 0);
   if (present !== undefined) return outcomes.partial(id, placeOf(present.name, voice), placeOf(effect, voice));
   return outcomes.missing(id, given ?? (FLAGS.has(effect) ? outcomes.effects : effect));

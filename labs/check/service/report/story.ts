@@ -112,6 +112,7 @@ function eventsAbout(sighting: Sighting): Event[] {
         return true;
       }
       case 'request':
+        if (isAbout(event.overwrites ?? [])) return true;
         if (isAbout(event.ids) && !event.isFollowing)
           return Boolean(Object.assign(state, { anonymous: 0, handler: event.process }));
         // One that follows no other has an id, although that may be of an earlier run.

@@ -25,6 +25,7 @@ import type { Instance } from './instance.ts';
 import type { Ledger } from './ledger.ts';
 import type { Message, Messages } from './messages.ts';
 import { Offsets } from './offsets.ts';
+import { Overwrites } from './overwrites.ts';
 
 const FAILURES_MAX = 5000;
 const USUAL_CALLS_MAX = 1000;
@@ -138,6 +139,7 @@ export class Conversation {
   readonly clock: Clock;
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
+  readonly overwrites = new Overwrites();
   readonly background = new Background();
   readonly traits: Traits = {
     clientNames: new Set(),
@@ -200,6 +202,7 @@ export class Conversation {
   };
   /** Called for each HTTP request that a dependency has accepted. */
   onHttpCall: (channel: string, shape: string, text: string, key?: string) => void = () => {};
+  onOverwrite: (url: string, replaced: readonly Message[]) => void = () => {};
   /** Called for each message in a Produce request that goes to the broker. */
   onProduce: (instance: Pick<Instance, 'name' | 'service' | 'isSignaled'>, topic: string, message: Message) => void =
     () => {};

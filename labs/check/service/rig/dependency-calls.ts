@@ -15,6 +15,7 @@ import type { Excuses } from './excuses.ts';
 import { effectTextOf } from './http-effect.ts';
 import type { Instance } from './instance.ts';
 import type { Message } from './messages.ts';
+import { putUrlIn } from './overwrites.ts';
 import type { Place } from './place.ts';
 import { requestLabel } from './request-label.ts';
 
@@ -259,14 +260,31 @@ export class DependencyCalls {
         request.idempotencyKey ?? (isIdempotent ? createHash('sha1').update(effect).digest('base64') : undefined);
       if (/^[123]/.test(outcome)) conversation.onHttpCall(name, request.shape, effect, key);
       for (const message of messages) message.outputAtMs = conversation.now();
-      return;
+      return this.#onPut(
+        request,
+        outcome.startsWith('2') ? putUrlIn(effect) : undefined,
+        conversation.messages.in(effect),
+      );
     }
+    // Such as a part of an upload, which nothing can read yet.
+    if (this.#decoder.protocol === 'http' && request.accesses?.length === 0) return;
+    this.#onPut(request, request.location, messages);
     if (request.role === 'commit' && request.targets.length === 0) return;
     if (conversation.deliveryAtMs > 0) conversation.background.onWrite(request, conversation.now());
     if (this.#uncommitted.length < UNCOMMITTED_MAX)
       this.#uncommitted.push({ messages: [...messages, ...found], request });
     else if (messages.length + found.length > 0)
       conversation.overflow ??= `over ${UNCOMMITTED_MAX} writes in one transaction of ${name}`;
+  }
+
+  #onPut(request: Request, location: string | undefined, messages: readonly Message[]): void {
+    if (location === undefined) return;
+    const { name, conversation } = this.#channel;
+    const replaced = conversation.overwrites.put(`${name} ${request.shape}`, location, messages);
+    if (replaced.length === 0) return;
+    conversation.onOverwrite(location, replaced);
+    const event = this.#sent.get(request)?.event;
+    if (event !== undefined) event.overwrites = replaced.map(({ id }) => id);
   }
 
   /** A poller learns its messages from a response. Returns those. */

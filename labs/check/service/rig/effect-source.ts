@@ -57,7 +57,7 @@ export class CollectedEffects implements EffectSource {
   readonly flag: string;
   readonly name: string;
   readonly unit: string;
-  readonly #effects: Effect[] = [];
+  readonly #effects = new Set<Effect>();
   #characters = 0;
   #isFull = false;
 
@@ -69,8 +69,12 @@ export class CollectedEffects implements EffectSource {
 
   add(effect: Effect): void {
     this.#characters += effect.text.length;
-    this.#isFull ||= this.#effects.length >= EFFECTS_MAX || this.#characters > CHARACTERS_MAX;
-    if (!this.#isFull) this.#effects.push(effect);
+    this.#isFull ||= this.#effects.size >= EFFECTS_MAX || this.#characters > CHARACTERS_MAX;
+    if (!this.#isFull) this.#effects.add(effect);
+  }
+
+  remove(effect: Effect): void {
+    this.#effects.delete(effect);
   }
 
   /** Something else that decides what counts as an effect has reached its limit. */

@@ -1,6 +1,8 @@
 /** The HTTP requests that change something, by route. Each route may turn out to be an effect. */
+import { append } from '../stores/collection.ts';
 import { CollectedEffects } from './effect-source.ts';
 import type { Message, Messages } from './messages.ts';
+import { putUrlIn } from './overwrites.ts';
 
 const ROUTES_MAX = 100;
 const KEYS_MAX = 200_000;
@@ -19,6 +21,8 @@ export class HttpRoutes {
   repeatedKeys = 0;
   readonly #messages: Messages;
   readonly #keys = new Set<string>();
+  /** By URL and id: how to take back each PUT. */
+  readonly #puts = new Map<string, (() => void)[]>();
   readonly #routes = new Map<Message, Set<string>>();
 
   constructor(messages: Messages) {
@@ -37,8 +41,8 @@ export class HttpRoutes {
     const route = this.sources.has(general) || this.sources.size < ROUTES_MAX ? general : FURTHER;
     const messages = this.#messages.in(text);
     for (const each of messages) this.#routes.set(each, new Set(this.routesOf(each)).add(route));
+    const scoped = `${route} ${key} ${messages.map(({ id }) => id)}`;
     if (key !== undefined) {
-      const scoped = `${route} ${key} ${messages.map(({ id }) => id)}`;
       if (this.#keys.has(scoped)) {
         if (!/\b(PUT|DELETE) \//.test(route)) this.repeatedKeys++;
         return;
@@ -47,8 +51,19 @@ export class HttpRoutes {
     }
     const source = this.sources.get(route) ?? new RouteEffects(route, route, 'request');
     this.sources.set(route, source);
-    source.add({ text });
+    const [effect, url] = [{ text }, putUrlIn(text)];
+    source.add(effect);
+    const remove = (): void => {
+      source.remove(effect);
+      this.#keys.delete(scoped);
+    };
+    if (url !== undefined) for (const each of messages) append(this.#puts, `${url} ${each.id}`, remove);
     // A key that is not kept would make its retry look like a duplicate.
     if (key !== undefined && this.#keys.size >= KEYS_MAX) source.markFull();
+  }
+
+  /** A later PUT has replaced what these messages had at a URL. */
+  overwrite(url: string, messages: readonly Message[]): void {
+    for (const { id } of messages) for (const remove of this.#puts.get(`${url} ${id}`)?.splice(0) ?? []) remove();
   }
 }

@@ -387,8 +387,10 @@ export class Rig implements Surroundings {
     }
     conversation.onHttpCall = (channel, shape, text, key) =>
       channel !== HTTP_CHANNEL && this.httpRoutes.add(`${channel} ${shape}`, text, key);
-    if (!settings.isAutomatic) return;
-    this.stores = await (await import('./stores.ts')).Stores.open(settings, conversation, this.machine);
+    conversation.onOverwrite = (url, replaced) => this.httpRoutes.overwrite(url, replaced);
+    const { recognizeApis, Stores } = await import('./stores.ts');
+    if (!settings.isAutomatic) return recognizeApis(settings, conversation);
+    this.stores = await Stores.open(settings, conversation, this.machine);
     this.#closers.push(() => this.stores!.close());
   }
 

@@ -10,6 +10,7 @@ import {
   measure,
   type StateEffect,
 } from '../stores/learn.ts';
+import { apiAt } from '../stores/login.ts';
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
 import { isSameTable } from './background.ts';
 import type { Conversation } from './conversation.ts';
@@ -130,6 +131,14 @@ export class Stores {
 
   close(): Promise<void> {
     return this.#state.close();
+  }
+}
+
+/** With `--effects`, no store is read, but one that speaks HTTP can still give its own errors. */
+export async function recognizeApis({ dependencies }: Settings, { wire }: Conversation): Promise<void> {
+  for (const each of dependencies.filter(({ product }) => product === 'http')) {
+    const api = (await apiAt(each, each.address).catch(() => undefined))?.server.api;
+    if (api !== undefined) wire.apis.set(each.name, api);
   }
 }
 

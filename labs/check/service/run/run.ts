@@ -12,6 +12,7 @@ import { definitionOf, pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
 import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { durationOf } from '../faults/random/plan.ts';
+import { overwrittenIn } from '../judge/erasure.ts';
 import type { History } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
@@ -111,7 +112,11 @@ export async function run(
 
     const judge = (): Pick<Run, 'history' | 'sightings'> => {
       markBadRecords(search, feed.sent.slice(first), isFaultless(fault));
-      return judged(search, watch.played(fault), feed.sent.slice(since ?? first), settled, injection.message?.id);
+      const overwritten = overwrittenIn(conversation.history);
+      const messages = feed.sent.filter(
+        (each, at) => at >= (since ?? first) || (overwritten.has(each.id) && !profile.discarded.has(each)),
+      );
+      return judged(search, watch.played(fault), messages, settled, injection.message?.id);
     };
     let result = judge();
     const sufferer = injection.instance ?? oldest;

@@ -50,6 +50,7 @@ const TRAFFIC = [
   event('request', {
     ...{ to: text, label: text, ids: texts, isFollowing: maybe, closedAtMs: v.optional(number) },
     repeats: v.optional(texts),
+    overwrites: v.optional(texts),
     ...response,
   }),
   event('key-reused', { ids: texts, by: text }),

@@ -2,6 +2,7 @@
 
 import { definitionOf, pluginOf } from '../faults/list.ts';
 import { hasFailed } from '../judge/disturbances.ts';
+import { overwrittenIn } from '../judge/erasure.ts';
 import { isCall } from '../judge/failed-calls.ts';
 import { withOrigin } from '../judge/origin.ts';
 import type { Sighting } from '../judge/sightings.ts';
@@ -24,7 +25,8 @@ export function suspectsOf(
 ): Fault[] {
   const { kind, ids } = sighting;
   if (fault.during !== undefined) return [fault, fault.during];
-  const isOwn = hasFired && batch.some(({ id }) => ids.includes(id));
+  const isOwn =
+    hasFired && (batch.some(({ id }) => ids.includes(id)) || overwrittenIn(sighting.history).has(sighting.id));
   // Without a loss, the long wait for a commit added nothing.
   const withoutWait = definitionOf(fault.kind)?.withoutWait;
   if (isOwn && withoutWait !== undefined && kind !== 'lost') return [{ ...fault, kind: withoutWait }, fault];

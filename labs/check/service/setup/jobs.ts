@@ -63,7 +63,7 @@ function sharingOf(first: Settings, second: Settings): string | undefined {
     JSON.stringify(of(first)) === JSON.stringify(of(second));
   if (first.port !== undefined || Object.keys(first.dependencyPorts ?? {}).length > 0)
     return `only one job can have the port of ${first.port === undefined ? '--dependency-port' : '--port'}. Pass the address to the service.`;
-  // Only the requests to an HTTP service are judged, and each job has its own proxy for them.
+  // Each job has its own proxy for an HTTP service. In a store, a request names its index or bucket.
   const shared = first.dependencies.find(
     ({ product }, at) =>
       product !== 'http' && isSame(({ dependencies }) => [dependencies[at]!.addresses, dependencies[at]!.database]),

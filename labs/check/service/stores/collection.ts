@@ -56,6 +56,8 @@ export interface Schema {
   readonly isOrdered?: boolean;
   /** The primary key is a name that users know, such as a Redis key. */
   readonly hasNamedEntries?: boolean;
+  /** The store evicts nothing, so an entry that disappears is lost. */
+  readonly keepsEntries?: boolean;
   /** The entries expire within 15 minutes. */
   readonly isShortLived?: boolean;
   /** Changes when older entries come into view. Totals cannot be compared across such a change. */
@@ -135,6 +137,7 @@ export function withArrays(collection: Collection): Collection[] {
       unique: [],
       isOrdered: true,
       isShortLived: schema.isShortLived,
+      keepsEntries: schema.keepsEntries && schema.primaryKey === undefined,
       coverage: schema.coverage,
     };
     const nested = [...new Set([...current.keys(), ...replaced.keys()])].map((path) =>

@@ -83,9 +83,9 @@ export interface ServerStore extends Product {
 
   /** Loads its driver only now. */
   open(login: Login): Promise<Store>;
-  /** Replaces parts of the login. `given` is the database in the connection string. */
+  /** Replaces parts of the login. `given` is what is in the connection string. */
   login?(
-    given: { readonly database: string | undefined } & Pick<Written, 'options'>,
+    given: Pick<Login, 'user' | 'password' | 'database'> & Pick<Written, 'options'>,
     variable: Variable,
   ): Partial<Login>;
   /** The database of a connection that names none. */

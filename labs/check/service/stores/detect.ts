@@ -6,6 +6,7 @@
  * - The requests that are returned, followed by the pending bytes, equal the client's input.
  */
 
+import { HttpSession, http } from '../protocols/http.ts';
 import type { HttpApi, HttpResponse } from '../protocols/http-api.ts';
 import { OpaqueSession, tcp } from '../protocols/opaque.ts';
 import {
@@ -174,7 +175,7 @@ export class Decoder {
     const found = candidates.find((each) => each.matches(bytes) === 'yes');
     if (found === undefined && candidates.some((each) => each.matches(bytes) === 'maybe')) return null;
     this.protocol = (found ?? tcp).name;
-    this.#session = (found ?? tcp).open(this.#mask, this.#api);
+    this.#session = found === http ? new HttpSession(this.#mask, this.#api) : (found ?? tcp).open(this.#mask);
     return this.#session;
   }
 

@@ -42,7 +42,10 @@ export class Evictions {
     const isPresent = (id: string): boolean => placesOf(collection, id).length > 0;
     const empties = !isPresent(this.#witness) && isOutbox(collection.name);
     // An approximate limit removes a part of the entries at once.
-    const isCapped = !isPresent(this.#witness) && 2 * collection.entries.length >= this.#learnedSize;
+    const isCapped =
+      !collection.schema.keepsEntries &&
+      !isPresent(this.#witness) &&
+      2 * collection.entries.length >= this.#learnedSize;
     let oldestAt = now;
     for (const subject of subjects) {
       const { id } = subject;

@@ -4,8 +4,14 @@ import { STORES, type StoreKind } from './test/generated/cases.ts';
 import { whyNo } from './test/generated/servers.ts';
 
 const CASES = 10;
-/** Large cases are slow in these stores. `state.interop.test.ts` has one each, and `npm run generated-verdicts` more. */
-const SIZE_MAX: Partial<Record<StoreKind, number>> = { mysql: 100, redis: 100, mongodb: 100 };
+/** Large cases are slow in these stores. Their other tests have one each, and `npm run generated-verdicts` more. */
+const SIZE_MAX: Partial<Record<StoreKind, number>> = {
+  mysql: 100,
+  redis: 100,
+  mongodb: 100,
+  elasticsearch: 100,
+  s3: 100,
+};
 
 test.for(STORES)(
   'generated handlers on %s get no false PASS and no false FAIL, and most get a verdict',

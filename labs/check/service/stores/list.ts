@@ -5,14 +5,16 @@ import { tls } from '../protocols/opaque.ts';
 import type { Protocol } from '../protocols/protocol.ts';
 import { clickhouse } from './clickhouse/definition.ts';
 import type { Client, FileStore, ServerStore } from './definition.ts';
+import { elasticsearch } from './elasticsearch/definition.ts';
 import { mongodb } from './mongodb/definition.ts';
 import { mysql } from './mysql/definition.ts';
 import { postgresql } from './postgresql/definition.ts';
 import { redis } from './redis/definition.ts';
+import { s3 } from './s3/definition.ts';
 import { sqlite } from './sqlite/definition.ts';
 
 /** A bare `HOST:PORT` is probed in this order. If an address fits several, it is that of the first. */
-export const SERVERS: readonly ServerStore[] = [redis, postgresql, mysql, mongodb, clickhouse];
+export const SERVERS: readonly ServerStore[] = [redis, postgresql, mysql, mongodb, clickhouse, elasticsearch, s3];
 export const FILE_STORE: FileStore = sqlite;
 
 export const CLIENTS: readonly Client[] = [...SERVERS, FILE_STORE].flatMap(({ client }) => client ?? []);

@@ -45,6 +45,8 @@ export class Wire {
       for (const column of increments) this.#remember(target.increments, column.toLowerCase());
       if (hasKeys && name !== '') this.#remember(target.keys, name);
       if (key !== undefined) this.#remember(target.keys, key);
+      // The reader must then find the written entries itself.
+      if (key !== undefined && this.#names > NAMES_MAX) this.opaque.add(dependency);
     }
   }
 

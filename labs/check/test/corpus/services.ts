@@ -4,12 +4,14 @@ import { INCIDENTS } from './rows/incidents.ts';
 import { LISTED } from './rows/listed.ts';
 import { RABBITMQ } from './rows/rabbitmq.ts';
 import type { Service } from './rows/row.ts';
+import { SINKS } from './rows/sinks.ts';
 import { STATE } from './rows/state.ts';
 import { SYSTEMS } from './rows/systems.ts';
 
 export const SERVICES: readonly Service[] = [
   ...LISTED,
   ...STATE,
+  ...SINKS,
   ...INCIDENTS,
   ...CLIENT_DEFAULTS,
   ...SYSTEMS,

@@ -11,8 +11,10 @@ import pg from 'pg';
 import { type ClickhouseServer, startClickhouse, whyNoClickhouse } from '../../../kit/test/clickhouse-server.ts';
 import { type MariadbServer, startMariadb, whyNoMariadb } from '../../../kit/test/mariadb-server.ts';
 import { type MongoServer, startMongo, whyNoMongo } from '../../../kit/test/mongo-server.ts';
+import { startOpenSearch, whyNoOpenSearch } from '../../../kit/test/opensearch-server.ts';
 import { type PostgresServer, startPostgres, whyNoPostgres } from '../../../kit/test/postgres-server.ts';
 import { startRedis, whyNoRedis } from '../../../kit/test/redis-server.ts';
+import { S3_LOGIN, s3Request, startS3, whyNoS3 } from '../../../kit/test/s3-server.ts';
 import { shellQuote } from '../../harness/run-check.ts';
 
 /** A server or file that the service writes to, and the form in which it gets the address. */
@@ -26,6 +28,8 @@ export type Store =
   | 'spring-datasource'
   | 'mariadb'
   | 'mongodb'
+  | 'opensearch'
+  | 's3'
   | 'sqlite'
   | 'ledger';
 
@@ -61,6 +65,8 @@ export function whyNoStore(store: Store): string | null {
   if (store === 'sqlite') return whyNoProgram('sqlite3');
   if (store === 'mariadb') return whyNoMariadb();
   if (store === 'mongodb') return whyNoMongo();
+  if (store === 'opensearch') return whyNoOpenSearch();
+  if (store === 's3') return whyNoS3();
   if (store.startsWith('redis')) return whyNoRedis() ?? whyNoProgram('redis-cli');
   return whyNoPostgres() ?? whyNoProgram('psql');
 }
@@ -73,6 +79,8 @@ export class Stores {
   #postgres: Promise<PostgresServer> | undefined;
   #mariadb: Promise<MariadbServer> | undefined;
   #mongo: Promise<MongoServer> | undefined;
+  #opensearch: ReturnType<typeof startOpenSearch> | undefined;
+  #s3: ReturnType<typeof startS3> | undefined;
   #databases = 0;
 
   /**
@@ -83,6 +91,8 @@ export class Stores {
   async open(store: Store, directory: string, isEmpty: boolean, jobs = 1): Promise<OpenStore> {
     if (store === 'redis-address' || store === 'redis-url') return openRedis(store, jobs > 1 ? '{job}' : '0');
     if (store === 'ledger') return openLedger();
+    if (store === 'opensearch') return this.#openIndex(jobs);
+    if (store === 's3') return this.#openBucket(jobs);
     const stem = `billing_${++this.#databases}_job`;
     const opened: OpenStore[] = [];
     for (let job = 1; job <= jobs; job++) {
@@ -106,8 +116,37 @@ export class Stores {
 
   async close(): Promise<void> {
     await Promise.allSettled(
-      [this.#clickhouse, this.#postgres, this.#mariadb, this.#mongo].map(async (each) => (await each)?.stop()),
+      [this.#clickhouse, this.#postgres, this.#mariadb, this.#mongo, this.#opensearch, this.#s3].map(async (each) =>
+        (await each)?.stop(),
+      ),
     );
+  }
+
+  async #openIndex(jobs: number): Promise<OpenStore> {
+    const { url } = await (this.#opensearch ??= startOpenSearch());
+    const index = `orders_${++this.#databases}_${jobs > 1 ? '{job}' : 1}`;
+    return {
+      flags: ['--dependency', `OPENSEARCH_URL=${url}`, '--env', `INDEX=${index}`],
+      address: url,
+      close: async () => {},
+    };
+  }
+
+  async #openBucket(jobs: number): Promise<OpenStore> {
+    const { url } = await (this.#s3 ??= startS3());
+    const stem = `lake-${++this.#databases}-`;
+    for (let job = 1; job <= jobs; job++) await s3Request(url, 'PUT', `/${stem}${job}`);
+    const env = [
+      `BUCKET=${stem}${jobs > 1 ? '{job}' : 1}`,
+      `AWS_ACCESS_KEY_ID=${S3_LOGIN.accessKeyId}`,
+      `AWS_SECRET_ACCESS_KEY=${S3_LOGIN.secretAccessKey}`,
+    ];
+    const flags = [
+      '--dependency',
+      `AWS_ENDPOINT_URL=${new URL(url).origin}`,
+      ...env.flatMap((each) => ['--env', each]),
+    ];
+    return { flags, address: url, close: async () => {} };
   }
 
   async #openMariadb(name: string): Promise<OpenStore> {

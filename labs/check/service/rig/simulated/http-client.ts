@@ -3,6 +3,7 @@ import { Connection, Pool, type ResponseReader } from './connection.ts';
 import type { Process } from './process.ts';
 
 interface PostOptions {
+  readonly method?: 'POST' | 'PUT';
   readonly idempotencyKey?: string;
   /** Default: none. */
   readonly timeoutMs?: number;
@@ -16,10 +17,10 @@ export class HttpClient {
   }
 
   /** Returns the status, whatever it is. @throws ConnectionError */
-  post(path: string, body: unknown, { idempotencyKey, timeoutMs }: PostOptions = {}): Promise<number> {
+  post(path: string, body: unknown, { method = 'POST', idempotencyKey, timeoutMs }: PostOptions = {}): Promise<number> {
     const text = JSON.stringify(body);
     const request = [
-      `POST ${path} HTTP/1.1`,
+      `${method} ${path} HTTP/1.1`,
       'Host: downstream',
       'Content-Type: application/json',
       `Content-Length: ${Buffer.byteLength(text)}`,

@@ -1,7 +1,7 @@
 /** Generates handlers that credit an amount for each order. A case knows whether its handler has a bug. */
 import fc from 'fast-check';
 
-export const STORES = ['sqlite', 'postgresql', 'mysql', 'redis', 'mongodb'] as const;
+export const STORES = ['sqlite', 'postgresql', 'mysql', 'redis', 'mongodb', 'elasticsearch', 's3'] as const;
 export type StoreKind = (typeof STORES)[number];
 
 export interface Case {

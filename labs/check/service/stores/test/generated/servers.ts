@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startMariadb, whyNoMariadb } from '../../../../../kit/test/mariadb-server.ts';
 import { startMongo, whyNoMongo } from '../../../../../kit/test/mongo-server.ts';
+import { startOpenSearch, whyNoOpenSearch } from '../../../../../kit/test/opensearch-server.ts';
 import { startPostgres, whyNoPostgres } from '../../../../../kit/test/postgres-server.ts';
 import { startRedis, whyNoRedis } from '../../../../../kit/test/redis-server.ts';
+import { startS3, whyNoS3 } from '../../../../../kit/test/s3-server.ts';
 import type { StoreKind } from './cases.ts';
 
 const SERVERS = {
@@ -13,6 +15,8 @@ const SERVERS = {
   mysql: [startMariadb, whyNoMariadb],
   redis: [startRedis, whyNoRedis],
   mongodb: [startMongo, whyNoMongo],
+  elasticsearch: [startOpenSearch, whyNoOpenSearch],
+  s3: [startS3, whyNoS3],
 } as const;
 
 export function whyNo(store: StoreKind): string | null {

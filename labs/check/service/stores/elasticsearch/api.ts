@@ -1,0 +1,109 @@
+/** The document API that Elasticsearch and OpenSearch share. */
+import type { HttpApi, HttpRequest, HttpResponse, Operation } from '../../protocols/http-api.ts';
+import { percentDecoded } from '../../protocols/http-readings.ts';
+import type { Access } from '../../protocols/protocol.ts';
+import { labelOf, type Mask } from '../../protocols/text.ts';
+import { type Action, accessOf, bulkActionsOf, collectionNameOf, type Result, type Written } from './actions.ts';
+import { bulkErrorsOf, documentErrorsOf } from './errors.ts';
+
+const READS = /^_(m?search|async_search|mget|count|sql|query|doc|source)$/;
+const CONFLICT = 409;
+
+export const api: HttpApi = {
+  isOwn: ({ headers, body }) =>
+    headers.has('x-elastic-product') ||
+    /realm="(security|OpenSearch Security|Open Distro Security)"/.test(headers.get('www-authenticate') ?? '') ||
+    body.includes('"lucene_version"'),
+
+  operationOf(request, mask) {
+    const { method, path, body } = request;
+    const parts = path.split('/').filter(Boolean).map(percentDecoded);
+    const at = parts.findIndex((each) => each.startsWith('_'));
+    const [index, endpoint] = [at === 0 ? '' : (parts[0] ?? ''), parts[at] ?? ''];
+    const isRead = method === 'GET' || method === 'HEAD';
+    if (endpoint === '_bulk') return bulk(request, index, mask);
+    // Up to version 7, a mapping type could stand in place of `_doc`.
+    const isDocument = /^_(doc|create|update)$/.test(endpoint) || (at < 0 && parts.length > 1);
+    if (isDocument && !isRead) return single(request, index, endpoint, parts[2]);
+    if (isDocument || READS.test(endpoint)) return read(index);
+    if (endpoint === '_update_by_query') return byQuery('script', index);
+    if (endpoint === '_reindex') return byQuery('script', JSON.parse(String(body)).dest.index);
+    if (endpoint === '_delete_by_query' || (method === 'DELETE' && at < 0)) return byQuery('delete', index);
+    // Such as a health check, a template or a refresh.
+    return { role: isRead ? 'read' : 'unknown', ...(isRead && index === '' && { role: 'session' }) };
+  },
+};
+
+function bulk({ method, path, query, body }: HttpRequest, index: string, mask: Mask | undefined): Operation {
+  const actions = bulkActionsOf(String(body), index, query.get('routing') ?? undefined);
+  const targets = [...new Set(actions.map((each) => collectionNameOf(each.index)))];
+  return {
+    role: actions.every(({ type }) => type === 'delete') ? 'delete' : 'write',
+    label: labelOf(`${method} ${path} (${actions.length} for ${targets.join(', ')})`, mask),
+    targets,
+    accesses: actions.map((each) => accessOf(each)),
+    errors: bulkErrorsOf(actions),
+    outcomeOf(response) {
+      const { items } = jsonOf<{ items?: Record<string, Result>[] }>(response);
+      if (items === undefined) return {};
+      const results = items.map((item) => Object.values(item)[0]!);
+      // A conflict is how `create` skips a duplicate.
+      const failed = results.filter(({ error, status }) => error !== undefined && status !== CONFLICT);
+      const summary = `${failed.length} of ${actions.length} items rejected with ${failed[0]?.status ?? 'an error'}`;
+      const isComplete = results.length === actions.length;
+      return {
+        accesses: actions.flatMap((each, at) => accessesOf(each, isComplete ? results[at]! : {})),
+        ...(failed.length > 0 && { outcome: `200, with ${summary}`, isError: true }),
+      };
+    },
+  };
+}
+
+function single(
+  { method, query, body }: HttpRequest,
+  index: string,
+  endpoint: string,
+  id: string | undefined,
+): Operation {
+  const isCreate = endpoint === '_create' || query.get('op_type') === 'create';
+  const type = method === 'DELETE' ? 'delete' : endpoint === '_update' ? 'update' : isCreate ? 'create' : 'index';
+  const action: Action = { type, index, id, routing: query.get('routing') ?? undefined, source: String(body) };
+  const name = collectionNameOf(index);
+  return {
+    role: type === 'delete' ? 'delete' : 'write',
+    shape: `${type} ${name}`,
+    targets: [name],
+    accesses: [accessOf(action)],
+    errors: documentErrorsOf(action),
+    outcomeOf: (response) => (response.status < 400 ? { accesses: accessesOf(action, jsonOf(response)) } : {}),
+  };
+}
+
+function accessesOf(action: Action, result: Result): Access[] {
+  return result.error === undefined && result.result !== 'noop' ? [accessOf(action, result)] : [];
+}
+
+function read(index: string): Operation {
+  return {
+    role: 'read',
+    targets: [collectionNameOf(index)],
+    outcomeOf({ status, body }) {
+      // The request may name only an alias or a pattern.
+      const found = [...String(body).matchAll(/"_index"\s*:\s*"([^"]+)"/g)].map(([, name]) => name!);
+      const names = new Set([index, ...found].filter(Boolean).map(collectionNameOf));
+      return {
+        accesses: [...names].map((name) => ({ kind: 'read', name })),
+        ...(status === 404 && { isError: false }),
+      };
+    },
+  };
+}
+
+function byQuery(kind: 'script' | 'delete', index: string): Operation {
+  const [name, key] = [collectionNameOf(index), JSON.stringify({ index } satisfies Written)];
+  return { role: kind === 'delete' ? 'delete' : 'write', targets: [name], accesses: [{ kind, name, key }] };
+}
+
+function jsonOf<T>({ body }: HttpResponse): T {
+  return JSON.parse(String(body));
+}

@@ -1,0 +1,30 @@
+import { http } from '../../protocols/http.ts';
+import type { ServerStore } from '../definition.ts';
+import { api } from './api.ts';
+
+/** Also OpenSearch. */
+export const elasticsearch: ServerStore = {
+  name: 'elasticsearch',
+  port: 9200,
+  schemes: /elasticsearch|opensearch/,
+
+  mentions: /elastic_?search|opensearch|(^|_)elastic(_|$)|^ES(_(UR[LI]|HOST|NODE|ADDR|ENDPOINT|USER|PASS|API_KEY)|$)/i,
+  urlScheme: 'http',
+  images: /elasticsearch(-oss)?|opensearch/,
+  tools: /opensearch-dashboards|cerebro|elasticvue/,
+  variablePrefixes: [
+    'SPRING_ELASTICSEARCH_',
+    'QUARKUS_ELASTICSEARCH_',
+    'ELASTICSEARCH_',
+    'OPENSEARCH_',
+    'ELASTIC_',
+    'ES_',
+  ],
+
+  protocol: http,
+  api,
+
+  open: async (login) => (await import('./reader.ts')).open(login),
+  login: (_, variable) => ({ database: undefined, token: variable('API_KEY') }),
+  readsAllDatabases: true,
+};

@@ -1,0 +1,119 @@
+import { gzipSync } from 'node:zlib';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { bulkBody, searchRequest, startOpenSearch, whyNoOpenSearch } from '../../../../kit/test/opensearch-server.ts';
+import { followed } from '../test/followed.ts';
+
+let server: Awaited<ReturnType<typeof startOpenSearch>>;
+const admin = (method: string, path: string, body?: object | string) => searchRequest(server.url, method, path, body);
+const orders = (...numbers: number[]) =>
+  bulkBody(numbers.flatMap((n) => [{ create: {} }, { id: `order-${n}`, '@timestamp': 1 }]));
+const seed = (size: number) =>
+  bulkBody(Array.from({ length: size }, (_, n) => [{ index: { _id: `c${n}` } }, { balance: 100 }]).flat());
+
+beforeAll(async () => {
+  if (whyNoOpenSearch() === null) server = await startOpenSearch();
+}, 300_000);
+afterAll(() => server?.stop());
+beforeEach(({ skip }) => skip(whyNoOpenSearch() !== null, whyNoOpenSearch() ?? ''));
+
+test('documents are read before a search shows them, and reading does not make them searchable', async () => {
+  await admin('PUT', '/slow', { settings: { refresh_interval: -1 } });
+  const { url, ids } = await followed(server.url);
+  await searchRequest(url, 'POST', '/slow/_bulk', orders(1, 2, 2));
+  await searchRequest(url, 'PUT', '/slow/_doc/order-3?routing=a', {});
+  expect(await ids()).toEqual({ slow: ['order-1', 'order-2', 'order-2', 'order-3'] });
+  await searchRequest(url, 'PUT', '/slow/_doc/order-3?routing=b', {});
+  expect((await ids()).slow).toHaveLength(4);
+  await searchRequest(url, 'DELETE', '/slow/_doc/order-3?routing=b');
+  expect((await ids()).slow).toHaveLength(3);
+  expect(await admin('GET', '/slow/_count')).toMatchObject({ count: 0 });
+});
+
+test('daily indices are one collection, as are the backing indices of a data stream', async () => {
+  await admin('PUT', '/_index_template/events', { index_patterns: ['events'], data_stream: {} });
+  const { url, ids, state } = await followed(server.url);
+  for (const n of [1, 2]) {
+    await searchRequest(url, 'POST', `/logs-2026.01.0${n}/_bulk`, orders(n));
+    await searchRequest(url, 'POST', '/events/_bulk', orders(n));
+    await admin('POST', '/events/_rollover');
+  }
+  expect(await ids()).toEqual({ 'logs-*': ['order-1', 'order-2'], events: ['order-1', 'order-2'] });
+  expect((await state.snapshot()).usages).toMatchObject([{ isVisible: true }, { isVisible: true }]);
+});
+
+test('if a response hides the ids, a read waits until a search shows the documents', async () => {
+  const { url, ids } = await followed(server.url);
+  await searchRequest(url, 'POST', '/hidden/_bulk?filter_path=errors,items.*.status', orders(1, 2));
+  expect(await ids()).toEqual({ hidden: ['order-1', 'order-2'] });
+  await searchRequest(url, 'POST', '/hidden/_delete_by_query', { query: { term: { 'id.keyword': 'order-1' } } });
+  expect(await ids()).toEqual({ hidden: ['order-2'] });
+});
+
+test('if the requests cannot be decoded, every index is read', async () => {
+  const { wire, ids } = await followed(server.url);
+  wire.opaque.add('DB');
+  await admin('DELETE', '/slow');
+  await admin('POST', '/encrypted/_bulk', orders(7));
+  expect(await ids()).toMatchObject({ encrypted: ['order-7'] });
+});
+
+test('an index that is created again has lost its documents', async () => {
+  const { url, ids } = await followed(server.url);
+  await searchRequest(url, 'POST', '/again/_bulk', orders(1));
+  await ids();
+  await searchRequest(url, 'DELETE', '/again');
+  await searchRequest(url, 'POST', '/again/_bulk', orders(2));
+  expect(await ids()).toEqual({ again: ['order-2'] });
+});
+
+test.for([
+  [11_000, 11_001, 0],
+  [21_000, 501, 1],
+])(
+  'of %i documents, %i are listed, and an update changes a sum by its difference',
+  async ([size, listed, replaced]) => {
+    const index = `/accounts${size}`;
+    await admin('POST', `${index}/_bulk?refresh=true`, seed(size!));
+    const { url, state } = await followed(server.url);
+    await searchRequest(url, 'POST', `${index}/_bulk`, orders(1));
+    await state.snapshot();
+    await searchRequest(url, 'POST', `${index}/_update/c7`, { script: 'ctx._source.balance += 5' });
+    const [after] = (await state.snapshot()).collections;
+    expect(after!.entries).toHaveLength(listed!);
+    expect(after!.entries.find(({ key }) => key === 'c7')!.cells.get('balance')!.text).toBe('105');
+    expect(after!.replaced.map(({ cells }) => cells.get('balance')!.text)).toEqual(Array(replaced).fill('100'));
+    await state.close();
+    expect((await admin('GET', '/_search/point_in_time/_all')).pits).toEqual([]);
+  },
+);
+
+test('a rejected item of a compressed bulk request is not stored, and the others are', async () => {
+  const { url, ids, failNext } = await followed(server.url);
+  failNext('item-rejected');
+  const headers = { 'content-type': 'application/x-ndjson', 'content-encoding': 'gzip' };
+  const response = await fetch(`${url}partial/_bulk`, { method: 'POST', headers, body: gzipSync(orders(1, 2, 3)) });
+  const items = [{ status: 201 }, { status: 429, error: { type: 'rejected_execution_exception' } }, { status: 201 }];
+  expect([response.status, await response.json()]).toMatchObject([
+    200,
+    { errors: true, items: items.map((create) => ({ create })) },
+  ]);
+  expect(await ids()).toEqual({ partial: ['order-1', 'order-3'] });
+  await searchRequest(url, 'POST', '/partial/_bulk?refresh=true', orders(2));
+  expect(await admin('GET', '/partial/_count')).toMatchObject({ count: 3 });
+});
+
+test.for([
+  ['_bulk', bulkBody([{ index: { _id: 'a' } }, {}])],
+  ['_doc/a', '{}'],
+])('the read-only error for %s equals that of a blocked index', async ([endpoint, body]) => {
+  await admin('PUT', '/full');
+  const { url, failNext } = await followed(server.url);
+  const block = (isOn: true | null) => admin('PUT', '/full/_settings', { 'index.blocks.read_only_allow_delete': isOn });
+  const write = async () => ({ ...(await searchRequest(url, 'POST', `/full/${endpoint}`, body)), took: 0 });
+  await block(true);
+  const real = await write();
+  await block(null);
+  failNext('read-only');
+  expect(await write()).toEqual(real);
+  expect(await admin('GET', '/full/_doc/a')).toMatchObject({ found: false });
+});

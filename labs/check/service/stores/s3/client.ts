@@ -1,0 +1,89 @@
+/** The requests of the reader. All are GETs in path style, signed if there is an access key. */
+import { addressText } from '@mqlab/core/ports/address.ts';
+import aws4 from 'aws4';
+import type { HttpResponse } from '../../protocols/http-api.ts';
+import { HttpClient } from '../http-client.ts';
+import { type Login, NoLoginError } from '../store.ts';
+import { textsIn } from './xml.ts';
+
+const WRONG_LOGIN = /InvalidAccessKeyId|SignatureDoesNotMatch|InvalidToken|ExpiredToken|AuthorizationHeaderMalformed/;
+
+interface Listed {
+  /** `BUCKET/KEY` */
+  readonly path: string;
+  readonly etag: string;
+  readonly bytes: number;
+  readonly modifiedAtMs: number;
+}
+
+export class Client {
+  readonly #login: Login;
+  readonly #http: HttpClient;
+
+  constructor(login: Login) {
+    this.#login = login;
+    this.#http = new HttpClient(login);
+  }
+
+  /**
+   * Checks the login, and returns the time on the server's clock.
+   * @throws NoLoginError
+   */
+  async connect(): Promise<number> {
+    const response = await this.#send('');
+    if (response.status >= 400 && this.#login.user === undefined) throw new NoLoginError();
+    // A user may read objects without the permission to list the buckets.
+    if (WRONG_LOGIN.test(String(response.body))) throw errorOf(response);
+    return Date.parse(response.headers.get('date') ?? '') || Date.now();
+  }
+
+  async buckets(): Promise<string[]> {
+    return textsIn((await this.get('')) ?? '', 'Name');
+  }
+
+  /** Undefined if there is no such object. */
+  async get(path: string, query: Readonly<Record<string, string>> = {}): Promise<Buffer | undefined> {
+    const response = await this.#send(path, query);
+    if (response.status === 404) return undefined;
+    if (response.status !== 200) throw errorOf(response);
+    return response.body;
+  }
+
+  async *list(bucket: string, prefix: string): AsyncIterable<Listed> {
+    let token: string | undefined;
+    do {
+      const page = String(
+        (await this.get(bucket, { 'list-type': '2', prefix, ...(token && { 'continuation-token': token }) })) ?? '',
+      );
+      for (const item of page.split('<Contents>').slice(1)) {
+        const [key, etag = '', size, time = ''] = ['Key', 'ETag', 'Size', 'LastModified'].map(
+          (name) => textsIn(item, name)[0],
+        );
+        yield { path: `${bucket}/${key}`, etag, bytes: Number(size), modifiedAtMs: Date.parse(time) };
+      }
+      [token] = textsIn(page, 'NextContinuationToken');
+    } while (token);
+  }
+
+  close(): void {
+    this.#http.close();
+  }
+
+  #send(path: string, query: Readonly<Record<string, string>> = {}): Promise<HttpResponse> {
+    const { user, password = '', token, region = 'us-east-1' } = this.#login;
+    const pairs = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
+    const target = `/${path.split('/').map(encodeURIComponent).join('/')}${pairs.length > 0 ? '?' : ''}${pairs.join('&')}`;
+    if (user === undefined) return this.#http.request('GET', target);
+    const request = { service: 's3', region, host: addressText(this.#login), path: target };
+    const signed = aws4.sign(request, { accessKeyId: user, secretAccessKey: password, sessionToken: token });
+    return this.#http.request('GET', signed.path!, { headers: signed.headers as Record<string, string> });
+  }
+}
+
+function errorOf({ status, body }: HttpResponse): Error {
+  const [code = `HTTP ${status}`] = textsIn(body, 'Code');
+  const [region] = textsIn(body, 'Region');
+  if (region !== undefined && status === 400) return new Error(`the server is in ${region}. Set AWS_REGION to that`);
+  if (WRONG_LOGIN.test(code)) return new Error(`access denied for this access key and secret key (${code})`);
+  return new Error(status === 403 ? `not authorized for s3:GetObject or s3:ListBucket (${code})` : code);
+}

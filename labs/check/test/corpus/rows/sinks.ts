@@ -1,0 +1,27 @@
+// Sinks to the stores that speak HTTP, with their official clients.
+import { AT_LEAST_ONCE, CONSUMER, pair, type Service } from './row.ts';
+
+export const SINKS: readonly Service[] = [
+  ...pair('python-bulk-index', 'bulk_index.py', 'lost', {
+    store: 'opensearch',
+    flags: CONSUMER,
+    quick: 'server-error',
+    cause: 'unread-error',
+    effects: ['orders_*'],
+    isInCi: true,
+  }),
+  ...pair('python-numbered-objects', 'numbered_objects.py', 'lost', {
+    store: 's3',
+    flags: [...CONSUMER, ...AT_LEAST_ONCE],
+    quick: 'kill-after',
+    cause: 'overwritten',
+    effects: ['lake-*/orders/*.jsonl.gz'],
+    isInCi: true,
+  }),
+  ...pair('python-multipart-upload', 'multipart_upload.py', 'lost', {
+    store: 's3',
+    flags: [...CONSUMER, ...AT_LEAST_ONCE],
+    quick: 'server-error',
+    cause: 'unread-error',
+  }),
+];
