@@ -83,6 +83,7 @@ export function enumerate(search: Search): Enumeration {
     gaps: [
       ...(failsRequests && search.rig.settings.sqlite.length > 0 ? [NO_FILE_ERRORS] : []),
       ...judgedByRequests(search),
+      ...tlsGaps(search),
     ],
     faults: [...picks, ...rest],
     quick: [...picks, ...plans, ...rest.filter((each) => isLateAndQuick(each) || isNamed(each) || isOwed(each))],
@@ -178,16 +179,23 @@ function judgedByRequests({ rig: { stores, httpRoutes, settings } }: Search): st
   });
 }
 
+function tlsGaps({ rig }: Search): string[] {
+  return rig.settings.dependencies
+    .filter(({ name }) => rig.conversation.traits.protocols.get(name) === 'tls')
+    .map(
+      ({ name, tlsAdvice }) =>
+        `${name} uses TLS, so its requests cannot be read, and its fault points are counted from the delivery. For its server's own errors too, ${tlsAdvice}.`,
+    );
+}
+
 function unreadableDependencies({ rig, profile }: Search): string[] {
   const { traits } = rig.conversation;
-  return rig.settings.dependencies.flatMap(({ name, tlsAdvice }) => {
+  return rig.settings.dependencies.flatMap(({ name }) => {
     if (traits.readableDependencies.has(name))
       return traits.positionalDependencies.has(name)
         ? `The requests to ${name} show only some ids, so its fault points are counted from the delivery.`
         : [];
-    if (traits.protocols.get(name) === 'tls') {
-      return `${name} uses TLS, so its requests cannot be read, and its fault points are counted from the delivery. For its server's own errors too, ${tlsAdvice}.`;
-    }
+    if (traits.protocols.get(name) === 'tls') return [];
     return profile.points.some(({ channel }) => channel === name)
       ? `No request to ${name} contains an id, so its fault points are counted from the delivery.`
       : `${name}: the service sent no request to the address in this variable while it handled messages.`;
