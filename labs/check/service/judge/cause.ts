@@ -9,7 +9,7 @@ import { failedOnlyInside200, isAnonymous, isConflict, shapeOf } from './failed-
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { unfinishedOf } from './progress.ts';
-import { mayHaveMarked, supported } from './support.ts';
+import { isFailure, mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
 export type { Habits };
@@ -166,7 +166,7 @@ export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Ca
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;
-  return cause === 'gave-up' && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
+  return isFailure(cause) && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
 }
 
 function generalCauseOf(given: Case, facts: Facts): Cause {

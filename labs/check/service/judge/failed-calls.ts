@@ -92,5 +92,10 @@ export function alwaysRejected(history: History, ids: readonly string[]): CallEv
 /** Whether a message had one failed call, whose response had the status 200. A retry would show that the error was read. */
 export function failedOnlyInside200(history: History, id: string): boolean {
   const failed = eventsOf(history, 'request').filter(({ ids, isError }) => isError && ids.includes(id));
-  return failed.length === 1 && /^200\b/.test(failed[0]!.outcome ?? '');
+  if (failed.length !== 1 || !/^200\b/.test(failed[0]!.outcome ?? '')) return false;
+  // Reading the body does not help a service that has moved on before the response.
+  const { atMs, respondedAtMs = atMs } = failed[0]!;
+  return !eventsOf(history, 'acknowledged').some(
+    (each) => each.atMs < respondedAtMs && each.records.some((record) => record.id === id),
+  );
 }

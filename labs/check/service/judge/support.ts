@@ -51,7 +51,7 @@ export function mayHaveMarked(history: History, id: string, habits: Habits): boo
   return !habits.isVisible || ((isStored || isRemembered) && !hasFailedAgain && !isUnstarted);
 }
 
-function isFailure(cause: string): boolean {
+export function isFailure(cause: string): boolean {
   return cause === 'gave-up' || cause === 'unawaited-failure';
 }
 
