@@ -27,6 +27,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   topic: 'The topic that mqlab writes to.',
   partitions: 'The number of partitions of that topic.',
   message: 'One message. {id} is different for each, and {uuid} is a new UUID. Edit it until the service accepts it.',
+  task: 'The task, actor or pattern that gets each message. The message has only its arguments.',
   key: 'The record key.',
   headers: 'The record headers.',
   dependencies: 'The service gets the address of a proxy in each of these variables. Use test databases.',
@@ -77,7 +78,7 @@ export async function writeConfig(
   const isLeftOut = hasPassword && options.dependencies === undefined && settings.isAutomatic;
   const hasMessage = ['send', 'input', 'schema'].some((name) => name in options);
   const { command, topic, ...rest } = {
-    ...(hasMessage ? {} : { message: '{"id":"{id}"}' }),
+    ...(hasMessage ? {} : { message: settings.message ?? '{"id":"{id}"}' }),
     ...sample,
     ...merged(options, isLeftOut ? withoutDependencies : added),
   };

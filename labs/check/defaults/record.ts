@@ -1,5 +1,6 @@
 // `npm run client-defaults [-- PATTERN... --parallel N]` checks the clients, and updates `recorded.json` and the manual
-// page. Patterns are regular expressions for "CLIENT ROLE" or "RabbitMQ CLIENT ROLE". The other rows are kept.
+// page. Patterns are regular expressions for "CLIENT ROLE", "RabbitMQ CLIENT ROLE" or "FRAMEWORK worker on BROKER".
+// The other rows are kept.
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { parseArgs } from 'node:util';
 import { buildPrograms, type Language, type Launcher } from '../harness/programs.ts';
 import { inParallel, POST_ORDER, runCheck } from '../harness/run-check.ts';
 import { CLIENTS, type Client, type Role } from './clients.ts';
+import { recordWorker, WORKER_ROWS } from './frameworks/record.ts';
 import { PAGE, renderPage } from './page.ts';
 import { RABBITMQ_ROWS, recordRabbitmq } from './rabbitmq/record.ts';
 import { readRabbitmqRows } from './rabbitmq/recorded.ts';
@@ -30,9 +32,10 @@ const isSelected = ({ name }: { name: string }): boolean =>
   positionals.length === 0 || positionals.some((text) => name.match(text));
 const selected = ALL.filter(isSelected);
 const onRabbitmq = RABBITMQ_ROWS.filter(isSelected);
+const workers = WORKER_ROWS.filter(isSelected);
 if (!/^[1-9]\d*$/.test(values.parallel)) usageError(`--parallel must be a positive integer, got ${values.parallel}`);
-if (selected.length + onRabbitmq.length === 0)
-  usageError(`No row matches. Rows: ${[...ALL, ...RABBITMQ_ROWS].map(({ name }) => name).join(', ')}`);
+if (selected.length + onRabbitmq.length + workers.length === 0)
+  usageError(`No row matches. Rows: ${[...ALL, ...RABBITMQ_ROWS, ...WORKER_ROWS].map(({ name }) => name).join(', ')}`);
 
 const logs = mkdtempSync(join(tmpdir(), 'mqlab-client-defaults-'));
 const launchers = new Map<Language, Launcher>();
@@ -45,13 +48,20 @@ await inParallel(selected, Number(values.parallel), async ({ client, role, name 
   try {
     save(await checkRole(client, role));
   } catch (error) {
-    console.error(`${name} was not recorded. ${(error as Error).message}`);
-    process.exitCode = 1;
+    notRecorded(name, error);
   }
 });
 if (onRabbitmq.length > 0) await recordRabbitmq(onRabbitmq, Number(values.parallel), logs);
+await inParallel(workers, Number(values.parallel), ({ worker, name }) =>
+  recordWorker(worker, logs).catch((error) => notRecorded(name, error)),
+);
 writePage();
 console.log(`Logs and reports: ${logs}`);
+
+function notRecorded(name: string, error: unknown): void {
+  console.error(`${name} was not recorded. ${(error as Error).message}`);
+  process.exitCode = 1;
+}
 
 function usageError(message: string): never {
   console.error(message);

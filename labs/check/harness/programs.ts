@@ -5,7 +5,8 @@ import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
 import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
 import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
 
-export type Language = 'python' | 'node' | 'go' | 'java' | 'spring';
+/** `workers` are Python programs that the command of their framework starts, such as `celery -A billing worker`. */
+export type Language = 'python' | 'workers' | 'node' | 'go' | 'java' | 'spring';
 
 /** Returns the command line of a program, given its file name, Go command or main class. */
 export type Launcher = (program: string) => string[];
@@ -29,6 +30,11 @@ export async function buildPrograms(
     case 'python': {
       const built = await pythonEnvironment(join(directory, 'requirements.txt'));
       return 'missing' in built ? built : (program) => [built.python, join(directory, program)];
+    }
+    case 'workers': {
+      const built = await pythonEnvironment(join(directory, 'requirements.txt'));
+      if ('missing' in built) return built;
+      return (program) => ['env', `PYTHONPATH=${directory}`, built.python, '-B', '-m', program];
     }
     case 'go': {
       const built = await goBinaries(directory);

@@ -31,6 +31,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         why: 'The gate must know the address of every broker, whichever one a check uses',
         files: /^discovery\/(brokers\/|compose\/roles|application|discover\.)|^stores\/address/,
       },
+      { why: 'A framework has its data for each broker', files: /^frameworks\// },
       { why: 'Saved histories and replay tokens have these terms', files: /^broker-terms/ },
       {
         why: 'Saved histories have these types',
@@ -46,7 +47,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
       {
         why: "A service's framework or column can have the name",
         files: /^(faults|rig|stores)\//,
-        text: /Kafka Streams|springframework\S+|\(kafka \)/g,
+        text: /Kafka Streams|\(kafka \)/g,
       },
       { why: 'The masking of secrets must know every URL scheme', files: /^secrets\//, text: /\|amqp\b/g },
     ],
@@ -59,6 +60,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         why: 'A rule for a cause may name a kind in a saved history, and ignores any other',
         files: /^judge\/|\/cause\.ts$/,
       },
+      { why: 'A cause can have the name of a kind', files: /^frameworks\//, text: /causes: \[.*?\]/gs },
       { why: 'Saved facts and their labels can have the name of a kind', files: /^phrases\// },
       { why: 'A simulation has the words of its protocol, and the bugs of each kind', files: /^rig\/simulated\// },
       {
@@ -74,6 +76,19 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         files: /^(rig\/setup|setup\/settings|timing)/,
         text: /'(outage|hang|random)'/g,
       },
+    ],
+  },
+  frameworks: {
+    names: /celery|pidbox|kombu|dramatiq|faststream|\bnest(js)?\b|spring/i,
+    home: /^frameworks\//,
+    exceptions: [
+      { why: 'The help for an option names its frameworks', files: /^setup\/option-table/ },
+      {
+        why: "Spring Boot's configuration is read and overridden before any framework is recognized",
+        files: /^discovery\/|^setup\/compose|^(brokers|stores)\/(\w+\/)?definition/,
+        text: /spring/gi,
+      },
+      { why: 'A released function has a flag for Spring', files: /^report\/clients/, text: /'spring'/g },
     ],
   },
   stores: {

@@ -18,6 +18,7 @@ export interface ServiceOptions {
 /** One message of a sequence. A field that is missing has the value of the option with that name. */
 export interface StepOptions {
   readonly message: string;
+  readonly task?: string;
   readonly topic?: string;
   readonly key?: string;
   readonly routingKey?: string;
@@ -92,6 +93,10 @@ export interface ServiceCheck {
   readonly topics?: readonly (string | TopicOptions)[];
   /** The message, with `{id}` in place of its id. Default: `{"id":"{id}"}`. */
   readonly message?: string;
+  /** The Celery task, Dramatiq actor or NestJS pattern that gets each message. `message` then has only its arguments. */
+  readonly task?: string;
+  /** `celery`, `dramatiq`, `faststream`, `nestjs` or `spring`. Default: the one that mqlab recognizes. */
+  readonly framework?: string;
   /** The headers of each message. `{id}` is replaced here too, and `{uuid}` by one UUID per message. */
   readonly headers?: Readonly<Record<string, string>>;
   /** A CSV, JSON or NDJSON file of messages. With `message`, its fields fill that template as `{FIELD}`. */

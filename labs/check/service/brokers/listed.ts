@@ -25,11 +25,11 @@ export interface ListedBroker extends BrokerDefinition {
     readonly advice: Readonly<Record<string, string>>;
   };
   /**
-   * Recognizes the client, and the framework that owns its loop.
+   * Recognizes the client library.
    * @param signs The `clientNames` that its proxy has collected.
-   * @param framework What the service's log shows.
+   * @param hasFramework The service has shown its framework, which outweighs a guess from a client id.
    */
-  clientOf(signs: readonly string[], framework: 'spring' | 'nest' | undefined): KnownClient | undefined;
+  clientOf(signs: readonly string[], hasFramework: boolean): KnownClient | undefined;
 }
 
 export interface BrokerOptions {
@@ -64,6 +64,6 @@ export type Advice = readonly [id: string, client: string, causes: readonly Caus
 interface KnownClient {
   readonly library: string;
   readonly version: string | undefined;
-  /** The framework that drives the library, so that advice for the library would not apply. */
-  readonly owner: string | undefined;
+  /** What drives the library, if that is not one of `../frameworks/`. Advice for the library would not apply. */
+  readonly owner?: string | undefined;
 }

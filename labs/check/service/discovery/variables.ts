@@ -7,6 +7,8 @@ import { readTextIfAny } from './text-file.ts';
 
 export const ENVIRONMENT = 'the environment';
 const SCRIPT = /\.([cm]?[jt]s|py|rb|php|go|java|sh)$/;
+/** As a worker or a server names it, such as `billing.tasks` or `billing:app`. */
+const PYTHON_MODULE = /^(?:--app=)?([a-z_]\w*(?:\.\w+)*)(?::[\w.]+)?$/i;
 const SCRIPT_CHARACTERS_MAX = 1_000_000;
 
 export interface Program {
@@ -64,7 +66,9 @@ export function variablesOf(words: readonly string[], cwd: string, env: Program[
 
 export function scriptsOf(words: readonly string[], cwd: string): { readonly path: string; readonly text: string }[] {
   return words
-    .filter((word) => SCRIPT.test(word))
+    .flatMap((word) =>
+      SCRIPT.test(word) ? word : (PYTHON_MODULE.exec(word)?.[1]?.replaceAll('.', '/').concat('.py') ?? []),
+    )
     .map((word) => resolve(cwd, word))
     .flatMap((path) => {
       const text = readTextIfAny(path);

@@ -1,8 +1,10 @@
-/** Chooses the words for a cause and its fix from those of the brokers. */
+/** Chooses the words for a cause and its fix from those of the brokers and the frameworks. */
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { BROKERS, brokerNamed } from '../brokers/list.ts';
 import { GENERAL_RULES, type Rule } from '../brokers/rules.ts';
 import { GENERAL_RULES_ZH, type RuleZh } from '../brokers/rules.zh.ts';
+import type { FrameworkAdvice } from '../frameworks/framework.ts';
+import { FRAMEWORKS } from '../frameworks/list.ts';
 import type { Cause } from '../judge/cause.ts';
 
 /** For each cause, the words of the first broker that has any. */
@@ -27,9 +29,14 @@ export const QUESTIONS: readonly string[] = [
   ),
 ];
 
-export const ADVICE = BROKERS.flatMap(({ advice, zh }) =>
-  advice.map(([id, client, causes, fix]) => ({ id, client, causes, fix, fixZh: zh.advice[id]! })),
-);
+export const ADVICE: readonly (FrameworkAdvice & { readonly client: string })[] = [
+  ...BROKERS.flatMap(({ advice, zh }) =>
+    advice.map(([id, client, causes, fix]) => ({ id, client, causes, fix, fixZh: zh.advice[id]! })),
+  ),
+  ...FRAMEWORKS.flatMap(({ transports }) => transports).flatMap(({ client, advice }) =>
+    advice.map((each) => ({ ...each, client })),
+  ),
+];
 
 export function ruleOf(cause: Cause, broker?: string, lang: Language = 'en'): Rule {
   const { rules, zh } = brokerNamed(broker);
@@ -37,8 +44,9 @@ export function ruleOf(cause: Cause, broker?: string, lang: Language = 'en'): Ru
   return lang === 'en' ? rule : [rule[0], ...(zh.rules[cause] ?? RULES_ZH[cause])];
 }
 
-/** The number of attempts that a piece of advice claims. */
-const CLAIMED_ATTEMPTS: Readonly<Record<string, number>> = { 'spring-error-handler': 10 };
+export function adviceFor(cause: Cause, client: string | undefined): FrameworkAdvice | undefined {
+  return ADVICE.find((each) => each.client === client && each.causes.includes(cause));
+}
 
 /** @param attempts How often the service tried the message. If that contradicts the advice, the general rule applies. */
 export function fixOf(
@@ -48,8 +56,8 @@ export function fixOf(
   broker?: string,
   lang: Language = 'en',
 ): string {
-  const advice = ADVICE.find((each) => each.client === client && each.causes.includes(cause));
-  const claimed = advice && CLAIMED_ATTEMPTS[advice.id];
+  const advice = adviceFor(cause, client);
+  const claimed = advice?.attempts;
   const isContradicted = claimed !== undefined && attempts !== undefined && attempts !== claimed;
   if (advice === undefined || isContradicted) return ruleOf(cause, broker, lang)[2];
   return lang === 'en' ? advice.fix : advice.fixZh;

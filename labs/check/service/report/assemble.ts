@@ -21,6 +21,7 @@ import type { FaultSearch } from '../search/search.ts';
 import { hasFaults } from '../setup/accept.ts';
 import { OBSTACLES, type Obstacle } from '../symptom.ts';
 import { REACTION_MS } from '../timing.ts';
+import { adviceFor } from './advice.ts';
 import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './avoidable.ts';
 import { clientOf } from './clients.ts';
 import { explained, warningOf } from './explain.ts';
@@ -99,7 +100,7 @@ export function resultOf(
   }));
   const noted = [
     ...distinctWarnings(avoidable, violations),
-    ...new Map(all(warningsOf).map((each) => [each.text, each])).values(),
+    ...new Map(all((job) => warningsOf(job, client?.name)).map((each) => [each.text, each])).values(),
   ];
   const failsOnWarning = settings.strict === true && noted.some(isNew);
   const warnings = [...noted, ...warned];
@@ -186,8 +187,10 @@ export function resultOf(
   return jobs.reduce((masked, job) => job.rig.masked(masked), result);
 }
 
-function warningsOf({ profile, examiner }: Job): Warning[] {
+function warningsOf({ rig, profile, examiner }: Job, client: string | undefined): Warning[] {
   return profile.warnings.map((each) => {
+    const advice = each.kind === 'offset-reset' && rig.settings.services.length === 1 && adviceFor(each.kind, client);
+    if (advice) return { ...each, fix: advice.fix };
     const sighting = examiner.unrepeated.get(each);
     return sighting === undefined ? each : { ...each, story: storyOf(sighting) };
   });

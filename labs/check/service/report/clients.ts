@@ -1,5 +1,6 @@
 /** Recognizes the client, and the framework that owns its loop, from what the service sent. */
 import { BROKERS } from '../brokers/list.ts';
+import { frameworkNamed, frameworkWith, transportOf } from '../frameworks/list.ts';
 import { fixOf } from './advice.ts';
 
 /** @deprecated Advice depends on the cause too. Use `fixOf` in `advice.ts`. */
@@ -31,12 +32,19 @@ function fixesOf(client?: string): ClientFixes {
 /** @deprecated */
 export const GENERIC: ClientFixes = fixesOf();
 
-/** @param framework What the service's log shows. `true` stands for Spring. */
-export function clientOf(signs: ReadonlySet<string>, framework?: boolean | 'spring' | 'nest'): Client | null {
-  const shown = framework === true ? 'spring' : framework || undefined;
-  const [client] = BROKERS.flatMap((broker) => broker.clientOf([...signs], shown) ?? []);
-  if (client === undefined) return null;
-  const { library, version, owner } = client;
-  const name = owner ?? library;
-  return { ...fixesOf(name), name, title: `${owner ? `${owner} on ` : ''}${library}${version ? ` ${version}` : ''}` };
+/** @param framework The id of the framework that the service has shown. `true` stands for Spring. */
+export function clientOf(signs: ReadonlySet<string>, framework?: boolean | string): Client | null {
+  const shown = frameworkNamed(framework === true ? 'spring' : framework || undefined);
+  for (const broker of BROKERS) {
+    const client = broker.clientOf([...signs], shown !== undefined);
+    if (client === undefined) continue;
+    const { library, version } = client;
+    const transport = transportOf(shown ?? frameworkWith('wire', broker.name, ...signs), broker.name);
+    const owner = client.owner ?? (transport?.library.test(library) ? transport.client : undefined);
+    const name = owner ?? library;
+    return { ...fixesOf(name), name, title: `${owner ? `${owner} on ` : ''}${library}${version ? ` ${version}` : ''}` };
+  }
+  // A framework's client id can hide the library.
+  const [name] = BROKERS.flatMap(({ name }) => transportOf(frameworkWith('wire', name, ...signs), name)?.client ?? []);
+  return name === undefined ? null : { ...fixesOf(name), name, title: name };
 }

@@ -8,8 +8,10 @@
  */
 
 import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { isQueued } from '../broker-terms.ts';
 import type { Clock } from '../clock.ts';
 import { dependencyProblem } from '../discovery/brokers/sentences.ts';
+import { frameworkNamed, frameworkWith } from '../frameworks/list.ts';
 import { NO_ROUTINE, type Routine } from '../judge/holding.ts';
 import type { AcceptEntry } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
@@ -37,12 +39,8 @@ import { REAL_MACHINE } from './real/machine.ts';
 import { openRelay } from './relay.ts';
 import { optionsIn, type Settings } from './setup.ts';
 import type { Stores } from './stores.ts';
+import { rejectionIn } from './tasks.ts';
 import { Totals } from './totals.ts';
-
-const FRAMEWORKS = [
-  ['spring', /:: Spring Boot ::|springframework\.(kafka|amqp)|\bo\.s\.[ka]\./],
-  ['nest', /\[Nest\]/],
-] as const;
 
 export class TimeLimitError extends Error {}
 
@@ -92,8 +90,10 @@ export class Rig implements Surroundings {
   /** With `--send` and no `{port}`: how long the first instance took to accept a message. */
   blindStartMs = 0;
   isFaultActive = false;
-  /** What the service's log shows that it is built on. */
-  framework: (typeof FRAMEWORKS)[number][0] | undefined;
+  /** The id of the framework that the service's log shows. */
+  #logged: string | undefined;
+  /** Why its framework has no handler for mqlab's messages. */
+  #unhandled: string | undefined;
   readonly #output = new CollectedEffects('--effects-stdout', 'stdout');
   readonly #topics = new Map<string, EffectSource>();
   /** Run in reverse order. */
@@ -152,8 +152,13 @@ export class Rig implements Surroundings {
     return this.encoding.registryUrl;
   }
 
-  get isSpring(): boolean {
-    return this.framework === 'spring';
+  /** The id of the framework that the service is built on. */
+  get framework(): string | undefined {
+    const { broker, traits } = this.conversation;
+    const queues = [...traits.fetchedTopics].filter(isQueued);
+    return (
+      this.settings.framework ?? this.#logged ?? frameworkWith('wire', broker, ...traits.clientNames, ...queues)?.id
+    );
   }
 
   /** Whether every service has an instance that can take messages. */
@@ -194,7 +199,9 @@ export class Rig implements Surroundings {
 
   onOutput(text: string): void {
     if (this.starts <= this.settings.services.length)
-      this.framework ??= FRAMEWORKS.find(([, sign]) => sign.test(text))?.[0];
+      this.#logged ??= frameworkWith('log', this.conversation.broker, text)?.id;
+    if (this.deadLetters.isBaseline)
+      this.#unhandled ??= rejectionIn(text, frameworkNamed(this.framework), this.settings);
     if (this.settings.effectsStdout?.test(text)) this.#output.add({ text });
   }
 
@@ -215,6 +222,7 @@ export class Rig implements Surroundings {
     const { latest } = this;
     const { rejection } = this.broker;
     if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);
+    if (this.#unhandled) throw new CheckSetupError(this.#unhandled);
     for (const [name, broker] of this.conversation.traits.brokerDependencies)
       throw new CheckSetupError(dependencyProblem(name, broker, this.conversation.broker));
     for (const { isAlive, readyAtMs } of this.instances)

@@ -22,6 +22,7 @@ export interface Step {
   readonly topic: string;
   readonly message: string | undefined;
   readonly key: string | undefined;
+  readonly task?: string | undefined;
   readonly routingKey?: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly schema: string | undefined;

@@ -163,7 +163,9 @@ function formatHint({ feed, rig }: Search, [example]: readonly Message[]): strin
   const lacksType = [rig.previous, rig.latest].some((each) => each?.output.some((line) => NO_TYPE_HEADER.test(line)));
   const advice = lacksType
     ? 'Its deserializer needs the class in a header. Add --header __TypeId__=CLASS, with the value that its producer sends.'
-    : 'Use --message, --input or --schema for another format, and --header if it needs one.';
+    : rig.settings.task !== undefined
+      ? `Check that --message has what ${rig.settings.task} expects.`
+      : 'Use --message, --input or --schema for another format, and --header if it needs one.';
   return feed.source.isLog ? `mqlab sent ${value}. ${advice}` : '';
 }
 

@@ -9,6 +9,7 @@ import { BROKERS } from '../brokers/list.ts';
 import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from '../discovery/discover.ts';
+import { frameworkWith } from '../frameworks/list.ts';
 import type { ServiceCheck } from '../options.ts';
 import { previewGate } from '../rig/real/gate.ts';
 import { checkReachable } from '../rig/real/sockets.ts';
@@ -19,6 +20,7 @@ import { startServices } from '../run/start.ts';
 import { parseDependency } from '../stores/address.ts';
 import { FILE_STORE } from '../stores/list.ts';
 import { maskSecrets } from '../stores/masking.ts';
+import { stateOf } from './framework.ts';
 import { optionsOfJob, settingsOfJobs } from './jobs.ts';
 import { PARTITIONS_MAX } from './option-table.ts';
 import { fail } from './option-types.ts';
@@ -49,6 +51,8 @@ export async function discover(ofAll: ServiceCheck, isComplete = false): Promise
   const options = optionsOfJob(ofAll, 1);
   const given = settingsOf(options, false);
   const found: string[] = [];
+  const state = stateOf(given.framework, given.steps, [...given.expectations.keys()]);
+  if (state.length > 0) found.push(`A failed task also writes a result, so --task implies --ignore '${state}'.`);
   const configured = given.services.flatMap(
     ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
   );
@@ -186,7 +190,10 @@ async function fromSubscription(
     const subscribed = [...traits.requestedTopics].filter(
       (topic) => traits.fetchedTopics.has(topic) || !traits.producedTopics.has(topic),
     );
-    const isInput = (topic: string): boolean => !SECONDARY_TOPIC.test(topic) && !rig.deadLetters.has(topic);
+    const isInput = (topic: string): boolean =>
+      !SECONDARY_TOPIC.test(topic) &&
+      !frameworkWith('secondary', rig.conversation.broker, topic) &&
+      !rig.deadLetters.has(topic);
     const fetched = [...traits.fetchedTopics];
     const topics = [fetched, subscribed].find((each) => each.some(isInput))?.filter(isInput) ?? fetched;
     if (topics.length > 1)

@@ -6,6 +6,7 @@ import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import { KAFKA, RABBITMQ } from '../broker-terms.ts';
 import { FAULTS } from '../faults/list.ts';
+import { FRAMEWORKS } from '../frameworks/list.ts';
 import type * as Api from '../options.ts';
 import { GUARANTEES } from '../rig/expectations.ts';
 import { DEFAULT_OUTAGE_MS } from '../timing.ts';
@@ -39,6 +40,7 @@ const origin = t.object<Api.SecretsOrigin>({
 });
 const step = t.object<Api.StepOptions>({
   message: key(t.json, 'The message of this step. Required.'),
+  task: key(text, 'Default: the `task` of the check.'),
   topic: key(text, 'Default: the `topic` of the check.'),
   key: key(text, 'Default: the `key` of the check.'),
   routingKey: key(text, 'On RabbitMQ. Default: the `routingKey` of the check.'),
@@ -73,6 +75,9 @@ export const GROUPS = {
     ),
     services: key(t.map(service), 'Several services by name, in place of `command`. `send` reaches the first one.'),
     cwd: key(text, 'The directory in which all commands run. Default: that of the config file.'),
+    framework: flag(t.oneOf(FRAMEWORKS.map(({ id }) => id)), '<name>').about(
+      `The framework, if a script hides it: ${FRAMEWORKS.map(({ id }) => `\`${id}\``).join(', ')}.`,
+    ),
     env: flag(t.pairs(), '<name=value>').about(
       'Variables for the service. `{bootstrap}`, `{amqp}`, `{port}`, `{dir}`, `{http}` and `{registry}` are replaced.',
     ),
@@ -102,6 +107,9 @@ export const GROUPS = {
     }).about('Topics that are created before the service starts. A string is `NAME` or `NAME:PARTITIONS`.'),
     message: flag(t.json, '<template>', NOT_SENT).about(
       'The message, with `{id}` or `{uuid}` in place of its id. Default: `{"id":"{id}"}`.',
+    ),
+    task: flag(text, '<name>', NOT_SENT).about(
+      'The Celery task, Dramatiq actor or NestJS pattern. `message` then has only its arguments.',
     ),
     headers: flag(t.pairs(), '<name=value>', { ...NOT_SENT, flag: '--header' }).about(
       'The headers of each message, with the placeholders of `message`.',

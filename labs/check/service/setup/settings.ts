@@ -17,6 +17,7 @@ import { checkAccept } from './accept.ts';
 import { brokerFor } from './broker-options.ts';
 import { withTemplates } from './config-templates.ts';
 import { depthOf } from './depth.ts';
+import { stateOf, withFramework, withVariables } from './framework.ts';
 import {
   flagOf,
   givenOrDefault,
@@ -41,19 +42,21 @@ const CONTAINER =
  * @param needsTopic False while the topic is still to be discovered.
  * @param broker Takes the place of the one that the options name. It need not be in `../brokers/list.ts`.
  */
-export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: BrokerDefinition): Settings {
-  checkTypes(options);
-  const listed = brokerFor(options);
-  const ofBroker = listed.options.settingsOf?.(options);
-  const brokerDefinition = broker ?? listed;
+export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: BrokerDefinition): Settings {
+  checkTypes(given);
+  const listed = brokerFor(given);
+  const ofBroker = listed.options.settingsOf?.(given);
+  const cwd = directoryOf(given.cwd ?? '.');
+  checkVariables('--env', given.env);
+  const services = withTemplates(servicesOf(given, cwd), [given.template ?? []].flat(), cwd);
+  checkValues(given);
+  const options = withFramework(given, services, broker ?? listed);
+  const brokerDefinition = withVariables(broker ?? listed, options.framework);
   const { send, effectsTopic, effectsStdout } = options;
   const topic = options.topic ?? options.sequence?.[0]?.topic;
   const topics = declaredTopics(options.topics);
   const declared = topics.find(({ name }) => name === topic) ?? {};
   const { partitions = Math.min(givenOrDefault(declared, 'partitions'), PARTITIONS_MAX) } = options;
-  const cwd = directoryOf(options.cwd ?? '.');
-  checkVariables('--env', options.env);
-  const services = withTemplates(servicesOf(options, cwd), [options.template ?? []].flat(), cwd);
   if (needsTopic && (topic ?? send) === undefined && brokerDefinition.capabilities.includes('groups')) {
     fail('--topic is required: the topic that the service consumes. For a producer, use --send.');
   }
@@ -65,7 +68,6 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
   if (send === undefined && topic !== undefined && topic === effectsTopic)
     fail('--effects-topic must differ from --topic');
   checkMessages(options, steps);
-  checkValues(options);
   checkStubs(options, services);
   checkAccept(options.accept);
   if (options.topicPrefix !== undefined) checkedTopicPrefix(options.topicPrefix);
@@ -90,7 +92,7 @@ export function settingsOf(options: ServiceCheck, needsTopic = true, broker?: Br
     isAutomatic: sqlite.length > 0 || !(hasEffects(options) || isOutputGiven),
     expect: expectations.get('*') ?? 'exactly-once',
     keys: givenOrDefault(options, 'keys'),
-    ignore: listOf(options.ignore),
+    ignore: [...listOf(options.ignore), ...stateOf(options.framework, steps, [...expectations.keys()])],
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
     faults: selectionOf(options.faults ?? [], brokerDefinition),
@@ -147,9 +149,9 @@ function servicesOf({ command, services, env = {} }: ServiceCheck, cwd: string):
 }
 
 function stepsOf(options: ServiceCheck, topic: string): Step[] {
-  const { sequence, setup, message, key, headers = {}, schema } = options;
+  const { sequence, setup, message, task, key, headers = {}, schema } = options;
   const stepOf = (step: Partial<StepOptions>, isSetup = false): Step => ({
-    ...{ topic, message, key, schema, ...step, isSetup },
+    ...{ topic, message, task, key, schema, ...step, isSetup },
     headers: { ...headers, ...step.headers },
   });
   const first = typeof setup === 'object' ? [setup] : [];

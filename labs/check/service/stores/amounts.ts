@@ -106,7 +106,11 @@ export function fieldsOf(subject: Subject): Fields {
   const visit = (path: string, place: string, value: unknown): number | undefined => {
     if (Array.isArray(value)) {
       add(`${path}.length`, value.length);
-      for (const [index, each] of value.entries()) visit(path, `${place}.${index}`, each);
+      for (const [index, each] of value.entries()) {
+        const number = visit(path, `${place}.${index}`, each);
+        // A message that is an array may have the arguments of a task.
+        if (place === '' && number !== undefined) add(`argument ${index + 1}`, number);
+      }
     } else if (typeof value === 'object' && value !== null) {
       const factors = Object.entries(value).flatMap(([key, each]) => {
         const inner = path === '' ? key : `${path}.${key}`;

@@ -36,7 +36,7 @@ test('the names of the sample services are unique', () => {
   expect(new Set(SERVICES.map(({ name }) => name)).size).toBe(SERVICES.length);
 });
 
-test.for(ADVICE.map(({ id }) => id))(
+test.for(ADVICE.filter(({ isFlaw }) => !isFlaw).map(({ id }) => id))(
   'the advice %s has a buggy sample service, and a "-fixed" variant that is expected to pass',
   (id) => {
     const bugs = SERVICES.filter(({ advice, expected }) => advice === id && expected !== 'pass');

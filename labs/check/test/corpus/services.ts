@@ -1,5 +1,6 @@
 // The corpus: each service, the verdict that `mqlab check` must reach, and the flags that a user would pass.
 import { CLIENT_DEFAULTS } from './rows/client-defaults.ts';
+import { FRAMEWORKS } from './rows/frameworks.ts';
 import { INCIDENTS } from './rows/incidents.ts';
 import { LISTED } from './rows/listed.ts';
 import { RABBITMQ } from './rows/rabbitmq.ts';
@@ -16,4 +17,5 @@ export const SERVICES: readonly Service[] = [
   ...CLIENT_DEFAULTS,
   ...SYSTEMS,
   ...RABBITMQ,
+  ...FRAMEWORKS,
 ];

@@ -79,12 +79,6 @@ export const ADVICE: readonly Advice[] = [
     'If the consumer has crashed, listen for consumer.events.CRASH, and exit if payload.restart is false. kafkajs does not restart after every error. If the handler hangs, give its calls a timeout.',
   ],
   [
-    'nest-handlers',
-    'NestJS',
-    ['unawaited-failure', 'early-commit'],
-    'Await the call in the handler, and let its error escape as a KafkaRetriableException. If several handlers share a pattern, merge them or upgrade NestJS: old versions wait only for the first.',
-  ],
-  [
     'platformatic-resume',
     '@platformatic/kafka',
     ['resumed-late', ...EARLY],
@@ -102,17 +96,5 @@ export const ADVICE: readonly Advice[] = [
     'Kafka Streams',
     ['no-transaction', 'transaction-offsets', 'redelivered', 'two-instances', 'kept-buffer'],
     'Set processing.guarantee=exactly_once_v2.',
-  ],
-  [
-    'spring-listener',
-    'Spring Kafka',
-    [...EARLY, 'out-of-order-commit', 'unawaited-failure'],
-    'Finish the work before the @KafkaListener method returns, and let its exception escape. An error handler must not swallow that exception. Do not hand the work to another thread.',
-  ],
-  [
-    'spring-error-handler',
-    'Spring Kafka',
-    ['gave-up'],
-    'The default error handler skips a record after ten attempts. Define a DefaultErrorHandler bean with new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS).',
   ],
 ];

@@ -18,16 +18,10 @@ export const ADVICE_ZH: Readonly<Record<string, string>> = {
     '处理函数运行期间，kafkajs 不会发送心跳。请在 eachBatch 里每处理完一条消息就 await heartbeat()。',
   'kafkajs-crash':
     '如果是消费者崩溃了，请监听 consumer.events.CRASH，在 payload.restart 为 false 时退出进程。kafkajs 并非遇到任何错误都会重启。如果是处理函数卡住了，请给其中的调用设置超时。',
-  'nest-handlers':
-    '在处理函数里 await 这个调用，出错时抛出 KafkaRetriableException。如果多个处理函数共用一个 pattern，请合并它们或升级 NestJS，旧版本只等待第一个。',
   'platformatic-resume':
     "给 consume() 传入 mode: 'committed' 和 autocommit: false，处理完之后再 await message.commit()。",
   'platformatic-idempotence': '创建生产者时设置 idempotent: true。',
   'java-transaction':
     '在事务里写入输出，并用 sendOffsetsToTransaction(offsets, consumer.groupMetadata()) 提交 offset。',
   'streams-exactly-once': '设置 processing.guarantee=exactly_once_v2。',
-  'spring-listener':
-    '在 @KafkaListener 方法返回之前处理完业务，并让异常抛出。错误处理器不能吞掉这个异常，也不要把业务交给其他线程。',
-  'spring-error-handler':
-    '默认的错误处理器尝试十次后就会跳过消息。请定义一个 DefaultErrorHandler bean，并传入 new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)。',
 };

@@ -1,4 +1,4 @@
-/** Recognizes a Kafka client, and the framework that owns its loop, from what the service sent. */
+/** Recognizes a Kafka client from what the service sent. */
 import type { ListedBroker } from '../listed.ts';
 
 const JAVA = 'the Java client';
@@ -17,23 +17,20 @@ const KNOWN: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^(software )?aiokafka/, 'aiokafka'],
   [/^(software )?kafka-python/, 'kafka-python'],
   [/^software \S*platformatic/, '@platformatic/kafka'],
-  [/^(kafkajs$|nestjs-|assignor RoundRobinAssigner)/, 'kafkajs'],
+  [/^(kafkajs$|assignor RoundRobinAssigner)/, 'kafkajs'],
 ];
 
-export const clientOf: ListedBroker['clientOf'] = (signs, framework) => {
+export const clientOf: ListedBroker['clientOf'] = (signs, hasFramework) => {
   const software = signs.find((sign) => sign.startsWith('software '))?.split(' ');
   const version = /unknown|dev/i.test(software?.[2] ?? '') ? undefined : software?.[2];
   // The software name is more reliable than a client id, which the service may set.
   const candidates = software === undefined ? signs : [software.join(' ')];
   const library = KNOWN.find(([pattern]) => candidates.some((sign) => pattern.test(sign)))?.[1] ?? software?.[1];
   if (library === undefined) return undefined;
-  const isNest = library === 'kafkajs' && (framework === 'nest' || signs.some((sign) => sign.startsWith('nestjs-')));
   const javaOwner = signs.some((sign) => sign === 'assignor stream' || sign.includes('-StreamThread-'))
     ? 'Kafka Streams'
-    : framework === 'spring'
-      ? 'Spring Kafka'
-      : signs.some((sign) => sign.startsWith('kafka-consumer-'))
-        ? 'SmallRye Reactive Messaging'
-        : undefined;
-  return { library, version, owner: isNest ? 'NestJS' : library === JAVA ? javaOwner : undefined };
+    : !hasFramework && signs.some((sign) => sign.startsWith('kafka-consumer-'))
+      ? 'SmallRye Reactive Messaging'
+      : undefined;
+  return { library, version, owner: library === JAVA ? javaOwner : undefined };
 };

@@ -75,22 +75,4 @@ export const ADVICE: readonly Advice[] = [
     ['ignored-cancel'],
     'A loop over the deliveries ends when RabbitMQ cancels the consumer, and NotifyClose() reports nothing. After the loop, call Consume() again, or exit so that the service is restarted.',
   ],
-  [
-    'spring-amqp-ack',
-    'Spring AMQP',
-    ['automatic-ack'],
-    "Set spring.rabbitmq.listener.simple.acknowledge-mode=auto, or AcknowledgeMode.AUTO on the container, which then acknowledges after the listener returns. Spring's name for automatic acknowledgement is NONE.",
-  ],
-  [
-    'spring-amqp-confirms',
-    'Spring AMQP',
-    ['no-confirms'],
-    'Set spring.rabbitmq.publisher-confirm-type=correlated, pass a CorrelationData to convertAndSend(), and wait for its getFuture(). Unless the confirm is an ack, publish again or report the failure.',
-  ],
-  [
-    'spring-amqp-requeue',
-    'Spring AMQP',
-    ['requeue-loop'],
-    'By default, the container requeues a message when the listener throws. For a message that cannot succeed, throw AmqpRejectAndDontRequeueException, and give the queue a dead-letter exchange.',
-  ],
 ];

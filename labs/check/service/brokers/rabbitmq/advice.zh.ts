@@ -21,10 +21,4 @@ export const ADVICE_ZH: Readonly<Record<string, string>> = {
     '连接或信道关闭时，遍历消息的循环会结束，发送方则通过 NotifyClose() 得知。此时应重连，或者直接退出，让服务被重新拉起。',
   'amqp091-cancel':
     'RabbitMQ 取消消费者时，遍历消息的循环会结束，而 NotifyClose() 不会有任何通知。循环结束后要再次调用 Consume()，或者直接退出，让服务被重新拉起。',
-  'spring-amqp-ack':
-    '设置 spring.rabbitmq.listener.simple.acknowledge-mode=auto，或者给容器设置 AcknowledgeMode.AUTO，容器会在监听方法返回后再确认。RabbitMQ 的自动确认在 Spring 里叫 NONE。',
-  'spring-amqp-confirms':
-    '设置 spring.rabbitmq.publisher-confirm-type=correlated，给 convertAndSend() 传入 CorrelationData，并等待它的 getFuture()。结果不是 ack 时，重新发送或向上报告失败。',
-  'spring-amqp-requeue':
-    '监听方法抛出异常时，容器默认会让消息重新入队。对无法处理的消息，请抛出 AmqpRejectAndDontRequeueException，并给队列配置死信交换机。',
 };

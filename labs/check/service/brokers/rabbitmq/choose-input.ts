@@ -1,4 +1,7 @@
 /** Chooses the queue that gets mqlab's messages, and the exchange and routing key with which they arrive. */
+
+import { RABBITMQ } from '../../broker-terms.ts';
+import { frameworkWith } from '../../frameworks/list.ts';
 import { hasDeadLetterName } from '../../judge/dead-letter-topics.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Binding, Route, Topology } from './topology.ts';
@@ -66,7 +69,8 @@ function candidatesOf(topology: Topology, consumed: readonly string[]): readonly
   const isDownstream = (queue: string): boolean =>
     consumed.some((each) => reaches(each, queue) && !reaches(queue, each));
   const isNamed = (queue: string): boolean => hasDeadLetterName(queue) || /retry/i.test(queue);
-  return [isReply, isDownstream, isNamed].reduce(
+  const isOfFramework = (queue: string): boolean => frameworkWith('secondary', RABBITMQ, queue) !== undefined;
+  return [isReply, isOfFramework, isDownstream, isNamed].reduce(
     (left, isSecondary) => (left.every(isSecondary) ? left : left.filter((each) => !isSecondary(each))),
     consumed,
   );

@@ -1,4 +1,4 @@
-/** Recognizes a RabbitMQ client, and the framework that owns its loop, from what the service sent. */
+/** Recognizes a RabbitMQ client from what the service sent. */
 import type { ListedBroker } from '../listed.ts';
 
 /** The pattern is matched against the product, version, platform and name of an AMQP connection. */
@@ -13,14 +13,10 @@ const AMQP_CLIENTS: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^amqp\tRabbitMQ\t.*\t\.NET/, 'the RabbitMQ .NET client'],
 ];
 
-export const clientOf: ListedBroker['clientOf'] = (signs, framework) => {
+export const clientOf: ListedBroker['clientOf'] = (signs) => {
   const sign = signs.find((each) => each.startsWith('amqp\t')) ?? '';
-  const [, product, version = '', , connection = ''] = sign.split('\t');
+  const [, product, version = ''] = sign.split('\t');
   const library = AMQP_CLIENTS.find(([pattern]) => pattern.test(sign))?.[1] ?? product;
   if (!library) return undefined;
-  const isSpring =
-    library.includes('Java') && (framework === 'spring' || /^(rabbitConnectionFactory|SpringAMQP)#/.test(connection));
-  const isNest = library === 'amqplib' && framework === 'nest';
-  const owner = isSpring ? 'Spring AMQP' : isNest ? 'NestJS RabbitMQ transport' : undefined;
-  return { library, version: /^\d/.test(version) ? version : undefined, owner };
+  return { library, version: /^\d/.test(version) ? version : undefined };
 };

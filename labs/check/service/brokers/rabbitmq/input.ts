@@ -5,6 +5,7 @@ import { groupBy } from '../../group-by.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Input, RigView } from '../../rig/broker.ts';
 import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
+import { inEnvelope } from '../../rig/tasks.ts';
 import type { Outgoing } from './admin.ts';
 import type { Envelope } from './queues.ts';
 import { REPLY } from './replies.ts';
@@ -46,7 +47,7 @@ export class QueueInput implements Input {
     const { queues: ledger, admin } = this.#host;
     const exchange = await this.#exchangeFor(queues, items);
     const outgoing: Outgoing[] = [];
-    for (const item of items) outgoing.push(await this.#encode(item, exchange ?? ''));
+    for (const item of items) outgoing.push(await this.#encode(item, exchange ?? '', queues[0] ?? ''));
     // A delivery can come before the confirm.
     const copies = items.map(({ message, record }, at) => {
       const { body, options } = outgoing[at]!;
@@ -88,7 +89,8 @@ export class QueueInput implements Input {
       .catch((error) => (error.code === REPLY.notFound ? undefined : cannotPublish(error)));
   }
 
-  async #encode({ message, record }: OwnedRecord, exchange: string): Promise<Outgoing> {
+  async #encode({ message, record: plain }: OwnedRecord, exchange: string, queue: string): Promise<Outgoing> {
+    const record = inEnvelope(plain, message.id, queue, this.#rig.settings);
     const { value } = await this.#rig.encoding.encode(record, 0);
     const { routingKey, headers: matching } = this.#routeOf(record);
     const headers: Record<string, unknown> = { ...matching };

@@ -43,9 +43,11 @@ export class AmqpProxy {
     return this.#server.port;
   }
 
-  /** The queues that the instance consumes. */
+  /** The queues that the instance consumes, apart from those for control traffic. */
   get queues(): string[] {
-    return [...new Set(this.#sessions.flatMap(({ consumer }) => consumer.queues))];
+    return [...new Set(this.#sessions.flatMap(({ consumer }) => consumer.queues))].filter(
+      (queue) => !this.#parts.host.isControl(queue),
+    );
   }
 
   get #sessions(): Session[] {

@@ -1,5 +1,7 @@
 /** What the proxies of one check share: the topology, and the messages in it. Nothing in it is anyone else's. */
-import { queueNamed } from '../../broker-terms.ts';
+
+import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
+import { frameworkWith } from '../../frameworks/list.ts';
 import { NETWORK, type Network } from '../../network.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { Message } from '../../rig/messages.ts';
@@ -56,6 +58,12 @@ export class VirtualHost {
     return this.topology.queues.get(queue)?.table['x-queue-type'] === 'quorum';
   }
 
+  /** Whether a queue or an exchange has a framework's control traffic, and the user has not made it the input. */
+  isControl(name: string): boolean {
+    const isInput = this.queues.inputs.has(queueNamed(name)) || this.input?.exchange === name;
+    return !isInput && frameworkWith('control', RABBITMQ, name) !== undefined;
+  }
+
   /** Empties the queues of these copies, while no instance consumes them. */
   async discard(copies: readonly Copy[]): Promise<void> {
     for (const queue of new Set(copies.map((each) => each.queue)))
@@ -66,7 +74,8 @@ export class VirtualHost {
   envelopeOf({ exchange, routingKey }: Omit<Route, 'headers'>, { properties, body: bytes }: Content): Envelope {
     const { headers, messageId, correlationId, expiration, isPersistent } = properties;
     const body = this.#conversation.decode(bytes);
-    const text = [body, messageId, correlationId, JSON.stringify(headers)].join(' ');
+    // An event about a task can quote its arguments.
+    const text = this.isControl(exchange) ? '' : [body, messageId, correlationId, JSON.stringify(headers)].join(' ');
     const ttlMs = expiration === '' ? undefined : Number(expiration);
     return { exchange, routingKey, headers, text, body, isPersistent, ttlMs };
   }
@@ -111,6 +120,7 @@ export class VirtualHost {
     const { exchange, routingKey } = envelope;
     if (exchange !== '') await attempt(provisioner.ensureExchange(exchange));
     else if (!queues.consumed.has(routingKey)) await attempt(provisioner.ensureQueue(routingKey));
+    if (this.isControl(exchange)) return [];
     const routed = provisioner.isEntrance(exchange) ? this.inputQueuesFor(envelope) : topology.route(envelope);
     if (routed.length > 0 || exchange === '') return routed.map((queue) => [queueNamed(queue), queue]);
     // Keys that differ only in an id or a number are one kind of output.
