@@ -47,6 +47,18 @@ test.for([
 });
 
 test.for([
+  ['docker.elastic.co/elasticsearch/elasticsearch:8.15.0', 9200, { STORE: 'http://x:9200' }],
+  ['opensearchproject/opensearch:3', 9200, { STORE_HOST: 'x', STORE_PORT: '9200' }],
+  ['quay.io/minio/minio', 9000, { STORE: 'http://x:9000' }],
+  ['localstack/localstack', 4566, { STORE_HOST: 'x', STORE_PORT: '4566' }],
+] as const)('a container of %s is a store at its published port', async ([image, port, environment], context) => {
+  const services = { x: { image, ports: [`17000:${port}`] }, app: { build: '.', environment } };
+  const { options, found } = (await compose(context, { 'compose.yaml': JSON.stringify({ services }) }))!;
+  expect(options.dependencies).toEqual({ STORE: 'http://127.0.0.1:17000' });
+  expect(found.join()).not.toContain('stub');
+});
+
+test.for([
   ['postgres://postgres:postgres@postgres/postgres', 'postgres://postgres:postgres@127.0.0.1:15432/postgres'],
   ['jdbc:postgresql://shop-db:5432/shop', 'jdbc:postgresql://127.0.0.1:15432/shop'],
   ['host=primary dbname=shop', 'host=127.0.0.1 dbname=shop port=15432'],

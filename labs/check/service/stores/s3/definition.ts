@@ -10,6 +10,7 @@ export const s3: ServerStore = {
   schemes: /minio/,
 
   mentions: /(^|_)(s3|minio)(_?(endpoint(_url)?|host|address)|$)$|^minio_url$|^AWS_ENDPOINT(_URL)?$/i,
+  needsPort: true,
   urlScheme: 'http',
   images: /minio|seaweedfs|localstack|s3mock|garage|rustfs/,
   tools: /minio\/mc|aws-cli/,

@@ -1,6 +1,7 @@
 """Indexes each batch with one bulk request, and then commits.
 
 Bug: it takes the status 200 for success, although the response can reject single items.
+Fix: it exits without a commit if the response has errors.
 """
 import json
 import os

@@ -1,6 +1,7 @@
 """Uploads each batch as a multipart upload, and then commits. The client makes one attempt per request.
 
 Bug: it only logs an InternalError of the request that completes the upload.
+Fix: it exits without a commit.
 """
 import os
 import uuid

@@ -1,6 +1,7 @@
 """Uploads each batch as an object of JSON lines with gzip, and then commits.
 
 Bug: it numbers its objects from 0 after each start, so it overwrites the earlier ones.
+Fix: each name has a UUID.
 """
 import gzip
 import os
