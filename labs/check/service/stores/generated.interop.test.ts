@@ -9,6 +9,7 @@ const SIZE_MAX: Partial<Record<StoreKind, number>> = {
   mysql: 100,
   redis: 100,
   mongodb: 100,
+  clickhouse: 100,
   elasticsearch: 100,
   s3: 100,
 };

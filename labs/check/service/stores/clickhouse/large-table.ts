@@ -5,7 +5,6 @@
  * - With FINAL, the rows of a key can be in any part, so a bucket has the keys with one hash.
  * - A table without parts is scanned for each read.
  */
-import { append } from '../collection.ts';
 import type { Client } from './client.ts';
 import { lineOf, quoteAll } from './literal.ts';
 
@@ -19,6 +18,8 @@ export interface Part {
 /** In SQL. */
 export interface Selection {
   readonly table: string;
+  /** The names of its columns, and the expressions for their values. */
+  readonly stored: string;
   readonly columns: string;
   /** The sorting key, if the table is read with FINAL. */
   readonly mergedBy: string | undefined;
@@ -98,18 +99,17 @@ export class Buckets {
       for (const name of names) yield [name, await this.#page(name)];
       return;
     }
-    const { table, columns, mergedBy } = this.#selection;
+    const { table, stored, columns, mergedBy } = this.#selection;
     const step = Math.ceil((HASH_BUCKETS * PAGE_ROWS) / (this.#parts ? rowsIn(this.#parts) + 1 : 8 * PAGE_ROWS));
     // PREWHERE filters before FINAL merges. That is sound, because it keeps all rows of a key or none.
     const source = `${table} ${mergedBy ? 'FINAL PREWHERE' : 'WHERE'} ${this.#bucketIn()} IN`;
     for (let at = 0; at < names.length; at += step) {
       const wanted = new Map(names.slice(at, at + step).map((name): [string, string[]] => [name, []]));
+      // Without the subquery, a SummingMergeTree of version 18 would also add up the bucket of its filter.
+      const rows = `(SELECT ${stored} FROM ${source} (${[...wanted.keys()]}))`;
       // The bucket is a last value, which no column reads.
-      for (const line of await this.#client.lines(
-        `${columns}, ${this.#bucketIn()}`,
-        `${source} (${[...wanted.keys()]})`,
-      ))
-        append(wanted, line.slice(line.lastIndexOf(',') + 1, -1), line);
+      for (const line of await this.#client.lines(`${columns}, ${this.#bucketIn()}`, rows))
+        wanted.get(line.slice(line.lastIndexOf(',') + 1, -1))!.push(line);
       for (const [name, lines] of wanted) yield [name, lines.join('\n')];
     }
   }

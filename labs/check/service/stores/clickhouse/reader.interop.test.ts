@@ -116,6 +116,15 @@ describe.skipIf(whyNoClickhouse() !== null)('the ClickHouse reader', () => {
       expect(changedBetween(before, await state.snapshot(true))).toEqual([]);
     });
 
+    test('an amount that is added to an existing row counts once', async () => {
+      await server.run(
+        table('t', 'SummingMergeTree ORDER BY id'),
+        `INSERT INTO t SELECT toString(number), 1 FROM numbers(${size})`,
+      );
+      const { deviations, twice, irregular } = await (await open()).learnInserts('t', (_, n) => `'${n % size}', 5`);
+      expect([await deviations(twice), irregular]).toEqual([{ 't.amount': 2 }, []]);
+    });
+
     test('a row that is cancelled or deleted is gone', async () => {
       await server.run(
         'CREATE TABLE t (id UUID, sign Int8) ENGINE = CollapsingMergeTree(sign) ORDER BY id',

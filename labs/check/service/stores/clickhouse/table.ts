@@ -41,6 +41,7 @@ export class StoredTable {
     this.#definition = listed.definition;
     this.#selection = {
       table,
+      stored: columns.map(({ name }) => quoteName(name)).join(),
       columns: expressions.join(),
       mergedBy: isFinal ? listed.sortingKey || '0' : undefined,
       isKeyPlain: isFinal && columns.every(({ isKey, type }) => !isKey || HASHABLE.test(type)),

@@ -1,7 +1,16 @@
 /** Generates handlers that credit an amount for each order. A case knows whether its handler has a bug. */
 import fc from 'fast-check';
 
-export const STORES = ['sqlite', 'postgresql', 'mysql', 'redis', 'mongodb', 'elasticsearch', 's3'] as const;
+export const STORES = [
+  'sqlite',
+  'postgresql',
+  'mysql',
+  'redis',
+  'mongodb',
+  'clickhouse',
+  'elasticsearch',
+  's3',
+] as const;
 export type StoreKind = (typeof STORES)[number];
 
 export interface Case {

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startClickhouse, whyNoClickhouse } from '../../../../../kit/test/clickhouse-server.ts';
 import { startMariadb, whyNoMariadb } from '../../../../../kit/test/mariadb-server.ts';
 import { startMongo, whyNoMongo } from '../../../../../kit/test/mongo-server.ts';
 import { startOpenSearch, whyNoOpenSearch } from '../../../../../kit/test/opensearch-server.ts';
@@ -13,6 +14,7 @@ import type { StoreKind } from './cases.ts';
 const SERVERS = {
   postgresql: [startPostgres, whyNoPostgres],
   mysql: [startMariadb, whyNoMariadb],
+  clickhouse: [() => startClickhouse().then(({ httpUrl, stop }) => ({ url: httpUrl, stop })), whyNoClickhouse],
   redis: [startRedis, whyNoRedis],
   mongodb: [startMongo, whyNoMongo],
   elasticsearch: [startOpenSearch, whyNoOpenSearch],

@@ -12,6 +12,7 @@ import { Wire } from '../../wire.ts';
 import { newLens } from '../lens.ts';
 import { tap } from '../tap.ts';
 import type { Case, Handler } from './cases.ts';
+import { clickhouse } from './clickhouse-handler.ts';
 import * as http from './http-handlers.ts';
 import * as nosql from './nosql-handlers.ts';
 import * as sql from './sql-handlers.ts';
@@ -32,7 +33,7 @@ export async function verdictOf(it: Case, address: string): Promise<Outcome> {
   const lens = newLens();
   const wire = new Wire(lens);
   const proxied = it.store === 'sqlite' ? address : cleanup.use(await tap(address, wire)).url;
-  const handler = await { ...sql, ...nosql, ...http }[it.store](it, address, proxied);
+  const handler = await { ...sql, clickhouse, ...nosql, ...http }[it.store](it, address, proxied);
   cleanup.defer(async () => void (await handler.close()));
   const state = await State.open([{ name: 'DB', text: address, env: {} }], '.', lens, wire);
   cleanup.defer(() => state.close());
