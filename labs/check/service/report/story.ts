@@ -28,7 +28,7 @@ const SUSPECTS_MAX = 3;
 /** Requests without an id that are shown in a row. */
 const ANONYMOUS_MAX = 3;
 /** These are shown beyond that limit, because an update of a shared row can be the duplicate. */
-const DECISIVE = /(^|; )(COMMIT|INSERT|UPDATE|DELETE|MERGE)\b/i;
+const DECISIVE = /(^|; )(COMMIT|INSERT|UPDATE|DELETE|MERGE|PUT|PutObject)\b/i;
 const LOG_CHARACTERS_MAX = 240;
 
 /** The second argument is not used, and is accepted for programs written against release 3f08882. */

@@ -1,6 +1,7 @@
 /** The requests of the reader. None changes a document, or makes one searchable earlier. */
 import { isSafeNumber, parse } from 'lossless-json';
 import { attempt } from '../../attempt.ts';
+import type { HttpResponse } from '../../protocols/http-api.ts';
 import type { Row } from '../collection.ts';
 import { basicAuthorization, HttpClient } from '../http-client.ts';
 import { type Login, NoLoginError } from '../store.ts';
@@ -50,8 +51,9 @@ export class Client {
 
   /** @throws NoLoginError */
   async connect(): Promise<void> {
-    const about = await this.#send<{ tagline?: string }>('GET', '/');
-    this.#isOpenSearch = /opensearch/i.test(about?.tagline ?? '');
+    // A user may read indices without the privilege for this request.
+    const { body } = await this.#request('GET', '/');
+    this.#isOpenSearch = /"The OpenSearch Project|no permissions for/.test(String(body));
   }
 
   /** By name: the indices behind an index, an alias, a data stream or a pattern. */
@@ -130,15 +132,19 @@ export class Client {
     return found.hits.hits;
   }
 
+  async #request(method: string, path: string, json?: object): Promise<HttpResponse> {
+    const headers = { ...this.#authorization, 'content-type': 'application/json' };
+    const response = await this.#http.request(method, path, { headers, body: json && JSON.stringify(json) });
+    if (response.status !== 401) return response;
+    throw 'authorization' in headers ? new Error('access denied (HTTP 401)') : new NoLoginError();
+  }
+
   /** Undefined for the status 404. */
   async #send<T>(method: string, path: string, json?: object): Promise<T | undefined> {
-    const headers = { ...this.#authorization, 'content-type': 'application/json' };
-    const { status, body } = await this.#http.request(method, path, { headers, body: json && JSON.stringify(json) });
+    const { status, body } = await this.#request(method, path, json);
     const text = String(body);
     if (status === 404) return undefined;
     if (status < 300) return parse(text, null, (number) => (isSafeNumber(number) ? Number(number) : number)) as T;
-    if (status === 401 && !('authorization' in this.#authorization)) throw new NoLoginError();
-    if (status === 401) throw new Error('access denied (HTTP 401)');
     const reason = attempt(() => JSON.parse(text).error.reason) ?? text.slice(0, 200);
     throw new Error(
       status === 403 ? `not authorized for "read" or "monitor" (${reason})` : `HTTP ${status} (${reason})`,
