@@ -38,7 +38,7 @@ const TRACE_IDS_BYTES = 24;
 /** Before `textSettings`, a value has the type of its setting. These are strings, and the others varints. */
 const TEXT_SETTING = /_(mode|method|level|format|strictness|ratio|delimiter)$|^(load_balancing|format_schema)$/;
 
-export interface Format {
+interface Format {
   readonly revision: number;
   readonly isCompressed?: boolean;
   readonly encoding?: BufferEncoding;

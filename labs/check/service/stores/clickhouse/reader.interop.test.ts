@@ -103,7 +103,7 @@ describe.skipIf(whyNoClickhouse() !== null)('the ClickHouse reader', () => {
     test.for([
       ['MergeTree ORDER BY id', { t: 2 }],
       ['Log', { t: 2 }],
-      ['ReplacingMergeTree ORDER BY id', {}],
+      ['ReplacingMergeTree ORDER BY (length(id), id)', {}],
       ['SummingMergeTree ORDER BY id', { 't.amount': 2 }],
     ] as const)('a second INSERT into a %s has the effect %j, and a merge has none', async ([engine, expected]) => {
       await server.run(table('t', engine), `INSERT INTO t SELECT toString(number), 1 FROM numbers(${size})`);

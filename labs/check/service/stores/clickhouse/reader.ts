@@ -114,14 +114,22 @@ class ClickhouseStore implements Store {
   /** By the id of their table. Undefined if the user may not list them. */
   async #listParts(within: string): Promise<Map<string, Part[]> | undefined> {
     const rows = await this.#client.optionalRows<[string, string, string, ...string[]]>(
-      "concat(database, '.', table), name, rows, bytes_on_disk, modification_time",
+      "concat(database, '.', table), name, rows, data_uncompressed_bytes, bytes_on_disk, modification_time",
       `system.parts WHERE ${within} AND active AND rows > 0`,
     );
     if (rows === undefined) return undefined;
     const tables = [...groupBy(rows, ([id]) => id)].map(([id, all]): [string, Part[]] => {
       const patches = all.filter(([, name]) => name.startsWith('patch-'));
       const parts = all.filter((each) => !patches.includes(each));
-      return [id, parts.map((row) => ({ name: row[1], rows: Number(row[2]), version: `${row} ${patches}` }))];
+      return [
+        id,
+        parts.map((row) => ({
+          name: row[1],
+          rows: Number(row[2]),
+          bytes: Number(row[3]),
+          version: `${row} ${patches}`,
+        })),
+      ];
     });
     return new Map(tables);
   }

@@ -7,7 +7,15 @@ import type { Table } from '../tables.ts';
 import { argumentsOf } from './block.ts';
 import { type Listed, unquoted } from './catalog.ts';
 import type { Client } from './client.ts';
-import { Buckets, checksumOf, type Part, rowsIn, type Selection } from './large-table.ts';
+import {
+  type Buckets,
+  checksumOf,
+  HashedBuckets,
+  PagedBuckets,
+  type Part,
+  rowsIn,
+  type Selection,
+} from './large-table.ts';
 import { parseLine, quoteName } from './literal.ts';
 
 interface Column {
@@ -27,7 +35,8 @@ export class StoredTable {
   readonly #columns: readonly Column[];
   readonly #selection: Selection;
   readonly #schema: Schema;
-  readonly #buckets: Buckets;
+  readonly #paged: Buckets;
+  readonly #hashed: Buckets;
   readonly #definition: string;
 
   constructor(client: Client, listed: Listed, columns: readonly Column[]) {
@@ -47,7 +56,8 @@ export class StoredTable {
       isKeyPlain: isFinal && columns.every(({ isKey, type }) => !isKey || HASHABLE.test(type)),
     };
     this.#schema = schemaOf(listed, columns);
-    this.#buckets = new Buckets(client, this.#selection);
+    this.#paged = new PagedBuckets(client, this.#selection);
+    this.#hashed = new HashedBuckets(client, this.#selection);
   }
 
   /** Rejects if the user may not read it. */
@@ -59,6 +69,7 @@ export class StoredTable {
   at(parts: readonly Part[] | undefined): Omit<Table, 'name'> {
     const { table, columns, mergedBy } = this.#selection;
     const client = this.#client;
+    const buckets = parts === undefined || mergedBy ? this.#hashed : this.#paged;
     const stamp = parts && `${this.#definition} ${parts.map(({ version }) => version)}`;
     const parse = (line: string): Row => {
       const values = parseLine(line);
@@ -81,8 +92,8 @@ export class StoredTable {
         mayBeWritten: false,
         boundary: async () => undefined,
         tail: async () => '',
-        buckets: () => this.#buckets.list(parts),
-        linesOf: (names) => this.#buckets.linesOf(names),
+        buckets: () => buckets.list(parts),
+        linesOf: (names) => buckets.linesOf(names),
         parse,
       }),
     };
