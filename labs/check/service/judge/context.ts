@@ -14,6 +14,8 @@ export interface ScenarioEvent {
   readonly setup: {
     readonly services: number;
     readonly hasEffectsCommand: boolean;
+    /** By effect: the name of its kind of store. */
+    readonly stores?: Readonly<Record<string, string | undefined>> | undefined;
     /** The effects that may only record attempts. */
     readonly bookkeeping: readonly string[];
     /** The messages are the user's records, so one may have more effects than another. */

@@ -1,11 +1,12 @@
 /** Chooses the words for a cause and its fix from those of the brokers and the frameworks. */
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { BROKERS, brokerNamed } from '../brokers/list.ts';
-import { GENERAL_RULES, type Rule } from '../brokers/rules.ts';
-import { GENERAL_RULES_ZH, type RuleZh } from '../brokers/rules.zh.ts';
+import { ATOMIC, GENERAL_RULES, type Rule } from '../brokers/rules.ts';
+import { ATOMIC as ATOMIC_ZH, GENERAL_RULES_ZH, type RuleZh } from '../brokers/rules.zh.ts';
 import type { FrameworkAdvice } from '../frameworks/framework.ts';
 import { FRAMEWORKS } from '../frameworks/list.ts';
 import type { Cause } from '../judge/cause.ts';
+import { SERVERS } from '../stores/list.ts';
 
 /** For each cause, the words of the first broker that has any. */
 export const RULES: Readonly<Record<Cause, Rule>> = Object.assign(
@@ -61,4 +62,12 @@ export function fixOf(
   const isContradicted = claimed !== undefined && attempts !== undefined && attempts !== claimed;
   if (advice === undefined || isContradicted) return ruleOf(cause, broker, lang)[2];
   return lang === 'en' ? advice.fix : advice.fixZh;
+}
+
+/** A store without transactions has another way to deduplicate. */
+export function forStore(fix: string, store: string | undefined, lang: Language): string {
+  const own = SERVERS.find(({ name }) => name === store)?.idempotence?.[lang];
+  const atomic = lang === 'en' ? ATOMIC : ATOMIC_ZH;
+  if (own === undefined) return fix;
+  return fix.includes(atomic) ? fix.replace(atomic, own) : `${fix} ${own}`;
 }

@@ -14,7 +14,7 @@ import { PHRASES } from '../phrases/phrases.ts';
 import type { Violation } from '../result.ts';
 import { scenarioFor } from '../run/case.ts';
 import type { Run } from '../run/run.ts';
-import { fixOf, ruleOf } from './advice.ts';
+import { fixOf, forStore, ruleOf } from './advice.ts';
 import type { Client } from './clients.ts';
 
 export { QUESTIONS } from './advice.ts';
@@ -50,7 +50,8 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined, lang
   const isBookkeeping = sighting.kind !== 'lost' && effect !== null && setup.bookkeeping.includes(effect);
   // With several services, the client that was seen may be that of another one.
   const attempts = attemptsOf(sighting.history, sighting.id);
-  const fix = fixOf(causeId, setup.services === 1 ? client : undefined, attempts, broker, lang);
+  const general = fixOf(causeId, setup.services === 1 ? client : undefined, attempts, broker, lang);
+  const fix = BY_ID.includes(causeId) ? forStore(general, setup.stores?.[effect ?? ''], lang) : general;
   const remarks = [
     BY_ID.includes(causeId) &&
       HTTP_EFFECT.test(effect ?? '') &&

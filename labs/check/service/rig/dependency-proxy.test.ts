@@ -133,3 +133,18 @@ test.for(['together with', 'after'])(
       .toMatchObject({ role: 'write', isInTransaction: true, shape: 'INSERT INTO inbox VALUES (?)' });
   },
 );
+
+test("a held request does not get the server's response to its missing body", async () => {
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    socket.on('error', () => {}).once('data', () => socket.write('HTTP/1.1 100 Continue\r\n\r\n'));
+    socket.on('end', () => socket.end('HTTP/1.1 500 Error\r\ncontent-length: 0\r\n\r\n'));
+  });
+  const { id, dial, conversation } = await open(server, new Promise(() => {}));
+  const closed = once(server, 'connection').then(([socket]) => new Promise((resolve) => socket.on('close', resolve)));
+  const client = dial();
+  client.write(`PUT /a HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: ${id.length}\r\n\r\n`);
+  await once(client, 'data');
+  client.resume().end(id);
+  await Promise.all([closed, once(client, 'close')]);
+  expect(conversation.history.find(({ type }) => type === 'request')).not.toHaveProperty('outcome');
+});

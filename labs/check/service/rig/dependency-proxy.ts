@@ -17,6 +17,7 @@ import { attempt } from '../attempt.ts';
 import type { Clock } from '../clock.ts';
 import { brokerGreetedBy } from '../discovery/brokers/greeting.ts';
 import { type Listener, NETWORK, type Network, type Socket } from '../network.ts';
+import { http } from '../protocols/http.ts';
 import type { HttpResponse } from '../protocols/http-api.ts';
 import { gatewayError, isKeptAlive } from '../protocols/http-errors.ts';
 import { responseBytes, withHost } from '../protocols/http-framing.ts';
@@ -317,7 +318,9 @@ class ProxiedConnection {
   #release(requests: readonly Request[]): void {
     // The close of a killed instance may not have been noticed yet.
     if (this.#state !== 'holding' || !this.#route.instance.isAlive) return;
-    if (this.#server.destroyed && this.#decoder.protocol !== 'http') return this.#disconnect();
+    // After `Expect: 100-continue`, the head has gone with the old connection.
+    const canResend = this.#decoder.protocol === 'http' && http.matches(requests[0]!.bytes) === 'yes';
+    if (this.#server.destroyed && !canResend) return this.#disconnect();
     if (this.#server.destroyed) this.#connect();
     this.#forward(requests);
     this.#route.conversation.touch(this.#calls.requested);
@@ -380,6 +383,8 @@ class ProxiedConnection {
       // A call that a shutdown cancels has not failed.
       if (!instance.isSignaled) this.#calls.onBreak(this.#queued);
     }
+    // A server that has the head of a held request responds to its missing body, which is no result of that request.
+    if (this.#state === 'holding' && this.#canRespond) this.#server.destroy();
     // Bytes that were sent before the close still arrive, unless they are held.
     this.#cancelFlush?.();
     this.#flush();

@@ -69,6 +69,11 @@ export class Stores {
     return this.#learned?.effects ?? [];
   }
 
+  /** By effect: the name of its kind of store. */
+  get products(): Record<string, string | undefined> {
+    return Object.fromEntries(this.effects.map(({ name, store }) => [name, this.#state.serverOf(store)?.name]));
+  }
+
   learn(batches: readonly Batch[], options: LearnOptions): Learned {
     this.#learned = { ...learn(batches, options), batches };
     const { effects, masked } = this.#learned;

@@ -79,6 +79,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
     setup: {
       services: rig.settings.services.length,
       hasEffectsCommand: rig.settings.effects !== undefined,
+      stores: rig.stores?.products,
       bookkeeping: judgedEffects(rig).flatMap((each) => (each.isBookkeeping ? nameOf(each) : [])),
       ...(rig.settings.input !== undefined && { hasVariedInput: true }),
     },

@@ -154,7 +154,13 @@ function scenarioOf(flag: v.GenericSchema) {
       ...all(flag, 'hasDatabase hasRelay isVisible isSequence'),
       producer: v.nullable(object({ acks: number, isIdempotent: flag })),
     }),
-    setup: object({ services: count, hasEffectsCommand: flag, bookkeeping: texts, hasVariedInput: maybe }),
+    setup: object({
+      services: count,
+      hasEffectsCommand: flag,
+      stores: v.optional(v.record(text, v.optional(text))),
+      bookkeeping: texts,
+      hasVariedInput: maybe,
+    }),
     duplicatedBefore: v.optional(byId(amount)),
   });
 }

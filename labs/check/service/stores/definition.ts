@@ -1,4 +1,5 @@
 /** What `NAME/definition.ts` says about a store. The engine asks it for a property, and never for its name. */
+import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
 import type { Protocol } from '../protocols/protocol.ts';
 import type { Login, Store } from './store.ts';
@@ -90,6 +91,8 @@ export interface ServerStore extends Product {
   ): Partial<Login>;
   /** The database of a connection that names none. */
   defaultDatabase?(login: Login): string;
+  /** How to make a write idempotent, if the store has no transactions. */
+  readonly idempotence?: Readonly<Record<Language, string>>;
   readonly needsUser?: true;
   /** One reader covers all databases of the server. Otherwise each database that is written gets its own. */
   readonly readsAllDatabases?: true;

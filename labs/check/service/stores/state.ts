@@ -175,6 +175,11 @@ export class State {
     }
   }
 
+  /** @param label The `store` of a collection. */
+  serverOf(label: string): ServerStore | undefined {
+    return this.#sources.find((each) => each.label === label)?.server;
+  }
+
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;

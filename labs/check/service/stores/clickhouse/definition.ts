@@ -34,5 +34,9 @@ export const clickhouse: ServerStore = {
 
   open: async (login) => (await import('./reader.ts')).open(login),
   defaultDatabase: () => 'default',
+  idempotence: {
+    en: 'Insert into a ReplacingMergeTree with the message id in its ORDER BY, and query it with FINAL. Compute sums from that table, because a materialized view counts every insert.',
+    zh: '写入 ReplacingMergeTree 表，把消息 id 放进 ORDER BY，查询时加上 FINAL。汇总值要从这张表计算，因为物化视图会统计每一次插入。',
+  },
   readsAllDatabases: true,
 };

@@ -26,5 +26,9 @@ export const elasticsearch: ServerStore = {
 
   open: async (login) => (await import('./reader.ts')).open(login),
   login: (_, variable) => ({ database: undefined, token: variable('API_KEY') }),
+  idempotence: {
+    en: 'Use the message id as the _id of the document. For a counter, keep the processed ids in its document, and check them in the update script.',
+    zh: '用消息 id 作为文档的 _id。如果是计数器，把已处理的 id 存在同一个文档里，并在更新脚本中判断。',
+  },
   readsAllDatabases: true,
 };

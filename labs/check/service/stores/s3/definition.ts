@@ -27,5 +27,9 @@ export const s3: ServerStore = {
     region: options.get('region') ?? variable('REGION', 'DEFAULT_REGION'),
     database: database?.split('/')[0] || variable('BUCKET', 'BUCKET_NAME'),
   }),
+  idempotence: {
+    en: 'Write one object for each message, with its id as the key. With batches, let the readers remove duplicates by id.',
+    zh: '每条消息写一个对象，并用消息 id 作为对象的 key。如果按批写入，就由读取方按 id 去重。',
+  },
   readsAllDatabases: true,
 };

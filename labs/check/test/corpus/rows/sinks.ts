@@ -10,6 +10,13 @@ export const SINKS: readonly Service[] = [
     effects: ['orders_*'],
     isInCi: true,
   }),
+  ...pair('python-generated-ids', 'generated_ids.py', 'duplicated', {
+    store: 'opensearch',
+    flags: CONSUMER,
+    quick: 'lost-response',
+    output: /PASS|as the\s+_id/,
+    isInCi: true,
+  }),
   ...pair('python-numbered-objects', 'numbered_objects.py', 'lost', {
     store: 's3',
     flags: [...CONSUMER, ...AT_LEAST_ONCE],
