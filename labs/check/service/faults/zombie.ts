@@ -9,7 +9,7 @@ import { startSecond, workOf } from './instances.ts';
 import { NO_GROUP } from './obstacles.ts';
 import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsFileLock } from './pause.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
-import { during, requestName } from './steps.ts';
+import { awaitBatch, during, requestName } from './steps.ts';
 
 const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
 
@@ -65,11 +65,15 @@ export const zombie: FaultDefinition = {
     const isInHiddenCall = request === 'none' && hasUnknownStore(moment, instance);
     const unblock = isInHiddenCall || holdsFileLock(moment, instance) ? excuseBlockedBy(moment, instance) : undefined;
     try {
+      // The next owner's batch is then longer, and the late write may replace it.
+      const { isPut } = moment.call;
+      if (isPut) moment.give(moment.feed.createRound());
       await instance.evict();
       // It cannot fetch while the paused instance has offsets in an open transaction.
       const isUp = ({ isReady, joinAtMs }: Instance): boolean =>
         isReady || (joinAtMs !== null && rig.now() - joinAtMs > HEARTBEAT_WAIT_MS + rig.startMs / 2);
       await workOf(moment, await startSecond(moment, instance, isUp));
+      if (isPut) await awaitBatch(moment, moment.profile.stuckMs / 2);
     } finally {
       if (isInHiddenCall) excuseResumed(moment, instance);
       instance.signal('SIGCONT');

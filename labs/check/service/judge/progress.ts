@@ -62,7 +62,7 @@ export function progressOf(history: History): JudgedMessage[] {
     if (passed.has(message.id) || message.deadLetter !== undefined) return 'passed';
     if (stuck.has(message.id)) return 'open';
     if (!isMissing(message, tally)) return 'done';
-    if (overwritten.has(message.id) && message.isEarlier && message.isCommitted && isWithout(message)) return 'passed';
+    if (overwritten.has(message.id) && message.isCommitted && isWithout(message)) return 'passed';
     // The final wait gives every held message its time, although it names only those of one run.
     if (read.wait?.kind === 'final' && message.isInputCommitted && !lacksEffect(message, tally)) return 'done';
     if (tally.isHeld(message)) return 'held';

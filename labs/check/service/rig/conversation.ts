@@ -52,6 +52,8 @@ export interface Call {
   readonly bytes?: number;
   /** From 1, among the requests of its service to the dependency since the first delivery of the run. */
   readonly position?: number;
+  /** It replaces whatever is at its URL or object key. */
+  readonly isPut?: true;
   /** See `Request`. */
   readonly ownErrors?: readonly TransientError[];
   /** It takes effect only with a later COMMIT. */

@@ -149,6 +149,7 @@ export class DependencyCalls {
       shape,
       isInTransaction,
       ...(requests.length === 1 && requests[0]!.ownErrors && { ownErrors: requests[0]!.ownErrors }),
+      ...(requests.some((each) => each.location ?? (!each.accesses && putUrlIn(each.shape))) && { isPut: true }),
       abort,
     });
   }

@@ -50,6 +50,8 @@ export function learnKeyed(study: Study, warmUp: Change): Keyed {
   // A capped list has lost its oldest entries, and still has more than the newest batch.
   const isCapped =
     collection.schema.isOrdered &&
+    // An element that has its id only from its entry loses it with the entry's next message.
+    collection.entries.some(({ cells }) => [...cells.values()].some(({ kind }) => kind === 'id')) &&
     collection.entries.length >= Math.max(before.entries.length, newest.length + 1) &&
     newest.every(({ id }) => placesOf(collection, id).length > 0);
   if (everyone.some(isEvicted) && !isCapped) return { ...nothing, isTransient: true };

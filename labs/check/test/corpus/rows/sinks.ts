@@ -14,7 +14,7 @@ export const SINKS: readonly Service[] = [
     store: 'opensearch',
     flags: CONSUMER,
     quick: 'lost-response',
-    output: /PASS|as the\s+_id/,
+    output: /"verdict":"pass"|as the _id/,
     isInCi: true,
   }),
   ...pair('python-numbered-objects', 'numbered_objects.py', 'lost', {

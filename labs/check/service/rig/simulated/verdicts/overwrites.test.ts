@@ -41,3 +41,22 @@ test('a URL that names the key of the message holds a state, so a later PUT lose
   expect(new Set(keys).size).toBeLessThan(keys.length / 2);
   expect(result.violations.filter(({ kind }) => kind === 'lost')).toEqual([]);
 });
+
+test.for([
+  ['its first offset loses messages', false, ['overwritten']],
+  ['its first and last offsets passes', true, []],
+] as const)('after a pause, a sink that names an object by %s', async ([, hasEnd, causes]) => {
+  const script: Script = async (service) => {
+    const consumer = service.consumer();
+    for (;;) {
+      const all = await consumer.poll();
+      for (const [partition, records] of Map.groupBy(all, (each) => each.partition)) {
+        const url = `/lake/${partition}/${records[0]!.offset}${hasEnd ? `-${records.at(-1)!.offset}` : ''}`;
+        await service.http.post(url, ordersIn(...records), { method: 'PUT' });
+      }
+      if (all.length > 0) await consumer.commit();
+    }
+  };
+  const { verdict, violations } = await simulate(script, { ...SHORT_WAITS, faults: ['zombie'] });
+  expect([verdict, violations.map(({ causeId }) => causeId)]).toEqual([hasEnd ? 'pass' : 'fail', causes]);
+});
