@@ -61,7 +61,7 @@ export async function runOverHttp(url: string, ...statements: string[]): Promise
   for (const body of statements) {
     const response = await fetch(url, { method: 'POST', body });
     output = (await response.text()).trimEnd();
-    if (!response.ok) throw Object.assign(new Error(output), { status: response.status });
+    if (!response.ok) throw new Error(output);
   }
   return output;
 }

@@ -27,6 +27,8 @@ export interface LargeTable {
   readonly activity: string;
   /** Something other than the service's requests, such as a trigger, may write to it. */
   readonly mayBeWritten: boolean;
+  /** Its first write would need the copy, and a slow read in the warm-up makes the service look slow. */
+  readonly isCopiedAtStart?: boolean;
   /** Where the tail starts. Undefined if new rows can be anywhere. */
   boundary(): Promise<string | undefined>;
   tail(boundary: string): Promise<string>;
@@ -101,7 +103,11 @@ export class Mirror {
     this.#boundary = await table.boundary();
     this.#tail = await this.#tailOf(table);
     const checksums = new Map(await table.buckets(this.#boundary, () => false));
-    if (phase === 'start') return void (this.#checksums = checksums);
+    if (phase === 'start') {
+      this.#checksums = checksums;
+      if (table.isCopiedAtStart) await this.#copyBody(table, lens, checksums);
+      return;
+    }
     await this.#copyBody(table, lens, checksums);
     this.#compare([], linesWithIds(this.#tail, table, lens));
   }

@@ -112,7 +112,7 @@ export function plan(
     const problem = table.gap ?? gaps.get(table);
     if (problem !== undefined) return { ...common, problem };
     if (views.some((view) => !byId.has(view)))
-      return { ...common, problem: 'the user cannot see one of its materialized views' };
+      return { ...common, problem: 'the user lacks the SELECT privilege on one of its materialized views' };
     if (STORING.test(engine)) return common;
     if (engine === 'View' || byId.has(destination) || (engine === 'Null' && views.length > 0))
       return { ...common, isView: true };

@@ -234,7 +234,7 @@ function checksumsOf(sums: Sums): [string, string][] {
   return [...sums].map(([name, sum]) => [name, String(sum)]);
 }
 
-function pagesIn(parts: readonly Part[]): number {
+export function pagesIn(parts: readonly Part[]): number {
   return Math.ceil(Math.max(1, rowsIn(parts) / PAGE.rows, sumOf(parts.map(({ bytes }) => bytes)) / PAGE.bytes));
 }
 

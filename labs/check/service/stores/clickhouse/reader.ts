@@ -10,13 +10,15 @@ import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
 import { isWritten } from '../wire.ts';
 import { type Listed, listTables, type Planned, plan } from './catalog.ts';
 import { ACCESS_DENIED, Client, hasCode } from './client.ts';
-import { MergedError, type Part, rowsIn } from './large-table.ts';
+import { MergedError, type Part, pagesIn, rowsIn } from './large-table.ts';
 import { quoteAll } from './literal.ts';
 import { StoredTable } from './table.ts';
 
 /** UNKNOWN_USER, WRONG_PASSWORD, REQUIRED_PASSWORD and AUTHENTICATION_FAILED. */
 const WRONG_LOGIN = [192, 193, 194, 516];
 const ROWS_MAX = 10_000_000;
+/** With more pages than this in all tables, a large one is copied only when it is written. */
+const COPIED_PAGES_MAX = 6;
 const ATTEMPTS = 10;
 const PENDING_MS_MAX = 5000;
 const PENDING_POLL_MS = 20;
@@ -59,11 +61,13 @@ class ClickhouseStore implements Store {
     await this.#awaitPending(within);
     for (let attempt = 1; ; attempt++) {
       const parts = await this.#listParts(within);
+      const isCopied = parts !== undefined && pagesIn([...parts.values()].flat()) <= COPIED_PAGES_MAX;
       const tables: (Table | UnreadTable)[] = [];
       for (const each of planned) {
         const own = parts && each.engine.endsWith('MergeTree') ? (parts.get(each.id) ?? []) : undefined;
         const isAlias = planned.some(({ fronts }) => fronts.some(({ id }) => id === each.id));
-        if (!isAlias || each.problem !== undefined) tables.push(await this.#tableOf(each, own));
+        if (!isAlias || each.problem !== undefined)
+          tables.push(await this.#tableOf(each, own, isCopied && own !== undefined));
       }
       try {
         return await this.#tables.read(tables, scope);
@@ -83,7 +87,7 @@ class ClickhouseStore implements Store {
     return plan(all, isInScope, (each) => isBlind || isNamed(each));
   }
 
-  async #tableOf(listed: Planned, parts: readonly Part[] | undefined): Promise<Table | UnreadTable> {
+  async #tableOf(listed: Planned, parts: readonly Part[] | undefined, isCopied: boolean): Promise<Table | UnreadTable> {
     const { table, fronts, problem, isView, mayBeWritten, definition } = listed;
     const nameOf = (each: Listed): string => (each.database === (this.#database ?? 'default') ? each.table : each.id);
     // Users know the inner table of a materialized view by the name of the view.
@@ -92,7 +96,7 @@ class ClickhouseStore implements Store {
     if (isView || problem !== undefined) return { ...unread, isView, problem };
     if (rowsIn(parts ?? []) > ROWS_MAX) return { ...unread, problem: 'it has more than 10 million rows' };
     if (!this.#stored.has(definition)) this.#stored.set(definition, await this.#openTable(listed));
-    return { ...unread, ...(this.#stored.get(definition)?.at(parts) ?? { problem: NO_SELECT }) };
+    return { ...unread, ...(this.#stored.get(definition)?.at(parts, isCopied) ?? { problem: NO_SELECT }) };
   }
 
   async #openTable(listed: Listed): Promise<StoredTable | null> {

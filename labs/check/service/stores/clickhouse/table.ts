@@ -66,7 +66,7 @@ export class StoredTable {
   }
 
   /** @param parts Undefined if it has none, or the user may not list them. */
-  at(parts: readonly Part[] | undefined): Omit<Table, 'name'> {
+  at(parts: readonly Part[] | undefined, isCopiedAtStart: boolean): Omit<Table, 'name'> {
     const { table, columns, mergedBy } = this.#selection;
     const client = this.#client;
     const buckets = parts === undefined || mergedBy ? this.#hashed : this.#paged;
@@ -90,6 +90,7 @@ export class StoredTable {
         stamp: stamp ?? String(performance.now()),
         activity: stamp ?? String(performance.now()),
         mayBeWritten: false,
+        isCopiedAtStart,
         boundary: async () => undefined,
         tail: async () => '',
         buckets: () => buckets.list(parts),
