@@ -7,11 +7,11 @@
  */
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { attempt } from '../check/service/attempt.ts';
+import { cacheDirectory } from '../check/service/cache-directory.ts';
 import { isJsonObject } from '../check/service/codecs/json.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
@@ -82,8 +82,4 @@ function withoutSecrets(given: ServiceCheck): string {
 
 function pathOf(key: string): string {
   return join(cacheDirectory(), `check-${key}.json`);
-}
-
-function cacheDirectory(): string {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mqlab');
 }

@@ -24,6 +24,7 @@ import { EVENTS_MAX, makeRoom } from './history-bound.ts';
 import type { Instance } from './instance.ts';
 import type { Ledger } from './ledger.ts';
 import type { Message, Messages } from './messages.ts';
+import { ObjectGuards } from './object-guards.ts';
 import { Offsets } from './offsets.ts';
 import { Overwrites } from './overwrites.ts';
 
@@ -141,6 +142,7 @@ export class Conversation {
   readonly clock: Clock;
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
+  readonly objectGuards = new ObjectGuards();
   readonly overwrites = new Overwrites();
   readonly background = new Background();
   readonly traits: Traits = {

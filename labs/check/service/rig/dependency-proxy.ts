@@ -246,6 +246,11 @@ class ProxiedConnection {
     if (this.#queued.length === 0) return;
     const { name, instance, conversation } = this.#route;
     const requests = this.#queued;
+    const guarded = conversation.objectGuards.check(name, requests, conversation.wire);
+    if (guarded !== undefined) {
+      this.#state = 'gathering';
+      return void guarded.then((isAllowed) => (isAllowed ? this.#dispatch() : this.#disconnect()));
+    }
     this.#queued = [];
     this.#queuedBytes = 0;
     let isHeld = false;

@@ -222,6 +222,8 @@ export class Rig implements Surroundings {
     const { latest } = this;
     const { rejection } = this.broker;
     if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);
+    const { refusal } = this.conversation.objectGuards;
+    if (refusal) throw new CheckSetupError(refusal);
     if (this.#unhandled) throw new CheckSetupError(this.#unhandled);
     for (const [name, broker] of this.conversation.traits.brokerDependencies)
       throw new CheckSetupError(dependencyProblem(name, broker, this.conversation.broker));
@@ -396,10 +398,12 @@ export class Rig implements Surroundings {
     conversation.onHttpCall = (channel, shape, text, key) =>
       channel !== HTTP_CHANNEL && this.httpRoutes.add(`${channel} ${shape}`, text, key);
     conversation.onOverwrite = (url, replaced) => this.httpRoutes.overwrite(url, replaced);
-    const { recognizeApis, Stores } = await import('./stores.ts');
-    if (!settings.isAutomatic) return recognizeApis(settings, conversation);
-    this.stores = await Stores.open(settings, conversation, this.machine);
-    this.#closers.push(() => this.stores!.close());
+    const { guardObjects, recognizeApis, Stores } = await import('./stores.ts');
+    if (settings.isAutomatic) {
+      this.stores = await Stores.open(settings, conversation, this.machine);
+      this.#closers.push(() => this.stores!.close());
+    } else await recognizeApis(settings, conversation);
+    this.#closers.push(await guardObjects(settings, conversation, this.machine));
   }
 
   async #close(): Promise<void> {

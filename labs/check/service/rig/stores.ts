@@ -1,5 +1,7 @@
 /** The databases that mqlab reads itself, and the effects that it has learned in them. */
 import { resolve } from 'node:path';
+import { CheckSetupError } from '../result.ts';
+import { parseDependency } from '../stores/address.ts';
 import { audit } from '../stores/audit.ts';
 import {
   type Batch,
@@ -10,8 +12,10 @@ import {
   measure,
   type StateEffect,
 } from '../stores/learn.ts';
-import { apiAt } from '../stores/login.ts';
+import { SERVERS } from '../stores/list.ts';
+import { apiAt, loginOf } from '../stores/login.ts';
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
+import { NoLoginError } from '../stores/store.ts';
 import { isSameTable } from './background.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
@@ -48,20 +52,10 @@ export class Stores {
 
   /** @throws CheckSetupError if a store cannot be read. */
   static async open(settings: Settings, conversation: Conversation, machine: Machine): Promise<Stores> {
-    const { dependencies, sqlite, readers = {}, cwd, services, readerEnv } = settings;
-    const env = Object.assign({}, readerEnv, machine.env, ...services.toReversed().map((each) => each.env));
-    const targets: StoreTarget[] = [
-      // The service's credentials must not override those of a reader.
-      ...dependencies.map(({ name, text, database }) => ({
-        name,
-        database,
-        text: readers[name] ?? text,
-        env: name in readers ? {} : env,
-        open: machine.openStore,
-      })),
-      ...sqlite.map((path) => ({ name: path, text: resolve(cwd, path), isFile: true, env })),
-    ];
-    return new Stores(await State.open(targets, cwd, conversation.messages, conversation.wire), conversation);
+    return new Stores(
+      await State.open(targetsOf(settings, machine), settings.cwd, conversation.messages, conversation.wire),
+      conversation,
+    );
   }
 
   /** Including those that are no longer judged. */
@@ -137,6 +131,46 @@ export class Stores {
   close(): Promise<void> {
     return this.#state.close();
   }
+}
+
+function targetsOf(settings: Settings, machine: Pick<Machine, 'env' | 'openStore'>): StoreTarget[] {
+  const { dependencies, sqlite, readers = {}, cwd, services, readerEnv } = settings;
+  const env = Object.assign({}, readerEnv, machine.env, ...services.toReversed().map((each) => each.env));
+  return [
+    // The service's credentials must not override those of a reader.
+    ...dependencies.map(({ name, text, database }) => ({
+      name,
+      database,
+      text: readers[name] ?? text,
+      env: name in readers ? {} : env,
+      open: machine.openStore,
+    })),
+    ...sqlite.map((path) => ({ name: path, text: resolve(cwd, path), isFile: true, env })),
+  ];
+}
+
+/** Guards each recognized store for which mqlab has a login. Returns a function that closes the guards. */
+export async function guardObjects(
+  settings: Settings,
+  { wire, objectGuards }: Conversation,
+  machine: Pick<Machine, 'env'>,
+): Promise<() => void> {
+  for (const { name, text, env } of targetsOf(settings, machine)) {
+    const server = SERVERS.find(({ api }) => api !== undefined && api === wire.apis.get(name));
+    if (server?.openGuard === undefined) continue;
+    const dependency = parseDependency(name, text);
+    try {
+      objectGuards.all.set(name, await server.openGuard(loginOf(dependency, dependency.address, server, env)));
+    } catch (error) {
+      if (!(error instanceof NoLoginError))
+        throw new CheckSetupError(
+          `Cannot read ${name}: ${(error as Error).message}. Add --reader ${name}=URL with a login.`,
+        );
+    }
+  }
+  return () => {
+    for (const guard of objectGuards.all.values()) guard.close();
+  };
 }
 
 /** With `--effects`, no store is read, but one that speaks HTTP can still give its own errors. */

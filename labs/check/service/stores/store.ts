@@ -7,6 +7,12 @@ export interface Store {
   close(): Promise<void>;
 }
 
+export interface OverwriteGuard {
+  /** False if the `location` of a request has data that no check has written. */
+  allows(location: string): Promise<boolean>;
+  close(): void;
+}
+
 /** What a reader knows about the check. */
 export interface Scope {
   readonly lens: Lens;

@@ -1,4 +1,4 @@
-/** The requests of the reader. All are GETs in path style, signed if there is an access key. */
+/** The requests of the reader. They are in path style, and signed if there is an access key. */
 import { addressText } from '@mqlab/core/ports/address.ts';
 import aws4 from 'aws4';
 import type { HttpResponse } from '../../protocols/http-api.ts';
@@ -16,7 +16,21 @@ interface Listed {
   readonly modifiedAtMs: number;
 }
 
+/** @throws NoLoginError */
+export async function connect(login: Login): Promise<Client> {
+  const client = new Client(login);
+  try {
+    await client.logIn();
+    return client;
+  } catch (error) {
+    client.close();
+    throw error;
+  }
+}
+
 export class Client {
+  /** On the server's clock, in whole seconds. */
+  connectedAtMs = 0;
   readonly #login: Login;
   readonly #http: HttpClient;
 
@@ -25,16 +39,21 @@ export class Client {
     this.#http = new HttpClient(login);
   }
 
-  /**
-   * Checks the login, and returns the time on the server's clock.
-   * @throws NoLoginError
-   */
-  async connect(): Promise<number> {
+  async logIn(): Promise<void> {
     const response = await this.#send('');
     if (response.status >= 400 && this.#login.user === undefined) throw new NoLoginError();
     // A user may read objects without the permission to list the buckets.
     if (WRONG_LOGIN.test(String(response.body))) throw errorOf(response);
-    return Date.parse(response.headers.get('date') ?? '') || Date.now();
+    this.connectedAtMs = timeOf(response);
+  }
+
+  /** A missing object has 0 bytes. */
+  async head(path: string): Promise<{ bytes: number; modifiedAtMs: number; nowMs: number }> {
+    const response = await this.#send(path, {}, 'HEAD');
+    const { status, headers } = response;
+    if (status !== 200 && status !== 404) throw errorOf(response);
+    const bytes = status === 404 ? 0 : Number(headers.get('content-length'));
+    return { bytes, modifiedAtMs: Date.parse(headers.get('last-modified') ?? ''), nowMs: timeOf(response) };
   }
 
   async buckets(): Promise<string[]> {
@@ -69,15 +88,19 @@ export class Client {
     this.#http.close();
   }
 
-  #send(path: string, query: Readonly<Record<string, string>> = {}): Promise<HttpResponse> {
+  #send(path: string, query: Readonly<Record<string, string>> = {}, method = 'GET'): Promise<HttpResponse> {
     const { user, password = '', token, region = 'us-east-1' } = this.#login;
     const pairs = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
     const target = `/${path.split('/').map(encodeURIComponent).join('/')}${pairs.length > 0 ? '?' : ''}${pairs.join('&')}`;
-    if (user === undefined) return this.#http.request('GET', target);
-    const request = { service: 's3', region, host: addressText(this.#login), path: target };
+    if (user === undefined) return this.#http.request(method, target);
+    const request = { service: 's3', method, region, host: addressText(this.#login), path: target };
     const signed = aws4.sign(request, { accessKeyId: user, secretAccessKey: password, sessionToken: token });
-    return this.#http.request('GET', signed.path!, { headers: signed.headers as Record<string, string> });
+    return this.#http.request(method, signed.path!, { headers: signed.headers as Record<string, string> });
   }
+}
+
+function timeOf({ headers }: HttpResponse): number {
+  return Date.parse(headers.get('date') ?? '') || Date.now();
 }
 
 function errorOf({ status, body }: HttpResponse): Error {

@@ -20,6 +20,7 @@ export const s3: ServerStore = {
   api,
 
   open: async (login) => (await import('./reader.ts')).open(login),
+  openGuard: async (login) => (await import('./guard.ts')).openGuard(login),
   login: ({ user, password, database, options }, variable) => ({
     user: user ?? variable('ACCESS_KEY_ID', 'ACCESS_KEY', 'ROOT_USER', 'USER'),
     password: password ?? variable('SECRET_ACCESS_KEY', 'SECRET_KEY', 'ROOT_PASSWORD', 'PASSWORD'),

@@ -5,7 +5,7 @@
 import { assemble, type Collection, type Entry, type Lens } from '../collection.ts';
 import { type Login, type Scope, type Store, TableError } from '../store.ts';
 import type { Written } from './api.ts';
-import { Client } from './client.ts';
+import { type Client, connect } from './client.ts';
 import { entriesOf, hasIds, patternOf, RECORDS, STATE } from './objects.ts';
 
 const OTHER_FORMAT = 'mqlab reads only objects of text or JSON, plain or with gzip. List their ids with --effects';
@@ -26,20 +26,12 @@ interface Group {
 }
 
 export async function open(login: Login): Promise<Store> {
-  const client = new Client(login);
-  try {
-    return new Buckets(client, login, await client.connect());
-  } catch (error) {
-    client.close();
-    throw error;
-  }
+  return new Buckets(await connect(login), login);
 }
 
 class Buckets implements Store {
   readonly #client: Client;
   readonly #login: Login;
-  /** On the server's clock. */
-  readonly #openedAtMs: number;
   readonly #groups = new Map<string, Group>();
   readonly #noted = new Set<string>();
   /** The paths to read. Each is kept until that succeeds. */
@@ -47,10 +39,9 @@ class Buckets implements Store {
   /** By path, as of the last listing. */
   #etags = new Map<string, string>();
 
-  constructor(client: Client, login: Login, openedAtMs: number) {
+  constructor(client: Client, login: Login) {
     this.#client = client;
     this.#login = login;
-    this.#openedAtMs = openedAtMs;
   }
 
   async read({ targets, isBlind, lens }: Scope): Promise<Collection[]> {
@@ -113,7 +104,7 @@ class Buckets implements Store {
     const etags = new Map<string, string>();
     for (const bucket of database === undefined ? await this.#client.buckets() : [database]) {
       for await (const { path, etag, modifiedAtMs } of this.#client.list(bucket, ''))
-        if (modifiedAtMs >= this.#openedAtMs) etags.set(path, etag);
+        if (modifiedAtMs >= this.#client.connectedAtMs) etags.set(path, etag);
     }
     for (const path of [...etags.keys(), ...this.#etags.keys()])
       if (etags.get(path) !== this.#etags.get(path)) this.#outdated.add(path);

@@ -1,6 +1,9 @@
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { S3_LOGIN, s3Request, startS3, whyNoS3 } from '../../../../kit/test/s3-server.ts';
+import { guardObjects } from '../../rig/stores.ts';
+import { settingsOf } from '../../setup/settings.ts';
+import { directoryWith } from '../../test/checks.ts';
 import { followed } from '../test/followed.ts';
 import { textsIn } from './xml.ts';
 
@@ -72,4 +75,22 @@ test('a wrong secret key is an error without that key, and a missing login leave
   );
   expect((await followed(origin, login(S3_LOGIN.secretAccessKey))).state.unread).toEqual([]);
   expect((await followed(origin)).state.withoutLogin).toEqual(['DB']);
+});
+
+test("a check may replace the objects of an earlier check, but not the user's", async (context) => {
+  vi.stubEnv('XDG_CACHE_HOME', directoryWith(context, {}));
+  context.onTestFinished(() => void vi.unstubAllEnvs());
+  const guarded = async () => {
+    const { url, conversation } = await followed(server.url);
+    const settings = settingsOf({ command: 'x', topic: 'orders', dependencies: { DB: server.url } });
+    context.onTestFinished(await guardObjects(settings, conversation, { env: {} }));
+    return { url, guards: conversation.objectGuards };
+  };
+  await s3Request(server.url, 'PUT', '/lab/offsets/0', 'precious');
+  await s3Request((await guarded()).url, 'PUT', '/lab/offsets/1', 'order-1');
+  const { url, guards } = await guarded();
+  expect((await s3Request(url, 'PUT', '/lab/offsets/1', 'order-2')).status).toBe(200);
+  await expect(s3Request(url, 'PUT', '/lab/offsets/0', 'order-3')).rejects.toThrow();
+  expect(guards.refusal).toMatch(/lab\/offsets\/0 in DB, which existed before the check/);
+  expect(await (await s3Request(server.url, 'GET', '/lab/offsets/0')).text()).toBe('precious');
 });
