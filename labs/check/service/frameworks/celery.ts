@@ -7,7 +7,8 @@ export const celery: Framework = {
   name: 'Celery',
   command: /(^|[\s/])celery\s(.*\s)?worker(\s|$)/,
   dependency: /\bcelery\b/i,
-  state: ['celery-task*-meta-*', 'celery_task*meta*', 'django_celery_results_*'],
+  // Keys that end in a UUID are grouped as `celery-*`. Each result is also published under its key.
+  state: ['celery-\\*', 'channel celery-*', 'celery-task*-meta-*', 'celery_task*meta*', 'django_celery_results_*'],
   transports: [
     {
       broker: RABBITMQ,

@@ -59,6 +59,6 @@ export interface FrameworkAdvice {
   readonly fixZh: string;
   /** The number of attempts that it claims. If the service made another number, the general rule applies. */
   readonly attempts?: number;
-  /** It states a flaw that no setting removes, so the corpus has no fixed service for it. */
+  /** It states a flaw that no setting removes, so the corpus needs no rows for it. */
   readonly isFlaw?: true;
 }

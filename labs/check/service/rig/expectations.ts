@@ -9,12 +9,13 @@ export const GUARANTEES: readonly Guarantee[] = ['exactly-once', 'at-least-once'
 /** By name or pattern. `*` stands for all effects. */
 type Expectations = ReadonlyMap<string, Guarantee>;
 
-/** `accounts` also names `accounts.balance` and `accounts (sum)`, and `invoices` also names `topic invoices`. */
+/**
+ * `accounts` also names `accounts.balance` and `accounts (sum)`, and `invoices` also names `topic invoices`.
+ * `*` matches any text, and `\*` only the asterisk in the name of a group of keys.
+ */
 export function names(pattern: string, name: string): boolean {
-  return new RegExp(
-    `^((topic|queue|exchange) )?${literal(pattern).replaceAll('\\*', '.*')}([.[].*| \\(.*)?$`,
-    'i',
-  ).test(name);
+  const parts = pattern.split('\\*').map((part) => literal(part).replaceAll('\\*', '.*'));
+  return new RegExp(`^((topic|queue|exchange) )?${parts.join('\\*')}([.[].*| \\(.*)?$`, 'i').test(name);
 }
 
 export function isIgnored(name: string, { ignore }: { readonly ignore: readonly string[] }): boolean {

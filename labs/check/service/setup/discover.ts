@@ -9,7 +9,7 @@ import { BROKERS } from '../brokers/list.ts';
 import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from '../discovery/discover.ts';
-import { frameworkWith } from '../frameworks/list.ts';
+import { frameworkNamed, frameworkWith } from '../frameworks/list.ts';
 import type { ServiceCheck } from '../options.ts';
 import { previewGate } from '../rig/real/gate.ts';
 import { checkReachable } from '../rig/real/sockets.ts';
@@ -52,7 +52,10 @@ export async function discover(ofAll: ServiceCheck, isComplete = false): Promise
   const given = settingsOf(options, false);
   const found: string[] = [];
   const state = stateOf(given.framework, given.steps, [...given.expectations.keys()]);
-  if (state.length > 0) found.push(`A failed task also writes a result, so --task implies --ignore '${state}'.`);
+  if (state.length > 0)
+    found.push(
+      `A ${frameworkNamed(given.framework)!.name} worker. Its own records of tasks are ignored, unless --expect names them.`,
+    );
   const configured = given.services.flatMap(
     ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
   );

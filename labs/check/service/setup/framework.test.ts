@@ -110,11 +110,17 @@ test('the variables that a worker reads are found in the module that its command
   expect(variablesReadBy(['faststream', 'run', 'billing:app'], cwd)).toEqual(['RABBIT_URL']);
 });
 
-test("Celery's result backend is judged only if --expect names it", () => {
-  const name = 'celery_taskmeta';
-  expect(isIgnored(name, settingsIn({ task: 'a' }))).toBe(true);
-  expect(isIgnored(name, settingsIn({ task: 'a', expect: `${name}=exactly-once` }))).toBe(false);
+test.for(['queue celery-mail', 'celery-orders:{id}'])('%s is not taken for a result backend', (name) => {
+  expect(isIgnored(name, settingsIn({ task: 'a' }))).toBe(false);
 });
+
+test.for(['celery_taskmeta', 'celery-*.status', 'channel celery-*'])(
+  "Celery's %s is judged only if --expect names it",
+  (name) => {
+    expect(isIgnored(name, settingsIn({ task: 'a' }))).toBe(true);
+    expect(isIgnored(name, settingsIn({ task: 'a', expect: `${name}=exactly-once` }))).toBe(false);
+  },
+);
 
 test('an unregistered task is an error only if it is the one that mqlab sends', () => {
   const about = (task: string): string | undefined =>
