@@ -1,6 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { CLIENTS } from './clients.ts';
+import { readWorkerRows } from './frameworks/recorded.ts';
+import { WORKERS } from './frameworks/workers.ts';
 import { PAGE, renderPage } from './page.ts';
 import { COLUMNS, RABBITMQ_CLIENTS } from './rabbitmq/clients.ts';
 import { readRabbitmqRows } from './rabbitmq/recorded.ts';
@@ -10,7 +12,7 @@ const rows = readRecorded();
 const onRabbitmq = readRabbitmqRows();
 
 test('client-defaults.md matches the page generated from the recorded results', async () => {
-  await expect(renderPage(rows, onRabbitmq)).toMatchFileSnapshot(fileURLToPath(PAGE));
+  await expect(renderPage(rows, onRabbitmq, readWorkerRows())).toMatchFileSnapshot(fileURLToPath(PAGE));
 });
 
 test('the recording has every client as consumer and producer, with its current version, code and recommended change', () => {
@@ -46,4 +48,9 @@ test('every RabbitMQ client is recorded with its current version and the faults 
     })),
   );
   expect(onRabbitmq, 'Run: npm run client-defaults -- RabbitMQ').toMatchObject(expected);
+});
+
+test('every framework is recorded with its current version', () => {
+  const expected = Object.values(WORKERS).map(({ name, broker, version }) => ({ name, broker, version }));
+  expect(readWorkerRows(), 'Run: npm run client-defaults -- worker').toMatchObject(expected);
 });

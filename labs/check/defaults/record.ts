@@ -9,6 +9,7 @@ import { buildPrograms, type Language, type Launcher } from '../harness/programs
 import { inParallel, POST_ORDER, runCheck } from '../harness/run-check.ts';
 import { CLIENTS, type Client, type Role } from './clients.ts';
 import { recordWorker, WORKER_ROWS } from './frameworks/record.ts';
+import { readWorkerRows } from './frameworks/recorded.ts';
 import { PAGE, renderPage } from './page.ts';
 import { RABBITMQ_ROWS, recordRabbitmq } from './rabbitmq/record.ts';
 import { readRabbitmqRows } from './rabbitmq/recorded.ts';
@@ -128,5 +129,5 @@ function save(row: RecordedRow): void {
 }
 
 function writePage(): void {
-  writeFileSync(PAGE, renderPage(readRecorded(), readRabbitmqRows()));
+  writeFileSync(PAGE, renderPage(readRecorded(), readRabbitmqRows(), readWorkerRows()));
 }
