@@ -2,7 +2,7 @@
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, beforeAll, describe } from 'vitest';
-import { type PostgresServer, startPostgres, whyNoPostgres } from '../../kit/test/postgres-server.ts';
+import { type PostgresServer, startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
 import { type RedisServer, startRedis, whyNoRedis } from '../../kit/test/redis-server.ts';
 import type { Handler } from './handler.ts';
 import { CLEAR, FIND, MARK, orders, PAY, probe, SCHEMA } from './test/probe.ts';

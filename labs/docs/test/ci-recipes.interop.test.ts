@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
 import { expect, test } from 'vitest';
-import { startPostgres, whyNoPostgres } from '../../kit/test/postgres-server.ts';
+import { startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
 import { CONFIG, githubScript, gitlabScript } from './ci-recipes.ts';
 import { ROOT, read } from './markdown.ts';
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type PostgresServer, startPostgres, whyNoPostgres } from '../test/postgres-server.ts';
+import { type PostgresServer, startPostgres, whyNoPostgres } from '../postgres-server.ts';
 import { type RedisServer, startRedis, whyNoRedis } from '../test/redis-server.ts';
 import { ADD, databaseContract, keyValueContract, TABLES } from '../test/store-contract.ts';
 import { openPostgres } from './postgres.ts';

@@ -1,6 +1,6 @@
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { type PostgresServer, startPostgres, whyNoPostgres } from '../../../../kit/test/postgres-server.ts';
+import { type PostgresServer, startPostgres, whyNoPostgres } from '../../../../kit/postgres-server.ts';
 import { errorOf, proxied } from '../../rig/test/proxied.ts';
 
 const FIELDS = ['code', 'severity', 'message', 'routine'];

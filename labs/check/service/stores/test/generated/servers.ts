@@ -2,11 +2,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startPostgres, whyNoPostgres } from '../../../../../kit/postgres-server.ts';
 import { startClickhouse, whyNoClickhouse } from '../../../../../kit/test/clickhouse-server.ts';
 import { startMariadb, whyNoMariadb } from '../../../../../kit/test/mariadb-server.ts';
 import { startMongo, whyNoMongo } from '../../../../../kit/test/mongo-server.ts';
 import { startOpenSearch, whyNoOpenSearch } from '../../../../../kit/test/opensearch-server.ts';
-import { startPostgres, whyNoPostgres } from '../../../../../kit/test/postgres-server.ts';
 import { startRedis, whyNoRedis } from '../../../../../kit/test/redis-server.ts';
 import { startS3, whyNoS3 } from '../../../../../kit/test/s3-server.ts';
 import type { StoreKind } from './cases.ts';
