@@ -65,6 +65,7 @@ const LISTS: readonly (readonly Step[])[] = [
   [
     ['the Python clients', () => pythonEnvironment(at('core/test/foreign/python/requirements.txt'))],
     corpus('python'),
+    ['the Python frameworks', () => buildPrograms(at('labs/check/defaults'), 'workers')],
     exercises('python'),
   ],
   [registryClient('python'), registryClient('node'), exercises('node')],

@@ -10,7 +10,7 @@ export function overwrittenIn(history: History): Set<string> {
 
 /** Whether an effect can be what is stored at a URL or an object key. */
 export function isLocated(effect: string | null): boolean {
-  return effect === '--effects' || /\bPUT \/|^\S+\/\*/.test(effect ?? '');
+  return effect === 'effects' || /\bPUT \/|^\S+\/\*/.test(effect ?? '');
 }
 
 /** Whether a write of the message to the effect's table succeeded, and another instance then emptied that table. */

@@ -6,6 +6,9 @@ import type { Service } from './row.ts';
 
 type Step = readonly [advice: string, kind: ViolationKind, fault: string, cause: Cause, flags?: readonly string[]];
 
+/** One for each envelope. */
+const IN_CI = ['celery-acks-late', 'celery-acks-late-fixed', 'dramatiq-unknown-task', 'nest-ack-fixed'];
+
 function rowOf(name: string, worker: Worker, expected: Service['expected'], details: Partial<Service>): Service {
   return {
     name: `framework-${name}`,
@@ -13,6 +16,7 @@ function rowOf(name: string, worker: Worker, expected: Service['expected'], deta
     command: worker.command.split(' '),
     expected,
     isFromDefaults: true,
+    isInCi: IN_CI.includes(name),
     store: 'postgres',
     // A framework's retries can outlast the short --late-timeout.
     quickTimeouts: ['--outage', '3'],
