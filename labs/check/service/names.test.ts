@@ -88,7 +88,11 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         files: /^discovery\/|^setup\/compose|^(brokers|stores)\/(\w+\/)?definition/,
         text: /spring/gi,
       },
-      { why: 'A released function has a flag for Spring', files: /^report\/clients/, text: /'spring'/g },
+      {
+        why: 'A released function and class have a flag for Spring',
+        files: /^report\/clients|^rig\/rig\./,
+        text: /'spring'|isSpring/g,
+      },
     ],
   },
   stores: {

@@ -140,6 +140,8 @@ export interface ServiceResult {
   readonly lang?: 'en' | 'zh' | undefined;
   /** The number of jobs, if there were several. */
   readonly jobs?: number;
+  /** The check ran only the fault of a replay token. */
+  readonly isReplay?: true;
   /** `I/N`, if the check was one shard. */
   readonly shard?: string;
   /** The faults of a default check that the profile or the shard left out. They are not in `runs` or `faults`. */

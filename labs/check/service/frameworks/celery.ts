@@ -36,9 +36,9 @@ export const celery: Framework = {
         {
           id: 'celery-acks-late',
           causes: ['early-ack', 'skipped', 'skipped-redelivery'],
-          fix: 'By default, Celery acknowledges a task before it runs. Set task_acks_late=True and task_reject_on_worker_lost=True, and finish the work before the task returns. A task can then run twice, so make it idempotent.',
+          fix: 'By default, Celery acknowledges a task before it runs, and also when its process dies. Set both task_acks_late=True and task_reject_on_worker_lost=True, and finish the work before the task returns. A task can then run twice, so make it idempotent.',
           fixZh:
-            'Celery 默认在执行任务之前就确认消息。请设置 task_acks_late=True 和 task_reject_on_worker_lost=True，并在任务返回前处理完业务。这样任务可能重复执行，所以要保证幂等。',
+            'Celery 默认在执行任务之前就确认消息，执行任务的进程异常退出时也会确认。请同时设置 task_acks_late=True 和 task_reject_on_worker_lost=True，并在任务返回前处理完业务。这样任务可能重复执行，所以要保证幂等。',
         },
         {
           id: 'celery-retry',

@@ -14,6 +14,15 @@ export function policyOf(history: History): RetryPolicy | undefined {
   const isAcknowledged = eventsOf(history, 'acknowledged').some(
     ({ records, atMs, by }) => atMs < healedAtMs && by !== 'reject' && records.some(({ id }) => ids.includes(id)),
   );
+  // A framework such as Celery retries with a copy, and acknowledges the original.
+  const isResent = eventsOf(history, 'published').some(
+    ({ atMs, isError, ...copy }) =>
+      !isError &&
+      atMs > first.atMs &&
+      atMs < failures.at(-1)!.atMs &&
+      copy.ids.some((id) => ids.includes(id)) &&
+      isDeliveredAfter(history, ids, atMs),
+  );
   // A caller that times out says nothing about the service, which may still be retrying.
   const isRejected = eventsOf(history, 'sent').some((sent) => {
     const afterMs = sent.atMs - failures.at(-1)!.atMs;
@@ -26,13 +35,19 @@ export function policyOf(history: History): RetryPolicy | undefined {
     ['dropped', ids.some((id) => lostIds.includes(id))],
     ['exits', faults.some(({ label }) => label === 'exit')],
     ['rejected', isRejected],
-    ['acknowledged', isAcknowledged],
+    ['acknowledged', isAcknowledged && !isResent],
   ];
   const outcome = outcomes.find(([, holds]) => holds)?.[0] ?? 'retrying';
   // Each instance has its own budget.
   const attempts = outcome === 'exits' ? failures.filter(({ process }) => process === first.process) : failures;
   const endMs = outcome === 'retrying' ? healedAtMs : attempts.at(-1)!.atMs;
   return { target: first.to, attempts: attempts.length, seconds: Math.round((endMs - first.atMs) / 100) / 10, outcome };
+}
+
+function isDeliveredAfter(history: History, ids: readonly string[], sinceMs: number): boolean {
+  return eventsOf(history, 'delivered').some(
+    ({ atMs, records }) => atMs > sinceMs && records.some(({ id }) => ids.includes(id)),
+  );
 }
 
 /** How often the service tried a message. A refused connection shows no attempt, but a retry by seeking does. */

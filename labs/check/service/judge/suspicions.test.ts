@@ -98,3 +98,18 @@ test('the story of a message keeps only the faults of a plan that touched it', (
   const kept = eventsOf(focused(history(events, [], []), 'm1'), 'fault');
   expect(kept.map(({ label }) => label)).toEqual(['outage', 'own error', 'SIGTERM', 'end']);
 });
+
+test('a service that retries with a copy of the message is still retrying, although it acknowledged the original', () => {
+  const copy = { type: 'published', to: 'orders', ids: ['m1'] };
+  const events = [
+    failed,
+    copy,
+    acknowledged('m1'),
+    { ...acknowledged('m1'), type: 'delivered' },
+    failed,
+    fault('healed'),
+  ];
+  expect(policyOf(history(events as Events, [message('m1')], [keyed({ m1: 1 })]))).toMatchObject({
+    outcome: 'retrying',
+  });
+});

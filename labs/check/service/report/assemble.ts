@@ -118,6 +118,7 @@ export function resultOf(
     ...(settings.part && { shard: `${settings.part.index}/${settings.part.count}` }),
     ...(settings.lang && { lang: settings.lang }),
     leftOut: search.leftOut.map(faultName),
+    ...(settings.replay !== undefined && { isReplay: true }),
     ...(excludedKinds.length > 0 && { excludedKinds }),
     deadLetters: deadLetters.length,
     badDeadLetters: deadLetters.filter(({ isPoison, isAborted }) => isPoison && !isAborted).length,

@@ -20,6 +20,7 @@ export function whatToDo(result: ServiceResult): string | undefined {
     warnings.length > 0 && `Fix or accept the ${warnings.length === 1 ? 'warning' : 'warnings'}.`,
     repeated.length > 0 &&
       `Make sure that duplicates in ${repeated[0]!.name}${repeated.length > 1 ? ` and ${repeated.length - 1} more` : ''} do no harm.`,
+    result.isReplay && 'A replay tries one fault. Run the check again without --replay.',
     verdict === 'pass' && profile === 'quick' && 'Run the default profile before a merge.',
   ];
   return steps.filter(Boolean).join(' ') || 'The check found nothing to fix.';

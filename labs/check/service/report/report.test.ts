@@ -122,6 +122,7 @@ test('a result opens with the verdict, what to do, and the gaps in its coverage'
       .slice(0, 6)
       .map((line) => line.split('  ')[0]),
   ).toEqual(['FAIL', 'Likely cause', 'Fix', 'Next', 'Gap', 'What happened']);
+  expect(opening({ verdict: 'pass', violations: [], isReplay: true })[1]).toContain('again without --replay');
   const unreached = { ...run, fault: 'join@start', kind: 'join', reason: 'One instance only.' };
   expect(opening({ verdict: 'pass', violations: [], profile: 'default', runs: [unreached] }).slice(1, 4)).toEqual([
     'Next    The check found nothing to fix.',

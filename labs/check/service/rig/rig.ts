@@ -152,6 +152,11 @@ export class Rig implements Surroundings {
     return this.encoding.registryUrl;
   }
 
+  /** @deprecated Use `framework`. */
+  get isSpring(): boolean {
+    return this.framework === 'spring';
+  }
+
   /** The id of the framework that the service is built on. */
   get framework(): string | undefined {
     const { broker, traits } = this.conversation;
