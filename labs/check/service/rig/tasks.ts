@@ -1,5 +1,7 @@
 /** Puts a message into the envelope of the service's framework, and explains a worker that rejects it. */
+
 import { createHash } from 'node:crypto';
+import { CLOCK } from '../clock.ts';
 import type { Envelope, Framework } from '../frameworks/framework.ts';
 import { frameworkNamed, transportOf } from '../frameworks/list.ts';
 import type { PlainRecord } from './messages.ts';
@@ -14,7 +16,7 @@ export function inEnvelope(record: PlainRecord, id: string, queue: string, setti
   const data = String(value);
   const [args, kwargs] = /^\s*\[/.test(data) ? [data, '{}'] : ['[]', data];
   const taskId = uuidOf(`${id} ${settings.steps.indexOf(step)}`);
-  const values = { task: step.task, taskId, queue, nowMs: String(Date.now()), data, args, kwargs };
+  const values = { task: step.task, taskId, queue, nowMs: String(CLOCK.wall()), data, args, kwargs };
   const headers = Object.entries({ contentType: 'application/json', ...envelope.headers })
     .filter(([key]) => !Object.hasOwn(step.headers, key))
     .map(([key, template]) => ({ key, value: Buffer.from(fill(template, values)) }));

@@ -4,7 +4,9 @@
  *
  * Invariant: the server's certificate goes unverified only for a client that has accepted the proxy's unknown one.
  */
+
 import { connect, createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
+import { CLOCK } from '../clock.ts';
 import type { Socket } from '../network.ts';
 
 /**
@@ -57,7 +59,7 @@ export async function terminateTls(
 /** The key exists only in this process. */
 async function newContext(): Promise<SecureContext> {
   const { CertificateAuthority } = await import('@mqlab/core/ports/real/tls/certificates.ts');
-  const validity = { validFrom: new Date(Date.now() - DAY_MS), days: 365 };
+  const validity = { validFrom: new Date(CLOCK.wall() - DAY_MS), days: 365 };
   const authority = CertificateAuthority.create({ name: 'mqlab check CA', ...validity });
   const { key, chain } = authority.issue({ name: 'mqlab check', hosts: ['127.0.0.1', 'localhost'], ...validity });
   return createSecureContext({ key, cert: chain });
