@@ -15,6 +15,7 @@ export const dramatiq: Framework = {
       library: /^pika$/,
       log: /\[dramatiq\.MainProcess\]/,
       wire: /^queue .*\.DQ$/,
+      defaultAddress: { port: 5672, unless: /broker|django/i },
       secondary: /\.[DX]Q$/,
       task: {
         body: '{"queue_name":"{queue}","actor_name":"{task}","args":{args},"kwargs":{kwargs},"options":{},"message_id":"{taskId}","message_timestamp":{nowMs}}',

@@ -28,6 +28,8 @@ export interface Transport {
   readonly wire?: RegExp;
   /** The environment variables from which it reads the broker's address. */
   readonly variables?: readonly string[];
+  /** The port of localhost that it connects to, unless the worker's command or modules match `unless`. */
+  readonly defaultAddress?: { readonly port: number; readonly unless: RegExp };
   /** Matches the queues and exchanges of its control traffic, in any service. They never carry a task. */
   readonly control?: RegExp;
   /** Matches the queues or topics that it consumes beside its input, as for replies and delayed retries. */

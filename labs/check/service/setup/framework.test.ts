@@ -99,6 +99,14 @@ test('on Kafka, a NestJS pattern is the topic', () => {
   expect(settingsIn({ broker: 'kafka', framework: 'nestjs', task: 'orders' }).topic).toBe('orders');
 });
 
+test.for<[string, ServiceCheck, number | undefined]>([
+  ['import dramatiq', {}, 5672],
+  ['dramatiq.set_broker(RabbitmqBroker(url=URL))', {}, undefined],
+  ['import settings', { env: { URL: '{amqp}' } }, undefined],
+])('for a Dramatiq module with "%s" and %j, the fixed port is %s', ([text, options, port]) => {
+  expect(settingsIn({ command: 'dramatiq billing', task: 'a', ...options }, { 'billing.py': text }).port).toBe(port);
+});
+
 test('only a Celery worker gets CELERY_BROKER_URL', () => {
   const urlFor = (options: ServiceCheck): string | undefined =>
     environmentOf(settingsIn(options), { amqp: 'proxy' }, undefined, {}).CELERY_BROKER_URL;

@@ -7,10 +7,11 @@ import { resolve } from 'node:path';
 import { attempt } from '../attempt.ts';
 import { namesIn, readTextIfAny } from '../discovery/text-file.ts';
 import { scriptsOf, wordsOf } from '../discovery/variables.ts';
-import type { Envelope, Framework } from '../frameworks/framework.ts';
+import type { Envelope, Framework, Transport } from '../frameworks/framework.ts';
 import { FRAMEWORKS, frameworkNamed, transportOf } from '../frameworks/list.ts';
 import type { ServiceCheck, StepOptions } from '../options.ts';
 import type { BrokerFacts } from '../rig/broker-facts.ts';
+import { uses } from '../rig/environment.ts';
 import { names } from '../rig/expectations.ts';
 import type { Service, Step } from '../rig/setup.ts';
 import { exampleMessageOf, hasArguments, missingTaskText } from '../rig/tasks.ts';
@@ -38,7 +39,8 @@ export function withFramework(options: ServiceCheck, services: readonly Service[
     const other = framework.transports[0]!.broker;
     return fail(`mqlab checks ${framework.name} only on ${other}. Add --broker ${other.toLowerCase()}.`);
   }
-  const known = { ...options, framework: framework.id };
+  const port = options.port ?? (tasks.length > 0 ? defaultPortOf(transport, services[0]!, broker) : undefined);
+  const known = { ...options, framework: framework.id, ...(port !== undefined && { port }) };
   const envelope = transport.task;
   if (tasks.length === 0) {
     if (typeof envelope === 'object' && !hasOwnMessages && services.length === 1)
@@ -74,6 +76,15 @@ export function withVariables<Broker extends BrokerFacts>(broker: Broker, framew
 export function stateOf(framework: string | undefined, steps: readonly Step[], expected: readonly string[]): string[] {
   const patterns = (steps.some(({ task }) => task !== undefined) && frameworkNamed(framework)?.state) || [];
   return patterns.filter((pattern) => !expected.some((name) => names(pattern, name)));
+}
+
+/** The proxy takes that port. So a default worker reaches it, and is not started beside a real broker there. */
+function defaultPortOf({ defaultAddress }: Transport, service: Service, { address }: BrokerFacts): number | undefined {
+  if (defaultAddress === undefined || uses(address.placeholder, service)) return undefined;
+  const words = wordsOf(service.command, service.cwd);
+  const modules = scriptsOf(words, service.cwd).flatMap(({ path, text }) => (path.endsWith('.sh') ? [] : text));
+  const isDefault = modules.length > 0 && ![...words, ...modules].some((text) => defaultAddress.unless.test(text));
+  return isDefault ? defaultAddress.port : undefined;
 }
 
 function startedBy({ command, cwd }: Service): Framework | undefined {

@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { holdsSocket, peerInode } from '../../discovery/connections.ts';
+import { frameworkNamed, transportOf } from '../../frameworks/list.ts';
 import { NETWORK } from '../../network.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Dependency } from '../../stores/address.ts';
@@ -28,7 +29,8 @@ export interface Clients {
 
 export async function serveFixedPorts(rig: PortUsers, onClose: (close: () => void) => void): Promise<void> {
   const { port, dependencies, dependencyPorts = {} } = rig.settings;
-  if (port !== undefined) onClose(await serveBrokerPort(port, rig));
+  if (port !== undefined)
+    onClose(await serveBrokerPort(port, rig).catch((error) => Promise.reject(withDefault(error, rig))));
   for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
     onClose(await serveFixedPort(each, dependencyPorts[each.name]!, rig));
 }
@@ -101,4 +103,14 @@ function ownerOf(socket: Socket, { running, commandsRunning }: Clients): Client 
   if (inode === undefined) return running.at(-1);
   const owner = running.find(({ child }) => child.pid !== undefined && holdsSocket(child.pid, inode));
   return owner ?? (commandsRunning === 0 ? running.at(-1) : undefined);
+}
+
+/** The user may not have given `--port`. */
+function withDefault(error: Error, { settings }: PortUsers): Error {
+  const { name, address } = settings.brokerDefinition;
+  const transport = transportOf(frameworkNamed(settings.framework), name);
+  if (transport === undefined || transport.defaultAddress?.port !== settings.port) return error;
+  return new CheckSetupError(
+    `${error.message} ${transport.client} connects there by default. If your worker reads a variable instead, add --env NAME={${address.placeholder}}.`,
+  );
 }
