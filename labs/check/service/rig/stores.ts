@@ -144,9 +144,16 @@ function targetsOf(settings: Settings, machine: Pick<Machine, 'env' | 'openStore
       text: readers[name] ?? text,
       env: name in readers ? {} : env,
       open: machine.openStore,
+      isJudgedByRoute: namesRouteOf(name, settings),
     })),
     ...sqlite.map((path) => ({ name: path, text: resolve(cwd, path), isFile: true, env })),
   ];
+}
+
+/** Options that name a route, such as `SEARCH_URL POST /_bulk`, would otherwise match no effect. */
+function namesRouteOf(dependency: string, { expectations, ignore = [], accept = [] }: Settings): boolean {
+  const names = [...expectations.keys(), ...ignore, ...accept.flatMap(({ effect }) => effect ?? [])];
+  return names.some((each) => /^(\S+) (\*$|(POST|PUT|PATCH|DELETE) )/.exec(each)?.[1] === dependency);
 }
 
 /** Guards each recognized store for which mqlab has a login. Returns a function that closes the guards. */

@@ -2,6 +2,10 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import type { Machine } from '../rig/machine.ts';
+import { Stores } from '../rig/stores.ts';
+import { proxied } from '../rig/test/proxied.ts';
+import { settingsOf } from '../setup/settings.ts';
 import { parseDependency } from './address.ts';
 import { serverOf } from './login.ts';
 import { followed } from './test/followed.ts';
@@ -44,4 +48,15 @@ test('Elasticsearch is read with a password or an API key, and a wrong one is an
     );
   }
   expect((await followed(`http://${address}`)).state.withoutLogin).toEqual(['DB']);
+});
+
+test.for([
+  ['SEARCH POST /_bulk', ['SEARCH']],
+  ['orders', []],
+])('with --expect for %s, the stores that are judged by their requests are %j', async ([name, unread]) => {
+  const SEARCH = `http://${await serve((_, response) => response.setHeader('x-elastic-product', 'x').end('{}'))}`;
+  const settings = settingsOf({ command: 'x', topic: 'a', dependencies: { SEARCH }, expect: `${name}=exactly-once` });
+  const stores = await Stores.open(settings, (await proxied(SEARCH)).conversation, { env: {} } as Machine);
+  await stores.close();
+  expect(stores.unread).toEqual(unread);
 });

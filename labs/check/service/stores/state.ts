@@ -30,6 +30,8 @@ export interface StoreTarget {
   readonly isFile?: boolean;
   /** The service's environment, for credentials that are not in the string. */
   readonly env: Record<string, string | undefined>;
+  /** The user judges its HTTP routes, so it is not read even if it is a store. */
+  readonly isJudgedByRoute?: boolean;
   /** Default: the reader of its kind of server. */
   readonly open?: ((login: Login) => Promise<Store>) | undefined;
 }
@@ -91,7 +93,7 @@ export class State {
     const [sources, unread] = [state.#sources, state.unread];
     try {
       for (const target of targets) {
-        const source = await connect(target, cwd);
+        const source = target.isJudgedByRoute ? undefined : await connect(target, cwd);
         if (source === 'no login') state.withoutLogin.push(target.name);
         if (typeof source !== 'object') {
           unread.push(target.name);
