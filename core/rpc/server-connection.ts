@@ -335,7 +335,8 @@ export class ServerConnection {
     if (this.limits.idleMsMax < 0) return;
     this.idleTimer = this.clock.setTimer(delayMs, () => {
       if (this.state === 'closed') return;
-      if (this.idleMs < this.limits.idleMsMax) return this.armIdleTimer(this.limits.idleMsMax - this.idleMs);
+      const leftMs = this.limits.idleMsMax - this.idleMs;
+      if (leftMs > 0) return this.armIdleTimer(leftMs);
       // After a process pause, timers fire before pending data is read. Wait one turn for that data.
       this.clock.defer(() => this.closeIfIdle());
     });

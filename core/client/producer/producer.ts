@@ -320,8 +320,9 @@ export class Producer<K = unknown, V = unknown> {
       const error = this.topicError(topicName);
       if (error !== null) throw error;
       if (this.state === 'closed') throw closedError();
-      if (this.clock.monotonic() >= deadlineMs) throw this.metadataTimeout(topicName);
-      await this.withTimer(this.metadata.nextUpdate(), deadlineMs - this.clock.monotonic());
+      const leftMs = deadlineMs - this.clock.monotonic();
+      if (leftMs <= 0) throw this.metadataTimeout(topicName);
+      await this.withTimer(this.metadata.nextUpdate(), leftMs);
     }
     return topic.metadata.partitions;
   }
