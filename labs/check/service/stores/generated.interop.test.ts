@@ -16,6 +16,8 @@ const SIZE_MAX: Partial<Record<StoreKind, number>> = {
 
 test.for(STORES)(
   'generated handlers on %s get no false PASS and no false FAIL, and most get a verdict',
+  // It includes the start of a server, which takes OpenSearch a minute on a busy machine.
+  { timeout: 600_000 },
   async (store, { skip }) => {
     skip(whyNo(store) !== null, whyNo(store) ?? '');
     const seed = Number(process.env.MQLAB_SEED ?? 1);
