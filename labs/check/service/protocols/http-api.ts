@@ -28,7 +28,9 @@ export interface ApiError extends TransientError {
 /** One request to a store. What it leaves out is as for any HTTP request. */
 export interface Operation
   extends Pick<Request, 'role'>,
-    Partial<Pick<Request, 'text' | 'label' | 'shape' | 'targets' | 'accesses' | 'database' | 'location'>> {
+    Partial<
+      Pick<Request, 'text' | 'label' | 'shape' | 'targets' | 'accesses' | 'database' | 'location' | 'readLocation'>
+    > {
   /** The first is used for a call that keeps failing. Those of any HTTP server follow them. */
   readonly errors?: readonly ApiError[];
   /** Corrects what the status alone says. */

@@ -56,6 +56,8 @@ export interface Request {
   readonly accesses?: readonly Access[];
   /** The object whose whole content it replaces. */
   readonly location?: string;
+  /** The object whose content it gets. */
+  readonly readLocation?: string;
   /** They come before those of its protocol. */
   readonly ownErrors?: readonly TransientError[];
   /** For a protocol whose transactions are not bound to a connection. Null outside a transaction. */

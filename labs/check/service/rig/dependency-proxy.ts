@@ -246,7 +246,7 @@ class ProxiedConnection {
     if (this.#queued.length === 0) return;
     const { name, instance, conversation } = this.#route;
     const requests = this.#queued;
-    const guarded = conversation.objectGuards.check(name, requests, conversation.wire);
+    const guarded = conversation.objectGuards.check(name, requests);
     if (guarded !== undefined) {
       this.#state = 'gathering';
       return void guarded.then((isAllowed) => (isAllowed ? this.#dispatch() : this.#disconnect()));

@@ -73,6 +73,10 @@ export class CollectedEffects implements EffectSource {
     if (!this.#isFull) this.#effects.add(effect);
   }
 
+  get isFull(): boolean {
+    return this.#isFull;
+  }
+
   remove(effect: Effect): void {
     this.#effects.delete(effect);
   }

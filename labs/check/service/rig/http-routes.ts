@@ -57,7 +57,8 @@ export class HttpRoutes {
       source.remove(effect);
       this.#keys.delete(scoped);
     };
-    if (url !== undefined) for (const each of messages) append(this.#puts, `${url} ${each.id}`, remove);
+    if (url !== undefined && !source.isFull)
+      for (const each of messages) append(this.#puts, `${url} ${each.id}`, remove);
     // A key that is not kept would make its retry look like a duplicate.
     if (key !== undefined && this.#keys.size >= KEYS_MAX) source.markFull();
   }

@@ -1,7 +1,8 @@
 /** Stops a check before its service replaces an object that no check has written. */
 import type { Request } from '../protocols/protocol.ts';
 import type { OverwriteGuard } from '../stores/store.ts';
-import type { Wire } from '../stores/wire.ts';
+
+const READS_MAX = 200_000;
 
 export class ObjectGuards {
   /** By dependency. */
@@ -9,15 +10,20 @@ export class ObjectGuards {
   /** Why the check must stop. */
   refusal: string | undefined;
   readonly #allowed = new WeakSet<Request>();
+  /** A service that has read an object updates it on purpose, as it would a row. */
+  readonly #read = new Set<string>();
 
   /** Undefined if the requests may be forwarded now. Otherwise it resolves with whether to try again. */
-  check(dependency: string, requests: readonly Request[], wire: Wire): Promise<boolean> | undefined {
+  check(dependency: string, requests: readonly Request[]): Promise<boolean> | undefined {
     const guard = this.all.get(dependency);
-    // A service that reads such objects updates them on purpose, as it would a row.
-    const isUpdate = ({ targets }: Request): boolean =>
-      wire.targets.some((each) => each.dependency === dependency && each.name === targets[0] && each.kinds.has('read'));
-    const request = guard && requests.find((each) => each.location && !this.#allowed.has(each) && !isUpdate(each));
-    return request && this.#ask(guard!, request, `${request.location} in ${dependency}`);
+    if (guard === undefined) return undefined;
+    for (const request of requests) {
+      const { location, readLocation } = request;
+      const object = `${location ?? readLocation} in ${dependency}`;
+      if (readLocation && this.#read.size < READS_MAX) this.#read.add(object);
+      if (location && !this.#allowed.has(request) && !this.#read.has(object)) return this.#ask(guard, request, object);
+    }
+    return undefined;
   }
 
   async #ask(guard: OverwriteGuard, request: Request, object: string): Promise<boolean> {

@@ -61,6 +61,7 @@ export const api: HttpApi = {
       targets: [...new Set(paths.map((each) => patternOf(each)))],
       accesses,
       ...(kind === 'set' && { location: path }),
+      ...(kind === 'read' && { readLocation: path }),
       errors: request.method === 'HEAD' ? [] : failsIn200 ? [SLOW_DOWN, ERROR_IN_200] : [SLOW_DOWN],
       outcomeOf({ status, body }): ReturnType<NonNullable<Operation['outcomeOf']>> {
         if (status === 404 && role === 'read') return { isError: false };

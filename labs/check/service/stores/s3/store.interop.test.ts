@@ -87,9 +87,13 @@ test("a check may replace the objects of an earlier check, but not the user's", 
     return { url, guards: conversation.objectGuards };
   };
   await s3Request(server.url, 'PUT', '/lab/offsets/0', 'precious');
+  await s3Request(server.url, 'PUT', '/lab/offsets/2', 'state');
   await s3Request((await guarded()).url, 'PUT', '/lab/offsets/1', 'order-1');
   const { url, guards } = await guarded();
   expect((await s3Request(url, 'PUT', '/lab/offsets/1', 'order-2')).status).toBe(200);
+  // A read allows an update of that object only.
+  await (await s3Request(url, 'GET', '/lab/offsets/2')).text();
+  expect((await s3Request(url, 'PUT', '/lab/offsets/2', 'new state')).status).toBe(200);
   await expect(s3Request(url, 'PUT', '/lab/offsets/0', 'order-3')).rejects.toThrow();
   expect(guards.refusal).toMatch(/lab\/offsets\/0 in DB, which existed before the check/);
   expect(await (await s3Request(server.url, 'GET', '/lab/offsets/0')).text()).toBe('precious');
