@@ -1,0 +1,101 @@
+// Your node's disk, timers and network. They belong to mqlab, which you reach through stdin and stdout.
+// You do not need to change this file. Everything is synchronous: use no promises, real files or real timers.
+import { readSync, writeSync } from 'node:fs';
+
+// Stdout carries the protocol, so your messages go to stderr. A failed check shows them.
+console.log = console.info = console.debug = (...values) => console.error(...values);
+
+export const disk = {
+  /** Appends a string or a Buffer, and creates the file if needed. */
+  append: (file, data) => command({ type: 'append', file, data: Buffer.from(data).toString('base64') }),
+  /** Returns a Buffer, by default of the whole file. A missing file is empty. */
+  read: (file, position = 0, length = Number.MAX_SAFE_INTEGER) =>
+    Buffer.from(call({ type: 'read', file, position, length }).data, 'base64'),
+  /** Makes the file's contents survive a power failure. */
+  fsync: (file) => command({ type: 'fsync', file }),
+  truncate: (file, size) => command({ type: 'truncate', file, size }),
+  rename: (file, to) => command({ type: 'rename', file, to }),
+  delete: (file) => command({ type: 'delete', file }),
+  /** Returns the size of each file, by name. */
+  list: () => call({ type: 'list' }).files,
+};
+
+/** Responds to a request, now or during a later event. An error is `{ error: 'NAME' }`. */
+export function reply(request, fields = {}) {
+  command({ ...fields, type: 'reply', id: request.id });
+}
+
+/** Calls `callback` once, after `ms` milliseconds and after the events that are waiting then. */
+export function after(ms, callback) {
+  const name = String(++timerCount);
+  timers.set(name, callback);
+  command({ type: 'timer', name, ms });
+}
+
+/** Sends any JSON value to another node, which receives it as the `body` of a `message` event. */
+export function send(to, body) {
+  command({ type: 'send', to, body });
+}
+
+/** The CRC-32 of a string or a Buffer, as an unsigned integer. */
+export function crc32(data) {
+  const bytes = Buffer.from(data);
+  let crc = -1;
+  for (let at = 0; at < bytes.length; at++) crc = CRC_TABLE[(crc ^ bytes[at]) & 0xff] ^ (crc >>> 8);
+  return ~crc >>> 0;
+}
+
+/** For each event, calls the method of `broker` that has the name of its type. */
+export function run(broker) {
+  for (let event = receive(); ; event = call({ type: 'done', id: event.id })) {
+    const handler = event.type === 'timer' ? timers.get(event.name) : broker[event.type];
+    timers.delete(event.name);
+    if (handler === undefined) reply(event, { error: 'UNSUPPORTED' });
+    else if (handler.call(broker, event) instanceof Promise) throw new Error(`${event.type} must not be async`);
+  }
+}
+
+const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? 0xedb88320 ^ (crc >>> 1) : crc >>> 1;
+  return crc;
+});
+const timers = new Map();
+const buffer = Buffer.alloc(65536);
+let timerCount = 0;
+let output = '';
+
+function command(fields) {
+  output += `${JSON.stringify(fields)}\n`;
+  if (output.length > buffer.length) flush();
+}
+
+function call(fields) {
+  command(fields);
+  flush();
+  return receive();
+}
+
+function flush() {
+  const bytes = Buffer.from(output);
+  output = '';
+  for (let at = 0; at < bytes.length; ) {
+    try {
+      at += writeSync(1, bytes, at);
+    } catch (error) {
+      // Any use of process.stdout makes the pipe non-blocking.
+      if (error.code !== 'EAGAIN') throw error;
+    }
+  }
+}
+
+/** mqlab writes one line, and then waits. */
+function receive() {
+  const chunks = [];
+  while (chunks.at(-1)?.at(-1) !== 0x0a) {
+    const length = readSync(0, buffer);
+    if (length === 0) process.exit(0);
+    chunks.push(Buffer.from(buffer.subarray(0, length)));
+  }
+  return JSON.parse(Buffer.concat(chunks));
+}

@@ -1,0 +1,23 @@
+import { appendEntry, recoverEntries } from './entries.mjs';
+import { disk, reply, run } from './machine.mjs';
+
+class Broker {
+  recover() {
+    this.records = recoverEntries('log').flatMap(({ entry }) => entry);
+  }
+
+  produce(request) {
+    const offset = this.records.length;
+    appendEntry('log', request.records);
+    disk.fsync('log');
+    for (const record of request.records) this.records.push(record);
+    reply(request, { offset });
+  }
+
+  fetch(request) {
+    const records = this.records.slice(request.offset, request.offset + request.max);
+    reply(request, { records, start: 0, end: this.records.length });
+  }
+}
+
+run(new Broker());

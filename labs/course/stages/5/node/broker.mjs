@@ -1,0 +1,31 @@
+import { Log } from './log.mjs';
+import { after, reply, run } from './machine.mjs';
+
+class Broker {
+  /** The requests that the next fsync will acknowledge. */
+  waiting = [];
+
+  recover({ retention }) {
+    this.log = new Log(0, retention);
+  }
+
+  produce(request) {
+    const offset = this.log.append({ records: request.records });
+    // The timer fires after the requests that are already queued, so they share its fsync.
+    if (this.waiting.length === 0) after(0, () => this.flush());
+    this.waiting.push({ request, offset });
+  }
+
+  flush() {
+    this.log.flush();
+    for (const { request, offset } of this.waiting.splice(0)) reply(request, { offset });
+  }
+
+  fetch(request) {
+    const end = this.log.flushed;
+    const records = this.log.records(request.offset, Math.min(request.offset + request.max, end));
+    reply(request, { records, start: this.log.start, end });
+  }
+}
+
+run(new Broker());
