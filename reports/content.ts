@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 type Manifest = {
-  readonly config: { readonly content: Readonly<Record<'questions' | 'exercises' | 'playground', string>> };
+  readonly config: { readonly content: Readonly<Record<'questions' | 'exercises' | 'stages' | 'playground', string>> };
 };
 
 const manifestUrl = new URL('./package.json', import.meta.url);
@@ -14,6 +14,7 @@ const { content } = (JSON.parse(readFileSync(manifestUrl, 'utf8')) as Manifest).
 
 export const QUESTIONS_DIRECTORY = fileURLToPath(new URL(content.questions, manifestUrl));
 export const EXERCISES_DIRECTORY = fileURLToPath(new URL(content.exercises, manifestUrl));
+export const STAGES_DIRECTORY = fileURLToPath(new URL(content.stages, manifestUrl));
 export const PLAYGROUND_DIRECTORY = fileURLToPath(new URL(content.playground, manifestUrl));
 
 /**

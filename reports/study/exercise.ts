@@ -4,12 +4,12 @@
  *
  * Invariant: the guide gets only an `ExerciseBrief`, so it cannot show a hint or a solution.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXERCISES_DIRECTORY } from '../content.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { Question } from './load-questions.ts';
+import { readSections } from './sections.ts';
 
 /** Every string is one line of Markdown. */
 export interface ExerciseText {
@@ -34,24 +34,14 @@ export type ExerciseBrief = Pick<ExerciseText, 'title' | 'ticket' | 'requirement
 };
 
 export function loadExerciseText(name: string, language: Language): ExerciseText {
-  const file = join(EXERCISES_DIRECTORY, name, `text.${language}.md`);
-  const [head, ...sections] = readFileSync(file, 'utf8').replaceAll('\r\n', '\n').split(/^## /m);
-  /** The paragraphs or list items of a section, each on one line. */
-  const blocks = (heading: string): string[] => {
-    const section = sections.find((each) => each.startsWith(`${heading}\n`));
-    if (section === undefined) throw new Error(`${file} has no section "${heading}"`);
-    return section
-      .slice(heading.length)
-      .split(/\n\n+(?:- )?|\n- /)
-      .flatMap((block) => block.trim().replace(/\n */g, language === 'zh' ? '' : ' ') || []);
-  };
+  const { title, has, blocks } = readSections(join(EXERCISES_DIRECTORY, name), language);
   return {
-    title: head!.replace(/^# /, '').trim(),
+    title,
     ticket: blocks('ticket')[0]!,
     requirements: blocks('requirements'),
     hints: blocks('hints'),
     solution: blocks('solution'),
-    untested: sections.some((each) => each.startsWith('untested\n')) ? blocks('untested') : [],
+    untested: has('untested') ? blocks('untested') : [],
     interview: blocks('interview'),
   };
 }
