@@ -5,17 +5,9 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { runTool, type ToolResult } from '@mqlab/bench/toolchains/build.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Language } from './catalog.ts';
 import { PROJECTS } from './projects.ts';
-import type { Words } from './words.ts';
-
-export interface Site {
-  /** An absolute path. */
-  readonly directory: string;
-  readonly words: Words;
-}
+import { BASE_PYTHON, IS_WINDOWS, JVM_FLAGS, javac, requireJdk, requireTool, run, type Site } from './tools.ts';
 
 interface Toolchain {
   /** The directory that receives the dependencies. */
@@ -29,16 +21,9 @@ interface Toolchain {
   command(site: Site, scratch: string): Promise<string[]>;
 }
 
-const TOOL_MS_MAX = 600_000;
-const OUTPUT_LINES_SHOWN = 30;
-const JAVA_MIN = 17;
-const IS_WINDOWS = process.platform === 'win32';
-const BASE_PYTHON = process.env.MQLAB_PYTHON ?? (IS_WINDOWS ? 'python' : 'python3');
 const PYTHON = join('.venv', IS_WINDOWS ? 'Scripts/python.exe' : 'bin/python');
 const CLASSPATH = 'target/mqlab/classpath.txt';
 const CLASSES = 'target/mqlab/classes';
-/** A check restarts the JVM several times, so these flags favor startup time over peak speed. */
-const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'];
 
 const node: Toolchain = {
   installed: 'node_modules',
@@ -83,8 +68,7 @@ const java: Toolchain = {
       .map((path) => join('src/main/java', path));
     const jars = jarsOf(site).join(delimiter);
     rmSync(join(directory, CLASSES), { recursive: true, force: true });
-    const flags = [...JVM_FLAGS.map((each) => `-J${each}`), '-parameters', '-encoding', 'UTF-8', '-proc:none'];
-    await run(site, 'javac', [...flags, '-d', CLASSES, '-cp', jars, ...sources]);
+    await javac(site, ['-d', CLASSES, '-cp', jars, ...sources]);
     const classpath = [CLASSES, 'src/main/resources', jars].join(delimiter);
     // The SQLite driver unpacks a library at each start, and cannot delete it when it is killed.
     return ['java', '-Xmx256m', ...JVM_FLAGS, `-Djava.io.tmpdir=${scratch}`, '-cp', classpath, 'shop.Application'];
@@ -108,28 +92,4 @@ export async function install(language: Language, site: Site, onInstall?: () => 
 
 function jarsOf({ directory }: Site): string[] {
   return readFileSync(join(directory, CLASSPATH), 'utf8').trim().split(delimiter);
-}
-
-async function requireJdk(site: Site): Promise<void> {
-  const { text } = await tool(site, 'javac', ['-version']);
-  if (!(Number(/javac (\d+)/.exec(text)?.[1]) >= JAVA_MIN)) throw new UsageError(site.words.missing.jdk);
-}
-
-function tool({ directory }: Site, program: string, args: readonly string[]): Promise<ToolResult> {
-  const env = { MAVEN_OPTS: JVM_FLAGS.join(' '), ...process.env };
-  // On Windows these two are batch files.
-  return IS_WINDOWS && ['npm', 'mvn'].includes(program)
-    ? runTool('cmd', ['/c', program, ...args], TOOL_MS_MAX, directory, env)
-    : runTool(program, args, TOOL_MS_MAX, directory, env);
-}
-
-async function requireTool(site: Site, program: string, args: readonly string[], missing: string): Promise<void> {
-  if ((await tool(site, program, args)).code !== 0) throw new UsageError(missing);
-}
-
-async function run(site: Site, program: string, args: readonly string[]): Promise<void> {
-  const { code, text } = await tool(site, program, args);
-  if (code === 0) return;
-  const lines = text.trim().split('\n').slice(0, OUTPUT_LINES_SHOWN);
-  throw new UsageError([site.words.toolFailed(program), ...lines].join('\n'));
 }

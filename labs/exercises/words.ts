@@ -22,6 +22,7 @@ const en = {
   missing: {
     npm: 'npm was not found. Install Node.js 20 or newer, which includes it.',
     python: 'Python 3 with venv was not found. Install it, for example with: apt-get install python3-venv',
+    python39: 'Python 3.9 or newer was not found. Install it, for example with: apt-get install python3',
     jdk: 'A JDK 17 or newer was not found. Install one, for example with: apt-get install default-jdk-headless',
     maven: 'Maven was not found. Install it, for example with: apt-get install maven',
   },
@@ -90,6 +91,7 @@ const zh: Words = {
   missing: {
     npm: '找不到 npm。请安装 Node.js 20 或更高版本，其中自带 npm。',
     python: '找不到带 venv 的 Python 3。请先安装，例如：apt-get install python3-venv',
+    python39: '找不到 Python 3.9 或更高版本。请先安装，例如：apt-get install python3',
     jdk: '找不到 JDK 17 或更高版本。请先安装，例如：apt-get install default-jdk-headless',
     maven: '找不到 Maven。请先安装，例如：apt-get install maven',
   },

@@ -1,0 +1,72 @@
+/**
+ * Builds a learner's program, and returns the command that starts it. A grade starts hundreds of processes, so each
+ * command favors startup time.
+ *
+ * Invariant: neither the build nor the runtime writes to the learner's directory.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import type { Language } from '../exercises/catalog.ts';
+import type { Lang } from '../exercises/text.ts';
+import { BASE_PYTHON, JVM_FLAGS, javac, requireJdk, type Site, tool } from '../exercises/tools.ts';
+import { WORDS } from '../exercises/words.ts';
+import type { Launch } from './host/program.ts';
+
+type Build = Pick<Launch, 'command' | 'env'>;
+
+export const MAIN_FILES: Readonly<Record<Language, string>> = {
+  java: 'Broker.java',
+  python: 'broker.py',
+  node: 'broker.mjs',
+};
+
+const FIND_PYTHON = `import json, sys
+if sys.version_info >= (3, 9): print("executable=" + json.dumps(sys.executable))`;
+/** By default, the JVM prints its warnings to stdout, which carries the protocol. */
+const JVM_OUTPUT_FLAGS = ['-Xlog:disable', '-Xlog:all=warning:stderr', '-XX:+DisplayVMOutputToStderr'];
+
+/**
+ * @param directory An absolute path. The command must run there.
+ * @param scratch Receives classes and bytecode. The caller deletes it after the last process has exited.
+ * @throws UsageError with what to install, or with the compiler's errors.
+ */
+export async function buildProgram(language: Language, directory: string, scratch: string, lang: Lang): Promise<Build> {
+  const site: Site = { directory, words: WORDS[lang] };
+  const main = join(directory, MAIN_FILES[language]);
+  if (!existsSync(main)) throw new UsageError(site.words.noFile(main));
+  switch (language) {
+    case 'java':
+      return buildJava(site, scratch);
+    case 'python':
+      return buildPython(site, scratch);
+    case 'node':
+      // Node.js would parse the certificates at every start.
+      return { command: [process.execPath, MAIN_FILES.node], env: envWithout('NODE_EXTRA_CA_CERTS') };
+  }
+}
+
+async function buildPython(site: Site, scratch: string): Promise<Build> {
+  // A version manager's shim takes longer to start than Python does.
+  const { text } = await tool(site, BASE_PYTHON, ['-I', '-c', FIND_PYTHON]);
+  const executable = /^executable=(".+")/m.exec(text)?.[1];
+  if (executable === undefined) throw new UsageError(site.words.missing.python39);
+  return {
+    command: [JSON.parse(executable), '-X', `pycache_prefix=${join(scratch, 'bytecode')}`, MAIN_FILES.python],
+    // A fixed hash seed would hide that `hash` differs between processes. A safe path would hide machine.py.
+    env: envWithout('PYTHONDONTWRITEBYTECODE', 'PYTHONHASHSEED', 'PYTHONSAFEPATH'),
+  };
+}
+
+async function buildJava(site: Site, scratch: string): Promise<Build> {
+  await requireJdk(site);
+  const classes = join(scratch, 'classes');
+  const sources = readdirSync(site.directory).filter((name) => /^\w.*\.java$/.test(name));
+  await javac(site, ['-g', '-XDstringConcat=inline', '-d', classes, '-cp', classes, ...sources]);
+  const flags = [...JVM_FLAGS, ...JVM_OUTPUT_FLAGS, '-Dfile.encoding=UTF-8'];
+  return { command: ['java', ...flags, '-cp', classes, 'Broker'], env: process.env };
+}
+
+function envWithout(...names: readonly string[]): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !names.includes(name)));
+}
