@@ -5,7 +5,7 @@
  * Invariant: neither the build nor the runtime writes to the learner's directory.
  */
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Language } from '../exercises/catalog.ts';
 import type { Lang } from '../exercises/text.ts';
@@ -21,8 +21,11 @@ export const MAIN_FILES: Readonly<Record<Language, string>> = {
   node: 'broker.mjs',
 };
 
-const FIND_PYTHON = `import json, sys
-if sys.version_info >= (3, 9): print("executable=" + json.dumps(sys.executable))`;
+/** The empty path is the learner's directory, in which a file could shadow `json`. */
+const FIND_PYTHON = `import sys
+sys.path = [path for path in sys.path if path]
+import json
+if sys.version_info >= (3, 9): print("python=" + json.dumps([sys.executable] + sys.path))`;
 /** By default, the JVM prints its warnings to stdout, which carries the protocol. */
 const JVM_OUTPUT_FLAGS = ['-Xlog:disable', '-Xlog:all=warning:stderr', '-XX:+DisplayVMOutputToStderr'];
 
@@ -48,13 +51,16 @@ export async function buildProgram(language: Language, directory: string, scratc
 
 async function buildPython(site: Site, scratch: string): Promise<Build> {
   // A version manager's shim takes longer to start than Python does.
-  const { text } = await tool(site, BASE_PYTHON, ['-I', '-c', FIND_PYTHON]);
-  const executable = /^executable=(".+")/m.exec(text)?.[1];
-  if (executable === undefined) throw new UsageError(site.words.missing.python39);
+  const { text } = await tool(site, BASE_PYTHON, ['-c', FIND_PYTHON]);
+  const found = /^python=(.+)/m.exec(text)?.[1];
+  if (found === undefined) throw new UsageError(site.words.missing.python39);
+  const [executable, ...paths] = JSON.parse(found) as [string, ...string[]];
+  // A fixed hash seed would hide that `hash` differs between processes. A safe path would hide machine.py.
+  const env = envWithout('PYTHONDONTWRITEBYTECODE', 'PYTHONHASHSEED', 'PYTHONSAFEPATH');
+  // -S skips the startup hooks of installed packages. PYTHONPATH keeps those packages importable.
   return {
-    command: [JSON.parse(executable), '-X', `pycache_prefix=${join(scratch, 'bytecode')}`, MAIN_FILES.python],
-    // A fixed hash seed would hide that `hash` differs between processes. A safe path would hide machine.py.
-    env: envWithout('PYTHONDONTWRITEBYTECODE', 'PYTHONHASHSEED', 'PYTHONSAFEPATH'),
+    command: [executable, '-S', '-X', `pycache_prefix=${join(scratch, 'bytecode')}`, MAIN_FILES.python],
+    env: { ...env, PYTHONPATH: paths.join(delimiter) },
   };
 }
 
@@ -62,7 +68,10 @@ async function buildJava(site: Site, scratch: string): Promise<Build> {
   await requireJdk(site);
   const classes = join(scratch, 'classes');
   const sources = readdirSync(site.directory).filter((name) => /^\w.*\.java$/.test(name));
-  await javac(site, ['-g', '-XDstringConcat=inline', '-d', classes, '-cp', classes, ...sources]);
+  // A subdirectory is compiled only if it is imported as a package.
+  const paths = ['-d', classes, '-cp', classes, '-sourcepath', '.'];
+  // By default, every process would generate the code for its string concatenations.
+  await javac(site, ['-g', '-XDstringConcat=inline', ...paths, ...sources]);
   const flags = [...JVM_FLAGS, ...JVM_OUTPUT_FLAGS, '-Dfile.encoding=UTF-8'];
   return { command: ['java', ...flags, '-cp', classes, 'Broker'], env: process.env };
 }
