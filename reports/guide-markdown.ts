@@ -1,6 +1,6 @@
 /**
- * Renders the study guide as Markdown in one language: a file per question, the index, the exercises, the glossary,
- * the whole guide as one file, and the charts that they show.
+ * Renders the study guide as Markdown in one language: a file per question, the index, the exercises, the course,
+ * the glossary, the whole guide as one file, and the charts that they show.
  *
  * The files of the primary language are `NAME.md`, and those of the other are `NAME.LANGUAGE.md`. Texts always link to
  * `NAME.md`, and the links are adjusted last.
@@ -12,6 +12,8 @@ import { markdownTable } from './markdown-blocks.ts';
 import { anchor, firstSentence } from './page/inline-markdown.ts';
 import { loadPlayground } from './page/playground-html.ts';
 import type { LabRunData } from './run-data.ts';
+import { COURSE } from './study/course.ts';
+import { courseMarkdown, courseMarkdownLink } from './study/course-markdown.ts';
 import { type ExerciseBrief, exercisesOf } from './study/exercise.ts';
 import {
   EXERCISES_PAGE,
@@ -37,7 +39,10 @@ export type Guide = {
 
 const WHOLE = 'study-guide';
 /** Links to the files that exist in every language. */
-const GUIDE_LINK = new RegExp(`\\]\\((\\d+-[\\w-]+|index|terms|${EXERCISES_PAGE}|${WHOLE})\\.md(?=[#)])`, 'g');
+const GUIDE_LINK = new RegExp(
+  `\\]\\((\\d+-[\\w-]+|index|terms|${EXERCISES_PAGE}|${COURSE}|${WHOLE})\\.md(?=[#)])`,
+  'g',
+);
 
 const joined = (blocks: readonly string[]): string => `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 const linkTo = ({ question, title }: Summary): string => `[${title}](${question.name}.md)`;
@@ -93,6 +98,7 @@ export function guideFiles(guide: Guide): Map<string, string> {
   add('index', indexMarkdown(guide, exercises), tools);
   const tickets = exercises.flatMap((exercise) => exerciseMarkdown(exercise, language));
   add(EXERCISES_PAGE, joined([`# ${words.exercises}`, words.exercisesLead, ...tickets]), [home]);
+  add(COURSE, joined(courseMarkdown(questions, language, '#')), [home]);
   add('terms', joined([`# ${words.terms}`, termsTable(guide), ...synonymsMarkdown(guide, '##')]), [home]);
   add(WHOLE, wholeMarkdown(guide, exercises, pages, tickets), [home]);
   return files;
@@ -122,11 +128,11 @@ function pathsMarkdown({ summaries, reference, language }: Guide, briefs: readon
       .filter((each) => each.name === name)
       .map(({ title }) => exerciseMarkdownLink(name, words.labeled(words.exerciseLabel, title)));
   const paths = reference.paths.map(({ title, steps }) => {
-    const items = steps.map(({ text, questions, exercises = [] }) => {
+    const items = steps.map(({ text, questions, exercises = [], hasCourse }) => {
       const links = questions.flatMap((id) => summaries.filter(({ question }) => question.id === id).map(linkTo));
-      return [`- ${text[language]}`, ...[...links, ...exercises.flatMap(practice)].map((link) => `  - ${link}`)].join(
-        '\n',
-      );
+      links.push(...exercises.flatMap(practice));
+      if (hasCourse) links.push(courseMarkdownLink(language));
+      return [`- ${text[language]}`, ...links.map((link) => `  - ${link}`)].join('\n');
     });
     return `<details>\n<summary>${title[language]}</summary>\n\n${items.join('\n')}\n\n</details>`;
   });
@@ -187,9 +193,10 @@ function wholeMarkdown(
   tickets: readonly string[],
 ): string {
   const words = wordsOf(guide.language);
+  const questions = guide.summaries.map(({ question }) => question);
   const demoted = pages.map((page, at) => {
     const body = page.replace(/^(`{3,}).*\n[\s\S]*?^\1$|^#+ /gm, (match, fence) => (fence ? match : `#${match}`));
-    return `<a id="${guide.summaries[at]!.question.id}"></a>\n\n${body.trimEnd()}`;
+    return `<a id="${questions[at]!.id}"></a>\n\n${body.trimEnd()}`;
   });
   return joined([
     `# ${words.title}`,
@@ -199,11 +206,14 @@ function wholeMarkdown(
     ...groupsMarkdown(guide, linkTo),
     ...demoted,
     ...tickets,
+    `<a id="${COURSE}"></a>`,
+    ...courseMarkdown(questions, guide.language, '##'),
     ...mapMarkdown(guide),
     `## ${words.terms}`,
     termsTable(guide),
     ...synonymsMarkdown(guide, '###'),
   ])
     .replaceAll(`](${EXERCISES_PAGE}.md#`, '](#')
+    .replaceAll(`](${COURSE}.md)`, `](#${COURSE})`)
     .replace(/\]\(\d+-([\w-]+)\.md\)/g, '](#$1)');
 }

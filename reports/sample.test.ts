@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 
 const directory = new URL('./sample/', import.meta.url);
 const reports = readdirSync(directory)
-  .filter((name) => name.endsWith('.md') && !/^(?:\d\d-|bench-|study-guide|index|terms|exercises)/.test(name))
+  .filter((name) => name.endsWith('.md') && !/^(?:\d\d-|bench-|study-guide|index|terms|exercises|course)/.test(name))
   .map((name) => ({ name, text: readFileSync(new URL(name, directory), 'utf8').replace(/^> ?/gm, '') }));
 
 /** The cells of each table, with the header as the first row. */

@@ -6,6 +6,7 @@ export function intro(): string {
     ['check --example', 'Find the message that a buggy service loses'],
     ['lab run dedup', 'Reproduce a duplicate message and test the fixes'],
     ['exercise list', 'Fix a broken service, and have it graded'],
+    ['course --help', 'Build your own message queue in nine stages'],
     ['report serve', 'Open the study guide and the lab reports'],
     ['broker', 'Start a Kafka-compatible broker on port 9092'],
   ];

@@ -64,7 +64,7 @@ const en = {
   storySystem: 'Run on mqlab’s simulator.',
   exercise: 'Exercise: fix it yourself',
   exercises: 'Exercises',
-  exercisesLead: 'Practice on an incident: fix a broken service in Java, Python or Node.js, and mqlab grades it.',
+  exercisesLead: 'Fix a broken service in Java, Python or Node.js, and mqlab grades it.',
   exerciseLabel: 'Exercise',
   exerciseTicket: 'The ticket',
   exerciseRequirements: 'Requirements',
@@ -73,6 +73,16 @@ const en = {
     '`start` creates a directory with the broken service. Fix it, then run `check`, which injects faults and grades your fix. For another language, replace `java` with `python` or `node`.',
   exerciseHelp: (name: string) => `If you are stuck, \`npx mqlab exercise hint ${name}\` gives one hint at a time.`,
   exerciseQuestion: 'The interview question behind it',
+  course: 'Course: build your own message queue',
+  courseLead:
+    'In nine stages, you go from a list in memory to a replicated log. mqlab kills your queue, cuts its power, and shows the shortest failure that it finds.',
+  courseInvitation:
+    'A design is easier to explain once you have built it. Write a queue in nine graded stages, and connect real Kafka clients to it.',
+  courseIntro:
+    '`start` creates a directory with the starter code and the requirements. `check` grades your queue, and `serve` lets real Kafka clients connect to it. For another language, replace `java` with `python`, `node` or `other`.\n\nIf you are stuck, `npx mqlab course hint my-queue` gives one hint at a time.',
+  courseStage: (stage: number) => `Stage ${stage}`,
+  courseQuestion: 'Interview question',
+  courseLastQuestion: 'Now answer from experience',
   synonyms: 'Synonyms',
   allQuestions: 'All questions',
   previous: 'Previous',
@@ -209,6 +219,15 @@ const zh: typeof en = {
     '`start` 会新建一个目录，里面是有 bug 的服务。改好之后运行 `check`，它会注入故障，判定你修得对不对。想换语言，把 `java` 改成 `python` 或 `node`。',
   exerciseHelp: (name) => `没有思路时运行 \`npx mqlab exercise hint ${name}\`，每次给一条提示。`,
   exerciseQuestion: '对应的面试题',
+  course: '课程：从零手写消息队列',
+  courseLead:
+    '一共九关，从内存里的一个列表写到多副本日志。mqlab 会强杀进程、模拟断电，再把找到的最短故障过程讲给你看。',
+  courseInvitation: '亲手写过的设计才讲得清楚。分九关写出一个队列，每关自动判题，最后用真正的 Kafka 客户端连上它。',
+  courseIntro:
+    '`start` 会新建一个目录，里面是初始代码和题目要求。`check` 用来判题，`serve` 让真正的 Kafka 客户端连上你的队列。想换语言，把 `java` 改成 `python`、`node` 或 `other`。\n\n没有思路时运行 `npx mqlab course hint my-queue`，每次给一条提示。',
+  courseStage: (stage) => `第 ${stage} 关`,
+  courseQuestion: '面试题',
+  courseLastQuestion: '写完再来答这道题',
   synonyms: '同义词',
   allQuestions: '全部问题',
   previous: '上一题',

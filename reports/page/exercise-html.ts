@@ -3,27 +3,29 @@ import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import { type ExerciseBrief, exerciseCommands, exerciseId } from '../study/exercise.ts';
-import { anchor, blocksHtml, lineHtml, plain } from './inline-markdown.ts';
+import { courseLink } from './course-html.ts';
+import { anchor, blocksHtml, lineHtml, plain, viewLink } from './inline-markdown.ts';
 
 export function exerciseLink(name: string, label: string, language: Language): string {
-  return `<a href="#${anchor(exerciseId(name), language)}">${escapeXml(plain(label))}</a>`;
+  return viewLink(exerciseId(name), label, language);
 }
 
-/** Only the titles, so that the list fits on the first screen of a phone. */
+/** Only the titles, so that the list fits on the first screen of a phone. The course comes last. */
 export function exerciseListHtml(exercises: readonly ExerciseBrief[], language: Language): string {
   if (exercises.length === 0) return '';
   const words = wordsOf(language);
   const items = exercises.map(({ name, title }) => `<li>${exerciseLink(name, title, language)}</li>`);
   return `<section class="exercises" id="${anchor('exercises', language)}"><h2>${escapeXml(words.exercises)}</h2>
 <p>${escapeXml(words.exercisesLead)}</p>
-<ul>${items.join('\n')}</ul>
+<ul>${items.join('\n')}
+<li class="to-course">${courseLink(language)}</li></ul>
 </section>`;
 }
 
 export function exerciseHtml(exercise: ExerciseBrief, language: Language): string {
   const { name, question, title, ticket, requirements } = exercise;
   const words = wordsOf(language);
-  const to = (id: string, label: string): string => `<a href="#${anchor(id, language)}">${escapeXml(plain(label))}</a>`;
+  const to = (id: string, label: string): string => viewLink(id, label, language);
   return `<article class="view exercise" id="${anchor(exerciseId(name), language)}" lang="${language}" data-question="${question.id}">
 <p class="crumb">${to('questions', words.allQuestions)} · ${to('exercises', words.exercises)}</p>
 <h1 tabindex="-1">${escapeXml(words.labeled(words.exerciseLabel, plain(title)))}</h1>

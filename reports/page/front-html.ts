@@ -6,6 +6,7 @@ import type { LabRunData } from '../run-data.ts';
 import { type ExerciseBrief, exercisesOf } from '../study/exercise.ts';
 import { type Question, questionGroups, type Summary } from '../study/load-questions.ts';
 import type { Danger, Reference } from '../study/reference.ts';
+import { courseLink } from './course-html.ts';
 import { exerciseLink, exerciseListHtml } from './exercise-html.ts';
 import { anchor, blocksHtml, firstSentence, lineHtml, plain, trapHtml } from './inline-markdown.ts';
 import { frontDemoHtml } from './playground-html.ts';
@@ -80,8 +81,9 @@ function pathsHtml(
       .filter(({ question }) => question.id === id)
       .map(({ title }) => `<li><a href="#${anchor(id, language)}">${escapeXml(plain(title))}</a></li>`);
   const items = paths.map(({ title, steps }) => {
-    const list = steps.map(({ text, questions, exercises = [] }) => {
-      const links = [...questions.flatMap(link), ...exercises.flatMap(practice)].join('');
+    const list = steps.map(({ text, questions, exercises = [], hasCourse }) => {
+      const course = hasCourse ? `<li>${courseLink(language)}</li>` : '';
+      const links = [...questions.flatMap(link), ...exercises.flatMap(practice), course].join('');
       const quiz = `<a class="scripted" href="#${anchor('quiz', language)}=${questions.join()}">${escapeXml(words.quizThese)}</a>`;
       return `<li>${lineHtml(text[language], language)}${links === '' ? '' : `<ul>${links}</ul>`}${questions.length === 0 ? '' : `<p>${quiz}</p>`}</li>`;
     });

@@ -24,6 +24,11 @@ export function anchor(id: string, language: Language): string {
   return language === 'en' ? id : `${language}.${id}`;
 }
 
+/** A link to a section in a language. The label loses its Markdown syntax. */
+export function viewLink(id: string, label: string, language: Language): string {
+  return `<a href="#${anchor(id, language)}">${escapeXml(plain(label))}</a>`;
+}
+
 /** The anchor of a lab's report. The lab's name alone is not enough, because a question can have the same name. */
 export function reportAnchor(lab: string, language: Language): string {
   return anchor(`report.${lab}`, language);

@@ -278,7 +278,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     async (language, locale) => {
       const { page } = await open({ width: 390, locale });
       const exercises = exercisesOf(written, language);
-      expect(await shown(page, '.exercises a')).toEqual(exercises.map(({ title }) => plain(title)));
+      expect(await shown(page, '.exercises li:not(.to-course) a')).toEqual(exercises.map(({ title }) => plain(title)));
       const { y, height } = (await page.locator('.exercises:visible').boundingBox())!;
       expect(y + height).toBeLessThan(800);
       const { title, question } = exercises[0]!;
@@ -293,6 +293,19 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     },
   );
 
+  test.each([
+    ['en-US', 'Course: build your own message queue'],
+    ['zh-CN', '课程：从零手写消息队列'],
+  ])('%s: the front page opens the course, which links to its question and back', async (locale, title) => {
+    const { page } = await open({ locale });
+    await page.click('.on .to-course a');
+    await expect.poll(() => shown(page, 'h1')).toEqual([title]);
+    await page.click('.on .practice a');
+    await page.click('.on[data-key=design] .to-course a');
+    await expect.poll(() => shown(page, 'h1')).toEqual([title]);
+    await page.close();
+  });
+
   test('no section scrolls horizontally on a phone', async () => {
     const { page } = await open({ width: 390 });
     for (const at of [
@@ -302,6 +315,8 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
       'zh.consume-once',
       'exercise-backlog',
       'zh.exercise-dual-write',
+      'course',
+      'zh.course',
       'sheet',
       'terms',
       'quiz',

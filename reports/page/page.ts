@@ -17,6 +17,7 @@ import type { LabRunData } from '../run-data.ts';
 import { exercisesOf } from '../study/exercise.ts';
 import type { Question, Summary } from '../study/load-questions.ts';
 import type { Reference } from '../study/reference.ts';
+import { courseHtml } from './course-html.ts';
 import { exerciseHtml } from './exercise-html.ts';
 import { frontHtml, sheetHtml, termsHtml } from './front-html.ts';
 import { anchor } from './inline-markdown.ts';
@@ -103,6 +104,7 @@ function studyHtml(page: Page, language: Language): string {
     frontHtml(summaries[language], reference, [...runs.values()], language, isPlayed),
     ...articles,
     ...exercisesOf(questions, language).map((exercise) => exerciseHtml(exercise, language)),
+    courseHtml(questions, language),
     ...(isPlayed ? [playgroundHtml(summaries[language], language), plannerHtml(language)] : []),
     sheetHtml(summaries[language], reference, language),
     termsHtml(reference, language),

@@ -20,6 +20,7 @@ import { labsOf, listIn, type Question } from '../study/load-questions.ts';
 import { isRecorded } from '../study/recorded.ts';
 import { chartWithSystems, systemsOfClaim, tableWithSystems, testedOn } from '../systems.ts';
 import { type PartName, splitAtHeadings } from '../template.ts';
+import { courseInvitationHtml } from './course-html.ts';
 import { exerciseLink } from './exercise-html.ts';
 import { anchor, blocksHtml, lineHtml, plain, reportAnchor, tones, trapHtml } from './inline-markdown.ts';
 import { plannerLink, playLink } from './playground-html.ts';
@@ -54,6 +55,7 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
 <h1 tabindex="-1">${escapeXml(plain(text.title))}</h1>
 <div class="say">${part('answer')}</div>
 ${trapHtml(proseOf(fillPart(sources, 'trap')), language)}
+${question.hasCourse ? courseInvitationHtml(language) : ''}
 ${hasDiagram ? part('diagram') + tryIt : ''}
 ${headed('claims', claimsHtml(sources))}
 ${headed('break', part('break'))}

@@ -1,7 +1,12 @@
-/** Reads the text of a stage of the course. `mqlab course` and the study guide both use it. */
+/**
+ * Reads the text of a stage of the course. `mqlab course` and the study guide both use it.
+ *
+ * Invariant: the guide gets only a `StageBrief`, so it cannot show a hint or a solution.
+ */
 import { join } from 'node:path';
 import { STAGES_DIRECTORY } from '../content.ts';
 import type { Language } from '../language/languages.ts';
+import { wordsOf } from '../language/words.ts';
 import { readSections } from './sections.ts';
 
 export const STAGE_COUNT = 9;
@@ -33,4 +38,26 @@ export function loadStageText(stage: number, language: Language): StageText {
     question: blocks('question')[0]!,
     answer: blocks('answer'),
   };
+}
+
+/** The anchor of the course in the page, the name of its Markdown file, and its name in a study path. */
+export const COURSE = 'course';
+
+/** What a learner may read before solving a stage. */
+type StageBrief = Pick<StageText, 'story' | 'question'> & { readonly heading: string };
+
+export function stageBriefs(language: Language): StageBrief[] {
+  const words = wordsOf(language);
+  return Array.from({ length: STAGE_COUNT }, (_, at) => {
+    const { title, story, question } = loadStageText(at + 1, language);
+    return { heading: words.labeled(words.courseStage(at + 1), title), story, question };
+  });
+}
+
+/** The commands that start, grade and serve a queue. */
+export function courseCommands(language: Language): string {
+  const lang = language === 'en' ? '' : ` --lang ${language}`;
+  return [`start my-queue --language java${lang}`, 'check my-queue', 'serve my-queue']
+    .map((command) => `npx mqlab course ${command}`)
+    .join('\n');
 }

@@ -2,6 +2,7 @@
 import { markdownFence } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
+import { courseInvitationMarkdown } from './course-markdown.ts';
 import { type ExerciseBrief, exerciseCommands, exerciseId } from './exercise.ts';
 
 export const EXERCISES_PAGE = 'exercises';
@@ -10,12 +11,12 @@ export function exerciseMarkdownLink(name: string, label: string): string {
   return `[${label}](${EXERCISES_PAGE}.md#${exerciseId(name)})`;
 }
 
-/** The blocks of the index's section. */
+/** The blocks of the index's section. The course comes last. */
 export function exerciseListMarkdown(exercises: readonly ExerciseBrief[], language: Language): string[] {
   if (exercises.length === 0) return [];
   const words = wordsOf(language);
   const items = exercises.map(({ name, title }) => `- ${exerciseMarkdownLink(name, title)}`);
-  return [`## ${words.exercises}`, words.exercisesLead, items.join('\n')];
+  return [`## ${words.exercises}`, words.exercisesLead, items.join('\n'), courseInvitationMarkdown(language)];
 }
 
 /** The blocks of one exercise, under a second-level heading. */

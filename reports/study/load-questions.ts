@@ -39,6 +39,8 @@ export type Question = {
   readonly exercise?: string;
   /** The names that `mqlab exercise start` takes. */
   readonly exercises?: readonly string[];
+  /** Whether the answer invites the reader to take the course. */
+  readonly hasCourse?: boolean;
   /** Java excerpts by name. */
   readonly java: Readonly<Record<string, CodeExcerpt>>;
   /** SVG drawings by file name, without the extension. */
@@ -62,7 +64,7 @@ export type Summary = {
   readonly trap: string;
 };
 
-type Entry = Pick<Question, 'name' | 'group'> & {
+type Entry = Pick<Question, 'name' | 'group' | 'hasCourse'> & {
   readonly exercise?: string | readonly string[];
   readonly without?: readonly PartName[];
 };
@@ -79,7 +81,7 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
     throw new Error(`contents.json does not list ${unlisted.map(({ name }) => name).join(', ')}`);
   const written: Question[] = [];
   const gaps: string[] = [];
-  for (const { name, group, exercise = [], without = [] } of entries) {
+  for (const { name, group, hasCourse, exercise = [], without = [] } of entries) {
     const missing = languages.filter((language) => !existsSync(join(directory, name, `text.${language}.md`)));
     if (missing.length > 0) {
       gaps.push(`${name}: ${missing.map((language) => `text.${language}.md`).join(', ')}`);
@@ -100,6 +102,7 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
       story,
       exercise: exercises[0],
       exercises,
+      hasCourse,
       java: readJava(join(directory, name)),
       diagrams: readDiagrams(join(directory, name)),
     });

@@ -6,6 +6,7 @@ import { languages } from '../language/languages.ts';
 import { lineHtml } from '../page/inline-markdown.ts';
 import type { Narration } from '../story/narrate.ts';
 import { sequenceDiagram } from '../story/story-markdown.ts';
+import { loadStageText, STAGE_COUNT } from './course.ts';
 import { exercisesOf, loadExerciseText } from './exercise.ts';
 import { loadQuestions } from './load-questions.ts';
 
@@ -13,7 +14,7 @@ const questions = loadQuestions();
 const { written, recorded } = questions;
 const markdown = new MarkdownIt({ html: true });
 const isGuide = (path: string): boolean =>
-  /^(?:\d\d-[\w-]+|index|terms|exercises|study-guide)(?:\.\w+)?\.md$/.test(path);
+  /^(?:\d\d-[\w-]+|index|terms|exercises|course|study-guide)(?:\.\w+)?\.md$/.test(path);
 
 /** The statements that `sequenceDiagram` may write. A label has `#`, `;` and `<` only in entities and line breaks. */
 const LABEL = '(?:[^#;<>]|#\\d+;|<br/>)+';
@@ -73,10 +74,26 @@ describe.each([
     }
   });
 
+  test.each(languages)('%s: the index, a study path and question 8 link to the course, which has no spoiler', (of) => {
+    const files = render();
+    const linksIn = (name: string): number =>
+      files.get(fileOf(name, of))!.split(`](${fileOf('course', of)})`).length - 1;
+    expect(['index', '08-design', '05-lost'].map(linksIn)).toEqual([2, 1, 0]);
+    for (const file of [fileOf('course', of), fileOf('study-guide', of), 'index.html']) {
+      const isShown = (text: string): boolean =>
+        files.get(file)!.includes(file === 'index.html' ? lineHtml(text, of) : text);
+      for (let stage = 1; stage <= STAGE_COUNT; stage++) {
+        const { title, story, question, hints, solution, answer } = loadStageText(stage, of);
+        const brief = [title, ...story, question];
+        expect([...brief, ...hints, ...solution, ...answer].filter(isShown), file).toEqual(brief);
+      }
+    }
+  });
+
   test('has no broken link, missing chart, unrendered Markdown or invalid Mermaid statement', () => {
     const files = render();
     const pages = [...files.keys()].filter(isGuide);
-    expect(pages).toHaveLength(languages.length * (written.length + 4));
+    expect(pages).toHaveLength(languages.length * (written.length + 5));
     expect(pages.flatMap((path) => problemsIn(path, files))).toEqual([]);
   });
 

@@ -3,12 +3,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { QUESTIONS_DIRECTORY, tableRows } from '../content.ts';
 import type { Bilingual } from '../language/languages.ts';
+import { COURSE } from './course.ts';
 
 /** `text` is Markdown, `questions` are question ids, and `exercises` are exercise names. */
 export type PathStep = {
   readonly text: Bilingual;
   readonly questions: readonly string[];
   readonly exercises?: readonly string[];
+  readonly hasCourse?: boolean;
 };
 export type StudyPath = { readonly title: Bilingual; readonly steps: readonly PathStep[] };
 
@@ -16,8 +18,8 @@ const FILE = 'text.paths.md';
 const EXERCISE = 'exercise:';
 
 /**
- * Each path is a heading `## English / 中文` and a table of steps. The last column lists question ids and
- * `exercise:NAME`, or is `-`.
+ * Each path is a heading `## English / 中文` and a table of steps. The last column lists question ids,
+ * `exercise:NAME` and `course`, or is `-`.
  */
 export function loadPaths(directory: string = QUESTIONS_DIRECTORY): StudyPath[] {
   const [, ...sections] = readFileSync(join(directory, FILE), 'utf8').split(/^## /m);
@@ -28,8 +30,9 @@ export function loadPaths(directory: string = QUESTIONS_DIRECTORY): StudyPath[] 
       const links = ids === '-' ? [] : ids!.split(/,\s*/);
       return {
         text: { en: en!, zh: zh! },
-        questions: links.filter((id) => !id.startsWith(EXERCISE)),
+        questions: links.filter((id) => !id.startsWith(EXERCISE) && id !== COURSE),
         exercises: links.filter((id) => id.startsWith(EXERCISE)).map((id) => id.slice(EXERCISE.length)),
+        hasCourse: links.includes(COURSE),
       };
     });
     return { title: { en: en!, zh }, steps };

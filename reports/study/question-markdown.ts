@@ -13,6 +13,7 @@ import { chartWithSystems, tableWithSystems } from '../systems.ts';
 import { type PartName, splitAtHeadings } from '../template.ts';
 import { commonClaimsOf } from './common-claims.ts';
 import { countWords } from './count-words.ts';
+import { courseInvitationMarkdown } from './course-markdown.ts';
 import { exerciseLinksOf } from './exercise.ts';
 import { exerciseMarkdownLink } from './exercise-markdown.ts';
 import { codeSides, fillLines, fillPart, labLink, partLines, referencesOf, type Sources } from './fill.ts';
@@ -88,6 +89,7 @@ export function questionMarkdown(
     ...part('answer'),
     hasTerms ? words.labeled(`**${words.keyTerms}**`, words.list(listIn(text, 'terms').map(markdownText))) : '',
     `**${words.trap}** ${part('trap').join(' ')}`,
+    question.hasCourse ? courseInvitationMarkdown(sources.language) : '',
     ...part('diagram'),
     text.parts.has('diagram') ? playLink : '',
     ...section('claims', claims),

@@ -4,6 +4,7 @@ export const searches: Readonly<Record<string, readonly string[]>> = {
   'exercise-rabbitmq-consumer': ['rabbitmq-consumer'],
   'exercise-rabbitmq-publisher': ['rabbitmq-publisher'],
   'exercise-double-charge': ['double-charge', '幂等 练习', 'idempotency exercise'],
+  course: ['course', 'build your own', '课程', '手写消息队列'],
   'piled-up': ['消息堆积', '消息积压怎么办', 'consumer lag', 'backlog'],
   'consume-once': ['重复消费', '幂等性', '防重', 'duplicates', 'idempotency'],
   rebalance: ['再均衡', '重平衡', 'rebalancing', 'max.poll.interval.ms', 'reb'],

@@ -1,5 +1,5 @@
-// Searches the whole text of the questions, the exercises and the glossary. A query in either language matches, and
-// results are shown in the reader's language. `search-rank.js` orders them.
+// Searches the whole text of the questions, the exercises, the course and the glossary. A query in either language
+// matches, and results are shown in the reader's language. `search-rank.js` orders them.
 (() => {
   const RESULTS_MAX = 12;
   let rank;
@@ -61,6 +61,12 @@
         [2, search],
         [1.5, brief],
         [0.1, textOf(exercise)],
+      ]);
+    }
+    for (const course of document.querySelectorAll('article.course')) {
+      add(course, headingOf(course), [
+        [6, headingOf(course)],
+        [1, textOf(course)],
       ]);
     }
     for (const list of document.querySelectorAll('.terms')) {
