@@ -29,6 +29,7 @@ import { TopicCreation } from './controller-link/topic-creation.ts';
 import { ClusterTopicCreator } from './controller-link/topic-creator.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
 import { gatedByFeature } from './dispatch/feature-gates.ts';
+import type { Handler } from './dispatch/handler.ts';
 import { FetchSessions } from './fetch/fetch-sessions.ts';
 import { topicsView } from './groups/request-context.ts';
 import { GUARDS } from './guards/all.ts';
@@ -63,6 +64,7 @@ export interface BrokerRoleParts {
   readonly onProblem: (message: string) => void;
   /** Whether fault rules can apply. They rely on Kafka's handling of one request at a time. */
   readonly hasFaultRules?: boolean;
+  readonly adaptHandler?: (handler: Handler) => Handler;
 }
 
 export class BrokerRole {
@@ -78,7 +80,7 @@ export class BrokerRole {
   private readonly logManager: LogManager;
   private viewed: { readonly partitions: readonly Partition[]; readonly views: readonly LogView[] } | null = null;
 
-  constructor({ ports, node, logManager, lifecycle, onProblem, hasFaultRules = false }: BrokerRoleParts) {
+  constructor({ ports, node, logManager, lifecycle, onProblem, hasFaultRules = false, adaptHandler }: BrokerRoleParts) {
     const { clock, random } = ports;
     const { image, gateway } = node;
     const { nodeId, config, settings, metrics } = node.services;
@@ -237,7 +239,9 @@ export class BrokerRole {
     });
     this.dispatch = new Dispatch(
       this.services,
-      guarded(HANDLERS, GUARDS, node.services.authorizer).map(gatedByFeature),
+      guarded(adaptHandler ? HANDLERS.map(adaptHandler) : HANDLERS, GUARDS, node.services.authorizer).map(
+        gatedByFeature,
+      ),
       FORWARDED_APIS,
     );
   }

@@ -19,6 +19,7 @@ import { clusterIdOfVoters, controllerEndPointsOf, votersOf } from './config/quo
 import { protocolNumber } from './config/security-settings.ts';
 import { Settings } from './config/settings.ts';
 import { BrokerLifecycle, RegistrationError } from './controller-link/broker-lifecycle.ts';
+import type { Handler } from './dispatch/handler.ts';
 import { rangesFor, supportedRanges } from './features.ts';
 import { MetadataNode } from './metadata-node.ts';
 import type { LogView, NodeView } from './node-view.ts';
@@ -53,6 +54,8 @@ export interface BrokerOptions {
   readonly onEnded?: () => void;
   /** Fault rules for the requests of clients, usually a `FaultEngine`. Several brokers can share one. */
   readonly faults?: FaultSource | undefined;
+  /** Replaces or wraps the handlers of client requests. It is called once per API, at startup. */
+  readonly adaptHandler?: (handler: Handler) => Handler;
 }
 
 export class Broker {
@@ -63,6 +66,7 @@ export class Broker {
   private readonly onFatal: (error: unknown) => void;
   private readonly onEnded: () => void;
   private readonly faults: FaultSource | undefined;
+  private readonly adaptHandler: BrokerOptions['adaptHandler'];
   private readonly image = new ClusterImage();
   private readonly settings: Settings;
   private readonly sockets: SocketServer;
@@ -93,6 +97,7 @@ export class Broker {
     this.ports = options.ports;
     this.config = options.config;
     this.faults = options.faults;
+    this.adaptHandler = options.adaptHandler;
     this.view = new BrokerView(
       this.config.nodeId,
       () => this.role,
@@ -279,7 +284,7 @@ export class Broker {
   }
 
   private async startBroker(): Promise<void> {
-    const { ports, config, settings } = this;
+    const { ports, config, settings, adaptHandler } = this;
     const { files, clock, random } = ports;
     const { clusterId, isClusterIdProvisional } = await this.clusterId();
     const logManager = await LogManager.open({
@@ -310,7 +315,15 @@ export class Broker {
     const node = this.node!;
     const lifecycle = this.lifecycle!;
     const hasFaultRules = this.faults !== undefined;
-    const role = new BrokerRole({ ports, node, logManager, lifecycle, onProblem: this.onLog, hasFaultRules });
+    const role = new BrokerRole({
+      ports,
+      node,
+      logManager,
+      lifecycle,
+      onProblem: this.onLog,
+      hasFaultRules,
+      adaptHandler,
+    });
     this.role = role;
     role.removeStrayLogs(this.onLog);
     const reported = role.directories.reportLost(config.number('initial.broker.registration.timeout.ms'));

@@ -128,7 +128,7 @@ function appendAll(
   }
 }
 
-function isProduceFrame(frame: Buffer): boolean {
+export function isProduceFrame(frame: Buffer): boolean {
   return frame.readInt16BE(0) === Produce.key;
 }
 
