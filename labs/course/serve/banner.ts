@@ -6,9 +6,9 @@ import type { Message } from './messages.ts';
 import type { CourseServer, ServeOptions } from './server.ts';
 import { SINCE } from './stages.ts';
 
-const OFFSETS = { since: SINCE.groups, en: 'committed offsets and fencing', zh: '已提交的 offset 与 generation 校验' };
+const OFFSETS = { since: SINCE.groups, en: 'committed offsets', zh: '已提交的 offset' };
 const PARTS: readonly (Message & { readonly since: number })[] = [
-  { since: 1, en: 'records and their offsets', zh: '存储记录并分配 offset' },
+  { since: 1, en: 'records', zh: '存储记录' },
   { since: SINCE.log, en: 'recovery', zh: '崩溃恢复' },
   { since: SINCE.fsync, en: 'fsync', zh: 'fsync' },
   { since: SINCE.groupCommit, en: 'group commit', zh: '组提交' },

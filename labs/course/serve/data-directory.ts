@@ -4,7 +4,7 @@
  *     course-serve.json  marks the directory as ours, with the settings that its files depend on
  *     disk/              the disk of the learner's program
  *     kafka/             mqlab's topics, producer ids and group membership
- *     partitions.json    see `partition-map.ts`
+ *     mapping.json       see `mapping.ts`
  *
  * Invariant: a directory that is rejected is not changed.
  */

@@ -48,10 +48,10 @@ export class Generations {
 
 /** Returns the program's reply, or a Kafka error code. */
 export async function groupRequest<Of extends Extract<Request, { group: string }>>(
-  { program, partitions, report }: Backend,
+  { program, mapping, report }: Backend,
   request: Of,
 ): Promise<Success<Of['type']> | number> {
-  await partitions.saved;
+  await mapping.saved;
   const reply: Reply<Of['type']> | null = await program.request(request);
   if (reply === null) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
   if (reply.error === undefined) return reply as Success<Of['type']>;

@@ -4,6 +4,7 @@ import { OffsetFetch } from '@mqlab/core/protocol/messages/09-offset-fetch.ts';
 import { FindCoordinator } from '@mqlab/core/protocol/messages/10-find-coordinator.ts';
 import { JoinGroup } from '@mqlab/core/protocol/messages/11-join-group.ts';
 import { SyncGroup } from '@mqlab/core/protocol/messages/14-sync-group.ts';
+import { DeleteGroups } from '@mqlab/core/protocol/messages/42-delete-groups.ts';
 import { expect, test } from 'vitest';
 import type { ServeOptions } from './server.ts';
 import { serve, solution, until } from './test/fixture.ts';
@@ -52,6 +53,20 @@ test.each([1, 7])('at stage %i, offsets and fencing survive a restart of the ser
   expect(await after.committed()).toBe(9);
   expect(await after.commit(current, 10)).toBe(NONE);
   expect(await after.committed()).toBe(10);
+});
+
+test('a deleted group has no offsets after a restart, and can commit again', async () => {
+  const options = solution(7);
+  const before = await serveGroup(options);
+  await before.commit(OUTSIDER, 5);
+  await before.client.send(DeleteGroups, { groupsNames: [groupId] });
+  await before.server.close();
+  const { client, commit, committed } = await serveGroup(options);
+  const request = { groupId, topics: [{ name: 't', partitionIndexes: [0] }] };
+  const { topics } = await client.send(OffsetFetch, request, { versionMax: 7 });
+  expect(topics[0]!.partitions).toMatchObject([{ errorCode: NONE, committedOffset: -1 }]);
+  await commit(OUTSIDER, 2);
+  expect(await committed()).toBe(2);
 });
 
 test('mqlab does not hide that a program neither fences nor persists offsets', async () => {

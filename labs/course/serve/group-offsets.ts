@@ -1,5 +1,5 @@
 /**
- * JoinGroup, OffsetCommit and OffsetFetch, for a program that stores and fences committed offsets.
+ * JoinGroup, OffsetCommit, OffsetFetch and DeleteGroups, for a program that stores and fences committed offsets.
  *
  * Invariant: the coordinator never sees an offset. It gets each commit with -1 instead, so that it checks the member,
  * and remembers the group, its partitions and their metadata strings. A commit of an earlier generation bypasses it,
@@ -13,6 +13,7 @@ import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { OffsetCommit } from '@mqlab/core/protocol/messages/08-offset-commit.ts';
 import { OffsetFetch } from '@mqlab/core/protocol/messages/09-offset-fetch.ts';
 import { JoinGroup } from '@mqlab/core/protocol/messages/11-join-group.ts';
+import { DeleteGroups } from '@mqlab/core/protocol/messages/42-delete-groups.ts';
 import type { Success } from '../host/protocol.ts';
 import { Generations, groupRequest } from './generations.ts';
 import type { Backend, Log, Logs } from './logs.ts';
@@ -29,22 +30,33 @@ interface Topic {
 }
 
 export function groupOffsetHandlers(backend: Backend, logs: Logs): Handler[] {
+  const { mapping } = backend;
   const generations = new Generations(backend);
   return [
     handlerOf(JoinGroup, async ({ groups }, request, call) => {
       const response = await joinGroup(groups, request, groupContext(call));
       // If this fails, the next commit tries again.
-      if (response.errorCode === NONE) await generations.join(request.groupId, response.generationId!);
+      if (response.errorCode === NONE) await generations.join(mapping.nameOf(request.groupId), response.generationId!);
       return response;
     }),
     commitHandler(backend, logs, generations),
     committedHandler(backend, logs),
+    handlerOf(DeleteGroups, async ({ groups }, { groupsNames }) => {
+      const results = groupsNames.map(async (groupId) => {
+        const errorCode = await groups.deleteGroup(groupId);
+        if (errorCode === NONE) mapping.deleteGroup(groupId);
+        await mapping.saved;
+        return { groupId, errorCode };
+      });
+      return { results: await Promise.all(results) };
+    }),
   ];
 }
 
 function commitHandler(backend: Backend, logs: Logs, generations: Generations): Handler {
   return handlerOf(OffsetCommit, async ({ groups, image }, request, call) => {
-    const { groupId: group, generationIdOrMemberEpoch: id } = request;
+    const group = backend.mapping.nameOf(request.groupId);
+    const id = request.generationIdOrMemberEpoch;
     const [newest, ...earlier] = generations.of(group);
     const stale = id < 0 || id === newest?.id ? undefined : earlier.find((each) => each.id === id)?.joined;
     const errorCodes = new Map<object, number>();
@@ -89,7 +101,8 @@ function commitHandler(backend: Backend, logs: Logs, generations: Generations): 
 function committedHandler(backend: Backend, logs: Logs): Handler {
   return handlerOf(OffsetFetch, async ({ groups, image }, request, call) => {
     /** Clients retry only if the error is on the group. */
-    async function withOffsets<Of extends Topic>(group: string, known: readonly Of[] = [], errorCode: number = NONE) {
+    async function withOffsets<Of extends Topic>(groupId: string, known: readonly Of[] = [], errorCode: number = NONE) {
+      const group = backend.mapping.nameOf(groupId);
       const topics = await mapPartitions(known, async (topic, each): Promise<Of['partitions'][number]> => {
         const log = logOf(logs, image, topic, each.partitionIndex);
         if (typeof log === 'number' || errorCode !== NONE) return each;

@@ -8,8 +8,8 @@ import { isInternalTopic } from '@mqlab/core/controller/topic-name.ts';
 import { Listeners } from '@mqlab/core/ports/listeners.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import type { RequestOf, Success } from '../host/protocol.ts';
+import type { MappedPartition, Mapping } from './mapping.ts';
 import { MESSAGES, type Report } from './messages.ts';
-import type { MappedPartition, PartitionMap } from './partition-map.ts';
 import { decodeRecord, type RecordContent } from './record-text.ts';
 import { REQUEST_CHARACTERS_MAX, type Supervisor } from './supervisor.ts';
 
@@ -18,7 +18,7 @@ const RECORD_OVERHEAD = 256;
 
 export interface Backend {
   readonly program: Pick<Supervisor, 'request'>;
-  readonly partitions: PartitionMap;
+  readonly mapping: Mapping;
   readonly report: Report;
 }
 
@@ -39,7 +39,7 @@ export class Logs {
   find(topic: TopicImage | undefined, index: number, isById = false): Log | number {
     if (topic === undefined) return isById ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (isInternalTopic(topic.name)) return ErrorCode.INVALID_TOPIC_EXCEPTION;
-    const partition = this.#backend.partitions.partitionsOf(topic)[index];
+    const partition = this.#backend.mapping.partitionsOf(topic)[index];
     if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     return (this.#logs[partition.number] ??= new Log(this.#backend, partition));
   }
@@ -70,11 +70,11 @@ export class Log {
 
   /** Batches reach the program in the order of the calls. */
   async append(batch: Omit<RequestOf<'produce'>, 'type' | 'partition'>): Promise<Success<'produce'> | number> {
-    const { program, partitions, report } = this.#backend;
+    const { program, mapping, report } = this.#backend;
     const characters = lengthOf(batch.records);
     if (characters > REQUEST_CHARACTERS_MAX) return ErrorCode.MESSAGE_TOO_LARGE;
-    for (const { length } of batch.records) partitions.allowLength(this.#partition, length);
-    await partitions.saved;
+    for (const { length } of batch.records) mapping.allowLength(this.#partition, length);
+    await mapping.saved;
     const request = { type: 'produce', partition: this.number, ...batch } as const;
     const weight = Math.min(characters + batch.records.length * RECORD_OVERHEAD, REQUEST_CHARACTERS_MAX);
     const reply = await program.request(request, weight);

@@ -5,7 +5,7 @@ import { Metadata } from '@mqlab/core/protocol/messages/03-metadata.ts';
 import { FindCoordinator } from '@mqlab/core/protocol/messages/10-find-coordinator.ts';
 import { DeleteTopics } from '@mqlab/core/protocol/messages/20-delete-topics.ts';
 import { InitProducerId } from '@mqlab/core/protocol/messages/22-init-producer-id.ts';
-import { DeleteGroups } from '@mqlab/core/protocol/messages/42-delete-groups.ts';
+import { OffsetDelete } from '@mqlab/core/protocol/messages/47-offset-delete.ts';
 import { ZERO_UUID } from '@mqlab/core/protocol/writer.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { startServer } from './server.ts';
@@ -45,9 +45,9 @@ test('transactions and unsupported APIs fail with a fatal error, and the server 
   const { client, output } = await serve(solution(7));
   const { coordinators } = await client.send(FindCoordinator, { keyType: 1, coordinatorKeys: ['tx'] });
   expect(coordinators[0]!.errorCode).toBe(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-  const { results } = await client.send(DeleteGroups, { groupsNames: ['g'] });
-  expect(results[0]!.errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
-  expect(output()).toMatch(/not support transactions.*\n.*not support DeleteGroups/);
+  const { errorCode } = await client.send(OffsetDelete, { groupId: 'g', topics: [] });
+  expect(errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
+  expect(output()).toMatch(/not support transactions.*\n.*not support OffsetDelete/);
 });
 
 test('a request that breaks the protocol fails retriably, until the server gives up on the crash loop', async () => {

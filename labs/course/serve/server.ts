@@ -13,8 +13,8 @@ import { Disk } from '../host/disk.ts';
 import type { Launch } from '../host/program.ts';
 import { openDataDirectory } from './data-directory.ts';
 import { handlerAdapter } from './handlers.ts';
+import { Mapping } from './mapping.ts';
 import type { Report } from './messages.ts';
-import { PartitionMap } from './partition-map.ts';
 import { SINCE } from './stages.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -63,12 +63,12 @@ export async function startServer(options: ServeOptions): Promise<CourseServer> 
   };
   try {
     const report = withoutRepeats(options.report, clock);
-    const partitions = new PartitionMap(files, dataDir, report);
+    const mapping = new Mapping(files, dataDir, report);
     await program.start();
     broker = new Broker({
       ports,
       config: configOf(options, directory.kafka),
-      adaptHandler: handlerAdapter({ program, partitions, report }, stage),
+      adaptHandler: handlerAdapter({ program, mapping, report }, stage),
       onLog: (line) => report({ en: `mqlab: ${line}`, zh: `mqlab: ${line}` }),
     });
     const address = await broker.start();

@@ -1,7 +1,7 @@
 /**
- * Maps Kafka's partitions to the integers that the learner's program knows.
+ * Maps Kafka's partitions and groups to the integers and names that the learner's program knows.
  *
- * Invariant: a number is never reused. Topics are keyed by id, and the entries of deleted topics stay.
+ * Invariant: the program cannot delete anything, so the number or name of what was deleted is never reused.
  */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { TopicImage } from '@mqlab/core/controller/image.ts';
@@ -22,19 +22,24 @@ interface MappedTopic {
 
 const RECORD_LENGTH_INITIAL = 512;
 
-export class PartitionMap {
+export class Mapping {
   /** Resolves when all changes so far are durable. Callers that await it resume in order. */
   saved: Promise<void> = Promise.resolve();
   readonly #file: AtomicFile;
   readonly #report: Report;
+  /** By topic id, including deleted topics. */
   readonly #topics: Record<string, MappedTopic>;
+  readonly #groupDeletions: Map<string, number>;
   #count: number;
 
   constructor(files: Files, directory: string, report: Report) {
-    this.#file = new AtomicFile(files, directory, 'partitions.json');
+    this.#file = new AtomicFile(files, directory, 'mapping.json');
     this.#report = report;
+    const text = readText(files, this.#file.path);
     try {
-      this.#topics = JSON.parse(readText(files, this.#file.path) ?? '{}');
+      const { topics = {}, groupDeletions } = JSON.parse(text ?? '{}');
+      this.#topics = topics;
+      this.#groupDeletions = new Map(groupDeletions);
       this.#count = Object.values(this.#topics).reduce((sum, { partitions }) => sum + partitions.length, 0);
     } catch {
       throw new UsageError(`${this.#file.path} is corrupt. Use a new --data-dir`);
@@ -60,8 +65,20 @@ export class PartitionMap {
     this.#save();
   }
 
+  /** `billing` becomes `billing#1` after its first deletion. No two groups get the same name. */
+  nameOf(group: string): string {
+    const deletions = this.#groupDeletions.get(group) ?? 0;
+    return deletions === 0 && !group.includes('#') ? group : `${group}#${deletions}`;
+  }
+
+  deleteGroup(group: string): void {
+    this.#groupDeletions.set(group, (this.#groupDeletions.get(group) ?? 0) + 1);
+    this.#save();
+  }
+
   #save(): void {
-    this.saved = this.saved.then(() => this.#file.write(`${JSON.stringify(this.#topics)}\n`));
+    const text = (): string => JSON.stringify({ topics: this.#topics, groupDeletions: [...this.#groupDeletions] });
+    this.saved = this.saved.then(() => this.#file.write(`${text()}\n`));
     // The requests that await it report a failure.
     this.saved.catch(() => {});
   }
