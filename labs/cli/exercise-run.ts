@@ -6,9 +6,9 @@ import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
-import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import { note, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { EXERCISES, isOnRabbitmq, LANGUAGES } from '../exercises/catalog.ts';
 import { feedbackOf } from '../exercises/feedback.ts';
 import { grade } from '../exercises/grade.ts';
@@ -17,7 +17,7 @@ import { progressText } from '../exercises/observation.ts';
 import { OBSERVATION_WORDS } from '../exercises/observation-words.ts';
 import { PROJECTS } from '../exercises/projects.ts';
 import { RABBITMQ_WORDS } from '../exercises/rabbitmq-words.ts';
-import { LANGS, type Lang, textOf } from '../exercises/text.ts';
+import { type Lang, textOf } from '../exercises/text.ts';
 import { install, TOOLCHAINS } from '../exercises/toolchains.ts';
 import { WORDS } from '../exercises/words.ts';
 import {
@@ -28,6 +28,7 @@ import {
   type Workspace,
   writeSolution,
 } from '../exercises/workspace.ts';
+import { langOf, languageOf, print, printHints } from './learner-text.ts';
 
 export interface ExerciseFlags {
   readonly language?: string;
@@ -58,10 +59,7 @@ export function start(name: string, directory: string, flags: ExerciseFlags): vo
       `Unknown exercise "${name}". Expected one of ${EXERCISES.map((each) => each.name).join(', ')}`,
     );
   const lang = langOf(flags, 'en');
-  if (flags.language === undefined) throw new UsageError(`--language is required: one of ${LANGUAGES.join(', ')}`);
-  if (LANGS.some((each) => each === flags.language))
-    throw new UsageError(`--language is one of ${LANGUAGES.join(', ')}. For the text, use --lang ${flags.language}`);
-  const workspace = { directory, exercise, language: oneOf('--language', flags.language, LANGUAGES), lang, hints: 0 };
+  const workspace = { directory, exercise, language: languageOf(flags.language, LANGUAGES), lang, hints: 0 };
   createWorkspace(workspace);
   const { title, ticket, requirements } = textOf(exercise, lang);
   const words = WORDS[lang];
@@ -123,16 +121,8 @@ export async function check(directory: string, given: readonly string[], flags: 
 export function hint(directory: string, flags: ExerciseFlags): void {
   const workspace = openWorkspace(directory);
   const lang = langOf(flags, workspace.lang);
-  const words = WORDS[lang];
   const { hints } = textOf(workspace.exercise, lang);
-  const shown = hints.slice(0, workspace.hints + 1);
-  saveWorkspace({ ...workspace, hints: shown.length });
-  print(
-    ...shown.map((text, at) => `${words.hintOf(at + 1, hints.length)}\n${paragraph(text, '  ')}`),
-    ...(shown.length < hints.length
-      ? []
-      : [`${words.lastHint}\n${fields([[words.solution, commandFor('solution', workspace)]])}`]),
-  );
+  saveWorkspace({ ...workspace, hints: printHints(hints, workspace.hints, commandFor('solution', workspace), lang) });
 }
 
 export function solution(directory: string, flags: ExerciseFlags): void {
@@ -145,12 +135,6 @@ export function solution(directory: string, flags: ExerciseFlags): void {
     ...textOf(workspace.exercise, lang).solution.map((each) => paragraph(each)),
     fields([[words.check, commandFor('check', workspace)], studyField(workspace, lang)]),
   );
-}
-
-function langOf({ lang }: ExerciseFlags, fallback: Lang): Lang {
-  if (LANGUAGES.some((each) => each === lang))
-    throw new UsageError(`--lang is one of ${LANGS.join(', ')}. For the program, use --language ${lang}`);
-  return oneOf('--lang', lang ?? fallback, LANGS);
 }
 
 /** The URL of the learner's RabbitMQ, or undefined if the check starts the broker. */
@@ -185,8 +169,4 @@ function commandFor(name: string, { directory }: Workspace): string {
 function studyField({ exercise }: Workspace, lang: Lang): readonly [string, string] {
   const url = `http://127.0.0.1:8080/#${lang === 'en' ? '' : `${lang}.`}${exercise.question}`;
   return [WORDS[lang].study, WORDS[lang].studyAt(called('report serve'), url)];
-}
-
-function print(...blocks: readonly string[]): void {
-  say(blocks.join('\n\n'));
 }

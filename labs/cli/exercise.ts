@@ -1,25 +1,23 @@
 /** The subcommands and flags of `mqlab exercise`. `exercise-run.ts` runs them. */
-import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
+import { command, flag } from '@mqlab/core/cli/kit/flags.ts';
 import { Command } from 'commander';
 import type { ExerciseFlags } from './exercise-run.ts';
+import { directoryAndCommand, langFlag } from './learner-flags.ts';
 
 const DIRECTORY = ['[dir]', 'The directory of the exercise', '.'] as const;
 const load = () => import('./exercise-run.ts');
-const lang = (fallback: string): Flag =>
-  flag('--lang <lang>', `The language of the text: en or zh (default: ${fallback})`);
 
 export function exerciseCommand(): Command {
-  const asStarted = 'as given to start';
   const list = command({
     name: 'list',
     about: 'List the exercises',
-    flags: [lang('en'), flag('--json', 'Print the list as one line of JSON')],
+    flags: [langFlag('en'), flag('--json', 'Print the list as one line of JSON')],
   }).action(async (flags: ExerciseFlags) => (await load()).list(flags));
   const start = command({
     name: 'start',
     about: 'Write the ticket and the broken service to a directory. No file is overwritten',
     examples: ['mqlab exercise start early-commit shipping --language java'],
-    flags: [flag('--language <language>', 'The programming language: java, python or node. Required'), lang('en')],
+    flags: [flag('--language <language>', 'The programming language: java, python or node. Required'), langFlag('en')],
   })
     .argument('<name>', 'The exercise')
     .argument('[dir]', 'The directory (default: the name of the exercise)')
@@ -30,7 +28,7 @@ export function exerciseCommand(): Command {
     name: 'check',
     about: 'Run your service under faults, and show what happened',
     flags: [
-      lang(asStarted),
+      langFlag(),
       flag(
         '--broker <url>',
         'For an exercise on RabbitMQ: a test server, as amqp://USER:PASSWORD@HOST:PORT/VHOST (default: start rabbitmq-server)',
@@ -43,17 +41,15 @@ export function exerciseCommand(): Command {
     .argument(...DIRECTORY)
     .argument('[command...]', 'The service, if you have rewritten it in another language. It runs in the directory')
     .action(async (dir: string, words: string[], flags: ExerciseFlags) => {
-      // Without a directory, the parser takes the first word of the command for one.
-      const isCommand = process.argv.at(-words.length - 2) === '--';
-      await (await load()).check(isCommand ? '.' : dir, isCommand ? [dir, ...words] : words, flags);
+      await (await load()).check(...directoryAndCommand(dir, words), flags);
     });
-  const hint = command({ name: 'hint', about: 'Show one more hint', flags: [lang(asStarted)] })
+  const hint = command({ name: 'hint', about: 'Show one more hint', flags: [langFlag()] })
     .argument(...DIRECTORY)
     .action(async (dir: string, flags: ExerciseFlags) => (await load()).hint(dir, flags));
   const solution = command({
     name: 'solution',
     about: 'Write the solution, keep your file beside it, and explain it',
-    flags: [lang(asStarted)],
+    flags: [langFlag()],
   })
     .argument(...DIRECTORY)
     .action(async (dir: string, flags: ExerciseFlags) => (await load()).solution(dir, flags));

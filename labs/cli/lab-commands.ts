@@ -8,6 +8,7 @@ export const labCommands: CommandSet = {
     },
     'Learn:': {
       exercise: async () => (await import('./exercise.ts')).exerciseCommand(),
+      course: async () => (await import('./course.ts')).courseCommand(),
       lab: async () => (await import('./lab-command.ts')).labCommand(),
       report: async () => (await import('./report.ts')).reportCommand(),
     },

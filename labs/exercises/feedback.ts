@@ -3,7 +3,7 @@ import { lanesOf } from '../check/service/report/lanes.ts';
 import type { Exercise } from './catalog.ts';
 import { diagramLines } from './diagram.ts';
 import type { Grade } from './grade.ts';
-import { paragraph, terminalWidth } from './layout.ts';
+import { numbered, paragraph, terminalWidth } from './layout.ts';
 import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
 import { type Lang, textOf } from './text.ts';
 import { type Words, wordsOf } from './words.ts';
@@ -51,10 +51,6 @@ function failureOf(grade: Grade & { verdict: 'fail' }, words: Words, lang: Lang)
       return [words.violations[grade.kind], numbered(grade.story), ...(diagram === '' ? [] : [diagram]), ...log];
     }
   }
-}
-
-function numbered(lines: readonly string[]): string {
-  return lines.map((line, at) => paragraph(line, `${String(at + 1).padStart(3)}. `)).join('\n');
 }
 
 /** The first line is prose. The others are the service's output. */

@@ -15,6 +15,10 @@ export function paragraph(text: string, prefix = '', columns = terminalWidth()):
   return prefix + wrapped(text, Math.min(columns, WIDTH_MAX) - indent.length).join(`\n${indent}`);
 }
 
+export function numbered(lines: readonly string[]): string {
+  return lines.map((line, at) => paragraph(line, `${String(at + 1).padStart(3)}. `)).join('\n');
+}
+
 /** Two columns. Values are not wrapped, so that commands can be copied. */
 export function fields(rows: readonly (readonly [name: string, value: string])[]): string {
   const width = Math.max(...rows.map(([name]) => widthOf(name)));

@@ -3,15 +3,13 @@
  *
  * Invariant: no file of the learner is overwritten or deleted.
  */
-import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { MIB, readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
-import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { EXERCISES, type Exercise, LANGUAGES, type Language } from './catalog.ts';
+import { create, createFiles, isTaken, readState } from './learner-files.ts';
 import { PROJECTS, sourcesOf } from './projects.ts';
 import { LANGS, type Lang, textOf } from './text.ts';
-import { WORDS, wordsOf } from './words.ts';
+import { wordsOf } from './words.ts';
 
 export interface Workspace {
   /** As the learner typed it. */
@@ -35,27 +33,12 @@ export function createWorkspace(workspace: Workspace): void {
     ['.gitignore', `${PROJECTS[language].generated.join('\n')}\n`],
     [STATE, stateOf(workspace)],
   ]);
-  const taken = [...new Set([...files.keys()].flatMap((path) => obstacleOf(join(directory, path)) ?? []))];
-  if (taken.length > 0) throw new UsageError(WORDS[lang].taken(taken));
-  for (const [path, text] of files) create(join(directory, path), text);
+  createFiles(directory, files, lang);
 }
 
 /** @throws UsageError if the directory holds no exercise. */
 export function openWorkspace(directory: string): Workspace {
-  const file = join(directory, STATE);
-  if (!existsSync(file))
-    throw new UsageError(`${directory} has no ${STATE}. Expected a directory that "mqlab exercise start" created.`);
-  const invalid = (problem: string): never => {
-    throw new UsageError(`${file}: ${problem}`);
-  };
-  let state: Record<string, unknown> = {};
-  try {
-    state = Object(JSON.parse(decodeText(readBounded(file, MIB)).trim()));
-  } catch (error) {
-    invalid((error as Error).message);
-  }
-  const field = <T>(name: string, allowed: readonly T[]): T =>
-    allowed.find((each) => each === state[name]) ?? invalid(`expected "${name}" to be one of ${allowed.join(', ')}`);
+  const { field, hints } = readState(directory, STATE, 'mqlab exercise start');
   const name = field(
     'exercise',
     EXERCISES.map((each) => each.name),
@@ -65,7 +48,7 @@ export function openWorkspace(directory: string): Workspace {
     exercise: EXERCISES.find((each) => each.name === name)!,
     language: field('language', LANGUAGES),
     lang: field('lang', LANGS),
-    hints: Math.max(0, Math.trunc(Number(state.hints)) || 0),
+    hints,
   };
 }
 
@@ -107,27 +90,4 @@ function readmeOf({ exercise, language }: Workspace, lang: Lang): string {
     words.readme(PROJECTS[language].service, words.rules),
   ];
   return `${blocks.join('\n\n')}\n`;
-}
-
-/** A symbolic link counts, even if it is broken. */
-function isTaken(path: string): boolean {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOTDIR') return false;
-    throw error;
-  }
-}
-
-/** The path if it exists, or a file that is in the place of one of its directories. */
-function obstacleOf(path: string): string | null {
-  if (isTaken(path)) return path;
-  let parent = dirname(path);
-  while (!isTaken(parent)) parent = dirname(parent);
-  return statSync(parent, { throwIfNoEntry: false })?.isDirectory() ? null : parent;
-}
-
-function create(path: string, text: string): void {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text, { flag: 'wx' });
 }

@@ -39,7 +39,11 @@ export class ReplayTokenError extends Error {
 }
 
 export function replayToken(replay: Replay): string {
-  return PREFIX + deflateRawSync(canonicalJson(replay), { level: 9 }).toString('base64url');
+  return encodeToken(PREFIX, replay);
+}
+
+export function encodeToken(prefix: string, content: object): string {
+  return prefix + deflateRawSync(canonicalJson(content), { level: 9 }).toString('base64url');
 }
 
 /** Creates the token of a run in this release. */
@@ -48,19 +52,23 @@ export function tokenOfRun(run: Omit<Replay, 'release' | 'history'>, historyHash
   return replayToken({ ...run, release: thisRelease(), history });
 }
 
-export function parseReplayToken(token: string): Replay {
-  if (!token.startsWith(PREFIX)) throw new ReplayTokenError(`it does not start with ${PREFIX}`);
+/** Returns the content, which the caller must validate. */
+export function decodeToken(prefix: string, token: string): unknown {
+  if (!token.startsWith(prefix)) throw new ReplayTokenError(`it does not start with ${prefix}`);
   if (token.length > TOKEN_CHARACTERS_MAX)
     throw new ReplayTokenError(`it is longer than ${TOKEN_CHARACTERS_MAX} characters`);
-  let parsed: Partial<Replay> | null;
   try {
-    const bytes = inflateRawSync(Buffer.from(token.slice(PREFIX.length), 'base64url'), {
+    const bytes = inflateRawSync(Buffer.from(token.slice(prefix.length), 'base64url'), {
       maxOutputLength: PLAN_BYTES_MAX,
     });
-    parsed = JSON.parse(bytes.toString('utf8'));
+    return JSON.parse(bytes.toString('utf8'));
   } catch {
     throw new ReplayTokenError('it is truncated or corrupt');
   }
+}
+
+export function parseReplayToken(token: string): Replay {
+  const parsed = decodeToken(PREFIX, token) as Partial<Replay> | null;
   const { lab, scenario, variant, target, client, seed, input, plan, release, history } = parsed ?? {};
   const isWhole =
     typeof lab === 'string' &&

@@ -37,11 +37,16 @@ export interface Shrunk<Plan> {
   readonly isBounded: boolean;
 }
 
+/** The names of what a run violated, the most important first. */
+interface Violations {
+  readonly violations: readonly string[];
+}
+
 export interface ShrinkOptions<Plan> {
   readonly arbitrary: fc.Arbitrary<Plan>;
   readonly planSeed: number;
   /** Must be deterministic. It is called once per distinct plan. */
-  readonly run: (plan: Plan) => Promise<RunOutcome>;
+  readonly run: (plan: Plan) => Promise<Violations>;
   /** Further candidates for when no single value can shrink. Default: `smallerPlans`. */
   readonly smaller?: (plan: Plan) => Iterable<unknown>;
   readonly runsMax?: number;
@@ -54,8 +59,8 @@ export async function shrink<Plan>(options: ShrinkOptions<Plan>): Promise<Shrunk
   let wanted: string | null = null;
   let runs = 0;
   /** Both shrinkers revisit plans. A cached result still counts as a run, so the cache does not change the result. */
-  const known = new Map<string, RunOutcome>();
-  const outcomeOf = async (plan: Plan): Promise<RunOutcome> => {
+  const known = new Map<string, Violations>();
+  const outcomeOf = async (plan: Plan): Promise<Violations> => {
     runs++;
     options.onRun?.(runs);
     const text = JSON.stringify(plan);

@@ -1,0 +1,170 @@
+/** Runs `mqlab course check`. */
+import { join } from 'node:path';
+import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visible } from '@mqlab/core/cli/kit/visible.ts';
+import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
+import { feedbackOf, summaryOf } from '../course/feedback/feedback.ts';
+import { costWords } from '../course/feedback/finding-words.ts';
+import { COURSE_WORDS } from '../course/feedback/words.ts';
+import { Grader, SEARCH, type Search, type StageGrade } from '../course/grade/grader.ts';
+import type { Failure } from '../course/grade/run.ts';
+import type { Cost } from '../course/grade/violation.ts';
+import type { Plan } from '../course/plans/plan.ts';
+import { planOfToken, tokenOf } from '../course/plans/token.ts';
+import { type Course, openCourse, STAGES, saveCourse, stageFile } from '../course/workspace.ts';
+import { fields, paragraph } from '../exercises/layout.ts';
+import type { Lang } from '../exercises/text.ts';
+import { WORDS } from '../exercises/words.ts';
+import { courseCommandLine, launchOf } from './course-program.ts';
+import { type CourseFlags, stageOf, taskOf, titleOf } from './course-run.ts';
+import { langOf } from './learner-text.ts';
+
+export interface CheckFlags extends CourseFlags {
+  readonly seed?: string;
+  readonly runs?: string;
+  readonly replay?: string;
+  readonly trace?: boolean;
+  readonly timeout?: string;
+  readonly json?: boolean;
+}
+
+interface Session {
+  readonly course: Course;
+  readonly given: readonly string[];
+  readonly lang: Lang;
+  readonly grader: Grader;
+  readonly search: Search;
+  readonly isJson: boolean;
+}
+
+const RUNS_MAX = 10_000;
+
+export async function check(directory: string, given: readonly string[], flags: CheckFlags): Promise<void> {
+  const { replay: token, trace = false, json: isJson = false, timeout, seed, runs } = flags;
+  const only = stageOf(flags);
+  const search = {
+    seed: seed === undefined ? SEARCH.seed : wholeNumber('--seed', seed, 0, 2 ** 32 - 1),
+    runs: runs === undefined ? SEARCH.runs : wholeNumber('--runs', runs, 0, RUNS_MAX),
+  };
+  if (trace && token === undefined)
+    throw new UsageError('--trace needs --replay, with the token that a failure prints');
+  if (token !== undefined && (only ?? seed ?? runs) !== undefined)
+    throw new UsageError(
+      '--replay runs the plan in its token, so it cannot be combined with --stage, --seed or --runs',
+    );
+  const plan = token === undefined ? undefined : planOfToken(token);
+  const course = openCourse(directory);
+  const lang = langOf(flags, course.lang);
+  await withCleanup(async () => {
+    const grader = new Grader(await launchOf({ ...course, lang }, given, timeout));
+    const session = { course, given, lang, grader, search, isJson };
+    await (plan === undefined ? grade(session, only) : replay(session, plan, trace)).finally(() => grader.close());
+  });
+}
+
+async function replay(session: Session, plan: Plan, isTraced: boolean): Promise<void> {
+  const trace = (timeMs: number, node: string, stream: string, line: string): void =>
+    note(`${String(timeMs).padStart(6)} ms  ${node} ${stream.padEnd(6)}  ${visible(line)}`);
+  const outcome = await session.grader.run(plan, isTraced ? trace : undefined);
+  conclude(session, [{ ...outcome, stage: plan.stage, plans: 1 }], outcome.failure);
+  if (outcome.failure === null && !session.isJson) say(`PASS  ${COURSE_WORDS[session.lang].replayPassed}`);
+}
+
+async function grade(session: Session, only: number | undefined): Promise<void> {
+  const { course, lang, isJson } = session;
+  const words = COURSE_WORDS[lang];
+  const grades: StageGrade[] = [];
+  for (const stage of only === undefined ? STAGES.slice(0, course.stage) : [only]) {
+    const { result, shortest } = await gradeStage(session, stage);
+    grades.push(result);
+    if (result.failure !== null) return conclude(session, grades, shortest);
+    if (!isJson) say(`PASS  ${titleOf(stage, lang)}${words.tried(result.plans, result.crashes)}`);
+  }
+  const { stage, costs } = grades.at(-1)!;
+  const advanced = { ...course, passed: stage, stage: Math.min(stage + 1, STAGE_COUNT), hints: 0 };
+  if (only === undefined) saveCourse(advanced);
+  if (isJson) return conclude(session, grades, null);
+  for (const [cost, actual] of Object.entries(costs)) say(`      ${costWords(cost as Cost, actual)[lang]}`);
+  const { question, answer } = loadStageText(stage, lang);
+  append(`${words.interview}\n${paragraph(question, '  ')}`, ...answer.map((each) => paragraph(each, '  ')));
+  if (only === undefined) await openNext({ ...session, course: advanced });
+}
+
+/** A stage opens with the failure of the learner's own program. */
+async function openNext(session: Session): Promise<void> {
+  const { course, given, lang } = session;
+  const { directory, stage } = course;
+  const words = COURSE_WORDS[lang];
+  const serve = [words.serve, courseCommandLine('serve', directory, [], given)] as const;
+  if (course.passed === STAGE_COUNT) return append(words.finished, fields([serve]));
+  const { result, shortest } = await gradeStage(session, stage);
+  append(
+    `${words.next}  ${titleOf(stage, lang)}`,
+    ...(result.failure === null
+      ? [words.passesNext]
+      : [words.opening, ...feedbackOf(shortest ?? result.failure, lang)]),
+    ...taskOf(stage, lang),
+    fields([
+      ...helpFields(session, stage),
+      [WORDS[lang].check, courseCommandLine('check', directory, [], given)],
+      serve,
+    ]),
+  );
+}
+
+async function gradeStage(
+  { grader, search, lang }: Session,
+  stage: number,
+): Promise<{ result: StageGrade; shortest: Failure | null }> {
+  // In a pipe, the line of each stage is progress enough.
+  const progress = process.stderr.isTTY ? new Progress() : undefined;
+  try {
+    progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].grading);
+    const result = await grader.grade(stage, search);
+    if (result.failure === null) return { result, shortest: null };
+    progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].shrinking);
+    return { result, shortest: await grader.shrink(result.failure) };
+  } finally {
+    progress?.clear();
+  }
+}
+
+/** Sets the exit code, and prints the JSON or the failure. `shortest` is null if no failure could be repeated. */
+function conclude(session: Session, grades: readonly StageGrade[], shortest: Failure | null): void {
+  const { course, given, lang } = session;
+  const words = COURSE_WORDS[lang];
+  const { stage, failure: first } = grades.at(-1)!;
+  const failure = shortest ?? first;
+  process.exitCode = failure === null ? 0 : 1;
+  if (session.isJson) {
+    const stages = grades.map(({ failure, ...counts }) => ({ ...counts, verdict: failure === null ? 'pass' : 'fail' }));
+    return sayJson({ verdict: stages.at(-1)!.verdict, stage, stages, failure: failure && summaryOf(failure, lang) });
+  }
+  if (failure === null) return;
+  say(`FAIL  ${titleOf(stage, lang)}`);
+  append(
+    ...feedbackOf(failure, lang),
+    ...(shortest === null ? [paragraph(words.notRepeatable)] : []),
+    fields([
+      ...helpFields(session, stage),
+      [words.replay, courseCommandLine('check', course.directory, ['--replay', tokenOf(failure.plan)], given)],
+    ]),
+  );
+}
+
+function helpFields({ course, lang }: Session, stage: number): (readonly [string, string])[] {
+  return [
+    [COURSE_WORDS[lang].text, join(course.directory, stageFile(stage, lang))],
+    [
+      WORDS[lang].hint,
+      courseCommandLine('hint', course.directory, stage === course.stage ? [] : ['--stage', String(stage)]),
+    ],
+  ];
+}
+
+function append(...blocks: readonly string[]): void {
+  for (const block of blocks) say(`\n${block}`);
+}

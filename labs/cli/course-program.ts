@@ -1,0 +1,37 @@
+/** The learner's program, as `mqlab course check` and `mqlab course serve` start it. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { called } from '@mqlab/core/cli/kit/called.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { COURSE_WORDS } from '../course/feedback/words.ts';
+import type { Launch } from '../course/host/program.ts';
+import { buildProgram } from '../course/toolchains.ts';
+import type { Course } from '../course/workspace.ts';
+
+/** Builds the program, unless its command is `given`. Call it within `withCleanup`, which deletes the build. */
+export async function launchOf(course: Course, given: readonly string[], timeout = '10'): Promise<Launch> {
+  const { language, lang } = course;
+  const [directory, timeoutMs] = [resolve(course.directory), wholeNumber('--timeout', timeout, 1, 86_400) * 1000];
+  if (given.length > 0) return { directory, timeoutMs, command: given, env: process.env };
+  if (language === 'other') throw new UsageError(COURSE_WORDS[lang].needsCommand('-- ./broker'));
+  const scratch = mkdtempSync(join(tmpdir(), 'mqlab-course-'));
+  registerCleanup({
+    run: async () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }),
+    leftovers: () => scratch,
+  });
+  return { directory, timeoutMs, ...(await buildProgram(language, directory, scratch, lang)) };
+}
+
+/** A command to copy. `given` is the learner's own command, for the subcommands that run the program. */
+export function courseCommandLine(
+  name: string,
+  directory: string,
+  flags: readonly string[] = [],
+  given: readonly string[] = [],
+): string {
+  const words = [directory, ...flags, ...(given.length > 0 ? ['--', ...given] : [])];
+  return called(`course ${name} ${words.map(shellWord).join(' ')}`);
+}

@@ -1,0 +1,84 @@
+/** Runs the subcommands of `mqlab course` that start no program. */
+import { join } from 'node:path';
+import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
+import { COURSE_WORDS } from '../course/feedback/words.ts';
+import { MAIN_FILES } from '../course/toolchains.ts';
+import {
+  COURSE_LANGUAGES,
+  createCourse,
+  MANUAL,
+  openCourse,
+  saveCourse,
+  stageFile,
+  writeSolution,
+} from '../course/workspace.ts';
+import { LANGUAGES } from '../exercises/catalog.ts';
+import { fields, paragraph } from '../exercises/layout.ts';
+import type { Lang } from '../exercises/text.ts';
+import { WORDS } from '../exercises/words.ts';
+import { courseCommandLine } from './course-program.ts';
+import { langOf, languageOf, print, printHints } from './learner-text.ts';
+
+export interface CourseFlags {
+  readonly language?: string;
+  readonly lang?: string;
+  readonly stage?: string;
+}
+
+export function start(directory: string, flags: CourseFlags): void {
+  const [lang, language] = [langOf(flags, 'en'), languageOf(flags.language, COURSE_LANGUAGES)];
+  createCourse({ directory, language, lang, stage: 1, passed: 0, hints: 0 });
+  const words = WORDS[lang];
+  print(
+    titleOf(1, lang),
+    ...taskOf(1, lang),
+    fields([
+      [COURSE_WORDS[lang].text, join(directory, stageFile(1, lang))],
+      language === 'other'
+        ? [COURSE_WORDS[lang].protocol, join(directory, MANUAL)]
+        : [words.edit, join(directory, MAIN_FILES[language])],
+      [words.check, courseCommandLine('check', directory, [], language === 'other' ? ['./broker'] : [])],
+      [words.hint, courseCommandLine('hint', directory)],
+    ]),
+  );
+}
+
+export function hint(directory: string, flags: CourseFlags): void {
+  const course = openCourse(directory);
+  const [lang, chosen] = [langOf(flags, course.lang), stageOf(flags)];
+  const { hints } = loadStageText(chosen ?? course.stage, lang);
+  if (chosen === undefined)
+    saveCourse({ ...course, hints: printHints(hints, course.hints, courseCommandLine('solution', directory), lang) });
+  else printHints(hints, hints.length, courseCommandLine('solution', directory, ['--stage', String(chosen)]), lang);
+}
+
+export function solution(directory: string, flags: CourseFlags): void {
+  const course = openCourse(directory);
+  const [lang, stage] = [langOf(flags, course.lang), stageOf(flags) ?? course.stage];
+  const language = languageOf(flags.language ?? (course.language === 'other' ? 'node' : course.language), LANGUAGES);
+  const written = writeSolution({ ...course, lang }, stage, language);
+  print(
+    paragraph(COURSE_WORDS[lang].solutionIn(stage, written)),
+    ...loadStageText(stage, lang).solution.map((each) => paragraph(each)),
+    fields([
+      [WORDS[lang].check, courseCommandLine('check', written)],
+      [COURSE_WORDS[lang].serve, courseCommandLine('serve', written)],
+    ]),
+  );
+}
+
+export function stageOf({ stage }: CourseFlags): number | undefined {
+  return stage === undefined ? undefined : wholeNumber('--stage', stage, 1, STAGE_COUNT);
+}
+
+export function titleOf(stage: number, lang: Lang): string {
+  return COURSE_WORDS[lang].stage(stage, loadStageText(stage, lang).title);
+}
+
+/** The story and the requirements, as blocks of lines. */
+export function taskOf(stage: number, lang: Lang): string[] {
+  const { story, requirements } = loadStageText(stage, lang);
+  const list = [WORDS[lang].requirements, ...requirements.map((each) => paragraph(each, '- '))];
+  return [...story.map((each) => paragraph(each)), list.join('\n')];
+}

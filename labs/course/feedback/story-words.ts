@@ -1,0 +1,198 @@
+/** One step of a story: its sentence, and its arrow in the diagram. Labels use the names of the protocol. */
+import { excerpt } from '../host/failure.ts';
+import type { Happening } from '../sim/timeline.ts';
+import { namesText, quoted, type Words } from './finding-words.ts';
+
+export const CLIENTS = 'clients';
+export const DISK = 'disk';
+
+export interface Told extends Words {
+  readonly label: string | Words;
+  /** A node, `CLIENTS`, or '' for the whole cluster. */
+  readonly from: string;
+  readonly to?: string;
+}
+
+type Of<Kind> = Happening & { readonly kind: Kind };
+
+export function tell(step: Happening): Told {
+  switch (step.kind) {
+    case 'produce':
+      return tellProduce(step);
+    case 'acknowledge':
+      return tellAcknowledge(step);
+    case 'call':
+      return tellCall(step);
+    case 'message': {
+      const { from, node } = step;
+      const content = namesText(step.records) || excerpt(step.body, 110);
+      const label = namesText(step.records) || 'message';
+      return {
+        from,
+        to: node,
+        label,
+        en: `${node} receives from ${from}: ${content}`,
+        zh: `${node} 收到 ${from} 发来的 ${content}`,
+      };
+    }
+    case 'role': {
+      const { leader, followers, epoch } = step;
+      return {
+        from: leader,
+        label: `leader, epoch ${epoch}`,
+        en: `Epoch ${epoch}: the leader is ${leader}, followed by ${followers.join(' and ') || 'no node'}.`,
+        zh: `epoch ${epoch}：leader 是 ${leader}，${followers.length === 0 ? '没有 follower' : `follower 是 ${followers.join(' 和 ')}`}。`,
+      };
+    }
+    default:
+      return 'file' in step ? { from: step.node, to: DISK, ...tellDisk(step) } : tellFault(step);
+  }
+}
+
+function tellProduce({ node, request, records, isRetry, isLost }: Of<'produce'>): Told {
+  const { producer, sequence, partition } = request;
+  const [text] = request.records as [string];
+  const names = namesText(records);
+  const notes = [
+    ...(partition === 0 ? [] : [`partition ${partition}`]),
+    ...(producer === undefined ? [] : [`sequence ${sequence}`]),
+    ...(text.length > 1000 ? [`${Math.round(text.length / 1000)} KB`] : /^m\d+-\w+$/.test(text) ? [] : [quoted(text)]),
+  ].join(', ');
+  return {
+    from: CLIENTS,
+    to: isLost ? undefined : node,
+    label: isLost ? { en: `${names} lost`, zh: `${names} 丢失` } : `${isRetry ? 'retry' : 'produce'} ${names}`,
+    en: `${producer ? `Producer ${producer}` : 'A producer'} sends ${names}${notes && ` (${notes})`} to ${node}${isRetry ? ' again' : ''}.${isLost ? ' The request is lost.' : ''}`,
+    zh: `生产者${producer ? ` ${producer} ` : ''}向 ${node} ${isRetry ? '重发' : '发送'} ${names}${notes && `（${notes}）`}${isLost ? '，请求丢失' : ''}。`,
+  };
+}
+
+function tellAcknowledge({ node, reply, records, isLost }: Of<'acknowledge'>): Told {
+  const names = namesText(records);
+  const arrow = { from: node, to: CLIENTS };
+  if (reply.error !== undefined) {
+    const label = excerpt(reply.error);
+    return {
+      ...arrow,
+      label,
+      en: `${node} rejects ${names} with ${label}.`,
+      zh: `${node} 拒绝 ${names}，错误是 ${label}。`,
+    };
+  }
+  const label = `${names}: offset ${reply.offset}`;
+  return {
+    ...arrow,
+    label: isLost ? { en: `${label} (lost)`, zh: `${label}（丢失）` } : label,
+    en: `${node} acknowledges ${names} at offset ${reply.offset}.${isLost ? ' The response is lost.' : ''}`,
+    zh: `${node} 确认 ${names}，offset 为 ${reply.offset}${isLost ? '，但响应丢失' : ''}。`,
+  };
+}
+
+function tellCall({ node, request: { type, ...fields }, reply, records }: Of<'call'>): Told {
+  const listed = (values: object): string =>
+    Object.entries(values)
+      .filter(([name, value]) => type === 'route' || name !== 'partition' || value !== 0)
+      .map(
+        ([name, value]) =>
+          `${name} ${name === 'records' ? `[${namesText(records)}]` : typeof value === 'string' ? quoted(value) : value}`,
+      )
+      .join(', ');
+  if (reply === undefined) {
+    const asked = listed(fields);
+    return {
+      from: CLIENTS,
+      to: node,
+      label: type,
+      en: `A client sends ${type} (${asked}) to ${node}.`,
+      zh: `客户端向 ${node} 发送 ${type}（${asked}）。`,
+    };
+  }
+  const result = listed(reply) || 'OK';
+  const label = 'end' in reply ? `[${namesText(records)}], end ${reply.end}` : result;
+  return {
+    from: node,
+    to: CLIENTS,
+    label,
+    en: `${node} replies to the ${type}: ${result}.`,
+    zh: `${node} 响应 ${type}：${result}。`,
+  };
+}
+
+function tellDisk(step: Extract<Happening, { file: string }>): Omit<Told, 'from'> {
+  const { kind, node, file } = step;
+  const label = `${kind} ${file}`;
+  switch (step.kind) {
+    case 'append': {
+      const { bytes, isFlushed } = step;
+      const names = namesText(step.records);
+      if (bytes === 0)
+        return { label: `create ${file}`, en: `${node} creates "${file}".`, zh: `${node} 创建 ${file}。` };
+      return {
+        label: `append ${names || file}${isFlushed ? ', fsync' : ''}`,
+        en: `${node} appends ${bytes} bytes${names && ` (${names})`} to "${file}"${isFlushed ? ', and fsyncs it' : ''}.`,
+        zh: `${node} 向 ${file} 追加 ${bytes} 字节${names && `（${names}）`}${isFlushed ? '，并执行 fsync' : ''}。`,
+      };
+    }
+    case 'read':
+      return {
+        label,
+        en: `${node} reads ${step.bytes} bytes of "${file}".`,
+        zh: `${node} 从 ${file} 读取 ${step.bytes} 字节。`,
+      };
+    case 'truncate':
+      return {
+        label,
+        en: `${node} truncates "${file}" to ${step.bytes} bytes.`,
+        zh: `${node} 把 ${file} 截断到 ${step.bytes} 字节。`,
+      };
+    case 'rename':
+      return {
+        label,
+        en: `${node} renames "${file}" to "${step.to}".`,
+        zh: `${node} 把 ${file} 重命名为 ${step.to}。`,
+      };
+    case 'fsync':
+      return { label, en: `${node} fsyncs "${file}".`, zh: `${node} 对 ${file} 执行 fsync。` };
+    case 'delete':
+      return { label, en: `${node} deletes "${file}".`, zh: `${node} 删除 ${file}。` };
+  }
+}
+
+function tellFault(step: Of<'kill' | 'power' | 'replace' | 'isolate' | 'heal'>): Told {
+  if (step.kind === 'heal') {
+    return {
+      from: '',
+      label: { en: 'network restored', zh: '网络恢复' },
+      en: `The network is restored${step.delayed > 0 ? ', and the delayed messages arrive' : ''}.`,
+      zh: `网络恢复${step.delayed > 0 ? '，被延迟的消息送达' : ''}。`,
+    };
+  }
+  const from = step.node;
+  switch (step.kind) {
+    case 'kill':
+      return { from, label: 'SIGKILL', en: `${from} is killed, and restarts.`, zh: `${from} 被强制终止，随后重启。` };
+    case 'power':
+      return {
+        from,
+        label: { en: 'POWER FAILURE', zh: '断电' },
+        en: `${from} loses power, and restarts.`,
+        zh: `${from} 断电，随后重启。`,
+      };
+    case 'replace':
+      return {
+        from,
+        label: { en: 'DISK LOST', zh: '磁盘丢失' },
+        en: `${from} fails, and returns with an empty disk.`,
+        zh: `${from} 的机器损坏，换上空磁盘后重启。`,
+      };
+    case 'isolate': {
+      const { only = 'both', delayed } = step;
+      return {
+        from,
+        label: { en: 'CUT OFF', zh: '网络隔离' },
+        en: `From now on, messages ${{ in: 'to', out: 'from', both: 'to and from' }[only]} ${from} are ${delayed ? 'delayed' : 'lost'}.`,
+        zh: `从现在起，${from} ${{ in: '应收到', out: '发出', both: '收发' }[only]}的节点间消息都会${delayed ? '延迟' : '丢失'}。`,
+      };
+    }
+  }
+}

@@ -1,0 +1,77 @@
+/** The workloads whose costs the stages limit. Every cost is a count or a simulated time. */
+import { IN_FLIGHT_MAX, type StepOf } from '../plans/plan.ts';
+import type { Context } from './client.ts';
+import { fetch } from './consumer.ts';
+import type { Producers } from './producers.ts';
+import { type Cost, LIMITS, Violation } from './violation.ts';
+
+export type Costs = Partial<Record<Cost, number>>;
+
+const STREAM = { requests: 300, gapMs: 0.5 };
+const STORAGE = { records: 10_000, batchRecords: 10, fetches: 25, fetchStride: 79 };
+const NETWORK_BATCHES = 50;
+
+/** @throws Violation for the first cost that exceeds its limit. */
+export async function measure({ cost }: StepOf<'measure'>, context: Context, producers: Producers): Promise<Costs> {
+  return withinLimits(await { fsyncs, storage, network }[cost](context, producers));
+}
+
+function withinLimits(costs: Costs): Costs {
+  for (const [kind, actual] of Object.entries(costs) as [Cost, number][]) {
+    if (actual > LIMITS[kind]) throw new Violation({ kind, actual });
+  }
+  return costs;
+}
+
+async function fsyncs({ simulation, cluster }: Context, producers: Producers): Promise<Costs> {
+  const { meter } = cluster.leader;
+  const timed = async (): Promise<number> => {
+    const sentMs = simulation.world.timeMs;
+    await producers.produce({});
+    // The reply is noticed up to a millisecond late.
+    return simulation.world.timeMs - sentMs - 1;
+  };
+  const alone = await timed();
+  withinLimits({ latency: alone });
+  const before = meter.fsyncs;
+  const latencies: Promise<number>[] = [];
+  while (latencies.push(timed()) < STREAM.requests) await simulation.sleep(STREAM.gapMs);
+  const all = Promise.all(latencies);
+  // A program with several fsyncs per request would miss the deadline for replies, which is not its real problem.
+  await Promise.race([all, simulation.sleep(1500)]);
+  withinLimits({ fsyncs: meter.fsyncs - before });
+  const latency = Math.max(alone, ...(await all));
+  return { fsyncs: meter.fsyncs - before, latency };
+}
+
+async function storage(context: Context, producers: Producers): Promise<Costs> {
+  const { cluster, ledger } = context;
+  const node = cluster.leader;
+  let written: Costs = {};
+  for (let count = 0; count < STORAGE.records; count += IN_FLIGHT_MAX * STORAGE.batchRecords) {
+    await producers.produce({ batches: IN_FLIGHT_MAX, records: STORAGE.batchRecords, text: 'sized' });
+    const { diskBytesMax, filesMax, appendedBytes } = node.meter;
+    written = withinLimits({ 'disk-bytes': diskBytesMax, files: filesMax, 'appended-bytes': appendedBytes });
+  }
+  cluster.expect([{}]);
+  cluster.crashNow();
+  const read = { 'recovery-bytes': 0, 'fetch-bytes': 0 };
+  for (let at = 1; at <= STORAGE.fetches; at++) {
+    const before = node.meter.readBytes;
+    await fetch(context, node, 0, ledger.partition(0).promisedEnd - at * STORAGE.fetchStride, STORAGE.batchRecords);
+    const cost = at === 1 ? 'recovery-bytes' : 'fetch-bytes';
+    read[cost] = Math.max(read[cost], node.meter.readBytes - before);
+    withinLimits(read);
+  }
+  return { ...written, ...read };
+}
+
+async function network({ cluster }: Context, producers: Producers): Promise<Costs> {
+  if (!cluster.isAvailable) return {};
+  const sentBytes = (): number => cluster.nodes.reduce((sum, { meter }) => sum + meter.sentBytes, 0);
+  // The followers catch up first.
+  await producers.produce({});
+  const before = sentBytes();
+  for (let count = 0; count < NETWORK_BATCHES; count++) await producers.produce({ records: 10, text: 'sized' });
+  return { 'sent-bytes': sentBytes() - before };
+}

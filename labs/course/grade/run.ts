@@ -1,0 +1,143 @@
+/** Runs one plan against a program, up to its first failure. */
+import { ProgramFailure } from '../host/failure.ts';
+import { FROM_STAGE, IN_FLIGHT_MAX, type Plan, type Step } from '../plans/plan.ts';
+import { Cluster } from '../sim/cluster.ts';
+import type { NodeOptions } from '../sim/node.ts';
+import { Simulation } from '../sim/simulation.ts';
+import type { Happening } from '../sim/timeline.ts';
+import { type Context, PATIENCE_MS } from './client.ts';
+import { peek, readAll } from './consumer.ts';
+import { type Costs, measure } from './costs.ts';
+import { Groups } from './groups.ts';
+import { Ledger } from './ledger.ts';
+import { Producers } from './producers.ts';
+import { type Finding, RESPONSE_MS_MAX, Violation } from './violation.ts';
+
+export interface Failure {
+  readonly kind: Finding['kind'] | ProgramFailure['cause']['kind'];
+  readonly reason: Finding | ProgramFailure;
+  /** Without the steps after the failure. */
+  readonly plan: Plan;
+  readonly timeline: readonly Happening[];
+  /** Of the process that failed, or else of the leader. */
+  readonly stderr: string;
+}
+
+export interface Outcome {
+  readonly failure: Failure | null;
+  readonly costs: Costs;
+  readonly crashes: number;
+}
+
+/** No plan reaches it. */
+const RETENTION_UNLIMITED = 1_000_000;
+/** The first read comes before the retries, which would write a lost record again. */
+const LAST_STEPS: readonly Step[] = [{ do: 'heal' }, { do: 'elect' }, { do: 'read' }, { do: 'retry' }, { do: 'read' }];
+
+/** @throws UsageError if the program cannot be started. */
+export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'>): Promise<Outcome> {
+  const { retention = RETENTION_UNLIMITED } = plan;
+  const simulation = new Simulation(plan.seed);
+  const { timeline } = simulation;
+  const cluster = new Cluster(simulation, plan.stage, { ...options, retention });
+  const ledger = new Ledger(simulation, retention);
+  const clients = new Clients({ simulation, cluster, ledger }, plan.stage);
+  /** The length of the timeline at the start of each step. */
+  const starts: number[] = [];
+  const error = await simulation.run(async () => {
+    for (const step of [...plan.steps, ...LAST_STEPS]) {
+      starts.push(timeline.length);
+      await clients.take(step);
+    }
+  });
+  for (const node of cluster.nodes) node.stop();
+  if (error !== null && !(error instanceof Violation || error instanceof ProgramFailure)) throw error;
+
+  const crashes = timeline.filter(({ kind }) => kind === 'kill' || kind === 'power' || kind === 'replace').length;
+  const contradiction = ledger.contradiction();
+  const reason = contradiction?.finding ?? (error instanceof Violation ? error.finding : error);
+  if (reason === null) return { failure: null, costs: clients.costs, crashes };
+  const { program } = cluster.nodes.find(({ hasFailed }) => hasFailed) ?? cluster.leader;
+  await program.closed;
+  const end = contradiction?.at ?? timeline.length + 1;
+  const failure: Failure = {
+    kind: reason instanceof ProgramFailure ? reason.cause.kind : reason.kind,
+    reason,
+    plan: { ...plan, steps: plan.steps.filter((_, at) => (starts[at] ?? end) < end) },
+    timeline: timeline.slice(0, end),
+    stderr: program.stderr,
+  };
+  return { failure, costs: clients.costs, crashes };
+}
+
+class Clients {
+  readonly costs: Costs = {};
+  readonly #context: Context;
+  readonly #producers: Producers;
+  readonly #groups: Groups;
+
+  constructor(context: Context, stage: number) {
+    this.#context = context;
+    this.#producers = new Producers(context, stage >= FROM_STAGE.sequences);
+    this.#groups = new Groups(context);
+  }
+
+  /** Every crash of the step fires, at the latest when its requests are over. */
+  async take(step: Step): Promise<void> {
+    const { simulation, cluster } = this.#context;
+    const idle = () => simulation.until(() => !cluster.leader.machine.isBusy, RESPONSE_MS_MAX);
+    simulation.startStep();
+    await idle();
+    cluster.expect(('crashes' in step && step.crashes) || []);
+    await this.#act(step);
+    while (cluster.hasCrashesLeft) {
+      await idle();
+      if (cluster.hasCrashesLeft) cluster.crashNow();
+    }
+  }
+
+  async #act(step: Step): Promise<unknown> {
+    const context = this.#context;
+    const { simulation, cluster } = context;
+    const { epoch } = cluster;
+    const untilCrash = async (rounds: number, action: (round: number) => Promise<void>): Promise<void> => {
+      for (let round = 0; round < rounds && cluster.epoch === epoch; round++) await action(round);
+    };
+    switch (step.do) {
+      case 'produce': {
+        const look = () => step.peek && peek(context, cluster.node(step.to), step.partitions ?? [0]);
+        await Promise.all([this.#producers.produce(step), look()]);
+        // By now, a leader that waits for a follower has had time to flush.
+        return cluster.isReplicated && look();
+      }
+      case 'fill':
+        return untilCrash(step.rounds, () =>
+          this.#producers.produce({ batches: IN_FLIGHT_MAX, records: step.records, text: 'sized' }),
+        );
+      case 'retry':
+        return this.#producers.retry();
+      case 'read':
+        await readAll(context);
+        return this.#groups.readAll();
+      case 'measure':
+        return Object.assign(this.costs, await measure(step, context, this.#producers));
+      case 'route':
+        return this.#groups.route();
+      case 'join':
+        return this.#groups.join(step.group);
+      case 'commit':
+        return untilCrash(step.rounds ?? 1, (round) => this.#groups.commit({ ...step, offset: step.offset + round }));
+      case 'isolate':
+        return cluster.isolate(step);
+      case 'replace':
+        return cluster.replace(step.nodes);
+      case 'heal':
+      case 'elect':
+        if (step.do === 'heal') cluster.heal(step.reversed);
+        else cluster.elect(step);
+        return simulation.until(() => !cluster.hasCrashesLeft, PATIENCE_MS);
+      case 'crash':
+        return;
+    }
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * A plan is a list of steps: requests, faults and decisions of the controller. Every run ends by healing, retrying and
+ * reading everything.
+ *
+ * Invariant: any sublist of steps is a fair plan, because the run skips a step that the stage's text does not allow.
+ * Replay tokens contain plans, so a released field keeps its meaning.
+ */
+import * as v from 'valibot';
+
+export const NODES = ['n1', 'n2', 'n3'] as const;
+export type NodeName = (typeof NODES)[number];
+
+/** The first stage in which each of these applies. */
+export const FROM_STAGE = { sequences: 6, cluster: 8, divergence: 9 } as const;
+/** A producer can retry this many of its last batches. */
+export const IN_FLIGHT_MAX = 5;
+
+export const DAMAGES = ['lost', 'cut', 'zeros', 'hole', 'noise', 'flip-record', 'flip-header'] as const;
+export const MOMENTS = ['append', 'fsync', 'create', 'discard', 'reply', 'send'] as const;
+
+const between = (min: number, max: number) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max));
+const listOf = <Item extends v.GenericSchema>(item: Item, max: number) => v.pipe(v.array(item), v.maxLength(max));
+const node = v.picklist(NODES);
+const partition = between(0, 1000);
+const group = v.pipe(v.string(), v.maxLength(200));
+
+const crash = v.object({
+  /** What a power failure does to unflushed bytes. Without it, the process is killed. */
+  power: v.optional(v.picklist(DAMAGES)),
+  /** Where in those bytes. Default: the middle. */
+  percent: v.optional(between(0, 100)),
+  /** A bit for each file with unflushed bytes, by name, that keeps them all. */
+  spared: v.optional(between(0, 15)),
+  /** Before an fsync, or after one of the other commands. By default, or if none occurs, at the end of the step. */
+  at: v.optional(v.picklist(MOMENTS)),
+  /** So many fsyncs later. For the other moments, so many commands with an effect. */
+  later: v.optional(between(0, 20)),
+  /** They crash together, at a moment of the first. Default: the leader. */
+  nodes: v.optional(v.pipe(listOf(node, NODES.length), v.nonEmpty())),
+});
+/** One after another, so the second can interrupt the recovery from the first. */
+const crashes = v.optional(listOf(crash, 4));
+
+const step = v.variant('do', [
+  v.object({
+    do: v.literal('produce'),
+    /** Pipelined, to each of the partitions. */
+    batches: v.optional(between(1, IN_FLIGHT_MAX)),
+    records: v.optional(between(1, 100)),
+    partitions: v.optional(listOf(partition, 4)),
+    producer: v.optional(between(1, 9)),
+    text: v.optional(v.picklist(['awkward', 'large', 'empty', 'identical'])),
+    trouble: v.optional(v.picklist(['lost-response', 'lost-request', 'sent-twice'])),
+    /** A fetch follows without waiting for the acknowledgements. */
+    peek: v.optional(v.literal(true)),
+    to: v.optional(node),
+    crashes,
+  }),
+  v.object({ do: v.literal('retry'), crashes }),
+  v.object({ do: v.literal('crash'), crashes }),
+  v.object({ do: v.literal('read') }),
+  /** Produces until a crash ends it. */
+  v.object({ do: v.literal('fill'), rounds: between(1, 100), records: v.optional(between(1, 100)), crashes }),
+  v.object({ do: v.literal('measure'), cost: v.picklist(['fsyncs', 'storage', 'network']) }),
+  v.object({ do: v.literal('route') }),
+  v.object({ do: v.literal('join'), group: v.optional(group), crashes }),
+  v.object({
+    do: v.literal('commit'),
+    group: v.optional(group),
+    partition: v.optional(partition),
+    offset: between(0, 1_000_000),
+    /** Commits ascending offsets, until a crash ends it. */
+    rounds: v.optional(between(1, 2000)),
+    generation: v.optional(v.picklist(['old', 'unknown'])),
+    peek: v.optional(v.literal(true)),
+    crashes,
+  }),
+  /** Its messages are lost, or arrive at the next `heal`. */
+  v.object({
+    do: v.literal('isolate'),
+    node,
+    only: v.optional(v.picklist(['in', 'out'])),
+    delayed: v.optional(v.literal(true)),
+  }),
+  v.object({ do: v.literal('heal'), reversed: v.optional(v.literal(true)), crashes }),
+  /** The nodes that are left out keep their old role. */
+  v.object({ do: v.literal('elect'), leader: v.optional(node), without: v.optional(listOf(node, 2)), crashes }),
+  /** These machines return with empty disks. */
+  v.object({ do: v.literal('replace'), nodes: listOf(node, 2) }),
+]);
+
+export const PLAN = v.object({
+  stage: between(1, 9),
+  /** Determines the contents of records and of garbage. */
+  seed: between(0, 2 ** 32),
+  retention: v.optional(between(8, 1_000_000)),
+  steps: listOf(step, 200),
+});
+
+export type Crash = v.InferOutput<typeof crash>;
+export type Step = v.InferOutput<typeof step>;
+export type StepOf<Kind extends Step['do']> = Extract<Step, { do: Kind }>;
+export type Plan = v.InferOutput<typeof PLAN>;
+export type Script = Pick<Plan, 'retention' | 'steps'>;

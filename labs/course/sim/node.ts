@@ -1,0 +1,236 @@
+/** One simulated machine with the learner's program on it. It restarts immediately, as a new process, after a crash. */
+import type { SimProcess } from '@mqlab/core/ports/sim/process.ts';
+import { Disk, type DiskOutcome } from '../host/disk.ts';
+import { Machine } from '../host/machine.ts';
+import type { Channel, Program } from '../host/program.ts';
+import type { Command, Notice } from '../host/protocol.ts';
+import type { Crash, NodeName } from '../plans/plan.ts';
+import type { Simulation } from './simulation.ts';
+import { type FileImage, recordsIn } from './timeline.ts';
+import { sharedPrefixBytes, tear } from './torn-write.ts';
+
+const FSYNC_MS = 5;
+const DISK_BYTES = 64 * 1024 * 1024;
+const EVENT_MAX = { commands: 30_000, bytes: DISK_BYTES };
+
+export interface NodeOptions {
+  readonly retention: number;
+  /** Returns a process that has not been used. */
+  startProgram(): Program;
+  /** Receives each line of the three streams. */
+  trace?(timeMs: number, node: string, stream: 'stdin' | 'stdout' | 'stderr', line: string): void;
+}
+
+/** Counts since the start of the incarnation. */
+export class Meter {
+  fsyncs = 0;
+  readBytes = 0;
+  appendedBytes = 0;
+  sentBytes = 0;
+  diskBytesMax = 0;
+  filesMax = 0;
+}
+
+export class Node {
+  readonly name: NodeName;
+  machine!: Machine;
+  program!: Program;
+  meter!: Meter;
+  /** Its program has broken the protocol, or sent the reply that failed the run. */
+  hasFailed = false;
+  readonly #simulation: Simulation;
+  readonly #options: NodeOptions;
+  readonly #send: (to: string, body: unknown) => boolean;
+  readonly #process: SimProcess;
+  #trap: { readonly at: Crash['at']; left: number; hasBegun: boolean; fire(): void } | null = null;
+  /** The message being handled, until it has had an effect. */
+  #message: (Notice & { type: 'message' }) | null = null;
+  /** The running command is an fsync that has something to flush. */
+  #wasDirty = false;
+
+  constructor(
+    name: NodeName,
+    simulation: Simulation,
+    options: NodeOptions,
+    send: (to: string, body: unknown) => boolean,
+  ) {
+    this.name = name;
+    this.#simulation = simulation;
+    this.#options = options;
+    this.#send = send;
+    this.#process = simulation.world.process(name);
+    this.#process.disk.capacityBytes = DISK_BYTES;
+    this.#process.disk.intercept = ({ kind }) => (kind === 'flush' ? { delayMs: FSYNC_MS } : undefined);
+    this.#start();
+  }
+
+  /** Calls `fire` at the crash's moment. It must crash this node. */
+  arm({ at, later = 0 }: Crash, fire: () => void): void {
+    this.#trap = { at, left: later, hasBegun: false, fire };
+  }
+
+  disarm(): void {
+    this.#trap = null;
+  }
+
+  crash(crash: Crash): void {
+    const { world } = this.#simulation;
+    const { disk } = this.#process;
+    this.stop();
+    this.#process.crash();
+    const written = disk.snapshot();
+    let dirtyCount = 0;
+    const images = disk.files().map(([path, inode]): FileImage => {
+      const [durable, before] = [inode.durable(), written.get(path)!];
+      const isTorn = crash.power !== undefined && !inode.isClean && (((crash.spared ?? 0) >> dirtyCount++) & 1) === 0;
+      const bytes = isTorn ? tear(durable, before, crash, world.random('garbage')) : before;
+      if (crash.power !== undefined) {
+        inode.truncate(0);
+        inode.write(bytes, 0);
+        inode.flushed(inode.beginFlush());
+      }
+      return {
+        name: path.slice(1),
+        bytes,
+        writtenBytes: before.length,
+        flushedBytes: sharedPrefixBytes(durable, before),
+      };
+    });
+    if (crash.power !== undefined) {
+      disk.directoryFlushed(disk.beginDirectoryFlush(disk.root));
+      world.powerCut([this.name]);
+    }
+    this.#simulation.record({ kind: crash.power === undefined ? 'kill' : 'power', node: this.name, disk: images });
+    this.#process.restart();
+    this.#start();
+  }
+
+  replace(): void {
+    this.stop();
+    this.#process.crash();
+    const { files } = this.#process.restart();
+    for (const { name } of files.list('.')) files.remove(name);
+    this.#simulation.record({ kind: 'replace', node: this.name });
+    this.#start();
+  }
+
+  stop(): void {
+    this.machine.stop();
+    this.program.kill();
+  }
+
+  #start(): void {
+    const { clock, files } = this.#process.ports;
+    this.program = this.#options.startProgram();
+    this.meter = new Meter();
+    this.#message = null;
+    this.machine = new Machine({
+      channel: this.#channelTo(this.program),
+      clock,
+      disk: new Disk(files, '.'),
+      eventMax: EVENT_MAX,
+      send: this.#send,
+      onFailure: (error) => {
+        this.hasFailed = true;
+        this.#simulation.stop(error);
+      },
+      beforeCommand: (command) => this.#before(command),
+      afterCommand: (command, outcome) => this.#after(command, outcome),
+    });
+    this.machine.notify({ type: 'recover', node: this.name, retention: this.#options.retention });
+  }
+
+  #channelTo(program: Program): Channel {
+    program.onStderr = (text) => this.#trace('stderr', text.trimEnd());
+    return {
+      read: () => this.#simulation.outside(() => program.read()),
+      write: (line) => {
+        if ((line as Notice).type === 'message') this.#message = line as Notice & { type: 'message' };
+        this.#trace('stdin', line);
+        program.write(line);
+      },
+    };
+  }
+
+  #trace(stream: 'stdin' | 'stdout' | 'stderr', line: string | object): void {
+    const { timeMs } = this.#simulation.world;
+    this.#options.trace?.(timeMs, this.name, stream, typeof line === 'string' ? line : JSON.stringify(line));
+  }
+
+  #before(command: Command): void {
+    const trap = this.#trap;
+    if (trap?.at === 'fsync' && command.type === 'fsync' && this.#isDirty(command.file) && trap.left-- === 0)
+      return trap.fire();
+    this.#trace('stdout', command);
+    if (this.#message !== null && ['append', 'truncate', 'reply'].includes(command.type)) {
+      const body = JSON.stringify(this.#message.body);
+      this.#simulation.record({
+        kind: 'message',
+        node: this.name,
+        from: this.#message.from,
+        body,
+        records: recordsIn(body),
+      });
+      this.#message = null;
+    }
+    if (command.type === 'done') this.#message = null;
+    this.#wasDirty = command.type === 'fsync' && this.#isDirty(command.file);
+  }
+
+  #isDirty(file: string): boolean {
+    const inode = this.#process.disk.find(file);
+    return inode?.kind === 'file' && !inode.isClean;
+  }
+
+  #after(command: Command, outcome: DiskOutcome): void {
+    this.#count(command, outcome);
+    const hasEffect = this.#record(command, outcome) || command.type === 'reply' || command.type === 'send';
+    const trap = this.#trap;
+    if (trap?.at === undefined || trap.at === 'fsync' || !hasEffect) return;
+    trap.hasBegun ||= trap.at === command.type || trap.at === outcome.change;
+    if (trap.hasBegun && trap.left-- === 0) trap.fire();
+  }
+
+  #count(command: Command, outcome: DiskOutcome): void {
+    const { meter } = this;
+    const { disk } = this.#process;
+    const bytes = command.type === 'send' ? JSON.stringify(command.body).length : (outcome.bytes ?? 0);
+    this.#simulation.charge(bytes);
+    if (command.type === 'fsync') meter.fsyncs++;
+    if (command.type === 'read') meter.readBytes += bytes;
+    if (command.type === 'append') meter.appendedBytes += bytes;
+    if (command.type === 'send') meter.sentBytes += bytes;
+    meter.diskBytesMax = Math.max(meter.diskBytesMax, disk.usedBytes);
+    meter.filesMax = Math.max(meter.filesMax, disk.root.entries.size);
+  }
+
+  /** Adds a disk command to the timeline, unless it did nothing. Returns whether it changed the disk. */
+  #record(command: Command, { bytes = 0, change }: DiskOutcome): boolean {
+    if (!('file' in command)) return false;
+    const simulation = this.#simulation;
+    const place = { node: this.name, file: command.file };
+    if (bytes === 0 && change === undefined && !this.#wasDirty) return false;
+    switch (command.type) {
+      case 'read':
+        simulation.record({ kind: 'read', ...place, bytes });
+        return false;
+      case 'append':
+        simulation.record({
+          kind: 'append',
+          ...place,
+          bytes,
+          records: recordsIn(Buffer.from(command.data, 'base64').toString('latin1')),
+        });
+        break;
+      case 'truncate':
+        if (change === 'discard') simulation.record({ kind: 'truncate', ...place, bytes: command.size });
+        break;
+      case 'rename':
+        simulation.record({ kind: 'rename', ...place, to: command.to });
+        break;
+      default:
+        simulation.record({ kind: command.type, ...place });
+    }
+    return true;
+  }
+}

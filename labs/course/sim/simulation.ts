@@ -1,0 +1,73 @@
+/**
+ * A simulated world whose nodes are real processes.
+ *
+ * Invariant: simulated time stands still while a process computes, and processes are read one at a time, in the order
+ * in which they were asked. A run therefore depends only on its plan and on what the program prints.
+ */
+import { SimWorld } from '@mqlab/core/ports/sim/world.ts';
+import { ProgramFailure } from '../host/failure.ts';
+import type { Happening } from './timeline.ts';
+
+/** Per step. A command counts as 1, and so does each KiB that it moves. */
+const WORK_MAX = 200_000;
+
+export class Simulation {
+  readonly world: SimWorld;
+  readonly timeline: Happening[] = [];
+  readonly #outside: (() => Promise<void>)[] = [];
+  #end: { readonly error: unknown } | null = null;
+  #work = 0;
+
+  constructor(seed: number) {
+    this.world = new SimWorld({ seed, flushLatencyMs: [0, 0], powerCutTakes: 'everything' });
+  }
+
+  /** Runs until the script ends or `stop` is called. Returns what stopped it, or null. */
+  async run(script: () => Promise<void>): Promise<unknown> {
+    this.world.after(0, () => script().then(() => this.stop(null), this.stop));
+    while (this.#end === null) {
+      await this.world.run({ until: () => this.#end !== null || this.#outside.length > 0 });
+      if (this.#end === null) for (const task of this.#outside.splice(0)) await task();
+    }
+    return this.#end.error;
+  }
+
+  readonly stop = (error: unknown): void => {
+    this.#end ??= { error };
+  };
+
+  /** Runs real I/O between two events of the world. */
+  outside<T>(task: () => Promise<T>): Promise<T> {
+    return new Promise((resolve) => {
+      this.#outside.push(async () => {
+        const result = task();
+        await Promise.allSettled([result]);
+        this.world.after(0, () => resolve(result));
+      });
+    });
+  }
+
+  record(happening: Happening): void {
+    if (this.#end === null) this.timeline.push(happening);
+  }
+
+  startStep(): void {
+    this.#work = 0;
+  }
+
+  /** @throws ProgramFailure if the programs never let the step end. */
+  charge(bytes: number): void {
+    this.#work += 1 + bytes / 1024;
+    if (this.#work > WORK_MAX) throw new ProgramFailure({ kind: 'event-flood' });
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.world.after(ms, resolve));
+  }
+
+  /** Returns whether the condition came true in time. */
+  async until(condition: () => boolean, msMax: number): Promise<boolean> {
+    for (let waitedMs = 0; waitedMs < msMax && !condition(); waitedMs++) await this.sleep(1);
+    return condition();
+  }
+}
