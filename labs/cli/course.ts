@@ -3,6 +3,7 @@ import { command, flag } from '@mqlab/core/cli/kit/flags.ts';
 import { Command } from 'commander';
 import type { CheckFlags } from './course-check.ts';
 import type { CourseFlags } from './course-run.ts';
+import { serveCommand } from './course-serve.ts';
 import { directoryAndCommand, langFlag, timeoutFlag } from './learner-flags.ts';
 
 const DIRECTORY = ['[dir]', 'The directory of your queue', '.'] as const;
@@ -59,6 +60,6 @@ export function courseCommand(): Command {
     .argument(...DIRECTORY)
     .action(async (dir: string, flags: CourseFlags) => (await load()).solution(dir, flags));
   const course = new Command('course').description('Build your own message queue, in nine graded stages');
-  for (const each of [start, check, hint, solution]) course.addCommand(each);
+  for (const each of [start, check, hint, solution, serveCommand()]) course.addCommand(each);
   return course;
 }

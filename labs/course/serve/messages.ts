@@ -1,4 +1,4 @@
-/** What the server tells the learner while it runs. */
+/** What the server tells the learner. */
 import type { Lang } from '../../exercises/text.ts';
 import { excerpt, type ProgramFailure } from '../host/failure.ts';
 import type { Request } from '../host/protocol.ts';
@@ -18,6 +18,10 @@ export class ServeFailure extends Error {
 }
 
 export const MESSAGES = {
+  notPassed: (check: string): Message => ({
+    en: `Your program has not passed stage 1 yet. Run: ${check}`,
+    zh: `程序还没有通过第 1 关，请先运行：${check}`,
+  }),
   failed: (failure: ProgramFailure): Message => ({ en: failure.explain('en'), zh: failure.explain('zh') }),
   exited: (status: string): Message => ({ en: `Your program exited (${status}).`, zh: `程序退出了（${status}）。` }),
   noReply: (type: string, seconds: number): Message => ({
