@@ -14,9 +14,9 @@ const REAL_FILES: Words = {
 const COSTS: Readonly<Record<Cost, Words>> = {
   fsyncs: { en: 'Fsyncs for 300 requests', zh: '300 个请求的 fsync 次数' },
   latency: { en: 'Longest wait for an acknowledgement, in ms', zh: '等待确认的最长时间（毫秒）' },
-  'disk-bytes': { en: 'Bytes on disk', zh: '磁盘占用字节数' },
+  'disk-bytes': { en: 'Bytes on disk', zh: '磁盘占用的字节数' },
   files: { en: 'Files on disk', zh: '文件个数' },
-  'appended-bytes': { en: 'Bytes appended', zh: '累计写入字节数' },
+  'appended-bytes': { en: 'Bytes appended', zh: '累计追加字节数' },
   'recovery-bytes': { en: 'Bytes read by a restart and its first fetch', zh: '重启加上第一次 fetch 读取的字节数' },
   'fetch-bytes': { en: 'Bytes read by one fetch', zh: '单次 fetch 读取的字节数' },
   'sent-bytes': { en: 'Bytes sent to replicate 50 batches', zh: '复制 50 个批次发送的字节数' },
@@ -66,7 +66,7 @@ export function findingWords(finding: Finding): Words {
       const { offset, text, expected } = finding;
       return {
         en: `Offset ${offset} has a record that was never produced: ${quoted(text)}.${expected === undefined ? '' : ` The producer sent ${quoted(expected)}.`}`,
-        zh: `offset ${offset} 上的消息从未被发送过：${quoted(text)}。${expected === undefined ? '' : `生产者发送的是 ${quoted(expected)}。`}`,
+        zh: `offset ${offset} 上出现了生产者没有发过的消息：${quoted(text)}。${expected === undefined ? '' : `生产者发送的是 ${quoted(expected)}。`}`,
       };
     }
     case 'wrong-partition':
@@ -78,7 +78,7 @@ export function findingWords(finding: Finding): Words {
       const { partition, end, sent, hasOthers } = finding;
       return {
         en: `By the last reply, partition ${partition} has a length of ${end}, but the number of records sent to it is ${sent}. ${hasOthers ? 'Each partition has its own offsets, from 0.' : `Offsets start at 0, and each plan starts with an empty disk. ${REAL_FILES.en}`}`,
-        zh: `按最后一个响应，分区 ${partition} 有 ${end} 条消息，但一共只向它发送过 ${sent} 条。${hasOthers ? '每个分区的 offset 各自从 0 开始。' : `offset 从 0 开始，每轮测试都从空磁盘开始。${REAL_FILES.zh}`}`,
+        zh: `从最后一个响应来看，分区 ${partition} 有 ${end} 条消息，但一共只向它发送过 ${sent} 条。${hasOthers ? '每个分区的 offset 各自从 0 开始。' : `offset 从 0 开始，每轮测试都从空磁盘开始。${REAL_FILES.zh}`}`,
       };
     }
     case 'deleted-early':
@@ -101,7 +101,7 @@ export function findingWords(finding: Finding): Words {
     case 'outside-disk':
       return {
         en: `After a restart, your program returned ${first} without having read it from the disk. ${REAL_FILES.en}`,
-        zh: `重启之后，程序没有从磁盘读取就返回了 ${first}。${REAL_FILES.zh}`,
+        zh: `重启之后，程序没有读磁盘就返回了 ${first}。${REAL_FILES.zh}`,
       };
     case 'no-reply':
       return {

@@ -164,13 +164,13 @@ function tellFault(step: Of<'kill' | 'power' | 'replace' | 'isolate' | 'heal'>):
       from: '',
       label: { en: 'network restored', zh: '网络恢复' },
       en: `The network is restored${step.delayed > 0 ? ', and the delayed messages arrive' : ''}.`,
-      zh: `网络恢复${step.delayed > 0 ? '，被延迟的消息送达' : ''}。`,
+      zh: `网络恢复${step.delayed > 0 ? '，之前滞留的消息这时才送达' : ''}。`,
     };
   }
   const from = step.node;
   switch (step.kind) {
     case 'kill':
-      return { from, label: 'SIGKILL', en: `${from} is killed, and restarts.`, zh: `${from} 被强制终止，随后重启。` };
+      return { from, label: 'SIGKILL', en: `${from} is killed, and restarts.`, zh: `${from} 被强杀，随后重启。` };
     case 'power':
       return {
         from,
@@ -191,7 +191,7 @@ function tellFault(step: Of<'kill' | 'power' | 'replace' | 'isolate' | 'heal'>):
         from,
         label: { en: 'CUT OFF', zh: '网络隔离' },
         en: `From now on, messages ${{ in: 'to', out: 'from', both: 'to and from' }[only]} ${from} are ${delayed ? 'delayed' : 'lost'}.`,
-        zh: `从现在起，${from} ${{ in: '应收到', out: '发出', both: '收发' }[only]}的节点间消息都会${delayed ? '延迟' : '丢失'}。`,
+        zh: `从现在起，${{ in: `其他节点发给 ${from} `, out: `${from} 发给其他节点`, both: `${from} 与其他节点之间` }[only]}的消息都会${delayed ? '延迟' : '丢失'}。`,
       };
     }
   }

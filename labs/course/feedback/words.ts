@@ -51,13 +51,13 @@ const zh: CourseWords = {
   stage: (stage, title) => `第 ${stage} 关：${title}`,
   tried: (plans, crashes) => `（${plans} 轮测试${crashes > 0 ? `，${crashes} 次崩溃` : ''}）`,
   grading: '正在测试',
-  shrinking: '正在寻找最短的失败过程',
+  shrinking: '正在寻找最短的故障过程',
   interview: '现在你可以回答这道面试题了：',
   next: '下一关',
-  opening: '你的队列在这一关是这样失败的：',
+  opening: '你现在的队列还过不了这一关：',
   passesNext: '你的队列已经能通过这一关，再检查一次即可继续。',
   finished: '你已经完成了全部课程。',
-  replayPassed: '这轮测试不再失败。运行完整的检查即可继续。',
+  replayPassed: '这轮测试已经通过。运行完整的检查即可继续。',
   notRepeatable:
     '同一轮测试再跑一次，结果不一样，所以重放的结果也可能不同。程序很可能依赖了真实文件、真实时间、随机数或哈希表的遍历顺序。',
   text: '题目',
@@ -78,7 +78,7 @@ const zh: CourseWords = {
   needsCommand: (example) => `这个目录没有初始代码，请给出启动程序的命令：${example}`,
   solutionIn: (stage, directory) =>
     `第 ${stage} 关的参考答案在 ${directory}。你的文件没有改动，可以对照着看，也可以在那个目录里继续闯关。`,
-  readme: (main) => `# 自己动手写消息队列
+  readme: (main) => `# 从零手写消息队列
 
 ${main === undefined ? '按 [MANUAL.md](MANUAL.md) 里的协议写一个程序，运行 `check` 和 `serve` 时加上 `-- COMMAND`。' : `从 \`${main}\` 写起，需要时可以在同一目录添加文件。协议和磁盘的规则见 [MANUAL.md](MANUAL.md)。`}
 

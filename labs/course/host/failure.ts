@@ -108,12 +108,12 @@ function explanationOf(cause: Cause, event: string): Record<Lang, string> {
     case 'wrong-reply':
       return {
         en: `Your program replied to event ${cause.id}, which is not a request or already has a reply.`,
-        zh: `程序回复了事件 ${cause.id}，但它不是请求，或者已经回复过了。`,
+        zh: `程序响应了事件 ${cause.id}，但它不是请求，或者已经响应过了。`,
       };
     case 'disk-error':
       return {
         en: `A disk command failed in the "${event}" event: ${cause.reason}`,
-        zh: `处理 ${event} 事件时，磁盘命令失败：${cause.reason}`,
+        zh: `处理 ${event} 事件时，磁盘命令执行失败：${cause.reason}`,
       };
   }
 }

@@ -8,7 +8,7 @@ import { SINCE } from './stages.ts';
 
 const OFFSETS = { since: SINCE.groups, en: 'committed offsets', zh: '已提交的 offset' };
 const PARTS: readonly (Message & { readonly since: number })[] = [
-  { since: 1, en: 'records', zh: '存储记录' },
+  { since: 1, en: 'records', zh: '存储消息' },
   { since: SINCE.log, en: 'recovery', zh: '崩溃恢复' },
   { since: SINCE.fsync, en: 'fsync', zh: 'fsync' },
   { since: SINCE.groupCommit, en: 'group commit', zh: '组提交' },
@@ -26,7 +26,7 @@ export function bannerOf(server: CourseServer, { stage, retention }: ServeOption
   const yours = list(PARTS.filter(({ since }) => since <= stage));
   const missing = list(PARTS.filter((part) => part.since > stage && part !== OFFSETS));
   const ours = list([
-    { en: 'the Kafka protocol, topics, producer ids, rebalances', zh: 'Kafka 协议、topic 元数据、生产者 id、再平衡' },
+    { en: 'the Kafka protocol, topics, producer ids, rebalances', zh: 'Kafka 协议、topic 元数据、生产者 ID、再平衡' },
     ...(stage < OFFSETS.since ? [OFFSETS] : []),
   ]);
   const count = retention.toLocaleString('en-US');
@@ -44,7 +44,7 @@ export function bannerOf(server: CourseServer, { stage, retention }: ServeOption
     stage >= SINCE.retention &&
       text(
         `  Retention: at least the newest ${count} records per partition`,
-        `  保留：每个分区至少保留最新的 ${count} 条记录`,
+        `  保留：每个分区至少保留最新的 ${count} 条消息`,
       ),
     text(`  Your disk: ${disk}`, `  你的磁盘：${disk}`),
     '',

@@ -26,7 +26,7 @@ export const MESSAGES = {
   exited: (status: string): Message => ({ en: `Your program exited (${status}).`, zh: `程序退出了（${status}）。` }),
   noReply: (type: string, seconds: number): Message => ({
     en: `Your program did not reply to a "${type}" request within ${seconds} s.`,
-    zh: `程序在 ${seconds} 秒内没有回复 ${type} 请求。`,
+    zh: `程序在 ${seconds} 秒内没有响应 ${type} 请求。`,
   }),
   restarted: (pid: number): Message => ({
     en: `Restarted your program: pid ${pid}.`,
@@ -40,12 +40,12 @@ export const MESSAGES = {
     const [sent, got] = [request, reply].map((each) => excerpt(JSON.stringify(each)));
     return {
       en: `Your program's reply does not meet the requirements.\n  request  ${sent}\n  reply    ${got}`,
-      zh: `程序的回复不符合要求。\n  请求  ${sent}\n  回复  ${got}`,
+      zh: `程序的响应不符合要求。\n  请求  ${sent}\n  响应  ${got}`,
     };
   },
   corrupt: (partition: number, offset: number, text: string): Message => ({
     en: `Your program returned a record that was not produced, at offset ${offset} of partition ${partition}: ${excerpt(text)}`,
-    zh: `程序在分区 ${partition} 的 offset ${offset} 处返回了一条从未写入的记录：${excerpt(text)}`,
+    zh: `程序在分区 ${partition} 的 offset ${offset} 处返回了一条从未写入的消息：${excerpt(text)}`,
   }),
   mapped: (topic: string, numbers: readonly number[]): Message => ({
     en: `Topic ${topic} is stored in your partition${numbers.length > 1 ? 's' : ''} ${excerpt(numbers.join(', '))}.`,
