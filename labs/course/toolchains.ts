@@ -9,7 +9,7 @@ import { delimiter, join } from 'node:path';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Language } from '../exercises/catalog.ts';
 import type { Lang } from '../exercises/text.ts';
-import { BASE_PYTHON, JVM_FLAGS, javac, requireJdk, type Site, tool } from '../exercises/tools.ts';
+import { basePython, JVM_FLAGS, javac, requireJdk, type Site, tool } from '../exercises/tools.ts';
 import { WORDS } from '../exercises/words.ts';
 import type { Launch } from './host/program.ts';
 
@@ -51,7 +51,7 @@ export async function buildProgram(language: Language, directory: string, scratc
 
 async function buildPython(site: Site, scratch: string): Promise<Build> {
   // A version manager's shim takes longer to start than Python does.
-  const { text } = await tool(site, BASE_PYTHON, ['-c', FIND_PYTHON]);
+  const { text } = await tool(site, basePython(), ['-c', FIND_PYTHON]);
   const found = /^python=(.+)/m.exec(text)?.[1];
   if (found === undefined) throw new UsageError(site.words.missing.python39);
   const [executable, ...paths] = JSON.parse(found) as [string, ...string[]];

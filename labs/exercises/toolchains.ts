@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { delimiter, dirname, join } from 'node:path';
 import type { Language } from './catalog.ts';
 import { PROJECTS } from './projects.ts';
-import { BASE_PYTHON, IS_WINDOWS, JVM_FLAGS, javac, requireJdk, requireTool, run, type Site } from './tools.ts';
+import { basePython, IS_WINDOWS, JVM_FLAGS, javac, requireJdk, requireTool, run, type Site } from './tools.ts';
 
 interface Toolchain {
   /** The directory that receives the dependencies. */
@@ -40,9 +40,9 @@ const python: Toolchain = {
   installed: '.venv',
   isIntact: ({ directory }) => existsSync(join(directory, PYTHON)),
   // Debian packages ensurepip separately.
-  require: (site) => requireTool(site, BASE_PYTHON, ['-c', 'import venv, ensurepip'], site.words.missing.python),
+  require: (site) => requireTool(site, basePython(), ['-c', 'import venv, ensurepip'], site.words.missing.python),
   async install(site) {
-    await run(site, BASE_PYTHON, ['-m', 'venv', '.venv']);
+    await run(site, basePython(), ['-m', 'venv', '.venv']);
     const args = ['-m', 'pip', 'install', '--quiet', '--requirement', PROJECTS.python.manifest];
     await run(site, join(site.directory, PYTHON), args);
   },

@@ -13,7 +13,7 @@ const TOOL_MS_MAX = 600_000;
 const OUTPUT_LINES_SHOWN = 30;
 const JAVA_MIN = 17;
 export const IS_WINDOWS = process.platform === 'win32';
-export const BASE_PYTHON = process.env.MQLAB_PYTHON ?? (IS_WINDOWS ? 'python' : 'python3');
+export const basePython = (): string => process.env.MQLAB_PYTHON ?? (IS_WINDOWS ? 'python' : 'python3');
 /** A check restarts the JVM several times, so these flags favor startup time over peak speed. */
 export const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'];
 

@@ -1,3 +1,4 @@
+import java.math.BigInteger;
 import java.util.*;
 
 /**
@@ -161,6 +162,7 @@ record Json(Object value) {
     private Number number(String word) {
       try {
         if (word.contains(".") || word.contains("e") || word.contains("E")) return Double.valueOf(word);
+        if (word.length() > 18 && new BigInteger(word).bitLength() > 63) return Double.valueOf(word);
         return Long.valueOf(word);
       } catch (NumberFormatException error) {
         throw invalid();
