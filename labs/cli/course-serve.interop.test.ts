@@ -50,8 +50,8 @@ describe.skipIf(missing !== undefined && skipped('course serve', missing))('kcat
     const { server } = session;
     expect(server.stderr).toContain(title);
     const commands = server.stderr.match(/^ {2}.*127\.0\.0\.1:.*$/gm)!;
-    const script = commands.map((line) => line.replace(/(npx )?mqlab/, '"$0" "$1"')).join('\n');
-    const shell = session.start(['sh', '-ec', script, ...MQLAB]);
+    const script = commands.map((line) => line.replace(/(npx )?mqlab/, '"$@"')).join('\n');
+    const shell = session.start(['sh', '-ec', script, 'sh', ...MQLAB]);
     expect((await linesOf(shell)).join('\n')).toMatch(/^hello\n.*100000 records, .* records in /s);
     expect(shell.stderr).not.toContain('mqlab:');
     const producer = session.kcat('-P -X acks=0');

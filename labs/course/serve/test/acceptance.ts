@@ -2,13 +2,11 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kafkaClasspath, tools } from '@mqlab/core/test/foreign/java.ts';
 
 const WAIT_MS_MAX = 150_000;
 const ROUNDS = 5;
-const QUICK_RETRIES = '-X fetch.error.backoff.ms=20 -X reconnect.backoff.max.ms=200';
 
 interface Child {
   readonly process: ChildProcessWithoutNullStreams;
@@ -94,26 +92,31 @@ export async function linesOf(child: Child): Promise<string[]> {
 export async function writeUnderKills(session: Session, count: number): Promise<void> {
   // This creates the topic.
   await linesOf(session.kcat('-L'));
-  const kcat = session.kcat('-P -E -vv -X enable.idempotence=true -X batch.num.messages=100');
-  const java = session.java('producer', '--message-send-max-retries 1000 --batch-size 2048 --timeout 5');
-  const watcher = session.kcat(`-C -E -u -q -X auto.offset.reset=earliest ${QUICK_RETRIES}`);
-  let highest = -1;
-  createInterface(watcher.process.stdout).on('line', (line) => (highest = Math.max(highest, Number(line))));
+  const kcat = session.kcat(
+    '-P -E -vv -X enable.idempotence=true -X batch.num.messages=20 -X reconnect.backoff.max.ms=200',
+  );
+  const java = session.java('producer', '--message-send-max-retries 1000 --batch-size 512 --timeout 5');
   // The rounds must not end before the JVM has started.
   java.process.stdin.write('1\n');
-  await session.until(() => highest === 1);
+  await untilStored(session, 1);
   const size = count / ROUNDS;
   for (let from = 0; from < count; from += size) {
+    const stored = untilStored(session, from + 2);
     for (const [parity, { process }] of [kcat, java].entries()) {
       const numbers = Array.from({ length: size / 2 }, (_, at) => from + 2 * at + parity);
       process.stdin.write(`${numbers.filter((number) => number !== 1).join('\n')}\n`);
     }
-    await session.until(() => highest > from + 1);
+    await stored;
     await (from === size ? session.killServer() : session.killProgram());
   }
   await Promise.all([linesOf(kcat), linesOf(java)]);
   assert.equal(kcat.stderr.match(/Message delivered/g)?.length, count / 2);
-  watcher.process.kill('SIGKILL');
+}
+
+async function untilStored(session: Session, numberMin: number): Promise<void> {
+  const tail = session.kcat('-C -u -o -1 -X fetch.wait.max.ms=10');
+  await session.until(() => tail.stdout.split('\n').some((line) => Number(line) >= numberMin));
+  tail.process.kill('SIGKILL');
 }
 
 /** Two members of a Java group read half each. The server is killed in between, so the second needs stored offsets. */
