@@ -184,6 +184,28 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     expect(await (await fetch(url!)).text()).toContain(commands[1]![2]);
   });
 
+  test.for([
+    { language: 'node', tool: node },
+    { language: 'python', tool: 'python3' },
+    { language: 'java', tool: 'javac' },
+  ])(
+    'the course in $language: the starter fails, and the solution of stage 1 passes',
+    async ({ language, tool }, { skip }) => {
+      if (problem !== null) skip(problem);
+      const course = ['node_modules/.bin/mqlab', 'course'];
+      const queue = mkdtempSync(join(app, 'queue-'));
+      await expectRun(node, [...course, 'start', queue, '--language', language], node);
+      await expectRun(node, [...course, 'solution', queue], node);
+      expect(readFileSync(join(queue, 'MANUAL.md'), 'utf8')).toBe(read('labs/docs/course.md'));
+      if ((await run(tool, ['--version'], node)).code !== 0) skip(`${tool} is not installed`);
+      const starter = await run(node, [...course, 'check', queue, '--json'], node);
+      expect(starter.code, starter.errors).toBe(1);
+      expect(JSON.parse(starter.output)).toMatchObject({ verdict: 'fail', stage: 1 });
+      const solved = await expectRun(node, [...course, 'check', join(queue, 'solutions/stage-1'), '--json'], node);
+      expect(JSON.parse(solved)).toMatchObject({ verdict: 'pass', stage: 1 });
+    },
+  );
+
   test('checkService(), loaded with require(), detects the lost message in the example service', async ({ skip }) => {
     if (problem !== null) skip(problem);
     const program = `require('mqlab').checkService({
@@ -228,6 +250,11 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     const supportedNode = version < PLATFORMATIC_SINCE ? process.execPath : node;
     await expectRun(supportedNode, ['--test', 'node-platformatic.test.mjs'], supportedNode);
   });
+});
+
+test("the package has every file of the course's stages, unchanged", async ({ skip }) => {
+  if (problem !== null) skip(problem);
+  await expectRun('diff', ['-r', join(ROOT, 'labs/course/stages'), 'node_modules/mqlab/dist/labs/course/stages']);
 });
 
 test('the type declarations carry the TSDoc', ({ skip }) => {
