@@ -6,12 +6,12 @@ const FILES_SHOWN = 8;
 const CHARACTERS_SHOWN = 160;
 const LINE_CHARACTERS = 64;
 
+const byName = (a: FileImage, b: FileImage): number => a.name.localeCompare(b.name, 'en', { numeric: true });
+
 export function diskLines(files: readonly FileImage[], words: CourseWords): string[] {
   if (files.length === 0) return [`  ${words.noFiles}`];
   const isAtRisk = (file: FileImage): boolean => file.flushedBytes < Math.max(file.writtenBytes, file.bytes.length);
-  const sorted = files.toSorted(
-    (a, b) => Number(isAtRisk(a)) - Number(isAtRisk(b)) || a.name.localeCompare(b.name, 'en', { numeric: true }),
-  );
+  const sorted = files.toSorted((a, b) => Number(isAtRisk(a)) - Number(isAtRisk(b)) || byName(a, b));
   const lines = sorted.slice(-FILES_SHOWN).flatMap((file) => {
     const { name, bytes, flushedBytes, writtenBytes } = file;
     const heading = `  ${name}  ${isAtRisk(file) ? words.unflushedFile(bytes.length, writtenBytes, flushedBytes) : words.flushedFile(bytes.length)}`;
@@ -30,6 +30,14 @@ export function diskLines(files: readonly FileImage[], words: CourseWords): stri
     ];
   });
   return files.length > FILES_SHOWN ? [`  ${words.moreFiles(files.length - FILES_SHOWN)}`, ...lines] : lines;
+}
+
+/** Only the sizes. The oldest files, which should be gone, come first. */
+export function sizeLines(files: readonly FileImage[], words: CourseWords): string[] {
+  const lines = files.toSorted(byName).map(({ name, bytes }) => `  ${name}  ${bytes.length.toLocaleString('en-US')}`);
+  return lines.length > FILES_SHOWN
+    ? [...lines.slice(0, FILES_SHOWN), `  ${words.moreFiles(lines.length - FILES_SHOWN)}`]
+    : lines;
 }
 
 function rows(label: string, text: string): string[] {

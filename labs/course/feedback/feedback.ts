@@ -8,7 +8,7 @@ import type { Failure } from '../grade/run.ts';
 import { ProgramFailure } from '../host/failure.ts';
 import { FROM_STAGE, NODES } from '../plans/plan.ts';
 import { tokenOf } from '../plans/token.ts';
-import { diskLines } from './disk-view.ts';
+import { diskLines, sizeLines } from './disk-view.ts';
 import { findingWords } from './finding-words.ts';
 import { isFault, type Story, storyOf } from './story.ts';
 import { CLIENTS, DISK, tell } from './story-words.ts';
@@ -53,6 +53,7 @@ export function feedbackOf(failure: Failure, lang: Lang): string[] {
     numbered(lines.map(({ text }) => text)),
     lines.length > 2 ? diagramLines(lanes, lines, terminalWidth()).join('\n') : '',
     ...disks.slice(-DISKS_SHOWN),
+    failure.disk === undefined ? '' : [words.diskNow, ...sizeLines(failure.disk, words)].join('\n'),
     stderr.length > 0
       ? [words.stderr, ...stderr.map((line) => `  | ${visible(line.slice(0, STDERR_LINE_CHARACTERS))}`)].join('\n')
       : '',

@@ -147,7 +147,10 @@ export function findingWords(finding: Finding): Words {
       };
     default: {
       const { en, zh } = costWords(finding.kind, finding.actual);
-      return { en: `A limit was exceeded. ${en}.`, zh: `超出限制。${zh}。` };
+      return {
+        en: `A limit was exceeded${names && ` for ${names}`}. ${en}.`,
+        zh: `${names && `${names} `}超出限制。${zh}。`,
+      };
     }
   }
 }

@@ -49,7 +49,7 @@ export function tell(step: Happening): Told {
   }
 }
 
-function tellProduce({ node, request, records, isRetry, isLost }: Of<'produce'>): Told {
+function tellProduce({ node, request, requests, records, isRetry, isLost }: Of<'produce'>): Told {
   const { producer, sequence, partition } = request;
   const [text] = request.records as [string];
   const names = namesText(records);
@@ -62,8 +62,8 @@ function tellProduce({ node, request, records, isRetry, isLost }: Of<'produce'>)
     from: CLIENTS,
     to: isLost ? undefined : node,
     label: isLost ? { en: `${names} lost`, zh: `${names} 丢失` } : `${isRetry ? 'retry' : 'produce'} ${names}`,
-    en: `${producer ? `Producer ${producer}` : 'A producer'} sends ${names}${notes && ` (${notes})`} to ${node}${isRetry ? ' again' : ''}.${isLost ? ' The request is lost.' : ''}`,
-    zh: `生产者${producer ? ` ${producer} ` : ''}向 ${node} ${isRetry ? '重发' : '发送'} ${names}${notes && `（${notes}）`}${isLost ? '，请求丢失' : ''}。`,
+    en: `${producer ? `Producer ${producer}` : 'A producer'} sends ${names}${notes && ` (${notes})`} to ${node}${isRetry ? ' again' : ''}${requests ? `, in ${requests} requests` : ''}.${isLost ? ' The request is lost.' : ''}`,
+    zh: `生产者${producer ? ` ${producer} ` : ''}向 ${node} ${isRetry ? '重发' : '发送'} ${names}${notes && `（${notes}）`}${requests ? `，共 ${requests} 个请求` : ''}${isLost ? '，请求丢失' : ''}。`,
   };
 }
 
@@ -83,8 +83,8 @@ function tellAcknowledge({ node, reply, records, isLost }: Of<'acknowledge'>): T
   return {
     ...arrow,
     label: isLost ? { en: `${label} (lost)`, zh: `${label}（丢失）` } : label,
-    en: `${node} acknowledges ${names} at offset ${reply.offset}.${isLost ? ' The response is lost.' : ''}`,
-    zh: `${node} 确认 ${names}，offset 为 ${reply.offset}${isLost ? '，但响应丢失' : ''}。`,
+    en: `${node} acknowledges ${names} ${records!.length > 1 ? 'from' : 'at'} offset ${reply.offset}.${isLost ? ' The response is lost.' : ''}`,
+    zh: `${node} 确认 ${names}，${records!.length > 1 ? '起始 ' : ''}offset 为 ${reply.offset}${isLost ? '，但响应丢失' : ''}。`,
   };
 }
 
@@ -186,12 +186,12 @@ function tellFault(step: Of<'kill' | 'power' | 'replace' | 'isolate' | 'heal'>):
         zh: `${from} 的机器损坏，换上空磁盘后重启。`,
       };
     case 'isolate': {
-      const { only = 'both', delayed } = step;
+      const { only = 'both', delayed, afterAppend } = step;
       return {
         from,
         label: { en: 'CUT OFF', zh: '网络隔离' },
-        en: `From now on, messages ${{ in: 'to', out: 'from', both: 'to and from' }[only]} ${from} are ${delayed ? 'delayed' : 'lost'}.`,
-        zh: `从现在起，${{ in: `其他节点发给 ${from} `, out: `${from} 发给其他节点`, both: `${from} 与其他节点之间` }[only]}的消息都会${delayed ? '延迟' : '丢失'}。`,
+        en: `From ${afterAppend ? 'its next append' : 'now'} on, messages ${{ in: 'to', out: 'from', both: 'to and from' }[only]} ${from} are ${delayed ? 'delayed' : 'lost'}.`,
+        zh: `从${afterAppend ? '下一次追加' : '现在'}起，${{ in: `其他节点发给 ${from} `, out: `${from} 发给其他节点`, both: `${from} 与其他节点之间` }[only]}的消息都会${delayed ? '延迟' : '丢失'}。`,
       };
     }
   }

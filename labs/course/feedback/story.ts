@@ -4,6 +4,7 @@
  * Invariant: a story ends with the last thing that happened. If it leaves out a write or a promise, it shows a gap.
  */
 import type { Failure } from '../grade/run.ts';
+import type { Request } from '../host/protocol.ts';
 import type { Happening } from '../sim/timeline.ts';
 
 /** A number stands for so many omitted steps. */
@@ -35,56 +36,83 @@ export function storyOf(failure: Failure): Story {
     });
 }
 
-/** Drops reads, and the requests that showed nothing new, unless they are the failure. */
-function relevant({ timeline, kind, reason }: Failure, blamed: ReadonlySet<string>): Happening[] {
-  const isUnanswered = kind === 'no-reply' || reason instanceof Error;
-  const calls = timeline.filter((step) => step.kind === 'call');
-  const answered = new Set(calls.flatMap(({ request, reply }) => (reply === undefined ? [] : request)));
-  const open = calls.filter(({ request }) => !answered.has(request));
-  const lastCrash = timeline.findLastIndex(isFault);
-  const queued = open.filter((call) => timeline.indexOf(call) > lastCrash);
-  const last = timeline.at(-1)!;
-  const shown = new Set(
-    calls
-      .filter((call) => {
-        // Of several queued requests, the program has reached only the first.
-        if (call.reply === undefined)
-          return open.includes(call) && (!queued.includes(call) || (call === queued[0] && isUnanswered));
-        return (
-          !call.isRoutine ||
-          (call === last && !isUnanswered) ||
-          (call.request.type === 'route' && blamed.has(call.request.key))
-        );
-      })
-      .map(({ request }) => request),
+/** Drops the commands that change nothing, unless their cost is the failure. */
+function relevant(failure: Failure, blamed: ReadonlySet<string>): Happening[] {
+  const { timeline, kind } = failure;
+  const requests = relevantRequests(failure, blamed);
+  const readsFrom = timeline.findLastIndex((step) =>
+    kind === 'recovery-bytes'
+      ? isFault(step)
+      : kind !== 'fetch-bytes' || (step.kind === 'call' && step.reply === undefined),
   );
-  const readsFrom =
-    kind === 'recovery-bytes' ? lastCrash : kind === 'fetch-bytes' ? timeline.indexOf(calls.at(-2)!) : timeline.length;
-  return timeline.filter((step, at) =>
-    step.kind === 'call' ? shown.has(step.request) : step.kind !== 'read' || at > readsFrom,
-  );
+  return timeline.filter((step, at) => {
+    if (step.kind === 'call') return requests.has(step.request);
+    if (step.kind === 'fsync') return !step.isRedundant || kind === 'fsyncs' || kind === 'latency';
+    return step.kind !== 'read' || at > readsFrom;
+  });
 }
 
-/** Joins consecutive appends or reads of one file, and an append with the fsync that follows it. */
+/** Apart from produce: those that showed something new, those that a fault interrupted, and the one that failed. */
+function relevantRequests({ timeline, kind, reason }: Failure, blamed: ReadonlySet<string>): Set<Request | undefined> {
+  const relevant = new Set<Request | undefined>();
+  const open = new Set<Request>();
+  let lastAnswered: Request | undefined;
+  for (const step of timeline) {
+    if (isFault(step)) {
+      for (const request of open) relevant.add(request);
+      open.clear();
+    }
+    if (step.kind === 'acknowledge') lastAnswered = undefined;
+    if (step.kind !== 'call') continue;
+    const { request, reply, isRoutine } = step;
+    open.add(request);
+    if (reply === undefined) continue;
+    open.delete(request);
+    lastAnswered = request;
+    if (!isRoutine || (request.type === 'route' && blamed.has(request.key))) relevant.add(request);
+  }
+  // Of several queued requests, the program has reached only the first.
+  relevant.add(kind === 'no-reply' || reason instanceof Error ? [...open][0] : lastAnswered);
+  return relevant;
+}
+
 function merged(steps: readonly Happening[]): Happening[] {
   const result: Happening[] = [];
   for (const step of steps) {
     // The other nodes work while one waits for its fsync.
-    const at =
-      step.kind === 'fsync'
-        ? result.findLastIndex((each) => !('node' in each) || each.node === step.node || each.kind === 'acknowledge')
-        : result.length - 1;
-    const before = result[at];
-    const isOpen = (before?.kind === 'append' || before?.kind === 'read') && !before.isFlushed && before.bytes > 0;
-    if (!isOpen || !('file' in step) || before.node !== step.node || before.file !== step.file) result.push(step);
-    else if (step.kind === 'fsync' && before.kind === 'append') result[at] = { ...before, isFlushed: true };
-    else if (step.kind === before.kind)
-      result[at] = {
-        ...before,
-        bytes: before.bytes + step.bytes,
-        records: [...(before.records ?? []), ...(step.records ?? [])],
-      };
-    else result.push(step);
+    const isConcurrent = (each: Happening): boolean =>
+      step.kind === 'fsync' && ('file' in each || each.kind === 'message') && each.node !== step.node;
+    const at = result.findLastIndex((each) => !isConcurrent(each));
+    const both = at < 0 ? undefined : joined(result[at]!, step);
+    if (both === undefined) result.push(step);
+    else result[at] = both;
   }
   return result;
+}
+
+/** One step that says the same as these two, if there is one. */
+function joined(a: Happening, b: Happening): Happening | undefined {
+  if (!('node' in a && 'node' in b) || a.node !== b.node) return undefined;
+  const records = [...(a.records ?? []), ...(b.records ?? [])];
+  const numberOf = (name: string | undefined): number => Number(name?.slice(1));
+  const continues = numberOf(a.records?.at(-1)) + 1 === numberOf(b.records?.[0]);
+  if (a.kind === 'produce' && b.kind === 'produce') {
+    const isAlike = a.request.producer === b.request.producer && a.request.partition === b.request.partition;
+    if (continues && isAlike && a.isRetry === b.isRetry && !a.isLost)
+      return { ...a, records, requests: (a.requests ?? 1) + 1 };
+  }
+  if (
+    a.kind === 'acknowledge' &&
+    b.kind === 'acknowledge' &&
+    a.reply.error === undefined &&
+    b.reply.error === undefined
+  ) {
+    if (continues && a.isLost === b.isLost && a.reply.offset + a.records!.length === b.reply.offset)
+      return { ...a, records };
+  }
+  if ((a.kind === 'append' || a.kind === 'read') && 'file' in b && a.file === b.file && !a.isFlushed && a.bytes > 0) {
+    if (b.kind === a.kind) return { ...a, records, bytes: a.bytes + b.bytes };
+    if (b.kind === 'fsync' && a.kind === 'append') return { ...a, isFlushed: true };
+  }
+  return undefined;
 }

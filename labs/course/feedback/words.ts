@@ -22,13 +22,14 @@ const en = {
   disk: 'Disk',
   omitted: (count: number) => `(${count} more steps. A replay with --trace shows them.)`,
   diskAfter: (node: string, step: number) => `The disk of ${node} at step ${step}, before recovery:`,
+  diskNow: 'The files at that point, with their sizes in bytes:',
   noFiles: 'No files.',
   moreFiles: (count: number) => `(${count} more files)`,
   flushedFile: (bytes: number) => `${bytes} bytes, all fsynced`,
   unflushedFile: (bytes: number, written: number, flushed: number) =>
     `${bytes} bytes. Before the crash it had ${written}, of which ${flushed} were fsynced.`,
   flushed: 'fsynced  ',
-  unflushed: 'the rest ',
+  unflushed: 'unflushed',
   stderr: 'The end of its stderr:',
   needsCommand: (example: string) => `This directory has no starter, so give the command of your program: ${example}`,
   solutionIn: (stage: number, directory: string) =>
@@ -68,6 +69,7 @@ const zh: CourseWords = {
   disk: '磁盘',
   omitted: (count) => `（省略 ${count} 步，重放时加 --trace 可以看到。）`,
   diskAfter: (node, step) => `第 ${step} 步时 ${node} 的磁盘（恢复之前）：`,
+  diskNow: '此时的文件及其字节数：',
   noFiles: '没有文件。',
   moreFiles: (count) => `（另有 ${count} 个文件）`,
   flushedFile: (bytes) => `${bytes} 字节，全部已落盘`,

@@ -13,7 +13,7 @@ export interface Context {
 }
 
 /** How long a plan waits for something that is allowed not to happen. */
-export const PATIENCE_MS = 60;
+export const PATIENCE_MS = 120;
 export const RETRY_MS = 20;
 
 /**

@@ -3,7 +3,7 @@ import { IN_FLIGHT_MAX, type StepOf } from '../plans/plan.ts';
 import type { Context } from './client.ts';
 import { fetch } from './consumer.ts';
 import type { Producers } from './producers.ts';
-import { type Cost, LIMITS, Violation } from './violation.ts';
+import { type Cost, LIMITS, RESPONSE_MS_MAX, Violation } from './violation.ts';
 
 export type Costs = Partial<Record<Cost, number>>;
 
@@ -23,25 +23,30 @@ function withinLimits(costs: Costs): Costs {
   return costs;
 }
 
-async function fsyncs({ simulation, cluster }: Context, producers: Producers): Promise<Costs> {
+async function fsyncs({ simulation, cluster, ledger }: Context, producers: Producers): Promise<Costs> {
   const { meter } = cluster.leader;
-  const timed = async (): Promise<number> => {
-    const sentMs = simulation.world.timeMs;
+  let slowest = { actual: 0, records: [''] };
+  const timed = async (): Promise<void> => {
+    const [sentMs, name] = [simulation.world.timeMs, ledger.nextName];
     await producers.produce({});
     // The reply is noticed up to a millisecond late.
-    return simulation.world.timeMs - sentMs - 1;
+    const actual = simulation.world.timeMs - sentMs - 1;
+    if (actual > slowest.actual) slowest = { actual, records: [name] };
   };
-  const alone = await timed();
-  withinLimits({ latency: alone });
+  const latency = (): number => {
+    if (slowest.actual > LIMITS.latency) throw new Violation({ kind: 'latency', ...slowest });
+    return slowest.actual;
+  };
+  await timed();
+  latency();
   const before = meter.fsyncs;
-  const latencies: Promise<number>[] = [];
-  while (latencies.push(timed()) < STREAM.requests) await simulation.sleep(STREAM.gapMs);
-  const all = Promise.all(latencies);
+  const requests: Promise<void>[] = [];
+  while (requests.push(timed()) < STREAM.requests) await simulation.sleep(STREAM.gapMs);
   // A program with several fsyncs per request would miss the deadline for replies, which is not its real problem.
-  await Promise.race([all, simulation.sleep(1500)]);
+  await Promise.race([Promise.all(requests), simulation.sleep(RESPONSE_MS_MAX * 0.9)]);
   withinLimits({ fsyncs: meter.fsyncs - before });
-  const latency = Math.max(alone, ...(await all));
-  return { fsyncs: meter.fsyncs - before, latency };
+  await Promise.all(requests);
+  return { fsyncs: meter.fsyncs - before, latency: latency() };
 }
 
 async function storage(context: Context, producers: Producers): Promise<Costs> {

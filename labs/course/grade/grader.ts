@@ -4,7 +4,7 @@ import { Processes } from '../../check/service/rig/real/processes.ts';
 import { shrink } from '../../kit/engine/search.ts';
 import { type Launch, Program } from '../host/program.ts';
 import type { Plan } from '../plans/plan.ts';
-import { smallerPlans } from '../plans/smaller.ts';
+import { SmallerPlans } from '../plans/smaller.ts';
 import { plansOf } from '../plans/stage-plans.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { type Failure, type Outcome, runPlan } from './run.ts';
@@ -71,10 +71,11 @@ export class Grader {
     if (SLOW.includes(failure.kind)) return failure;
     let startsMax = this.#starts + SHRINK_STARTS_MAX;
     let shortest: Failure | null = null;
+    const smaller = new SmallerPlans();
     await shrink({
       arbitrary: fc.constant(failure.plan),
       planSeed: 0,
-      smaller: () => smallerPlans(shortest!.plan),
+      smaller: () => smaller.of(shortest!.plan),
       run: async (plan) => {
         const found = this.#starts < startsMax ? (await this.run(plan)).failure : null;
         if (found !== null && SLOW.includes(found.kind)) startsMax = 0;

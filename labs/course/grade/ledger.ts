@@ -63,6 +63,15 @@ export class Ledger {
     this.#history = new Recorder(() => simulation.timeline.length);
   }
 
+  /** Whether `contradiction` is cheap enough to call after each step. */
+  get isShort(): boolean {
+    return this.#count < 200;
+  }
+
+  get nextName(): string {
+    return `m${this.#count + 1}`;
+  }
+
   partition(number: number): Partition {
     if (!this.partitions.has(number)) this.partitions.set(number, { at: new Map(), promisedEnd: 0, sent: 0 });
     return this.partitions.get(number)!;
@@ -70,7 +79,8 @@ export class Ledger {
 
   /** Empty and identical records can be told apart only by their acknowledged offsets, so plans send them without faults. */
   create(producer: string, partition: number, kind: TextKind): SentRecord {
-    const name = `m${++this.#count}`;
+    const name = this.nextName;
+    this.#count++;
     const letterCount = kind === 'large' ? 99_990 : kind === 'sized' ? 199 - name.length : 16;
     const letters = this.#simulation.world
       .random(name)

@@ -4,7 +4,7 @@ import { FROM_STAGE, IN_FLIGHT_MAX, type Plan, type Step } from '../plans/plan.t
 import { Cluster } from '../sim/cluster.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { Simulation } from '../sim/simulation.ts';
-import type { Happening } from '../sim/timeline.ts';
+import type { FileImage, Happening } from '../sim/timeline.ts';
 import { type Context, PATIENCE_MS } from './client.ts';
 import { peek, readAll } from './consumer.ts';
 import { type Costs, measure } from './costs.ts';
@@ -21,6 +21,8 @@ export interface Failure {
   readonly timeline: readonly Happening[];
   /** Of the process that failed, or else of the leader. */
   readonly stderr: string;
+  /** The leader's files, if they take too much space. */
+  readonly disk?: readonly FileImage[];
 }
 
 export interface Outcome {
@@ -48,6 +50,7 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
     for (const step of [...plan.steps, ...LAST_STEPS]) {
       starts.push(timeline.length);
       await clients.take(step);
+      if (ledger.isShort && ledger.contradiction() !== undefined) return;
     }
   });
   for (const node of cluster.nodes) node.stop();
@@ -60,12 +63,14 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
   const { program } = cluster.nodes.find(({ hasFailed }) => hasFailed) ?? cluster.leader;
   await program.closed;
   const end = contradiction?.at ?? timeline.length + 1;
+  const kind = reason instanceof ProgramFailure ? reason.cause.kind : reason.kind;
   const failure: Failure = {
-    kind: reason instanceof ProgramFailure ? reason.cause.kind : reason.kind,
+    kind,
     reason,
     plan: { ...plan, steps: plan.steps.filter((_, at) => (starts[at] ?? end) < end) },
     timeline: timeline.slice(0, end),
     stderr: program.stderr,
+    disk: kind === 'disk-bytes' || kind === 'files' ? cluster.leader.files() : undefined,
   };
   return { failure, costs: clients.costs, crashes };
 }
@@ -133,9 +138,11 @@ class Clients {
         return cluster.replace(step.nodes);
       case 'heal':
       case 'elect':
-        if (step.do === 'heal') cluster.heal(step.reversed);
+        if (step.do === 'heal') cluster.heal(step);
         else cluster.elect(step);
         return simulation.until(() => !cluster.hasCrashesLeft, PATIENCE_MS);
+      case 'wait':
+        return simulation.sleep(PATIENCE_MS);
       case 'crash':
         return;
     }

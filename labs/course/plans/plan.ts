@@ -81,8 +81,12 @@ const step = v.variant('do', [
     node,
     only: v.optional(v.picklist(['in', 'out'])),
     delayed: v.optional(v.literal(true)),
+    /** Only from its next append on, so a batch reaches it and the acknowledgement is cut off. */
+    afterAppend: v.optional(v.literal(true)),
   }),
-  v.object({ do: v.literal('heal'), reversed: v.optional(v.literal(true)), crashes }),
+  /** The delayed messages arrive in order, unless they are reversed, or held for the next `heal`. */
+  v.object({ do: v.literal('heal'), delayed: v.optional(v.picklist(['reversed', 'held'])), crashes }),
+  v.object({ do: v.literal('wait') }),
   /** The nodes that are left out keep their old role. */
   v.object({ do: v.literal('elect'), leader: v.optional(node), without: v.optional(listOf(node, 2)), crashes }),
   /** These machines return with empty disks. */

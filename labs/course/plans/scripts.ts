@@ -36,6 +36,10 @@ const RETRY: Step = { do: 'retry' };
 const ROUTE: Step = { do: 'route' };
 const JOIN: Step = { do: 'join' };
 const HEAL: Step = { do: 'heal' };
+const HOLD: Step = { do: 'heal', delayed: 'held' };
+const WAIT: Step = { do: 'wait' };
+const LATE_INPUT = { only: 'in', delayed: true } as const;
+const LATE_ACKNOWLEDGEMENT = { only: 'out', delayed: true, afterAppend: true } as const;
 const TEXTS = (['awkward', 'empty', 'large', 'identical'] as const).map((text) => produce({ text, records: 2 }));
 
 const script = (...parts: (Step | readonly Step[])[]): Script => ({ steps: parts.flat() });
@@ -160,7 +164,17 @@ const partitionsAndGroups = [
 
 const replication = [
   script(
-    [ONE, replace('n1'), READ, produce({ to: 'n3' }), UNCONFIRMED, replace('n2', 'n3'), RETRY, READ, ...TEXTS],
+    [
+      ONE,
+      replace('n1'),
+      READ,
+      produce({ to: 'n3', peek: true }),
+      UNCONFIRMED,
+      replace('n2', 'n3'),
+      RETRY,
+      READ,
+      ...TEXTS,
+    ],
     [BLACKOUT, replace('n1'), READ, ONE, crash({ power: 'lost' }), replace('n1', 'n3')],
   ),
   script(
@@ -168,13 +182,14 @@ const replication = [
     [isolate('n1'), produce({ peek: true }), replace('n2', 'n3')],
   ),
   script(
+    [isolate('n2', LATE_ACKNOWLEDGEMENT), ONE, HEAL, READ, isolate('n2', LATE_INPUT), ONE, HEAL, ONE],
     [
-      isolate('n2', { only: 'out' }),
+      isolate('n2', { only: 'out', afterAppend: true }),
       ONE,
       HEAL,
-      READ,
+      RETRY,
       isolate('n2', { only: 'in' }),
-      produce({ batches: 2 }),
+      ONE,
       HEAL,
       ONE,
     ],
@@ -183,50 +198,73 @@ const replication = [
   ),
 ];
 
-/** Each node leads once, which shows its log. */
-const ROTATION = [HEAL, { do: 'elect' } as const, produce({ producer: 9 })].concat(
-  (['n1', 'n2', 'n3'] as const).flatMap((leader) => [elect(leader), READ]),
-);
+/** Each node leads once, which shows its log. Then all logs are equal, and n1 leads. */
+export const ROTATION: readonly Step[] = [
+  ...[HEAL, { do: 'elect' } as const, READ, produce({ producer: 9 })],
+  ...[elect('n2'), READ, elect('n3'), READ, elect('n1'), READ, RETRY],
+];
+const eachThenRotation = (...parts: (readonly Step[])[]): Script =>
+  script(parts.flatMap((part) => [...part, ...ROTATION]));
+const splitBrain = (oldRecords: number, records: number): Step[] => [
+  isolate('n1'),
+  elect('n2', 'n1'),
+  produce({ to: 'n1', records: oldRecords }),
+  produce({ records }),
+];
 
 const epochs = [
-  // The old leader's tail is as long as the new leader's, longer, and shorter.
-  script(
-    [1, 3, 2].flatMap((records, at) => [
-      ...[elect('n1'), ONE, isolate('n1'), elect('n2', 'n1'), produce({ to: 'n1', records })],
-      ...[produce({ records: at === 2 ? 3 : 1 }), ...ROTATION, elect('n1'), RETRY],
-    ]),
-  ),
-  script(
+  eachThenRotation(
+    splitBrain(1, 1),
+    splitBrain(3, 1),
+    splitBrain(2, 3),
     // The old leader still reaches its followers.
-    [ONE, elect('n2', 'n1'), produce({ to: 'n1', peek: true }), ONE, produce({ to: 'n1', peek: true }), ...ROTATION],
-    // A follower is elected before it has heard from the new leader.
+    [elect('n2', 'n1'), produce({ to: 'n1', peek: true }), ONE, produce({ to: 'n1', peek: true })],
+    // Leaders alternate without replicating, so the leader's log lacks the follower's last epoch.
+    [isolate('n1'), isolate('n2'), produce({ batches: 3 }), elect('n2'), ONE, elect('n1')],
     [
-      produce({ crashes: [{ at: 'reply', nodes: ['n3', 'n2'] }] }),
+      isolate('n1'),
       isolate('n2'),
-      elect('n1'),
+      produce({ batches: 2 }),
       elect('n2'),
-      ...ROTATION,
+      ONE,
+      elect('n1'),
+      ONE,
+      elect('n2'),
+      produce({ batches: 3 }),
+      BLACKOUT,
     ],
-    // One follower is ahead of the new leader, and crashes while it truncates.
+  ),
+  eachThenRotation(
+    // A follower is elected before it has learned the high watermark.
+    [ONE, isolate('n2'), crash({ nodes: ['n2'] }), WAIT, elect('n2')],
+    // A follower is ahead of the new leader, crashes while it truncates, and is elected.
     [
       isolate('n2'),
       produce({ batches: 2 }),
       elect('n2', 'n3'),
       { do: 'heal', crashes: [{ at: 'discard', power: 'cut', nodes: ['n1'] }] },
+      isolate('n1'),
+      elect('n1'),
     ],
-    [isolate('n1'), elect('n1'), ...ROTATION],
   ),
-  // Leaders alternate without replicating, so neither log has the other's last epoch.
-  script(
-    [ONE, isolate('n1'), isolate('n2'), produce({ batches: 2 }), elect('n2'), ONE, elect('n1'), ONE, elect('n2')],
-    [produce({ batches: 3 }), BLACKOUT, ...ROTATION],
-  ),
-  // Messages of an earlier epoch arrive when the same node leads again.
-  script(
-    (['in', 'out'] as const).flatMap((only) => [
-      ...[elect('n1'), ONE, isolate('n2', { only, delayed: true }), produce({ batches: 2 }), isolate('n1')],
-      ...[elect('n3', 'n1'), ONE, elect('n2', 'n1'), ONE, { do: 'heal', reversed: true } as const, ...ROTATION],
-    ]),
+  eachThenRotation(
+    // Batches from the old leader arrive after those of the new one.
+    [
+      isolate('n2', LATE_INPUT),
+      isolate('n3'),
+      produce({ batches: 2 }),
+      HOLD,
+      elect('n3', 'n1'),
+      ONE,
+      { do: 'heal', delayed: 'reversed' },
+    ],
+    // A reason to truncate arrives after the records have been committed.
+    [isolate('n1'), ONE, elect('n2'), isolate('n1', LATE_INPUT), WAIT, elect('n1'), HOLD, RETRY, HEAL, WAIT],
+    // An acknowledgement arrives when the same node leads again, with other records at those offsets.
+    [
+      ...[isolate('n3'), isolate('n2', LATE_ACKNOWLEDGEMENT), produce({ records: 3 }), elect('n3'), HOLD, ONE],
+      ...[elect('n1'), READ, isolate('n2'), ONE, HEAL, isolate('n2'), WAIT, elect('n2')],
+    ],
   ),
 ];
 

@@ -2,7 +2,7 @@
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
 import { seedOf } from '../../kit/engine/search.ts';
 import { type Crash, DAMAGES, IN_FLIGHT_MAX, MOMENTS, NODES, type Plan, type Script, type Step } from './plan.ts';
-import { SCRIPTS } from './scripts.ts';
+import { ROTATION, SCRIPTS } from './scripts.ts';
 
 export function plansOf(stage: number, seed: number, randomPlans: number): Plan[] {
   const random = Array.from({ length: randomPlans }, (_, at) =>
@@ -65,13 +65,21 @@ function randomScript(stage: number, random: SimRandom): Script {
   if (stage >= 8) {
     makers.push(
       elect,
-      () => ({ do: 'isolate', node: node(), only: maybe(8, 0.5, 'in', 'out'), delayed: maybe(9, 0.6, true) }),
-      () => ({ do: 'heal', reversed: maybe(9, 0.5, true), crashes: crashes() }),
+      () => ({ do: 'wait' }),
+      () => ({
+        do: 'isolate',
+        node: node(),
+        only: maybe(8, 0.5, 'in', 'out'),
+        delayed: maybe(8, 0.6, true),
+        afterAppend: maybe(8, 0.3, true),
+      }),
+      () => ({ do: 'heal', delayed: maybe(9, 0.6, 'reversed', 'held'), crashes: crashes() }),
       () => (stage === 8 || random.chance(0.2) ? { do: 'replace', nodes: [node()] } : elect()),
     );
   }
+  const stepsOf = (length: number): Step[] => Array.from({ length }, () => pick(...makers)());
   return {
     retention: stage >= 5 && stage <= 7 ? pick(8, 20) : undefined,
-    steps: Array.from({ length: stage === 9 ? 60 : 16 }, () => pick(...makers)()),
+    steps: stage === 9 ? [...stepsOf(20), ...ROTATION, ...stepsOf(20), ...ROTATION] : stepsOf(14),
   };
 }

@@ -4,12 +4,14 @@
  * Invariants:
  * - Only an eligible node becomes leader. A node is eligible from the first new batch that was acknowledged with it in
  *   the role, until it leaves the role or loses its disk. One eligible node always remains.
- * - In stage 8, no follower keeps a record that its leader lacks.
+ * - In stage 8, no follower keeps a record that its leader lacks, and no delayed message outlives its epoch.
  */
 import type { Role } from '../host/protocol.ts';
 import { type Crash, FROM_STAGE, NODES, type NodeName, type StepOf } from '../plans/plan.ts';
 import { Node, type NodeOptions } from './node.ts';
 import type { Simulation } from './simulation.ts';
+
+type Cut = StepOf<'isolate'> & { isActive(): boolean };
 
 const MESSAGE_MS = 1;
 /** Of each link. Later ones are lost. */
@@ -24,7 +26,7 @@ export class Cluster {
   unacknowledged = 0;
   readonly #simulation: Simulation;
   readonly #mayDiverge: boolean;
-  readonly #isolated = new Map<Node, StepOf<'isolate'>>();
+  readonly #isolated = new Map<Node, Cut>();
   readonly #delayed = new Map<string, (() => void)[]>();
   #members: readonly Node[];
   #eligible: readonly Node[];
@@ -103,17 +105,22 @@ export class Cluster {
   }
 
   isolate(step: StepOf<'isolate'>): void {
-    this.#isolated.set(this.node(step.node), step);
+    const node = this.node(step.node);
+    const { appendedBytes } = node.meter;
+    this.#isolated.set(node, {
+      ...step,
+      isActive: () => !step.afterAppend || node.meter.appendedBytes !== appendedBytes,
+    });
     this.#simulation.record({ kind: 'isolate', ...step });
   }
 
-  heal(isReversed = false): void {
-    if (this.#isolated.size === 0) return;
-    const delayed = [...this.#delayed.values()].flat();
+  heal({ delayed: fate }: StepOf<'heal'>): void {
+    const delayed = fate === 'held' ? [] : [...this.#delayed.values()].flat();
+    if (this.#isolated.size + delayed.length === 0) return;
     this.#isolated.clear();
-    this.#delayed.clear();
+    if (fate !== 'held') this.#delayed.clear();
     this.#simulation.record({ kind: 'heal', delayed: delayed.length });
-    for (const deliver of isReversed ? delayed.reverse() : delayed) deliver();
+    for (const deliver of fate === 'reversed' ? delayed.reverse() : delayed) deliver();
   }
 
   get #mayLoseLeader(): boolean {
@@ -123,6 +130,7 @@ export class Cluster {
   #assign(leader: Node, members: readonly Node[], restarted: readonly Node[] = []): void {
     this.epoch++;
     if (!this.isReplicated) return;
+    if (!this.#mayDiverge) this.#delayed.clear();
     this.leader = leader;
     this.#members = members;
     this.#eligible = this.#eligible.filter((each) => members.includes(each));
@@ -148,8 +156,8 @@ export class Cluster {
     return true;
   }
 
-  #cutOf(node: Node, direction: 'in' | 'out'): StepOf<'isolate'> | undefined {
+  #cutOf(node: Node, direction: 'in' | 'out'): Cut | undefined {
     const cut = this.#isolated.get(node);
-    return (cut?.only ?? direction) === direction ? cut : undefined;
+    return cut?.isActive() && (cut.only ?? direction) === direction ? cut : undefined;
   }
 }

@@ -73,34 +73,23 @@ export class Node {
     this.#trap = null;
   }
 
-  crash(crash: Crash): void {
-    const { world } = this.#simulation;
-    const { disk } = this.#process;
-    this.stop();
-    this.#process.crash();
-    const written = disk.snapshot();
-    let dirtyCount = 0;
-    const images = disk.files().map(([path, inode]): FileImage => {
-      const [durable, before] = [inode.durable(), written.get(path)!];
-      const isTorn = crash.power !== undefined && !inode.isClean && (((crash.spared ?? 0) >> dirtyCount++) & 1) === 0;
-      const bytes = isTorn ? tear(durable, before, crash, world.random('garbage')) : before;
-      if (crash.power !== undefined) {
-        inode.truncate(0);
-        inode.write(bytes, 0);
-        inode.flushed(inode.beginFlush());
-      }
+  files(): FileImage[] {
+    return this.#process.disk.files().map(([path, inode]) => {
+      const bytes = Buffer.from(inode.data.subarray(0, inode.size));
       return {
         name: path.slice(1),
         bytes,
-        writtenBytes: before.length,
-        flushedBytes: sharedPrefixBytes(durable, before),
+        writtenBytes: bytes.length,
+        flushedBytes: sharedPrefixBytes(inode.durable(), bytes),
       };
     });
-    if (crash.power !== undefined) {
-      disk.directoryFlushed(disk.beginDirectoryFlush(disk.root));
-      world.powerCut([this.name]);
-    }
-    this.#simulation.record({ kind: crash.power === undefined ? 'kill' : 'power', node: this.name, disk: images });
+  }
+
+  crash(crash: Crash): void {
+    this.stop();
+    this.#process.crash();
+    if (crash.power === undefined) this.#simulation.record({ kind: 'kill', node: this.name, disk: this.files() });
+    else this.#simulation.record({ kind: 'power', node: this.name, disk: this.#cutPower(crash) });
     this.#process.restart();
     this.#start();
   }
@@ -117,6 +106,27 @@ export class Node {
   stop(): void {
     this.machine.stop();
     this.program.kill();
+  }
+
+  /** Writes back what the crash leaves of each file, and returns that. */
+  #cutPower(crash: Crash): FileImage[] {
+    const { world } = this.#simulation;
+    const { disk } = this.#process;
+    const before = this.files();
+    let dirtyCount = 0;
+    const after = disk.files().map(([, inode], at) => {
+      const file = before[at]!;
+      if (inode.isClean) return file;
+      const isSpared = (((crash.spared ?? 0) >> dirtyCount++) & 1) === 1;
+      const bytes = isSpared ? file.bytes : tear(inode.durable(), file.bytes, crash, world.random('garbage'));
+      inode.truncate(0);
+      inode.write(bytes, 0);
+      inode.flushed(inode.beginFlush());
+      return { ...file, bytes };
+    });
+    disk.directoryFlushed(disk.beginDirectoryFlush(disk.root));
+    world.powerCut([this.name]);
+    return after;
   }
 
   #start(): void {
@@ -209,11 +219,14 @@ export class Node {
     if (!('file' in command)) return false;
     const simulation = this.#simulation;
     const place = { node: this.name, file: command.file };
-    if (bytes === 0 && change === undefined && !this.#wasDirty) return false;
+    if (command.type !== 'fsync' && bytes === 0 && change === undefined) return false;
     switch (command.type) {
       case 'read':
         simulation.record({ kind: 'read', ...place, bytes });
         return false;
+      case 'fsync':
+        simulation.record({ kind: 'fsync', ...place, isRedundant: !this.#wasDirty });
+        return this.#wasDirty;
       case 'append':
         simulation.record({
           kind: 'append',
@@ -228,8 +241,8 @@ export class Node {
       case 'rename':
         simulation.record({ kind: 'rename', ...place, to: command.to });
         break;
-      default:
-        simulation.record({ kind: command.type, ...place });
+      case 'delete':
+        simulation.record({ kind: 'delete', ...place });
     }
     return true;
   }

@@ -17,6 +17,8 @@ export type Happening = { readonly records?: readonly string[] } & (
       readonly kind: 'produce';
       readonly node: NodeName;
       readonly request: Request & { type: 'produce' };
+      /** If a story has joined several requests, of which `request` is the first. */
+      readonly requests?: number;
       readonly isRetry: boolean;
       readonly isLost: boolean;
     }
@@ -41,7 +43,12 @@ export type Happening = { readonly records?: readonly string[] } & (
       readonly bytes: number;
       readonly isFlushed?: boolean;
     }
-  | { readonly kind: 'fsync' | 'delete'; readonly node: NodeName; readonly file: string }
+  | {
+      readonly kind: 'fsync' | 'delete';
+      readonly node: NodeName;
+      readonly file: string;
+      readonly isRedundant?: boolean;
+    }
   | { readonly kind: 'rename'; readonly node: NodeName; readonly file: string; readonly to: string }
   /** Only a message that made its receiver write or reply. */
   | { readonly kind: 'message'; readonly node: NodeName; readonly from: string; readonly body: string }
