@@ -9,7 +9,7 @@ import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
 import { feedbackOf, summaryOf } from '../course/feedback/feedback.ts';
 import { costWords } from '../course/feedback/finding-words.ts';
 import { COURSE_WORDS } from '../course/feedback/words.ts';
-import { Grader, SEARCH, type Search, type StageGrade } from '../course/grade/grader.ts';
+import { Grader, SEARCH, type StageGrade } from '../course/grade/grader.ts';
 import type { Failure } from '../course/grade/run.ts';
 import type { Cost } from '../course/grade/violation.ts';
 import type { Plan } from '../course/plans/plan.ts';
@@ -36,18 +36,22 @@ interface Session {
   readonly given: readonly string[];
   readonly lang: Lang;
   readonly grader: Grader;
-  readonly search: Search;
+  readonly seed: number;
+  /** As given. By default, only the last stage gets random plans. */
+  readonly runs: number | undefined;
   readonly isJson: boolean;
 }
 
 const RUNS_MAX = 10_000;
+/** The first plan of a stage starts with a short story, so little is left to shrink. */
+const OPENING_EFFORT = 10;
 
 export async function check(directory: string, given: readonly string[], flags: CheckFlags): Promise<void> {
   const { replay: token, trace = false, json: isJson = false, timeout, seed, runs } = flags;
   const only = stageOf(flags);
   const search = {
     seed: seed === undefined ? SEARCH.seed : wholeNumber('--seed', seed, 0, 2 ** 32 - 1),
-    runs: runs === undefined ? SEARCH.runs : wholeNumber('--runs', runs, 0, RUNS_MAX),
+    runs: runs === undefined ? undefined : wholeNumber('--runs', runs, 0, RUNS_MAX),
   };
   if (trace && token === undefined)
     throw new UsageError('--trace needs --replay, with the token that a failure prints');
@@ -60,7 +64,7 @@ export async function check(directory: string, given: readonly string[], flags: 
   const lang = langOf(flags, course.lang);
   await withCleanup(async () => {
     const grader = new Grader(await launchOf({ ...course, lang }, given, timeout));
-    const session = { course, given, lang, grader, search, isJson };
+    const session = { course, given, lang, grader, ...search, isJson };
     await (plan === undefined ? grade(session, only) : replay(session, plan, trace)).finally(() => grader.close());
   });
 }
@@ -78,7 +82,11 @@ async function grade(session: Session, only: number | undefined): Promise<void> 
   const words = COURSE_WORDS[lang];
   const grades: StageGrade[] = [];
   for (const stage of only === undefined ? STAGES.slice(0, course.stage) : [only]) {
-    const { result, shortest } = await gradeStage(session, stage);
+    const { result, shortest } = await gradeStage(
+      session,
+      stage,
+      session.runs ?? (stage === (only ?? course.stage) ? SEARCH.runs : 0),
+    );
     grades.push(result);
     if (result.failure !== null) return conclude(session, grades, shortest);
     if (!isJson) say(`PASS  ${titleOf(stage, lang)}${words.tried(result.plans, result.crashes)}`);
@@ -100,7 +108,7 @@ async function openNext(session: Session): Promise<void> {
   const words = COURSE_WORDS[lang];
   const serve = [words.serve, courseCommandLine('serve', directory, [], given)] as const;
   if (course.passed === STAGE_COUNT) return append(words.finished, fields([serve]));
-  const { result, shortest } = await gradeStage(session, stage);
+  const { result, shortest } = await gradeStage(session, stage, SEARCH.runs, OPENING_EFFORT);
   append(
     `${words.next}  ${titleOf(stage, lang)}`,
     ...(result.failure === null
@@ -116,17 +124,19 @@ async function openNext(session: Session): Promise<void> {
 }
 
 async function gradeStage(
-  { grader, search, lang }: Session,
+  { grader, seed, lang }: Session,
   stage: number,
+  runs: number,
+  shrinkEffort?: number,
 ): Promise<{ result: StageGrade; shortest: Failure | null }> {
   // In a pipe, the line of each stage is progress enough.
   const progress = process.stderr.isTTY ? new Progress() : undefined;
   try {
     progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].grading);
-    const result = await grader.grade(stage, search);
+    const result = await grader.grade(stage, { seed, runs });
     if (result.failure === null) return { result, shortest: null };
     progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].shrinking);
-    return { result, shortest: await grader.shrink(result.failure) };
+    return { result, shortest: await grader.shrink(result.failure, shrinkEffort) };
   } finally {
     progress?.clear();
   }
@@ -140,7 +150,13 @@ function conclude(session: Session, grades: readonly StageGrade[], shortest: Fai
   const failure = shortest ?? first;
   process.exitCode = failure === null ? 0 : 1;
   if (session.isJson) {
-    const stages = grades.map(({ failure, ...counts }) => ({ ...counts, verdict: failure === null ? 'pass' : 'fail' }));
+    const stages = grades.map(({ stage, plans, crashes, costs, failure }) => ({
+      stage,
+      plans,
+      crashes,
+      costs,
+      verdict: failure === null ? 'pass' : 'fail',
+    }));
     return sayJson({ verdict: stages.at(-1)!.verdict, stage, stages, failure: failure && summaryOf(failure, lang) });
   }
   if (failure === null) return;

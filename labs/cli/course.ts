@@ -27,7 +27,10 @@ export function courseCommand(): Command {
     flags: [
       flag('--stage <n>', 'Grade only this stage, and leave your progress as it is'),
       flag('--seed <n>', 'The seed of the random plans (default: 1)'),
-      flag('--runs <n>', 'Random plans per stage, after the fixed ones (default: 1)'),
+      flag(
+        '--runs <n>',
+        'Random plans per stage, after the fixed ones (default: 2 for the last stage, and none before it)',
+      ),
       flag('--replay <token>', 'Run only the plan of an earlier failure'),
       flag('--trace', 'With --replay: print every line that your program reads and writes, to stderr'),
       timeoutFlag(),

@@ -2,7 +2,7 @@
 import type { FileImage } from '../sim/timeline.ts';
 import type { CourseWords } from './words.ts';
 
-const FILES_SHOWN = 8;
+const FILES_SHOWN = 10;
 const CHARACTERS_SHOWN = 160;
 const LINE_CHARACTERS = 64;
 

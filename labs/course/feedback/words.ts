@@ -3,7 +3,8 @@ import type { Lang } from '../../exercises/text.ts';
 
 const en = {
   stage: (stage: number, title: string) => `Stage ${stage}: ${title}`,
-  tried: (plans: number, crashes: number) => ` (${plans} plans${crashes > 0 ? `, ${crashes} crashes` : ''})`,
+  tried: (plans: number, crashes: number) =>
+    ` (${plans} plan${plans === 1 ? '' : 's'}${crashes > 0 ? `, ${crashes} crashes` : ''})`,
   grading: 'running plans',
   shrinking: 'looking for the shortest failure',
   interview: 'You can now answer this interview question:',
@@ -24,7 +25,7 @@ const en = {
   diskAfter: (node: string, step: number) => `The disk of ${node} at step ${step}, before recovery:`,
   diskNow: 'The files at that point, with their sizes in bytes:',
   noFiles: 'No files.',
-  moreFiles: (count: number) => `(${count} more files)`,
+  moreFiles: (count: number) => `(${count} more)`,
   flushedFile: (bytes: number) => `${bytes} bytes, all fsynced`,
   unflushedFile: (bytes: number, written: number, flushed: number) =>
     `${bytes} bytes. Before the crash it had ${written}, of which ${flushed} were fsynced.`,

@@ -9,7 +9,7 @@ import { plansOf } from '../plans/stage-plans.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { type Failure, type Outcome, runPlan } from './run.ts';
 
-export interface StageGrade extends Outcome {
+export interface StageGrade extends Omit<Outcome, 'effort'> {
   readonly stage: number;
   readonly plans: number;
 }
@@ -20,12 +20,12 @@ export interface Search {
   readonly runs: number;
 }
 
-export const SEARCH: Search = { seed: 1, runs: 1 };
+export const SEARCH: Search = { seed: 1, runs: 2 };
 
 /** Processes start ahead of their use, on another core. Each is used once. */
 const SPARES = 2;
 /** Shrinking is bounded by a count, so its result does not depend on the machine. */
-const SHRINK_STARTS_MAX = 180;
+const SHRINK_EFFORT = 220;
 /** Each run with one of these takes seconds. */
 const SLOW: readonly Failure['kind'][] = ['hang', 'flood', 'event-flood'];
 
@@ -33,7 +33,6 @@ export class Grader {
   readonly #launch: Launch;
   readonly #processes: Processes;
   readonly #spares: Program[] = [];
-  #starts = 0;
 
   constructor(launch: Launch) {
     this.#launch = launch;
@@ -59,7 +58,6 @@ export class Grader {
 
   run(plan: Plan, trace?: NodeOptions['trace']): Promise<Outcome> {
     const startProgram = (): Program => {
-      this.#starts++;
       while (this.#spares.length <= SPARES) this.#spares.push(new Program(this.#processes, this.#launch));
       return this.#spares.shift()!;
     };
@@ -67,9 +65,9 @@ export class Grader {
   }
 
   /** The shortest failure of the same kind that it finds, or null if the plan does not fail like that again. */
-  async shrink(failure: Failure): Promise<Failure | null> {
+  async shrink(failure: Failure, effortMax = SHRINK_EFFORT): Promise<Failure | null> {
     if (SLOW.includes(failure.kind)) return failure;
-    let startsMax = this.#starts + SHRINK_STARTS_MAX;
+    let effortLeft = effortMax;
     let shortest: Failure | null = null;
     const smaller = new SmallerPlans();
     await shrink({
@@ -77,8 +75,9 @@ export class Grader {
       planSeed: 0,
       smaller: () => smaller.of(shortest!.plan),
       run: async (plan) => {
-        const found = this.#starts < startsMax ? (await this.run(plan)).failure : null;
-        if (found !== null && SLOW.includes(found.kind)) startsMax = 0;
+        if (effortLeft <= 0) return { violations: [] };
+        const { failure: found, effort } = await this.run(plan);
+        effortLeft = found?.kind === 'hang' ? 0 : effortLeft - effort;
         if (found?.kind !== failure.kind) return { violations: [] };
         shortest = found;
         return { violations: [found.kind] };

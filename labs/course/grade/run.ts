@@ -29,8 +29,11 @@ export interface Outcome {
   readonly failure: Failure | null;
   readonly costs: Costs;
   readonly crashes: number;
+  /** An estimate of its real time, from counts alone. The unit is the start of one process. */
+  readonly effort: number;
 }
 
+const WORK_PER_START = 500;
 /** No plan reaches it. */
 const RETENTION_UNLIMITED = 1_000_000;
 /** The first read comes before the retries, which would write a lost record again. */
@@ -57,9 +60,14 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
   if (error !== null && !(error instanceof Violation || error instanceof ProgramFailure)) throw error;
 
   const crashes = timeline.filter(({ kind }) => kind === 'kill' || kind === 'power' || kind === 'replace').length;
+  const counts = {
+    costs: clients.costs,
+    crashes,
+    effort: cluster.nodes.length + crashes + simulation.work / WORK_PER_START,
+  };
   const contradiction = ledger.contradiction();
   const reason = contradiction?.finding ?? (error instanceof Violation ? error.finding : error);
-  if (reason === null) return { failure: null, costs: clients.costs, crashes };
+  if (reason === null) return { failure: null, ...counts };
   const { program } = cluster.nodes.find(({ hasFailed }) => hasFailed) ?? cluster.leader;
   await program.closed;
   const end = contradiction?.at ?? timeline.length + 1;
@@ -72,7 +80,7 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
     stderr: program.stderr,
     disk: kind === 'disk-bytes' || kind === 'files' ? cluster.leader.files() : undefined,
   };
-  return { failure, costs: clients.costs, crashes };
+  return { failure, ...counts };
 }
 
 class Clients {

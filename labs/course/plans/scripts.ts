@@ -214,7 +214,7 @@ const splitBrain = (oldRecords: number, records: number): Step[] => [
 
 const epochs = [
   eachThenRotation(
-    splitBrain(1, 1),
+    [elect('n2', 'n1'), produce({ to: 'n1' }), elect('n2'), ONE, elect('n1'), READ],
     splitBrain(3, 1),
     splitBrain(2, 3),
     // The old leader still reaches its followers.

@@ -1,22 +1,23 @@
 /**
  * A simulated world whose nodes are real processes.
  *
- * Invariant: simulated time stands still while a process computes, and processes are read one at a time, in the order
+ * Invariant: simulated time is paused while a process computes, and processes are read one at a time, in the order
  * in which they were asked. A run therefore depends only on its plan and on what the program prints.
  */
 import { SimWorld } from '@mqlab/core/ports/sim/world.ts';
 import { ProgramFailure } from '../host/failure.ts';
 import type { Happening } from './timeline.ts';
 
-/** Per step. A command counts as 1, and so does each KiB that it moves. */
-const WORK_MAX = 200_000;
+const STEP_WORK_MAX = 200_000;
 
 export class Simulation {
   readonly world: SimWorld;
   readonly timeline: Happening[] = [];
+  /** What the programs have done so far. A command counts as 1, and so does each KiB that it moves. */
+  work = 0;
   readonly #outside: (() => Promise<void>)[] = [];
   #end: { readonly error: unknown } | null = null;
-  #work = 0;
+  #workMax = STEP_WORK_MAX;
 
   constructor(seed: number) {
     this.world = new SimWorld({ seed, flushLatencyMs: [0, 0], powerCutTakes: 'everything' });
@@ -52,13 +53,13 @@ export class Simulation {
   }
 
   startStep(): void {
-    this.#work = 0;
+    this.#workMax = this.work + STEP_WORK_MAX;
   }
 
   /** @throws ProgramFailure if the programs never let the step end. */
   charge(bytes: number): void {
-    this.#work += 1 + bytes / 1024;
-    if (this.#work > WORK_MAX) throw new ProgramFailure({ kind: 'event-flood' });
+    this.work += 1 + bytes / 1024;
+    if (this.work > this.#workMax) throw new ProgramFailure({ kind: 'event-flood' });
   }
 
   sleep(ms: number): Promise<void> {

@@ -170,7 +170,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     8,
     'appends a repeated response',
-    'duplicate',
+    'overwritten',
     without('if (offset !== this.log.end) return;'),
     ['offset: this.end, ...fields', '...fields, offset: this.end'],
   ],

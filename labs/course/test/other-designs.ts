@@ -1,0 +1,24 @@
+/** Correct designs that differ from the solutions, as edits of the Node ones. `submitted/` has whole programs. */
+import type { Edit } from './attempt.ts';
+
+export const OTHER_DESIGNS: readonly (readonly [stage: number, design: string, ...edits: Edit[]])[] = [
+  [1, 'returns one record per fetch', ['request.max', '1']],
+  [
+    2,
+    'replaces its file with a compressed copy',
+    ['class Broker', "import { gunzipSync, gzipSync } from 'node:zlib';\nclass Broker"],
+    ["disk.read('log')", "('log' in disk.list() ? gunzipSync(disk.read('log')) : '')"],
+    ["disk.append('log', ", "disk.delete('new'); disk.append('new', gzipSync("],
+    ['stringify(request.records)', 'stringify([...this.records, ...request.records])'],
+    ['\\n`);', "\\n`)); disk.rename('new', 'log');"],
+  ],
+  [
+    4,
+    'fsyncs every 80 ms, and before a fetch',
+    ['after(0,', 'after(80,'],
+    ['const end =', 'this.flush(); const end ='],
+  ],
+  [5, 'has segments of a fixed size', ['Math.min(retention / 4, 10000)', '700']],
+  [8, 'polls slowly', ['POLL_MS = 10', 'POLL_MS = 400']],
+  [9, 'truncates one batch at a time', ['Math.min(shared.end, this.log.endOf(shared.epoch).end)', 'offset - 1']],
+];

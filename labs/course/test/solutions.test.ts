@@ -1,0 +1,55 @@
+import { loadStageText } from '@mqlab/reports/study/course.ts';
+import { expect, test } from 'vitest';
+import { feedbackOf } from '../feedback/feedback.ts';
+import type { Grader, Search } from '../grade/grader.ts';
+import { LIMITS } from '../grade/violation.ts';
+import { STAGES } from '../workspace.ts';
+import { withGrader } from './attempt.ts';
+import { OTHER_DESIGNS } from './other-designs.ts';
+
+const OPENINGS = [
+  'unexpected-error',
+  'lost',
+  'lost',
+  'fsyncs',
+  'disk-bytes',
+  'duplicate',
+  'wrong-partition',
+  'lost',
+  'overwritten',
+];
+
+async function expectPass(grader: Grader, stage: number, search?: Search): Promise<void> {
+  const { failure, crashes } = await grader.grade(stage, search);
+  expect(failure && feedbackOf(failure, 'en').join('\n\n')).toBeNull();
+  expect(crashes > 0).toBe(stage > 1);
+}
+
+test.each([0, ...STAGES])(
+  'the Node solution of stage %i passes it, and fails the next for the reason in its story',
+  (stage) =>
+    withGrader({ stage }, async (grader) => {
+      if (stage > 0) await expectPass(grader, stage);
+      if (stage < STAGES.length) expect((await grader.grade(stage + 1)).failure?.kind).toBe(OPENINGS[stage]);
+    }),
+);
+
+test.each(STAGES.slice(0, -1))('the last solution still passes stage %i', (stage) =>
+  withGrader({ stage: STAGES.length }, (grader) => expectPass(grader, stage, { seed: 2, runs: 0 })),
+);
+
+test.for(OTHER_DESIGNS)('stage %i passes a queue that %s', ([stage, , ...edits]) =>
+  withGrader({ stage, edits }, (grader) => expectPass(grader, stage, { seed: 3, runs: 1 })),
+);
+
+test.each([
+  [4, `at most ${LIMITS.fsyncs} fsyncs`],
+  [4, `within ${LIMITS.latency} ms`],
+  [5, `more than ${LIMITS['disk-bytes'] / 1e6} MB or ${LIMITS.files} files`],
+  [5, `append at most ${LIMITS['appended-bytes'] / 1e6} MB`],
+  [5, `together read at most ${LIMITS['recovery-bytes'] / 1e3} KB`],
+  [5, `reads at most ${LIMITS['fetch-bytes'] / 1e3} KB`],
+  [8, `send at most ${LIMITS['sent-bytes'] / 1e6} MB`],
+])('the text of stage %i states the limit that is graded: %s', (stage, limit) => {
+  expect(loadStageText(stage, 'en').requirements.join(' ')).toContain(limit);
+});
