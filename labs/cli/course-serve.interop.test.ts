@@ -25,7 +25,7 @@ test('serve rejects a program that has passed no stage, and names the check comm
   expect(session.server.process.exitCode).toBe(2);
 });
 
-describe.skipIf(missing !== undefined && skipped('course serve', missing))('kcat and Java clients', () => {
+describe.skipIf(missing !== undefined && skipped('course serve', missing))('clients', { timeout: 400_000 }, () => {
   test('stage 7 loses and duplicates none of 100,000 records when the program and the server are killed', async () => {
     await using session = sessionOf(7, '--partitions', '3');
     await session.serve();

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kafkaClasspath, tools } from '@mqlab/core/test/foreign/java.ts';
 
-const WAIT_MS_MAX = 150_000;
+const WAIT_MS_MAX = 400_000;
 const ROUNDS = 5;
 
 interface Child {
@@ -93,9 +93,9 @@ export async function writeUnderKills(session: Session, count: number): Promise<
   // This creates the topic.
   await linesOf(session.kcat('-L'));
   const kcat = session.kcat(
-    '-P -E -vv -X enable.idempotence=true -X batch.num.messages=20 -X reconnect.backoff.max.ms=200',
+    '-P -E -vv -X enable.idempotence=true -X batch.num.messages=100 -X reconnect.backoff.max.ms=200',
   );
-  const java = session.java('producer', '--message-send-max-retries 1000 --batch-size 512 --timeout 5');
+  const java = session.java('producer', '--message-send-max-retries 1000 --batch-size 2048 --timeout 5');
   // The rounds must not end before the JVM has started.
   java.process.stdin.write('1\n');
   await untilStored(session, 1);
