@@ -37,7 +37,7 @@ interface Session {
   readonly lang: Lang;
   readonly grader: Grader;
   readonly seed: number;
-  /** As given. By default, only the last stage gets random plans. */
+  /** As given. By default, only the last stage gets sweeps and random plans. */
   readonly runs: number | undefined;
   readonly isJson: boolean;
 }
@@ -109,12 +109,14 @@ async function openNext(session: Session): Promise<void> {
   const serve = [words.serve, courseCommandLine('serve', directory, [], given)] as const;
   if (course.passed === STAGE_COUNT) return append(words.finished, fields([serve]));
   const { result, shortest } = await gradeStage(session, stage, SEARCH.runs, OPENING_EFFORT);
+  const task = taskOf(stage, lang);
   append(
     `${words.next}  ${titleOf(stage, lang)}`,
+    ...task.story,
     ...(result.failure === null
       ? [words.passesNext]
       : [words.opening, ...feedbackOf(shortest ?? result.failure, lang)]),
-    ...taskOf(stage, lang),
+    task.requirements,
     fields([
       ...helpFields(session, stage),
       [WORDS[lang].check, courseCommandLine('check', directory, [], given)],
@@ -133,7 +135,7 @@ async function gradeStage(
   const progress = process.stderr.isTTY ? new Progress() : undefined;
   try {
     progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].grading);
-    const result = await grader.grade(stage, { seed, runs });
+    const result = await grader.grade(stage, { seed, runs, sweeps: runs > 0 });
     if (result.failure === null) return { result, shortest: null };
     progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].shrinking);
     return { result, shortest: await grader.shrink(result.failure, shrinkEffort) };

@@ -30,9 +30,11 @@ export function start(directory: string, flags: CourseFlags): void {
   const [lang, language] = [langOf(flags, 'en'), languageOf(flags.language, COURSE_LANGUAGES)];
   createCourse({ directory, language, lang, stage: 1, passed: 0, hints: 0 });
   const words = WORDS[lang];
+  const { story, requirements } = taskOf(1, lang);
   print(
     titleOf(1, lang),
-    ...taskOf(1, lang),
+    ...story,
+    requirements,
     fields([
       [COURSE_WORDS[lang].text, join(directory, stageFile(1, lang))],
       language === 'other'
@@ -77,8 +79,8 @@ export function titleOf(stage: number, lang: Lang): string {
 }
 
 /** The story and the requirements, as blocks of lines. */
-export function taskOf(stage: number, lang: Lang): string[] {
+export function taskOf(stage: number, lang: Lang): { story: string[]; requirements: string } {
   const { story, requirements } = loadStageText(stage, lang);
   const list = [WORDS[lang].requirements, ...requirements.map((each) => paragraph(each, '- '))];
-  return [...story.map((each) => paragraph(each)), list.join('\n')];
+  return { story: story.map((each) => paragraph(each)), requirements: list.join('\n') };
 }

@@ -50,7 +50,7 @@ test('a learner fails stage 1, takes a hint and the solution, and sees stage 2 o
   const passed = await course('check', directory);
   expect(passed.code).toBe(0);
   expect(passed.stdout).toMatch(
-    /^PASS {2}Stage 1.*Why does Kafka keep.*NEXT {2}Stage 2.*Lost: m1.*SIGKILL.*Requirements/s,
+    /^PASS {2}Stage 1.*Why does Kafka keep.*NEXT {2}Stage 2.*m1\sis\slost.*SIGKILL.*Requirements/s,
   );
   expect(openCourse(directory)).toMatchObject({ stage: 2, passed: 1, hints: 0 });
 });
@@ -76,7 +76,7 @@ test('a command after -- runs in the directory, and the replay command repeats i
   const command = [process.execPath, 'solutions/stage-1/broker.mjs'];
   const { code, stdout } = await course('check', state.directory, '--stage', '2', '--', ...command);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/Lost: m1.*--replay course1\.\S+ -- .* solutions\/stage-1\/broker\.mjs\n$/s);
+  expect(stdout).toMatch(/m1\sis\slost.*--replay course1\.\S+ -- .* solutions\/stage-1\/broker\.mjs\n$/s);
 });
 
 test('start writes nothing if one of its files exists', async () => {

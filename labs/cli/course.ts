@@ -15,7 +15,10 @@ export function courseCommand(): Command {
     about: 'Write the starter and the texts of the stages to a directory. No file is overwritten',
     examples: ['mqlab course start my-queue --language java'],
     flags: [
-      flag('--language <language>', 'The programming language: java, python, node or other. Required'),
+      flag(
+        '--language <language>',
+        'The programming language: java, python, node, or other for Go and the rest. Required',
+      ),
       langFlag('en'),
     ],
   })
@@ -29,7 +32,7 @@ export function courseCommand(): Command {
       flag('--seed <n>', 'The seed of the random plans (default: 1)'),
       flag(
         '--runs <n>',
-        'Random plans per stage, after the fixed ones (default: 2 for the last stage, and none before it)',
+        'Random plans per stage. 0 also skips the crash at every command (default: 2 for the last stage, 0 before it)',
       ),
       flag('--replay <token>', 'Run only the plan of an earlier failure'),
       flag('--trace', 'With --replay: print every line that your program reads and writes, to stderr'),

@@ -28,7 +28,7 @@ const DISKS_SHOWN = 2;
 
 export function summaryOf(failure: Failure, lang: Lang): FailureSummary {
   const { kind, plan } = failure;
-  const story = linesOf(storyOf(failure), lang, false).map(({ text }) => text);
+  const story = linesOf(storyOf(failure), lang, plan.stage).map(({ text }) => text);
   return { stage: plan.stage, kind, message: messageOf(failure, lang), story, replay: tokenOf(plan) };
 }
 
@@ -37,7 +37,7 @@ export function feedbackOf(failure: Failure, lang: Lang): string[] {
   const words = COURSE_WORDS[lang];
   const isCluster = failure.plan.stage >= FROM_STAGE.cluster;
   const story = storyOf(failure);
-  const lines = linesOf(story, lang, isCluster);
+  const lines = linesOf(story, lang, failure.plan.stage);
   const lanes = isCluster ? [words.clients, ...NODES] : [words.clients, NODES[0], words.disk];
   const disks = story.flatMap((step, at) =>
     typeof step !== 'number' && 'disk' in step
@@ -66,11 +66,12 @@ function messageOf({ reason }: Failure, lang: Lang): string {
 }
 
 /** In a cluster's diagram, a disk has no lane of its own. */
-function linesOf(story: Story, lang: Lang, isCluster: boolean): StoryLine[] {
+function linesOf(story: Story, lang: Lang, stage: number): StoryLine[] {
+  const isCluster = stage >= FROM_STAGE.cluster;
   const words = COURSE_WORDS[lang];
   return story.map((step) => {
     if (typeof step === 'number') return { text: words.omitted(step), from: '', label: '...', isFault: false };
-    const { from, to = from, label, [lang]: text } = tell(step);
+    const { from, to = from, label, [lang]: text } = tell(step, stage >= FROM_STAGE.partitions && !isCluster);
     const laneOf = (name: string): string =>
       ({ [CLIENTS]: words.clients, [DISK]: isCluster ? from : words.disk })[name] ?? name;
     return {

@@ -12,7 +12,7 @@ const REAL_FILES: Words = {
 };
 
 const COSTS: Readonly<Record<Cost, Words>> = {
-  fsyncs: { en: 'Fsyncs for 300 requests', zh: '300 个请求的 fsync 次数' },
+  fsyncs: { en: 'Fsyncs for the stream of 300 requests', zh: '300 个请求的 fsync 次数' },
   latency: { en: 'Longest wait for an acknowledgement, in ms', zh: '等待确认的最长时间（毫秒）' },
   'disk-bytes': { en: 'Bytes on disk', zh: '磁盘占用的字节数' },
   files: { en: 'Files on disk', zh: '文件个数' },
@@ -43,7 +43,7 @@ export function findingWords(finding: Finding): Words {
     case 'lost': {
       const { end, promisedEnd, isReplicated } = finding;
       return {
-        en: `${names && `Lost: ${names}. `}Earlier replies showed a log up to end ${promisedEnd}, but a fetch now says that "end" is ${end}.${isReplicated ? ` Either the leader lacks the records, or its high watermark did not reach them within ${SECONDS} s.` : ''}`,
+        en: `A fetch says that "end" is ${end}, but after the earlier replies it must be at least ${promisedEnd}.${names && ` To a consumer, ${names} ${second ? 'are' : 'is'} lost.`}${isReplicated ? ` Either the leader lacks the records, or its high watermark did not reach them within ${SECONDS} s.` : ''}`,
         zh: `${names && `${names} 丢了。`}之前的响应表明 end 已经到了 ${promisedEnd}，现在 fetch 返回的 end 却是 ${end}。${isReplicated ? `要么 leader 没有这些消息，要么高水位在 ${SECONDS} 秒内没有追上来。` : ''}`,
       };
     }

@@ -15,14 +15,15 @@ export interface Told extends Words {
 
 type Of<Kind> = Happening & { readonly kind: Kind };
 
-export function tell(step: Happening): Told {
+/** @param hasPartitions Whether there is any partition but 0. */
+export function tell(step: Happening, hasPartitions: boolean): Told {
   switch (step.kind) {
     case 'produce':
-      return tellProduce(step);
+      return tellProduce(step, hasPartitions);
     case 'acknowledge':
       return tellAcknowledge(step);
     case 'call':
-      return tellCall(step);
+      return tellCall(step, hasPartitions);
     case 'message': {
       const { from, node } = step;
       const content = namesText(step.records) || excerpt(step.body, 110);
@@ -49,12 +50,15 @@ export function tell(step: Happening): Told {
   }
 }
 
-function tellProduce({ node, request, requests, records, isRetry, isLost }: Of<'produce'>): Told {
+function tellProduce(
+  { node, request, requests, records, isRetry, isLost }: Of<'produce'>,
+  hasPartitions: boolean,
+): Told {
   const { producer, sequence, partition } = request;
   const [text] = request.records as [string];
   const names = namesText(records);
   const notes = [
-    ...(partition === 0 ? [] : [`partition ${partition}`]),
+    ...(hasPartitions ? [`partition ${partition}`] : []),
     ...(producer === undefined ? [] : [`sequence ${sequence}`]),
     ...(text.length > 1000 ? [`${Math.round(text.length / 1000)} KB`] : /^m\d+-\w+$/.test(text) ? [] : [quoted(text)]),
   ].join(', ');
@@ -88,10 +92,10 @@ function tellAcknowledge({ node, reply, records, isLost }: Of<'acknowledge'>): T
   };
 }
 
-function tellCall({ node, request: { type, ...fields }, reply, records }: Of<'call'>): Told {
+function tellCall({ node, request: { type, ...fields }, reply, records }: Of<'call'>, hasPartitions: boolean): Told {
   const listed = (values: object): string =>
     Object.entries(values)
-      .filter(([name, value]) => type === 'route' || name !== 'partition' || value !== 0)
+      .filter(([name]) => hasPartitions || name !== 'partition')
       .map(
         ([name, value]) =>
           `${name} ${name === 'records' ? `[${namesText(records)}]` : typeof value === 'string' ? quoted(value) : value}`,

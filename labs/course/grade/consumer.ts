@@ -28,11 +28,14 @@ export function fetch(
   });
 }
 
-/** Fetches what no reply has promised yet. */
+/** Fetches what no reply has promised yet: from before it, from its start, and from within it. */
 export async function peek(context: Context, node: Node, partitions: readonly number[]): Promise<void> {
-  await Promise.all(
-    partitions.map((each) => fetch(context, node, each, context.ledger.partition(each).promisedEnd, SCAN_RECORDS)),
-  );
+  const fetches = partitions.flatMap((partition) => {
+    const { promisedEnd } = context.ledger.partition(partition);
+    const offsets = [promisedEnd, promisedEnd - 1, promisedEnd + 1].filter((offset) => offset >= 0);
+    return offsets.map((offset) => fetch(context, node, partition, offset, SCAN_RECORDS));
+  });
+  await Promise.all(fetches);
 }
 
 /** Reads each partition from its start to its end, and then at a few offsets within and outside it. */

@@ -1,26 +1,20 @@
 /** Grades stages of one program, and shrinks a failure. */
 import fc from 'fast-check';
 import { Processes } from '../../check/service/rig/real/processes.ts';
-import { shrink } from '../../kit/engine/search.ts';
+import { seedOf, shrink } from '../../kit/engine/search.ts';
 import { type Launch, Program } from '../host/program.ts';
 import type { Plan } from '../plans/plan.ts';
 import { SmallerPlans } from '../plans/smaller.ts';
-import { plansOf } from '../plans/stage-plans.ts';
+import { type Search, scriptsOf } from '../plans/stage-plans.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { type Failure, type Outcome, runPlan } from './run.ts';
 
-export interface StageGrade extends Omit<Outcome, 'effort'> {
+export interface StageGrade extends Pick<Outcome, 'failure' | 'crashes' | 'costs'> {
   readonly stage: number;
   readonly plans: number;
 }
 
-export interface Search {
-  readonly seed: number;
-  /** Random plans, after the fixed ones. */
-  readonly runs: number;
-}
-
-export const SEARCH: Search = { seed: 1, runs: 2 };
+export const SEARCH: Search = { seed: 1, runs: 2, sweeps: true };
 
 /** Processes start ahead of their use, on another core. Each is used once. */
 const SPARES = 2;
@@ -40,20 +34,17 @@ export class Grader {
   }
 
   /** Stops at the first plan that fails. */
-  async grade(stage: number, { seed, runs }: Search = SEARCH): Promise<StageGrade> {
-    let grade: StageGrade = { stage, plans: 0, crashes: 0, costs: {}, failure: null };
-    for (const plan of plansOf(stage, seed, runs)) {
-      const { failure, crashes, costs } = await this.run(plan);
-      grade = {
-        stage,
-        plans: grade.plans + 1,
-        crashes: grade.crashes + crashes,
-        costs: { ...grade.costs, ...costs },
-        failure,
-      };
-      if (failure !== null) break;
+  async grade(stage: number, search: Search = SEARCH): Promise<StageGrade> {
+    const totals = { stage, plans: 0, crashes: 0, costs: {} };
+    const scripts = scriptsOf(stage, search);
+    for (let next = scripts.next(); !next.done; ) {
+      const outcome = await this.run({ stage, seed: seedOf(search.seed, totals.plans++), ...next.value });
+      totals.crashes += outcome.crashes;
+      Object.assign(totals.costs, outcome.costs);
+      if (outcome.failure !== null) return { ...totals, failure: outcome.failure };
+      next = scripts.next(outcome);
     }
-    return grade;
+    return { ...totals, failure: null };
   }
 
   run(plan: Plan, trace?: NodeOptions['trace']): Promise<Outcome> {

@@ -10,13 +10,11 @@ import { inconsistentOffset } from '../../kit/checkers/inconsistent-offset.ts';
 import { sendOrder } from '../../kit/checkers/send-order.ts';
 import { type Call, Recorder, type SendData } from '../../kit/history/history.ts';
 import type { RequestOf, Success } from '../host/protocol.ts';
-import type { StepOf } from '../plans/plan.ts';
 import type { Node } from '../sim/node.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { recordsIn } from '../sim/timeline.ts';
+import { recordText, type TextKind } from './record-text.ts';
 import { type Finding, Violation } from './violation.ts';
-
-export type TextKind = StepOf<'produce'>['text'] | 'sized';
 
 export interface SentRecord {
   readonly name: string;
@@ -38,8 +36,6 @@ interface Partition {
 }
 
 const TOPIC = 'course';
-const LETTERS = Buffer.from('abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ');
-const AWKWARD = ' 订单\n"a",b|c\t\\n\r\n\u0000\u001e\u2028🙂 ';
 const KINDS = {
   'INCONSISTENT-OFFSET': 'overwritten',
   DUPLICATE: 'duplicate',
@@ -48,6 +44,7 @@ const KINDS = {
 
 export class Ledger {
   readonly partitions = new Map<number, Partition>();
+  hasExpired = false;
   readonly #simulation: Simulation;
   readonly #retention: number;
   /** Its clock is the length of the timeline, so that a story can end where a finding's evidence does. */
@@ -77,20 +74,13 @@ export class Ledger {
     return this.partitions.get(number)!;
   }
 
-  /** Empty and identical records can be told apart only by their acknowledged offsets, so plans send them without faults. */
-  create(producer: string, partition: number, kind: TextKind): SentRecord {
+  /** @param at Its position in its batch. */
+  create(producer: string, partition: number, kind: TextKind, at: number): SentRecord {
     const name = this.nextName;
     this.#count++;
-    const letterCount = kind === 'large' ? 99_990 : kind === 'sized' ? 199 - name.length : 16;
-    const letters = this.#simulation.world
-      .random(name)
-      .bytes(letterCount)
-      .map((byte) => LETTERS[byte % LETTERS.length]!);
-    const fixed = kind === 'empty' ? '' : kind === 'identical' ? 'one coffee' : undefined;
-    const text = fixed ?? `${name}-${letters}${kind === 'awkward' ? AWKWARD : ''}`;
     const call = this.#history.invoke(producer, { type: 'send', topic: TOPIC, key: null, value: name });
-    const record = { name, text, partition, call, bytesMin: fixed === undefined ? letterCount / 2 : 0 };
-    this.#byText.set(text, record);
+    const record = { name, partition, call, ...recordText(name, kind, at, this.#simulation.world.random(name)) };
+    this.#byText.set(record.text, record);
     return record;
   }
 
@@ -148,6 +138,7 @@ export class Ledger {
     this.#promise(partition, end);
     if (start > Math.max(0, log.promisedEnd - this.#retention))
       throw new Violation({ kind: 'deleted-early', start, end, retention: this.#retention });
+    this.hasExpired ||= start > 0;
     return found as SentRecord[];
   }
 

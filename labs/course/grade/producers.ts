@@ -5,10 +5,10 @@
  * takes its place meanwhile.
  */
 import type { Reply, RequestOf } from '../host/protocol.ts';
-import type { StepOf } from '../plans/plan.ts';
+import { IN_FLIGHT_MAX, type StepOf } from '../plans/plan.ts';
 import type { Node } from '../sim/node.ts';
 import { type Context, call, RETRY_MS } from './client.ts';
-import type { SentRecord, TextKind } from './ledger.ts';
+import type { SentRecord } from './ledger.ts';
 import { RESPONSE_MS_MAX, requireError } from './violation.ts';
 
 interface Batch {
@@ -25,14 +25,15 @@ interface Attempt {
   readonly followsGap?: boolean;
 }
 
-export type Load = Omit<StepOf<'produce'>, 'do' | 'text'> & { readonly text?: TextKind };
+type Load = Omit<StepOf<'produce'>, 'do'>;
 
 export class Producers {
   readonly #context: Context;
   readonly #hasSequences: boolean;
   /** Their producers have received no acknowledgement. */
   readonly #unconfirmed = new Set<Batch>();
-  readonly #nextSequences = new Map<string, number>();
+  /** The last five batches of each producer and partition. */
+  readonly #recent = new Map<string, Batch[]>();
 
   constructor(context: Context, hasSequences: boolean) {
     this.#context = context;
@@ -58,8 +59,10 @@ export class Producers {
     await Promise.all(attempts);
   }
 
-  retry(): Promise<void> {
-    return this.#deliver([...this.#unconfirmed]);
+  retry(includesConfirmed = false): Promise<void> {
+    const recent = [...this.#recent.values()].flat();
+    if (includesConfirmed) for (const batch of recent) this.#unconfirmed.add(batch);
+    return this.#deliver(recent.filter((batch) => this.#unconfirmed.has(batch)));
   }
 
   /** A new leader may reject requests for a while. */
@@ -84,13 +87,17 @@ export class Producers {
 
   #create(producer: string, partition: number, { records: count = 1, text }: Load): Batch {
     const { ledger, cluster } = this.#context;
-    const records = Array.from({ length: count }, () => ledger.create(producer, partition, text));
-    const sequence = this.#nextSequences.get(`${producer} ${partition}`) ?? 0;
-    this.#nextSequences.set(`${producer} ${partition}`, sequence + count);
+    const records = Array.from({ length: count }, (_, at) => ledger.create(producer, partition, text, at));
+    const recent = this.#recent.get(`${producer} ${partition}`) ?? [];
+    const last = recent.at(-1)?.request;
+    const sequence = last === undefined ? 0 : last.sequence! + last.records.length;
     const identity = this.#hasSequences ? { producer, sequence } : {};
     const request = { type: 'produce', partition, records: records.map((each) => each.text), ...identity } as const;
     const batch = { request, records, epoch: cluster.epoch, attempts: 0, isAcknowledged: false };
-    if (this.#hasSequences) this.#unconfirmed.add(batch);
+    if (this.#hasSequences) {
+      this.#unconfirmed.add(batch);
+      this.#recent.set(`${producer} ${partition}`, [...recent, batch].slice(-IN_FLIGHT_MAX));
+    }
     cluster.unacknowledged++;
     return batch;
   }

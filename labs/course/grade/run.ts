@@ -1,6 +1,7 @@
 /** Runs one plan against a program, up to its first failure. */
 import { ProgramFailure } from '../host/failure.ts';
 import { FROM_STAGE, IN_FLIGHT_MAX, type Plan, type Step } from '../plans/plan.ts';
+import type { Observed } from '../plans/sweeps.ts';
 import { Cluster } from '../sim/cluster.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { Simulation } from '../sim/simulation.ts';
@@ -25,7 +26,7 @@ export interface Failure {
   readonly disk?: readonly FileImage[];
 }
 
-export interface Outcome {
+export interface Outcome extends Observed {
   readonly failure: Failure | null;
   readonly costs: Costs;
   readonly crashes: number;
@@ -37,7 +38,14 @@ const WORK_PER_START = 500;
 /** No plan reaches it. */
 const RETENTION_UNLIMITED = 1_000_000;
 /** The first read comes before the retries, which would write a lost record again. */
-const LAST_STEPS: readonly Step[] = [{ do: 'heal' }, { do: 'elect' }, { do: 'read' }, { do: 'retry' }, { do: 'read' }];
+const LAST_STEPS: readonly Step[] = [
+  { do: 'heal' },
+  { do: 'elect' },
+  { do: 'read' },
+  { do: 'retry' },
+  { do: 'retry', confirmed: true },
+  { do: 'read' },
+];
 
 /** @throws UsageError if the program cannot be started. */
 export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'>): Promise<Outcome> {
@@ -63,6 +71,8 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
   const counts = {
     costs: clients.costs,
     crashes,
+    unflushedFiles: cluster.unflushedFiles,
+    hasExpired: ledger.hasExpired,
     effort: cluster.nodes.length + crashes + simulation.work / WORK_PER_START,
   };
   const contradiction = ledger.contradiction();
@@ -113,7 +123,7 @@ class Clients {
     const context = this.#context;
     const { simulation, cluster } = context;
     const { epoch } = cluster;
-    const untilCrash = async (rounds: number, action: (round: number) => Promise<void>): Promise<void> => {
+    const untilCrash = async (rounds: number, action: (round: number) => Promise<unknown>): Promise<void> => {
       for (let round = 0; round < rounds && cluster.epoch === epoch; round++) await action(round);
     };
     switch (step.do) {
@@ -123,12 +133,14 @@ class Clients {
         // By now, a leader that waits for a follower has had time to flush.
         return cluster.isReplicated && look();
       }
-      case 'fill':
+      case 'fill': {
+        const load = { batches: IN_FLIGHT_MAX, records: step.records, text: 'sized' } as const;
         return untilCrash(step.rounds, () =>
-          this.#producers.produce({ batches: IN_FLIGHT_MAX, records: step.records, text: 'sized' }),
+          Promise.all([this.#producers.produce(load), step.peek && peek(context, cluster.leader, [0])]),
         );
+      }
       case 'retry':
-        return this.#producers.retry();
+        return this.#producers.retry(step.confirmed);
       case 'read':
         await readAll(context);
         return this.#groups.readAll();

@@ -62,8 +62,8 @@ function explanationOf(cause: Cause, event: string): Record<Lang, string> {
   switch (cause.kind) {
     case 'exit':
       return {
-        en: `Your program exited (${cause.status}) before it had handled the "${event}" event. It must run until stdin closes.`,
-        zh: `程序还没处理完 ${event} 事件就退出了（${cause.status}）。它应该一直运行到 stdin 关闭。`,
+        en: `Your program exited (${cause.status}) before it had handled the "${event}" event.${cause.status === 'code 0' ? ' It must run until stdin closes.' : ''}`,
+        zh: `程序还没处理完 ${event} 事件就退出了（${cause.status}）。${cause.status === 'code 0' ? '它应该一直运行到 stdin 关闭。' : ''}`,
       };
     case 'hang':
       return cause.unfinished === ''

@@ -11,12 +11,13 @@ export const NODES = ['n1', 'n2', 'n3'] as const;
 export type NodeName = (typeof NODES)[number];
 
 /** The first stage in which each of these applies. */
-export const FROM_STAGE = { sequences: 6, cluster: 8, divergence: 9 } as const;
+export const FROM_STAGE = { sequences: 6, partitions: 7, cluster: 8, divergence: 9 } as const;
 /** A producer can retry this many of its last batches. */
 export const IN_FLIGHT_MAX = 5;
 
 export const DAMAGES = ['lost', 'cut', 'zeros', 'hole', 'noise', 'flip-record', 'flip-header'] as const;
-export const MOMENTS = ['append', 'fsync', 'create', 'discard', 'reply', 'send'] as const;
+/** `write` is any command with an effect. `discard` is a truncation, a rename or a deletion. */
+export const MOMENTS = ['write', 'append', 'fsync', 'create', 'discard', 'reply', 'send'] as const;
 
 const between = (min: number, max: number) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max));
 const listOf = <Item extends v.GenericSchema>(item: Item, max: number) => v.pipe(v.array(item), v.maxLength(max));
@@ -46,21 +47,28 @@ const step = v.variant('do', [
     do: v.literal('produce'),
     /** Pipelined, to each of the partitions. */
     batches: v.optional(between(1, IN_FLIGHT_MAX)),
-    records: v.optional(between(1, 100)),
+    records: v.optional(between(1, 1000)),
     partitions: v.optional(listOf(partition, 4)),
     producer: v.optional(between(1, 9)),
-    text: v.optional(v.picklist(['awkward', 'large', 'empty', 'identical'])),
+    text: v.optional(v.picklist(['awkward', 'large', 'sized', 'bare', 'identical'])),
     trouble: v.optional(v.picklist(['lost-response', 'lost-request', 'sent-twice'])),
     /** A fetch follows without waiting for the acknowledgements. */
     peek: v.optional(v.literal(true)),
     to: v.optional(node),
     crashes,
   }),
-  v.object({ do: v.literal('retry'), crashes }),
+  /** The unconfirmed batches, or with `confirmed` all that a producer may retry. */
+  v.object({ do: v.literal('retry'), confirmed: v.optional(v.literal(true)), crashes }),
   v.object({ do: v.literal('crash'), crashes }),
   v.object({ do: v.literal('read') }),
   /** Produces until a crash ends it. */
-  v.object({ do: v.literal('fill'), rounds: between(1, 100), records: v.optional(between(1, 100)), crashes }),
+  v.object({
+    do: v.literal('fill'),
+    rounds: between(1, 100),
+    records: v.optional(between(1, 100)),
+    peek: v.optional(v.literal(true)),
+    crashes,
+  }),
   v.object({ do: v.literal('measure'), cost: v.picklist(['fsyncs', 'storage', 'network']) }),
   v.object({ do: v.literal('route') }),
   v.object({ do: v.literal('join'), group: v.optional(group), crashes }),

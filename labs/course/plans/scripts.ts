@@ -28,6 +28,7 @@ const torn = (power: Crash['power'], percent?: number): Crash => ({ power, at: '
 
 const ONE = produce();
 const UNCONFIRMED = produce({ trouble: 'lost-response' });
+const FIVE_UNCONFIRMED = produce({ batches: 5, records: 2, trouble: 'lost-response' });
 const KILL = crash({});
 const POWER = crash({ power: 'lost' });
 const BLACKOUT = crash({ power: 'lost', nodes: ['n1', 'n2', 'n3'] });
@@ -40,16 +41,23 @@ const HOLD: Step = { do: 'heal', delayed: 'held' };
 const WAIT: Step = { do: 'wait' };
 const LATE_INPUT = { only: 'in', delayed: true } as const;
 const LATE_ACKNOWLEDGEMENT = { only: 'out', delayed: true, afterAppend: true } as const;
-const TEXTS = (['awkward', 'empty', 'large', 'identical'] as const).map((text) => produce({ text, records: 2 }));
+const TEXTS = [
+  produce({ text: 'awkward', records: 18 }),
+  produce({ text: 'bare' }),
+  produce({ text: 'bare', records: 7 }),
+  produce({ text: 'large', records: 2 }),
+  produce({ text: 'identical', records: 2 }),
+];
+const GROUPS = ['billing1', 'Billing', 'billing 0', '', '__proto__', ' 审计 a/b:c|d,"e"\r\n', 'g'.repeat(150)];
 
 const script = (...parts: (Step | readonly Step[])[]): Script => ({ steps: parts.flat() });
 /** Segments that follow `retention` hold only a few records. */
 const tiny = (...parts: (Step | readonly Step[])[]): Script => ({ ...script(...parts), retention: 8 });
 const sized = (...parts: (Step | readonly Step[])[]): Script => ({ ...script(...parts), retention: 2000 });
 
-/** Crashes at each command of a roll or a deletion, and continues before the segments involved have expired. */
+/** Crashes at the first commands of a roll or a deletion, and continues before the segments involved have expired. */
 const acrossRolls = (at: 'create' | 'discard', powers: readonly Crash['power'][]): Step[] =>
-  powers.flatMap((power, later) => [fill(8, 1, { at, later, power }), READ, RETRY, produce({ batches: 3 }), READ]);
+  powers.flatMap((power, later) => [fill(8, 1, { at, later, power }), READ, produce({ batches: 3 }), READ]);
 
 const produceAndFetch = [
   script(ONE, READ, produce({ batches: 3, records: 4 }), READ, TEXTS),
@@ -94,11 +102,11 @@ const groupCommit = [
 const segments = [
   sized(measure('storage')),
   tiny(
-    [produce({ batches: 5, records: 2 }), POWER, READ, ...TEXTS, READ],
+    [produce({ batches: 5, records: 2 }), POWER, READ, ...TEXTS.flatMap((each) => [each, READ])],
     acrossRolls('create', ['cut', 'lost', 'zeros', 'flip-header', 'lost']),
     acrossRolls('discard', ['lost', 'lost', undefined]),
     [1, 2].flatMap((spared) => [produceInto({ ...torn('cut'), spared }), READ, produce({ batches: 3 }), READ]),
-    [fill(10, 2), KILL],
+    [{ do: 'fill', rounds: 10, records: 2, peek: true }, KILL],
   ),
   // For segments of a fixed size.
   sized(
@@ -106,7 +114,7 @@ const segments = [
     fill(20, 47, { at: 'create', power: 'cut' }),
     fill(30, 53, { at: 'discard', power: 'lost' }),
     READ,
-    fill(4, 51),
+    { do: 'fill', rounds: 4, records: 51, peek: true },
     POWER,
   ),
 ];
@@ -115,7 +123,7 @@ const idempotence = [
   script(
     [UNCONFIRMED, RETRY, produce({ batches: 2, text: 'identical' }), produce({ producer: 2, records: 2 })],
     [1, 3].flatMap((producer) => [produce({ producer, batches: 3, records: 2, trouble: 'lost-request' }), RETRY]),
-    [produce({ batches: 5, records: 2, trouble: 'lost-response' }), POWER, RETRY, READ],
+    [FIVE_UNCONFIRMED, POWER, RETRY, READ],
     [
       produce({ trouble: 'sent-twice' }),
       produce({ trouble: 'sent-twice', crashes: [{ power: 'lost', at: 'reply' }] }),
@@ -129,8 +137,8 @@ const idempotence = [
       .concat(torn('flip-header', 100))
       .flatMap((each) => [produceInto(each), RETRY, READ]),
   ),
-  tiny(UNCONFIRMED, fill(6, 1), POWER, RETRY, acrossRolls('create', ['zeros', 'lost', 'cut', 'lost', 'cut', 'lost'])),
-  sized(UNCONFIRMED, measure('storage'), RETRY, measure('fsyncs')),
+  tiny(FIVE_UNCONFIRMED, fill(6, 1), POWER, fill(6, 1), KILL, RETRY),
+  sized(FIVE_UNCONFIRMED, measure('storage'), RETRY, measure('fsyncs')),
 ];
 
 const partitionsAndGroups = [
@@ -145,7 +153,7 @@ const partitionsAndGroups = [
   ),
   script(
     [JOIN, commit(5), JOIN, READ, commit(9), commit(12, { generation: 'old' }), commit(13, { generation: 'unknown' })],
-    [commit(7, { partition: 10 }), commit(8, { group: 'billing1' }), commit(6, { group: '审计 a/b:c\n' }), READ],
+    [commit(7, { partition: 10 }), ...GROUPS.map((group, at) => commit(at + 40, { group })), READ],
     [commit(0), POWER, READ, JOIN, POWER, commit(3, { generation: 'old' }), commit(14), JOIN],
     [commit(20, { peek: true, crashes: [{ power: 'lost', at: 'reply' }] }), READ],
     [commit(30, { crashes: [{ at: 'fsync' }] }), READ, POWER],

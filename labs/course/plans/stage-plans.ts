@@ -1,14 +1,21 @@
-/** The plans of a stage: the fixed ones, and then random ones from everything that the stages so far allow. */
+/** The plans of a stage: the fixed ones, the sweeps, and random ones from everything that the stages so far allow. */
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
-import { seedOf } from '../../kit/engine/search.ts';
-import { type Crash, DAMAGES, IN_FLIGHT_MAX, MOMENTS, NODES, type Plan, type Script, type Step } from './plan.ts';
+import { type Crash, DAMAGES, IN_FLIGHT_MAX, MOMENTS, NODES, type Script, type Step } from './plan.ts';
 import { ROTATION, SCRIPTS } from './scripts.ts';
+import { type Scripts, sweepsOf } from './sweeps.ts';
 
-export function plansOf(stage: number, seed: number, randomPlans: number): Plan[] {
-  const random = Array.from({ length: randomPlans }, (_, at) =>
-    randomScript(stage, new SimRandom(seed, `${stage}/${at}`)),
-  );
-  return [...SCRIPTS[stage - 1]!, ...random].map((script, at) => ({ stage, seed: seedOf(seed, at), ...script }));
+export interface Search {
+  readonly seed: number;
+  /** The number of random plans. */
+  readonly runs: number;
+  /** Whether to crash the program at every command of the stage's operations. */
+  readonly sweeps?: boolean;
+}
+
+export function* scriptsOf(stage: number, { seed, runs, sweeps }: Search): Scripts {
+  for (const script of SCRIPTS[stage - 1]!) yield script;
+  if (sweeps) yield* sweepsOf(stage);
+  for (let at = 0; at < runs; at++) yield randomScript(stage, new SimRandom(seed, `${stage}/${at}`));
 }
 
 function randomScript(stage: number, random: SimRandom): Script {
@@ -49,7 +56,7 @@ function randomScript(stage: number, random: SimRandom): Script {
   });
 
   const makers: (() => Step)[] = [produce, produce, produce, () => ({ do: 'read' })];
-  if (stage >= 6) makers.push(() => ({ do: 'retry', crashes: crashes() }));
+  if (stage >= 6) makers.push(() => ({ do: 'retry', confirmed: maybe(6, 0.5, true), crashes: crashes() }));
   if (stage === 7) {
     const commit = (): Step => ({
       do: 'commit',

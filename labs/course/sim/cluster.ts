@@ -24,6 +24,8 @@ export class Cluster {
   epoch = 0;
   /** The batches that were sent and never acknowledged. */
   unacknowledged = 0;
+  /** At the first crash whose moment came. */
+  unflushedFiles: number | null = null;
   readonly #simulation: Simulation;
   readonly #mayDiverge: boolean;
   readonly #isolated = new Map<Node, Cut>();
@@ -74,7 +76,12 @@ export class Cluster {
   expect(crashes: readonly Crash[]): void {
     this.#crashes = [...crashes];
     for (const node of this.nodes) node.disarm();
-    if (crashes[0] !== undefined) this.node(crashes[0].nodes?.[0]).arm(crashes[0], () => this.crashNow());
+    if (crashes[0] === undefined) return;
+    const node = this.node(crashes[0].nodes?.[0]);
+    node.arm(crashes[0], () => {
+      this.unflushedFiles ??= node.unflushedFiles;
+      this.crashNow();
+    });
   }
 
   crashNow(): void {

@@ -64,6 +64,10 @@ export class Node {
     this.#start();
   }
 
+  get unflushedFiles(): number {
+    return this.#process.disk.files().filter(([, inode]) => !inode.isClean).length;
+  }
+
   /** Calls `fire` at the crash's moment. It must crash this node. */
   arm({ at, later = 0 }: Crash, fire: () => void): void {
     this.#trap = { at, left: later, hasBegun: false, fire };
@@ -197,7 +201,7 @@ export class Node {
     const hasEffect = this.#record(command, outcome) || command.type === 'reply' || command.type === 'send';
     const trap = this.#trap;
     if (trap?.at === undefined || trap.at === 'fsync' || !hasEffect) return;
-    trap.hasBegun ||= trap.at === command.type || trap.at === outcome.change;
+    trap.hasBegun ||= trap.at === 'write' || trap.at === command.type || trap.at === outcome.change;
     if (trap.hasBegun && trap.left-- === 0) trap.fire();
   }
 

@@ -4,8 +4,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Language } from '../../exercises/catalog.ts';
 import { Grader } from '../grade/grader.ts';
+import type { Failure } from '../grade/run.ts';
 import { sourcesOf } from '../sources.ts';
 import { buildProgram } from '../toolchains.ts';
+
+/** How the starter and each solution fail the next stage. A solution that merely crashes must not count. */
+export const NEXT_FAILURES: readonly Failure['kind'][] = [
+  'unexpected-error',
+  'lost',
+  'lost',
+  'fsyncs',
+  'disk-bytes',
+  'duplicate',
+  'wrong-partition',
+  'lost',
+  'overwritten',
+];
 
 /** The text to replace must occur in exactly one file. All its occurrences there are replaced. */
 export type Edit = readonly [from: string, to: string];

@@ -12,24 +12,12 @@ import type { Failure } from '../grade/run.ts';
 import { sourcesOf } from '../sources.ts';
 import { buildProgram, MAIN_FILES } from '../toolchains.ts';
 import { createCourse, STAGES } from '../workspace.ts';
-import { type Attempt, type Edit, withGrader } from './attempt.ts';
+import { type Attempt, type Edit, NEXT_FAILURES, withGrader } from './attempt.ts';
 
 type Ported = 'python' | 'java';
 type Mistake = readonly [title: string, stage: number, kind: Failure['kind'], edit: Edit];
 
 const MISSING = { python: WORDS.en.missing.python39, java: WORDS.en.missing.jdk };
-/** How the solution of each stage fails the next one. A solution that merely crashes must not count. */
-const NEXT_FAILURES: readonly Failure['kind'][] = [
-  'unexpected-error',
-  'lost',
-  'lost',
-  'fsyncs',
-  'disk-bytes',
-  'duplicate',
-  'wrong-partition',
-  'lost',
-  'overwritten',
-];
 
 const MISTAKES: Readonly<Record<Ported, readonly Mistake[]>> = {
   python: [

@@ -1,23 +1,12 @@
 import { loadStageText } from '@mqlab/reports/study/course.ts';
 import { expect, test } from 'vitest';
 import { feedbackOf } from '../feedback/feedback.ts';
-import type { Grader, Search } from '../grade/grader.ts';
+import type { Grader } from '../grade/grader.ts';
 import { LIMITS } from '../grade/violation.ts';
+import type { Search } from '../plans/stage-plans.ts';
 import { STAGES } from '../workspace.ts';
-import { withGrader } from './attempt.ts';
+import { NEXT_FAILURES, withGrader } from './attempt.ts';
 import { OTHER_DESIGNS } from './other-designs.ts';
-
-const OPENINGS = [
-  'unexpected-error',
-  'lost',
-  'lost',
-  'fsyncs',
-  'disk-bytes',
-  'duplicate',
-  'wrong-partition',
-  'lost',
-  'overwritten',
-];
 
 async function expectPass(grader: Grader, stage: number, search?: Search): Promise<void> {
   const { failure, crashes } = await grader.grade(stage, search);
@@ -30,7 +19,7 @@ test.each([0, ...STAGES])(
   (stage) =>
     withGrader({ stage }, async (grader) => {
       if (stage > 0) await expectPass(grader, stage);
-      if (stage < STAGES.length) expect((await grader.grade(stage + 1)).failure?.kind).toBe(OPENINGS[stage]);
+      if (stage < STAGES.length) expect((await grader.grade(stage + 1)).failure?.kind).toBe(NEXT_FAILURES[stage]);
     }),
 );
 
@@ -39,7 +28,7 @@ test.each(STAGES.slice(0, -1))('the last solution still passes stage %i', (stage
 );
 
 test.for(OTHER_DESIGNS)('stage %i passes a queue that %s', ([stage, , ...edits]) =>
-  withGrader({ stage, edits }, (grader) => expectPass(grader, stage, { seed: 3, runs: 1 })),
+  withGrader({ stage, edits }, (grader) => expectPass(grader, stage, { seed: 3, runs: 1, sweeps: true })),
 );
 
 test.each([
