@@ -48,6 +48,8 @@ const first = [
   'labs/cli/ownership.interop',
   'labs/package/older-node/node20.interop',
   'bench/peers/peers.interop',
+  'labs/course/test/languages.interop',
+  'labs/cli/course-serve.interop',
   'core/test/faults/',
   'core/test/frameworks/',
   'core/test/foreign/short-transactions',
@@ -67,6 +69,7 @@ const first = [
   // A shared worker ends when the next file is isolated, so those go together.
   ...isolated,
   'labs/kit/labs.test.ts',
+  'labs/course/test/',
   'labs/check/consumer/',
   'labs/check/service/',
   'labs/cli/',

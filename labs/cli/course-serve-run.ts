@@ -35,8 +35,8 @@ export async function serve(directory: string, given: readonly string[], flags: 
   if (stage === 0) throw new UsageError(MESSAGES.notPassed(courseCommandLine('check', directory, [], given))[lang]);
   const run = async (): Promise<never> => {
     const options: ServeOptions = {
-      launch: await launchOf({ ...course, lang }, given, flags.timeout),
       dataDir: resolve(flags.dataDir ?? join(directory, 'data', `stage-${stage}`)),
+      launch: await launchOf({ ...course, lang }, given, flags.timeout),
       stage,
       port,
       retention,

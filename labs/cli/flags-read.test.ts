@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { type CommandShape, type Flag, pathOf, shapeOf } from '@mqlab/core/cli/kit/flags.ts';
 import { everyCommand, quietProgram, runHere, runIn } from '@mqlab/core/cli/test/run-program.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createCourse } from '../course/workspace.ts';
 import { allCommands } from './all-commands.ts';
 
 /**
@@ -60,6 +61,10 @@ const RUN_MS_MAX = 60_000;
 const runHereWithAll = async (args: readonly string[]) => runIn(await quietProgram(args[0], allCommands), args);
 const pathOfFile = (name: keyof typeof FILES): string => join(directory, name);
 
+/** It has no program, so no command starts one. */
+const course = join(directory, 'queue');
+createCourse({ directory: course, language: 'other', lang: 'en', stage: 2, passed: 1, hints: 0 });
+
 /** The arguments that an action requires, by command and action. `*` matches any action. */
 const BASES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   topics: {
@@ -100,6 +105,7 @@ const BASES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>
   'storage info': { '*': ['--config', pathOfFile('server.properties')] },
   'storage format': { '*': ['--config', pathOfFile('server.properties'), '--cluster-id', 'x', '--ignore-formatted'] },
   'storage feature-dependencies': { '*': ['--feature', 'group.version=1'] },
+  ...Object.fromEntries(['check', 'hint', 'solution', 'serve'].map((name) => [`course ${name}`, { '*': [course] }])),
   'dump-log': { '*': ['--files', join(directory, 'data', 't-0')] },
 };
 

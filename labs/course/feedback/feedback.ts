@@ -6,7 +6,8 @@ import { numbered, paragraph, terminalWidth } from '../../exercises/layout.ts';
 import type { Lang } from '../../exercises/text.ts';
 import type { Failure } from '../grade/run.ts';
 import { ProgramFailure } from '../host/failure.ts';
-import { FROM_STAGE, NODES } from '../plans/plan.ts';
+import { SINCE } from '../host/stages.ts';
+import { NODES } from '../plans/plan.ts';
 import { tokenOf } from '../plans/token.ts';
 import { diskLines, sizeLines } from './disk-view.ts';
 import { findingWords } from './finding-words.ts';
@@ -35,7 +36,7 @@ export function summaryOf(failure: Failure, lang: Lang): FailureSummary {
 /** Returns blocks of lines. */
 export function feedbackOf(failure: Failure, lang: Lang): string[] {
   const words = COURSE_WORDS[lang];
-  const isCluster = failure.plan.stage >= FROM_STAGE.cluster;
+  const isCluster = failure.plan.stage >= SINCE.replication;
   const story = storyOf(failure);
   const lines = linesOf(story, lang, failure.plan.stage);
   const lanes = isCluster ? [words.clients, ...NODES] : [words.clients, NODES[0], words.disk];
@@ -67,11 +68,11 @@ function messageOf({ reason }: Failure, lang: Lang): string {
 
 /** In a cluster's diagram, a disk has no lane of its own. */
 function linesOf(story: Story, lang: Lang, stage: number): StoryLine[] {
-  const isCluster = stage >= FROM_STAGE.cluster;
+  const isCluster = stage >= SINCE.replication;
   const words = COURSE_WORDS[lang];
   return story.map((step) => {
     if (typeof step === 'number') return { text: words.omitted(step), from: '', label: '...', isFault: false };
-    const { from, to = from, label, [lang]: text } = tell(step, stage >= FROM_STAGE.partitions && !isCluster);
+    const { from, to = from, label, [lang]: text } = tell(step, stage >= SINCE.partitions && !isCluster);
     const laneOf = (name: string): string =>
       ({ [CLIENTS]: words.clients, [DISK]: isCluster ? from : words.disk })[name] ?? name;
     return {

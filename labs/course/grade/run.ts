@@ -1,6 +1,7 @@
 /** Runs one plan against a program, up to its first failure. */
 import { ProgramFailure } from '../host/failure.ts';
-import { FROM_STAGE, IN_FLIGHT_MAX, type Plan, type Step } from '../plans/plan.ts';
+import { SINCE } from '../host/stages.ts';
+import { IN_FLIGHT_MAX, type Plan, type Step } from '../plans/plan.ts';
 import type { Observed } from '../plans/sweeps.ts';
 import { Cluster } from '../sim/cluster.ts';
 import type { NodeOptions } from '../sim/node.ts';
@@ -101,7 +102,7 @@ class Clients {
 
   constructor(context: Context, stage: number) {
     this.#context = context;
-    this.#producers = new Producers(context, stage >= FROM_STAGE.sequences);
+    this.#producers = new Producers(context, stage >= SINCE.idempotence);
     this.#groups = new Groups(context);
   }
 

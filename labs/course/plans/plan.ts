@@ -10,8 +10,6 @@ import * as v from 'valibot';
 export const NODES = ['n1', 'n2', 'n3'] as const;
 export type NodeName = (typeof NODES)[number];
 
-/** The first stage in which each of these applies. */
-export const FROM_STAGE = { sequences: 6, partitions: 7, cluster: 8, divergence: 9 } as const;
 /** A producer can retry this many of its last batches. */
 export const IN_FLIGHT_MAX = 5;
 

@@ -77,6 +77,7 @@ const powerFailures = [
     ONE,
     POWER,
     READ,
+    TEXTS,
     produceInto({ power: 'lost', at: 'reply' }),
     READ,
     produceInto({ at: 'fsync' }),

@@ -2,9 +2,9 @@
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Lang } from '../../exercises/text.ts';
+import { SINCE } from '../host/stages.ts';
 import type { Message } from './messages.ts';
 import type { CourseServer, ServeOptions } from './server.ts';
-import { SINCE } from './stages.ts';
 
 const OFFSETS = { since: SINCE.groups, en: 'committed offsets', zh: '已提交的 offset' };
 const PARTS: readonly (Message & { readonly since: number })[] = [

@@ -9,6 +9,7 @@ import { errorResponseWith } from '@mqlab/core/protocol/error-responses.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { FindCoordinator } from '@mqlab/core/protocol/messages/10-find-coordinator.ts';
 import { InitProducerId } from '@mqlab/core/protocol/messages/22-init-producer-id.ts';
+import { SINCE } from '../host/stages.ts';
 import { fetchHandler } from './fetch.ts';
 import { groupOffsetHandlers } from './group-offsets.ts';
 import { listOffsetsHandlers } from './list-offsets.ts';
@@ -16,7 +17,6 @@ import { type Backend, Logs } from './logs.ts';
 import { MESSAGES, type Message, type Report } from './messages.ts';
 import { produceHandler } from './produce.ts';
 import { singleTopicHandlers } from './single-topic.ts';
-import { SINCE } from './stages.ts';
 
 const BROKER_APIS = [
   ...['ApiVersions', 'SaslHandshake', 'SaslAuthenticate', 'DescribeCluster', 'DescribeQuorum', 'Metadata'],

@@ -11,11 +11,11 @@ import { type Address, NetworkError } from '@mqlab/core/ports/network.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { Disk } from '../host/disk.ts';
 import type { Launch } from '../host/program.ts';
+import { SINCE } from '../host/stages.ts';
 import { openDataDirectory } from './data-directory.ts';
 import { handlerAdapter } from './handlers.ts';
 import { Mapping } from './mapping.ts';
 import type { Report } from './messages.ts';
-import { SINCE } from './stages.ts';
 import { Supervisor } from './supervisor.ts';
 
 export interface ServeOptions {

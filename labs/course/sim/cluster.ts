@@ -4,10 +4,12 @@
  * Invariants:
  * - Only an eligible node becomes leader. A node is eligible from the first new batch that was acknowledged with it in
  *   the role, until it leaves the role or loses its disk. One eligible node always remains.
- * - In stage 8, no follower keeps a record that its leader lacks, and no delayed message outlives its epoch.
+ * - In stage 8, no follower keeps a record that its leader lacks, and no message outlives its epoch.
  */
+
 import type { Role } from '../host/protocol.ts';
-import { type Crash, FROM_STAGE, NODES, type NodeName, type StepOf } from '../plans/plan.ts';
+import { SINCE } from '../host/stages.ts';
+import { type Crash, NODES, type NodeName, type StepOf } from '../plans/plan.ts';
 import { Node, type NodeOptions } from './node.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -36,8 +38,8 @@ export class Cluster {
 
   constructor(simulation: Simulation, stage: number, options: NodeOptions) {
     this.#simulation = simulation;
-    this.#mayDiverge = stage >= FROM_STAGE.divergence;
-    this.nodes = NODES.slice(0, stage >= FROM_STAGE.cluster ? NODES.length : 1).map(
+    this.#mayDiverge = stage >= SINCE.epochs;
+    this.nodes = NODES.slice(0, stage >= SINCE.replication ? NODES.length : 1).map(
       (name) => new Node(name, simulation, options, (to, body) => this.#send(this.node(name), to, body)),
     );
     this.leader = this.nodes[0]!;
@@ -137,7 +139,6 @@ export class Cluster {
   #assign(leader: Node, members: readonly Node[], restarted: readonly Node[] = []): void {
     this.epoch++;
     if (!this.isReplicated) return;
-    if (!this.#mayDiverge) this.#delayed.clear();
     this.leader = leader;
     this.#members = members;
     this.#eligible = this.#eligible.filter((each) => members.includes(each));
@@ -151,7 +152,11 @@ export class Cluster {
   #send(from: Node, name: string, body: unknown): boolean {
     const to = this.nodes.find((each) => each.name === name);
     if (to === undefined) return false;
-    const deliver = (): void => to.machine.notify({ type: 'message', from: from.name, body });
+    const { epoch } = from;
+    const deliver = (): void => {
+      if (from === to || this.#mayDiverge || epoch === this.epoch)
+        to.machine.notify({ type: 'message', from: from.name, body });
+    };
     const [sender, receiver] = [from.machine, to.machine];
     this.#simulation.world.after(MESSAGE_MS, () => {
       if (from.machine !== sender || to.machine !== receiver) return;

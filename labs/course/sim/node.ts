@@ -38,6 +38,8 @@ export class Node {
   meter!: Meter;
   /** Its program has broken the protocol, or sent the reply that failed the run. */
   hasFailed = false;
+  /** Of the last role that its program has read. */
+  epoch = 0;
   readonly #simulation: Simulation;
   readonly #options: NodeOptions;
   readonly #send: (to: string, body: unknown) => boolean;
@@ -159,7 +161,9 @@ export class Node {
     return {
       read: () => this.#simulation.outside(() => program.read()),
       write: (line) => {
-        if ((line as Notice).type === 'message') this.#message = line as Notice & { type: 'message' };
+        const event = line as Notice;
+        if (event.type === 'message') this.#message = event;
+        if (event.type === 'role') this.epoch = event.epoch;
         this.#trace('stdin', line);
         program.write(line);
       },

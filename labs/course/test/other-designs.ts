@@ -18,6 +18,11 @@ export const OTHER_DESIGNS: readonly (readonly [stage: number, design: string, .
     ['after(0,', 'after(80,'],
     ['const end =', 'this.flush(); const end ='],
   ],
+  [
+    4,
+    'reads the disk in its constructor, and has a field named like a method',
+    ['  waiting = [];', '  waiting = []; fetch = disk.list();'],
+  ],
   [5, 'has segments of a fixed size', ['Math.min(retention / 4, 10000)', '700']],
   [8, 'polls slowly', ['POLL_MS = 10', 'POLL_MS = 400']],
   [9, 'truncates one batch at a time', ['Math.min(shared.end, this.log.endOf(shared.epoch).end)', 'offset - 1']],

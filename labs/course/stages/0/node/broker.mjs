@@ -16,4 +16,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);

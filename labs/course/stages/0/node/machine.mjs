@@ -45,10 +45,14 @@ export function crc32(data) {
   return ~crc >>> 0;
 }
 
-/** For each event, calls the method of `broker` that has the name of its type. */
-export function run(broker) {
-  for (let event = receive(); ; event = call({ type: 'done', id: event.id })) {
-    const handler = event.type === 'timer' ? timers.get(event.name) : broker[event.type];
+/** Creates your broker. For each event, calls its method that has the name of the event's type. */
+export function run(Broker) {
+  let event = receive();
+  // The first event has been read, so the constructor can already use the disk.
+  const broker = new Broker();
+  for (; ; event = call({ type: 'done', id: event.id })) {
+    // Look in the class, so that a field such as `this.role` does not hide the method.
+    const handler = event.type === 'timer' ? timers.get(event.name) : Broker.prototype[event.type];
     timers.delete(event.name);
     if (handler === undefined) reply(event, { error: 'UNSUPPORTED' });
     else if (handler.call(broker, event) instanceof Promise) throw new Error(`${event.type} must not be async`);

@@ -17,4 +17,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);

@@ -20,4 +20,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);

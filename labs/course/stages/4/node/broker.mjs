@@ -32,4 +32,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);

@@ -28,4 +28,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);

@@ -34,4 +34,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);

@@ -42,4 +42,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);

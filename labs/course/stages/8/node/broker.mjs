@@ -51,4 +51,4 @@ class Broker {
   }
 }
 
-run(new Broker());
+run(Broker);
