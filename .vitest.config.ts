@@ -48,7 +48,7 @@ const first = [
   'labs/cli/ownership.interop',
   'labs/package/older-node/node20.interop',
   'bench/peers/peers.interop',
-  'labs/course/test/languages.interop',
+  'labs/course/test/',
   'labs/cli/course-serve.interop',
   'core/test/faults/',
   'core/test/frameworks/',
@@ -69,7 +69,6 @@ const first = [
   // A shared worker ends when the next file is isolated, so those go together.
   ...isolated,
   'labs/kit/labs.test.ts',
-  'labs/course/test/',
   'labs/check/consumer/',
   'labs/check/service/',
   'labs/cli/',

@@ -78,50 +78,53 @@ async function replay(session: Session, plan: Plan, isTraced: boolean): Promise<
 }
 
 async function grade(session: Session, only: number | undefined): Promise<void> {
-  const { course, lang, isJson } = session;
-  const words = COURSE_WORDS[lang];
+  const last = only ?? session.course.stage;
   const grades: StageGrade[] = [];
-  for (const stage of only === undefined ? STAGES.slice(0, course.stage) : [only]) {
-    const { result, shortest } = await gradeStage(
-      session,
-      stage,
-      session.runs ?? (stage === (only ?? course.stage) ? SEARCH.runs : 0),
-    );
+  for (const stage of only === undefined ? STAGES.slice(0, last) : [only]) {
+    const { result, shortest } = await gradeStage(session, stage, session.runs ?? (stage === last ? SEARCH.runs : 0));
     grades.push(result);
     if (result.failure !== null) return conclude(session, grades, shortest);
-    if (!isJson) say(`PASS  ${titleOf(stage, lang)}${words.tried(result.plans, result.crashes)}`);
+    if (!session.isJson) printPass(result, session.lang, stage === last);
   }
-  const { stage, costs } = grades.at(-1)!;
-  const advanced = { ...course, passed: stage, stage: Math.min(stage + 1, STAGE_COUNT), hints: 0 };
-  if (only === undefined) saveCourse(advanced);
-  if (isJson) return conclude(session, grades, null);
+  if (session.isJson) conclude(session, grades, null);
+  if (only === undefined) await advance(session);
+}
+
+function printPass({ stage, plans, crashes, costs }: StageGrade, lang: Lang, isNew: boolean): void {
+  const words = COURSE_WORDS[lang];
+  say(`PASS  ${titleOf(stage, lang)}${words.tried(plans, crashes)}`);
+  if (!isNew) return;
   for (const [cost, actual] of Object.entries(costs)) say(`      ${costWords(cost as Cost, actual)[lang]}`);
   const { question, answer } = loadStageText(stage, lang);
   append(`${words.interview}\n${paragraph(question, '  ')}`, ...answer.map((each) => paragraph(each, '  ')));
-  if (only === undefined) await openNext({ ...session, course: advanced });
 }
 
-/** A stage opens with the failure of the learner's own program. */
-async function openNext(session: Session): Promise<void> {
-  const { course, given, lang } = session;
-  const { directory, stage } = course;
+/** Saves the pass, and opens the next stage that the learner's program fails, with that failure. */
+async function advance(before: Session): Promise<void> {
+  const { directory, stage: passed } = before.course;
+  const stage = Math.min(passed + 1, STAGE_COUNT);
+  const session = { ...before, course: { ...before.course, passed, stage, hints: 0 } };
+  const { course, given, lang, isJson } = session;
+  saveCourse(course);
+  if (isJson) return;
   const words = COURSE_WORDS[lang];
-  const serve = [words.serve, courseCommandLine('serve', directory, [], given)] as const;
-  if (course.passed === STAGE_COUNT) return append(words.finished, fields([serve]));
+  const commandOf = (name: string): string => courseCommandLine(name, directory, [], given);
+  const serve = [words.serve, commandOf('serve')] as const;
+  if (passed === STAGE_COUNT) return append(words.finished, fields([serve]));
   const { result, shortest } = await gradeStage(session, stage, SEARCH.runs, OPENING_EFFORT);
-  const task = taskOf(stage, lang);
+  if (result.failure === null) {
+    say('');
+    printPass(result, lang, true);
+    return advance(session);
+  }
+  const { story, requirements } = taskOf(stage, lang);
   append(
     `${words.next}  ${titleOf(stage, lang)}`,
-    ...task.story,
-    ...(result.failure === null
-      ? [words.passesNext]
-      : [words.opening, ...feedbackOf(shortest ?? result.failure, lang)]),
-    task.requirements,
-    fields([
-      ...helpFields(session, stage),
-      [WORDS[lang].check, courseCommandLine('check', directory, [], given)],
-      serve,
-    ]),
+    ...story,
+    words.opening,
+    ...feedbackOf(shortest ?? result.failure, lang),
+    requirements,
+    fields([...helpFields(session, stage), [WORDS[lang].check, commandOf('check')], serve]),
   );
 }
 

@@ -70,6 +70,12 @@ test('a check stops at an earlier stage that fails, and reports it in JSON and i
   expect(openCourse(directory).stage).toBe(5);
 });
 
+test('a program that is ahead advances to the first stage that it fails', async () => {
+  const { directory } = started({ passed: 2 });
+  expect((await course('check', directory)).stdout).toMatch(/PASS {2}Stage 2.*NEXT {2}Stage 3/s);
+  expect(openCourse(directory)).toMatchObject({ stage: 3, passed: 2 });
+});
+
 test('a command after -- runs in the directory, and the replay command repeats it', async () => {
   const state = started({ language: 'other' });
   writeSolution(state, 1, 'node');

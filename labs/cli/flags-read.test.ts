@@ -105,7 +105,6 @@ const BASES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>
   'storage info': { '*': ['--config', pathOfFile('server.properties')] },
   'storage format': { '*': ['--config', pathOfFile('server.properties'), '--cluster-id', 'x', '--ignore-formatted'] },
   'storage feature-dependencies': { '*': ['--feature', 'group.version=1'] },
-  ...Object.fromEntries(['check', 'hint', 'solution', 'serve'].map((name) => [`course ${name}`, { '*': [course] }])),
   'dump-log': { '*': ['--files', join(directory, 'data', 't-0')] },
 };
 
@@ -176,6 +175,7 @@ const shapes = everyCommand(await quietProgram(undefined, allCommands)).flatMap(
   const shape = shapeOf(each);
   const isGroup = each.commands.length > 0;
   const operands = each.registeredArguments.filter(({ required }) => required).map(() => '1');
+  if (path.startsWith('course ')) operands.push(course);
   return shape === undefined || isGroup || NOT_HERE.test(path) ? [] : [{ path, shape, operands }];
 });
 

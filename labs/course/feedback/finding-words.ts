@@ -54,8 +54,8 @@ export function findingWords(finding: Finding): Words {
       };
     case 'overwritten':
       return {
-        en: `One reply put ${first} at offset ${finding.offsets[0]}, and a later one put ${second} there. An offset must keep its record.`,
-        zh: `之前的响应说 offset ${finding.offsets[0]} 是 ${first}，后来却变成了 ${second}。一个 offset 对应的消息不能改变。`,
+        en: `Replies put both ${first} and ${second} at offset ${finding.offsets[0]}. An offset must keep its record.`,
+        zh: `${first} 和 ${second} 在响应里都占用了 offset ${finding.offsets[0]}。一个 offset 对应的消息不能改变。`,
       };
     case 'reordered':
       return {
@@ -90,8 +90,13 @@ export function findingWords(finding: Finding): Words {
       return { en: 'A fetch returned more than "max" records.', zh: 'fetch 返回的消息超过了 max 条。' };
     case 'out-of-range':
       return {
-        en: 'A fetch returned records for offsets outside its own "start" and "end". The first record must be the one at "offset", and "end" is the offset after the last record of the log.',
-        zh: 'fetch 返回的消息超出了它自己给出的 start 和 end 范围。第一条必须是 offset 处的消息，end 是日志最后一条消息的下一个 offset。',
+        en: `A fetch returned ${first} for offset ${finding.offset}, although its own "start" is ${finding.start} and its "end" is ${finding.end}. It may return only offsets from "start" and below "end".`,
+        zh: `fetch 返回了 offset ${finding.offset} 上的 ${first}，但它自己给出的 start 是 ${finding.start}，end 是 ${finding.end}。只能返回不小于 start 且小于 end 的消息。`,
+      };
+    case 'premature':
+      return {
+        en: `The last reply acknowledged or returned ${first} too early: it was not durable on the disk of ${finding.node}.`,
+        zh: `最后一个响应过早地确认或返回了 ${first}：这时它还没有持久化到 ${finding.node} 的磁盘上。`,
       };
     case 'empty-fetch':
       return {

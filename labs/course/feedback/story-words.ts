@@ -193,7 +193,7 @@ function tellFault(step: Of<'kill' | 'power' | 'replace' | 'isolate' | 'heal'>):
       const { only = 'both', delayed, afterAppend } = step;
       return {
         from,
-        label: { en: 'CUT OFF', zh: '网络隔离' },
+        label: delayed ? { en: 'DELAYED', zh: '网络延迟' } : { en: 'CUT OFF', zh: '网络隔离' },
         en: `From ${afterAppend ? 'its next append' : 'now'} on, messages ${{ in: 'to', out: 'from', both: 'to and from' }[only]} ${from} are ${delayed ? 'delayed' : 'lost'}.`,
         zh: `从${afterAppend ? '下一次追加' : '现在'}起，${{ in: `其他节点发给 ${from} `, out: `${from} 发给其他节点`, both: `${from} 与其他节点之间` }[only]}的消息都会${delayed ? '延迟' : '丢失'}。`,
       };

@@ -21,7 +21,7 @@ export function storyOf(failure: Failure): Story {
   if (steps.length <= STEPS_MAX) return steps;
   const rankOf = (step: Happening, at: number): number => {
     if (at >= steps.length - 6 || isFault(step)) return 4;
-    if (step.records?.some((name) => blamed.has(name)) || ['role', 'heal'].includes(step.kind)) return 3;
+    if (step.records?.some((name) => blamed.has(name)) || ['role', 'heal', 'truncate'].includes(step.kind)) return 3;
     if (steps.slice(Math.max(0, at - 2), at + 6).some(isFault)) return 2;
     return at < 3 || at >= steps.length - 9 ? 1 : 0;
   };

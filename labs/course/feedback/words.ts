@@ -10,7 +10,6 @@ const en = {
   interview: 'You can now answer this interview question:',
   next: 'NEXT',
   opening: 'This is how your queue fails that stage:',
-  passesNext: 'Your queue already passes that stage. Check it again to continue.',
   finished: 'You have finished the course.',
   replayPassed: 'This plan no longer fails. Run the whole check to continue.',
   notRepeatable:
@@ -57,7 +56,6 @@ const zh: CourseWords = {
   interview: '现在你可以回答这道面试题了：',
   next: '下一关',
   opening: '你现在的队列还过不了这一关：',
-  passesNext: '你的队列已经能通过这一关，再检查一次即可继续。',
   finished: '你已经完成了全部课程。',
   replayPassed: '这轮测试已经通过。运行完整的检查即可继续。',
   notRepeatable:

@@ -10,6 +10,7 @@ import { inconsistentOffset } from '../../kit/checkers/inconsistent-offset.ts';
 import { sendOrder } from '../../kit/checkers/send-order.ts';
 import { type Call, Recorder, type SendData } from '../../kit/history/history.ts';
 import type { RequestOf, Success } from '../host/protocol.ts';
+import type { Durability } from '../sim/durability.ts';
 import type { Node } from '../sim/node.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { recordsIn } from '../sim/timeline.ts';
@@ -20,12 +21,20 @@ export interface SentRecord {
   readonly name: string;
   readonly text: string;
   readonly partition: number;
+  /** The length of the timeline before its first request. */
+  readonly sentAt: number;
   /** No encoding can store it in fewer bytes. */
   readonly bytesMin: number;
   /** Until its first acknowledgement. */
   call: Call | null;
   /** The last incarnation that received or returned it. */
   knownTo?: object;
+}
+
+/** A finding, and the length of the timeline when it became true. */
+interface Evidence {
+  readonly finding: Finding;
+  readonly at: number;
 }
 
 interface Partition {
@@ -45,6 +54,9 @@ const KINDS = {
 export class Ledger {
   readonly partitions = new Map<number, Partition>();
   hasExpired = false;
+  /** The first promise of a record that cannot have been durable. The run continues, because a loss teaches more. */
+  premature: Evidence | undefined;
+  readonly #durability: Durability | undefined;
   readonly #simulation: Simulation;
   readonly #retention: number;
   /** Its clock is the length of the timeline, so that a story can end where a finding's evidence does. */
@@ -54,7 +66,9 @@ export class Ledger {
   readonly #bytesOwed = new WeakMap<object, number>();
   #count = 0;
 
-  constructor(simulation: Simulation, retention: number) {
+  /** @param durability Absent if the stage requires no fsync. */
+  constructor(simulation: Simulation, retention: number, durability?: Durability) {
+    this.#durability = durability;
     this.#simulation = simulation;
     this.#retention = retention;
     this.#history = new Recorder(() => simulation.timeline.length);
@@ -74,12 +88,18 @@ export class Ledger {
     return this.partitions.get(number)!;
   }
 
-  /** @param at Its position in its batch. */
+  /** @param at Selects among the texts of that kind. */
   create(producer: string, partition: number, kind: TextKind, at: number): SentRecord {
     const name = this.nextName;
     this.#count++;
     const call = this.#history.invoke(producer, { type: 'send', topic: TOPIC, key: null, value: name });
-    const record = { name, partition, call, ...recordText(name, kind, at, this.#simulation.world.random(name)) };
+    const record = {
+      name,
+      partition,
+      call,
+      sentAt: this.#simulation.timeline.length,
+      ...recordText(name, kind, at, this.#simulation.world.random(name)),
+    };
     this.#byText.set(record.text, record);
     return record;
   }
@@ -104,7 +124,7 @@ export class Ledger {
       if (record.call === null) this.#history.note('retry', data);
       else this.#history.ok(record.call, data);
       record.call = null;
-      this.partition(partition).at.set(first + at, record);
+      this.#place(record, first + at);
     }
     this.#promise(partition, first + records.length);
   }
@@ -123,15 +143,16 @@ export class Ledger {
     this.#simulation.record({ kind: 'call', node: node.name, request, reply, records, isRoutine });
 
     if (found.length > max) throw new Violation({ kind: 'over-max' });
-    if (found.length > 0 && (offset < start || offset + found.length > end))
-      throw new Violation({ kind: 'out-of-range' });
+    const outside = records.findIndex((_, at) => offset + at < start || offset + at >= end);
+    if (outside >= 0)
+      throw new Violation({ kind: 'out-of-range', records: [records[outside]!], offset: offset + outside, start, end });
     if (found.length === 0 && offset >= start && offset < end)
       throw new Violation({ kind: 'empty-fetch', records: this.#namesIn(log, offset, offset + 1) });
     for (const [at, record] of found.entries()) {
       if (record === undefined) throw this.#corrupt(log, offset + at, reply.records[at]!);
       if (record.partition !== partition)
         throw new Violation({ kind: 'wrong-partition', records: [record.name], partition, expected: record.partition });
-      log.at.set(offset + at, record);
+      this.#place(record, offset + at);
     }
     const seen = records.map((value, at) => ({ topic: TOPIC, partition, offset: offset + at, key: null, value }));
     this.#history.note('consumer', { type: 'poll', records: seen });
@@ -165,7 +186,7 @@ export class Ledger {
   }
 
   /** The first contradiction between two replies, and the length of the timeline at the second. */
-  contradiction(): { readonly finding: Finding; readonly at: number } | undefined {
+  contradiction(): Evidence | undefined {
     return applyChecks([inconsistentOffset, duplicate, sendOrder], this.#history)
       .flatMap(({ findings }) => findings.filter(({ legal }) => !legal))
       .map(({ name, values, places, operations }) => ({
@@ -177,6 +198,16 @@ export class Ledger {
         at: this.#history.operations[operations.at(-1)!]!.time,
       }))
       .sort((a, b) => a.at - b.at)[0];
+  }
+
+  #place(record: SentRecord, offset: number): void {
+    this.partition(record.partition).at.set(offset, record);
+    const node = this.#durability?.nodeWithout(record.sentAt)?.name;
+    if (node === undefined) return;
+    this.premature ??= {
+      finding: { kind: 'premature', records: [record.name], node },
+      at: this.#simulation.timeline.length,
+    };
   }
 
   #promise(partition: number, end: number): void {

@@ -85,9 +85,9 @@ export class Producers {
     return `p${number}`;
   }
 
-  #create(producer: string, partition: number, { records: count = 1, text }: Load): Batch {
+  #create(producer: string, partition: number, { records: count = 1, text, variant = 0 }: Load): Batch {
     const { ledger, cluster } = this.#context;
-    const records = Array.from({ length: count }, (_, at) => ledger.create(producer, partition, text, at));
+    const records = Array.from({ length: count }, (_, at) => ledger.create(producer, partition, text, variant + at));
     const recent = this.#recent.get(`${producer} ${partition}`) ?? [];
     const last = recent.at(-1)?.request;
     const sequence = last === undefined ? 0 : last.sequence! + last.records.length;

@@ -12,7 +12,7 @@ const BARE = ['', '\n', ' ', '\0', '0', 'null', '[]'];
 /**
  * Bare and identical records can be told apart only by their acknowledged offsets, so plans send them without faults.
  *
- * @param at Its position in the batch, which selects among the awkward and the bare texts.
+ * @param at Selects among the awkward and the bare texts.
  * @returns The text, and the size below which no encoding can store it.
  */
 export function recordText(

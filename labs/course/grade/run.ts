@@ -54,7 +54,7 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
   const simulation = new Simulation(plan.seed);
   const { timeline } = simulation;
   const cluster = new Cluster(simulation, plan.stage, { ...options, retention });
-  const ledger = new Ledger(simulation, retention);
+  const ledger = new Ledger(simulation, retention, plan.stage >= SINCE.fsync ? cluster.durability : undefined);
   const clients = new Clients({ simulation, cluster, ledger }, plan.stage);
   /** The length of the timeline at the start of each step. */
   const starts: number[] = [];
@@ -76,12 +76,12 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
     hasExpired: ledger.hasExpired,
     effort: cluster.nodes.length + crashes + simulation.work / WORK_PER_START,
   };
-  const contradiction = ledger.contradiction();
-  const reason = contradiction?.finding ?? (error instanceof Violation ? error.finding : error);
+  const evidence = ledger.contradiction() ?? (error === null ? ledger.premature : undefined);
+  const reason = evidence?.finding ?? (error instanceof Violation ? error.finding : error);
   if (reason === null) return { failure: null, ...counts };
   const { program } = cluster.nodes.find(({ hasFailed }) => hasFailed) ?? cluster.leader;
   await program.closed;
-  const end = contradiction?.at ?? timeline.length + 1;
+  const end = evidence?.at ?? timeline.length + 1;
   const kind = reason instanceof ProgramFailure ? reason.cause.kind : reason.kind;
   const failure: Failure = {
     kind,

@@ -30,7 +30,9 @@ export type Finding = { readonly records?: readonly string[] } & (
       readonly hasOthers: boolean;
     }
   | { readonly kind: 'deleted-early'; readonly start: number; readonly end: number; readonly retention: number }
-  | { readonly kind: 'over-max' | 'out-of-range' | 'empty-fetch' | 'outside-disk' }
+  | { readonly kind: 'over-max' | 'empty-fetch' | 'outside-disk' }
+  | { readonly kind: 'out-of-range'; readonly offset: number; readonly start: number; readonly end: number }
+  | { readonly kind: 'premature'; readonly node: string }
   | { readonly kind: 'no-reply'; readonly request: string }
   | { readonly kind: 'unexpected-error' | 'missing-error'; readonly request: string; readonly error: string }
   | {

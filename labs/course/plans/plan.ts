@@ -49,6 +49,8 @@ const step = v.variant('do', [
     partitions: v.optional(listOf(partition, 4)),
     producer: v.optional(between(1, 9)),
     text: v.optional(v.picklist(['awkward', 'large', 'sized', 'bare', 'identical'])),
+    /** Which of the awkward or bare texts comes first. */
+    variant: v.optional(between(0, 99)),
     trouble: v.optional(v.picklist(['lost-response', 'lost-request', 'sent-twice'])),
     /** A fetch follows without waiting for the acknowledgements. */
     peek: v.optional(v.literal(true)),

@@ -3,57 +3,32 @@
  *
  * A crash is tied to a kind of command, not to a time, so it finds the same window in any design.
  */
-import type { Crash, NodeName, Script, Step, StepOf } from './plan.ts';
 
-type Options<Kind extends Step['do']> = Omit<StepOf<Kind>, 'do'>;
-
-const produce = (options: Options<'produce'> = {}): Step => ({ do: 'produce', ...options });
-const produceInto = (...crashes: Crash[]): Step => produce({ records: 3, crashes });
-const crash = (...crashes: Crash[]): Step => ({ do: 'crash', crashes });
-const fill = (rounds: number, records: number, ...crashes: Crash[]): Step => ({ do: 'fill', rounds, records, crashes });
-const measure = (cost: Options<'measure'>['cost']): Step => ({ do: 'measure', cost });
-const commit = (offset: number, options: Partial<Options<'commit'>> = {}): Step => ({
-  do: 'commit',
-  offset,
-  ...options,
-});
-const isolate = (node: NodeName, options: Partial<Options<'isolate'>> = {}): Step => ({
-  do: 'isolate',
-  node,
-  ...options,
-});
-const elect = (leader: NodeName, ...without: NodeName[]): Step => ({ do: 'elect', leader, without });
-const replace = (...nodes: NodeName[]): Step => ({ do: 'replace', nodes });
-const torn = (power: Crash['power'], percent?: number): Crash => ({ power, at: 'fsync', percent });
-
-const ONE = produce();
-const UNCONFIRMED = produce({ trouble: 'lost-response' });
-const FIVE_UNCONFIRMED = produce({ batches: 5, records: 2, trouble: 'lost-response' });
-const KILL = crash({});
-const POWER = crash({ power: 'lost' });
-const BLACKOUT = crash({ power: 'lost', nodes: ['n1', 'n2', 'n3'] });
-const READ: Step = { do: 'read' };
-const RETRY: Step = { do: 'retry' };
-const ROUTE: Step = { do: 'route' };
-const JOIN: Step = { do: 'join' };
-const HEAL: Step = { do: 'heal' };
-const HOLD: Step = { do: 'heal', delayed: 'held' };
-const WAIT: Step = { do: 'wait' };
-const LATE_INPUT = { only: 'in', delayed: true } as const;
-const LATE_ACKNOWLEDGEMENT = { only: 'out', delayed: true, afterAppend: true } as const;
-const TEXTS = [
-  produce({ text: 'awkward', records: 18 }),
-  produce({ text: 'bare' }),
-  produce({ text: 'bare', records: 7 }),
-  produce({ text: 'large', records: 2 }),
-  produce({ text: 'identical', records: 2 }),
-];
-const GROUPS = ['billing1', 'Billing', 'billing 0', '', '__proto__', ' 审计 a/b:c|d,"e"\r\n', 'g'.repeat(150)];
-
-const script = (...parts: (Step | readonly Step[])[]): Script => ({ steps: parts.flat() });
-/** Segments that follow `retention` hold only a few records. */
-const tiny = (...parts: (Step | readonly Step[])[]): Script => ({ ...script(...parts), retention: 8 });
-const sized = (...parts: (Step | readonly Step[])[]): Script => ({ ...script(...parts), retention: 2000 });
+import { epochs, replication } from './cluster-scripts.ts';
+import type { Crash, Script, Step } from './plan.ts';
+import {
+  commit,
+  crash,
+  FIVE_UNCONFIRMED,
+  fill,
+  GROUPS,
+  JOIN,
+  KILL,
+  measure,
+  ONE,
+  POWER,
+  produce,
+  produceInto,
+  READ,
+  RETRY,
+  ROUTE,
+  script,
+  sized,
+  TEXTS,
+  tiny,
+  torn,
+  UNCONFIRMED,
+} from './steps.ts';
 
 /** Crashes at the first commands of a roll or a deletion, and continues before the segments involved have expired. */
 const acrossRolls = (at: 'create' | 'discard', powers: readonly Crash['power'][]): Step[] =>
@@ -94,7 +69,7 @@ const powerFailures = [
 
 const groupCommit = [
   script(
-    [measure('fsyncs'), POWER, READ, produce({ peek: true, crashes: [torn('lost')] }), READ],
+    [measure('fsyncs'), ONE, POWER, READ, produce({ peek: true, crashes: [torn('lost')] }), READ],
     [produce({ batches: 5, peek: true, crashes: [{ power: 'lost', at: 'reply', later: 2 }] }), READ],
     [produce({ batches: 5, crashes: [torn('flip-record', 0)] }), READ, ONE, POWER],
   ),
@@ -168,112 +143,6 @@ const partitionsAndGroups = [
     ],
     [READ, commit(400), { do: 'join', crashes: [{ power: 'lost', at: 'reply' }] }, READ, JOIN],
     [commit(500, { rounds: 300, crashes: [{ power: 'cut', at: 'discard' }] }), READ, JOIN],
-  ),
-];
-
-const replication = [
-  script(
-    [
-      ONE,
-      replace('n1'),
-      READ,
-      produce({ to: 'n3', peek: true }),
-      UNCONFIRMED,
-      replace('n2', 'n3'),
-      RETRY,
-      READ,
-      ...TEXTS,
-    ],
-    [BLACKOUT, replace('n1'), READ, ONE, crash({ power: 'lost' }), replace('n1', 'n3')],
-  ),
-  script(
-    [ONE, isolate('n3'), produce({ peek: true }), replace('n1', 'n2'), HEAL, READ, RETRY, ONE],
-    [isolate('n1'), produce({ peek: true }), replace('n2', 'n3')],
-  ),
-  script(
-    [isolate('n2', LATE_ACKNOWLEDGEMENT), ONE, HEAL, READ, isolate('n2', LATE_INPUT), ONE, HEAL, ONE],
-    [
-      isolate('n2', { only: 'out', afterAppend: true }),
-      ONE,
-      HEAL,
-      RETRY,
-      isolate('n2', { only: 'in' }),
-      ONE,
-      HEAL,
-      ONE,
-    ],
-    [isolate('n3'), ONE, elect('n1', 'n3'), RETRY, fill(3, 20), HEAL, elect('n1'), measure('network')],
-    [produceInto({ ...torn('cut'), nodes: ['n3'] }), RETRY, replace('n1'), READ, replace('n2')],
-  ),
-];
-
-/** Each node leads once, which shows its log. Then all logs are equal, and n1 leads. */
-export const ROTATION: readonly Step[] = [
-  ...[HEAL, { do: 'elect' } as const, READ, produce({ producer: 9 })],
-  ...[elect('n2'), READ, elect('n3'), READ, elect('n1'), READ, RETRY],
-];
-const eachThenRotation = (...parts: (readonly Step[])[]): Script =>
-  script(parts.flatMap((part) => [...part, ...ROTATION]));
-const splitBrain = (oldRecords: number, records: number): Step[] => [
-  isolate('n1'),
-  elect('n2', 'n1'),
-  produce({ to: 'n1', records: oldRecords }),
-  produce({ records }),
-];
-
-const epochs = [
-  eachThenRotation(
-    [elect('n2', 'n1'), produce({ to: 'n1' }), elect('n2'), ONE, elect('n1'), READ],
-    splitBrain(3, 1),
-    splitBrain(2, 3),
-    // The old leader still reaches its followers.
-    [elect('n2', 'n1'), produce({ to: 'n1', peek: true }), ONE, produce({ to: 'n1', peek: true })],
-    // Leaders alternate without replicating, so the leader's log lacks the follower's last epoch.
-    [isolate('n1'), isolate('n2'), produce({ batches: 3 }), elect('n2'), ONE, elect('n1')],
-    [
-      isolate('n1'),
-      isolate('n2'),
-      produce({ batches: 2 }),
-      elect('n2'),
-      ONE,
-      elect('n1'),
-      ONE,
-      elect('n2'),
-      produce({ batches: 3 }),
-      BLACKOUT,
-    ],
-  ),
-  eachThenRotation(
-    // A follower is elected before it has learned the high watermark.
-    [ONE, isolate('n2'), crash({ nodes: ['n2'] }), WAIT, elect('n2')],
-    // A follower is ahead of the new leader, crashes while it truncates, and is elected.
-    [
-      isolate('n2'),
-      produce({ batches: 2 }),
-      elect('n2', 'n3'),
-      { do: 'heal', crashes: [{ at: 'discard', power: 'cut', nodes: ['n1'] }] },
-      isolate('n1'),
-      elect('n1'),
-    ],
-  ),
-  eachThenRotation(
-    // Batches from the old leader arrive after those of the new one.
-    [
-      isolate('n2', LATE_INPUT),
-      isolate('n3'),
-      produce({ batches: 2 }),
-      HOLD,
-      elect('n3', 'n1'),
-      ONE,
-      { do: 'heal', delayed: 'reversed' },
-    ],
-    // A reason to truncate arrives after the records have been committed.
-    [isolate('n1'), ONE, elect('n2'), isolate('n1', LATE_INPUT), WAIT, elect('n1'), HOLD, RETRY, HEAL, WAIT],
-    // An acknowledgement arrives when the same node leads again, with other records at those offsets.
-    [
-      ...[isolate('n3'), isolate('n2', LATE_ACKNOWLEDGEMENT), produce({ records: 3 }), elect('n3'), HOLD, ONE],
-      ...[elect('n1'), READ, isolate('n2'), ONE, HEAL, isolate('n2'), WAIT, elect('n2')],
-    ],
   ),
 ];
 

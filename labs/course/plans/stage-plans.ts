@@ -1,14 +1,15 @@
 /** The plans of a stage: the fixed ones, the sweeps, and random ones from everything that the stages so far allow. */
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
+import { ROTATION } from './cluster-scripts.ts';
 import { type Crash, DAMAGES, IN_FLIGHT_MAX, MOMENTS, NODES, type Script, type Step } from './plan.ts';
-import { ROTATION, SCRIPTS } from './scripts.ts';
+import { SCRIPTS } from './scripts.ts';
 import { type Scripts, sweepsOf } from './sweeps.ts';
 
 export interface Search {
   readonly seed: number;
   /** The number of random plans. */
   readonly runs: number;
-  /** Whether to crash the program at every command of the stage's operations. */
+  /** Whether to add the stage's sweeps. */
   readonly sweeps?: boolean;
 }
 
@@ -43,6 +44,7 @@ function randomScript(stage: number, random: SimRandom): Script {
     partitions: [...new Set([partition(), partition()])],
     producer: maybe(6, 0.3, 2),
     text: maybe(1, 0.2, 'awkward'),
+    variant: random.integer(100),
     trouble: maybe(6, 0.3, 'lost-response', 'lost-request', 'sent-twice'),
     peek: maybe(1, 0.4, true),
     to: maybe(9, 0.3, ...NODES),

@@ -1,10 +1,14 @@
 /**
- * Crashes a program after each command of an operation in turn, however many its design has.
+ * Crashes a program after each command of an operation in turn, however many its design has. In a cluster, a sweep
+ * goes through the network faults instead.
  *
  * Exactly one more operation and a restart follow. With none, the remains of the crash would not be written to. With
  * several, they could be repaired before a restart reads them.
  */
+
+import { epochSweeps, replicationSweeps } from './cluster-scripts.ts';
 import type { Crash, Script, Step } from './plan.ts';
+import { ONE, READ } from './steps.ts';
 
 /** What a plan that passed has shown about the design. */
 export interface Observed {
@@ -27,8 +31,6 @@ interface Sweep {
   readonly hasPowerFailures?: boolean;
 }
 
-const READ: Step = { do: 'read' };
-const ONE: Step = { do: 'produce' };
 /** Records per batch. The last is more than recovery may read, so it fills a segment of any allowed size. */
 const ROLL_SIZES = [8, 300, 1000];
 
@@ -49,6 +51,7 @@ export function* sweepsOf(stage: number): Scripts {
     // For a design that compacts its file now and then.
     yield* sweep({ before, operation: { do: 'commit', offset: 10, rounds: 300 }, after, from: 'create', points: 5 });
   }
+  if (stage >= 8) for (const script of stage === 8 ? replicationSweeps : epochSweeps) yield script;
 }
 
 /** Finds a load that makes this design start one segment and delete another, and sweeps that. */

@@ -10,6 +10,7 @@
 import type { Role } from '../host/protocol.ts';
 import { SINCE } from '../host/stages.ts';
 import { type Crash, NODES, type NodeName, type StepOf } from '../plans/plan.ts';
+import { Durability } from './durability.ts';
 import { Node, type NodeOptions } from './node.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -21,6 +22,7 @@ const DELAYED_MAX = 20;
 
 export class Cluster {
   readonly nodes: readonly Node[];
+  readonly durability = new Durability();
   leader: Node;
   /** It rises with every crash, also of a single node. A request from an earlier epoch needs no reply. */
   epoch = 0;
@@ -40,7 +42,11 @@ export class Cluster {
     this.#simulation = simulation;
     this.#mayDiverge = stage >= SINCE.epochs;
     this.nodes = NODES.slice(0, stage >= SINCE.replication ? NODES.length : 1).map(
-      (name) => new Node(name, simulation, options, (to, body) => this.#send(this.node(name), to, body)),
+      (name) =>
+        new Node(name, simulation, options, {
+          send: (to, body) => this.#send(this.node(name), to, body),
+          onFlush: () => this.durability.update(),
+        }),
     );
     this.leader = this.nodes[0]!;
     this.#members = this.#eligible = this.nodes;
@@ -137,7 +143,7 @@ export class Cluster {
   }
 
   #assign(leader: Node, members: readonly Node[], restarted: readonly Node[] = []): void {
-    this.epoch++;
+    this.durability.assigned(++this.epoch, leader, members);
     if (!this.isReplicated) return;
     this.leader = leader;
     this.#members = members;

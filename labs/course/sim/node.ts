@@ -3,7 +3,7 @@ import type { SimProcess } from '@mqlab/core/ports/sim/process.ts';
 import { Disk, type DiskOutcome } from '../host/disk.ts';
 import { Machine } from '../host/machine.ts';
 import type { Channel, Program } from '../host/program.ts';
-import type { Command, Notice } from '../host/protocol.ts';
+import type { Command, Notice, Request } from '../host/protocol.ts';
 import type { Crash, NodeName } from '../plans/plan.ts';
 import type { Simulation } from './simulation.ts';
 import { type FileImage, recordsIn } from './timeline.ts';
@@ -19,6 +19,12 @@ export interface NodeOptions {
   startProgram(): Program;
   /** Receives each line of the three streams. */
   trace?(timeMs: number, node: string, stream: 'stdin' | 'stdout' | 'stderr', line: string): void;
+}
+
+/** What a node needs from its cluster. */
+interface Links {
+  send(to: string, body: unknown): boolean;
+  onFlush(): void;
 }
 
 /** Counts since the start of the incarnation. */
@@ -40,9 +46,11 @@ export class Node {
   hasFailed = false;
   /** Of the last role that its program has read. */
   epoch = 0;
+  /** When its newest input arrived, and the newest that it can have appended and flushed. See `durability.ts`. */
+  input = { heard: 0, appended: 0, flushed: 0 };
   readonly #simulation: Simulation;
   readonly #options: NodeOptions;
-  readonly #send: (to: string, body: unknown) => boolean;
+  readonly #links: Links;
   readonly #process: SimProcess;
   #trap: { readonly at: Crash['at']; left: number; hasBegun: boolean; fire(): void } | null = null;
   /** The message being handled, until it has had an effect. */
@@ -50,16 +58,11 @@ export class Node {
   /** The running command is an fsync that has something to flush. */
   #wasDirty = false;
 
-  constructor(
-    name: NodeName,
-    simulation: Simulation,
-    options: NodeOptions,
-    send: (to: string, body: unknown) => boolean,
-  ) {
+  constructor(name: NodeName, simulation: Simulation, options: NodeOptions, links: Links) {
     this.name = name;
     this.#simulation = simulation;
     this.#options = options;
-    this.#send = send;
+    this.#links = links;
     this.#process = simulation.world.process(name);
     this.#process.disk.capacityBytes = DISK_BYTES;
     this.#process.disk.intercept = ({ kind }) => (kind === 'flush' ? { delayMs: FSYNC_MS } : undefined);
@@ -105,6 +108,7 @@ export class Node {
     this.#process.crash();
     const { files } = this.#process.restart();
     for (const { name } of files.list('.')) files.remove(name);
+    this.input = { heard: 0, appended: 0, flushed: 0 };
     this.#simulation.record({ kind: 'replace', node: this.name });
     this.#start();
   }
@@ -132,7 +136,13 @@ export class Node {
     });
     disk.directoryFlushed(disk.beginDirectoryFlush(disk.root));
     world.powerCut([this.name]);
+    this.#flushed();
     return after;
+  }
+
+  #flushed(): void {
+    this.input.flushed = this.input.appended;
+    this.#links.onFlush();
   }
 
   #start(): void {
@@ -145,7 +155,7 @@ export class Node {
       clock,
       disk: new Disk(files, '.'),
       eventMax: EVENT_MAX,
-      send: this.#send,
+      send: this.#links.send,
       onFailure: (error) => {
         this.hasFailed = true;
         this.#simulation.stop(error);
@@ -161,7 +171,8 @@ export class Node {
     return {
       read: () => this.#simulation.outside(() => program.read()),
       write: (line) => {
-        const event = line as Notice;
+        const event = line as Notice | Request;
+        if (event.type === 'message' || event.type === 'produce') this.input.heard = this.#simulation.timeline.length;
         if (event.type === 'message') this.#message = event;
         if (event.type === 'role') this.epoch = event.epoch;
         this.#trace('stdin', line);
@@ -203,6 +214,8 @@ export class Node {
   #after(command: Command, outcome: DiskOutcome): void {
     this.#count(command, outcome);
     const hasEffect = this.#record(command, outcome) || command.type === 'reply' || command.type === 'send';
+    if (command.type === 'append') this.input.appended = this.input.heard;
+    if (command.type === 'fsync') this.#flushed();
     const trap = this.#trap;
     if (trap?.at === undefined || trap.at === 'fsync' || !hasEffect) return;
     trap.hasBegun ||= trap.at === 'write' || trap.at === command.type || trap.at === outcome.change;

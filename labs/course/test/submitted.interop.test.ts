@@ -1,29 +1,46 @@
 import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
-import { describe, expect, test } from 'vitest';
-import { skipped } from '../../../core/test/foreign/harness.ts';
+import { skipped } from '@mqlab/core/test/foreign/harness.ts';
+import { afterAll, describe, expect, test } from 'vitest';
 import { feedbackOf } from '../feedback/feedback.ts';
 import { Grader } from '../grade/grader.ts';
+import { buildProgram } from '../toolchains.ts';
 
 const directory = join(import.meta.dirname, 'submitted');
+const scratch = mkdtempSync(join(tmpdir(), 'mqlab-submitted-'));
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 const go = await goBinaries(join(directory, 'go'));
+const python = await buildProgram('python', join(directory, 'python'), scratch, 'en').catch(({ message }) => ({
+  missing: message,
+}));
 
 /** Without arguments, the command lists its programs, with names such as `3-wrong-no-fsync`. */
-function gradeEach(...command: string[]): void {
-  const names = execFileSync(command[0]!, command.slice(1), { cwd: directory, encoding: 'utf8' }).trim().split('\n');
+function gradeEach(command: readonly string[], env: NodeJS.ProcessEnv): void {
+  const names = execFileSync(command[0]!, command.slice(1), { cwd: directory, env, encoding: 'utf8' })
+    .trim()
+    .split('\n');
   test.each(names)('%s gets the grade in its name, without random plans', async (name) => {
     const [stage, label] = name.split('-');
-    const grader = new Grader({ directory, command: [...command, name], env: process.env, timeoutMs: 60_000 });
+    const grader = new Grader({ directory, command: [...command, name], env, timeoutMs: 60_000 });
     const { failure } = await grader
       .grade(Number(stage), { seed: 1, runs: 0, sweeps: true })
       .finally(() => grader.close());
     if (label === 'correct') expect(failure && feedbackOf(failure, 'en').join('\n\n')).toBeNull();
-    else expect(failure?.timeline.length).toBeGreaterThan(1);
+    // A program that cannot even start must not count.
+    else expect(failure?.timeline.some((step) => 'reply' in step)).toBe(true);
   });
 }
 
 describe('programs in Go', () => {
   if ('missing' in go) test.skipIf(skipped('the submitted programs in Go', go.missing))('are graded');
-  else gradeEach(join(go.directory, 'attempts'));
+  else gradeEach([join(go.directory, 'attempts')], process.env);
+});
+
+describe('programs in Python', () => {
+  const PYTHONPATH = join(import.meta.dirname, '../stages/0/python');
+  if ('missing' in python) test.skipIf(skipped('the submitted programs in Python', python.missing))('are graded');
+  else gradeEach(python.command.with(-1, 'python/attempts.py'), { ...python.env, PYTHONPATH });
 });

@@ -5,9 +5,9 @@ import { STAGES } from '../workspace.ts';
 import { withGrader } from './attempt.ts';
 import { WRONG_SOLUTIONS } from './wrong-solutions.ts';
 
-test.for(WRONG_SOLUTIONS)('the fixed plans of stage %i fail a queue that %s, as %s', ([stage, , kind, ...edits]) =>
+test.for(WRONG_SOLUTIONS)('without random plans, stage %i fails a queue that %s, as %s', ([stage, , kind, ...edits]) =>
   withGrader({ stage, edits }, async (grader) => {
-    const { failure } = await grader.grade(stage, { seed: 1, runs: 0 });
+    const { failure } = await grader.grade(stage, { seed: 1, runs: 0, sweeps: true });
     expect(failure?.kind).toBe(kind);
     // An edit with a typo would exit too.
     if (kind === 'exit') expect(failure!.stderr).toMatch(/SyntaxError.*JSON/);

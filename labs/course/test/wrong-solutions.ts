@@ -186,6 +186,15 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
     'sent-bytes',
     ['offset, batches });', 'offset, batches, all: this.log.batches(0, offset) });'],
   ],
+  [
+    8,
+    'acknowledges a retry that only the leader has',
+    'premature',
+    [
+      '// A retry waits too',
+      'if (original?.offset < this.log.flushed) return reply(request, { offset: original.offset }); //',
+    ],
+  ],
 
   [
     9,
