@@ -145,11 +145,13 @@ export function findingWords(finding: Finding): Words {
         en: `A join got generation ${finding.generation}, after an earlier one had got ${finding.earlier}. That cannot fence the earlier consumer.`,
         zh: `之前已经分配过 generation ${finding.earlier}，这次 join 却得到了 ${finding.generation}，无法隔离旧的消费者。`,
       };
-    case 'wrong-committed':
+    case 'wrong-committed': {
+      const isUnset = finding.expected.every((offset) => offset === -1);
       return {
-        en: `The committed offset is ${finding.offset}, but it must be ${finding.expected.join(' or ')}.`,
-        zh: `已提交的 offset 是 ${finding.offset}，正确的值是 ${finding.expected.join(' 或 ')}。`,
+        en: `The committed offset is ${finding.offset}, but it must be ${finding.expected.join(' or ')}.${isUnset ? ` Nothing was committed for that group and partition. ${REAL_FILES.en}` : ''}`,
+        zh: `已提交的 offset 是 ${finding.offset}，正确的值是 ${finding.expected.join(' 或 ')}。${isUnset ? `这个组没有为该分区提交过 offset。${REAL_FILES.zh}` : ''}`,
       };
+    }
     default: {
       const { en, zh } = costWords(finding.kind, finding.actual);
       return {

@@ -83,7 +83,7 @@ export class Groups {
 
   /** Reads every group's offset for every partition that any of them has used. */
   async readAll(): Promise<void> {
-    const partitions = new Set([...this.#groups.values()].flatMap(({ offsets }) => [...offsets.keys()]));
+    const partitions = new Set([...this.#groups.values()].flatMap(({ offsets }) => [0, ...offsets.keys()]));
     for (const name of new Set([...this.#groups.keys(), 'idle'])) {
       for (const partition of partitions) await this.#committed(name, partition);
     }

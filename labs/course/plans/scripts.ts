@@ -135,6 +135,8 @@ const partitionsAndGroups = [
     [commit(30, { crashes: [{ at: 'fsync' }] }), READ, POWER],
   ),
   script(
+    // Only a real file can still have the offsets of the previous plan.
+    [JOIN, READ],
     [
       commit(10),
       commit(200, { crashes: [torn('flip-header', 100)] }),

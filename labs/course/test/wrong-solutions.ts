@@ -138,6 +138,17 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   ],
   [7, 'keeps generations in memory', 'reused-generation', ['this.put(`generation', 'this.values.set(`generation']],
   [7, 'accepts an old generation', 'missing-error', ['generation !== this', 'generation > this']],
+  [
+    7,
+    'keeps its groups in a real file',
+    'wrong-committed',
+    ['export class Groups', "import fs from 'node:fs';\nexport class Groups"],
+    [
+      "recoverEntries('groups').map(({ entry }) => entry)",
+      "fs.existsSync('g') ? JSON.parse(fs.readFileSync('g')) : []",
+    ],
+    ["appendEntry('groups', [key, value]);", "fs.writeFileSync('g', JSON.stringify([...this.values, [key, value]]));"],
+  ],
   [7, 'does not fsync commits', 'wrong-committed', without("disk.fsync('groups');")],
   [
     7,
