@@ -15,6 +15,7 @@ import type { Course } from '../course/workspace.ts';
 export async function launchOf(course: Course, given: readonly string[], timeout = '10'): Promise<Launch> {
   const { language, lang } = course;
   const [directory, timeoutMs] = [resolve(course.directory), wholeNumber('--timeout', timeout, 1, 86_400) * 1000];
+  if (given[0] === '') throw new UsageError('The command after -- is empty. Expected a program, such as ./broker');
   if (given.length > 0) return { directory, timeoutMs, command: given, env: process.env };
   if (language === 'other') throw new UsageError(COURSE_WORDS[lang].needsCommand('-- ./broker'));
   const scratch = mkdtempSync(join(tmpdir(), 'mqlab-course-'));

@@ -14,7 +14,18 @@ const missing = kcatMissing ?? ('missing' in java ? java.missing : undefined);
 function sessionOf(passed: number, ...flags: string[]): Session {
   const directory = temporaryDirectory();
   createCourse({ directory, language: 'node', lang: 'en', stage: passed + 1, passed, hints: 0 });
-  return new Session([...MQLAB, 'course', 'serve', directory, '--timeout', '120', ...flags]);
+  // A server that is killed cannot delete its build directory.
+  return new Session([
+    'env',
+    `TMPDIR=${directory}`,
+    ...MQLAB,
+    'course',
+    'serve',
+    directory,
+    '--timeout',
+    '120',
+    ...flags,
+  ]);
 }
 
 test('serve rejects a program that has passed no stage, and names the check command', async () => {

@@ -109,6 +109,7 @@ test("a solution overwrites neither the learner's program nor an edited copy of 
 test.each([
   [[], 'give the command of your program'],
   [['--', './missing'], 'Could not start ./missing'],
+  [['--', ''], 'The command after -- is empty'],
   [['--stage', '10'], '--stage'],
   [['--trace'], '--trace needs --replay'],
   [['--replay', 'course1.x'], 'Invalid replay token'],

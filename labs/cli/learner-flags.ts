@@ -1,4 +1,4 @@
-/** The flags and arguments that `mqlab exercise` and `mqlab course` share. Listing the commands loads this, so it is small. */
+/** The flags and arguments that `mqlab exercise` and `mqlab course` share. */
 import { type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
 
 export function langFlag(fallback = 'as given to start'): Flag {

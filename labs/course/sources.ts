@@ -1,5 +1,5 @@
 /**
- * The starters and solutions. `stages/0` is the starter, and each later stage has only the files that it adds or changes.
+ * The starters and solutions. `stages/0` is the starter, and a later stage has only the files that it changes.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -166,7 +166,10 @@ function tellFault(step: Of<'kill' | 'power' | 'replace' | 'isolate' | 'heal'>):
   if (step.kind === 'heal') {
     return {
       from: '',
-      label: { en: 'network restored', zh: '网络恢复' },
+      label:
+        step.delayed > 0
+          ? { en: 'delayed messages arrive', zh: '延迟的消息送达' }
+          : { en: 'network restored', zh: '网络恢复' },
       en: `The network is restored${step.delayed > 0 ? ', and the delayed messages arrive' : ''}.`,
       zh: `网络恢复${step.delayed > 0 ? '，之前滞留的消息这时才送达' : ''}。`,
     };

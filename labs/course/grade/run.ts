@@ -111,7 +111,8 @@ class Clients {
     const { simulation, cluster } = this.#context;
     const idle = () => simulation.until(() => !cluster.leader.machine.isBusy, RESPONSE_MS_MAX);
     simulation.startStep();
-    await idle();
+    // No message slips through between a heal and the next cut.
+    if (step.do !== 'isolate') await idle();
     cluster.expect(('crashes' in step && step.crashes) || []);
     await this.#act(step);
     while (cluster.hasCrashesLeft) {
@@ -163,7 +164,7 @@ class Clients {
         else cluster.elect(step);
         return simulation.until(() => !cluster.hasCrashesLeft, PATIENCE_MS);
       case 'wait':
-        return simulation.sleep(PATIENCE_MS);
+        return simulation.sleep(step.ms ?? PATIENCE_MS);
       case 'crash':
         return;
     }

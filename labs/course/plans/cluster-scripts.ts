@@ -63,7 +63,7 @@ export const replication = [
 
 /** Each node leads once, which shows its log. Then all logs are equal, and n1 leads. */
 export const ROTATION: readonly Step[] = [
-  ...[HEAL, { do: 'elect' } as const, READ, produce({ producer: 9 })],
+  ...[HEAL, { do: 'elect' } as const, READ, produce({ producer: 9, text: 'awkward', records: 18 })],
   ...[elect('n2'), READ, elect('n3'), READ, elect('n1'), READ, RETRY],
 ];
 const eachThenRotation = (...parts: (readonly Step[])[]): Script =>
@@ -135,6 +135,14 @@ export const epochs = [
 const cuts = (delayed?: true): Step[] =>
   ([{}, { only: 'in' }, { only: 'out', afterAppend: true }] as const).map((cut) => isolate('n2', { ...cut, delayed }));
 
+const outage = (seconds: number): Step[] => [
+  isolate('n2'),
+  ONE,
+  ...Array<Step>(seconds).fill({ do: 'wait', ms: 1000 }),
+  HEAL,
+  RETRY,
+];
+
 export const replicationSweeps = [
   script(
     [...cuts(), ...cuts(true)].flatMap((cut) => [
@@ -146,6 +154,19 @@ export const replicationSweeps = [
     // Each follower has a batch at some time, but never both.
     [ONE, isolate('n3'), ONE, isolate('n2'), replace('n2'), HEAL, isolate('n2'), WAIT, RETRY, HEAL, RETRY],
     [ONE, isolate('n3'), replace('n1'), WAIT],
+  ),
+  // A backoff that keeps doubling is late after at least one of these two outages.
+  script(outage(5)),
+  script(
+    outage(8),
+    // A follower recovers a batch that is only in its page cache.
+    [
+      produceInto({ at: 'fsync', nodes: ['n2'] }),
+      RETRY,
+      isolate('n2'),
+      crash({ power: 'lost', nodes: ['n2'] }),
+      replace('n1', 'n3'),
+    ],
   ),
 ];
 
@@ -168,6 +189,21 @@ export const epochSweeps: readonly Script[] = [
       READ,
     ]),
   ),
+  // A follower misses a whole epoch, and then its acknowledgement of a replaced batch arrives.
+  eachThenRotation(
+    ...[1, 3].map((records) => [
+      ...[
+        isolate('n3'),
+        isolate('n2', LATE_ACKNOWLEDGEMENT),
+        produce({ records }),
+        elect('n3'),
+        HOLD,
+        isolate('n2'),
+        ONE,
+      ],
+      ...[elect('n1'), WAIT, HEAL, isolate('n2'), RETRY, elect('n2')],
+    ]),
+  ),
   // The tail to remove spans segments, and the node restarts afterward.
   {
     ...eachThenRotation([
@@ -182,7 +218,7 @@ export const epochSweeps: readonly Script[] = [
     retention: 1200,
   },
   eachThenRotation([
-    ONE,
+    ...TEXTS,
     isolate('n1'),
     elect('n2', 'n1'),
     produce({ to: 'n1', text: 'large' }),

@@ -94,7 +94,7 @@ const step = v.variant('do', [
   }),
   /** The delayed messages arrive in order, unless they are reversed, or held for the next `heal`. */
   v.object({ do: v.literal('heal'), delayed: v.optional(v.picklist(['reversed', 'held'])), crashes }),
-  v.object({ do: v.literal('wait') }),
+  v.object({ do: v.literal('wait'), ms: v.optional(between(1, 2000)) }),
   /** The nodes that are left out keep their old role. */
   v.object({ do: v.literal('elect'), leader: v.optional(node), without: v.optional(listOf(node, 2)), crashes }),
   /** These machines return with empty disks. */

@@ -206,6 +206,21 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
       'if (original?.offset < this.log.flushed) return reply(request, { offset: original.offset }); //',
     ],
   ],
+  [
+    8,
+    'confirms what a follower has recovered from its page cache',
+    'lost',
+    without('page cache.\n  disk.fsync(file);'),
+  ],
+  [
+    8,
+    'backs off without a limit',
+    'no-reply',
+    ['after(POLL_MS,', 'after((this.delay = 2 * (this.delay ?? 5)),'],
+    ['message(from, body) {\n    if', 'message(from, body) {\n    this.delay = 5; if'],
+    without('if (batches.length > 0)'),
+    ['append(batch);\n    this.pull();', 'append(batch);'],
+  ],
 
   [
     9,
@@ -232,5 +247,14 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
     'keeps the producer state after a truncation',
     'overwritten',
     ['this.producers = new Map', 'this.producers ??= new Map'],
+  ],
+  [
+    9,
+    'truncates at a position in characters',
+    'lost',
+    [
+      'index.findLast(([each]) => each <= offset)[1]',
+      "disk.read(this.file('log'), 0, index.findLast(([each]) => each <= offset)[1]).toString().length",
+    ],
   ],
 ];
