@@ -42,7 +42,7 @@ test('a learner fails stage 1, takes a hint and the solution, and sees stage 2 o
   expect(openCourse(directory)).toMatchObject({ stage: 1, passed: 0, hints: 1 });
 
   await course('solution', directory);
-  copyFileSync(join(directory, 'solutions/stage-1/broker.mjs'), join(directory, 'broker.mjs'));
+  copyFileSync(join(directory, 'solutions/stage-1/broker.cjs'), join(directory, 'broker.cjs'));
   const replayed = await course('check', directory, '--trace', '--replay', /course1\.\S+/.exec(failed.stdout)![0]);
   expect(replayed).toMatchObject({ code: 0, stderr: expect.stringContaining('n1 stdin   {"type":"recover"') });
   expect(openCourse(directory).passed).toBe(0);
@@ -79,10 +79,10 @@ test('a program that is ahead advances to the first stage that it fails', async 
 test('a command after -- runs in the directory, and the replay command repeats it', async () => {
   const state = started({ language: 'other' });
   writeSolution(state, 1, 'node');
-  const command = [process.execPath, 'solutions/stage-1/broker.mjs'];
+  const command = [process.execPath, 'solutions/stage-1/broker.cjs'];
   const { code, stdout } = await course('check', state.directory, '--stage', '2', '--', ...command);
   expect(code).toBe(1);
-  expect(stdout).toMatch(/m1\sis\slost.*--replay course1\.\S+ -- .* solutions\/stage-1\/broker\.mjs\n$/s);
+  expect(stdout).toMatch(/m1\sis\slost.*--replay course1\.\S+ -- .* solutions\/stage-1\/broker\.cjs\n$/s);
 });
 
 test('start writes nothing if one of its files exists', async () => {
@@ -98,12 +98,12 @@ test('start writes nothing if one of its files exists', async () => {
 
 test("a solution overwrites neither the learner's program nor an edited copy of itself", () => {
   const state = started();
-  writeFileSync(join(state.directory, 'broker.mjs'), 'mine');
+  writeFileSync(join(state.directory, 'broker.cjs'), 'mine');
   const first = writeSolution(state, 5, 'node');
   expect(writeSolution(state, 5, 'node')).toBe(first);
-  writeFileSync(join(first, 'broker.mjs'), 'mine');
+  writeFileSync(join(first, 'broker.cjs'), 'mine');
   expect(writeSolution(state, 5, 'node')).not.toBe(first);
-  for (const each of [state.directory, first]) expect(readFileSync(join(each, 'broker.mjs'), 'utf8')).toBe('mine');
+  for (const each of [state.directory, first]) expect(readFileSync(join(each, 'broker.cjs'), 'utf8')).toBe('mine');
 });
 
 test.each([

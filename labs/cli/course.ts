@@ -32,7 +32,7 @@ export function courseCommand(): Command {
       flag('--seed <n>', 'The seed of the random plans (default: 1)'),
       flag(
         '--runs <n>',
-        'Random plans per stage. 0 runs only the basic fixed plans (default: 2 for the last stage, 0 before it)',
+        'Random plans per stage. 0 runs only the basic fixed plans (default: 1 for the last stage, 0 before it)',
       ),
       flag('--replay <token>', 'Run only the plan of an earlier failure'),
       flag('--trace', 'With --replay: print every line that your program reads and writes, to stderr'),

@@ -18,7 +18,8 @@ type Build = Pick<Launch, 'command' | 'env'>;
 export const MAIN_FILES: Readonly<Record<Language, string>> = {
   java: 'Broker.java',
   python: 'broker.py',
-  node: 'broker.mjs',
+  // CommonJS starts faster than an ES module.
+  node: 'broker.cjs',
 };
 
 /** The empty path is the learner's directory, in which a file could shadow `json`. */

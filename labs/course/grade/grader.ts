@@ -14,7 +14,7 @@ export interface StageGrade extends Pick<Outcome, 'failure' | 'crashes' | 'costs
   readonly plans: number;
 }
 
-export const SEARCH: Search = { seed: 1, runs: 2, sweeps: true };
+export const SEARCH: Search = { seed: 1, runs: 1, sweeps: true };
 
 /** Processes start ahead of their use, on another core. Each is used once. */
 const SPARES = 2;

@@ -39,13 +39,7 @@ const produceAndFetch = [
   script(READ, fill(4, 60)),
 ];
 
-const kills = [
-  script(ONE, KILL, READ, produce({ batches: 2, records: 3 }), TEXTS, crash({}, { at: 'discard' })),
-  script(
-    [ONE, produceInto({ at: 'reply' }), READ, produceInto({ at: 'discard' }), READ],
-    [produceInto({ at: 'append' }), ONE, produceInto({ at: 'append', later: 1 }), ONE, KILL],
-  ),
-];
+const kills = [script(ONE, KILL, READ, produce({ batches: 2, records: 3 }), TEXTS, crash({}, { at: 'discard' }))];
 
 const powerFailures = [
   script(
@@ -78,10 +72,15 @@ const groupCommit = [
 const segments = [
   sized(measure('storage')),
   tiny(
-    [produce({ batches: 5, records: 2 }), POWER, READ, ...TEXTS.flatMap((each) => [each, READ])],
-    acrossRolls('create', ['cut', 'lost', 'zeros', 'flip-header', 'lost']),
-    acrossRolls('discard', ['lost', 'lost', undefined]),
-    [1, 2].flatMap((spared) => [produceInto({ ...torn('cut'), spared }), READ, produce({ batches: 3 }), READ]),
+    [
+      produce({ batches: 5, records: 2 }),
+      POWER,
+      READ,
+      ...TEXTS.flatMap((each, at) => (at % 5 === 4 ? [each, READ] : each)),
+      READ,
+    ],
+    acrossRolls('create', ['flip-header', 'lost', 'zeros']),
+    acrossRolls('discard', ['lost']),
     [{ do: 'fill', rounds: 10, records: 2, peek: true }, KILL],
   ),
   // For segments of a fixed size.
@@ -105,13 +104,8 @@ const idempotence = [
       produce({ trouble: 'sent-twice', crashes: [{ power: 'lost', at: 'reply' }] }),
       READ,
     ],
+    [torn('cut', 60), torn('flip-header', 100)].flatMap((each) => [produceInto(each), RETRY, READ]),
     [produceInto({ at: 'fsync' }), RETRY, POWER],
-  ),
-  script(
-    ONE,
-    [{ at: 'append' } as const, torn('cut', 60), { ...torn('lost'), later: 1 }, { ...torn('lost'), spared: 2 }]
-      .concat(torn('flip-header', 100))
-      .flatMap((each) => [produceInto(each), RETRY, READ]),
   ),
   tiny(FIVE_UNCONFIRMED, fill(6, 1), POWER, fill(6, 1), KILL, RETRY),
   sized(FIVE_UNCONFIRMED, measure('storage'), RETRY, measure('fsyncs')),

@@ -87,7 +87,7 @@ test('a data directory that is foreign, locked or of other settings is rejected 
   const before = readdirSync(directory, { recursive: true });
   for (const [change, message] of [
     [{ dataDir: directory }, 'expected a new or empty directory'],
-    [{ dataDir: join(directory, 'broker.mjs') }, 'expected a writable directory'],
+    [{ dataDir: join(directory, 'broker.cjs') }, 'expected a writable directory'],
     [{ stage: 2 }, 'it has the files of stage 1'],
     [{ retention: 8 }, 'created with --retention 1000000'],
   ] as const)

@@ -76,8 +76,8 @@ test.each([
 ])('a program that %s gets a message that names the cause', (_, code, kind, message) => {
   const edits: Edit[] = [
     [
-      'import { reply,',
-      "import fs from 'node:fs'; const print = (line) => fs.writeSync(1, line + '\\n');\nimport { after, disk, send, reply,",
+      'const { reply,',
+      "const fs = require('node:fs'); const print = (line) => fs.writeSync(1, line + '\\n');\nconst { after, disk, send, reply,",
     ],
     ['const offset =', `${code};\nconst offset =`],
   ];

@@ -6,7 +6,7 @@ export const OTHER_DESIGNS: readonly (readonly [stage: number, design: string, .
   [
     2,
     'replaces its file with a compressed copy',
-    ['class Broker', "import { gunzipSync, gzipSync } from 'node:zlib';\nclass Broker"],
+    ['class Broker', "const { gunzipSync, gzipSync } = require('node:zlib');\nclass Broker"],
     ["disk.read('log')", "('log' in disk.list() ? gunzipSync(disk.read('log')) : '')"],
     ["disk.append('log', ", "disk.delete('new'); disk.append('new', gzipSync("],
     ['stringify(request.records)', 'stringify([...this.records, ...request.records])'],
@@ -24,6 +24,6 @@ export const OTHER_DESIGNS: readonly (readonly [stage: number, design: string, .
     ['  waiting = [];', '  waiting = []; fetch = disk.list();'],
   ],
   [5, 'has segments of a fixed size', ['Math.min(retention / 4, 10000)', '700']],
-  [8, 'polls slowly', ['POLL_MS = 10', 'POLL_MS = 400']],
+  [8, 'polls slowly', ['POLL_MS = 20', 'POLL_MS = 400']],
   [9, 'truncates one batch at a time', ['Math.min(shared.end, this.log.endOf(shared.epoch).end)', 'offset - 1']],
 ];

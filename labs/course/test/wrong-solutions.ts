@@ -5,7 +5,7 @@ import type { Edit } from './attempt.ts';
 type Wrong = readonly [stage: number, mistake: string, kind: Failure['kind'], ...edits: Edit[]];
 
 const without = (text: string): Edit => [text, ''];
-const REAL_FILES: Edit = ['class Broker', "import fs from 'node:fs';\nclass Broker"];
+const REAL_FILES: Edit = ['class Broker', "const fs = require('node:fs');\nclass Broker"];
 
 export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [1, 'acknowledges the offset of the last record', 'too-long', ['{ offset }', '{ offset: this.records.length - 1 }']],
@@ -142,7 +142,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
     7,
     'keeps its groups in a real file',
     'wrong-committed',
-    ['export class Groups', "import fs from 'node:fs';\nexport class Groups"],
+    ['class Groups', "const fs = require('node:fs');\nclass Groups"],
     [
       "recoverEntries('groups').map(({ entry }) => entry)",
       "fs.existsSync('g') ? JSON.parse(fs.readFileSync('g')) : []",
@@ -161,7 +161,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     8,
     'waits for only one follower',
-    'lost',
+    'premature',
     ['...this.followerEnds.values()', 'Math.max(0, ...this.followerEnds.values())'],
   ],
   [8, 'lets a fetch pass the high watermark', 'lost', ['end = this.replica.highWatermark', 'end = this.log.flushed']],

@@ -28,7 +28,7 @@ export function solution(stage: number, edit?: readonly [from: string, to: strin
   const sources = sourcesOf(stage, 'node');
   if (edit) expect([...sources.values()].join()).toContain(edit[0]);
   for (const [name, text] of sources) writeFileSync(join(directory, name), edit ? text.replace(...edit) : text);
-  const launch = { directory, command: [process.execPath, 'broker.mjs'], env: process.env, timeoutMs: 60_000 };
+  const launch = { directory, command: [process.execPath, 'broker.cjs'], env: process.env, timeoutMs: 60_000 };
   const dataDir = join(directory, 'data');
   return { launch, stage, dataDir, port: 0, retention: 1_000_000, partitions: 1, report() {}, onStderr() {} };
 }

@@ -4,7 +4,7 @@ import java.util.Map;
 
 /** Replicates a log. Followers pull from the leader, and each pull tells the leader how much they have made durable. */
 final class Replica {
-  private static final int POLL_MS = 10;
+  private static final int POLL_MS = 20;
   private static final int PULL_RECORDS = 500;
 
   private final Log log;

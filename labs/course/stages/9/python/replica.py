@@ -5,7 +5,7 @@ from __future__ import annotations
 from log import Log
 from machine import after, send
 
-POLL_MS = 10
+POLL_MS = 20
 PULL_RECORDS = 500
 
 

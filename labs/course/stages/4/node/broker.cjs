@@ -1,5 +1,5 @@
-import { appendEntry, recoverEntries } from './entries.mjs';
-import { after, disk, reply, run } from './machine.mjs';
+const { appendEntry, recoverEntries } = require('./entries.cjs');
+const { after, disk, reply, run } = require('./machine.cjs');
 
 class Broker {
   /** The requests that the next fsync will acknowledge. */

@@ -1,8 +1,8 @@
 // The generation and the committed offsets of each consumer group, kept as a log of changes.
-import { appendEntry, recoverEntries } from './entries.mjs';
-import { disk } from './machine.mjs';
+const { appendEntry, recoverEntries } = require('./entries.cjs');
+const { disk } = require('./machine.cjs');
 
-export class Groups {
+class Groups {
   /** The last entry of a key wins, as in a compacted topic. */
   values = new Map(recoverEntries('groups').map(({ entry }) => entry));
 
@@ -28,3 +28,5 @@ export class Groups {
     this.values.set(key, value);
   }
 }
+
+module.exports = { Groups };

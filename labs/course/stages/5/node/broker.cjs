@@ -1,22 +1,16 @@
-// Serves the requests for one log.
-import { after, reply } from './machine.mjs';
+const { Log } = require('./log.cjs');
+const { after, reply, run } = require('./machine.cjs');
 
-export class Partition {
+class Broker {
   /** The requests that the next fsync will acknowledge. */
   waiting = [];
 
-  constructor(log) {
-    this.log = log;
+  recover({ retention }) {
+    this.log = new Log(0, retention);
   }
 
   produce(request) {
-    const { producer, sequence, records } = request;
-    const recent = this.log.recentOf(producer);
-    const original = recent.find((batch) => batch.sequence === sequence);
-    if (producer !== undefined && original === undefined && sequence !== (recent.at(-1)?.next ?? 0))
-      return reply(request, { error: 'OUT_OF_ORDER_SEQUENCE' });
-    // A retry waits too, because its original may not be durable yet.
-    const offset = original?.offset ?? this.log.append({ producer, sequence, records });
+    const offset = this.log.append({ records: request.records });
     // The timer fires after the requests that are already queued, so they share its fsync.
     if (this.waiting.length === 0) after(0, () => this.flush());
     this.waiting.push({ request, offset });
@@ -33,3 +27,5 @@ export class Partition {
     reply(request, { records, start: this.log.start, end });
   }
 }
+
+run(Broker);

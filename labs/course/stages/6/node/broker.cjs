@@ -1,5 +1,5 @@
-import { Log } from './log.mjs';
-import { after, reply, run } from './machine.mjs';
+const { Log } = require('./log.cjs');
+const { after, reply, run } = require('./machine.cjs');
 
 class Broker {
   /** The requests that the next fsync will acknowledge. */

@@ -1,4 +1,4 @@
-import { disk, reply, run } from './machine.mjs';
+const { disk, reply, run } = require('./machine.cjs');
 
 class Broker {
   recover() {

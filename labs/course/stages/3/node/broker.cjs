@@ -1,5 +1,5 @@
-import { appendEntry, recoverEntries } from './entries.mjs';
-import { disk, reply, run } from './machine.mjs';
+const { appendEntry, recoverEntries } = require('./entries.cjs');
+const { disk, reply, run } = require('./machine.cjs');
 
 class Broker {
   recover() {

@@ -1,5 +1,5 @@
-// Your message queue. machine.mjs calls one method per event, and also has your disk, timers and network.
-import { reply, run } from './machine.mjs';
+// Your message queue. machine.cjs calls one method per event, and also has your disk, timers and network.
+const { reply, run } = require('./machine.cjs');
 
 class Broker {
   /** Called once when the process starts. You need it from stage 2. */

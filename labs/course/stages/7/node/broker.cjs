@@ -1,13 +1,12 @@
-import { Groups } from './groups.mjs';
-import { Log } from './log.mjs';
-import { crc32, reply, run } from './machine.mjs';
-import { Partition } from './partition.mjs';
+const { Groups } = require('./groups.cjs');
+const { Log } = require('./log.cjs');
+const { crc32, reply, run } = require('./machine.cjs');
+const { Partition } = require('./partition.cjs');
 
 class Broker {
   partitions = new Map();
 
-  recover({ node, retention }) {
-    this.node = node;
+  recover({ retention }) {
     this.retention = retention;
     this.groups = new Groups();
   }
@@ -40,14 +39,6 @@ class Broker {
 
   committed(request) {
     reply(request, this.groups.committed(request));
-  }
-
-  role(role) {
-    this.partition(0).role(this.node, role);
-  }
-
-  message({ from, body }) {
-    this.partition(0).message(from, body);
   }
 }
 

@@ -1,11 +1,11 @@
 // Your node's disk, timers and network. They belong to mqlab, which you reach through stdin and stdout.
 // You do not need to change this file. Everything is synchronous: use no promises, real files or real timers.
-import { readSync, writeSync } from 'node:fs';
+const { readSync, writeSync } = require('node:fs');
 
 // Stdout carries the protocol, so your messages go to stderr. A failed check shows them.
 console.log = console.info = console.debug = (...values) => console.error(...values);
 
-export const disk = {
+const disk = {
   /** Appends a string or a Buffer, and creates the file if needed. */
   append: (file, data) => command({ type: 'append', file, data: Buffer.from(data).toString('base64') }),
   /** Returns a Buffer, by default of the whole file. A missing file is empty. */
@@ -21,24 +21,24 @@ export const disk = {
 };
 
 /** Responds to a request, now or during a later event. An error is `{ error: 'NAME' }`. */
-export function reply(request, fields = {}) {
+function reply(request, fields = {}) {
   command({ ...fields, type: 'reply', id: request.id });
 }
 
 /** Calls `callback` once, after `ms` milliseconds and after the events that are waiting then. */
-export function after(ms, callback) {
+function after(ms, callback) {
   const name = String(++timerCount);
   timers.set(name, callback);
   command({ type: 'timer', name, ms });
 }
 
 /** Sends any JSON value to another node, which receives it as the `body` of a `message` event. */
-export function send(to, body) {
+function send(to, body) {
   command({ type: 'send', to, body });
 }
 
 /** The CRC-32 of a string or a Buffer, as an unsigned integer. */
-export function crc32(data) {
+function crc32(data) {
   const bytes = Buffer.from(data);
   let crc = -1;
   for (let at = 0; at < bytes.length; at++) crc = CRC_TABLE[(crc ^ bytes[at]) & 0xff] ^ (crc >>> 8);
@@ -46,7 +46,7 @@ export function crc32(data) {
 }
 
 /** Creates your broker. For each event, calls its method that has the name of the event's type. */
-export function run(Broker) {
+function run(Broker) {
   let event = receive();
   // The first event has been read, so the constructor can already use the disk.
   const broker = new Broker();
@@ -103,3 +103,5 @@ function receive() {
   }
   return JSON.parse(Buffer.concat(chunks));
 }
+
+module.exports = { disk, reply, after, send, crc32, run };

@@ -1,9 +1,9 @@
 // A log of batches. Each segment is named after its base offset, and gets an index file when it is full.
 // Only the last segment can be torn, because a segment is durable before the next one is created.
-import { appendEntry, decode, recoverEntries } from './entries.mjs';
-import { disk } from './machine.mjs';
+const { appendEntry, decode, recoverEntries } = require('./entries.cjs');
+const { disk } = require('./machine.cjs');
 
-export class Log {
+class Log {
   constructor(partition, retention) {
     this.prefix = `${partition}-`;
     this.retention = retention;
@@ -17,9 +17,6 @@ export class Log {
     this.end = this.bases.at(-1);
     // [offset, position] for each batch of the last segment, and for its end.
     this.index = [[this.end, 0]];
-    const snapshot = this.end === 0 ? {} : JSON.parse(disk.read(this.file('snapshot')));
-    // The last five batches of each producer.
-    this.producers = new Map(snapshot.producers);
     for (const { entry, size } of recoverEntries(this.file('log'))) this.apply(entry, size);
     this.flushed = this.end;
   }
@@ -39,14 +36,6 @@ export class Log {
   apply(batch, size) {
     this.end += batch.records.length;
     this.index.push([this.end, this.index.at(-1)[1] + size]);
-    const { producer, sequence, offset, records } = batch;
-    if (producer === undefined) return;
-    const recent = [...this.recentOf(producer), { sequence, next: sequence + records.length, offset }];
-    this.producers.set(producer, recent.slice(-5));
-  }
-
-  recentOf(producer) {
-    return this.producers.get(producer) ?? [];
   }
 
   flush() {
@@ -57,8 +46,6 @@ export class Log {
   roll() {
     this.flush();
     this.save(this.file('index'), this.index);
-    // Recovery reads only the last segment, so it needs the state at that segment's start.
-    this.save(this.file('snapshot', this.end), { producers: [...this.producers] });
     this.bases.push(this.end);
     this.index = [[this.end, 0]];
     disk.append(this.file('log'), '');
@@ -103,3 +90,5 @@ export class Log {
     return names.map((name) => ({ name, base: Number.parseInt(name.slice(this.prefix.length), 10) }));
   }
 }
+
+module.exports = { Log };

@@ -1,10 +1,10 @@
 // The file format. An entry is one line: a checksum of eight hexadecimal digits, a space, and JSON.
-import { crc32, disk } from './machine.mjs';
+const { crc32, disk } = require('./machine.cjs');
 
 const checksumOf = (json) => crc32(json).toString(16).padStart(8, '0');
 
 /** Returns the number of bytes written. */
-export function appendEntry(file, entry) {
+function appendEntry(file, entry) {
   const json = JSON.stringify(entry);
   const line = Buffer.from(`${checksumOf(json)} ${json}\n`);
   disk.append(file, line);
@@ -12,7 +12,7 @@ export function appendEntry(file, entry) {
 }
 
 /** Returns each entry with its size in bytes, up to the first one that is incomplete or damaged. */
-export function decode(bytes) {
+function decode(bytes) {
   const entries = [];
   for (let start = 0, end; (end = bytes.indexOf('\n', start)) >= 0; start = end + 1) {
     const json = bytes.subarray(start + 9, end);
@@ -23,7 +23,7 @@ export function decode(bytes) {
 }
 
 /** Like `decode` for a whole file. Removes a torn tail, which would hide the entries that are appended after it. */
-export function recoverEntries(file) {
+function recoverEntries(file) {
   const entries = decode(disk.read(file));
   const validBytes = entries.reduce((sum, { size }) => sum + size, 0);
   disk.truncate(file, validBytes);
@@ -31,3 +31,5 @@ export function recoverEntries(file) {
   disk.fsync(file);
   return entries;
 }
+
+module.exports = { appendEntry, decode, recoverEntries };

@@ -1,9 +1,9 @@
 // A log of batches. Each segment is named after its base offset, and gets an index file when it is full.
 // Only the last segment can be torn, because a segment is durable before the next one is created.
-import { appendEntry, decode, recoverEntries } from './entries.mjs';
-import { disk } from './machine.mjs';
+const { appendEntry, decode, recoverEntries } = require('./entries.cjs');
+const { disk } = require('./machine.cjs');
 
-export class Log {
+class Log {
   constructor(partition, retention) {
     this.prefix = `${partition}-`;
     this.retention = retention;
@@ -124,3 +124,5 @@ export class Log {
     return names.map((name) => ({ name, base: Number.parseInt(name.slice(this.prefix.length), 10) }));
   }
 }
+
+module.exports = { Log };

@@ -1,4 +1,4 @@
-import { reply, run } from './machine.mjs';
+const { reply, run } = require('./machine.cjs');
 
 class Broker {
   recover() {

@@ -1,8 +1,8 @@
 // Serves the requests for one log.
-import { after, reply } from './machine.mjs';
-import { Replica } from './replica.mjs';
+const { after, reply } = require('./machine.cjs');
+const { Replica } = require('./replica.cjs');
 
-export class Partition {
+class Partition {
   /** The requests that wait for the high watermark. */
   waiting = [];
   isFlushDue = false;
@@ -20,7 +20,7 @@ export class Partition {
     if (producer !== undefined && original === undefined && sequence !== (recent.at(-1)?.next ?? 0))
       return reply(request, { error: 'OUT_OF_ORDER_SEQUENCE' });
     // A retry waits too, because its original may not be durable yet.
-    const offset = original?.offset ?? this.log.append({ epoch: this.replica.epoch, producer, sequence, records });
+    const offset = original?.offset ?? this.log.append({ producer, sequence, records });
     // The timer fires after the requests that are already queued, so they share its fsync.
     if (!this.isFlushDue) after(0, () => this.flush());
     this.isFlushDue = true;
@@ -42,8 +42,7 @@ export class Partition {
 
   role(node, role) {
     this.replica.role(node, role);
-    // Other records may take these offsets. The producers will retry.
-    for (const { request } of this.waiting.splice(0)) reply(request, { error: 'NOT_LEADER' });
+    this.acknowledge();
   }
 
   message(from, body) {
@@ -58,3 +57,5 @@ export class Partition {
     reply(request, { records, start: this.log.start, end });
   }
 }
+
+module.exports = { Partition };
