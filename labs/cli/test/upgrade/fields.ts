@@ -1,3 +1,5 @@
+import type { Judgment } from '../../../check/service/saved/judge-again.ts';
+
 /** The path and the type of each field. */
 function fieldsOf(value: unknown, path = ''): string[] {
   if (Array.isArray(value)) return [`${path}: array`, ...value.flatMap((each) => fieldsOf(each, `${path}[]`))];
@@ -17,4 +19,12 @@ export function missingFields(released: unknown, current: unknown): string[] {
       !fields.includes(`${pathOf(field)}: null`) &&
       !(field.endsWith(': null') && paths.has(pathOf(field))),
   );
+}
+
+/** Leaves out the text for people, which may change. */
+export function decisionsOf({ verdict, service, violations, warnings, reason, accepted }: Judgment): object {
+  const found = violations.map(({ kind, ids, fault, effect, effects, causeId, reproduced, attempts }) => {
+    return { kind, ids, fault, effect, effects, causeId, reproduced, attempts };
+  });
+  return { verdict, service, found, warnings: warnings.map(({ kind }) => kind), reason, accepted };
 }

@@ -5,26 +5,17 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checkService } from '../../../check/service/check-service.ts';
-import type { Judgment } from '../../../check/service/saved/judge-again.ts';
 import { directoryFor } from '../../../check/service/test/checks.ts';
 import { savedTestOf } from '../../capacity-calibration.ts';
 import { optionsOf } from '../../check-options.ts';
 import { planOf } from '../capacity.ts';
-import { missingFields } from './fields.ts';
+import { decisionsOf, missingFields } from './fields.ts';
 import { gateBilling } from './program-f02b1aa8.ts';
 
 const cwd = join(import.meta.dirname, 'check-f02b1aa8');
 const read = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
 const mqlab = (...args: string[]) =>
   spawnSync(process.execPath, [join(import.meta.dirname, '../../main.ts'), ...args], { encoding: 'utf8' });
-
-/** Leaves out the text for people, which may change. */
-function decisionsOf({ verdict, service, violations, warnings, reason, accepted }: Judgment): object {
-  const found = violations.map(({ kind, ids, fault, effect, effects, causeId, reproduced, attempts }) => {
-    return { kind, ids, fault, effect, effects, causeId, reproduced, attempts };
-  });
-  return { verdict, service, found, warnings: warnings.map(({ kind }) => kind), reason, accepted };
-}
 
 test.each([
   ['kafka-fail', 1],
