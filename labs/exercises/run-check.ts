@@ -84,6 +84,7 @@ async function checkOn(
   try {
     return await checkAndCollect(options, undefined, {
       isBrief: true,
+      ownsStores: true,
       plansMax: 1,
       // An exercise lists its faults.
       skipsRecovery: true,

@@ -21,8 +21,10 @@ export type {
   TopicOptions,
 } from '../check/service/options.ts';
 export {
+  type ChangedEntries,
   CheckSetupError,
   type EffectResult,
+  type ExistingDataResult,
   type ServiceResult,
   type UnjudgedWrite,
   type Violation,

@@ -1,6 +1,7 @@
 /** A check from its settings to its result, on real or simulated rigs. */
 import type { Fault } from './plan/fault.ts';
 import { resultOf } from './report/assemble.ts';
+import { dataLines, existingDataOf, firstOffsetLines } from './report/existing-data.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
 import type { Rig } from './rig/rig.ts';
 import type { Settings } from './rig/setup.ts';
@@ -9,6 +10,7 @@ import { errorOfJob } from './search/apart.ts';
 import { FaultSearch } from './search/search.ts';
 import { maskedError } from './secrets/data.ts';
 import { soak } from './soak.ts';
+import { Changes } from './stores/existing/changes.ts';
 
 export interface CheckContext {
   /** The fault of a replay. */
@@ -29,21 +31,25 @@ export async function checkOnRigs(
   { only, found = [], collector, tokenFor }: CheckContext,
 ): Promise<ServiceResult> {
   let lastNumbers: number[] = [];
+  const ofAllRounds = jobs.map((each) => ({ ...each, changes: each.changes ?? new Changes() }));
   let hasLateWork = only?.hasLateWork ?? false;
   const round = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
     const rigs = await openAll(
-      jobs.map((each, at) => open({ ...each, ...changes, hasLateWork, lastNumber: lastNumbers[at] })),
+      ofAllRounds.map((each, at) => open({ ...each, ...changes, hasLateWork, lastNumber: lastNumbers[at] })),
     );
     const search = new FaultSearch(...rigs);
     try {
-      await search.search(only, soakMs);
+      // The changes to existing entries are counted when a rig closes.
+      await search.search(only, soakMs).finally(() => closeAll(rigs));
     } catch (error) {
       if (!(error instanceof CheckSetupError)) throw error;
-      const notes = [...found, ...(search.rig.broker.notes ?? [])].map((text) => `Found: ${text}`);
-      const full = new CheckSetupError([error.message, ...notes].join('\n'), error);
+      const notes = [...found, ...(search.rig.broker.notes ?? []), ...firstOffsetLines(search.rig)];
+      const data = dataLines(existingDataOf(rigs)).map((text) => `Data: ${text}`);
+      const full = new CheckSetupError(
+        [error.message, ...data, ...notes.map((text) => `Found: ${text}`)].join('\n'),
+        error,
+      );
       throw rigs.reduce<unknown>((masked, { masks }) => maskedError(masked, masks), full);
-    } finally {
-      await closeAll(rigs);
     }
     lastNumbers = rigs.map(({ conversation }) => conversation.messages.lastNumber ?? 0);
     if (search.hasSeenLateWork && search.found.size === 0) {

@@ -121,6 +121,8 @@ export interface ServiceCheck {
   readonly setup?: string | StepOptions;
   /** Starts the group at the first message whatever `auto.offset.reset` says, as if it had committed before. */
   readonly existingGroup?: boolean;
+  /** The offset of each partition's first record. Default: 0 if the stores are empty, and otherwise one that is new to them. */
+  readonly firstOffset?: number;
   /** For producers: a shell command that hands `{id}` to the service. Exit code 0 is the acknowledgement. */
   readonly send?: string;
 

@@ -106,6 +106,32 @@ export interface UnjudgedWrite {
   readonly isGuess: boolean;
 }
 
+/** The entries of one table, index or pattern of keys that existed before the check, and that changed during it. */
+export interface ChangedEntries {
+  /** The name of the dependency. */
+  readonly store: string;
+  readonly name: string;
+  /** The word for an entry, such as `row` or `object`. */
+  readonly unit: string;
+  readonly changed: number;
+  readonly deleted: number;
+  /** The columns or fields that changed, where mqlab compares them. */
+  readonly columns: readonly string[];
+  /** The keys of up to three of the entries. */
+  readonly examples: readonly string[];
+  /** Further entries may have changed, which mqlab could not compare. */
+  readonly isLowerBound: boolean;
+  /** With several jobs: the one whose store it is. */
+  readonly job?: number;
+}
+
+/** What the check did to the data that the stores had before it. */
+export interface ExistingDataResult {
+  readonly changes: readonly ChangedEntries[];
+  /** One sentence for each store that mqlab could not guard. `changes` may be incomplete for those. */
+  readonly unguarded: readonly string[];
+}
+
 /** What the service did when one message's call kept failing. */
 export interface RetryPolicy {
   /** The dependency, `Produce` or `basic.publish`. Among several services, it starts with `SERVICE/`. */
@@ -157,6 +183,8 @@ export interface ServiceResult {
   readonly unjudged?: readonly UnjudgedWrite[];
   /** Absent only in a saved result of an earlier release. */
   readonly retries?: readonly RetryPolicy[];
+  /** Absent if mqlab knew of no store with data, and in a saved result of an earlier release. */
+  readonly existingData?: ExistingDataResult | undefined;
   /** `total` includes the faults that could not be tried. */
   readonly faults: { readonly tried: number; readonly total: number };
   /** The most that the service was put through. 0 means that it was not tried. */

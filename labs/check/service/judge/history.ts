@@ -28,6 +28,8 @@ export interface Slot extends Lane {
 export interface Records extends Lane {
   /** In the order of the lane. */
   readonly records: readonly { readonly id: string; readonly position: number }[];
+  /** The service saw each position and offset higher by this. */
+  readonly shift?: number;
 }
 
 export type { Acknowledgement, Departure };

@@ -3,7 +3,7 @@ import { type CallEvent, isCall } from './failed-calls.ts';
 import type { Event, History, Slot } from './history.ts';
 
 export interface Delivery extends Slot, Pick<Event, 'process' | 'atMs'> {
-  /** Set if the message was below this committed offset. */
+  /** Set if the message was below this committed offset, as the service saw it. */
   readonly committed?: number | undefined;
 }
 
@@ -44,9 +44,16 @@ export function trailsIn(history: History): Map<string, Trail> {
     if (event.type === 'stored') for (const { id } of event.records) of(id).isSentAgain ||= event.isCopy === true;
     if (event.type === 'acknowledged') for (const { id } of event.records) of(id).acknowledgements.push(event);
     if (event.type !== 'delivered') continue;
-    const { source, lane, process, atMs, committed = 0 } = event;
+    const { source, lane, process, atMs, committed = 0, shift = 0 } = event;
     for (const { id, position } of event.records) {
-      const delivery = { source, lane, position, process, atMs, ...(position < committed && { committed }) };
+      const delivery = {
+        source,
+        lane,
+        position,
+        process,
+        atMs,
+        ...(position < committed && { committed: committed + shift }),
+      };
       of(id).deliveries.push(delivery);
       if (!isFirst(`${id} ${lane} ${position}`) || event.isRedelivered) of(id).redeliveries.push(delivery);
     }

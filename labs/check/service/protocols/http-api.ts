@@ -1,5 +1,5 @@
 /** What a store that speaks HTTP implements. `http.ts` does the framing, and the API gives requests their meaning. */
-import type { Headers } from './http-message.ts';
+import { contentOf, type Headers } from './http-message.ts';
 import type { HttpResponse, Request, Response, TransientError } from './protocol.ts';
 import type { Mask } from './text.ts';
 
@@ -28,9 +28,7 @@ export interface ApiError extends TransientError {
 /** One request to a store. What it leaves out is as for any HTTP request. */
 export interface Operation
   extends Pick<Request, 'role'>,
-    Partial<
-      Pick<Request, 'text' | 'label' | 'shape' | 'targets' | 'accesses' | 'database' | 'location' | 'readLocation'>
-    > {
+    Partial<Pick<Request, 'text' | 'label' | 'shape' | 'targets' | 'accesses' | 'database' | 'location'>> {
   /** The first is used for a call that keeps failing. Those of any HTTP server follow them. */
   readonly errors?: readonly ApiError[];
   /** Corrects what the status alone says. */
@@ -42,6 +40,12 @@ export interface HttpApi {
   isOwn(response: HttpResponse): boolean;
   /** Undefined if the request is not for the store. It is then judged as a request to any HTTP server. */
   operationOf(request: HttpRequest, mask?: Mask): Operation | undefined;
+}
+
+/** @param content The body without its transfer encoding. */
+export function httpRequestOf([method, target]: readonly string[], headers: Headers, content: Buffer): HttpRequest {
+  const [, path = '', query] = /^(?:\w+:\/\/[^/]*)?([^?]*)(.*)/.exec(target!)!;
+  return { method: method!, path, query: new URLSearchParams(query), headers, body: contentOf(content, headers) };
 }
 
 /** @param headers By lower-case name. */

@@ -16,7 +16,6 @@ export function gatewayError(status: number): HttpResponse {
   return httpResponse(status, '', status === 429 ? { 'retry-after': '1' } : {});
 }
 
-/** False also for a body whose head the server already has, after `Expect: 100-continue`. */
 export function isKeptAlive({ bytes }: Request): boolean {
   const head = bytes.toString('latin1', 0, Math.max(0, bytes.indexOf('\r\n\r\n')));
   return /^[A-Z]+ \S+ HTTP\/1\.1(\r|$)/.test(head) && !/^connection:.*\bclose\b/im.test(head);

@@ -82,6 +82,15 @@ export function withHost(request: Buffer, host: string): Buffer {
   return Buffer.concat([Buffer.from(replaced, 'latin1'), request.subarray(end)]);
 }
 
+/** Removes `Expect: 100-continue` from a whole request, unless a signature covers it. */
+export function withoutExpect(request: Buffer): Buffer {
+  const end = request.indexOf('\r\n\r\n');
+  const head = request.toString('latin1', 0, Math.max(0, end));
+  const rest = head.replace(/\r\nexpect:\s*100-continue[^\r]*/i, '');
+  if (rest === head || /SignedHeaders=[^\s,&]*expect/i.test(head)) return request;
+  return Buffer.concat([Buffer.from(rest, 'latin1'), request.subarray(end)]);
+}
+
 export function withBody(request: Buffer, body: Buffer): Buffer {
   return framed(request.toString('latin1', 0, request.indexOf('\r\n\r\n')).split('\r\n'), body);
 }

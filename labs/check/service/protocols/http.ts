@@ -1,10 +1,12 @@
 /**
- * HTTP/1.1. A request is a head with its body. With `Expect: 100-continue` the head is a request of its own, because
- * the client waits. A response body is not kept beyond its start, so it can have any size.
+ * HTTP/1.1. A request is a head with its body. A response body is not kept beyond its start, so it can have any size.
+ *
+ * Invariant: the server gets no head without its body, because some servers would store an empty object. The proxy
+ * therefore responds to `Expect: 100-continue` itself.
  */
 
 import { attempt } from '../attempt.ts';
-import type { ApiError, HttpApi, HttpResponse, Operation } from './http-api.ts';
+import { type ApiError, type HttpApi, type HttpResponse, httpRequestOf, type Operation } from './http-api.ts';
 import { gatewayError, HTTP_ERRORS } from './http-errors.ts';
 import {
   contentLength,
@@ -18,6 +20,7 @@ import {
   SIGNATURE,
   STATUS_LINE,
   withBody,
+  withoutExpect,
 } from './http-framing.ts';
 import { contentOf, describeHttp, responseText } from './http-message.ts';
 import {
@@ -27,12 +30,12 @@ import {
   type Request,
   type Response,
   type Session,
-  sessionRequest,
   type TransientError,
 } from './protocol.ts';
 import { type Mask, RESPONSE_CHARACTERS_MAX } from './text.ts';
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
+const CONTINUE = Buffer.from('HTTP/1.1 100 Continue\r\n\r\n');
 
 interface Download {
   readonly head: Head;
@@ -60,10 +63,10 @@ export const http: Protocol = {
 export class HttpSession implements Session {
   readonly inTransaction = false;
   continuesAs?: 'tcp';
-  /** Each has the requests that one final response completes. */
-  readonly #exchanges: { readonly method: string; readonly requests: Request[] }[] = [];
-  /** A head with `Expect` whose body has not arrived. */
-  #announced: Head | null = null;
+  /** The requests without a final response. */
+  readonly #exchanges: { readonly method: string; readonly request: Request }[] = [];
+  /** Set while the body of a head with `Expect` is incomplete. */
+  #continue: 'due' | 'sent' | undefined;
   #download: Download | null = null;
   readonly #mask: Mask | undefined;
   readonly #api: HttpApi | undefined;
@@ -77,36 +80,30 @@ export class HttpSession implements Session {
   }
 
   readRequest(input: Buffer): Request | null {
-    const head = this.#announced ?? readHead(input, REQUEST_LINE);
+    const head = readHead(input, REQUEST_LINE);
     if (head === null) return null;
-    const method = head.line[0]!;
-    const hasBody = isChunked(head) || contentLength(head) > 0;
-    if (this.#announced === null && hasBody && /100-continue/i.test(head.headers.get('expect') ?? '')) {
-      this.#announced = head;
-      const request = sessionRequest(input.subarray(0, head.size), 'Expect: 100-continue');
-      this.#exchanges.push({ method, requests: [request] });
-      return request;
+    const body = readBody(input, head.size, head);
+    if (body === null) {
+      if (/100-continue/i.test(head.headers.get('expect') ?? '')) this.#continue ??= 'due';
+      return null;
     }
-    const body = readBody(input, this.#announced === null ? head.size : 0, head);
-    if (body === null) return null;
     const request = this.#describe(head, body.content, input.subarray(0, body.end));
-    if (this.#announced === null) this.#exchanges.push({ method, requests: [request] });
-    else this.#exchanges.at(-1)!.requests.push(request);
-    this.#announced = null;
+    this.#exchanges.push({ method: head.line[0]!, request });
+    this.#continue = undefined;
     return request;
+  }
+
+  takeInterim(): Buffer | undefined {
+    if (this.#continue !== 'due' || this.#exchanges.length > 0) return undefined;
+    this.#continue = 'sent';
+    return CONTINUE;
   }
 
   #describe({ line, headers }: Head, content: Buffer, bytes: Buffer): Request {
     const [method, target] = line as [string, string];
     const plain = { ...describeHttp(method, target, headers, content, this.#mask), bytes, expectsResponse: true };
-    const [, path = '', query] = /^(?:\w+:\/\/[^/]*)?([^?]*)(.*)/.exec(target)!;
-    // The server rejects a malformed body, and the connection goes on.
-    const operation = attempt(() =>
-      this.#api?.operationOf(
-        { method, path, query: new URLSearchParams(query), headers, body: contentOf(content, headers) },
-        this.#mask,
-      ),
-    );
+    // The server rejects a malformed body, and the connection continues.
+    const operation = attempt(() => this.#api?.operationOf(httpRequestOf(line, headers, content), this.#mask));
     if (operation === undefined) return plain;
     const { errors = [], outcomeOf, ...meaning } = operation;
     const request = {
@@ -121,7 +118,6 @@ export class HttpSession implements Session {
 
   /** Only a partial failure needs the server. The proxy sends any other error itself. */
   fail([request, ...others]: readonly Request[], error: TransientError): boolean {
-    // After `Expect: 100-continue`, the server has the head already.
     const head = attempt(() => readHead(request!.bytes, REQUEST_LINE));
     if (!head || others.length > 0 || SIGNATURE.test(head.headers.get('authorization') ?? '')) return false;
     const partial = this.#errorOf(request!, error)?.partial?.();
@@ -140,7 +136,7 @@ export class HttpSession implements Session {
 
   toServer(request: Request): Buffer {
     const partial = this.#partial.get(request);
-    return partial === undefined ? request.bytes : withBody(request.bytes, partial.body);
+    return withoutExpect(partial === undefined ? request.bytes : withBody(request.bytes, partial.body));
   }
 
   replace(bytes: Buffer): Replacement | null {
@@ -153,7 +149,7 @@ export class HttpSession implements Session {
 
   /** The request whose response comes next. */
   get #awaited(): Request | undefined {
-    return this.#exchanges[0]?.requests.at(-1);
+    return this.#exchanges[0]?.request;
   }
 
   readResponse(bytes: Buffer, respond: (response: Response) => void): number {
@@ -167,16 +163,10 @@ export class HttpSession implements Session {
     if (head === null) return 0;
     const status = Number(head.line[0]);
     const exchange = this.#exchanges[0];
-    if (status < 200 && status !== 101) {
-      const isAwaited = status === 100 && exchange?.requests[0]?.role === 'session';
-      if (isAwaited) respond({ request: exchange.requests.shift()!, text: '', outcome: '100', isError: false });
-      return head.size;
-    }
+    if (status < 200 && status !== 101) return head.size;
     const isEmpty = exchange?.method === 'HEAD' || [101, 204, 304].includes(status);
     const endsWithClose = !isEmpty && !isChunked(head) && !head.headers.has('content-length');
-    // After an early response, the client may or may not send the body that it announced.
-    const isEarly = this.#announced !== null && this.#exchanges.length === 1;
-    if (status === 101 || isEarly) this.continuesAs = 'tcp';
+    if (status === 101) this.continuesAs = 'tcp';
     const bytesLeft = endsWithClose ? Number.POSITIVE_INFINITY : isChunked(head) ? 0 : contentLength(head);
     this.#download = { head, kept: [], keptBytes: 0, bytesLeft, isChunked: isChunked(head) };
     if (isEmpty || this.continuesAs || (bytesLeft === 0 && !isChunked(head))) this.#finish(this.#download, respond);
@@ -210,10 +200,10 @@ export class HttpSession implements Session {
     const body = Buffer.concat(kept);
     const text = responseText(body, head.headers);
     const outcome = head.line[0]!;
-    for (const request of this.#exchanges.shift()?.requests ?? []) {
-      const own = attempt(() => this.#operations.get(request)?.outcomeOf?.(responseOf(head, body)));
-      respond({ request, text, outcome, isError: Number(outcome) >= 400, ...own });
-    }
+    const request = this.#exchanges.shift()?.request;
+    if (request === undefined) return;
+    const own = attempt(() => this.#operations.get(request)?.outcomeOf?.(responseOf(head, body)));
+    respond({ request, text, outcome, isError: Number(outcome) >= 400, ...own });
   }
 }
 

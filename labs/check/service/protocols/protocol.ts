@@ -56,8 +56,6 @@ export interface Request {
   readonly accesses?: readonly Access[];
   /** The object whose whole content it replaces. */
   readonly location?: string;
-  /** The object whose content it gets. */
-  readonly readLocation?: string;
   /** They come before those of its protocol. */
   readonly ownErrors?: readonly TransientError[];
   /** For a protocol whose transactions are not bound to a connection. Null outside a transaction. */
@@ -143,6 +141,8 @@ export interface Session {
   readonly continuesAs?: 'tls' | 'tcp';
   /** Decodes the request at the start of `bytes`. Returns null, and changes no state, if it is incomplete. */
   readRequest(bytes: Buffer): Request | null;
+  /** What the client waits for before it sends the rest of its incomplete request. It is returned once. */
+  takeInterim?(): Buffer | undefined;
   /** Consumes one frame and reports the responses that it completes. Returns its size, or 0 if it is incomplete. */
   readResponse(bytes: Buffer, respond: (response: Response) => void): number;
   /** As in the `Decoder` of `../stores/detect.ts`. */

@@ -24,6 +24,7 @@ import { REACTION_MS } from '../timing.ts';
 import { adviceFor } from './advice.ts';
 import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './avoidable.ts';
 import { clientOf } from './clients.ts';
+import { existingDataOf, firstOffsetLines } from './existing-data.ts';
 import { explained, warningOf } from './explain.ts';
 import { cutLogLine, storyOf } from './story.ts';
 import { violationLine } from './wording.ts';
@@ -131,6 +132,7 @@ export function resultOf(
       avoidable.filter(isNew),
     ),
     unjudged: rig.accounts.rows,
+    ...existingDataOf(jobs.map((job) => job.rig)),
     retries: all(({ policies }) => policies.values()),
     faults: { tried, total },
     limits: {
@@ -149,6 +151,7 @@ export function resultOf(
     discovered: [
       ...discovered,
       ...(rig.broker.notes ?? []),
+      ...firstOffsetLines(rig),
       ...new Set(all((job) => job.rig.deadLetters.guesses)),
       ...(violations.some(({ kind, fault }) => kind === 'stuck' && fault === 'none') ? [] : timerHintOf(profile)),
     ],

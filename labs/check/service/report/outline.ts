@@ -6,6 +6,7 @@ import { counted } from '../rig/effect-source.ts';
 import { acceptanceLines, entriesToPaste } from './acceptance.ts';
 import { backgroundOf } from './background.ts';
 import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';
+import { dataLines, isUntouched } from './existing-data.ts';
 import { gapLines, whatToDo } from './opening.ts';
 import {
   duplicateLines,
@@ -44,6 +45,7 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
     first === undefined ? fields('bad') : fields('bad', [headings.cause, first.cause], [headings.fix, first.fix]),
     { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
     fields('warn', ...gapLines(result).map((text): Field => ['Gap', text])),
+    fields(isUntouched(result) ? 'good' : 'warn', ...dataLines(result).map((text): Field => ['Data', text])),
     {
       type: 'table',
       columns: effectColumns(result),

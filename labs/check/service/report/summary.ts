@@ -5,6 +5,7 @@ import { PHRASES } from '../phrases/phrases.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';
 import { shortLogLine } from '../text/log-line.ts';
 import { acceptanceLines, entriesToPaste } from './acceptance.ts';
+import { dataLines } from './existing-data.ts';
 import { gapLines, whatToDo } from './opening.ts';
 import { padded, wrapped } from './wide-text.ts';
 import {
@@ -45,7 +46,11 @@ export function summaryLines(given: ServiceResult, report: string): string[] {
     ...(isFail
       ? violations.map((each) => findingLines(result, each))
       : [[hanging(`${verdict.toUpperCase()}  `, headline(result))]]),
-    [...(step === undefined ? [] : [labeled('Next', step)]), ...gapLines(result).map((text) => labeled('Gap', text))],
+    [
+      ...(step === undefined ? [] : [labeled('Next', step)]),
+      ...gapLines(result).map((text) => labeled('Gap', text)),
+      ...dataLines(result).map((text) => labeled('Data', text)),
+    ],
     isFail ? [] : outputLines(result),
     ...violations.map((each) => storyLines(result, each, violations.length > 1)),
     ...result.warnings.map(warningLines),

@@ -25,14 +25,12 @@ export interface Groups {
 }
 
 /**
- * Topics with partitions, whose leader the action `leader-change` replaces. The broker obeys `Instance.beforeFetch` and
- * `Conversation.hasFullFetches`.
+ * Topics with partitions, whose leader the action `leader-change` replaces. The broker obeys `Instance.beforeFetch`,
+ * `Conversation.hasFullFetches` and `Conversation.shift`.
  */
 export interface Partitions {
   count(topic: string): Promise<number>;
   grow(topic: string, count: number): Promise<void>;
-  /** Appends records that stand for no message. */
-  pad(topic: string, partition: number, count: number): Promise<void>;
   /** Deletes the records before each place. */
   truncate(starts: readonly Place[]): Promise<void>;
 }

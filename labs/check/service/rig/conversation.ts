@@ -20,11 +20,12 @@ import type { Action } from './action.ts';
 import { Background } from './background.ts';
 import { Excuses } from './excuses.ts';
 import { FinishedSteps } from './finished-steps.ts';
+import { Guards } from './guards.ts';
 import { EVENTS_MAX, makeRoom } from './history-bound.ts';
 import type { Instance } from './instance.ts';
 import type { Ledger } from './ledger.ts';
 import type { Message, Messages } from './messages.ts';
-import { ObjectGuards } from './object-guards.ts';
+import { OffsetShift } from './offset-shift.ts';
 import { Offsets } from './offsets.ts';
 import { Overwrites } from './overwrites.ts';
 
@@ -142,7 +143,8 @@ export class Conversation {
   readonly clock: Clock;
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
-  readonly objectGuards = new ObjectGuards();
+  readonly guards = new Guards();
+  shift = new OffsetShift();
   readonly overwrites = new Overwrites();
   readonly background = new Background();
   readonly traits: Traits = {
@@ -289,7 +291,8 @@ export class Conversation {
   }
 
   note<T extends EventData>(process: string, data: T): T {
-    const event = { ...data, process, atMs: this.now() };
+    const shift = 'lane' in data ? this.shift.of(data) : 0;
+    const event = { ...data, ...(shift > 0 && { shift }), process, atMs: this.now() };
     if (this.overflow === null && makeRoom(this.history)) this.history.push(event);
     else this.overflow ??= `over ${EVENTS_MAX} requests and other events, and too few were repeats`;
     for (const observe of this.observers) observe(event);

@@ -161,3 +161,27 @@ test("a held request does not get the server's response to its missing body", as
   await Promise.all([closed, once(client, 'close')]);
   expect(conversation.history.find(({ type }) => type === 'request')).not.toHaveProperty('outcome');
 });
+
+test.for([
+  ['pass', true, /^PUT \/a HTTP\/1.1\r\nContent-Length: \d+\r\n\r\norder-\d+$/],
+  ['pass', false, /^$/],
+  ['error', true, /^$/],
+  ['disconnect', true, /^$/],
+] as const)(
+  'after Expect: 100-continue, the server gets the whole request or nothing (%s, with a body: %s)',
+  async ([action, hasBody, expected]) => {
+    let received = '';
+    const server = createServer((socket) => {
+      socket.on('error', () => {}).on('data', (chunk) => (received += chunk));
+      socket.once('data', () => socket.write('HTTP/1.1 204 No Content\r\n\r\n'));
+    });
+    const { id, dial } = await open(server, action);
+    const closed = once(server, 'connection').then(([socket]) => new Promise((resolve) => socket.on('close', resolve)));
+    const client = dial();
+    client.write(`PUT /a HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: ${id.length}\r\n\r\n`);
+    expect(String(await once(client, 'data'))).toBe('HTTP/1.1 100 Continue\r\n\r\n');
+    client.resume().end(hasBody ? id : '');
+    await closed;
+    expect(received).toMatch(expected);
+  },
+);

@@ -6,8 +6,10 @@
  * - Requests on a connection keep their order. Those behind a held request wait.
  * - A held request is dropped if the instance closes the connection. A forwarded one still completes.
  * - A response is observed to its end, however it is split, also if the instance never gets it.
+ * - No byte of a request is forwarded before its guard and the faults have decided.
  * - Nothing is forwarded for a client of Kafka or RabbitMQ.
- * - Bytes pass unchanged, except for injected errors, HTTP's Host header and the negotiation of TLS and compression.
+ * - Bytes pass unchanged, except for injected errors, HTTP's Host and Expect headers, and the negotiation of TLS and
+ *   compression.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -17,7 +19,6 @@ import { attempt } from '../attempt.ts';
 import type { Clock } from '../clock.ts';
 import { brokerGreetedBy } from '../discovery/brokers/greeting.ts';
 import { type Listener, NETWORK, type Network, type Socket } from '../network.ts';
-import { http } from '../protocols/http.ts';
 import type { HttpResponse } from '../protocols/http-api.ts';
 import { gatewayError, isKeptAlive } from '../protocols/http-errors.ts';
 import { responseBytes, withHost } from '../protocols/http-framing.ts';
@@ -117,6 +118,8 @@ class ProxiedConnection {
   #start: 'new' | 'declined' | 'started' = 'new';
   #filter: CompressionFilter | undefined;
   #cancelFlush: (() => void) | undefined;
+  /** Set while a guard decides. */
+  #guarding: Promise<void> | undefined;
   #awaitsResponse = false;
   /** The forwarded requests whose responses may be incomplete. */
   #forwarded: Request[] = [];
@@ -187,6 +190,12 @@ class ProxiedConnection {
       return void this.#terminateTls(chunk, tlsRequest.size);
     this.#enqueue(this.#decoder.fromClient(chunk));
     if (this.#decoder.pendingBytes > 0) this.#flushLater();
+    this.#sendInterim();
+  }
+
+  #sendInterim(): void {
+    const interim = this.#decoder.takeInterim();
+    if (interim !== undefined && this.#client.writable) this.#client.write(interim);
   }
 
   /** If that fails, the client's next connections have TLS with the server itself. */
@@ -241,15 +250,19 @@ class ProxiedConnection {
   }
 
   #dispatch(): void {
-    if (this.#state !== 'gathering') return;
+    if (this.#state !== 'gathering' || this.#guarding !== undefined) return;
     this.#state = 'idle';
     if (this.#queued.length === 0) return;
     const { name, instance, conversation } = this.#route;
     const requests = this.#queued;
-    const guarded = conversation.objectGuards.check(name, requests);
+    const guarded = conversation.guards.check(name, requests, this.#decoder.protocol);
     if (guarded !== undefined) {
       this.#state = 'gathering';
-      return void guarded.then((isAllowed) => (isAllowed ? this.#dispatch() : this.#disconnect()));
+      this.#guarding = guarded.then((isAllowed) => {
+        this.#guarding = undefined;
+        return isAllowed ? this.#dispatch() : this.#disconnect();
+      });
+      return;
     }
     this.#queued = [];
     this.#queuedBytes = 0;
@@ -323,9 +336,7 @@ class ProxiedConnection {
   #release(requests: readonly Request[]): void {
     // The close of a killed instance may not have been noticed yet.
     if (this.#state !== 'holding' || !this.#route.instance.isAlive) return;
-    // After `Expect: 100-continue`, the head has gone with the old connection.
-    const canResend = this.#decoder.protocol === 'http' && http.matches(requests[0]!.bytes) === 'yes';
-    if (this.#server.destroyed && !canResend) return this.#disconnect();
+    if (this.#server.destroyed && this.#decoder.protocol !== 'http') return this.#disconnect();
     if (this.#server.destroyed) this.#connect();
     this.#forward(requests);
     this.#route.conversation.touch(this.#calls.requested);
@@ -376,6 +387,7 @@ class ProxiedConnection {
       if (this.#awaitsResponse) this.#cancelDrop ??= this.#clock.after(DROP_MS_MAX, this.#endDrop);
       else this.#closeServer();
     } else if (this.#state === 'closed' && !this.#awaitsResponse) this.#server.end();
+    else this.#sendInterim();
   }
 
   #onClientEnd(): void {
@@ -388,12 +400,13 @@ class ProxiedConnection {
       // A call that a shutdown cancels has not failed.
       if (!instance.isSignaled) this.#calls.onBreak(this.#queued);
     }
-    // A server that has the head of a held request responds to its missing body, which is no result of that request.
+    // A server may respond to a connection that closes without a request. That is no result of the held one.
     if (this.#state === 'holding' && this.#canRespond) this.#server.destroy();
-    // Bytes that were sent before the close still arrive, unless they are held.
+    // Bytes that were sent before the close still arrive, unless they are held or only a part of an HTTP request.
     this.#cancelFlush?.();
-    this.#flush();
+    if (this.#decoder.protocol !== 'http') this.#flush();
     this.#dispatch();
+    if (this.#guarding !== undefined) return void this.#guarding.then(() => this.#onClientEnd());
     this.#state = 'closed';
     this.#calls.onClientClose();
     // Some servers cancel a request when the connection closes.

@@ -93,8 +93,10 @@ export async function launch(
  * The way to the broker for `--seed`, `--reset` and `--effects`. It translates and creates what an instance's proxy
  * does. Their traffic gets no faults and is not the service's, so it reports to a separate conversation.
  */
-export async function openCommandProxy({ settings, broker, processes }: Surroundings): Promise<BrokerProxy> {
+export async function openCommandProxy(around: Surroundings): Promise<BrokerProxy> {
+  const { settings, broker, processes } = around;
   const conversation = new Conversation(await Messages.open(settings), settings.partitions, []);
+  conversation.shift = around.conversation.shift;
   return broker.openProxy(new Instance('Command', broker, processes), conversation);
 }
 

@@ -170,11 +170,11 @@ describe.for(Object.entries({ real, simulated }))('the %s machine', ([, { comman
     withInstance('ticks', async (_, rig) => {
       const { broker, conversation } = rig;
       await broker.partitions!.grow('orders', 3);
-      await broker.partitions!.pad('orders', 2, 4);
+      const input = broker.inputOf(rig);
+      await input.give([2, 2, 2, 2].map((partition) => conversation.messages.next(partition)));
       await broker.partitions!.truncate([{ topic: 'orders', partition: 2, offset: 4 }]);
       const [first, aborted, last] = [2, 2, 2].map((partition) => conversation.messages.next(partition));
       aborted!.isAborted = true;
-      const input = broker.inputOf(rig);
       for (const message of [first!, aborted!, last!]) await input.give([message]);
       // The abort marker has offset 6.
       expect([first, aborted, last].map((each) => each!.places[0]!.offset)).toEqual([4, 5, 7]);

@@ -7,6 +7,7 @@ import { entryOf } from '../stores/collection.ts';
 import { directoryFor } from '../test/checks.ts';
 import { IdPattern, similarId } from './id-pattern.ts';
 import { Messages } from './messages.ts';
+import { withId } from './templates.ts';
 
 const open = (more: ServiceCheck) => Messages.open(settingsOf({ command: 'x', topic: 'orders', ...more }));
 const UUID = /^[\da-f-]{36}$/;
@@ -80,4 +81,16 @@ test.for([
 
 test.for(['hex', 'hex8', 'hex129'])('--id-format %s is rejected with the lengths that are allowed', (idFormat) => {
   expect(() => open({ idFormat })).toThrow('hex16 to hex128');
+});
+
+test.for([
+  ['{"customer":{"id":7},"id":7,"amount":7}', '7', '{"customer":{"id":7},"id":900001,"amount":7}'],
+  ['{"id": "a\\/\\u8ba2", "n": 12345678901234567890}', 'a/订', '{"id": "900001", "n": 12345678901234567890}'],
+  [
+    '{"ID":"70001","after":{"no":70001,"url":"/o/70001"},"x":"700012"}',
+    '70001',
+    '{"ID":"900001","after":{"no":900001,"url":"/o/900001"},"x":"700012"}',
+  ],
+] as const)('the record %s of an input file loses its own id, and nothing else', ([record, own, expected]) => {
+  expect(withId(record, 'id', own, '900001')).toBe(expected);
 });

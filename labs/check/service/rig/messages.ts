@@ -1,8 +1,8 @@
 /**
  * Creates the messages of a check, and finds their ids in text.
  *
- * Invariant: an id is never used twice, and never occurred in the effects before the check. Runs therefore need no
- * reset between them.
+ * Invariant: an id is never used twice, and never occurred in the effects or the stores before the check. Runs
+ * therefore need no reset between them, and replace no existing entry.
  */
 
 import { resolve } from 'node:path';
@@ -12,6 +12,7 @@ import { type InputRecord, readInput } from '../../../kit/records-file/input.ts'
 import { fixedFormatOf, isFixedFormat, newFixedId } from '../id-formats.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Lens } from '../stores/collection.ts';
+import { Census } from '../stores/existing/census.ts';
 import { IdPattern, similarId } from './id-pattern.ts';
 import type { Place } from './place.ts';
 import type { Settings, Step } from './setup.ts';
@@ -66,8 +67,6 @@ export interface OwnedRecord {
 
 const DEFAULT_MESSAGE = '{"id":"{id}"}';
 const INPUT_RECORDS_MAX = 5000;
-/** An id such as `7` or `ab` would be found in unrelated text. */
-const AMBIGUOUS_ID = /^(\d{1,4}|.{0,3})$/;
 /** Consecutive messages of a partition share a key, so that one can overtake another. */
 const MESSAGES_PER_KEY = 3;
 /** The first ids of the jobs differ, which shows whether two of them share a database. */
@@ -86,6 +85,9 @@ export class Messages implements Lens {
   readonly #counts: number[] = [];
   /** The effects that existed before the check. */
   #earlierEffects = '';
+  #census = new Census();
+  /** With `--ordered`: the number in each shared key, by its rank. */
+  readonly #customers = new Map<number, number>();
   #number: number | undefined;
   #inputAt = 0;
   /** By id, the position of its record in the input file. */
@@ -114,7 +116,8 @@ export class Messages implements Lens {
     return this.#number;
   }
 
-  avoid(effects: readonly string[]): void {
+  avoid(effects: readonly string[], census = this.#census): void {
+    this.#census = census;
     this.#earlierEffects = effects.join('\n');
   }
 
@@ -140,7 +143,8 @@ export class Messages implements Lens {
     const record = input && withId(input.value, this.#settings.id!, input.key, id);
     const count = this.#counts[partition] ?? 0;
     this.#counts[partition] = count + 1;
-    const customer = partition + 1 + partitions * (Math.floor(count / MESSAGES_PER_KEY) % keys);
+    const rank = partition + 1 + partitions * (Math.floor(count / MESSAGES_PER_KEY) % keys);
+    const customer = ordered && !this.#census.isEmpty ? this.#newCustomer(rank) : rank;
     const isUuid = this.#format === 'uuid' && input === undefined;
     const isNumbered = input === undefined ? !isUuid && !isFixedFormat(this.#format) : !fixedFormatOf(id);
     const n = (isNumbered && /\d+$/.exec(id)?.[0]) || String(this.#nextNumber());
@@ -226,14 +230,22 @@ export class Messages implements Lens {
     return isKey && /^(long|int)$/.test(keyFormat ?? '') ? 'number' : 'order-{n}';
   }
 
-  /** Without a reset, the service may remember the ids of an earlier check. Only `--effects` lists those. */
+  /** The less mqlab knows about the stores, the larger is the range from which it draws the first number. */
   #nextNumber(): number {
     const { reset, isAutomatic, job = 1 } = this.#settings;
+    const { isComplete, isEmpty } = this.#census;
     const own = (job - 1) * IDS_PER_JOB;
     const between = (min: number, max: number): number => (min + this.#random.integer(max - min)) * 10_000;
-    if (isAutomatic || this.#format === 'number') this.#number ??= own + between(10_000, 90_000);
-    else this.#number ??= own + (reset === undefined || this.#input.length > 0 ? between(10, 100) : 0);
-    return ++this.#number;
+    if (isAutomatic || !isComplete || this.#format === 'number') this.#number ??= own + between(10_000, 90_000);
+    else this.#number ??= own + (reset === undefined || !isEmpty || this.#input.length > 0 ? between(10, 100) : 0);
+    do this.#number++;
+    while (this.#census.mayContain(String(this.#number)));
+    return this.#number;
+  }
+
+  /** A sink may name its entries by the key. */
+  #newCustomer(rank: number): number {
+    return this.#customers.get(rank) ?? this.#customers.set(rank, this.#nextNumber()).get(rank)!;
   }
 
   #newUuid(): string {
@@ -241,9 +253,9 @@ export class Messages implements Lens {
     return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
   }
 
-  /** Whether the id is a message's, or was in the effects before the check. */
+  /** Whether the id is a message's, or may have been in the effects or the stores before the check. */
   isUsed(id: string): boolean {
-    return this.#byId.has(id) || IdPattern.occurs(id, this.#earlierEffects);
+    return this.#byId.has(id) || this.#census.mayContain(id) || IdPattern.occurs(id, this.#earlierEffects);
   }
 
   #newId(): string {
@@ -256,11 +268,8 @@ export class Messages implements Lens {
     return id;
   }
 
-  /** A record is used again with a new id of the same form. A store may know the record's own id from earlier use. */
+  /** A new id of the same form. A file of real events has the ids of existing entries. */
   #idFor(own: string): string {
-    const { isAutomatic, lastNumber, job = 1 } = this.#settings;
-    if (!isAutomatic && lastNumber === undefined && job === 1 && !AMBIGUOUS_ID.test(own) && !this.isUsed(own))
-      return own;
     let id: string;
     do id = similarId(own, this.#nextNumber());
     while (this.isUsed(id));

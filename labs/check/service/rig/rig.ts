@@ -28,6 +28,7 @@ import { DeadLetters } from './dead-letters.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
 import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
+import type { ExistingData } from './existing-data.ts';
 import { commandEffects, functionEffects } from './given-effects.ts';
 import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
@@ -71,6 +72,7 @@ export class Rig implements Surroundings {
   readonly guards = new Set<() => void>();
   broker!: Broker;
   encoding!: Encoding;
+  existingData!: ExistingData;
   /** Set if mqlab finds the effects by itself. */
   stores: Stores | undefined;
   http: HttpStub | undefined;
@@ -229,7 +231,7 @@ export class Rig implements Surroundings {
     const { latest } = this;
     const { rejection } = this.broker;
     if (rejection) throw new CheckSetupError(`${this.settings.service} ${rejection}.`);
-    const { refusal } = this.conversation.objectGuards;
+    const { refusal } = this.conversation.guards;
     if (refusal) throw new CheckSetupError(refusal);
     if (this.#unhandled) throw new CheckSetupError(this.#unhandled);
     for (const [name, broker] of this.conversation.traits.brokerDependencies)
@@ -378,6 +380,7 @@ export class Rig implements Surroundings {
       this.#closers.push(() => proxy.close());
     }
     await this.#openEffects();
+    await this.#openStores();
     this.#tickAtMs = this.clock.real();
   }
 
@@ -405,12 +408,19 @@ export class Rig implements Surroundings {
     conversation.onHttpCall = (channel, shape, text, key) =>
       channel !== HTTP_CHANNEL && this.httpRoutes.add(`${channel} ${shape}`, text, key);
     conversation.onOverwrite = (url, replaced) => this.httpRoutes.overwrite(url, replaced);
-    const { guardObjects, recognizeApis, Stores } = await import('./stores.ts');
+  }
+
+  async #openStores(): Promise<void> {
+    const { settings, conversation, machine } = this;
+    const { recognizeApis, Stores } = await import('./stores.ts');
+    const { ExistingData } = await import('./existing-data.ts');
     if (settings.isAutomatic) {
-      this.stores = await Stores.open(settings, conversation, this.machine);
+      this.stores = await Stores.open(settings, conversation, machine);
       this.#closers.push(() => this.stores!.close());
     } else await recognizeApis(settings, conversation);
-    this.#closers.push(await guardObjects(settings, conversation, this.machine));
+    this.existingData = new ExistingData(settings, conversation, machine);
+    this.#closers.push(() => this.existingData.close());
+    if (!settings.ownsStores) await this.existingData.open(this.stores?.state);
   }
 
   async #close(): Promise<void> {

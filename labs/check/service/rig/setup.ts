@@ -3,6 +3,7 @@
 import type { Setting } from '../discovery/application.ts';
 import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
 import type { Dependency } from '../stores/address.ts';
+import type { Changes } from '../stores/existing/changes.ts';
 import type { BrokerFacts } from './broker-facts.ts';
 
 export interface Service {
@@ -44,6 +45,8 @@ export interface Tuning {
   readonly signal?: AbortSignal;
   /** How many of a seed's random plans are tried. Default: all. */
   readonly plansMax?: number;
+  /** The caller has created the stores for this check, so they have no data to protect. */
+  readonly ownsStores?: boolean;
   /** No fault is repeated with errors in the service's recovery. */
   readonly skipsRecovery?: boolean;
   /** An effect that is cheap to read, and whose writes pass through no proxy. It is read at each fault. */
@@ -95,6 +98,10 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly soakMs: number;
   /** The number in the last id of the round before. */
   readonly lastNumber?: number | undefined;
+  /** What the rounds before have done to existing entries. */
+  readonly changes?: Changes | undefined;
+  /** The stores in the service's configuration that no option names: the variables of servers, and SQLite files. */
+  readonly unnamed?: { readonly servers: readonly string[]; readonly files: readonly string[] };
   /** An earlier round has shown work on a slow timer, so the run without faults waits for it. */
   readonly hasLateWork?: boolean;
   /** The length of a round that was discarded. It counts toward the time limit. */
@@ -117,6 +124,7 @@ export function optionsIn({
   dependencies,
   faults,
   configured,
+  changes,
   command,
   effectsStdout,
   brokerDefinition,

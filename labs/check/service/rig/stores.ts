@@ -1,7 +1,5 @@
 /** The databases that mqlab reads itself, and the effects that it has learned in them. */
 import { resolve } from 'node:path';
-import { CheckSetupError } from '../result.ts';
-import { parseDependency } from '../stores/address.ts';
 import { audit } from '../stores/audit.ts';
 import {
   type Batch,
@@ -12,10 +10,8 @@ import {
   measure,
   type StateEffect,
 } from '../stores/learn.ts';
-import { SERVERS } from '../stores/list.ts';
-import { apiAt, loginOf } from '../stores/login.ts';
+import { apiAt } from '../stores/login.ts';
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
-import { NoLoginError } from '../stores/store.ts';
 import { isSameTable } from './background.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
@@ -39,12 +35,12 @@ export class Stores {
   latest: Snapshot = { collections: [] };
   /** The further effects that there would be if `--expect` overruled every guess. */
   overruled: readonly StateEffect[] = [];
-  readonly #state: State;
+  readonly state: State;
   readonly #lens: Lens;
   #learned: (Learned & { readonly batches: readonly Batch[] }) | undefined;
 
   private constructor(state: State, { messages }: Conversation) {
-    this.#state = state;
+    this.state = state;
     this.unread = state.unread;
     this.withoutLogin = state.withoutLogin;
     this.#lens = messages;
@@ -65,7 +61,7 @@ export class Stores {
 
   /** By effect: the name of its kind of store. */
   get products(): Record<string, string | undefined> {
-    return Object.fromEntries(this.effects.map(({ name, store }) => [name, this.#state.serverOf(store)?.name]));
+    return Object.fromEntries(this.effects.map(({ name, store }) => [name, this.state.serverOf(store)?.name]));
   }
 
   learn(batches: readonly Batch[], options: LearnOptions): Learned {
@@ -87,7 +83,7 @@ export class Stores {
 
   /** See `State.snapshot`. */
   async refresh(isThorough = false): Promise<Snapshot> {
-    const snapshot = await this.#state.snapshot(isThorough);
+    const snapshot = await this.state.snapshot(isThorough);
     const tables = await Promise.all(
       this.tables.map(async (source) => collectionOf(`${source.name} (latest)`, await rowsOf(source), this.#lens)),
     );
@@ -129,11 +125,11 @@ export class Stores {
   }
 
   close(): Promise<void> {
-    return this.#state.close();
+    return this.state.close();
   }
 }
 
-function targetsOf(settings: Settings, machine: Pick<Machine, 'env' | 'openStore'>): StoreTarget[] {
+export function targetsOf(settings: Settings, machine: Pick<Machine, 'env' | 'openStore'>): StoreTarget[] {
   const { dependencies, sqlite, readers = {}, cwd, services, readerEnv } = settings;
   const env = Object.assign({}, readerEnv, machine.env, ...services.toReversed().map((each) => each.env));
   return [
@@ -156,31 +152,7 @@ function namesRouteOf(dependency: string, { expectations, ignore = [], accept = 
   return names.some((each) => /^(\S+) (\*$|(POST|PUT|PATCH|DELETE) )/.exec(each)?.[1] === dependency);
 }
 
-/** Guards each recognized store for which mqlab has a login. Returns a function that closes the guards. */
-export async function guardObjects(
-  settings: Settings,
-  { wire, objectGuards }: Conversation,
-  machine: Pick<Machine, 'env'>,
-): Promise<() => void> {
-  for (const { name, text, env } of targetsOf(settings, machine)) {
-    const server = SERVERS.find(({ api }) => api !== undefined && api === wire.apis.get(name));
-    if (server?.openGuard === undefined) continue;
-    const dependency = parseDependency(name, text);
-    try {
-      objectGuards.all.set(name, await server.openGuard(loginOf(dependency, dependency.address, server, env)));
-    } catch (error) {
-      if (!(error instanceof NoLoginError))
-        throw new CheckSetupError(
-          `Cannot read ${name}: ${(error as Error).message}. Add --reader ${name}=URL with a login.`,
-        );
-    }
-  }
-  return () => {
-    for (const guard of objectGuards.all.values()) guard.close();
-  };
-}
-
-/** With `--effects`, no store is read, but one that speaks HTTP can still give its own errors. */
+/** With `--effects`, a store that speaks HTTP gives its own errors, even if mqlab has no login for it. */
 export async function recognizeApis({ dependencies }: Settings, { wire }: Conversation): Promise<void> {
   for (const each of dependencies.filter(({ product }) => product === 'http')) {
     const api = (await apiAt(each, each.address).catch(() => undefined))?.server.api;

@@ -2,6 +2,11 @@
 import { parse, stringify } from 'lossless-json';
 import { literal } from './id-pattern.ts';
 
+/** A string with the colon that makes it a name, a bracket, or any other value. */
+const JSON_TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|[{}[\]]|[^\s"{}[\],]+/g;
+/** An id such as `7` or `ab` can equal an unrelated value. */
+const AMBIGUOUS_ID = /^.{0,4}$/;
+
 /** Text in braces that is no placeholder stays. Inside a JSON string, a value is escaped. */
 export function fill(template: string, values: Readonly<Record<string, string | undefined>>): string {
   const isJson = /^\s*(\[|\{\s*")/.test(template);
@@ -29,10 +34,24 @@ export function fieldsOf(json: string): Record<string, string> {
   return Object.fromEntries(fields);
 }
 
-/** Only the id changes, so that large numbers and the order of the fields stay as they are. */
+/**
+ * Replaces the id in its field at the top level, and in any value that repeats it, because the service may name its entry
+ * by that one. Nothing else changes, so that large numbers and the order of the fields stay as they are.
+ */
 export function withId(json: string, field: string, own: string, id: string): string {
-  const pattern = new RegExp(`("${literal(field.trim())}"\\s*:\\s*"?)${literal(inJson(own))}`, 'i');
-  return json.replace(pattern, (_, start: string) => start + inJson(id));
+  const repeat = new RegExp(String.raw`(?<![\p{L}\d])${literal(own)}(?![\p{L}\d])`, 'gu');
+  let [depth, name] = [0, ''];
+  return json.replace(JSON_TOKEN, (token, string: string | undefined, colon: string | undefined) => {
+    const text: string = string === undefined ? token : JSON.parse(string);
+    if ('{['.includes(token)) depth++;
+    else if ('}]'.includes(token)) depth--;
+    else if (colon !== undefined) name = text;
+    else if (text === own && depth === 1 && name.trim().toLowerCase() === field.trim().toLowerCase())
+      return string === undefined && Number.isFinite(Number(id)) ? id : JSON.stringify(id);
+    else if (!AMBIGUOUS_ID.test(own) && (string === undefined ? text === own : text.search(repeat) >= 0))
+      return string === undefined ? id : JSON.stringify(text.replace(repeat, () => id));
+    return token;
+  });
 }
 
 function inJson(text: string): string {

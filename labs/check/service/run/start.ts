@@ -5,9 +5,8 @@ import { eventsOf } from '../judge/history.ts';
 import { usesPort } from '../rig/environment.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import { type Place, placeOf } from '../rig/place.ts';
+import { laneOf, type Place, placeOf } from '../rig/place.ts';
 import { type Rig, TimeLimitError } from '../rig/rig.ts';
-import { storedOffsetsIn } from '../stores/stored-offsets.ts';
 import {
   CONNECT_MS_MAX,
   CONSUMER_SILENCE_MS,
@@ -21,7 +20,6 @@ import { effectsError, startError } from './explain-setup.ts';
 const CANNOT_CONNECT = /refused|could not be established|brokers are down|NoBrokersAvailable|unable to connect/i;
 /** A service may start again after mqlab has adapted to it. */
 const ATTEMPTS_MAX = 3;
-const FILLER_RECORDS_MAX = 200_000;
 
 interface Started {
   /** Given to the service, and not yet waited for. */
@@ -48,7 +46,7 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     () => true,
     (error: unknown) => (error instanceof TimeLimitError ? Promise.reject(error) : false),
   );
-  await avoidEarlierIds(rig);
+  await rig.existingData.chooseNumbers(await listedEffects(rig), rig.http !== undefined);
   if (!rig.supports('groups')) {
     await startWithoutOffsets(rig);
     return { batch: await giveFirst(search, isReset), skipped: null };
@@ -80,11 +78,6 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
       continue;
     }
     if (!isUp || canAdapt) throw startError(rig);
-    const remembered = attempt === 1 ? positionsAfterStored(rig) : [];
-    if (remembered.length > 0) {
-      await restartBeyond(rig, remembered);
-      continue;
-    }
     if (isEarly && ahead.length === 0) return { batch, skipped: null };
 
     const isLatest = isEarly || (traits.startsAtEnd && !traits.startsAtBeginning);
@@ -111,7 +104,7 @@ async function startWithoutOffsets(rig: Rig): Promise<void> {
 
 async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
   const { rig, feed } = search;
-  if (!isReset) await rig.reset().then(() => avoidEarlierIds(rig));
+  if (!isReset) await rig.reset().then(async () => rig.conversation.messages.avoid(await listedEffects(rig)));
   await rig.prepare('--seed', rig.settings.seed);
   if (!feed.source.isLog) await awaitFirstSend(search);
   rig.conversation.beginRun();
@@ -125,9 +118,9 @@ async function give({ rig, feed }: Search, size: number): Promise<Message[]> {
   return batch;
 }
 
-async function avoidEarlierIds(rig: Rig): Promise<void> {
+async function listedEffects(rig: Rig): Promise<string[]> {
   const before = await Promise.all(rig.sources.map((source) => source.read().catch(() => [])));
-  rig.conversation.messages.avoid(before.flat().map(({ text }) => text));
+  return before.flat().map(({ text }) => text);
 }
 
 /** From now on the group behaves like one that has committed before. */
@@ -187,26 +180,15 @@ async function positionsAhead(rig: Rig, batch: readonly Message[]): Promise<Plac
   return resumed().filter((place) => place.offset > firstOf(place));
 }
 
-/** A service may skip records up to an offset that it stored in an earlier check, without seeking there. */
-function positionsAfterStored({ stores, settings, conversation: { offsets } }: Rig): Place[] {
-  const stored = stores === undefined || settings.reset !== undefined ? [] : storedOffsetsIn(stores.latest);
-  const last = stored.reduce((max, each) => (each < FILLER_RECORDS_MAX ? Math.max(max, Math.floor(each)) : max), 0);
-  const inputs = last === 0 ? [] : offsets.ends.filter(({ topic }) => offsets.inputs.has(topic));
-  return inputs.map((end) => ({ ...end, offset: last + 1 }));
-}
-
-/** A service that keeps offsets in its database remembers an earlier check. The new topic is made to start there. */
+/** A service may seek to an offset that it keeps where mqlab has not found it. Its partitions then continue there. */
 async function restartBeyond(rig: Rig, positions: readonly Place[]): Promise<void> {
   const { broker, conversation } = rig;
-  if (positions.some(({ offset }) => offset > FILLER_RECORDS_MAX)) throw startError(rig);
   for (const instance of rig.running) instance.kill();
   await rig.until(() => rig.instances.length === 0, START_MS_MAX);
-  for (const { topic, partition, offset } of positions) {
-    const log = conversation.offsets.logOf(topic, partition);
-    const length = Math.max(0, offset - log.length);
-    await broker.partitions!.pad(topic, partition, length);
-    log.length += length;
-    await broker.partitions!.truncate([{ topic, partition, offset: log.length }]);
+  for (const place of new Map(positions.map((each) => [laneOf(each).lane, each])).values()) {
+    const end = conversation.offsets.logOf(place.topic, place.partition).length;
+    conversation.shift.advance(laneOf(place), Math.max(0, place.offset - end));
+    await broker.partitions!.truncate([{ ...place, offset: end }]);
   }
   if (conversation.groupStart !== null) startGroupAtEnds(rig);
   conversation.traits.startsAtEnd = false;

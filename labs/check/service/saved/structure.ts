@@ -29,7 +29,7 @@ const event = <T extends string>(type: T, entries: v.ObjectEntries) =>
   object({ type: v.literal(type), process: name, atMs: number, ...entries });
 
 const lane = { source: text, lane: text };
-const records = { ...lane, records: v.array(object({ id: name, position: number })) };
+const records = { ...lane, records: v.array(object({ id: name, position: number })), shift: v.optional(number) };
 const response = { outcome: v.optional(text), isError: maybe, respondedAtMs: v.optional(number) };
 const by = v.picklist(['ack', 'multiple', 'auto', 'reject'] satisfies Acknowledgement[]);
 const departure = v.picklist([

@@ -14,11 +14,12 @@ export interface Masks {
 /** Their values are words of a format. A password that contains one is not revealed by it. */
 const KEYWORD_FIELDS = new Set(
   `type kind kinds guarantee held expect expected status causeId reasonId warning question replay faults
-  excuse judgedIf`.split(/\s+/),
+  excuse judgedIf unit`.split(/\s+/),
 );
 /** They quote the service. Nothing compares them. */
 const PROSE_FIELDS = new Set(
-  'label text line actual perMessage observed reason commands discovered outOfReach sample output message'.split(' '),
+  `label text line actual perMessage observed reason commands discovered outOfReach sample output message examples
+  unguarded`.split(/\s+/),
 );
 const BY_NAME_FIELDS = ['byId', 'amounts', 'points'];
 

@@ -18,7 +18,8 @@ import type { Settings } from '../rig/setup.ts';
 import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
 import { parseDependency } from '../stores/address.ts';
-import { FILE_STORE } from '../stores/list.ts';
+import { Changes } from '../stores/existing/changes.ts';
+import { FILE_STORE, SERVERS } from '../stores/list.ts';
 import { maskSecrets } from '../stores/masking.ts';
 import { stateOf } from './framework.ts';
 import { optionsOfJob, settingsOfJobs } from './jobs.ts';
@@ -59,8 +60,9 @@ export async function discover(ofAll: ServiceCheck, isComplete = false): Promise
   const configured = given.services.flatMap(
     ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
   );
-  const { readerEnv, ...discovered } =
-    given.isAutomatic || isComplete ? await fromConfiguration(options, given, isComplete, found) : { readerEnv: {} };
+  const { readerEnv, unnamed, ...discovered } = await fromConfiguration(options, given, isComplete, found);
+  // The service may change its stores as soon as it starts.
+  const changes = new Changes();
   const known = merged(options, discovered);
   found.push(...previewGate(settingsOf(known, false)));
   // A check finds its queue when it starts the service.
@@ -68,9 +70,10 @@ export async function discover(ofAll: ServiceCheck, isComplete = false): Promise
     (given.topic ?? given.send) !== undefined || !given.brokerDefinition.capabilities.includes('groups');
   const { startsAtEnd, ...subscribed } = isTopicKnown
     ? { startsAtEnd: false }
-    : await fromSubscription(known, configured, found);
+    : await fromSubscription(known, { readerEnv, configured, changes }, found);
   const added = { ...subscribed, ...discovered };
-  const jobs = settingsOfJobs(ofAll, (own) => ({ ...settingsOf(merged(own, added)), readerEnv, configured }));
+  const jobs = settingsOfJobs(ofAll, (own) => ({ ...settingsOf(merged(own, added)), readerEnv, unnamed, configured }));
+  jobs[0] = { ...jobs[0]!, changes };
   return { settings: jobs[0]!, jobs, added, found, startsAtEnd };
 }
 
@@ -100,9 +103,12 @@ async function fromConfiguration(
   settings: Settings,
   isComplete: boolean,
   found: string[],
-): Promise<ServiceCheck & { readerEnv: Record<string, string> }> {
+): Promise<ServiceCheck & Required<Pick<Settings, 'readerEnv' | 'unnamed'>>> {
   const named = options.dependencies ?? {};
-  const isAdding = isComplete || Object.keys(named).length + settings.sqlite.length === 0;
+  // With listed effects, the configuration only gives the logins, and shows which stores have no proxy.
+  const isNeeded = settings.isAutomatic || isComplete;
+  const isAdding = isComplete || (isNeeded && Object.keys(named).length + settings.sqlite.length === 0);
+  const unnamed: Record<'servers' | 'files', string[]> = { servers: [], files: [] };
   const defaults = defaultVariables(settings.brokerDefinition.address);
   const dependencies: Record<string, string> = {};
   const readerEnv: Record<string, string> = {};
@@ -115,10 +121,16 @@ async function fromConfiguration(
       env: { ...process.env, ...own, ...named },
       named: Object.keys(named),
       options,
-    });
+    }).catch((error: unknown) => (isNeeded ? Promise.reject(error) : undefined));
+    if (all === undefined) continue;
     const fresh = all.dependencies.filter(({ name }) => !Object.hasOwn(named, name));
-    requireLoopback(fresh);
     Object.assign(readerEnv, all.readerEnv);
+    if (!isAdding) {
+      unnamed.servers.push(...fresh.filter(isStore).map(({ name }) => name));
+      unnamed.files.push(...all.sqlite);
+    }
+    if (!isNeeded) continue;
+    requireLoopback(fresh);
     const renamed = new Map<string, string>();
     for (const { name, text, origin } of isAdding ? fresh : []) {
       const dependency = parseDependency(name, text);
@@ -169,6 +181,7 @@ async function fromConfiguration(
     .map(({ name, command }) => [name, { command, env: envs.get(name)! }]);
   return {
     readerEnv,
+    unnamed,
     ...(Object.keys(dependencies).length > 0 && { dependencies }),
     ...(sqlite.length > 0 && { sqlite }),
     ...(Object.keys(env).length > 0 && { env }),
@@ -176,14 +189,19 @@ async function fromConfiguration(
   };
 }
 
+/** Any other address is that of an HTTP API. */
+function isStore({ name, text }: { readonly name: string; readonly text: string }): boolean {
+  return !/^https?:/i.test(text) || SERVERS.some(({ mentions }) => mentions.test(name));
+}
+
 /** Starts the service once, without messages. */
 async function fromSubscription(
   options: ServiceCheck,
-  configured: Settings['configured'],
+  known: Pick<Settings, 'readerEnv' | 'configured' | 'changes'>,
   found: string[],
 ): Promise<Pick<ServiceCheck, 'topic' | 'partitions'> & { startsAtEnd: boolean }> {
   options.onProgress?.({ tried: 0, total: 0, text: 'starting the service to find its topic' });
-  const rig = await Rig.open({ ...settingsOf(options, false), configured, isAutomatic: false, steps: [] });
+  const rig = await Rig.open({ ...settingsOf(options, false), ...known, isAutomatic: false, steps: [] });
   try {
     const { traits } = rig.conversation;
     if (!(await startServices(rig, () => traits.fetchedTopics.size > 0)))

@@ -142,6 +142,9 @@ export const GROUPS = {
     existingGroup: flag(t.on, '', { ...NOT_SENT, only: KAFKA }).about(
       'Starts the group at the first message whatever `auto.offset.reset` says, as if it had committed before.',
     ),
+    firstOffset: flag(t.integer(10 ** 15, 0), '<n>', { only: KAFKA }).about(
+      'The offset at which each partition starts. Default: 0 for empty stores, and otherwise one that is new to them.',
+    ),
     send: flag(text, '<command>').about(
       'For producers: a shell command that hands `{id}` to the service. Exit code 0 acknowledges it.',
     ),

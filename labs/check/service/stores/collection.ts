@@ -75,6 +75,8 @@ export interface Collection {
   readonly schema: Schema;
   readonly entries: readonly Entry[];
   readonly replaced: readonly Entry[];
+  /** For a large table: whether `replaced` has every row that has changed since the check began. */
+  readonly originals?: 'known' | 'unknown';
   /** The number of further entries, which are only counted. */
   readonly unlisted?: number;
   readonly digest: string;

@@ -2,7 +2,8 @@
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
 import type { Protocol } from '../protocols/protocol.ts';
-import type { Login, OverwriteGuard, Store } from './store.ts';
+import type { Guard, GuardContext } from './existing/guard.ts';
+import type { Login, Store } from './store.ts';
 
 /** The syntaxes of connection strings that `address.ts` reads. */
 export type Form = 'url' | 'jdbc' | 'r2dbc' | 'go' | 'libpq' | 'ado' | 'list';
@@ -84,7 +85,9 @@ export interface ServerStore extends Product {
 
   /** Loads its driver only now. */
   open(login: Login): Promise<Store>;
-  openGuard?(login: Login): Promise<OverwriteGuard>;
+  openGuard?(login: Login, context: GuardContext): Promise<Guard>;
+  /** Its reader lists only what the service has written. Its guard takes the census, and counts the changes. */
+  readonly readsOnlyWrites?: true;
   /** Replaces parts of the login. `given` is what is in the connection string. */
   login?(
     given: Pick<Login, 'user' | 'password' | 'database'> & Pick<Written, 'options'>,

@@ -46,6 +46,8 @@ test.for(DRIVERS)(
     const decoder = new Decoder();
     for (const [isFromClient, bytes] of chunksOf(driver)) {
       if (isFromClient) decoder.fromClient(bytes);
+      // The proxy sends the 100 Continue itself, and keeps the head until it has the body.
+      else if (String(bytes).startsWith('HTTP/1.1 100')) expect(decoder.takeInterim()).toEqual(bytes);
       else expect([decoder.pendingBytes, decoder.fromServer(bytes)][0]).toBe(0);
     }
     const { requests, responses, story } = decode(chunksOf(driver));

@@ -85,6 +85,11 @@ export class Decoder {
     return requests;
   }
 
+  /** See `Session`. */
+  takeInterim(): Buffer | undefined {
+    return this.#session?.takeInterim?.();
+  }
+
   /** Gives up on the rest: returns it as an opaque request. The connection is opaque from then on. */
   flush(): Request[] {
     if (this.pendingBytes === 0) return [];

@@ -3,9 +3,9 @@
  *
  *     body: the original rows, in buckets with checksums │ tail: where new rows usually go, read whole
  *
- * The body is copied, one line of text per row, when it first changes. From then on, a changed bucket is compared with
- * its copy. Only the rows that differ are parsed. The old values of that first change are unknown, which `coverage`
- * shows. It normally happens in the warm-up, from which no total is learned.
+ * The body is copied, one line of text per row, at the start if that is cheap, and otherwise when it first changes. From
+ * then on, a changed bucket is compared with its copy. Only the rows that differ are parsed. The old values of a change
+ * before the copy are unknown, which `coverage` shows. It normally happens in the warm-up, from which no total is learned.
  */
 import {
   assemble,
@@ -17,6 +17,7 @@ import {
   type Schema,
   textOfRow,
 } from './collection.ts';
+import type { Census } from './existing/census.ts';
 import { LARGE_ROWS, type Scope } from './store.ts';
 
 /** A large table within one consistent read. A boundary is in the table's own notation. */
@@ -42,6 +43,9 @@ export interface LargeTable {
 }
 
 const COPY_BYTES_MAX = 2 ** 30;
+/** Of a copy that may never be needed. */
+const EARLY_BYTES_MAX = 8 * 1024 * 1024;
+const SAMPLED_BUCKETS = 32;
 /** The body of a table that has only grown at its tail is scanned for at most a twentieth of the time, or when idle. */
 const PAUSE_FACTOR = 20;
 /** Shorter than the time after which a missing effect counts as lost. */
@@ -57,6 +61,12 @@ export class Mirror {
   #tail = '';
   #checksums: Map<string, string> | undefined;
   #copy: Map<string, Buffer> | undefined;
+  /** Returns the rows that were copied at the start. */
+  #earlyRows: (() => Iterable<Row>) | undefined;
+  /** The body has changed, or is expected to. */
+  #isBodyInUse = false;
+  #originals: NonNullable<Collection['originals']> = 'known';
+  readonly #mayCopyEarly: boolean;
   #coverage = 0;
   #problem: string | undefined;
   #isWritten = false;
@@ -65,12 +75,18 @@ export class Mirror {
   /** When a read last skipped the body, unless it has been scanned since. */
   #skippedAtMs: number | undefined;
 
-  constructor(store: string, name: string, schema: Schema) {
+  constructor(store: string, name: string, schema: Schema, mayCopyEarly = false) {
+    this.#mayCopyEarly = mayCopyEarly;
     this.#collection = assemble(store, name, schema, []);
   }
 
   get isDue(): boolean {
     return this.#skippedAtMs !== undefined && performance.now() - this.#skippedAtMs > IDLE_MS;
+  }
+
+  survey(census: Census): void {
+    if (this.#earlyRows === undefined) census.isComplete = false;
+    else for (const row of this.#earlyRows()) census.add(textOfRow(row));
   }
 
   async read(table: LargeTable, scope: Scope, isNamed: boolean): Promise<Collection> {
@@ -83,7 +99,7 @@ export class Mirror {
       const tail = await this.#tailOf(table);
       this.#compare([this.#tail], [tail]);
       this.#tail = tail;
-      const maySkip = this.#copy === undefined && this.#boundary !== undefined && !isSame && !scope.isThorough;
+      const maySkip = !this.#isBodyInUse && this.#boundary !== undefined && !isSame && !scope.isThorough;
       if (maySkip && performance.now() < this.#pauseEndsAtMs) this.#skippedAtMs = performance.now();
       else await this.#scan(table, scope);
       this.isOutgrown = scope.phase !== 'measuring' && this.#difference.size > LARGE_ROWS;
@@ -106,10 +122,29 @@ export class Mirror {
     if (phase === 'start') {
       this.#checksums = checksums;
       if (table.isCopiedAtStart) await this.#copyBody(table, lens, checksums);
+      else if (this.#mayCopyEarly) await this.#copyEarly(table, checksums);
       return;
     }
+    this.#originals = 'unknown';
     await this.#copyBody(table, lens, checksums);
     this.#compare([], linesWithIds(this.#tail, table, lens));
+  }
+
+  /** Gives up as soon as the buckets so far suggest that the table is too large. */
+  async #copyEarly(table: LargeTable, checksums: ReadonlyMap<string, string>): Promise<void> {
+    const copy = new Map<string, Buffer>();
+    let bytes = 0;
+    for await (const [name, lines] of table.linesOf([...checksums.keys()], this.#boundary)) {
+      copy.set(name, Buffer.from(lines));
+      bytes += lines.length;
+      const estimate = copy.size < SAMPLED_BUCKETS ? bytes : (bytes / copy.size) * checksums.size;
+      if (estimate > EARLY_BYTES_MAX || !checksums.has(name)) return;
+    }
+    const parts = [...copy.values(), this.#tail];
+    this.#copy = copy;
+    this.#earlyRows = function* () {
+      for (const lines of parts) for (const line of split(String(lines))) yield table.parse(line);
+    };
   }
 
   async #scan(table: LargeTable, { lens, isThorough }: Scope): Promise<void> {
@@ -120,10 +155,13 @@ export class Mirror {
     this.#skippedAtMs = undefined;
     const changed = [...checksums.keys()].filter((name) => old.get(name) !== checksums.get(name));
     const outdated = [...old.keys()].filter((name) => old.get(name) !== checksums.get(name));
+    const hasChanged = changed.length + outdated.length > 0;
+    this.#isBodyInUse ||= hasChanged;
     if (copy === undefined) {
+      if (hasChanged) this.#originals = 'unknown';
       // A count or a sum of rows without ids would miss a first change of the body that comes after the warm-up.
       const hasTotals = isThorough && this.#assemble(table, lens).entries.some(({ ids }) => ids.length === 0);
-      if (changed.length + outdated.length > 0 || hasTotals) await this.#copyBody(table, lens, checksums);
+      if (hasChanged || hasTotals) await this.#copyBody(table, lens, checksums);
       return;
     }
     const fresh = new Map<string, string>();
@@ -159,7 +197,7 @@ export class Mirror {
     }
     this.#compare([], added.flat());
     if (added.some(({ length }) => length === 0) || copied.size < old.size) this.#coverage++;
-    [this.#copy, this.#checksums] = [copy, copied];
+    [this.#copy, this.#checksums, this.#isBodyInUse] = [copy, copied, true];
   }
 
   #compare(before: readonly string[], after: readonly string[]): void {
@@ -187,7 +225,10 @@ export class Mirror {
       row.entry ??= entryOf(table.parse(line), lens, schema);
       for (let left = Math.abs(row.count); left > 0; left--) (row.count > 0 ? added : removed).push(row.entry);
     }
-    const collection = assemble(store, name, { ...schema, coverage: this.#coverage }, added, removed);
+    const collection = {
+      ...assemble(store, name, { ...schema, coverage: this.#coverage }, added, removed),
+      originals: this.#originals,
+    };
     return this.#problem === undefined ? collection : { ...collection, problem: this.#problem, mayBeWritten: true };
   }
 }

@@ -11,11 +11,13 @@ import { CheckSetupError } from '../result.ts';
 import { parseDependency } from './address.ts';
 import type { Collection, Lens, Snapshot } from './collection.ts';
 import type { ServerStore } from './definition.ts';
+import type { Census } from './existing/census.ts';
+import type { Guard, GuardContext } from './existing/guard.ts';
 import { FILE_STORE } from './list.ts';
 import { loginOf, serverOf } from './login.ts';
 import { maskSecrets } from './masking.ts';
 import { type Login, NoLoginError, type Scope, type Store, TableError, type Target } from './store.ts';
-import { isWritten, usagesOf, Wire } from './wire.ts';
+import { isWritten, mayChange, usagesOf, Wire } from './wire.ts';
 
 export { type Collection, changedBetween, collectionOf, type Lens, type Snapshot } from './collection.ts';
 export type { Subject } from './effect.ts';
@@ -30,6 +32,8 @@ export interface StoreTarget {
   readonly isFile?: boolean;
   /** The service's environment, for credentials that are not in the string. */
   readonly env: Record<string, string | undefined>;
+  /** What the service speaks to it, for a string that does not say. */
+  readonly product?: string;
   /** The user judges its HTTP routes, so it is not read even if it is a store. */
   readonly isJudgedByRoute?: boolean;
   /** Default: the reader of its kind of server. */
@@ -72,6 +76,10 @@ export class State {
   readonly unread: string[] = [];
   /** Those among them that mqlab could read with a login. */
   readonly withoutLogin: string[] = [];
+  /** The snapshot that `open` took. */
+  first: Snapshot = { collections: [] };
+  /** The stores whose existing entries are in that snapshot. */
+  readonly copied: string[] = [];
   readonly #sources: Source[] = [];
   readonly #lens: Lens;
   readonly #wire: Wire;
@@ -107,7 +115,8 @@ export class State {
           await source.store.close();
         }
       }
-      await state.snapshot();
+      state.first = await state.snapshot();
+      state.copied.push(...sources.flatMap(({ server, label }) => (server?.readsOnlyWrites ? [] : label)));
       state.#phase = 'warm-up';
       return state;
     } catch (error) {
@@ -177,6 +186,37 @@ export class State {
     }
   }
 
+  reads(dependency: string): boolean {
+    return this.#sources.some(({ names }) => names.includes(dependency));
+  }
+
+  /** The writes that may have changed an entry in a database that `first` does not cover. */
+  get writesElsewhere(): Target[] {
+    return this.#wire.targets.filter((target) => {
+      const source = this.#sourceOf(target);
+      if (source?.login?.database === undefined || target.database === undefined || !mayChange(target)) return false;
+      return !this.copied.includes(source.label) || !source.databases.includes(target.database);
+    });
+  }
+
+  /** Adds all that the servers contain, as far as mqlab can read it. */
+  async survey({ collections }: Snapshot, census: Census): Promise<void> {
+    for (const { name, entries, unlisted, problem } of collections) {
+      if (entries.length > 0) census.add(name);
+      census.addEntries(entries);
+      if (unlisted || problem) census.isComplete = false;
+    }
+    for (const { store } of this.#sources) await store.survey?.(census).catch(() => (census.isComplete = false));
+  }
+
+  /** Undefined if that kind of store has no guard. */
+  async openGuard(dependency: string, context: GuardContext): Promise<Guard | undefined> {
+    const source = this.#sources.find(({ names }) => names.includes(dependency));
+    return source?.server
+      ?.openGuard?.({ ...source.login!, name: dependency }, context)
+      .catch((error: unknown) => Promise.reject(explain(source, error)));
+  }
+
   /** @param label The `store` of a collection. */
   serverOf(label: string): ServerStore | undefined {
     return this.#sources.find((each) => each.label === label)?.server;
@@ -191,7 +231,7 @@ export class State {
 }
 
 async function connect(
-  { name, text, isFile, env, database, open }: StoreTarget,
+  { name, text, isFile, env, database, product, open }: StoreTarget,
   cwd: string,
 ): Promise<Source | 'no login' | undefined> {
   const named = { names: [name], label: name };
@@ -207,7 +247,7 @@ async function connect(
     const secrets = [...dependency.secrets];
     let place = `${address.host}:${address.port}`;
     try {
-      const { server, isHttp } = (await serverOf(dependency, address)) ?? {};
+      const { server, isHttp } = (await serverOf({ ...dependency, ...(product && { product }) }, address)) ?? {};
       if (server === undefined) return undefined;
       const login = { ...loginOf(dependency, address, server, env), ...(isHttp && { isHttp }) };
       secrets.push(login.password ?? '', login.token ?? '');

@@ -1,16 +1,13 @@
 /** What the reader of each kind of store implements. */
 import type { Access } from '../protocols/protocol.ts';
 import type { Collection, Lens } from './collection.ts';
+import type { Census } from './existing/census.ts';
 
 export interface Store {
   read(scope: Scope): Promise<Collection[]>;
+  /** Adds what the server has besides the collections of `read`, or marks the census as incomplete. */
+  survey?(census: Census): Promise<void>;
   close(): Promise<void>;
-}
-
-export interface OverwriteGuard {
-  /** False if the `location` of a request has data that no check has written. */
-  allows(location: string): Promise<boolean>;
-  close(): void;
 }
 
 /** What a reader knows about the check. */

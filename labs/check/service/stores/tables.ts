@@ -3,6 +3,7 @@
  * its checksum changes, and a large one has a `Mirror`.
  */
 import { assemble, type Collection, type Entry, EntryCache, entryOf, type Row, type Schema } from './collection.ts';
+import type { Census } from './existing/census.ts';
 import { type LargeTable, Mirror } from './mirror.ts';
 import { LARGE_ROWS, type Scope, TableError } from './store.ts';
 import { isWritten, unqualified } from './wire.ts';
@@ -30,6 +31,8 @@ export const NO_SELECT = 'the user lacks the SELECT privilege on it';
 const GROWN_ROWS_MAX = 1_000_000;
 /** The proxies get no turn while these are parsed. */
 const ROWS_PER_QUERY = 2000;
+/** The number of large tables that may be copied before the service has written to them. */
+const EARLY_COPIES_MAX = 8;
 
 export class Tables {
   readonly #store: string;
@@ -44,22 +47,29 @@ export class Tables {
     return [...this.#readers.values()].some(({ mirror }) => mirror?.isDue);
   }
 
+  /** Adds the rows of the large tables, which `read` does not list. */
+  survey(census: Census): void {
+    for (const { mirror } of this.#readers.values()) mirror?.survey(census);
+  }
+
   async read(tables: readonly (Table | UnreadTable)[], scope: Scope): Promise<Collection[]> {
     const written = new Set(scope.targets.filter(isWritten).map(({ name }) => unqualified(name)));
     const readers = new Map<string, TableReader>();
     const collections: Collection[] = [];
+    let mirrors = 0;
     for (const table of tables) {
       const { name, aliases = [] } = table;
       if (!('rows' in table)) {
         collections.push({ ...assemble(this.#store, name, {}, []), ...table });
         continue;
       }
-      const reader = this.#readers.get(name) ?? new TableReader(this.#store);
+      const reader = this.#readers.get(name) ?? new TableReader(this.#store, mirrors < EARLY_COPIES_MAX);
       readers.set(name, reader);
       const isNamed = [name, ...aliases].some((each) => written.has(unqualified(each)));
       const collection = await reader.read(table, scope, isNamed).catch((error: unknown) => {
         throw new TableError(name, error);
       });
+      if (reader.mirror !== undefined) mirrors++;
       collections.push(Object.assign(collection, { aliases }));
     }
     this.#readers = readers;
@@ -75,8 +85,10 @@ class TableReader {
   #checksum = '';
   #definition = '';
   #byVersion = new Map<string, Entry>();
+  readonly #mayCopyEarly: boolean;
 
-  constructor(store: string) {
+  constructor(store: string, mayCopyEarly: boolean) {
+    this.#mayCopyEarly = mayCopyEarly;
     this.#store = store;
   }
 
@@ -92,7 +104,7 @@ class TableReader {
     if (checksum === null) {
       if (wasSmall && this.mirror === undefined) throw new Error(`it has grown beyond ${GROWN_ROWS_MAX} rows`);
       this.#collection = undefined;
-      this.mirror ??= new Mirror(this.#store, name, schema);
+      this.mirror ??= new Mirror(this.#store, name, schema, this.#mayCopyEarly);
       const collection = await this.mirror.read(await table.large(), scope, isNamed);
       return this.mirror.isOutgrown ? this.read(table, scope, isNamed) : collection;
     }

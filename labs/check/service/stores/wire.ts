@@ -81,6 +81,11 @@ export function isWritten({ writes }: Pick<Target, 'writes'>): boolean {
   return writes > 0;
 }
 
+/** Whether the requests can have changed or deleted an entry. */
+export function mayChange({ kinds }: Pick<Usage, 'kinds'>): boolean {
+  return kinds.has('set') || kinds.has('delete') || kinds.has('script');
+}
+
 /** `order:order-7:items` becomes `order:{id}:items`, `account:17` becomes `account:*`, and `stock_17` becomes `stock_*`. */
 export function patternOf(key: string, lens: Lens): string {
   const general = lens.generalize(key);

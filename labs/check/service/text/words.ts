@@ -4,7 +4,7 @@ export function wordsOf(name: string): string {
 }
 
 export function counted(count: number, unit: string): string {
-  return `${count} ${unit}${count === 1 ? '' : 's'}`;
+  return `${count} ${count === 1 ? unit : `${unit.replace(/(?<=r)y$/, 'ie')}s`}`;
 }
 
 /** For use in a regular expression. */

@@ -26,10 +26,6 @@ export class KafkaBroker implements Broker {
   readonly partitions: Partitions = {
     count: (topic) => this.cluster.partitionCount(topic),
     grow: (topic, count) => this.cluster.grow(topic, count),
-    pad: async (topic, partition, length) => {
-      const filler = { key: '', value: '', headers: [], partition };
-      await this.cluster.produce(topic, Array(length).fill(filler));
-    },
     truncate: async (starts) => void (await this.cluster.admin.deleteRecords(this.#named(starts))),
   };
   readonly groups: Groups = {

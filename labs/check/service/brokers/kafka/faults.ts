@@ -12,6 +12,7 @@ import type { Call, Conversation } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
 import type { Message } from '../../rig/messages.ts';
 import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './bodies.ts';
+import { forBroker } from './shifted-offsets.ts';
 
 export const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORDINATOR_LOAD_IN_PROGRESS' } as const;
 
@@ -166,7 +167,8 @@ export class KafkaFaults {
       }
     } else if (COMMIT_APIS.includes(api)) {
       const { offsets } = conversation;
-      messages = offsetsIn(body as CommitRequest, conversation).flatMap(({ group, topic, partition, offset }) =>
+      const commit = forBroker(api, body, conversation) as CommitRequest;
+      messages = offsetsIn(commit, conversation).flatMap(({ group, topic, partition, offset }) =>
         offsets
           .logOf(topic, partition)
           .slice(offsets.committed(topic, partition, group), offset)

@@ -1,8 +1,8 @@
 /**
  * Reads one instance's Kafka traffic in its proxy: its client, group membership, positions and commits.
  *
- * It changes four things, each within what a broker may do. Fetches return early or full, KIP-848 heartbeats are frequent,
- * OffsetCommit v1 is accepted, and a missing committed offset can be replaced by `groupStart`.
+ * It changes five things, each within what a broker may do. Fetches return early or full, KIP-848 heartbeats are frequent,
+ * OffsetCommit v1 is accepted, a missing committed offset can be replaced by `groupStart`, and offsets can be shifted.
  */
 
 import type { Message as Body, Translator } from '@mqlab/core/faults/proxy/translator.ts';
@@ -37,6 +37,7 @@ import { Floors } from './floors.ts';
 import type { JoinRequest } from './member-timers.ts';
 import { type OldRequests, upgradedCommit } from './old-requests.ts';
 import type { KafkaSession } from './session.ts';
+import { forBroker, forService } from './shifted-offsets.ts';
 
 const LATEST_TIMESTAMP = -1;
 const EARLIEST_TIMESTAMP = -2;
@@ -132,7 +133,12 @@ export class KafkaTap implements Translator {
     if (typeof request.groupId === 'string') this.#conversation.offsets.onGroup(request.groupId, this.#instance);
     if (typeof request.memberId === 'string') this.#session.heardAtMs.set(request.memberId, this.#conversation.now());
     if (typeof request.transactionalId === 'string') this.#session.transactionalIds.add(request.transactionalId);
-    return this.#followers[api.name]?.(request as never) as ((response: Body) => void) | undefined;
+    Object.assign(request, forBroker(api.name, request, this.#conversation));
+    const follower = this.#followers[api.name]?.(request as never);
+    return (response) => {
+      follower?.(response as never);
+      Object.assign(response, forService(api.name, response, this.#conversation));
+    };
   }
 
   #onApiVersions({ clientSoftwareName: name, clientSoftwareVersion: version }: Body): Follower {

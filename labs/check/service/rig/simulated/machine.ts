@@ -25,13 +25,15 @@ export interface MachineOptions {
   readonly latencyMs?: number;
   /** The load average per core that it reports. It slows nothing down. Default: 0. */
   readonly load?: number;
+  /** The database of a job, which outlives the check. Default: an empty one. */
+  readonly databaseOf?: (job: number) => Database;
 }
 
-/** Each dependency of the settings becomes an empty database. A machine serves one rig. */
+/** Each dependency of the settings becomes a database. A machine serves one rig. */
 export function simulatedMachine(
   clock: VirtualClock,
   programs: ReadonlyMap<string, Program>,
-  { seed = 1, latencyMs = 0.5, load = 0 }: MachineOptions = {},
+  { seed = 1, latencyMs = 0.5, load = 0, databaseOf = () => new Database() }: MachineOptions = {},
 ): Machine {
   const network = new MemoryNetwork(clock, new SimRandom(seed, 'network'), latencyMs);
   const databases = new Map<number, Database>();
@@ -50,7 +52,7 @@ export function simulatedMachine(
       const option = settings.sqlite.length > 0 ? 'sqlite' : NOT_SIMULATED.find((each) => settings[each] !== undefined);
       if (option !== undefined) throw notSimulated(option);
       for (const port of new Set(settings.dependencies.map(({ address }) => address.port))) {
-        databases.set(port, new Database());
+        databases.set(port, databaseOf(settings.job ?? 1));
         await network.listen((socket) => serve(socket, databases.get(port)!), { port });
       }
       return { ...settings, brokerDefinition: { ...settings.brokerDefinition, open: openBroker } };

@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { groupBy } from '../../group-by.ts';
 import type { Collection } from '../collection.ts';
+import type { Census } from '../existing/census.ts';
 import { type Login, NoLoginError, type Scope, type Store } from '../store.ts';
 import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
 import { isWritten } from '../wire.ts';
@@ -158,6 +159,12 @@ class ClickhouseStore implements Store {
       pending = (await list()).filter((each) => pending.includes(each));
     }
     this.#stuck = pending;
+  }
+
+  async survey(census: Census): Promise<void> {
+    this.#tables.survey(census);
+    const all = await listTables(this.#client, "''");
+    if (all.some(({ database }) => database !== (this.#database ?? database))) census.isComplete = false;
   }
 
   async close(): Promise<void> {

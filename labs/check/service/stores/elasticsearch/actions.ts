@@ -9,6 +9,8 @@ export interface Action {
   readonly id: string | undefined;
   readonly routing: string | undefined;
   readonly source: string;
+  /** It has the sequence number with which the service read the document. */
+  readonly isConditional: boolean;
 }
 
 export interface BulkAction extends Action {
@@ -35,6 +37,8 @@ export interface Written {
   readonly seqNo?: number | undefined;
 }
 
+/** The server writes these itself. */
+export const INTERNAL_INDEX = /^(\.(?!ds-[^.])|\.ds-ilm-history|top_queries-|security-auditlog-)/;
 const INCREMENT = /_source[\w.]*(?:\.([\p{L}\w]+)|\[['"]([^'"]+)['"]\])\s*(?:[+-]=|\+\+|--)/gu;
 
 /** The daily indices of one name, and the backing indices of a data stream, are one collection. */
@@ -56,6 +60,7 @@ export function bulkActionsOf(body: string, index: string, routing: string | und
       id: fields._id?.toString(),
       routing: fields.routing?.toString() ?? routing,
       source,
+      isConditional: fields.if_seq_no !== undefined,
       lines: type === 'delete' ? `${header}\n` : `${header}\n${source}\n`,
     });
   }

@@ -16,23 +16,56 @@ export const api: HttpApi = {
     body.includes('"lucene_version"'),
 
   operationOf(request, mask) {
-    const { method, path, body } = request;
-    const parts = path.split('/').filter(Boolean).map(percentDecoded);
-    const at = parts.findIndex((each) => each.startsWith('_'));
-    const [index, endpoint] = [at === 0 ? '' : (parts[0] ?? ''), parts[at] ?? ''];
-    const isRead = method === 'GET' || method === 'HEAD';
+    const { index, endpoint, isDocument, isRead } = routeOf(request);
     if (endpoint === '_bulk') return bulk(request, index, mask);
-    // Up to version 7, a mapping type could stand in place of `_doc`.
-    const isDocument = /^_(doc|create|update)$/.test(endpoint) || (at < 0 && parts.length > 1);
-    if (isDocument && !isRead) return single(request, index, endpoint, parts[2]);
+    const [action] = actionsOf(request) ?? [];
+    if (action !== undefined) return single(action);
     if (isDocument || READS.test(endpoint)) return read(index);
-    if (endpoint === '_update_by_query') return byQuery('script', index);
-    if (endpoint === '_reindex') return byQuery('script', JSON.parse(String(body)).dest.index);
-    if (endpoint === '_delete_by_query' || (method === 'DELETE' && at < 0)) return byQuery('delete', index);
+    const queried = queriedIndexOf(request);
+    if (queried !== undefined) return byQuery(/update|reindex/.test(endpoint) ? 'script' : 'delete', queried);
     // Such as a health check, a template or a refresh.
     return { role: isRead ? 'read' : 'unknown', ...(isRead && index === '' && { role: 'session' }) };
   },
 };
+
+interface Route {
+  readonly index: string;
+  /** Such as `_bulk`. Empty for a request to the index itself. */
+  readonly endpoint: string;
+  readonly id: string | undefined;
+  readonly isDocument: boolean;
+  readonly isRead: boolean;
+}
+
+export function routeOf({ method, path }: HttpRequest): Route {
+  const parts = path.split('/').filter(Boolean).map(percentDecoded);
+  const at = parts.findIndex((each) => each.startsWith('_'));
+  const [index, endpoint] = [at === 0 ? '' : (parts[0] ?? ''), parts[at] ?? ''];
+  // Up to version 7, a mapping type could stand in place of `_doc`.
+  const isDocument = /^_(doc|create|update)$/.test(endpoint) || (at < 0 && parts.length > 1);
+  const id = isDocument || endpoint === '_source' ? parts[2] : undefined;
+  return { index, endpoint, id, isDocument, isRead: method === 'GET' || method === 'HEAD' };
+}
+
+/** Its writes to single documents, if it is such a request. */
+export function actionsOf(request: HttpRequest): Action[] | undefined {
+  const { method, query, body } = request;
+  const { index, endpoint, id, isDocument, isRead } = routeOf(request);
+  const routing = query.get('routing') ?? undefined;
+  if (endpoint === '_bulk') return bulkActionsOf(String(body), index, routing);
+  if (!isDocument || isRead) return undefined;
+  const isCreate = endpoint === '_create' || query.get('op_type') === 'create';
+  const type = method === 'DELETE' ? 'delete' : endpoint === '_update' ? 'update' : isCreate ? 'create' : 'index';
+  return [{ type, index, id, routing, source: String(body), isConditional: query.has('if_seq_no') }];
+}
+
+/** The index in which it changes documents without naming them. */
+export function queriedIndexOf(request: HttpRequest): string | undefined {
+  const { index, endpoint, isDocument } = routeOf(request);
+  if (endpoint === '_reindex') return JSON.parse(String(request.body)).dest.index;
+  const isDropped = request.method === 'DELETE' && endpoint === '' && !isDocument;
+  return isDropped || /^_(update|delete)_by_query$/.test(endpoint) ? index : undefined;
+}
 
 function bulk({ method, path, query, body }: HttpRequest, index: string, mask: Mask | undefined): Operation {
   const actions = bulkActionsOf(String(body), index, query.get('routing') ?? undefined);
@@ -59,15 +92,8 @@ function bulk({ method, path, query, body }: HttpRequest, index: string, mask: M
   };
 }
 
-function single(
-  { method, query, body }: HttpRequest,
-  index: string,
-  endpoint: string,
-  id: string | undefined,
-): Operation {
-  const isCreate = endpoint === '_create' || query.get('op_type') === 'create';
-  const type = method === 'DELETE' ? 'delete' : endpoint === '_update' ? 'update' : isCreate ? 'create' : 'index';
-  const action: Action = { type, index, id, routing: query.get('routing') ?? undefined, source: String(body) };
+function single(action: Action): Operation {
+  const { type, index } = action;
   const name = collectionNameOf(index);
   return {
     role: type === 'delete' ? 'delete' : 'write',

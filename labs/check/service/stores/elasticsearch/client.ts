@@ -1,4 +1,5 @@
 /** The requests of the reader. None changes a document, or makes one searchable earlier. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isSafeNumber, parse } from 'lossless-json';
 import { attempt } from '../../attempt.ts';
 import type { HttpResponse } from '../../protocols/http-api.ts';
@@ -8,6 +9,7 @@ import { type Login, NoLoginError } from '../store.ts';
 
 const PAGE_SIZE = 5000;
 const KEEP_ALIVE = '10m';
+const [LOOKUPS_MAX, LOOKUP_PAUSE_MS] = [50, 100];
 
 export interface Reference {
   readonly _id: string;
@@ -15,12 +17,13 @@ export interface Reference {
 }
 
 export interface Document extends Reference {
+  readonly _index: string;
   readonly _seq_no: number;
   readonly _source?: Row;
   /** In the response to a get. */
   readonly found?: boolean;
   readonly _version?: number;
-  readonly error?: { readonly reason: string };
+  readonly error?: { readonly type?: string; readonly reason: string };
 }
 
 export interface IndexStats {
@@ -37,9 +40,29 @@ export interface ShardStats {
   readonly refresh: { readonly external_total: number };
 }
 
+export interface Located {
+  readonly _index: string;
+  readonly _id: string;
+  readonly routing?: string | undefined;
+}
+
+/** @throws NoLoginError */
+export async function connect(login: Login): Promise<Client> {
+  const client = new Client(login);
+  try {
+    await client.connect();
+    return client;
+  } catch (error) {
+    client.close();
+    throw error;
+  }
+}
+
 export class Client {
   readonly #http: HttpClient;
   readonly #authorization: object;
+  /** The names that are not an alias. */
+  readonly #plainNames = new Set<string>();
   #isOpenSearch = false;
 
   constructor(login: Login) {
@@ -61,6 +84,47 @@ export class Client {
     const fields = 'indices.*.uuid,indices.*.shards';
     const path = `/${encodeURIComponent(name)}/_stats/indexing,refresh?level=shards&filter_path=${fields}`;
     return (await this.#send<{ indices?: Record<string, IndexStats> }>('GET', path))?.indices ?? {};
+  }
+
+  /** The indices that have ever had a document. */
+  async writtenIndices(): Promise<string[]> {
+    const path = '/_stats/docs?level=shards&expand_wildcards=open,hidden&filter_path=indices.*.shards.*.seq_no';
+    const { indices = {} } = (await this.#send<{ indices?: Record<string, IndexStats> }>('GET', path))!;
+    const isWritten = ({ shards }: IndexStats): boolean =>
+      Object.values(shards).some((copies) => copies.some(({ seq_no }) => seq_no.max_seq_no >= 0));
+    return Object.keys(indices).filter((name) => isWritten(indices[name]!));
+  }
+
+  /** One page of the ids in all indices. */
+  async someIds(): Promise<string[]> {
+    return (await this.#hits('/_search', { _source: false })).map(({ _id }) => _id);
+  }
+
+  /** The documents that writes to these names would replace, in order. */
+  locate(wanted: readonly Located[]): Promise<Document[]> {
+    return inPages(wanted, async (page) => {
+      const targets = new Map<string, string>();
+      for (const name of new Set(page.map(({ _index }) => _index))) targets.set(name, await this.#writeIndexOf(name));
+      const body = { docs: page.map(({ _index, _id, routing }) => ({ _index: targets.get(_index), _id, routing })) };
+      for (let attempt = 1; ; attempt++) {
+        const { docs } = (await this.#send<{ docs: Document[] }>('POST', '/_mget', body))!;
+        const error = docs.find((each) => each.error && each.error.type !== 'index_not_found_exception')?.error;
+        if (error === undefined) return docs;
+        // The shards of a new index take a moment to start.
+        if (attempt === LOOKUPS_MAX || !/shard/.test(error.type ?? '')) throw new Error(error.reason);
+        await sleep(LOOKUP_PAUSE_MS);
+      }
+    });
+  }
+
+  /** A get fails for an alias with several indices. */
+  async #writeIndexOf(name: string): Promise<string> {
+    type Aliases = Record<string, { aliases: Record<string, { is_write_index?: boolean }> }>;
+    if (this.#plainNames.has(name)) return name;
+    const found = await this.#send<Aliases>('GET', `/_alias/${encodeURIComponent(name)}`).catch(() => undefined);
+    if (found === undefined) this.#plainNames.add(name);
+    const indices = Object.entries(found ?? {});
+    return (indices.length > 1 && indices.find(([, { aliases }]) => aliases[name]?.is_write_index)?.[0]) || name;
   }
 
   /** Infinite if it is turned off, or given in minutes or more. */

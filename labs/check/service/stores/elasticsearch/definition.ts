@@ -25,6 +25,8 @@ export const elasticsearch: ServerStore = {
   api,
 
   open: async (login) => (await import('./reader.ts')).open(login),
+  openGuard: async (login, context) => (await import('./guard.ts')).openGuard(login, context),
+  readsOnlyWrites: true,
   login: (_, variable) => ({ database: undefined, token: variable('API_KEY') }),
   idempotence: {
     en: 'Use the message id as the _id of the document. For a counter, keep the processed ids in its document, and check them in the update script.',

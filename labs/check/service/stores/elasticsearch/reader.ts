@@ -5,13 +5,11 @@
 import { groupBy } from '../../group-by.ts';
 import { assemble, type Collection } from '../collection.ts';
 import { type Login, type Scope, type Store, TableError } from '../store.ts';
-import { collectionNameOf, type Written } from './actions.ts';
-import { Client, type IndexStats } from './client.ts';
+import { collectionNameOf, INTERNAL_INDEX, type Written } from './actions.ts';
+import { type Client, connect, type IndexStats } from './client.ts';
 import { FollowedIndex, SCHEMA } from './followed-index.ts';
 
 const ALL = '*';
-/** The server writes these itself. */
-const INTERNAL = /^(\.(?!ds-[^.])|\.ds-ilm-history|top_queries-|security-auditlog-)/;
 
 /** What the service's writes show about one name of an index. */
 interface Name {
@@ -22,14 +20,7 @@ interface Name {
 }
 
 export async function open(login: Login): Promise<Store> {
-  const client = new Client(login);
-  try {
-    await client.connect();
-  } catch (error) {
-    client.close();
-    throw error;
-  }
-  return new Indices(client, login.name);
+  return new Indices(await connect(login), login.name);
 }
 
 class Indices implements Store {
@@ -51,7 +42,7 @@ class Indices implements Store {
     for (const [text, name] of this.#names) {
       const indices = await this.#client.stats(text).catch((error) => Promise.reject(new TableError(text, error)));
       for (const [concrete, stats] of Object.entries(indices)) {
-        if (text === ALL && INTERNAL.test(concrete)) continue;
+        if (text === ALL && INTERNAL_INDEX.test(concrete)) continue;
         const index = this.#followed.get(stats.uuid) ?? new FollowedIndex(this.#client, concrete, stats);
         this.#followed.set(stats.uuid, index);
         for (const { id, routing } of name.unread.splice(0)) index.noteWrite({ _id: id!, _routing: routing });

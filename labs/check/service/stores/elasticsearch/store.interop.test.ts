@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { bulkBody, searchRequest, startOpenSearch, whyNoOpenSearch } from '../../../../kit/test/opensearch-server.ts';
 import { followed } from '../test/followed.ts';
+import { guarded } from '../test/guarded.ts';
 
 let server: Awaited<ReturnType<typeof startOpenSearch>>;
 const admin = (method: string, path: string, body?: object | string) => searchRequest(server.url, method, path, body);
@@ -116,4 +117,28 @@ test.for([
   failNext('read-only');
   expect(await write()).toEqual(real);
   expect(await admin('GET', '/full/_doc/a')).toMatchObject({ found: false });
+});
+
+test('a bulk request does not replace a numbered document, even behind an alias and before a refresh', async () => {
+  await admin('PUT', '/kept-1', { aliases: { kept: {} } });
+  await admin('PUT', '/kept-2', { settings: { refresh_interval: -1 }, aliases: { kept: { is_write_index: true } } });
+  await admin('PUT', '/kept/_doc/doc-1', { id: 'precious' });
+  const { url, guards, data, finish } = await guarded(server.url);
+  const body = bulkBody([0, 1].flatMap((n) => [{ index: { _id: `doc-${n}` } }, { id: 'new' }]));
+  await expect(searchRequest(url, 'POST', '/kept/_bulk', body)).rejects.toThrow();
+  expect(guards.refusal).toMatch(/kept\/doc-1 in DB, which existed before the check/);
+  expect(await admin('GET', '/kept-2/_source/doc-1')).toEqual({ id: 'precious' });
+  expect([data.census.isEmpty, await finish()]).toEqual([false, []]);
+});
+
+test('a service may update an existing document, or replace one that it has read, and each is counted', async () => {
+  await admin('POST', '/wallets/_bulk', seed(4));
+  const { url, guards, finish } = await guarded(server.url);
+  await searchRequest(url, 'POST', '/wallets/_update/c0', { doc: { balance: 105 } });
+  await searchRequest(url, 'POST', '/wallets/_mget', { ids: ['c1', 'c2'] });
+  await searchRequest(url, 'PUT', '/wallets/_doc/c1', { balance: 105 });
+  await searchRequest(url, 'DELETE', '/wallets/_doc/c2');
+  await searchRequest(url, 'PUT', '/wallets/_create/c3', { balance: 0 });
+  expect(guards.refusal).toBeUndefined();
+  expect(await finish()).toMatchObject([{ name: 'wallets', unit: 'document', changed: 2, deleted: 1 }]);
 });

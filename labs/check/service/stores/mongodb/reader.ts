@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { BSON, type Document, type Collection as Documents, MongoClient } from 'mongodb';
 import { type Collection, changedBetween, type Row, SHORT_TTL_SECONDS } from '../collection.ts';
+import type { Census } from '../existing/census.ts';
 import type { LargeTable } from '../mirror.ts';
 import { CONNECT_TIMEOUT_MS, LARGE_ROWS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from '../store.ts';
 import { type Table, Tables } from '../tables.ts';
@@ -133,6 +134,13 @@ class MongoStore implements Store {
       },
       parse: (line) => rowOf(BSON.deserialize(Buffer.from(line, 'base64'), EXACT)),
     };
+  }
+
+  async survey(census: Census): Promise<void> {
+    this.#tables.survey(census);
+    const { databases } = await this.#client.db().admin().listDatabases({ nameOnly: true });
+    if (databases.some(({ name }) => name !== (this.#database ?? name) && !SYSTEM_DATABASES.includes(name)))
+      census.isComplete = false;
   }
 
   close(): Promise<void> {

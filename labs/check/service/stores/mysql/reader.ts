@@ -3,6 +3,7 @@ import { userInfo } from 'node:os';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { groupBy } from '../../group-by.ts';
 import { append, type Collection, type Row, type Schema } from '../collection.ts';
+import type { Census } from '../existing/census.ts';
 import type { LargeTable } from '../mirror.ts';
 import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from '../store.ts';
 import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
@@ -144,6 +145,17 @@ class MysqlStore implements Store {
       });
     }
     return { columns, unread };
+  }
+
+  async survey(census: Census): Promise<void> {
+    this.#tables.survey(census);
+    const { database } = this.#login;
+    if (!database) return;
+    const [others] = await this.#connection!.query(
+      `SELECT 1 FROM information_schema.tables WHERE table_schema NOT IN (${SYSTEM_SCHEMAS}, ?) LIMIT 1`,
+      [database],
+    );
+    if ((others as Row[]).length > 0) census.isComplete = false;
   }
 
   async close(): Promise<void> {

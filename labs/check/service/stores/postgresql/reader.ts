@@ -3,6 +3,7 @@ import { userInfo } from 'node:os';
 import pg from 'pg';
 import { groupBy } from '../../group-by.ts';
 import type { Collection, Row, Schema } from '../collection.ts';
+import type { Census } from '../existing/census.ts';
 import type { LargeTable } from '../mirror.ts';
 import { CONNECT_TIMEOUT_MS, type Login, READ_TIMEOUT_MS, type Scope, type Store } from '../store.ts';
 import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
@@ -138,6 +139,14 @@ class PostgresStore implements Store {
     } finally {
       await client.query('ROLLBACK').catch(() => this.close());
     }
+  }
+
+  async survey(census: Census): Promise<void> {
+    this.#tables.survey(census);
+    const { rowCount } = await this.#client!.query(
+      "SELECT FROM pg_database WHERE NOT datistemplate AND datname NOT IN (current_database(), 'postgres')",
+    );
+    if (rowCount !== 0) census.isComplete = false;
   }
 
   async close(): Promise<void> {

@@ -8,6 +8,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { assemble, type Collection, SHORT_TTL_SECONDS } from '../collection.ts';
+import type { Census } from '../existing/census.ts';
 import type { Login, Scope, Store } from '../store.ts';
 import { patternOf } from '../wire.ts';
 import { nameOfKey, RedisClient, type Stored } from './client.ts';
@@ -97,10 +98,11 @@ class RedisStore implements Store {
         (await this.#client.redis.dbsize()) > (this.#tracker.isActive ? SMALL_KEYS_MAX : READABLE_KEYS_MAX);
     add(this.#listed.keys());
     for (const { keys } of targets) add([...keys].map((key) => Buffer.from(key).toString('latin1')));
-    if (this.#isLarge && (phase === 'start' || !this.#tracker.isActive)) return false;
+    const isReadable = !this.#isLarge || (await this.#client.redis.dbsize()) <= READABLE_KEYS_MAX;
+    if (this.#isLarge && ((phase === 'start' && !isReadable) || !this.#tracker.isActive)) return false;
     for await (const keys of this.#client.scan('*'))
       add(this.#isLarge ? keys.filter((key) => lens.find(nameOfKey(key)).length > 0) : keys);
-    if (this.#isLarge && (await this.#client.redis.dbsize()) <= READABLE_KEYS_MAX) this.#copiedPatterns.add('*');
+    if (this.#isLarge && isReadable) this.#copiedPatterns.add('*');
     // Writes have been missed, as in a database that was opened late, or after FLUSHDB.
     this.#copies.clear();
     for (const pattern of this.#copiedPatterns) await this.#copy(pattern);
@@ -178,6 +180,13 @@ class RedisStore implements Store {
       typeof copy === 'string' ? { type: 'string', content: Buffer.from(copy, 'latin1') } : copy!;
     if (typeof content === 'number') this.#late.add(key);
     else this.#replaced.set(key, { key: nameOfKey(key), type, content, isShortLived, isLate: false, writes: 0 });
+  }
+
+  async survey(census: Census): Promise<void> {
+    const { redis } = this.#client;
+    for (const key of this.#copies.keys()) census.add(key);
+    const withKeys = (await redis.info('keyspace')).match(/^db\d+/gm) ?? [];
+    if (this.#isLarge || withKeys.some((each) => each !== `db${redis.options.db}`)) census.isComplete = false;
   }
 
   async close(): Promise<void> {

@@ -42,15 +42,10 @@ export const api: HttpApi = {
 
   operationOf(request, mask) {
     const { headers, body } = request;
-    // An emulator serves SQS or DynamoDB at the same address.
-    if (/\/(?!s3\/)[\w-]+\/aws4_request/.test(headers.get('authorization') ?? '')) return undefined;
-    const virtualHost = /^(?!s3\.)(.+?)(\.s3)?\.localhost\b/.exec(headers.get('host') ?? '')?.[1];
-    const path = `${virtualHost ?? ''}${percentDecoded(request.path)}`.replace(/^\//, '');
-    const hasKey = /\/./.test(path);
-    const name = nameOf(request, hasKey);
-    if (name === undefined) return undefined;
+    const call = callOf(request);
+    if (call?.name === undefined) return undefined;
+    const { name, path, paths } = call;
     const { role, kind, failsIn200 }: Action = ACTIONS[name];
-    const paths = name === 'DeleteObjects' ? textsIn(body, 'Key').map((key) => `${path.split('/')[0]}/${key}`) : [path];
     const content = headers.has('x-amz-decoded-content-length') ? (readChunks(body, 0)?.content ?? body) : body;
     const accesses = kind === undefined ? [] : paths.map((each) => accessOf(kind, each));
     return {
@@ -61,7 +56,6 @@ export const api: HttpApi = {
       targets: [...new Set(paths.map((each) => patternOf(each)))],
       accesses,
       ...(kind === 'set' && { location: path }),
-      ...(kind === 'read' && { readLocation: path }),
       errors: request.method === 'HEAD' ? [] : failsIn200 ? [SLOW_DOWN, ERROR_IN_200] : [SLOW_DOWN],
       outcomeOf({ status, body }): ReturnType<NonNullable<Operation['outcomeOf']>> {
         if (status === 404 && role === 'read') return { isError: false };
@@ -71,6 +65,26 @@ export const api: HttpApi = {
     };
   },
 };
+
+interface Call {
+  /** Undefined for a request that `ACTIONS` does not have. */
+  readonly name: keyof typeof ACTIONS | undefined;
+  readonly kind: Action['kind'] | undefined;
+  /** The bucket or the object in its URL, and the objects that it concerns. */
+  readonly path: string;
+  readonly paths: readonly string[];
+}
+
+/** Undefined if the request is for another service. An emulator serves SQS or DynamoDB at the same address. */
+export function callOf(request: HttpRequest): Call | undefined {
+  const { headers, body } = request;
+  if (/\/(?!s3\/)[\w-]+\/aws4_request/.test(headers.get('authorization') ?? '')) return undefined;
+  const virtualHost = /^(?!s3\.)(.+?)(\.s3)?\.localhost\b/.exec(headers.get('host') ?? '')?.[1];
+  const path = `${virtualHost ?? ''}${percentDecoded(request.path)}`.replace(/^\//, '');
+  const name = nameOf(request, /\/./.test(path));
+  const paths = name === 'DeleteObjects' ? textsIn(body, 'Key').map((key) => `${path.split('/')[0]}/${key}`) : [path];
+  return { name, kind: name && (ACTIONS[name] as Action).kind, path, paths };
+}
 
 function nameOf({ method, query, headers }: HttpRequest, hasKey: boolean): keyof typeof ACTIONS | undefined {
   const isUpload = query.has('uploadId');

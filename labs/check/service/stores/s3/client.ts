@@ -47,13 +47,14 @@ export class Client {
     this.connectedAtMs = timeOf(response);
   }
 
-  /** A missing object has 0 bytes. */
-  async head(path: string): Promise<{ bytes: number; modifiedAtMs: number; nowMs: number }> {
+  /** Undefined if there is no such object. */
+  async head(path: string): Promise<Pick<Listed, 'etag' | 'modifiedAtMs'> | undefined> {
     const response = await this.#send(path, {}, 'HEAD');
     const { status, headers } = response;
-    if (status !== 200 && status !== 404) throw errorOf(response);
-    const bytes = status === 404 ? 0 : Number(headers.get('content-length'));
-    return { bytes, modifiedAtMs: Date.parse(headers.get('last-modified') ?? ''), nowMs: timeOf(response) };
+    if (status === 404) return undefined;
+    if (status !== 200) throw errorOf(response);
+    const modifiedAtMs = Date.parse(headers.get('last-modified') ?? '');
+    return { etag: headers.get('etag') || String(modifiedAtMs), modifiedAtMs };
   }
 
   async buckets(): Promise<string[]> {

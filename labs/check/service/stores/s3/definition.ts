@@ -20,7 +20,8 @@ export const s3: ServerStore = {
   api,
 
   open: async (login) => (await import('./reader.ts')).open(login),
-  openGuard: async (login) => (await import('./guard.ts')).openGuard(login),
+  openGuard: async (login, context) => (await import('./guard.ts')).openGuard(login, context),
+  readsOnlyWrites: true,
   login: ({ user, password, database, options }, variable) => ({
     user: user ?? variable('ACCESS_KEY_ID', 'ACCESS_KEY', 'ROOT_USER', 'USER'),
     password: password ?? variable('SECRET_ACCESS_KEY', 'SECRET_KEY', 'ROOT_PASSWORD', 'PASSWORD'),

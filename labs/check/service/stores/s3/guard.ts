@@ -1,53 +1,63 @@
-/**
- * Keeps a check from replacing the user's objects. Many sinks name an object by its offset, and the offsets of mqlab's
- * broker start at 0.
- *
- * The objects of an earlier check may be replaced. A file in the cache has the hash and the time of each.
- */
-import { createHash } from 'node:crypto';
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { attempt } from '../../attempt.ts';
-import { cacheDirectory } from '../../cache-directory.ts';
-import type { Login, OverwriteGuard } from '../store.ts';
+/** Which objects a request reads or replaces, and whether they exist. */
+import type { HttpRequest } from '../../protocols/http-api.ts';
+import type { Census } from '../existing/census.ts';
+import type { Guard, GuardContext } from '../existing/guard.ts';
+import { type Catalog, type Intent, OverwriteGuard } from '../existing/overwrite-guard.ts';
+import type { Login } from '../store.ts';
+import { callOf } from './api.ts';
 import { type Client, connect } from './client.ts';
+import { patternOf } from './objects.ts';
 
-const LINES_MAX = 50_000;
-/** A fault can hold a request for this long after it was allowed. */
-const DELAY_MS_MAX = 120_000;
+const LISTED_MAX = 10_000;
+const BUCKETS_MAX = 100;
+/** The parameters of a GET that returns the object itself, and not its tags or its ACL. */
+const OF_CONTENT = /^(x-id|x-amz-.*|response-.*|AWSAccessKeyId|Signature|Expires)$/i;
+const FORM_KEY = /; *name="?key"?\r\n(?:.+\r\n)*\r\n(.*)/i;
 
-export async function openGuard(login: Login): Promise<OverwriteGuard> {
-  return new Guard(await connect(login), login);
+export async function openGuard(login: Login, context: GuardContext): Promise<Guard> {
+  const client = await connect(login);
+  if (!(await listNames(client, context.census).catch(() => false))) context.census.isComplete = false;
+  const catalog: Catalog = {
+    unit: 'object',
+    container: 'bucket or prefix',
+    intentsOf,
+    lookUp: (objects) =>
+      Promise.all(
+        objects.map(async ({ name }) => {
+          const found = await client.head(name);
+          return found && { version: found.etag, isNew: found.modifiedAtMs > client.connectedAtMs };
+        }),
+      ),
+    close: () => client.close(),
+  };
+  return new OverwriteGuard(catalog, login, context);
 }
 
-class Guard implements OverwriteGuard {
-  readonly #client: Client;
-  readonly #server: string;
-  readonly #file = join(cacheDirectory(), 'written-objects');
-  /** By hash: when a check last wrote the object, on the server's clock. */
-  readonly #writtenAtMs = new Map<string, number>();
-
-  constructor(client: Client, { host, port }: Login) {
-    this.#client = client;
-    this.#server = `${host}:${port}`;
-    attempt(() => mkdirSync(cacheDirectory(), { recursive: true, mode: 0o700 }));
-    const lines = attempt(() => readFileSync(this.#file, 'utf8').split('\n')) ?? [];
-    if (lines.length > 2 * LINES_MAX) attempt(() => writeFileSync(this.#file, lines.slice(-LINES_MAX).join('\n')));
-    for (const [hash, atMs] of lines.map((line) => line.split(' '))) this.#writtenAtMs.set(hash!, Number(atMs));
+/** Returns whether it has seen them all. */
+async function listNames(client: Client, census: Census): Promise<boolean> {
+  const buckets = await client.buckets();
+  let count = 0;
+  for (const bucket of buckets.slice(0, BUCKETS_MAX)) {
+    for await (const { path } of client.list(bucket, '')) {
+      if (++count > LISTED_MAX) return false;
+      census.add(path);
+    }
   }
+  // A server may list only the buckets that the user owns.
+  return buckets.length > 0 && buckets.length <= BUCKETS_MAX;
+}
 
-  async allows(path: string): Promise<boolean> {
-    const hash = createHash('sha256').update(`${this.#server}/${path}`).digest('base64url').slice(0, 22);
-    const { bytes, modifiedAtMs, nowMs } = await this.#client.head(path);
-    const isOwn = modifiedAtMs <= (this.#writtenAtMs.get(hash) ?? 0) + DELAY_MS_MAX;
-    // One that is newer than the check is from --seed, or from another job.
-    if (bytes !== 0 && !isOwn && !(modifiedAtMs > this.#client.connectedAtMs)) return false;
-    this.#writtenAtMs.set(hash, nowMs);
-    attempt(() => appendFileSync(this.#file, `${hash} ${nowMs}\n`));
-    return true;
+function intentsOf(request: HttpRequest): Intent[] {
+  const { method, query, headers, body } = request;
+  const { kind, paths = [] } = callOf(request) ?? {};
+  const all = (own: Intent['kind'], names = paths): Intent[] =>
+    names.map((name) => ({ kind: own, name, collection: patternOf(name) }));
+  if (kind === 'read') {
+    const isContent = [...query.keys()].every((each) => OF_CONTENT.test(each)) && headers.get('range') !== 'bytes=0-0';
+    return isContent ? all('read') : [];
   }
-
-  close(): void {
-    this.#client.close();
-  }
+  // Clients write the marker of a directory again for each file in it.
+  if (kind !== undefined) return all(paths.every((each) => each.endsWith('/')) ? 'update' : 'replace');
+  const key = method === 'POST' ? FORM_KEY.exec(String(body))?.[1] : undefined;
+  return key === undefined || paths.length === 0 ? [] : all('replace', [`${paths[0]!.split('/')[0]}/${key}`]);
 }

@@ -1,10 +1,9 @@
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { S3_LOGIN, s3Request, startS3, whyNoS3 } from '../../../../kit/test/s3-server.ts';
-import { guardObjects } from '../../rig/stores.ts';
-import { settingsOf } from '../../setup/settings.ts';
 import { directoryWith } from '../../test/checks.ts';
 import { followed } from '../test/followed.ts';
+import { guarded } from '../test/guarded.ts';
 import { textsIn } from './xml.ts';
 
 let server: Awaited<ReturnType<typeof startS3>>;
@@ -80,21 +79,51 @@ test('a wrong secret key is an error without that key, and a missing login leave
 test("a check may replace the objects of an earlier check, but not the user's", async (context) => {
   vi.stubEnv('XDG_CACHE_HOME', directoryWith(context, {}));
   context.onTestFinished(() => void vi.unstubAllEnvs());
-  const guarded = async () => {
-    const { url, conversation } = await followed(server.url);
-    const settings = settingsOf({ command: 'x', topic: 'orders', dependencies: { DB: server.url } });
-    context.onTestFinished(await guardObjects(settings, conversation, { env: {} }));
-    return { url, guards: conversation.objectGuards };
-  };
-  await s3Request(server.url, 'PUT', '/lab/offsets/0', 'precious');
-  await s3Request(server.url, 'PUT', '/lab/offsets/2', 'state');
-  await s3Request((await guarded()).url, 'PUT', '/lab/offsets/1', 'order-1');
-  const { url, guards } = await guarded();
-  expect((await s3Request(url, 'PUT', '/lab/offsets/1', 'order-2')).status).toBe(200);
+  const first = await guarded(server.url);
+  for (const name of ['own', 'edited']) await s3Request(first.url, 'PUT', `/lab/offsets/${name}`, 'order-1');
+  expect(await first.finish()).toEqual([]);
+  for (const name of ['edited', 'state']) await s3Request(server.url, 'PUT', `/lab/offsets/${name}`, 'precious');
+  const { url, guards, finish } = await guarded(server.url);
+  expect((await s3Request(url, 'PUT', '/lab/offsets/own', 'order-2')).status).toBe(200);
   // A read allows an update of that object only.
-  await (await s3Request(url, 'GET', '/lab/offsets/2')).text();
-  expect((await s3Request(url, 'PUT', '/lab/offsets/2', 'new state')).status).toBe(200);
-  await expect(s3Request(url, 'PUT', '/lab/offsets/0', 'order-3')).rejects.toThrow();
-  expect(guards.refusal).toMatch(/lab\/offsets\/0 in DB, which existed before the check/);
-  expect(await (await s3Request(server.url, 'GET', '/lab/offsets/0')).text()).toBe('precious');
+  await (await s3Request(url, 'GET', '/lab/offsets/state')).text();
+  expect((await s3Request(url, 'PUT', '/lab/offsets/state', 'new state')).status).toBe(200);
+  await expect(s3Request(url, 'PUT', '/lab/offsets/edited', 'order-3')).rejects.toThrow();
+  expect(guards.refusal).toMatch(/lab\/offsets\/edited in DB, which existed before the check/);
+  expect(await finish()).toMatchObject([{ changed: 2, examples: ['lab/offsets/own', 'lab/offsets/state'] }]);
+});
+
+const put = (url: string) => s3Request(url, 'PUT', '/lab/kept', 'new');
+const FORM = '--b\r\nContent-Disposition: form-data; name="key"\r\n\r\nkept\r\n--b--';
+
+test.for<[string, (url: string) => Promise<unknown>, string?]>([
+  ['a PUT, even if it is empty', put, ''],
+  ['a PUT after a GET of its tags', (url) => s3Request(url, 'GET', '/lab/kept?tagging').then(() => put(url))],
+  ['a PUT that is too large to decode', (url) => s3Request(url, 'PUT', '/lab/kept', Buffer.alloc(9 * 2 ** 20))],
+  ['a form upload', (url) => s3Request(url, 'POST', '/lab', FORM)],
+  ['a DELETE', (url) => s3Request(url, 'DELETE', '/lab/kept')],
+  [
+    'DeleteObjects',
+    (url) => s3Request(url, 'POST', '/lab?delete', '<Delete><Object><Key>kept</Key></Object></Delete>'),
+  ],
+])('an existing object survives %s', async ([, write, content = 'precious']) => {
+  await s3Request(server.url, 'PUT', '/lab/kept', content);
+  const { url, guards } = await guarded(server.url);
+  await expect(write(url)).rejects.toThrow();
+  expect(guards.refusal).toMatch(/lab\/kept in DB, which existed/);
+  expect(await (await s3Request(server.url, 'GET', '/lab/kept')).text()).toBe(content);
+});
+
+test('the guard is on for HOST:PORT and for judged routes, and is reported as off without a login', async () => {
+  await s3Request(server.url, 'PUT', '/lab/kept', 'precious');
+  const dependencies = { DB: new URL(server.url).host };
+  const env = { MINIO_ACCESS_KEY: S3_LOGIN.accessKeyId, MINIO_SECRET_KEY: S3_LOGIN.secretAccessKey };
+  for (const options of [{ dependencies, env, effects: 'true' }, { ignore: ['DB PUT /lab/*'] }]) {
+    const { url, guards, data } = await guarded(server.url, options);
+    await expect(put(url)).rejects.toThrow();
+    expect([guards.refusal, data.gaps]).toEqual([expect.stringContaining('which existed'), []]);
+  }
+  const { url, data } = await guarded(server.url, { dependencies });
+  await put(url);
+  expect(data.gaps).toEqual([expect.stringContaining('DB is not guarded, because mqlab has no login')]);
 });

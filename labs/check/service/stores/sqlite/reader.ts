@@ -1,6 +1,7 @@
 /** Reads a private copy of a SQLite database. The pages that changed say which tables, and which rowids, to read. */
 import { DatabaseSync } from 'node:sqlite';
 import type { Collection, Row, Schema } from '../collection.ts';
+import type { Census } from '../existing/census.ts';
 import type { LargeTable } from '../mirror.ts';
 import type { Scope, Store } from '../store.ts';
 import { type Table, Tables } from '../tables.ts';
@@ -126,6 +127,10 @@ class SqliteStore implements Store {
       rows: async () => query(`SELECT ${list} FROM ${quoted}${hasRowid ? ' ORDER BY _rowid_' : ''}`),
       large,
     };
+  }
+
+  async survey(census: Census): Promise<void> {
+    this.#tables.survey(census);
   }
 
   async close(): Promise<void> {

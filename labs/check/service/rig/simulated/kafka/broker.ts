@@ -30,12 +30,6 @@ export class LogBroker implements Broker {
   readonly partitions: Partitions = {
     count: async (topic) => this.#server.topics.get(topic)!.length,
     grow: async (topic, count) => this.#server.grow(topic, count),
-    pad: async (topic, partition, length) => {
-      await this.produce(
-        topic,
-        Array.from({ length }, () => ({ key: '', value: '', headers: [], partition })),
-      );
-    },
     truncate: async (starts) => {
       for (const { topic, partition, offset } of starts) this.#server.log(topic, partition).startOffset = offset;
     },

@@ -33,7 +33,7 @@ export interface Design {
 
 export interface Case {
   readonly design: Design;
-  readonly conditions: Required<Omit<Conditions, 'load'>>;
+  readonly conditions: Required<Omit<Conditions, 'load' | 'databaseOf'>>;
   /** The part of a default check that it gets. Without `shard`, it gets every fault. */
   readonly check: Pick<ServiceCheck, 'shard' | 'jobs'>;
 }

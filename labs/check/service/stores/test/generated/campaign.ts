@@ -1,6 +1,6 @@
 /** Runs generated cases, and describes each result with the command that repeats it. */
 import { type Case, casesOf, type StoreKind } from './cases.ts';
-import { Servers } from './servers.ts';
+import type { Servers } from './servers.ts';
 import { isWrong, type Outcome, verdictOf } from './verdict.ts';
 
 export interface Result extends Outcome {
@@ -14,13 +14,13 @@ export interface Result extends Outcome {
  * @param sizeMax Cases with more accounts are skipped.
  */
 export async function* campaign(
+  servers: Servers,
   stores: readonly StoreKind[],
   seed: number,
   count: number,
   from = 0,
   sizeMax = Number.POSITIVE_INFINITY,
 ): AsyncIterable<Result> {
-  await using servers = new Servers();
   for (const [at, it] of [...casesOf(stores, seed, count).entries()].slice(from)) {
     if (it.size > sizeMax) continue;
     const replay = `Replay: npm run generated-verdicts -- --stores ${stores} --seed ${seed} --only ${at}`;

@@ -2,6 +2,7 @@
 import { parseArgs } from 'node:util';
 import { campaign } from './campaign.ts';
 import { STORES, type StoreKind } from './cases.ts';
+import { Servers } from './servers.ts';
 
 const { values } = parseArgs({
   options: {
@@ -22,7 +23,8 @@ if (!stores.every((each) => STORES.includes(each)) || ![seed, from, count].every
 
 const tally = { correct: { pass: 0, fail: 0, inconclusive: 0 }, buggy: { pass: 0, fail: 0, inconclusive: 0 } };
 let overruled = 0;
-for await (const { it, verdict, isWrong, isOverruled, text } of campaign(stores, seed, count, from)) {
+await using servers = new Servers();
+for await (const { it, verdict, isWrong, isOverruled, text } of campaign(servers, stores, seed, count, from)) {
   tally[it.bug === 'none' ? 'correct' : 'buggy'][verdict]++;
   overruled += Number(isOverruled);
   if (isWrong || values.only !== undefined || (values.inconclusive && verdict === 'inconclusive')) console.log(text);

@@ -1,0 +1,61 @@
+/** What a result says about the data that the stores had before the check. */
+import type { ChangedEntries, ServiceResult } from '../result.ts';
+import { counted } from '../rig/effect-source.ts';
+import type { Rig } from '../rig/rig.ts';
+
+const COLLECTIONS_SHOWN_MAX = 5;
+const COLUMNS_SHOWN_MAX = 4;
+
+type Reported = Pick<ServiceResult, 'existingData'>;
+
+/** Call it when the rigs have closed. */
+export function existingDataOf(rigs: readonly Rig[]): Reported {
+  const changes = rigs.flatMap(({ existingData }, at) =>
+    existingData.changes.rows.map((row) => (rigs.length > 1 ? { ...row, job: at + 1 } : row)),
+  );
+  const unguarded = [...new Set(rigs.flatMap(({ existingData }) => existingData.gaps))];
+  const hasData = changes.length + unguarded.length > 0 || rigs.some(({ existingData }) => existingData.isWatchingData);
+  return hasData ? { existingData: { changes, unguarded } } : {};
+}
+
+export function firstOffsetLines({ conversation: { shift }, settings }: Rig): string[] {
+  if (shift.first === 0 || settings.firstOffset !== undefined) return [];
+  return [`The stores may have data, so offsets start at ${shift.first}. To change that, add --first-offset N.`];
+}
+
+export function isUntouched({ existingData }: Reported): boolean {
+  return existingData?.changes.length === 0 && existingData.unguarded.length === 0;
+}
+
+export function dataLines(result: Reported): string[] {
+  if (isUntouched(result)) return ['Nothing that the stores had before the check was changed or deleted.'];
+  const { changes = [], unguarded = [] } = result.existingData ?? {};
+  const sizeOf = ({ changed, deleted }: ChangedEntries): number => changed + deleted;
+  const sorted = changes.toSorted((a, b) => sizeOf(b) - sizeOf(a));
+  const others = sorted.slice(COLLECTIONS_SHOWN_MAX);
+  return [
+    ...sorted.slice(0, COLLECTIONS_SHOWN_MAX).map(changeLine),
+    ...(others.length > 0
+      ? [`Existing data also changed in ${counted(others.length, 'other place')}. See --json.`]
+      : []),
+    ...unguarded,
+  ];
+}
+
+function changeLine(row: ChangedEntries): string {
+  const { store, name, unit, changed, deleted, columns, examples, isLowerBound, job } = row;
+  const place = `${name} (${store}${job === undefined ? '' : `, job ${job}`})`;
+  if (changed + deleted === 0) return `mqlab cannot tell whether an existing ${unit} of ${place} was changed.`;
+  const counts = Object.entries({ changed, deleted })
+    .filter(([, count]) => count > 0)
+    .map(([verb, count]) => `${verb} ${isLowerBound ? 'at least ' : ''}${counted(count, `existing ${unit}`)}`);
+  const fields =
+    columns.length === 0 ? '' : ` New values in ${listed(columns.slice(0, COLUMNS_SHOWN_MAX), columns.length)}.`;
+  const keys = examples.length === 0 ? '' : `: ${listed(examples, changed + deleted)}`;
+  return `The check ${counts.join(' and ')} of ${place}${keys}.${fields}`;
+}
+
+function listed(shown: readonly string[], count: number): string {
+  const separator = shown.some((each) => each.includes(',')) ? '; ' : ', ';
+  return shown.join(separator) + (count > shown.length ? ` and ${count - shown.length} more` : '');
+}

@@ -1,0 +1,192 @@
+/**
+ * Protects what the user's stores contain before a check.
+ *
+ *     before: take a census, and choose ids and offsets that are not in it
+ *     during: guard the stores whose requests name an entry
+ *     after:  count the existing entries that have changed
+ *
+ * Invariants:
+ * - No option about effects turns a step off. A step that is impossible for a store is listed in `gaps`.
+ * - What mqlab cannot read is taken to have data.
+ */
+import { resolve } from 'node:path';
+import type { ProtocolName } from '../protocols/protocol.ts';
+import type { Snapshot } from '../stores/collection.ts';
+import { Census, numbersIn, OFFSETS_PER_CHECK } from '../stores/existing/census.ts';
+import { Changes } from '../stores/existing/changes.ts';
+import type { GuardContext } from '../stores/existing/guard.ts';
+import { SERVERS } from '../stores/list.ts';
+import { State, type StoreTarget } from '../stores/state.ts';
+import { storedOffsetsIn } from '../stores/stored-offsets.ts';
+import { Wire } from '../stores/wire.ts';
+import type { Conversation } from './conversation.ts';
+import { IdPattern } from './id-pattern.ts';
+import type { Machine } from './machine.ts';
+import type { Settings } from './setup.ts';
+import { targetsOf } from './stores.ts';
+import { fieldsOf } from './templates.ts';
+
+/** A shorter value of a message, such as an amount, could be part of any name. */
+const ENTITY_CHARACTERS_MIN = 3;
+
+export class ExistingData {
+  readonly census = new Census();
+  readonly changes: Changes;
+  readonly #settings: Settings;
+  readonly #conversation: Conversation;
+  readonly #machine: Machine;
+  /** By dependency: why it is not guarded. */
+  readonly #gaps = new Map<string, string>();
+  /** Each reader, with its snapshot from before the service's first request. */
+  readonly #before = new Map<State, Snapshot>();
+  /** The dependencies that only the service's first request can identify. */
+  readonly #unidentified = new Map<string, StoreTarget>();
+  readonly #opening = new Map<string, Promise<void>>();
+
+  constructor(settings: Settings, conversation: Conversation, machine: Machine) {
+    this.#settings = settings;
+    this.#conversation = conversation;
+    this.#machine = machine;
+    this.changes = settings.changes ?? new Changes();
+  }
+
+  get gaps(): string[] {
+    return Array.from(this.#gaps, ([name, reason]) => `${name} is not guarded, because ${reason}.`);
+  }
+
+  /** Whether a store that mqlab follows had data, or may have had. */
+  get isWatchingData(): boolean {
+    return this.#before.size > 0 && !this.census.isEmpty;
+  }
+
+  /** @param shared The reader of the effects, if mqlab finds them itself. */
+  async open(shared: State | undefined): Promise<void> {
+    const { dependencies, sqlite, cwd, unnamed } = this.#settings;
+    const files = new Map([...(unnamed?.files ?? []), ...sqlite].map((path) => [resolve(cwd, path), path]));
+    for (const name of unnamed?.servers ?? [])
+      this.#noteGap(name, `the service reaches it without a proxy. Add --dependency ${name}=ADDRESS`);
+    for (const target of targetsOf({ ...this.#settings, sqlite: [...files.values()] }, this.#machine)) {
+      const product = dependencies.find(({ name }) => name === target.name)?.product;
+      if (shared?.reads(target.name)) await this.#watch(target, shared);
+      // A probe could upset a server of the user's own, and an HTTP server may start later.
+      else if (product === '' || !(await this.#openReader(target))) this.#unidentified.set(target.name, target);
+    }
+    if (this.#unidentified.size > 0) this.census.isComplete = false;
+    this.#conversation.guards.onProtocol = (name, protocol) => this.#onProtocol(name, protocol);
+  }
+
+  /**
+   * Chooses the ids and the first offset. Call it before the first message, and after a reset.
+   * @param listed The effects that the user's command lists.
+   * @param hasStub The service has mqlab's HTTP stub to write to.
+   */
+  async chooseNumbers(listed: readonly string[], hasStub: boolean): Promise<void> {
+    const { census } = this;
+    const { reset, effects, firstOffset, brokerDefinition, ownsStores } = this.#settings;
+    let stored = 0;
+    for (const [state, before] of this.#before) {
+      const snapshot = reset === undefined ? before : await state.snapshot().catch(() => before);
+      await state.survey(snapshot, census);
+      for (const offset of storedOffsetsIn(snapshot)) if (offset < 2 ** 48) stored = Math.max(stored, offset);
+    }
+    for (const text of listed) census.add(text);
+    // A service writes somewhere. If mqlab sees no such place, the service may have a hard-coded one.
+    if (this.#before.size === 0 && effects === undefined && !hasStub && !ownsStores) census.isComplete = false;
+    this.#conversation.messages.avoid(listed, census);
+    if (brokerDefinition.capabilities.includes('partitions'))
+      this.#conversation.shift.first =
+        firstOffset ?? (census.isEmpty ? 0 : census.freeOffset(this.#machine.random, stored));
+  }
+
+  /** Counts the changes. Call it when the service has stopped. */
+  async close(): Promise<void> {
+    await Promise.all(this.#opening.values());
+    for (const guard of this.#conversation.guards.all.values()) await guard.close();
+    for (const [state, before] of this.#before) {
+      try {
+        if (state.copied.length > 0) this.#count(state, before, await state.snapshot(!this.census.isEmpty));
+      } catch (error) {
+        for (const name of state.copied) this.#noteGap(name, `its last read failed. ${sentenceOf(error)}`);
+      }
+      await state.close();
+    }
+  }
+
+  #count(state: State, before: Snapshot, after: Snapshot): void {
+    const collections = after.collections.filter(({ store }) => state.copied.includes(store));
+    this.changes.compare(before, { ...after, collections });
+    for (const { dependency, database } of this.census.isComplete ? [] : state.writesElsewhere) {
+      const reason = 'mqlab learned of that database only after a write. Name it in a --dependency';
+      this.#noteGap(`The database ${database} on ${dependency}`, reason);
+    }
+  }
+
+  #onProtocol(name: string, protocol: ProtocolName): Promise<void> | undefined {
+    const isDecoded = SERVERS.some((each) => each.protocol.name === protocol);
+    if (!isDecoded && this.#conversation.guards.all.has(name))
+      this.#noteGap(name, 'mqlab could not decode some of its requests, as with TLS, HTTP/2 or a body over 8 MiB');
+    const target = this.#unidentified.get(name);
+    if (target === undefined) return this.#opening.get(name);
+    this.#unidentified.delete(name);
+    if (!isDecoded) return void this.#noteGap(name, 'mqlab cannot read its protocol');
+    const opening = this.#openReader({ ...target, product: protocol }).then(() => void this.#opening.delete(name));
+    return this.#opening.set(name, opening).get(name);
+  }
+
+  /** Returns whether the dependency is a store that mqlab can read. */
+  async #openReader(target: StoreTarget): Promise<boolean> {
+    const { name, isJudgedByRoute } = target;
+    const { messages, wire } = this.#conversation;
+    try {
+      // The decoders use the API that a reader enters in the wire, and would no longer report routes.
+      const own = isJudgedByRoute && this.#settings.isAutomatic ? new Wire(messages) : wire;
+      const state = await State.open([{ ...target, isJudgedByRoute: false }], this.#settings.cwd, messages, own);
+      this.#gaps.delete(name);
+      if (state.withoutLogin.length > 0)
+        this.#noteGap(name, `mqlab has no login for it. Add --reader ${name}=http://USER:PASSWORD@HOST:PORT`);
+      if (state.reads(name)) await this.#watch(target, state);
+      return state.reads(name);
+    } catch (error) {
+      this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`);
+      return false;
+    }
+  }
+
+  async #watch({ name }: StoreTarget, state: State): Promise<void> {
+    this.#before.set(state, state.first);
+    const guard = await state
+      .openGuard(name, this.#contextFor(name))
+      .catch((error: unknown) => void this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`));
+    if (guard !== undefined) this.#conversation.guards.all.set(name, guard);
+  }
+
+  #contextFor(name: string): GuardContext {
+    const conversation = this.#conversation;
+    const { messages, shift } = conversation;
+    const isNamedIn = (text: string, value: string): boolean =>
+      text === value || (value.length >= ENTITY_CHARACTERS_MIN && /\d/.test(value) && IdPattern.occurs(value, text));
+    return {
+      census: this.census,
+      changes: this.changes,
+      hasId: (text) => messages.find(text).length > 0,
+      hasNewOffset: (text) =>
+        this.#settings.firstOffset === undefined &&
+        shift.first > 0 &&
+        numbersIn(text).some((each) => each >= shift.first && each < shift.first + OFFSETS_PER_CHECK),
+      hasEntity: (text) =>
+        [...conversation.batch].some(({ key, value }) =>
+          [key, ...Object.values(fieldsOf(value))].some((each) => isNamedIn(text, each)),
+        ),
+      onGap: (reason) => this.#noteGap(name, reason),
+    };
+  }
+
+  #noteGap(name: string, reason: string): void {
+    this.census.isComplete = false;
+    if (!this.#gaps.has(name)) this.#gaps.set(name, reason);
+  }
+}
+
+function sentenceOf(error: unknown): string {
+  return (error as Error).message.replace(/\.$/, '');
+}

@@ -1,0 +1,36 @@
+/** Holds the requests to a dependency until its guard has allowed them, and keeps the reason of a refusal. */
+import type { ProtocolName, Request } from '../protocols/protocol.ts';
+import type { Guard } from '../stores/existing/guard.ts';
+
+export class Guards {
+  /** By dependency. */
+  readonly all = new Map<string, Guard>();
+  /** Why the check must stop. */
+  refusal: string | undefined;
+  /** Sees what the service speaks. The requests wait for the promise, which may add a guard, and must not reject. */
+  onProtocol: (dependency: string, protocol: ProtocolName) => Promise<void> | undefined = () => undefined;
+  readonly #allowed = new WeakSet<Request>();
+
+  /** Undefined if the requests may be forwarded now. Otherwise it resolves with whether to call it again. */
+  check(dependency: string, requests: readonly Request[], protocol: ProtocolName): Promise<boolean> | undefined {
+    const opening = this.onProtocol(dependency, protocol);
+    if (opening !== undefined) return opening.then(() => true);
+    const guard = this.all.get(dependency);
+    if (guard === undefined) return undefined;
+    for (const request of requests) {
+      const decision = this.#allowed.has(request) ? undefined : guard.check(request);
+      if (decision !== undefined) return this.#await(decision, request, dependency);
+      this.#allowed.add(request);
+    }
+    return undefined;
+  }
+
+  async #await(decision: Promise<string | undefined>, request: Request, dependency: string): Promise<boolean> {
+    const refusal = await decision.catch(
+      ({ message }: Error) => `Cannot guard ${dependency}, so mqlab did not forward a request to it: ${message}.`,
+    );
+    if (refusal === undefined) this.#allowed.add(request);
+    else this.refusal ??= refusal;
+    return refusal === undefined;
+  }
+}

@@ -1,0 +1,87 @@
+/** Which documents a request reads or replaces, and whether they exist. */
+import { createHash } from 'node:crypto';
+import type { HttpRequest } from '../../protocols/http-api.ts';
+import type { Guard, GuardContext } from '../existing/guard.ts';
+import { type Catalog, type Found, type Intent, OverwriteGuard } from '../existing/overwrite-guard.ts';
+import type { Login } from '../store.ts';
+import { type Action, collectionNameOf, INTERNAL_INDEX } from './actions.ts';
+import { actionsOf, queriedIndexOf, routeOf } from './api.ts';
+import { type Client, connect, type Located } from './client.ts';
+
+type Named = Intent & Located;
+
+export async function openGuard(login: Login, context: GuardContext): Promise<Guard> {
+  const client = await connect(login);
+  const written = await client.writtenIndices().catch(() => undefined);
+  const older = written?.filter((name) => !INTERNAL_INDEX.test(name));
+  if (older?.length !== 0) {
+    // A search does not show the newest documents.
+    context.census.isComplete = false;
+    for (const id of await client.someIds().catch(() => [])) context.census.add(id);
+  }
+  return new OverwriteGuard(new Documents(client, login.name, older, context), login, context);
+}
+
+class Documents implements Catalog<Named> {
+  readonly unit = 'document';
+  readonly container = 'index';
+  readonly #client: Client;
+  readonly #store: string;
+  /** The indices that had documents before the check. Undefined if the user may not list them. */
+  readonly #older: readonly string[] | undefined;
+  readonly #context: GuardContext;
+
+  constructor(client: Client, store: string, older: readonly string[] | undefined, context: GuardContext) {
+    this.#client = client;
+    this.#store = store;
+    this.#older = older;
+    this.#context = context;
+  }
+
+  intentsOf(request: HttpRequest): Named[] {
+    const { index, endpoint, id } = routeOf(request);
+    const queried = queriedIndexOf(request);
+    if (queried !== undefined && this.#older?.length !== 0)
+      this.#context.changes.noteUnknown({ store: this.#store, name: collectionNameOf(queried), unit: this.unit });
+    if (request.method === 'GET' && id !== undefined) return [named('read', index, id)];
+    if (endpoint === '_mget') {
+      const { ids = [], docs = [] }: { ids?: string[]; docs?: Located[] } = JSON.parse(String(request.body));
+      return [
+        ...ids.map((each) => named('read', index, each)),
+        ...docs.map(({ _index = index, _id }) => named('read', _index, _id)),
+      ];
+    }
+    return (actionsOf(request) ?? [])
+      .filter((each) => each.id !== undefined && each.type !== 'create')
+      .map((each) => ({ ...named(this.#kindOf(each), each.index, each.id!), routing: each.routing }));
+  }
+
+  async lookUp(documents: readonly Named[]): Promise<(Found | undefined)[]> {
+    const all = await this.#client.locate(documents);
+    return all.map(({ found, _index, _source }) => {
+      const isNew = this.#older?.includes(_index) === false && !INTERNAL_INDEX.test(_index);
+      return found ? { version: hashOf(_source), isNew } : undefined;
+    });
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+
+  /**
+   * Indexing a whole document is also how a service saves a state, under a fixed name or that of an entity. Only an id
+   * that the service has numbered itself can hit an existing document by accident.
+   */
+  #kindOf({ type, id, isConditional }: Action): Intent['kind'] {
+    return type === 'update' || isConditional || !/\d/.test(id!) || this.#context.hasEntity(id!) ? 'update' : 'replace';
+  }
+}
+
+function named(kind: Intent['kind'], _index: string, _id: string): Named {
+  return { kind, _index, _id, name: `${_index}/${_id}`, collection: collectionNameOf(_index) };
+}
+
+/** Sequence numbers start again in a new index of the same name, so they cannot serve as a version. */
+function hashOf(source: object = {}): string {
+  return createHash('sha1').update(JSON.stringify(source)).digest('base64');
+}

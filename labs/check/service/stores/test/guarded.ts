@@ -1,0 +1,19 @@
+/** A dependency proxy with the guard that a check with listed effects would give it. */
+import { onTestFinished } from 'vitest';
+import type { ServiceCheck } from '../../options.ts';
+import { ExistingData } from '../../rig/existing-data.ts';
+import { REAL_MACHINE } from '../../rig/real/machine.ts';
+import { proxied } from '../../rig/test/proxied.ts';
+import { settingsOf } from '../../setup/settings.ts';
+
+export async function guarded(serverUrl: string, options: ServiceCheck = {}) {
+  const proxy = await proxied(serverUrl);
+  const settings = settingsOf({ command: 'x', topic: 'orders', dependencies: { DB: serverUrl }, ...options });
+  const data = new ExistingData(settings, proxy.conversation, { ...REAL_MACHINE, env: {} });
+  await data.open(undefined);
+  let closed: Promise<void> | undefined;
+  /** Ends the check, and returns its changes. */
+  const finish = () => (closed ??= data.close()).then(() => data.changes.rows);
+  onTestFinished(async () => void (await finish()));
+  return { ...proxy, guards: proxy.conversation.guards, data, finish };
+}
