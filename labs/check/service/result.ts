@@ -127,6 +127,8 @@ export interface ChangedEntries {
 
 /** What the check did to the data that the stores had before it. */
 export interface ExistingDataResult {
+  /** The dependencies and files in which mqlab looked for changes. */
+  readonly stores: readonly string[];
   readonly changes: readonly ChangedEntries[];
   /** One sentence for each store that mqlab could not guard. `changes` may be incomplete for those. */
   readonly unguarded: readonly string[];

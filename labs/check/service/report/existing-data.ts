@@ -14,8 +14,8 @@ export function existingDataOf(rigs: readonly Rig[]): Reported {
     existingData.changes.rows.map((row) => (rigs.length > 1 ? { ...row, job: at + 1 } : row)),
   );
   const unguarded = [...new Set(rigs.flatMap(({ existingData }) => existingData.gaps))];
-  const hasData = changes.length + unguarded.length > 0 || rigs.some(({ existingData }) => existingData.isWatchingData);
-  return hasData ? { existingData: { changes, unguarded } } : {};
+  const stores = [...new Set(rigs.flatMap(({ existingData }) => existingData.watched))];
+  return stores.length + changes.length + unguarded.length > 0 ? { existingData: { stores, changes, unguarded } } : {};
 }
 
 export function firstOffsetLines({ conversation: { shift }, settings }: Rig): string[] {
@@ -28,8 +28,9 @@ export function isUntouched({ existingData }: Reported): boolean {
 }
 
 export function dataLines(result: Reported): string[] {
-  if (isUntouched(result)) return ['Nothing that the stores had before the check was changed or deleted.'];
-  const { changes = [], unguarded = [] } = result.existingData ?? {};
+  const { stores = [], changes = [], unguarded = [] } = result.existingData ?? {};
+  if (changes.length === 0 && stores.length > 0)
+    return [`No existing data in ${stores.join(', ')} was changed or deleted.`, ...unguarded];
   const sizeOf = ({ changed, deleted }: ChangedEntries): number => changed + deleted;
   const sorted = changes.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const others = sorted.slice(COLLECTIONS_SHOWN_MAX);

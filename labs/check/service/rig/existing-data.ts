@@ -18,16 +18,11 @@ import type { GuardContext } from '../stores/existing/guard.ts';
 import { SERVERS } from '../stores/list.ts';
 import { State, type StoreTarget } from '../stores/state.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
-import { Wire } from '../stores/wire.ts';
 import type { Conversation } from './conversation.ts';
-import { IdPattern } from './id-pattern.ts';
+import { Entities } from './entities.ts';
 import type { Machine } from './machine.ts';
 import type { Settings } from './setup.ts';
 import { targetsOf } from './stores.ts';
-import { fieldsOf } from './templates.ts';
-
-/** A shorter value of a message, such as an amount, could be part of any name. */
-const ENTITY_CHARACTERS_MIN = 3;
 
 export class ExistingData {
   readonly census = new Census();
@@ -39,6 +34,9 @@ export class ExistingData {
   readonly #gaps = new Map<string, string>();
   /** Each reader, with its snapshot from before the service's first request. */
   readonly #before = new Map<State, Snapshot>();
+  readonly #watched = new Set<string>();
+  /** The guarded dependencies that have had no request. */
+  readonly #unused = new Set<string>();
   /** The dependencies that only the service's first request can identify. */
   readonly #unidentified = new Map<string, StoreTarget>();
   readonly #opening = new Map<string, Promise<void>>();
@@ -54,9 +52,9 @@ export class ExistingData {
     return Array.from(this.#gaps, ([name, reason]) => `${name} is not guarded, because ${reason}.`);
   }
 
-  /** Whether a store that mqlab follows had data, or may have had. */
-  get isWatchingData(): boolean {
-    return this.#before.size > 0 && !this.census.isEmpty;
+  /** The stores whose changes are all counted, unless every store was empty. */
+  get watched(): string[] {
+    return this.census.isEmpty ? [] : [...this.#watched].filter((name) => !this.#gaps.has(name));
   }
 
   /** @param shared The reader of the effects, if mqlab finds them itself. */
@@ -101,6 +99,8 @@ export class ExistingData {
   /** Counts the changes. Call it when the service has stopped. */
   async close(): Promise<void> {
     await Promise.all(this.#opening.values());
+    for (const name of this.census.isEmpty ? [] : this.#unused)
+      this.#noteGap(name, 'no request passed through its proxy');
     for (const guard of this.#conversation.guards.all.values()) await guard.close();
     for (const [state, before] of this.#before) {
       try {
@@ -122,6 +122,7 @@ export class ExistingData {
   }
 
   #onProtocol(name: string, protocol: ProtocolName): Promise<void> | undefined {
+    this.#unused.delete(name);
     const isDecoded = SERVERS.some((each) => each.protocol.name === protocol);
     if (!isDecoded && this.#conversation.guards.all.has(name))
       this.#noteGap(name, 'mqlab could not decode some of its requests, as with TLS, HTTP/2 or a body over 8 MiB');
@@ -135,12 +136,10 @@ export class ExistingData {
 
   /** Returns whether the dependency is a store that mqlab can read. */
   async #openReader(target: StoreTarget): Promise<boolean> {
-    const { name, isJudgedByRoute } = target;
+    const { name } = target;
     const { messages, wire } = this.#conversation;
     try {
-      // The decoders use the API that a reader enters in the wire, and would no longer report routes.
-      const own = isJudgedByRoute && this.#settings.isAutomatic ? new Wire(messages) : wire;
-      const state = await State.open([{ ...target, isJudgedByRoute: false }], this.#settings.cwd, messages, own);
+      const state = await State.open([{ ...target, isOnlyWatched: true }], this.#settings.cwd, messages, wire);
       this.#gaps.delete(name);
       if (state.withoutLogin.length > 0)
         this.#noteGap(name, `mqlab has no login for it. Add --reader ${name}=http://USER:PASSWORD@HOST:PORT`);
@@ -154,6 +153,8 @@ export class ExistingData {
 
   async #watch({ name }: StoreTarget, state: State): Promise<void> {
     this.#before.set(state, state.first);
+    this.#watched.add(name);
+    if (state.serverOf(name)?.readsOnlyWrites) this.#unused.add(name);
     const guard = await state
       .openGuard(name, this.#contextFor(name))
       .catch((error: unknown) => void this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`));
@@ -163,8 +164,7 @@ export class ExistingData {
   #contextFor(name: string): GuardContext {
     const conversation = this.#conversation;
     const { messages, shift } = conversation;
-    const isNamedIn = (text: string, value: string): boolean =>
-      text === value || (value.length >= ENTITY_CHARACTERS_MIN && /\d/.test(value) && IdPattern.occurs(value, text));
+    const entities = new Entities();
     return {
       census: this.census,
       changes: this.changes,
@@ -173,10 +173,7 @@ export class ExistingData {
         this.#settings.firstOffset === undefined &&
         shift.first > 0 &&
         numbersIn(text).some((each) => each >= shift.first && each < shift.first + OFFSETS_PER_CHECK),
-      hasEntity: (text) =>
-        [...conversation.batch].some(({ key, value }) =>
-          [key, ...Object.values(fieldsOf(value))].some((each) => isNamedIn(text, each)),
-        ),
+      hasEntity: (text) => entities.add(conversation.batch).occurIn(text),
       onGap: (reason) => this.#noteGap(name, reason),
     };
   }

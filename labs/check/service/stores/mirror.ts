@@ -44,8 +44,7 @@ export interface LargeTable {
 
 const COPY_BYTES_MAX = 2 ** 30;
 /** Of a copy that may never be needed. */
-const EARLY_BYTES_MAX = 8 * 1024 * 1024;
-const SAMPLED_BUCKETS = 32;
+const EARLY_BYTES_MAX = 64 * 1024 * 1024;
 /** The body of a table that has only grown at its tail is scanned for at most a twentieth of the time, or when idle. */
 const PAUSE_FACTOR = 20;
 /** Shorter than the time after which a missing effect counts as lost. */
@@ -130,15 +129,14 @@ export class Mirror {
     this.#compare([], linesWithIds(this.#tail, table, lens));
   }
 
-  /** Gives up as soon as the buckets so far suggest that the table is too large. */
+  /** Gives up if the rows are too long, or if they change meanwhile. */
   async #copyEarly(table: LargeTable, checksums: ReadonlyMap<string, string>): Promise<void> {
     const copy = new Map<string, Buffer>();
     let bytes = 0;
     for await (const [name, lines] of table.linesOf([...checksums.keys()], this.#boundary)) {
       copy.set(name, Buffer.from(lines));
       bytes += lines.length;
-      const estimate = copy.size < SAMPLED_BUCKETS ? bytes : (bytes / copy.size) * checksums.size;
-      if (estimate > EARLY_BYTES_MAX || !checksums.has(name)) return;
+      if (bytes > EARLY_BYTES_MAX || !checksums.has(name)) return;
     }
     const parts = [...copy.values(), this.#tail];
     this.#copy = copy;

@@ -36,6 +36,8 @@ export interface StoreTarget {
   readonly product?: string;
   /** The user judges its HTTP routes, so it is not read even if it is a store. */
   readonly isJudgedByRoute?: boolean;
+  /** It is read only for its existing data. That must not change how its requests are decoded and judged. */
+  readonly isOnlyWatched?: boolean;
   /** Default: the reader of its kind of server. */
   readonly open?: ((login: Login) => Promise<Store>) | undefined;
 }
@@ -101,13 +103,13 @@ export class State {
     const [sources, unread] = [state.#sources, state.unread];
     try {
       for (const target of targets) {
-        const source = target.isJudgedByRoute ? undefined : await connect(target, cwd);
+        const source = target.isJudgedByRoute && !target.isOnlyWatched ? undefined : await connect(target, cwd);
         if (source === 'no login') state.withoutLogin.push(target.name);
         if (typeof source !== 'object') {
           unread.push(target.name);
           continue;
         }
-        if (source.server?.api !== undefined) wire.apis.set(target.name, source.server.api);
+        if (source.server?.api !== undefined && !target.isOnlyWatched) wire.apis.set(target.name, source.server.api);
         const same = sources.find(({ place }) => place === source.place);
         if (same === undefined) sources.push(source);
         else {

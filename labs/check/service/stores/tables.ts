@@ -31,8 +31,8 @@ export const NO_SELECT = 'the user lacks the SELECT privilege on it';
 const GROWN_ROWS_MAX = 1_000_000;
 /** The proxies get no turn while these are parsed. */
 const ROWS_PER_QUERY = 2000;
-/** The number of large tables that may be copied before the service has written to them. */
-const EARLY_COPIES_MAX = 8;
+/** So many large tables of up to this size are copied before the service has written to them. */
+const EARLY = { copiesMax: 8, rowsMax: 100_000 };
 
 export class Tables {
   readonly #store: string;
@@ -63,7 +63,7 @@ export class Tables {
         collections.push({ ...assemble(this.#store, name, {}, []), ...table });
         continue;
       }
-      const reader = this.#readers.get(name) ?? new TableReader(this.#store, mirrors < EARLY_COPIES_MAX);
+      const reader = this.#readers.get(name) ?? new TableReader(this.#store, mirrors < EARLY.copiesMax);
       readers.set(name, reader);
       const isNamed = [name, ...aliases].some((each) => written.has(unqualified(each)));
       const collection = await reader.read(table, scope, isNamed).catch((error: unknown) => {
@@ -104,7 +104,9 @@ class TableReader {
     if (checksum === null) {
       if (wasSmall && this.mirror === undefined) throw new Error(`it has grown beyond ${GROWN_ROWS_MAX} rows`);
       this.#collection = undefined;
-      this.mirror ??= new Mirror(this.#store, name, schema, this.#mayCopyEarly);
+      const isCopiedEarly =
+        this.#mayCopyEarly && scope.phase === 'start' && (await table.checksum(EARLY.rowsMax)) !== null;
+      this.mirror ??= new Mirror(this.#store, name, schema, isCopiedEarly);
       const collection = await this.mirror.read(await table.large(), scope, isNamed);
       return this.mirror.isOutgrown ? this.read(table, scope, isNamed) : collection;
     }

@@ -72,8 +72,9 @@ class Documents implements Catalog<Named> {
    * Indexing a whole document is also how a service saves a state, under a fixed name or that of an entity. Only an id
    * that the service has numbered itself can hit an existing document by accident.
    */
-  #kindOf({ type, id, isConditional }: Action): Intent['kind'] {
-    return type === 'update' || isConditional || !/\d/.test(id!) || this.#context.hasEntity(id!) ? 'update' : 'replace';
+  #kindOf({ type, index, id, isConditional }: Action): Intent['kind'] {
+    if (type === 'update' || isConditional || !/\d/.test(id!)) return 'update';
+    return this.#context.hasEntity(`${collectionNameOf(index)}/${id}`) ? 'update' : 'replace';
   }
 }
 

@@ -8,13 +8,13 @@ import { Census } from './census.ts';
 import { Changes } from './changes.ts';
 
 /** Each statement is a round of a check. */
-async function after(context: TestContext, { rows = 5, noteBytes = 1 }, ...statements: string[]) {
+async function after(context: TestContext, { rows = 5 }, ...statements: string[]) {
   const path = join(directoryFor(context), 'shop.db');
   const db = new DatabaseSync(path);
   context.onTestFinished(() => db.close());
   db.exec(`CREATE TABLE accounts (id text PRIMARY KEY, balance int, note text);
     WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${rows})
-    INSERT INTO accounts SELECT 'c' || (100000 + i), 100, '${'x'.repeat(noteBytes)}' FROM n`);
+    INSERT INTO accounts SELECT 'c' || (100000 + i), 100, 'x' FROM n`);
   const [changes, census] = [new Changes(), new Census()];
   for (const sql of statements) {
     const state = await State.open([{ name: 'DB', text: path, env: {} }], '.', newLens());
@@ -45,7 +45,7 @@ test.for([5, 21_000])(
 );
 
 test('a table that is too large to copy is never reported as unchanged', async (context) => {
-  const { rows, census } = await after(context, { rows: 21_000, noteBytes: 500 }, EDITS);
+  const { rows, census } = await after(context, { rows: 101_000 }, EDITS);
   expect([rows[0]?.isLowerBound, census.isComplete]).toEqual([true, false]);
 });
 

@@ -17,7 +17,7 @@ export interface GuardContext {
   hasId(text: string): boolean;
   /** Whether a text has one of the offsets that mqlab has chosen for a store with data. */
   hasNewOffset(text: string): boolean;
-  /** Whether a text has the key of a current message, or the value of one of its fields, such as a customer. */
+  /** Whether a text has the key of a message, or the value of one of its fields, such as a customer. */
   hasEntity(text: string): boolean;
   /** Tells the user what the guard cannot do. @param reason Completes "… is not guarded, because". */
   onGap(reason: string): void;

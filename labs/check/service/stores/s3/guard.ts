@@ -1,5 +1,6 @@
 /** Which objects a request reads or replaces, and whether they exist. */
 import type { HttpRequest } from '../../protocols/http-api.ts';
+import { percentDecoded } from '../../protocols/http-readings.ts';
 import type { Census } from '../existing/census.ts';
 import type { Guard, GuardContext } from '../existing/guard.ts';
 import { type Catalog, type Intent, OverwriteGuard } from '../existing/overwrite-guard.ts';
@@ -56,8 +57,12 @@ function intentsOf(request: HttpRequest): Intent[] {
     const isContent = [...query.keys()].every((each) => OF_CONTENT.test(each)) && headers.get('range') !== 'bytes=0-0';
     return isContent ? all('read') : [];
   }
+  // A rename is a copy and a delete.
+  const source = /^\/?([^?]+)/.exec(headers.get('x-amz-copy-source') ?? '')?.[1];
+  const copied = all('read', source === undefined ? [] : [percentDecoded(source)]);
   // Clients write the marker of a directory again for each file in it.
-  if (kind !== undefined) return all(paths.every((each) => each.endsWith('/')) ? 'update' : 'replace');
+  const isMarker = kind === 'set' && paths[0]!.endsWith('/');
+  if (kind !== undefined) return [...copied, ...all(isMarker ? 'update' : 'replace')];
   const key = method === 'POST' ? FORM_KEY.exec(String(body))?.[1] : undefined;
   return key === undefined || paths.length === 0 ? [] : all('replace', [`${paths[0]!.split('/')[0]}/${key}`]);
 }
