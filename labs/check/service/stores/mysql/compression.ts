@@ -1,25 +1,27 @@
 /**
- * Keeps compression from the decoder and the server. The client is offered none. Connector/Python compresses anyway,
- * so the proxy is the other end of that.
+ * The other end of a client's zlib or zstd compression, so that the decoder and the server get plain packets. The
+ * server's offer stays as it is, because a client may require compression.
  *
  *     frame = size (3) | sequence (1) | size before compression, or 0 without it (3) | packets
  */
 import { unzipSync } from 'node:zlib';
+import { decompress } from '@mqlab/core/protocol/compression.ts';
 import type { CompressionFilter } from '../../protocols/protocol.ts';
-import { CLIENT, FLAGS_AT, tlsRequest } from './handshake.ts';
+import { CLIENT, tlsRequest } from './handshake.ts';
 
 const PACKET_HEADER_BYTES = 4;
 const FRAME_HEADER_BYTES = 7;
 const PAYLOAD_BYTES_MAX = 0xffffff;
-const VERSION_AT = 5;
 const OK = 0;
+const COMPRESSION = CLIENT.compress | CLIENT.zstd;
 
 export class MysqlCompression implements CompressionFilter {
-  #state: 'greeting' | 'login' | 'plain' | 'authenticating' | 'compressed' = 'greeting';
+  #state: 'login' | 'plain' | 'authenticating' | 'compressed' = 'login';
   /** The incomplete frame of the client, and the incomplete packet of the server. Each has at most 16 MiB. */
   #client: Buffer = Buffer.alloc(0);
   #server: Buffer = Buffer.alloc(0);
   #sequence = 0;
+  #isZlib = true;
 
   fromClient(chunk: Buffer): Buffer {
     if (this.#state !== 'login' && this.#state !== 'compressed') return chunk;
@@ -30,19 +32,19 @@ export class MysqlCompression implements CompressionFilter {
   toClient(bytes: Buffer): Buffer {
     if (this.#state === 'compressed') return this.#framed(bytes);
     if (this.#state === 'authenticating') this.#followAuthentication(bytes);
-    if (this.#state !== 'greeting') return bytes;
-    this.#state = 'login';
-    return withoutOffer(bytes);
+    return bytes;
   }
 
-  /** An SSLRequest has the same flags as the login that follows it. */
+  /** An SSLRequest has the same flags as the login that follows it. The server ignores the zstd level at its end. */
   #takeLogin(): Buffer {
     const bytes = this.#client;
     if (bytes.length < tlsRequest.size) return Buffer.alloc(0);
     this.#client = Buffer.alloc(0);
-    const flags = bytes[PACKET_HEADER_BYTES]!;
-    bytes[PACKET_HEADER_BYTES] = flags & ~CLIENT.compress;
-    if (tlsRequest.matches(bytes) === 'no') this.#state = flags & CLIENT.compress ? 'authenticating' : 'plain';
+    const flags = bytes.readInt32LE(PACKET_HEADER_BYTES);
+    bytes.writeInt32LE(flags & ~COMPRESSION, PACKET_HEADER_BYTES);
+    // With both flags, MySQL uses zlib.
+    this.#isZlib = (flags & CLIENT.compress) !== 0;
+    if (tlsRequest.matches(bytes) === 'no') this.#state = flags & COMPRESSION ? 'authenticating' : 'plain';
     return bytes;
   }
 
@@ -60,7 +62,9 @@ export class MysqlCompression implements CompressionFilter {
     for (let size: number; (size = sizeAt(this.#client, FRAME_HEADER_BYTES)) > 0; ) {
       const payload = this.#client.subarray(FRAME_HEADER_BYTES, size);
       const maxOutputLength = this.#client.readUIntLE(4, 3);
-      parts.push(maxOutputLength === 0 ? payload : unzipSync(payload, { maxOutputLength }));
+      if (maxOutputLength === 0) parts.push(payload);
+      else if (this.#isZlib) parts.push(unzipSync(payload, { maxOutputLength }));
+      else parts.push(decompress('zstd', payload, maxOutputLength));
       this.#sequence = this.#client[3]! + 1;
       this.#client = this.#client.subarray(size);
     }
@@ -89,14 +93,4 @@ export class MysqlCompression implements CompressionFilter {
 function sizeAt(bytes: Buffer, headerBytes: number): number {
   const size = bytes.length < headerBytes ? Infinity : headerBytes + bytes.readUIntLE(0, 3);
   return size <= bytes.length ? size : 0;
-}
-
-function withoutOffer(greeting: Buffer): Buffer {
-  const fixedAt = greeting.indexOf(0, VERSION_AT) + 1;
-  const [low, high] = [fixedAt + FLAGS_AT.low, fixedAt + FLAGS_AT.high];
-  if (fixedAt === 0 || greeting.length < high + 2) return greeting;
-  const changed = Buffer.from(greeting);
-  changed.writeUInt16LE(greeting.readUInt16LE(low) & ~CLIENT.compress, low);
-  changed.writeUInt16LE(greeting.readUInt16LE(high) & ~(CLIENT.zstd >> 16), high);
-  return changed;
 }
