@@ -21,7 +21,7 @@ export async function audit(host: VirtualHost, conversation: Conversation): Prom
     if (queues.roleOf(destination) !== 'dead-letter' || fetchedTopics.has(destination)) continue;
     const [first] = await missingIn(destination, host, conversation);
     if (first === undefined || first.missedMs < TIMER_MS / 2 || queues.reasonFor(first.copy) !== undefined) continue;
-    // No policy applies in a check, so the user's word stands.
+    // The server's policies do not apply in a check, so the user's word stands.
     if (queues.hasAssumedPolicy) continue;
     const why = topology.queues.has(first.copy.queue) ? 'its declarations say' : '--dead-letter-queue says';
     host.rejection ??= `has dead letters that did not reach the ${destination}, although ${why} that they do. Check the policies and bindings of that queue`;

@@ -25,13 +25,15 @@ import { openNamespace } from './namespace/namespace.ts';
 import { AmqpProxy } from './proxy.ts';
 import type { Copy } from './queues.ts';
 import { type OwnServer, startOwnServer } from './server.ts';
+import { ServerDefaults } from './server-defaults.ts';
 import { deliveryLimitWarnings, versionNotes } from './versions.ts';
 import { VirtualHost } from './virtual-host.ts';
 
 const ISOLATED =
   'On your server, the check has its own queues and exchanges. Yours with the same names are not touched.';
 const FOR_GAPS = 'If the service depends on bindings or arguments that it does not declare, add --definitions FILE.';
-const FOR_POLICY = 'For one with a dead-letter exchange, add --dead-letter-queue NAME.';
+const FOR_POLICIES =
+  'AMQP does not show the policies of your queues, so the check lacks their TTL, limits and dead-lettering. To apply them, export them to --definitions FILE.';
 
 export class RabbitMq implements Broker {
   readonly host: VirtualHost;
@@ -49,6 +51,7 @@ export class RabbitMq implements Broker {
   readonly #conversation: Conversation;
   readonly #proxies = new WeakMap<Instance, AmqpProxy>();
   readonly #policyQueue: string | undefined;
+  #leftOut: ReadonlySet<string> = new Set();
   #inputText: string | undefined;
   #definitions: Definitions | undefined;
 
@@ -75,15 +78,18 @@ export class RabbitMq implements Broker {
     if (given === undefined)
       settings.onProgress?.({ tried: 0, total: 0, text: 'starting RabbitMQ', activity: { type: 'starting-broker' } });
     const onRefusal = (reason: string): void => void (broker.host.rejection ??= reason);
-    const place =
-      given === undefined ? await startOwnServer() : await openNamespace({ server: given, clock, onRefusal, leaseMs });
+    const namespace = given && (await openNamespace({ server: given, clock, onRefusal, leaseMs }));
+    const place = namespace ?? (await startOwnServer());
     const broker = new RabbitMq(settings, conversation, place);
     if (given === undefined) broker.serverMs = clock.real() - beganMs;
-    const { admin, topology } = broker.host;
+    if (namespace !== undefined) broker.#leftOut = namespace.leftOut;
+    const { host } = broker;
     try {
-      await admin.connect(given);
-      if (admin.isBefore(4, 0)) broker.host.queues.defaultDeliveryLimit = -1;
-      if (definitions !== undefined) await createDefinitions(definitions, admin, topology);
+      await host.admin.connect(given);
+      const isBefore4 = host.admin.isBefore(4, 0);
+      if (isBefore4) host.queues.defaultDeliveryLimit = -1;
+      host.defaults = new ServerDefaults({ queueType: namespace?.queueType, definitions, isBefore4 });
+      if (definitions !== undefined) await createDefinitions(definitions, host);
     } catch (error) {
       await broker.close();
       throw error;
@@ -122,15 +128,19 @@ export class RabbitMq implements Broker {
 
   /** What it has found or created, one sentence each. */
   get notes(): string[] {
-    const { queues, provisioner } = this.host;
-    const policies = this.#definitions?.policies.map(({ name }) => name) ?? [];
+    const { queues, provisioner, defaults } = this.host;
+    const leftOut = [...this.#leftOut].join(', ');
     const hasGaps = this.#definitions === undefined && provisioner.hasFilledGaps;
     const assumption = `The service declares no route for its dead letters. They are taken to reach the queue ${this.#policyQueue}, as --dead-letter-queue says.`;
     return [
       this.#inputText ?? [],
       [...provisioner.notes],
       this.#server === undefined ? [ISOLATED, ...(hasGaps ? [FOR_GAPS] : [])].join(' ') : [],
-      policies.length > 0 ? `The policies in --definitions (${policies.join(', ')}) do not apply. ${FOR_POLICY}` : [],
+      this.#server === undefined && this.#definitions?.policies === undefined ? FOR_POLICIES : [],
+      leftOut === ''
+        ? []
+        : `On your server, mqlab leaves out these arguments: ${leftOut}. To keep them, use --broker rabbitmq.`,
+      [...defaults.notes],
       queues.hasAssumedPolicy ? assumption : [],
       versionNotes(this.host),
     ].flat();

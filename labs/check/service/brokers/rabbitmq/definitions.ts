@@ -3,9 +3,10 @@ import type { ConfirmChannel } from 'amqplib';
 import * as v from 'valibot';
 import { readTextIfAny } from '../../discovery/text-file.ts';
 import { CheckSetupError } from '../../result.ts';
-import type { Admin } from './admin.ts';
+import type { Table } from './fields.ts';
 import { ROOT_START } from './namespace/names.ts';
-import { BUILT_IN_EXCHANGES, type Topology } from './topology.ts';
+import { BUILT_IN_EXCHANGES } from './topology.ts';
+import type { VirtualHost } from './virtual-host.ts';
 
 const flag = (fallback: boolean) => v.optional(v.boolean(), fallback);
 // An empty table can be exported as an empty list.
@@ -22,6 +23,15 @@ const table = v.optional(
 const inHost = { vhost: v.optional(v.string()), arguments: table };
 const declared = { ...inHost, name: v.string(), durable: flag(true), auto_delete: flag(false) };
 const listOf = <T extends v.ObjectEntries>(entries: T) => v.optional(v.array(v.object(entries)), []);
+const RULE = v.object({
+  pattern: v.optional(v.string()),
+  'apply-to': v.optional(v.string(), 'all'),
+  priority: v.optional(v.number(), 0),
+  definition: table,
+});
+const named = { vhost: inHost.vhost, name: v.string() };
+const queueType = { default_queue_type: v.fallback(v.optional(v.string()), undefined) };
+const hostSettings = { ...queueType, metadata: v.fallback(v.optional(v.object(queueType)), undefined) };
 const FILE = v.object({
   queues: listOf({ ...declared, type: v.optional(v.string()) }),
   exchanges: listOf({ ...declared, type: v.string(), internal: flag(false) }),
@@ -32,10 +42,23 @@ const FILE = v.object({
     destination_type: v.picklist(['queue', 'exchange']),
     routing_key: v.optional(v.string(), ''),
   }),
-  policies: listOf({ vhost: inHost.vhost, name: v.string() }),
+  policies: listOf({ ...named, ...RULE.entries }),
+  parameters: listOf({ ...named, component: v.optional(v.string()), value: v.optional(v.unknown()) }),
+  vhosts: listOf({ name: v.string(), ...hostSettings }),
+  // The export of one virtual host has its settings at the top.
+  ...hostSettings,
 });
 
-export type Definitions = v.InferOutput<typeof FILE>;
+type File = v.InferOutput<typeof FILE>;
+
+export type Policy = File['policies'][number] & { readonly isOperator: boolean };
+
+export interface Definitions extends Pick<File, 'queues' | 'exchanges' | 'bindings'> {
+  /** Undefined if the file has no such list. */
+  readonly policies: readonly Policy[] | undefined;
+  /** The default of the virtual host. */
+  readonly queueType: string | undefined;
+}
 
 /**
  * Leaves out what an application has created for as long as it runs.
@@ -55,8 +78,11 @@ export function readDefinitions(path: string, vhost: string): Definitions {
   }
   const { output, issues } = v.safeParse(FILE, json, { abortEarly: true });
   if (issues !== undefined) reject(`${v.getDotPath(issues[0]) ?? 'its content'} is missing or has the wrong type`);
-  const file = output as Definitions;
-  const hosts = [...new Set([...file.queues, ...file.exchanges, ...file.bindings].map((each) => each.vhost))];
+  const file = output as File;
+  const policies = policiesIn(file);
+  const topology = [...file.queues, ...file.exchanges, ...file.bindings];
+  const owned = topology.length > 0 ? topology : [...policies, ...file.vhosts.map(({ name }) => ({ vhost: name }))];
+  const hosts = [...new Set(owned.map((each) => each.vhost))];
   if (hosts.length === 0) reject('it has no queue, exchange or binding');
   const chosen = hosts.length === 1 ? hosts[0] : vhost;
   if (!hosts.includes(chosen))
@@ -66,7 +92,7 @@ export function readDefinitions(path: string, vhost: string): Definitions {
   const isChosen = (each: { vhost?: string | undefined }): boolean => (each.vhost ?? chosen) === chosen;
   const isLasting = (each: Definitions['queues'][number]): boolean =>
     isChosen(each) && !each.auto_delete && !['amq.', ROOT_START].some((start) => each.name.startsWith(start));
-  const [queues, exchanges] = [file.queues.filter(isLasting), file.exchanges.filter(isLasting)];
+  const [queues, exchanges] = [file.queues.filter(isLasting).map(withType), file.exchanges.filter(isLasting)];
   const names = {
     queue: new Set(queues.map(({ name }) => name)),
     exchange: new Set([...exchanges.map(({ name }) => name), ...Object.keys(BUILT_IN_EXCHANGES)]),
@@ -74,23 +100,45 @@ export function readDefinitions(path: string, vhost: string): Definitions {
   const bindings = file.bindings.filter(
     (each) => isChosen(each) && names.exchange.has(each.source) && names[each.destination_type].has(each.destination),
   );
-  return { queues, exchanges, bindings, policies: file.policies.filter(isChosen) };
+  const host = file.vhosts.find(({ name }) => name === (chosen ?? vhost)) ?? file;
+  const hasPolicies = policies.length > 0 || 'policies' in (json as object);
+  const queueType = host.metadata?.default_queue_type ?? host.default_queue_type;
+  return { queues, exchanges, bindings, policies: hasPolicies ? policies.filter(isChosen) : undefined, queueType };
+}
+
+/** An operator policy is exported as a runtime parameter, whose value can be a list of pairs. */
+function policiesIn({ policies, parameters }: File): Policy[] {
+  const objectOf = (value: unknown): Table =>
+    Array.isArray(value) ? Object.fromEntries(value.filter(Array.isArray)) : { ...(value as Table) };
+  const ofOperator = parameters
+    .filter(({ component }) => component === 'operator_policy')
+    .map(({ vhost, name, value }) => {
+      const rule = v.safeParse(RULE, { ...objectOf(value), definition: objectOf(objectOf(value).definition) });
+      return { ...(rule.success ? rule.output : v.parse(RULE, {})), vhost, name, isOperator: true };
+    });
+  return [...policies.map((each) => ({ ...each, isOperator: false })), ...ofOperator];
+}
+
+/** RabbitMQ 4 also exports `classic` as an argument, with which a declaration without it would conflict on RabbitMQ 3. */
+function withType(queue: File['queues'][number]): File['queues'][number] {
+  const { 'x-queue-type': type, ...rest } = queue.arguments as Table;
+  return { ...queue, type: typeof type === 'string' ? type : queue.type, arguments: rest };
 }
 
 /** @throws CheckSetupError */
-export async function createDefinitions(definitions: Definitions, admin: Admin, topology: Topology): Promise<void> {
+export async function createDefinitions(definitions: Definitions, host: VirtualHost): Promise<void> {
+  const { admin, topology, defaults } = host;
   const create = (what: string, work: (channel: ConfirmChannel) => Promise<unknown>): Promise<unknown> =>
     admin.run(work).catch(({ message }: Error) => fail(`--definitions: cannot create ${what}. ${message}`));
-  for (const { name, type, durable, internal, arguments: table } of definitions.exchanges) {
+  for (const { name, type, durable, internal, arguments: given } of definitions.exchanges) {
+    const table = { ...given, ...defaults.forExchange(name, given) };
     await create(`the exchange ${name} of the type ${type}`, (channel) =>
       channel.assertExchange(name, type, { durable, internal, arguments: table }),
     );
     topology.exchanges.set(name, { type, table });
   }
-  for (const { name, type, durable, arguments: given } of definitions.queues) {
-    const { 'x-queue-type': queueType = type, ...rest } = given as Record<string, unknown>;
-    // RabbitMQ 4 also exports the default type, with which a declaration without one would conflict on RabbitMQ 3.
-    const table = queueType === 'quorum' || queueType === 'stream' ? { ...rest, 'x-queue-type': queueType } : rest;
+  for (const { name, durable, arguments: given } of definitions.queues) {
+    const table = { ...given, ...defaults.forQueue(name, given, durable) };
     await create(`the queue ${name}`, (channel) => channel.assertQueue(name, { durable, arguments: table }));
     topology.queues.set(name, { isDurable: durable, isExclusive: false, isAutoDelete: false, table });
   }

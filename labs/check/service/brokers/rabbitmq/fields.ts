@@ -88,14 +88,18 @@ export function sizedValue(type: string, bytes: Buffer): Buffer {
   return Buffer.concat([Buffer.from(type), longBytes(bytes)]);
 }
 
-/** The entries for strings and for integers below 2^31. */
+/** The entries for strings and for integers. */
 export function entriesFor(values: Readonly<Record<string, string | number>>): Entry[] {
   return Object.entries(values).map(([name, value]) => [
     name,
-    typeof value === 'string'
-      ? sizedValue('S', Buffer.from(value))
-      : Buffer.concat([Buffer.from('I'), unsigned(value, 4)]),
+    typeof value === 'string' ? sizedValue('S', Buffer.from(value)) : integerValue(value),
   ]);
+}
+
+function integerValue(value: number): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigInt64BE(BigInt(value));
+  return Buffer.concat(Math.abs(value) < 2 ** 31 ? [Buffer.from('I'), bytes.subarray(4)] : [Buffer.from('l'), bytes]);
 }
 
 /** @param bytes The entries, without the length before them. */

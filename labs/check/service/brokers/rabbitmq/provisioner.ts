@@ -1,8 +1,9 @@
 /** Creates what the service expects to exist, and the queues and exchanges that mqlab needs itself. */
 import type { Admin } from './admin.ts';
+import type { ServerDefaults } from './server-defaults.ts';
 import type { Route, Topology } from './topology.ts';
 
-const PLAIN_QUEUE = { isDurable: true, isExclusive: false, isAutoDelete: false, table: {} };
+const PLAIN_QUEUE = { isDurable: true, isExclusive: false, isAutoDelete: false };
 const BINDINGS_MAX = 20_000;
 const PREFIX = 'mqlab-check';
 
@@ -13,12 +14,14 @@ export class Provisioner {
   readonly #createdExchanges = new Set<string>();
   readonly #admin: Admin;
   readonly #topology: Topology;
+  readonly #defaults: () => ServerDefaults;
   readonly #seenExchanges = new Set<string>();
   /** By exchange, the queue that stands for its consumers. */
   readonly #standIns = new Map<string, { readonly queue: string; readonly keys: Set<string> }>();
   readonly #entrances = new Map<string, string>();
 
-  constructor(admin: Admin, topology: Topology) {
+  constructor(admin: Admin, topology: Topology, defaults: () => ServerDefaults) {
+    this.#defaults = defaults;
     this.#admin = admin;
     this.#topology = topology;
   }
@@ -31,14 +34,15 @@ export class Provisioner {
   /** Creates a queue that the service uses and has not declared. */
   async ensureQueue(name: string): Promise<void> {
     if (name === '' || name.startsWith('amq.') || this.#topology.queues.has(name)) return;
+    const table = this.#defaults().forQueue(name, {}, true);
     if ((await this.#admin.stateOf(name)) === 'missing') {
       this.#createdQueues.add(name);
-      await this.#admin.run((channel) => channel.assertQueue(name, { durable: true }));
+      await this.#admin.run((channel) => channel.assertQueue(name, { durable: true, arguments: table }));
       this.notes.add(
         `The service does not declare the queue ${name}, so mqlab created it: durable, without arguments.`,
       );
     }
-    if (!this.#topology.queues.has(name)) this.#topology.queues.set(name, PLAIN_QUEUE);
+    if (!this.#topology.queues.has(name)) this.#topology.queues.set(name, { ...PLAIN_QUEUE, table });
   }
 
   async ensureExchange(name: string): Promise<void> {
@@ -55,10 +59,14 @@ export class Provisioner {
   async yieldTo(kind: 'queue' | 'exchange', name: string): Promise<void> {
     const created = kind === 'queue' ? this.#createdQueues : this.#createdExchanges;
     if (!created.has(name)) return;
-    const unused = { ifUnused: true, ifEmpty: true };
-    await this.#admin.run<unknown>((channel) =>
-      kind === 'queue' ? channel.deleteQueue(name, unused) : channel.deleteExchange(name, unused),
-    );
+    if (kind === 'exchange') await this.#admin.run((channel) => channel.deleteExchange(name, { ifUnused: true }));
+    else {
+      // A quorum queue does not support a conditional delete.
+      const isClassic = this.#topology.queues.get(name)?.table['x-queue-type'] === undefined;
+      const state = isClassic ? undefined : await this.#admin.stateOf(name);
+      if (typeof state === 'object' && state.messageCount + state.consumerCount > 0) return;
+      await this.#admin.run((channel) => channel.deleteQueue(name, { ifUnused: isClassic, ifEmpty: isClassic }));
+    }
     created.delete(name);
     for (const note of this.notes) if (note.includes(` ${kind} ${name}, `)) this.notes.delete(note);
   }

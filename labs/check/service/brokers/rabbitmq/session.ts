@@ -54,7 +54,9 @@ export class Session {
   async fromClient(command: Command, given: Method): Promise<boolean> {
     const channel = this.#channel;
     const isShort = 'queue' in given && given.queue === '' && given.name !== 'queue.declare';
-    const method = isShort ? { ...given, queue: this.#lastQueue } : given;
+    const isDeclaration = given.name === 'queue.declare' || given.name === 'exchange.declare';
+    const completed = isDeclaration ? channel.host.defaults.complete(given) : undefined;
+    const method = completed ?? (isShort ? { ...given, queue: this.#lastQueue } : given);
     switch (method.name) {
       case 'basic.publish':
         return this.#publisher.publish(command, method);
@@ -96,7 +98,7 @@ export class Session {
         if ('nowait' in method && method.nowait) this.#apply(method, method);
         else if (this.#requests.push(method) > REQUESTS_MAX) this.#requests.shift();
     }
-    channel.toServer(command.frames);
+    channel.toServer(completed && completed !== given ? [methodFrame(channel.number, completed)] : command.frames);
     return true;
   }
 

@@ -13,6 +13,7 @@ import type { Method } from './methods.ts';
 import { Provisioner } from './provisioner.ts';
 import { type Copy, type Envelope, Queues } from './queues.ts';
 import { Refusal } from './refusal.ts';
+import { ServerDefaults } from './server-defaults.ts';
 import { type Binding, type Route, Topology } from './topology.ts';
 
 /** Where a virtual host is, and how to reach it if that is not the real network. */
@@ -27,6 +28,7 @@ export class VirtualHost {
   readonly network: Network;
   readonly admin: Admin;
   readonly topology = new Topology();
+  defaults = new ServerDefaults();
   readonly queues: Queues;
   readonly provisioner: Provisioner;
   /** By queue, the number of the service's consumers. */
@@ -50,7 +52,7 @@ export class VirtualHost {
     this.#conversation = conversation;
     this.admin = new Admin(address, conversation.clock, dial);
     this.queues = new Queues(conversation, this.topology, policyQueue);
-    this.provisioner = new Provisioner(this.admin, this.topology);
+    this.provisioner = new Provisioner(this.admin, this.topology, () => this.defaults);
   }
 
   /** A quorum queue stores every message, whatever its delivery mode. */

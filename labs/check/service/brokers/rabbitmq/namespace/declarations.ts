@@ -9,7 +9,7 @@
  *   A binding to the anchor queue, which matches no message, keeps it until that queue expires.
  */
 import { randomBytes } from 'node:crypto';
-import { encodeTable, entriesFor, entriesOf, tableOf } from '../fields.ts';
+import { encodeTable, entriesFor, entriesOf, type Table, tableOf } from '../fields.ts';
 import type { Known, MethodOf } from '../methods.ts';
 import { Refusal } from '../refusal.ts';
 import { BUILT_IN_EXCHANGES } from '../topology.ts';
@@ -44,6 +44,7 @@ interface Exchange {
 /** A quorum queue is renewed only by taking a message, so that should be rare. */
 export const QUORUM_LEASES = 10;
 const NAMES_MAX = 10_000;
+const LEFT_OUT_MAX = 20;
 const NO_ARGUMENTS = Buffer.alloc(0);
 const QUEUE_ARGUMENT =
   /^x-(message-ttl|max-(length|length-bytes|priority|in-memory-(length|bytes))|overflow|queue-(mode|version)|single-active-consumer|consumer-timeout|delivery-limit|delayed-retry-\w+|dead-letter-(routing-key|strategy)|quorum-initial-group-size|message-deduplication)$/;
@@ -58,6 +59,8 @@ export class Declarations {
   /** By name on the server, what may exist there. An exclusive queue ends with its connection, and is left out. */
   readonly queues = new Map<string, Leased>();
   readonly exchanges = new Map<string, Exchange>();
+  /** The arguments of the service that the server has not received. */
+  readonly leftOut = new Set<string>();
   readonly #names: Names;
   readonly #leaseMs: number;
   /** By exchange, the exchanges that it has ever been bound to. */
@@ -98,6 +101,7 @@ export class Declarations {
     const { onServer } = this.#names;
     const given = tableOf(request.table);
     const queue = onServer(request.queue);
+    // `../server-defaults.ts` has added the default type to the service's queues.
     // A stream cannot expire. The service may only publish to one, so a classic queue can take its place.
     const isQuorum = given['x-queue-type'] === 'quorum';
     const leaseMs = this.#leaseMs * (isQuorum ? QUORUM_LEASES : 1);
@@ -110,6 +114,8 @@ export class Declarations {
         ...((!request.exclusive || 'x-expires' in given) && { 'x-expires': Math.max(0, expiresMs) }),
       }),
     ]);
+    this.#noteLeftOut(given, table);
+    if (!isQuorum && (given['x-queue-type'] ?? 'classic') !== 'classic') this.leftOut.add('x-queue-type');
     const leased = { isQuorum, isRenewed: expiresMs === leaseMs };
     const binding = { ticket: 0, queue, exchange: onServer(''), routingKey: request.queue, table: NO_ARGUMENTS };
     return {
@@ -136,6 +142,7 @@ export class Declarations {
         ...(isDelayed && { 'x-delayed-type': type }),
       }),
     ]);
+    this.#noteLeftOut(given, table);
     if (this.exchanges.get(exchange)?.isDeleted) this.exchanges.delete(exchange);
     const known = { isFanout: routing === 'fanout', isAutoDelete: request.autoDelete };
     return {
@@ -191,6 +198,12 @@ export class Declarations {
     if (reached.has(source)) throw new Refusal(`binds the exchange ${source} in a cycle, ${OWN_SERVER}`);
     if (this.exchanges.has(this.#names.onServer(source)) && this.exchanges.has(this.#names.onServer(destination)))
       this.#destinations.set(source, (this.#destinations.get(source) ?? new Set()).add(destination));
+  }
+
+  #noteLeftOut(given: Table, table: Buffer): void {
+    const sent = tableOf(table);
+    for (const name of Object.keys(given))
+      if (!Object.hasOwn(sent, name) && this.leftOut.size < LEFT_OUT_MAX) this.leftOut.add(name);
   }
 
   #exchangeIn(argument: unknown): string {

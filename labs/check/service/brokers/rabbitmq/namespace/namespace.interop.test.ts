@@ -1,6 +1,7 @@
 // The namespace on a real server: it harms nothing, leaves nothing, and behaves like an empty virtual host.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect as connectSocket, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'v
 import { skipped } from '../../../../../../core/test/foreign/harness.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../../../harness/rabbitmq.ts';
 import { CLOCK } from '../../../clock.ts';
+import { directoryFor } from '../../../test/checks.ts';
 import { parseAmqpUrl } from '../address.ts';
 import { openNamespace } from './namespace.ts';
 import { Neighbor, policiesFor } from './test/neighbor.ts';
@@ -109,6 +111,24 @@ describe.skipIf(missing !== null && skipped('the namespace on RabbitMQ', missing
       expect(broker.notes.join().includes('no delivery limit')).toBe(isOld && !('x-delivery-limit' in table));
     },
   );
+
+  test("the default queue type and a policy in --definitions apply to the service's queue", async (context) => {
+    const path = join(directoryFor(context), 'definitions.json');
+    const definition = { 'delivery-limit': 1, 'dead-letter-exchange': '', 'dead-letter-routing-key': 'parked' };
+    const policies = [{ name: 'retries', pattern: '^orders$', definition }];
+    writeFileSync(path, JSON.stringify({ default_queue_type: 'quorum', queues: [{ name: 'parked' }], policies }));
+    const { url, broker, close } = await openProxy(other, undefined, path);
+    context.onTestFinished(close);
+    const channel = await channelOf(url, context);
+    // This makes mqlab create the queue, which the declaration then replaces.
+    await channel.bindQueue('orders', 'amq.direct', 'a');
+    await channel.assertQueue('orders', { maxLength: 5, arguments: { 'x-unknown': 1 } });
+    await channel.assertQueue('parked');
+    await channel.consume('orders', (message) => message && channel.reject(message, true));
+    channel.sendToQueue('orders', Buffer.from('1'));
+    await expect.poll(async () => (await channel.checkQueue('parked')).messageCount, { timeout: 60_000 }).toBe(1);
+    expect(broker.notes.join()).toContain('leaves out these arguments: x-unknown.');
+  });
 
   test('a note names each behavior that a later RabbitMQ changes', async (context) => {
     const { url, host, broker, close } = await openProxy(other);

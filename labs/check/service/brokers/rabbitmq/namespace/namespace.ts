@@ -3,7 +3,7 @@
  *
  * Invariants:
  * - The service and the rest of mqlab reach the server only through `address`. This file alone connects directly, and
- *   uses only the names that `Declarations` has given out.
+ *   uses only names with that prefix.
  * - Everything in the namespace is leased. `close` deletes it. If mqlab is killed, RabbitMQ does when the lease ends.
  */
 
@@ -16,6 +16,7 @@ import type { AmqpAddress } from '../address.ts';
 import { Admin } from '../admin.ts';
 import { tableOf } from '../fields.ts';
 import type { Known } from '../methods.ts';
+import { REPLY } from '../replies.ts';
 import { BUILT_IN_EXCHANGES } from '../topology.ts';
 import { Declarations, DURABLE_EXCHANGE, type Leased, QUORUM_LEASES } from './declarations.ts';
 import { openGateway } from './gateway.ts';
@@ -37,6 +38,9 @@ interface NamespaceParts {
 interface OpenNamespace {
   /** To use in place of the server's. */
   readonly address: AmqpAddress;
+  /** The type of a durable queue that is declared without one. */
+  readonly queueType: string;
+  readonly leftOut: ReadonlySet<string>;
   stop(): Promise<void>;
 }
 
@@ -45,7 +49,7 @@ export async function openNamespace(parts: NamespaceParts): Promise<OpenNamespac
   const namespace = new Namespace(parts);
   const { run: stop } = registerCleanup({ run: () => namespace.close(), leftovers: () => namespace.leftovers });
   try {
-    return { address: await namespace.open(), stop };
+    return { ...(await namespace.open()), stop };
   } catch (error) {
     await stop();
     throw error;
@@ -77,12 +81,13 @@ class Namespace {
     return `RabbitMQ deletes the queues and exchanges ${this.#names.root}* within ${(QUORUM_LEASES * this.#leaseMs) / 60_000} minutes.`;
   }
 
-  async open(): Promise<AmqpAddress> {
+  async open(): Promise<Omit<OpenNamespace, 'stop'>> {
     const { server, clock, onRefusal } = this.#parts;
     await this.#admin.connect();
     this.#hasConnected = true;
-    await this.#admin
+    const queueType = await this.#admin
       .run((channel) => this.#create(channel))
+      .then(() => this.#findQueueType())
       .catch(({ message }: Error) => {
         const needs = `The user ${server.username} needs all three permissions for names that begin with ${ROOT_START}.`;
         throw new CheckSetupError(`--broker: mqlab cannot create its queues and exchanges. ${needs} ${message}`);
@@ -97,7 +102,8 @@ class Namespace {
       await this.#renew().catch(() => {});
       isRenewing = false;
     });
-    return { ...server, host: '127.0.0.1', port: this.#gateway.port };
+    const address = { ...server, host: '127.0.0.1', port: this.#gateway.port };
+    return { address, queueType, leftOut: this.#declarations.leftOut };
   }
 
   async close(): Promise<void> {
@@ -129,6 +135,28 @@ class Namespace {
     for (const [exchange, type] of Object.entries({ '': 'direct', ...BUILT_IN_EXCHANGES })) {
       const { main, after = [] } = this.#declarations.createExchange({ ...DURABLE_EXCHANGE, exchange, type });
       for (const request of [main, ...after]) await send(channel, request);
+    }
+  }
+
+  /** AMQP does not tell a queue's type, but RabbitMQ rejects a second declaration with another one. */
+  async #findQueueType(): Promise<string> {
+    const { root } = this.#names;
+    const queue = `${root}-type`;
+    const table = { 'x-expires': this.#leaseMs, 'x-dead-letter-exchange': root };
+    const accepts = (more: object): Promise<boolean> =>
+      this.#admin
+        .run((channel) => channel.assertQueue(queue, { arguments: { ...table, ...more } }))
+        .then(
+          () => true,
+          (error) =>
+            error.code === REPLY.preconditionFailed && / arg '/.test(error.message) ? false : Promise.reject(error),
+        );
+    try {
+      // A stream supports neither argument.
+      if (!(await accepts({}))) return 'stream';
+      return (await accepts({ 'x-queue-type': 'quorum' })) ? 'quorum' : 'classic';
+    } finally {
+      await this.#admin.run((channel) => channel.deleteQueue(queue));
     }
   }
 

@@ -5,8 +5,8 @@ import { Messages } from '../../../../rig/messages.ts';
 import { settingsOf } from '../../../../setup/settings.ts';
 import { RabbitMq } from '../../broker.ts';
 
-export async function openProxy(url: string, leaseMs?: number) {
-  const settings = settingsOf({ broker: url, command: ['unused'], effects: () => [] });
+export async function openProxy(url: string, leaseMs?: number, definitions?: string) {
+  const settings = settingsOf({ broker: url, definitions, command: ['unused'], effects: () => [] });
   const conversation = new Conversation(await Messages.open(settings), 1, []);
   const broker = await RabbitMq.open(settings, conversation, leaseMs);
   const proxy = await broker.openProxy(new Instance('Program', broker, undefined as never), conversation);
