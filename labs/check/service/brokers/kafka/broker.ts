@@ -64,6 +64,10 @@ export class KafkaBroker implements Broker {
     return this.#oldRequests.problemOf(this.#settings.service, this.#conversation.traits.apis);
   }
 
+  get notes(): string[] {
+    return [...this.cluster.notes];
+  }
+
   get clues(): string[] {
     return this.#oldRequests.cluesOf(this.#settings.service, this.#conversation.traits.apis);
   }

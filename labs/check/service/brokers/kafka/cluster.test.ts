@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { Rig } from '../../rig/rig.ts';
 import { settingsOf } from '../../setup/settings.ts';
 import type { KafkaBroker } from './broker.ts';
+import { Cluster } from './cluster.ts';
 
 test.for(['the embedded broker', '--bootstrap-server'])(
   'declared topics get their partitions and configs with %s',
@@ -33,3 +34,18 @@ test.for(['the embedded broker', '--bootstrap-server'])(
     await expect(Rig.open(invalid)).rejects.toThrow(/Cannot create topics.*cleanup\.polcy/);
   },
 );
+
+test("a note names the configs that only the user's topic has", async (context) => {
+  const broker = await startBroker({});
+  context.onTestFinished(() => broker.stop());
+  const cluster = await Cluster.open(
+    settingsOf({ command: 'app', bootstrapServer: broker.bootstrapServers, topic: 'a', effectsHttp: true }),
+  );
+  context.onTestFinished(() => cluster.close());
+  const configs = { 'retention.ms': '60000' };
+  await cluster.admin.createTopics([
+    { name: 'orders', partitions: 1, replicationFactor: 1, configs: { ...configs, 'cleanup.policy': 'compact' } },
+  ]);
+  await cluster.prepare(new Map([['missing', 1]]), [{ name: 'orders', configs }]);
+  expect([...cluster.notes]).toEqual([expect.stringMatching(/topic orders .* lacks: cleanup.policy=compact\. /)]);
+});

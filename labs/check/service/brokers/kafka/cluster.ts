@@ -26,6 +26,7 @@ import type { Place } from '../../rig/place.ts';
 import type { Settings } from '../../rig/setup.ts';
 import { CALL_MS_MAX } from '../../timing.ts';
 import { KafkaSession } from './session.ts';
+import { missingConfigNotes } from './topic-configs.ts';
 
 /** The cluster's default. */
 const DEFAULT_REPLICATION = -1;
@@ -43,6 +44,8 @@ export class Cluster {
   readonly namespace: Translator | undefined;
   /** The last request that the namespace did not allow. */
   rejection: string | null = null;
+  /** For the result: how the check's topics differ from the user's with the same names. */
+  readonly notes = new Set<string>();
   readonly #servers: string;
   readonly #resources: ClusterResources | undefined;
   #producer: Producer;
@@ -168,12 +171,15 @@ export class Cluster {
     return new Producer(this.ports, { 'bootstrap.servers': this.#servers, 'linger.ms': 2, 'batch.size': BATCH_BYTES });
   }
 
-  #create(topics: ReadonlyMap<string, number>, declared: readonly TopicOptions[] = []): Promise<void> {
+  async #create(topics: ReadonlyMap<string, number>, declared: readonly TopicOptions[] = []): Promise<void> {
     const specs = [...topics].map(([topic, partitions]) => {
       this.#topics.add(topic);
       const configs = declared.find(({ name }) => name === topic)?.configs ?? {};
       return { name: this.nameOf(topic), partitions, configs, replicationFactor: DEFAULT_REPLICATION };
     });
-    return specs.length === 0 ? Promise.resolve() : (this.#resources ?? this.admin).createTopics(specs);
+    if (specs.length === 0) return;
+    await (this.#resources ?? this.admin).createTopics(specs);
+    if (this.#resources === undefined) return;
+    for (const note of await missingConfigNotes(this.admin, [...topics.keys()], declared)) this.notes.add(note);
   }
 }
