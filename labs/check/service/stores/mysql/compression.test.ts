@@ -44,3 +44,14 @@ test('the packets of a client without compression pass unchanged', () => {
   const filter = loggedIn(0);
   expect([filter.fromClient(QUERY), filter.toClient(OK)]).toEqual([QUERY, OK]);
 });
+
+test('the file of LOAD DATA LOCAL gets the packet numbers that the server expects', () => {
+  const filter = loggedIn(CLIENT.compress);
+  const file = (first: number): Buffer =>
+    Buffer.concat([packet(first, Buffer.from('a')), packet(first + 1, Buffer.of())]);
+  filter.fromClient(frame(0, QUERY));
+  filter.toClient(Buffer.concat([OK, packet(2, Buffer.of(0xfb))]));
+  expect(byteByByte(file(2), (chunk) => filter.fromClient(frame(2, chunk)))).toEqual(file(3));
+  filter.toClient(OK);
+  expect(filter.fromClient(frame(0, QUERY))).toEqual(QUERY);
+});

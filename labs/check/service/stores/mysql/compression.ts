@@ -6,6 +6,7 @@
  */
 import { unzipSync } from 'node:zlib';
 import { decompress } from '@mqlab/core/protocol/compression.ts';
+import { ByteQueue } from '../../protocols/byte-queue.ts';
 import type { CompressionFilter } from '../../protocols/protocol.ts';
 import { CLIENT, tlsRequest } from './handshake.ts';
 
@@ -19,9 +20,10 @@ export class MysqlCompression implements CompressionFilter {
   #state: 'login' | 'plain' | 'authenticating' | 'compressed' = 'login';
   /** The incomplete frame of the client, and the incomplete packet of the server. Each has at most 16 MiB. */
   #client: Buffer = Buffer.alloc(0);
-  #server: Buffer = Buffer.alloc(0);
+  readonly #server = new ByteQueue();
   #sequence = 0;
   #isZlib = true;
+  readonly #numbers = new PacketNumbers();
 
   fromClient(chunk: Buffer): Buffer {
     if (this.#state !== 'login' && this.#state !== 'compressed') return chunk;
@@ -50,10 +52,10 @@ export class MysqlCompression implements CompressionFilter {
 
   /** Compression starts after the OK. */
   #followAuthentication(bytes: Buffer): void {
-    this.#server = Buffer.concat([this.#server, bytes]);
-    for (let size: number; (size = sizeAt(this.#server, PACKET_HEADER_BYTES)) > 0; ) {
-      if (this.#server[PACKET_HEADER_BYTES] === OK) this.#state = 'compressed';
-      this.#server = this.#server.subarray(size);
+    this.#server.append(bytes);
+    for (let size: number; (size = sizeAt(this.#server.bytes, PACKET_HEADER_BYTES)) > 0; ) {
+      if (this.#server.bytes[PACKET_HEADER_BYTES] === OK) this.#state = 'compressed';
+      this.#server.consume(size);
     }
   }
 
@@ -68,15 +70,17 @@ export class MysqlCompression implements CompressionFilter {
       this.#sequence = this.#client[3]! + 1;
       this.#client = this.#client.subarray(size);
     }
-    return Buffer.concat(parts);
+    return this.#numbers.renumbered(parts);
   }
 
   /** Only whole packets go out. */
   #framed(bytes: Buffer): Buffer {
-    const all = Buffer.concat([this.#server, bytes]);
+    this.#server.append(bytes);
+    const all = this.#server.bytes;
     let end = 0;
-    for (let size: number; (size = sizeAt(all.subarray(end), PACKET_HEADER_BYTES)) > 0; ) end += size;
-    this.#server = all.subarray(end);
+    for (let size: number; (size = sizeAt(all.subarray(end), PACKET_HEADER_BYTES)) > 0; end += size)
+      this.#numbers.expected = all[end + 3]! + 1;
+    this.#server.consume(end);
     const parts: Buffer[] = [];
     for (let at = 0; at < end; at += PAYLOAD_BYTES_MAX) {
       const payload = all.subarray(at, Math.min(end, at + PAYLOAD_BYTES_MAX));
@@ -86,6 +90,36 @@ export class MysqlCompression implements CompressionFilter {
       parts.push(header, payload);
     }
     return Buffer.concat(parts);
+  }
+}
+
+/**
+ * When a client continues an exchange, as with the file of LOAD DATA LOCAL, it numbers its packets from the last
+ * frame. The server counts from its last packet.
+ */
+class PacketNumbers {
+  /** Set if the server has sent the last packet. */
+  expected: number | undefined;
+  #shift = 0;
+  /** The number of the next part of a packet above 16 MiB. MariaDB's client gives each part 0. */
+  #nextPart: number | undefined;
+  #incompleteHeader: Buffer = Buffer.alloc(0);
+  #payloadBytesLeft = 0;
+
+  renumbered(parts: readonly Buffer[]): Buffer {
+    const bytes = Buffer.concat([this.#incompleteHeader, ...parts]);
+    let at = this.#payloadBytesLeft;
+    for (; at + PACKET_HEADER_BYTES <= bytes.length; at += PACKET_HEADER_BYTES + bytes.readUIntLE(at, 3)) {
+      const number = bytes[at + 3]!;
+      // A new command starts at 0.
+      if (this.expected !== undefined) this.#shift = number === 0 ? 0 : this.expected - number;
+      this.expected = undefined;
+      bytes[at + 3] = this.#nextPart ?? number + this.#shift;
+      this.#nextPart = bytes.readUIntLE(at, 3) === PAYLOAD_BYTES_MAX ? bytes[at + 3]! + 1 : undefined;
+    }
+    this.#payloadBytesLeft = Math.max(0, at - bytes.length);
+    this.#incompleteHeader = bytes.subarray(at);
+    return bytes.subarray(0, at);
   }
 }
 
