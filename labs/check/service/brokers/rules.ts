@@ -30,6 +30,11 @@ export const GENERAL_RULES = {
     'The response had the status 200, and reported a failure in its body. The service did not send that write again.',
     'Check the body of each response, and every item of a bulk response. Retry what was rejected until it is stored, or fail before the message is committed or acknowledged.',
   ],
+  'unacknowledged-write': [
+    'lost',
+    'The write was not stored, and the service could not notice, because it does not wait for an acknowledgement.',
+    'Retry a failed write, and commit or acknowledge the message only after the store has acknowledged it.',
+  ],
   'marked-early': [
     'consume-once',
     'The message was marked as processed before its work was done, so a retry or a redelivery found that mark and skipped the rest.',

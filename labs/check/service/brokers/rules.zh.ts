@@ -25,6 +25,10 @@ export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZ
     '响应的状态码是 200，但响应体里报告了失败，服务没有重试这次写入。',
     '检查每个响应的响应体，批量请求要逐条检查。被拒绝的条目要重试到写入成功，否则应在提交或确认消息之前报错。',
   ],
+  'unacknowledged-write': [
+    '数据没有写入成功，而服务不等待写入确认，所以无从得知。',
+    '写入失败要重试，等存储确认写入成功后，再提交或确认消息。',
+  ],
   'marked-early': ['业务还没处理完，消息就被标记为已处理。重试或重新投递时看到这个标记，便跳过了剩下的步骤。', ATOMIC],
   'failed-schema-lookup': [
     '服务获取 schema 失败，把一条正常的消息当作坏消息跳过了。',

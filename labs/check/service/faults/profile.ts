@@ -12,7 +12,16 @@ import { REACTION_MS } from '../timing.ts';
 export interface ObservedPoint
   extends Pick<
     Call,
-    'channel' | 'label' | 'protocol' | 'role' | 'roles' | 'shape' | 'isInTransaction' | 'bytes' | 'ownErrors'
+    | 'channel'
+    | 'label'
+    | 'protocol'
+    | 'role'
+    | 'roles'
+    | 'shape'
+    | 'isInTransaction'
+    | 'bytes'
+    | 'ownErrors'
+    | 'isUnacknowledged'
   > {
   readonly point: string;
   readonly service: string;

@@ -5,8 +5,12 @@ import type { ObservedPoint } from './profile.ts';
 import { followRecovery, isFirstWrite, RECOVERY, RECOVERY_VARIANT } from './recovery.ts';
 import { failWith } from './steps.ts';
 
-/** These come inside a successful response, so a handler of every other error can miss them. */
-const SILENT: readonly unknown[] = ['item-rejected', 'internal-error'] satisfies (keyof typeof ERRORS)[];
+/** These can come with a successful response, so a handler of every other error can miss them. */
+const SILENT: readonly unknown[] = [
+  'item-rejected',
+  'internal-error',
+  'too-many-parts',
+] satisfies (keyof typeof ERRORS)[];
 
 const isLate = ({ role }: ObservedPoint): boolean => role === 'unknown' || role === 'commit';
 

@@ -5,7 +5,7 @@ import { type AvoidableCause, avoidableCauseOf } from './avoidable.ts';
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isErased, isLocated, overwrittenIn } from './erasure.ts';
-import { failedOnlyInside200, isAnonymous, isConflict, shapeOf } from './failed-calls.ts';
+import { failedOnlyInside200, isAnonymous, isConflict, shapeOf, unnoticedWriteOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { unfinishedOf } from './progress.ts';
@@ -49,6 +49,7 @@ export type Cause =
   | 'erased'
   | 'overwritten'
   | 'unread-error'
+  | 'unacknowledged-write'
   | 'key-reused'
   | 'dead-lettered'
   | 'failed-fallback'
@@ -163,6 +164,7 @@ const POLLS_MIN = 3;
 export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Cause): Cause {
   const { kind, effect } = given.finding;
   if (kind === 'lost' && isLocated(effect) && overwrittenIn(given.history).has(given.id)) return 'overwritten';
+  if (kind === 'lost' && !isTopic(effect) && unnoticedWriteOf(given.history, given.id)) return 'unacknowledged-write';
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;

@@ -1,7 +1,7 @@
 /** Reads from a history which calls failed, and whose they were. */
 import { titleOf } from '../broker-terms.ts';
 import { groupBy } from '../group-by.ts';
-import { type Event, eventsOf, type History } from './history.ts';
+import { type Event, eventsOf, type History, type RequestEvent } from './history.ts';
 
 export type CallEvent = Event & { readonly type: 'request' | 'published' };
 
@@ -87,6 +87,14 @@ export function alwaysRejected(history: History, ids: readonly string[]): CallEv
         ? calls.length >= ids.length
         : ids.every((id) => calls.some((each) => each.ids.includes(id)))),
   )?.[0];
+}
+
+/** A write for the message that a fault has hit without the client's knowledge, and that was not sent again. */
+export function unnoticedWriteOf(history: History, id: string): RequestEvent | undefined {
+  const own = eventsOf(history, 'request').filter(({ ids }) => ids.includes(id));
+  return own.findLast(
+    (each) => each.unacknowledged && each === own.findLast(({ to, label }) => to === each.to && label === each.label),
+  );
 }
 
 /** Whether a message had one failed call, whose response had the status 200. A retry would show that the error was read. */

@@ -133,6 +133,8 @@ export interface RequestEvent {
   readonly idempotencyKey?: string;
   /** The messages, of any run, whose object it has replaced. */
   overwrites?: readonly string[];
+  /** Set if a fault has hit a write of which the client gets no result, because of this setting. */
+  unacknowledged?: { readonly setting: string; readonly instead: string };
   /** Set when the dependency responds. */
   outcome?: string;
   isError?: boolean;

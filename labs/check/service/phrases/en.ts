@@ -133,6 +133,8 @@ export const EN = {
     avoidableCount: (count: number): string =>
       `${count} ${count === 1 ? 'message was' : 'messages were'} processed more than once, and no failure explains it.`,
     avoidable: 'No failure explains this duplicate, so at-least-once still gives the warning avoidable-duplicate.',
+    writesWith: (to: string, setting: string): string => `It writes to ${to} with ${setting}.`,
+    useSetting: (setting: string): string => `Use ${setting}.`,
     onlyIn: (effects: readonly string[]): string => `In this run, that affected only ${effects.join(', ')}.`,
     bookkeeping: (effect: string, flag: string): string => `If ${effect} only records attempts, add ${flag}.`,
     outbox: (broker: string): string =>

@@ -86,6 +86,7 @@ function failure(cause: Cause, c: Cast): Phrase {
     case 'status':
       return [`got HTTP ${cause.status}`, `HTTP ${cause.status}`];
     case 'error':
+      if (cause.isSilent) return [`failed with ${cause.text}, which the server did not report`, labelOf(cause)];
       return [`${cause.isAfterWork ? 'was processed, but ' : ''}failed with ${cause.text}`, labelOf(cause)];
   }
 }

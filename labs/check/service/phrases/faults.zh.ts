@@ -90,6 +90,7 @@ function failure(cause: Cause, c: Cast): Phrase {
     case 'error': {
       const name = ERROR_NAMES.get(cause.name ?? '');
       const error = name === undefined ? cause.text : `“${name}”${cause.code === undefined ? '' : `（${cause.code}）`}`;
+      if (cause.isSilent) return [t`因${error}而失败，但服务端没有返回这个错误`, name ?? cause.text];
       return [t`${cause.isAfterWork ? '已被处理，却' : ''}报错${error}`, name ?? cause.text];
     }
   }

@@ -32,7 +32,7 @@ export type Cause =
   /** The broker dropped a published message. */
   | { readonly type: 'not-stored'; readonly hasConfirms: boolean }
   | { readonly type: 'status'; readonly status: number }
-  | ({ readonly type: 'error'; readonly isAfterWork?: boolean | undefined } & NamedError);
+  | ({ readonly type: 'error'; readonly isAfterWork?: boolean | undefined; readonly isSilent?: boolean } & NamedError);
 
 /** In a queue. `multiple` is the acknowledgement of a later message, and `reject` is without requeue. */
 export type Acknowledgement = 'ack' | 'multiple' | 'auto' | 'reject';

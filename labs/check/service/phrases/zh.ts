@@ -130,6 +130,8 @@ export const ZH: Phrases = {
   remarks: {
     avoidableCount: (count) => `有 ${count} 条消息被重复处理，而且没有任何故障可以解释。`,
     avoidable: '没有任何故障可以解释这次重复，所以即使改为 at-least-once，也会有 avoidable-duplicate 警告。',
+    writesWith: (to, setting) => t`它写入${to}时用的是${setting}。`,
+    useSetting: (setting) => t`改用${setting}。`,
     onlyIn: (effects) => t`这一次只影响了${effects.join('、')}。`,
     bookkeeping: (effect, flag) => t`如果${effect}只是记录尝试次数，请加上${flag}。`,
     outbox: (broker) =>

@@ -1,6 +1,6 @@
 /** What a store that speaks HTTP implements. `http.ts` does the framing, and the API gives requests their meaning. */
 import { contentOf, type Headers } from './http-message.ts';
-import type { HttpResponse, Request, Response, TransientError } from './protocol.ts';
+import type { HttpResponse, Request, Response, ServerSettings, TransientError } from './protocol.ts';
 import type { Mask } from './text.ts';
 
 export interface HttpRequest {
@@ -27,7 +27,7 @@ export interface ApiError extends TransientError {
 
 /** One request to a store. What it leaves out is as for any HTTP request. */
 export interface Operation
-  extends Pick<Request, 'role'>,
+  extends Pick<Request, 'role' | 'unacknowledged' | 'caveat'>,
     Partial<Pick<Request, 'text' | 'label' | 'shape' | 'targets' | 'accesses' | 'database' | 'location'>> {
   /** The first is used for a call that keeps failing. Those of any HTTP server follow them. */
   readonly errors?: readonly ApiError[];
@@ -39,7 +39,7 @@ export interface HttpApi {
   /** Whether this is the store's response to `GET /` without credentials. */
   isOwn(response: HttpResponse): boolean;
   /** Undefined if the request is not for the store. It is then judged as a request to any HTTP server. */
-  operationOf(request: HttpRequest, mask?: Mask): Operation | undefined;
+  operationOf(request: HttpRequest, mask?: Mask, settings?: ServerSettings): Operation | undefined;
 }
 
 /** @param content The body without its transfer encoding. */

@@ -31,6 +31,16 @@ export interface Access {
   readonly key?: string;
 }
 
+/** The setting with which a client does not learn whether its write has failed, and the one with which it does. */
+interface Unacknowledged {
+  readonly setting: string;
+  readonly instead: string;
+}
+
+export type SettingValues = Readonly<Record<string, string>>;
+/** What a server applies to a request that does not say it, by a scope such as a user. Its reader and decoders share it. */
+export type ServerSettings = Map<string, SettingValues>;
+
 export interface Request {
   /** As received. All requests of a connection, concatenated, equal its input. */
   readonly bytes: Buffer;
@@ -48,6 +58,9 @@ export interface Request {
   /** Tables, collections, Redis keys or the URL path. */
   readonly targets: readonly string[];
   readonly expectsResponse: boolean;
+  readonly unacknowledged?: Unacknowledged;
+  /** A sentence for the result, about a way to lose this write that mqlab cannot try. */
+  readonly caveat?: string;
   /** It takes a lock that expires, although its shape does not show that. */
   readonly isLease?: true;
   /** For HTTP: the `Idempotency-Key` header. */
@@ -86,6 +99,8 @@ export interface TransientError {
   readonly shownCode?: string | undefined;
   /** The request takes effect although it fails. */
   readonly isAfterWork?: true;
+  /** The write is unacknowledged, so the client does not get the error. */
+  readonly isSilent?: true;
 }
 
 export interface ListedError extends TransientError {
@@ -139,6 +154,8 @@ export interface Session {
   readonly database?: string | undefined;
   /** Set when the rest of the connection is in another protocol. */
   readonly continuesAs?: 'tls' | 'tcp';
+  /** If the connection ends now, the login may have failed because it is not encrypted. */
+  readonly mayNeedEncryption?: boolean;
   /** Decodes the request at the start of `bytes`. Returns null, and changes no state, if it is incomplete. */
   readRequest(bytes: Buffer): Request | null;
   /** What the client waits for before it sends the rest of its incomplete request. It is returned once. */
@@ -149,6 +166,7 @@ export interface Session {
   fail?(requests: readonly Request[], error: TransientError): boolean;
   rejectionOf?(request: Request, error: TransientError): HttpResponse | undefined;
   toServer?(request: Request): Buffer;
+  interimResponseTo?(request: Request): Buffer | undefined;
   /** After `fail`, it sees each frame before `readResponse`. Returns null if the frame is incomplete or stays as it is. */
   replace?(bytes: Buffer): Replacement | null;
   /** The connection has closed. Reports the unfinished responses whose outcome is known. */
@@ -184,7 +202,7 @@ export interface Protocol {
   /** The readable part of a request of this protocol on a connection that has become opaque. */
   sketch?(text: string): string | undefined;
   /** @param mask For labels and outcomes. Default: it hides only what stands as a password. */
-  open(mask?: Mask): Session;
+  open(mask?: Mask, settings?: ServerSettings): Session;
 }
 
 /** A larger request, or a larger frame of a response, makes the connection opaque. */

@@ -152,6 +152,7 @@ export function resultOf(
       ...discovered,
       ...(rig.broker.notes ?? []),
       ...firstOffsetLines(rig),
+      ...rig.conversation.wire.caveats,
       ...new Set(all((job) => job.rig.deadLetters.guesses)),
       ...(violations.some(({ kind, fault }) => kind === 'stuck' && fault === 'none') ? [] : timerHintOf(profile)),
     ],

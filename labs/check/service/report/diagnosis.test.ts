@@ -48,6 +48,17 @@ function diagnosed(kinds: string, events: EventData[], times: number, habits: Pa
 }
 
 test.for([
+  [
+    'unacknowledged-write',
+    'server-error',
+    [
+      fetch(1),
+      { ...request('m1'), unacknowledged: { setting: 'w=0', instead: 'w=majority' } },
+      fault('not-primary'),
+      commit(2),
+    ],
+    {},
+  ],
   ['commit-first', 'kill-before', [fetch(1), commit(2), request('m1'), fault('SIGKILL')], {}],
   [
     'auto-commit',

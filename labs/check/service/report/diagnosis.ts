@@ -7,6 +7,7 @@ import type { Search } from '../faults/profile.ts';
 import { avoidableCauseOf } from '../judge/avoidable.ts';
 import { type Cause, isTopic } from '../judge/cause.ts';
 import { withoutColumns } from '../judge/columns.ts';
+import { unnoticedWriteOf } from '../judge/failed-calls.ts';
 import { brokerIn, finalReadOf, scenarioOf } from '../judge/history.ts';
 import { attemptsOf } from '../judge/policy.ts';
 import type { Sighting } from '../judge/sightings.ts';
@@ -63,6 +64,11 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined, lang
     habits.isSequence && BY_ID.includes(causeId) && words.sequence,
     causeId === 'concurrent-handler' && fault.name === 'none' && setup.hasEffectsCommand && words.oldestFirst,
   ];
+  if (causeId === 'unacknowledged-write') {
+    const { to, unacknowledged } = unnoticedWriteOf(sighting.history, sighting.id)!;
+    const [found, advice] = [words.writesWith(to, unacknowledged!.setting), words.useSetting(unacknowledged!.instead)];
+    return { cause: grammar.joined([cause, found]), causeId, fix: grammar.joined([advice, fix]), question };
+  }
   const only = partAffected(sighting);
   return {
     cause: grammar.joined([cause, ...(only.length > 0 ? [words.onlyIn(only)] : [])]),

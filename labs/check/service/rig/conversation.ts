@@ -58,6 +58,8 @@ export interface Call {
   readonly isPut?: true;
   /** See `Request`. */
   readonly ownErrors?: readonly TransientError[];
+  /** A store does not tell the client whether these writes fail. */
+  readonly isUnacknowledged?: boolean;
   /** It takes effect only with a later COMMIT. */
   readonly isInTransaction?: boolean;
   /** For a Produce request. A `basic.publish` has 0 without confirms, and otherwise -1. */

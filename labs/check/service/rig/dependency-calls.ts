@@ -102,6 +102,7 @@ export class DependencyCalls {
     conversation.traits.protocols.set(name, protocol);
     for (const each of all)
       if (this.#isOpaque || !each.expectsResponse) conversation.wire.note(name, this.#decoder, each);
+    for (const each of requests) conversation.wire.noteCaveats(name, each);
     const roles = combined(all);
     const { role } = roles;
     const isLabeled =
@@ -142,7 +143,7 @@ export class DependencyCalls {
     this.#boundary = all.findLast((each) => BOUNDARIES.includes(each.role)) ?? this.#boundary;
     // Whether a BEGIN arrives together with its statement is a matter of timing.
     const shape = requests.flatMap((each) => (each.role === 'begin' && role !== 'begin' ? [] : each.shape)).join('; ');
-    return conversation.call({
+    const action = conversation.call({
       instance,
       channel: name,
       label,
@@ -154,8 +155,22 @@ export class DependencyCalls {
       isInTransaction,
       ...(requests.length === 1 && requests[0]!.ownErrors && { ownErrors: requests[0]!.ownErrors }),
       ...(requests.some((each) => each.location ?? (!each.accesses && putUrlIn(each.shape))) && { isPut: true }),
+      ...(requests.length > 0 && requests.every((each) => each.unacknowledged) && { isUnacknowledged: true }),
       abort,
     });
+    this.#noteUnnoticed(requests, action);
+    return action;
+  }
+
+  /** Records the unacknowledged writes that a fault keeps from the server, while the client takes them for done. */
+  #noteUnnoticed(requests: readonly Request[], action: Action): void {
+    const isSilent = typeof action === 'object' && 'isSilent' in action;
+    const isDisturbed = action !== 'pass' && action !== 'drop-response';
+    for (const request of requests) {
+      const { unacknowledged, expectsResponse } = request;
+      const event = this.#sent.get(request)?.event;
+      if (event && unacknowledged && (expectsResponse ? isSilent : isDisturbed)) event.unacknowledged = unacknowledged;
+    }
   }
 
   /** @param toClient Undefined if the service does not get the bytes. */
@@ -252,6 +267,8 @@ export class DependencyCalls {
     const { event, messages = [] } = this.#sent.get(request) ?? {};
     if (event !== undefined && !event.isError)
       Object.assign(event, { outcome, isError, respondedAtMs: conversation.now() });
+    // The response says that it has succeeded, but nothing was written.
+    if (request.unacknowledged && event?.unacknowledged) return;
     const found = this.#onText(text, messages);
     if (!isError && request.role !== 'session' && request.role !== 'begin')
       conversation.finishedSteps.add(messages, this.#stepOf(request));

@@ -116,6 +116,7 @@ class ProxiedConnection {
   #state: 'idle' | 'gathering' | 'holding' | 'closed' = 'idle';
   /** `declined` means that the client has just been told that the server has no TLS. */
   #start: 'new' | 'declined' | 'started' = 'new';
+  #wasDeclined = false;
   #filter: CompressionFilter | undefined;
   #cancelFlush: (() => void) | undefined;
   /** Set while a guard decides. */
@@ -133,7 +134,9 @@ class ProxiedConnection {
     this.#route = route;
     this.#clock = route.conversation.clock;
     this.#client = client;
-    this.#decoder = new Decoder((text) => route.conversation.mask(text), route.conversation.wire.apis.get(route.name));
+    const { name, conversation } = route;
+    const { wire } = conversation;
+    this.#decoder = new Decoder((text) => conversation.mask(text), wire.apis.get(name), wire.settingsOf(name));
     this.#calls = new DependencyCalls(route, this.#decoder, shared);
   }
 
@@ -182,6 +185,7 @@ class ProxiedConnection {
     const offer = offers.find((each) => each.matches(chunk) === 'yes');
     if (offer !== undefined && !conversation.traits.encryptedDependencies.has(name)) {
       this.#start = 'declined';
+      this.#wasDeclined = true;
       return void this.#client.write(offer.refusal);
     }
     this.#start = 'started';
@@ -353,6 +357,8 @@ class ProxiedConnection {
     const bytes = Buffer.concat(
       requests.map((each) => (isHttp ? withHost(this.#decoder.toServer(each), host) : this.#decoder.toServer(each))),
     );
+    for (const interim of requests.flatMap((each) => this.#decoder.interimResponseTo(each) ?? []))
+      this.#client.write(interim);
     if (this.#server.write(bytes)) this.#client.resume();
     else this.#client.pause();
   }
@@ -394,7 +400,9 @@ class ProxiedConnection {
     if (this.#state === 'closed') return;
     const { name, instance, conversation } = this.#route;
     const isOwnChoice = instance.isAlive && conversation.outageOf(name, instance) === undefined;
-    if (this.#start === 'declined' && isOwnChoice) conversation.traits.encryptedDependencies.add(name);
+    // A dependency that has had a request has accepted a login without encryption.
+    const mayNeedTls = this.#wasDeclined && this.#decoder.mayNeedEncryption && !conversation.traits.protocols.has(name);
+    if ((this.#start === 'declined' || mayNeedTls) && isOwnChoice) conversation.traits.encryptedDependencies.add(name);
     if (this.#state === 'holding' && isOwnChoice) {
       conversation.noteFault(instance.name, 'gives up', { type: 'gave-up', to: name });
       // A call that a shutdown cancels has not failed.

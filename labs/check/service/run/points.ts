@@ -121,6 +121,7 @@ function choose(seen: readonly Seen[], batch: readonly Message[]): FoundPoints {
       ...(role && { role, shape: call.shape }),
       ...(roles && { roles }),
       ...(ownErrors && { ownErrors }),
+      ...(call.isUnacknowledged && { isUnacknowledged: true }),
       ...(isInTransaction && { isInTransaction }),
       ...(isPositional(point) && { bytes: bytes! }),
     };

@@ -52,6 +52,7 @@ const TRAFFIC = [
     idempotencyKey: v.optional(text),
     repeats: v.optional(texts),
     overwrites: v.optional(texts),
+    unacknowledged: v.optional(object({ setting: text, instead: text })),
     ...response,
   }),
   event('key-reused', { ids: texts, by: text }),

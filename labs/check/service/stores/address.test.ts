@@ -70,6 +70,7 @@ test.for([
 
 test.for([
   ['postgres://db/shop', false, 'set sslmode=disable'],
+  ['postgres://db/shop?channel_binding=require', true, 'set sslmode=disable'],
   ['host=db sslmode=verify-full', true, 'set sslmode=disable'],
   ['Host=db;SSL Mode=Require', true, 'set SSL Mode=Disable'],
   ['jdbc:mysql://db/shop?sslMode=REQUIRED', true, 'set sslMode=DISABLED'],

@@ -63,7 +63,7 @@ export const PRODUCTS: readonly Product[] = [
   { name: 'http', port: 80, schemes: /^(http|ws)/ },
 ];
 const TLS_SCHEME = new RegExp(`(^|:)(r2dbcs|${PRODUCTS.flatMap(({ tlsSchemes = [] }) => tlsSchemes).join('|')})\\b`);
-const TLS_OPTION = /^(ssl|tls|secure|usessl|requiressl|encrypt|ssl[-_]?mode)$/;
+const TLS_OPTION = /^(ssl|tls|secure|usessl|requiressl|encrypt|ssl[-_]?mode|channel_?binding)$/;
 const TLS_VALUE = /^(true|1|yes|strict|mandatory|required?|verify.*|skip-verify)$/i;
 
 export function parseDependency(name: string, text: string): Dependency {

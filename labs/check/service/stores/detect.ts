@@ -6,6 +6,7 @@
  * - The requests that are returned, followed by the pending bytes, equal the client's input.
  */
 
+import { ByteQueue } from '../protocols/byte-queue.ts';
 import { HttpSession, http } from '../protocols/http.ts';
 import type { HttpApi, HttpResponse } from '../protocols/http-api.ts';
 import { OpaqueSession, tcp } from '../protocols/opaque.ts';
@@ -15,6 +16,7 @@ import {
   type ProtocolName,
   type Request,
   type Response,
+  type ServerSettings,
   type Session,
   type TransientError,
 } from '../protocols/protocol.ts';
@@ -39,9 +41,11 @@ export class Decoder {
   #passedBytes = 0;
   readonly #mask: Mask | undefined;
   readonly #api: HttpApi | undefined;
+  readonly #settings: ServerSettings;
 
-  constructor(mask?: Mask, api?: HttpApi) {
-    this.#api = api;
+  constructor(mask?: Mask, api?: HttpApi, settings: ServerSettings = new Map()) {
+    this.#settings = settings;
+    this.#api = api && { ...api, operationOf: (request) => api.operationOf(request, mask, settings) };
     this.#mask = mask;
   }
 
@@ -57,6 +61,11 @@ export class Decoder {
   /** Has an open transaction, as of the last response (Redis: after a MULTI request). */
   get inTransaction(): boolean {
     return this.#session?.inTransaction ?? false;
+  }
+
+  /** See `Session`. */
+  get mayNeedEncryption(): boolean {
+    return this.#session?.mayNeedEncryption === true;
   }
 
   /** The size of the client's incomplete request. */
@@ -113,6 +122,11 @@ export class Decoder {
   /** What the server gets for a request. Call it once for each, in order. */
   toServer(request: Request): Buffer {
     return this.#session?.toServer?.(request) ?? request.bytes;
+  }
+
+  /** What the client waits for before it continues, if `toServer` has left its request out. */
+  interimResponseTo(request: Request): Buffer | undefined {
+    return this.#session?.interimResponseTo?.(request);
   }
 
   /**
@@ -180,7 +194,8 @@ export class Decoder {
     const found = candidates.find((each) => each.matches(bytes) === 'yes');
     if (found === undefined && candidates.some((each) => each.matches(bytes) === 'maybe')) return null;
     this.protocol = (found ?? tcp).name;
-    this.#session = found === http ? new HttpSession(this.#mask, this.#api) : (found ?? tcp).open(this.#mask);
+    this.#session =
+      found === http ? new HttpSession(this.#mask, this.#api) : (found ?? tcp).open(this.#mask, this.#settings);
     return this.#session;
   }
 
@@ -190,33 +205,5 @@ export class Decoder {
     this.#session = new OpaqueSession(name, [...this.#outstanding]);
     this.#outstanding.clear();
     this.#outstandingBytes = 0;
-  }
-}
-
-/** Appends in amortized constant time. Consumed bytes are never overwritten, so requests can be views of them. */
-class ByteQueue {
-  bytes: Buffer = Buffer.alloc(0);
-  /** The unused memory that follows `bytes`. */
-  #spareBytes = 0;
-
-  append(chunk: Buffer): void {
-    const length = this.bytes.length + chunk.length;
-    if (this.bytes.length === 0) {
-      this.bytes = chunk;
-      this.#spareBytes = 0;
-      return;
-    }
-    if (chunk.length > this.#spareBytes) {
-      const grown = Buffer.alloc(2 * length);
-      this.#spareBytes = grown.length - this.bytes.copy(grown);
-      this.bytes = grown.subarray(0, this.bytes.length);
-    }
-    this.bytes = Buffer.from(this.bytes.buffer, this.bytes.byteOffset, length);
-    chunk.copy(this.bytes, length - chunk.length);
-    this.#spareBytes -= chunk.length;
-  }
-
-  consume(size: number): void {
-    this.bytes = this.bytes.subarray(size);
   }
 }

@@ -111,6 +111,8 @@ export class State {
         }
         if (source.server?.api !== undefined && !target.isOnlyWatched) wire.apis.set(target.name, source.server.api);
         const same = sources.find(({ place }) => place === source.place);
+        const { settings } = (same ?? source).store;
+        if (settings !== undefined) wire.settings.set(target.name, settings);
         if (same === undefined) sources.push(source);
         else {
           same.names.push(target.name);

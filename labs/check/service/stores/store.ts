@@ -1,9 +1,11 @@
 /** What the reader of each kind of store implements. */
-import type { Access } from '../protocols/protocol.ts';
+import type { Access, ServerSettings } from '../protocols/protocol.ts';
 import type { Collection, Lens } from './collection.ts';
 import type { Census } from './existing/census.ts';
 
 export interface Store {
+  /** What the reader has found, for the decoders. */
+  readonly settings?: ServerSettings;
   read(scope: Scope): Promise<Collection[]>;
   /** Adds what the server has besides the collections of `read`, or marks the census as incomplete. */
   survey?(census: Census): Promise<void>;

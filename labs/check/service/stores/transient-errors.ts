@@ -11,6 +11,7 @@ interface Target {
   readonly roles?: readonly Role[];
   readonly isInTransaction?: boolean;
   readonly ownErrors?: readonly TransientError[];
+  readonly isUnacknowledged?: boolean;
 }
 
 /** The errors that a real server can return for a request. The first can also last for one message alone. */
@@ -18,10 +19,18 @@ export function transientErrorsOf({
   protocol,
   isInTransaction,
   ownErrors = [],
+  isUnacknowledged,
   ...request
 }: Target): readonly TransientError[] {
   const general = (protocolNamed(protocol)?.errors ?? []).filter((error) =>
     canFail(error, { ...request, role: request.role ?? 'unknown' }, isInTransaction === true),
   );
-  return [...ownErrors, ...general];
+  if (!isUnacknowledged) return [...ownErrors, ...general];
+  // The general errors of HTTP are a gateway's, which responds before the store does.
+  return [...silenced(ownErrors), ...(protocol === 'http' ? general : silenced(general))];
+}
+
+/** An error after the work has no effect on a client that does not get it. */
+function silenced(errors: readonly TransientError[]): TransientError[] {
+  return errors.flatMap((error) => (error.isAfterWork ? [] : { ...error, isSilent: true }));
 }

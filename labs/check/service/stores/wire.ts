@@ -6,7 +6,7 @@
 
 import { groupBy } from '../group-by.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
-import type { ProtocolName, Request, Response } from '../protocols/protocol.ts';
+import type { ProtocolName, Request, Response, ServerSettings } from '../protocols/protocol.ts';
 import type { Collection, Lens, Schema, Usage } from './collection.ts';
 import type { Target } from './store.ts';
 
@@ -21,6 +21,10 @@ export class Wire {
   readonly opaque = new Set<string>();
   /** By dependency: the API of a store that speaks HTTP. */
   readonly apis = new Map<string, HttpApi>();
+  /** By dependency. */
+  readonly settings = new Map<string, ServerSettings>();
+  /** Sentences for the result, about writes whose failure the service may not learn of. */
+  readonly caveats = new Set<string>();
   readonly #lens: Lens;
   readonly #targets = new Map<string, Target>();
   #names = 0;
@@ -31,6 +35,19 @@ export class Wire {
 
   get targets(): Target[] {
     return [...this.#targets.values()];
+  }
+
+  settingsOf(dependency: string): ServerSettings {
+    if (!this.settings.has(dependency)) this.settings.set(dependency, new Map());
+    return this.settings.get(dependency)!;
+  }
+
+  noteCaveats(dependency: string, { unacknowledged, caveat }: Request): void {
+    if (caveat !== undefined) this.caveats.add(`${dependency}: ${caveat}`);
+    if (unacknowledged !== undefined)
+      this.caveats.add(
+        `The service writes to ${dependency} with ${unacknowledged.setting}, which hides a failed write.`,
+      );
   }
 
   note(dependency: string, { protocol, hasKeys }: Spoken, request: Pick<Request, 'accesses' | 'database'>): void {

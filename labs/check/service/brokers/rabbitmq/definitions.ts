@@ -5,6 +5,7 @@ import { readTextIfAny } from '../../discovery/text-file.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Table } from './fields.ts';
 import { ROOT_START } from './namespace/names.ts';
+import type { Policy } from './server-defaults.ts';
 import { BUILT_IN_EXCHANGES } from './topology.ts';
 import type { VirtualHost } from './virtual-host.ts';
 
@@ -50,8 +51,6 @@ const FILE = v.object({
 });
 
 type File = v.InferOutput<typeof FILE>;
-
-export type Policy = File['policies'][number] & { readonly isOperator: boolean };
 
 export interface Definitions extends Pick<File, 'queues' | 'exchanges' | 'bindings'> {
   /** Undefined if the file has no such list. */

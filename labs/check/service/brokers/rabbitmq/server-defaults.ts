@@ -7,7 +7,6 @@
  * - Whatever a matching policy sets is either applied, or named in a note.
  */
 import { attempt } from '../../attempt.ts';
-import type { Definitions, Policy } from './definitions.ts';
 import { encodeTable, entriesFor, entriesOf, type Table, tableOf } from './fields.ts';
 import type { MethodOf } from './methods.ts';
 
@@ -21,10 +20,27 @@ const QUORUM_KEYS = ['delivery-limit', 'dead-letter-strategy'];
 const ALTERNATE = 'alternate-exchange';
 const TYPE = 'x-queue-type';
 
+export interface Policy {
+  readonly vhost?: string | undefined;
+  readonly name: string;
+  readonly pattern?: string | undefined;
+  readonly 'apply-to': string;
+  readonly priority: number;
+  readonly definition: Table;
+  readonly isOperator: boolean;
+}
+
+/** The part of `--definitions` that affects other declarations. */
+interface Defined {
+  readonly queueType: string | undefined;
+  readonly queues: readonly { readonly name: string; readonly type?: string | undefined }[];
+  readonly policies: readonly Policy[] | undefined;
+}
+
 interface Sources {
   /** The default of the user's virtual host. */
   readonly queueType?: string | undefined;
-  readonly definitions?: Definitions | undefined;
+  readonly definitions?: Defined | undefined;
   /** Before RabbitMQ 4.0, a quorum queue has no delivery limit by default, and rejects a negative one. */
   readonly isBefore4?: boolean;
 }

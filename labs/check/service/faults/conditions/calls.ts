@@ -33,7 +33,15 @@ export const RESPONSE_LOST: Failure = {
 export function errorsOf(
   call: Pick<
     Call,
-    'channel' | 'protocol' | 'role' | 'roles' | 'isInTransaction' | 'ownErrors' | 'acks' | 'retriableError'
+    | 'channel'
+    | 'protocol'
+    | 'role'
+    | 'roles'
+    | 'isInTransaction'
+    | 'ownErrors'
+    | 'isUnacknowledged'
+    | 'acks'
+    | 'retriableError'
   >,
 ): Failure[] {
   const { retriableError: label } = call;
@@ -45,7 +53,14 @@ export function errorsOf(
   return transientErrorsOf(call).map((error) => ({
     action: error,
     label: error.name,
-    cause: { type: 'error', name: error.name, code: error.shownCode, text: error.text, isAfterWork: error.isAfterWork },
+    cause: {
+      type: 'error',
+      name: error.name,
+      code: error.shownCode,
+      text: error.text,
+      isAfterWork: error.isAfterWork,
+      ...(error.isSilent && { isSilent: true }),
+    },
   }));
 }
 

@@ -8,6 +8,7 @@ import type { UnreadTable } from '../tables.ts';
 import { argumentsOf } from './block.ts';
 import type { Client } from './client.ts';
 import { quoteAll } from './literal.ts';
+import { assignmentsIn } from './statement.ts';
 
 export interface Listed {
   /** `database.table`. */
@@ -18,6 +19,7 @@ export interface Listed {
   readonly sortingKey: string;
   /** Those of its engine, without quotes. */
   readonly parameters: readonly string[];
+  readonly settings: Readonly<Record<string, string>>;
   /** Changes when the table is altered or created again. */
   readonly definition: string;
   /** The table that stores its rows. */
@@ -74,6 +76,7 @@ export async function listTables(client: Client, uuid: string): Promise<Listed[]
     }
     return {
       ...{ id: `${database}.${table}`, database, table, engine, sortingKey, parameters, destination, gap },
+      settings: assignmentsIn(full),
       definition: `${id} ${time} ${create}`,
       views: views.map((view, at) => `${viewDatabases[at]}.${view}`),
     };

@@ -7,7 +7,8 @@
  * Each block is a write, and the end of the query is the response to all of them.
  *
  * To inject an error, the server gets a Ping in place of a query, or the empty block in place of the first one. The
- * client gets an Exception in place of the response.
+ * client gets an Exception in place of the response. If it does not wait for an async insert, the server gets none of
+ * its rows, and the INSERT succeeds.
  */
 import { attempt } from '../../attempt.ts';
 import {
@@ -17,18 +18,23 @@ import {
   type Replacement,
   type Request,
   type Response,
+  type ServerSettings,
   type Session,
+  type SettingValues,
   sessionRequest,
   type TransientError,
 } from '../../protocols/protocol.ts';
 import type { Statement } from '../../protocols/sql.ts';
 import { labelOf, type Mask, ResponseText } from '../../protocols/text.ts';
+import { acknowledgementOf, sessionAfter } from './async-insert.ts';
 import { type Block, textOfBlock } from './block.ts';
 import { encode, type Input, whole } from './bytes.ts';
 import { type ClickhouseError, ERRORS } from './errors.ts';
 import {
   CLIENT,
+  END_OF_STREAM,
   exceptionPacket,
+  NO_PROFILE_EVENTS,
   type Query,
   readData,
   readHello,
@@ -45,7 +51,7 @@ export const protocol: Protocol = {
   errors: ERRORS,
   servesOneCaller: true,
   matches,
-  open: (mask) => new NativeSession(mask),
+  open: (mask, settings = new Map()) => new NativeSession(mask, settings),
 };
 
 const NAME_BYTES_MAX = 1024;
@@ -71,6 +77,7 @@ interface Exchange {
   /** As this client encodes it, with a valid checksum. */
   readonly emptyBlock: Buffer;
   readonly text: ResponseText;
+  readonly acknowledgement: ReturnType<typeof acknowledgementOf>;
   /** An INSERT whose blocks follow when the server has listed the columns. */
   awaitsColumns: boolean;
   /** The first request that does work. */
@@ -80,18 +87,27 @@ interface Exchange {
   hasEnded?: true;
 }
 
+/** An unacknowledged INSERT with blocks has an injected error. */
+function dropsBlocks({ error, acknowledgement, first }: Partial<Exchange> = {}): boolean {
+  return error !== undefined && acknowledgement?.unacknowledged !== undefined && first?.bytes[0] === CLIENT.data;
+}
+
 class NativeSession implements Session {
   readonly inTransaction = false;
   database: string | undefined;
   readonly #mask: Mask | undefined;
   #expected: 'hello' | 'addendum' | 'packet' = 'hello';
+  readonly #settings: ServerSettings;
+  #sessionSettings: SettingValues | undefined;
+  #user = '';
   #client = '';
   #revision = 0;
   #exchange: Exchange | undefined;
   readonly #exchanges = new WeakMap<Request, Exchange>();
   readonly #outstanding: Request[] = [];
 
-  constructor(mask: Mask | undefined) {
+  constructor(mask: Mask | undefined, settings: ServerSettings) {
+    this.#settings = settings;
     this.#mask = mask;
   }
 
@@ -104,7 +120,8 @@ class NativeSession implements Session {
   /** Changes state only after the packet's last byte. */
   #read(input: Input, consumed: () => Buffer): Request {
     if (this.#expected === 'hello') {
-      const { client, revision, database } = readHello(input);
+      const { client, revision, database, user } = readHello(input);
+      this.#user = user;
       [this.#client, this.#revision, this.database] = [client, revision, database || undefined];
       this.#expected = 'packet';
       return sessionRequest(consumed(), 'Hello');
@@ -123,17 +140,28 @@ class NativeSession implements Session {
     else if (type === CLIENT.data && exchange !== undefined)
       request = this.#onBlock(readData(input, { revision, isCompressed: exchange.isCompressed }), consumed(), exchange);
     else throw new RangeError(`Unexpected packet ${type}`);
+    if (request.role === 'write') request = { ...request, ...this.#exchange!.acknowledgement };
     this.#exchanges.set(request, this.#exchange!);
     if (request.role !== 'session') this.#exchange!.first ??= request;
     return request;
   }
 
-  #onQuery({ sql, isCompressed, values, endAt }: Query, bytes: Buffer): Request {
+  #onQuery({ sql, isCompressed, settings, values, endAt }: Query, bytes: Buffer): Request {
     const start = dataStartOf(sql);
     const [statement, data] = [statementOf(sql.slice(0, start), this.database), sql.slice(start ?? sql.length)];
     const awaitsColumns = start !== undefined && /^[\s;]*$/.test(data);
     const emptyBlock = Buffer.from(bytes.subarray(endAt));
-    this.#exchange = { statement, isCompressed, emptyBlock, awaitsColumns, text: new ResponseText(), rows: 0 };
+    const context = { server: this.#settings, user: this.#user, session: this.#sessionSettings, request: settings };
+    const acknowledgement = start === undefined ? {} : acknowledgementOf(statement, context);
+    this.#exchange = {
+      statement,
+      acknowledgement,
+      isCompressed,
+      emptyBlock,
+      awaitsColumns,
+      text: new ResponseText(),
+      rows: 0,
+    };
     if (awaitsColumns) return sessionRequest(bytes, labelOf(statement.shape, this.#mask));
     const description = describeQuery(statement, data, this.#mask);
     return { ...description, text: [description.text, ...values].join('\n'), bytes, expectsResponse: true };
@@ -145,10 +173,13 @@ class NativeSession implements Session {
     if (block.rows > 0) return { ...describeQuery(statement, [block], this.#mask), bytes, expectsResponse: true };
     // Python's driver waits for the server's metrics after each block. So only the response to its empty block can be
     // lost after the INSERT has taken effect.
-    const isOwnCall = this.#revision >= SINCE.eventsInInsert && this.#client.includes('python-driver');
-    return isOwnCall && first !== undefined && block.columns.length === 0
+    return this.#awaitsMetrics && first !== undefined && block.columns.length === 0
       ? { ...sessionRequest(bytes, 'end of INSERT'), role: 'commit' }
       : sessionRequest(bytes, 'Data', false);
+  }
+
+  get #awaitsMetrics(): boolean {
+    return this.#revision >= SINCE.eventsInInsert && this.#client.includes('python-driver');
   }
 
   readResponse(bytes: Buffer, respond: (response: Response) => void): number {
@@ -191,6 +222,7 @@ class NativeSession implements Session {
     if (awaitsColumns) throw new RangeError('An INSERT has ended without its data');
     exchange.hasEnded = true;
     this.database = statement.database;
+    this.#sessionSettings = sessionAfter(statement, this.#sessionSettings);
     return statement.role === 'read' ? { ...ok, text: text.text, outcome: rows === 1 ? '1 row' : `${rows} rows` } : ok;
   }
 
@@ -206,17 +238,29 @@ class NativeSession implements Session {
   toServer(request: Request): Buffer {
     const exchange = this.#exchanges.get(request);
     if (exchange?.error === undefined || exchange.error.isAfterWork) return request.bytes;
+    if (dropsBlocks(exchange)) return request.role === 'write' ? Buffer.alloc(0) : request.bytes;
     if (request !== exchange.first) return Buffer.alloc(0);
     return request.bytes[0] === CLIENT.data ? exchange.emptyBlock : encode(CLIENT.ping);
   }
 
+  interimResponseTo(request: Request): Buffer | undefined {
+    const isDropped = request.role === 'write' && dropsBlocks(this.#exchanges.get(request));
+    return isDropped && this.#awaitsMetrics ? NO_PROFILE_EVENTS : undefined;
+  }
+
   replace(bytes: Buffer): Replacement | null {
+    if (dropsBlocks(this.#exchange)) return null;
     const error = this.#exchange?.hasEnded ? undefined : this.#exchange?.error;
     const packet = error && this.#packetAt(bytes);
     if (!error || !packet) return null;
     const { size, value } = packet;
     if (value.type === 'end' || value.type === 'pong')
-      return { size, frame: exceptionPacket(error.code, error.message) };
+      return {
+        size,
+        frame: this.#exchange!.acknowledgement.unacknowledged
+          ? END_OF_STREAM
+          : exceptionPacket(error.code, error.message),
+      };
     return error.isAfterWork || value.type === 'exception' ? null : { size, frame: null };
   }
 }

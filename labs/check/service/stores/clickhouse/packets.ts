@@ -53,18 +53,19 @@ export type ServerPacket =
 export interface Query {
   readonly sql: string;
   readonly isCompressed: boolean;
+  readonly settings: Readonly<Record<string, string>>;
   /** Those of its parameters and its external tables. */
   readonly values: readonly string[];
   /** Where its last packet starts, which is the empty block. */
   readonly endAt: number;
 }
 
-export function readHello(input: Input): { client: string; revision: number; database: string } {
+export function readHello(input: Input): { client: string; revision: number; database: string; user: string } {
   input.skip('varint');
   const client = input.string();
   input.skip('varint', 'varint');
-  const hello = { client, revision: input.varint(), database: input.string() };
-  input.skip('string', 'string');
+  const hello = { client, revision: input.varint(), database: input.string(), user: input.string() };
+  input.skip('string');
   return hello;
 }
 
@@ -72,16 +73,16 @@ export function readHello(input: Input): { client: string; revision: number; dat
 export function readQuery(input: Input, revision: number): Query {
   input.skip('string');
   if (input.byte() !== 0) skipClientInfo(input, revision);
-  readSettings(input, revision);
+  const settings = readSettings(input, revision);
   if (revision >= SINCE.secret) input.skip('string');
   input.skip('varint');
   const [isCompressed, sql] = [input.varint() !== 0, input.string()];
-  const values = revision >= SINCE.parameters ? readSettings(input, revision) : [];
+  const values = revision >= SINCE.parameters ? Object.values(readSettings(input, revision)) : [];
   for (;;) {
     const endAt = input.at;
     if (input.varint() !== CLIENT.data) throw new RangeError('Expected a Data packet');
     const block = readData(input, { revision, isCompressed });
-    if (block.columns.length === 0) return { sql, isCompressed, values, endAt };
+    if (block.columns.length === 0) return { sql, isCompressed, settings, values, endAt };
     values.push(textOfBlock(block));
   }
 }
@@ -100,12 +101,12 @@ function skipClientInfo(input: Input, revision: number): void {
   if (revision >= SINCE.parallelReplicas) input.skip('varint', 'varint', 'varint');
 }
 
-function readSettings(input: Input, revision: number): string[] {
-  const values: string[] = [];
+function readSettings(input: Input, revision: number): Record<string, string> {
+  const values: Record<string, string> = {};
   for (let name = input.string(); name !== ''; name = input.string()) {
     if (revision >= SINCE.textSettings) {
       input.skip('varint');
-      values.push(input.string());
+      values[name] = input.string();
     } else input.skip(TEXT_SETTING.test(name) && !name.endsWith('compression_level') ? 'string' : 'varint');
   }
   return values;
@@ -183,6 +184,9 @@ function readException(input: Input): ServerPacket {
   if (input.byte() !== 0) readException(input);
   return { type: 'exception', code, message: message! };
 }
+
+export const NO_PROFILE_EVENTS = encode(SERVER.profileEvents, '', 1, 0, 2, int32(-1), 0, 0, 0);
+export const END_OF_STREAM = encode(SERVER.end);
 
 export function exceptionPacket(code: number, message: string): Buffer {
   return encode(SERVER.exception, int32(code), 'DB::Exception', `DB::Exception: ${message}`, '', 0);

@@ -4,11 +4,13 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { groupBy } from '../../group-by.ts';
+import type { ServerSettings } from '../../protocols/protocol.ts';
 import type { Collection } from '../collection.ts';
 import type { Census } from '../existing/census.ts';
 import { type Login, NoLoginError, type Scope, type Store } from '../store.ts';
 import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
 import { isWritten } from '../wire.ts';
+import { ASYNC_SETTINGS, tableScope, userScope } from './async-insert.ts';
 import { type Listed, listTables, type Planned, plan } from './catalog.ts';
 import { ACCESS_DENIED, Client, hasCode } from './client.ts';
 import { MergedError, type Part, pagesIn, rowsIn } from './large-table.ts';
@@ -29,7 +31,13 @@ export async function open(login: Login): Promise<Store> {
   try {
     const [[version] = ['']] = await client.rows<[string]>('version()', 'system.one');
     const [major = 0, minor = 0] = version.split('.').map(Number);
-    return new ClickhouseStore(login, client, major > 20 || (major === 20 && minor >= 5));
+    const store = new ClickhouseStore(login, client, major > 20 || (major === 20 && minor >= 5));
+    const profile = await client.optionalRows<[string, string]>(
+      'name, value',
+      `system.settings WHERE name IN ${quoteAll(ASYNC_SETTINGS)}`,
+    );
+    if (profile !== undefined) store.settings.set(userScope(login.user), Object.fromEntries(profile));
+    return store;
   } catch (error) {
     client.close();
     if (!hasCode(error, ...WRONG_LOGIN)) throw error;
@@ -39,6 +47,7 @@ export async function open(login: Login): Promise<Store> {
 }
 
 class ClickhouseStore implements Store {
+  readonly settings: ServerSettings = new Map();
   readonly #database: string | undefined;
   readonly #client: Client;
   readonly #hasUuids: boolean;
@@ -85,6 +94,7 @@ class ClickhouseStore implements Store {
       written.some((each) => each.name === table && (each.database ?? database) === database);
     const isInScope = (each: Listed): boolean => each.database === (this.#database ?? each.database) || isNamed(each);
     const all = await listTables(this.#client, this.#hasUuids ? 'uuid' : "''");
+    for (const { database, table, settings } of all) this.settings.set(tableScope(database, table), settings);
     return plan(all, isInScope, (each) => isBlind || isNamed(each));
   }
 

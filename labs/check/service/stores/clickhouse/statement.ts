@@ -39,6 +39,18 @@ export function dataStartOf(sql: string): number | undefined {
   return words === 0 ? undefined : sql.length;
 }
 
+/** Those of a SET statement or of SETTINGS clauses, without quotes. A name without a value is true. */
+export function assignmentsIn(sql: string): Record<string, string> {
+  const plain = sql.replace(new RegExp(DIALECT.tokens), (token) =>
+    /^(--|#|\/\*)/.test(token) ? ' ' : ` ${/^['"`]?(\w+)['"`]?$/.exec(token)?.[1] ?? '_'} `,
+  );
+  const lists = [...plain.matchAll(/(?:^\s*set|\bsettings)\s([^()]*)/gi)].flatMap(([, list]) =>
+    list!.split(/,|\bsettings\s/i),
+  );
+  const pairs = lists.flatMap((each) => [...each.matchAll(/^\s*(\w+)\s*(?:=\s*(\w+))?/g)]);
+  return Object.fromEntries(pairs.map(([, name, value = '1']) => [name, value]));
+}
+
 /** @param sql Without the data of an INSERT. */
 export function statementOf(sql: string, database: string | undefined): Statement {
   const parse = (text: string): Statement => parseStatement(text, DIALECT, database);

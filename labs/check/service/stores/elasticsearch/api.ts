@@ -8,6 +8,8 @@ import { bulkErrorsOf, documentErrorsOf } from './errors.ts';
 
 const READS = /^_(m?search|async_search|mget|count|sql|query|doc|source)$/;
 const CONFLICT = 409;
+const TASK =
+  'mqlab does not fail a task that starts with wait_for_completion=false. Its work can be lost, unless the service reads its result.';
 
 export const api: HttpApi = {
   isOwn: ({ headers, body }) =>
@@ -22,7 +24,7 @@ export const api: HttpApi = {
     if (action !== undefined) return single(action);
     if (isDocument || READS.test(endpoint)) return read(index);
     const queried = queriedIndexOf(request);
-    if (queried !== undefined) return byQuery(/update|reindex/.test(endpoint) ? 'script' : 'delete', queried);
+    if (queried !== undefined) return byQuery(/update|reindex/.test(endpoint) ? 'script' : 'delete', queried, request);
     // Such as a health check, a template or a refresh.
     return { role: isRead ? 'read' : 'unknown', ...(isRead && index === '' && { role: 'session' }) };
   },
@@ -125,9 +127,14 @@ function read(index: string): Operation {
   };
 }
 
-function byQuery(kind: 'script' | 'delete', index: string): Operation {
+function byQuery(kind: 'script' | 'delete', index: string, { query }: HttpRequest): Operation {
   const [name, key] = [collectionNameOf(index), JSON.stringify({ index } satisfies Written)];
-  return { role: kind === 'delete' ? 'delete' : 'write', targets: [name], accesses: [{ kind, name, key }] };
+  return {
+    role: kind === 'delete' ? 'delete' : 'write',
+    targets: [name],
+    accesses: [{ kind, name, key }],
+    ...(query.get('wait_for_completion') === 'false' && { caveat: TASK }),
+  };
 }
 
 function jsonOf<T>({ body }: HttpResponse): T {

@@ -34,6 +34,7 @@ const ROLES: readonly (readonly [RegExp, Role])[] = [
 ];
 /** The fields of a command that say what it does to which documents. */
 const ARGUMENTS = ['documents', 'updates', 'deletes', 'filter', 'query', 'update', 'pipeline', 'ops'];
+const UNACKNOWLEDGED = { setting: 'w=0', instead: 'w=majority' };
 
 export const protocol: Protocol = {
   name: 'mongodb',
@@ -75,6 +76,7 @@ class MongoSession implements Session {
     const error = MONGO_ERRORS.find((each) => each.name === name);
     if (error === undefined) return false;
     const targets = requests.filter(({ role, transactionId }) => canFail(error, { role }, transactionId !== null));
+    // A server that is not primary closes the connection of an unacknowledged write, as the proxy then does.
     if (targets.length === 0 || !targets.every((each) => each.expectsResponse)) return false;
     for (const request of targets) this.#errors.set(request, error);
     return true;
@@ -146,6 +148,7 @@ function requestOf(bytes: Buffer, command: Document, expectsResponse: boolean, m
     role,
     targets,
     expectsResponse,
+    ...(!expectsResponse && { unacknowledged: UNACKNOWLEDGED }),
     accesses,
     database: command.$db,
     transactionId: 'autocommit' in command ? `${command.lsid?.id?.toString('hex')} ${command.txnNumber}` : null,

@@ -38,6 +38,14 @@ describe.skipIf(whyNoMongo() !== null)('MongoDB', () => {
     },
   );
 
+  test('a write with w=0 is lost without an error, and the history names the setting', async () => {
+    const { orders, id, count, failNext, requests } = await open();
+    failNext('not-primary');
+    await orders.updateOne({ id }, { $inc: { n: 1 } }, { writeConcern: { w: 0 } });
+    await expect.poll(() => requests().at(-1)!.unacknowledged?.setting, { timeout: 30_000 }).toBe('w=0');
+    expect(await count()).toBe(0);
+  });
+
   test('an injected write conflict equals the real one', async () => {
     const { orders, add, begin, failNext } = await open();
     const observe = async (prepare: () => unknown): Promise<unknown[]> => {

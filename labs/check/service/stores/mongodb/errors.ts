@@ -26,8 +26,8 @@ export const MONGO_ERRORS: readonly MongoError[] = [
       const common = { topologyVersion, ...('txnNumber' in command && { errorLabels: [label] }) };
       if (role !== 'read' || isTransactional)
         return { ...common, errmsg: 'not primary', code: 10107, codeName: 'NotWritablePrimary' };
-      // A secondary serves a read with any other preference.
-      return (command.$readPreference?.mode ?? 'primary') === 'primary'
+      // A secondary serves a read with any other preference, and a cursor survives a stepdown.
+      return !('getMore' in command) && (command.$readPreference?.mode ?? 'primary') === 'primary'
         ? { ...common, errmsg: 'not primary and secondaryOk=false', code: 13435, codeName: 'NotPrimaryNoSecondaryOk' }
         : { ...common, errmsg: 'node is recovering', code: 13436, codeName: 'NotPrimaryOrSecondary' };
     },

@@ -85,6 +85,8 @@ class PostgresSession implements Session {
   inTransaction = false;
   continuesAs?: 'tls';
   database: string | undefined;
+  /** `pg_hba.conf` has rejected the login, as it does if it has only `hostssl` lines. */
+  mayNeedEncryption = false;
   #hasStarted = false;
   #isAborted = false;
   readonly #executed = new WeakMap<Request, readonly Statement[]>();
@@ -295,6 +297,7 @@ class PostgresSession implements Session {
       case 'E': {
         const fields = new Map<string, string>();
         while (cursor.remaining > 1) fields.set(cursor.take(1).toString(), cursor.cString());
+        this.mayNeedEncryption = fields.get('C') === '28000' && fields.get('R') === 'ClientAuthentication';
         this.#discardsAfter = exchange.error = `ERROR ${fields.get('C')} ${fields.get('M')}`;
         return exchange.endsWith !== 'ready' || /FATAL|PANIC/.test(fields.get('V') ?? '');
       }

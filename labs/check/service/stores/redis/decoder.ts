@@ -41,7 +41,7 @@ const ROLES = new Map(
   Object.entries(COMMANDS).flatMap(([role, names]) => names.split(/\s+/).map((name) => [name, role as Role] as const)),
 );
 /** After these, responses no longer correspond to requests one to one. */
-const UNPAIRED = /^([PS]?SUBSCRIBE|MONITOR|P?SYNC|CLIENT REPLY)\b/i;
+const UNPAIRED = /^([PS]?SUBSCRIBE|MONITOR|P?SYNC)\b/i;
 const KINDS: readonly (readonly [RegExp, Access['kind']])[] = [
   [/^S?PUBLISH$/, 'publish'],
   [/^([LR]PUSHX?|LINSERT|XADD)$/, 'insert'],
@@ -79,6 +79,8 @@ class RedisSession implements Session {
   inTransaction = false;
   continuesAs?: 'tcp';
   database = '0';
+  /** The mode of CLIENT REPLY for the next command. */
+  #replies = 'ON';
   readonly #requests: Request[] = [];
   /** The commands since MULTI. */
   #queued: Request[] = [];
@@ -101,17 +103,34 @@ class RedisSession implements Session {
     const script = commandsOfCall(command, args[0])?.map((shape) => ({ shape, role: roleOf(shape) }));
     const isReading = script?.every(({ role }) => role === 'read' || role === 'session');
     const role = isReading ? 'read' : roleOf(command);
-    const request = requestOf(input.subarray(0, frame.size), command, args, role, this.#mask);
+    const request = this.#inReplyMode(requestOf(input.subarray(0, frame.size), command, args, role, this.#mask), args);
     if (script !== undefined) this.#scripts.set(request, script);
     if (/^(SELECT|RESET)$/.test(request.shape)) this.database = args[0] ?? '0';
-    if (UNPAIRED.test(`${first} ${args[0]}`)) this.continuesAs = 'tcp';
+    if (UNPAIRED.test(command)) this.continuesAs = 'tcp';
     if (this.inTransaction) {
       this.#transactions.set(request, this.#queued);
       if (this.#queued.length < QUEUED_MAX) this.#queued.push(request);
     } else this.#queued = [];
     if (/^(MULTI|EXEC|DISCARD|RESET)$/.test(request.shape)) this.inTransaction = request.shape === 'MULTI';
-    this.#requests.push(request);
+    if (request.expectsResponse) this.#requests.push(request);
     return request;
+  }
+
+  /** CLIENT REPLY OFF and SKIP get no reply themselves. Errors are suppressed like any other reply. */
+  #inReplyMode(request: Request, args: readonly string[]): Request {
+    const before = this.#replies;
+    const given = request.shape === 'CLIENT' ? /^REPLY (ON|OFF|SKIP)$/.exec(args.join(' ').toUpperCase()) : null;
+    const mode = request.shape === 'RESET' ? 'ON' : given?.[1];
+    // It would take effect in the middle of the reply to EXEC.
+    if (given !== null && this.inTransaction) this.continuesAs = 'tcp';
+    this.#replies = before === 'OFF' && mode !== 'ON' ? before : (mode ?? 'ON');
+    if ((mode ?? before) === 'ON') return request;
+    const unacknowledged = { setting: `CLIENT REPLY ${before}`, instead: 'CLIENT REPLY ON' };
+    return {
+      ...request,
+      expectsResponse: false,
+      ...(!['session', 'read'].includes(request.role) && { unacknowledged }),
+    };
   }
 
   fail(requests: readonly Request[], { name }: TransientError): boolean {

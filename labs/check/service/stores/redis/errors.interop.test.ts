@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startRedis, whyNoRedis } from '../../../../kit/test/redis-server.ts';
@@ -19,6 +21,32 @@ async function open() {
 }
 
 describe.skipIf(whyNoRedis() !== null)('Redis', () => {
+  test.for(['OFF', 'SKIP'])(
+    'after CLIENT REPLY %s, a write fails without a reply, as a real one does',
+    async (mode) => {
+      const { url, admin, id, failNext, requests } = await open();
+      const socket = connect(Number(new URL(url).port), '127.0.0.1');
+      onTestFinished(() => void socket.destroy());
+      const send = async (...commands: string[][]): Promise<string> => {
+        const lines = commands.flatMap((words) => [
+          `*${words.length}`,
+          ...words.flatMap((each) => [`$${each.length}`, each]),
+        ]);
+        socket.write(`${lines.join('\r\n')}\r\n`);
+        return String(await once(socket, 'data'));
+      };
+      const observe = async (): Promise<string[]> => [
+        await send(['CLIENT', 'REPLY', mode], ['SET', id, '1'], mode === 'OFF' ? ['client', 'reply', 'on'] : ['PING']),
+        await send(['EXISTS', id]),
+      ];
+      failNext('oom');
+      const injected = await observe();
+      expect(requests()).toMatchObject([{ unacknowledged: { setting: `CLIENT REPLY ${mode}` } }, { outcome: '0' }]);
+      await admin.config('SET', 'maxmemory', 1);
+      expect(await observe()).toEqual(injected);
+    },
+  );
+
   describe.for(['oom', 'read-only'])('an injected %s error equals the real one', (name) => {
     test.for(['a pipeline', 'a transaction', 'EXEC'])('in %s', async (where) => {
       const { client, admin, id, port, failNext, message, requests } = await open();
