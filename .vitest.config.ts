@@ -11,6 +11,7 @@ import NoSkips from './core/test/architecture/no-skips.ts';
  * second of CPU time, because the worker loads and compiles the code again.
  */
 const isolated = [
+  'labs/cli/file-options.test.ts',
   'labs/kit/targets/',
   'labs/kit/mutations/mutation.test.ts',
   'core/cli/commands/',

@@ -4,10 +4,12 @@
  *
  * Validated data has no dangling references. The same data always produces the same file.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChartSpec, TimelineEvent } from './chart-spec.ts';
-import { GENERATED_BYTES_MAX, writeReportFiles } from './generated-files.ts';
+import { readExisting, wholeMibMax } from './existing-files.ts';
+import { writeReportFiles } from './generated-files.ts';
 import {
   type BenchRunData,
   benchRunSchema,
@@ -161,8 +163,9 @@ export function parseRunData(text: string, origin = 'run data'): RunData {
 }
 
 export function readRunData(file: string): RunData {
-  if (statSync(file).size > GENERATED_BYTES_MAX) throw new RunDataError(file, ['too large to be the result of a run']);
-  return parseRunData(readFileSync(file, 'utf8'), file);
+  const { text, isWhole } = readExisting(file);
+  if (!isWhole) throw new RunDataError(file, [`it is larger than the limit of ${wholeMibMax()} MiB`]);
+  return parseRunData(text.replace(/^\uFEFF/, ''), file);
 }
 
 /** The `*.json` files of a directory in order of name, except the histories that `mqlab check` saves. */

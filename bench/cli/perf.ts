@@ -11,6 +11,7 @@ import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { checkCount } from '@mqlab/core/ports/real/file-limits.ts';
 import type { Command } from 'commander';
 import { withCleanup } from '../cleanup/with-cleanup.ts';
 
@@ -173,8 +174,8 @@ async function watched<T>(settings: { readonly 'bootstrap.servers': string }, ru
 }
 
 const NUMBERS_MAX = 1_000_000;
-/** V8 has no longer string. */
-const PAYLOAD_FILE_BYTES_MAX = 511 * 1024 * 1024;
+/** For a heap of 256 MiB. */
+const PAYLOAD_RECORDS_MAX = 500_000;
 
 /** Returns null if random text should be sent. */
 function payloadOf(
@@ -186,9 +187,16 @@ function payloadOf(
     return Array.from({ length: records }, (_, i) => String(i));
   }
   if (payloadFile === undefined) return null;
-  const text = readText('--payload-file', payloadFile, PAYLOAD_FILE_BYTES_MAX);
-  const delimiter = payloadDelimiter === undefined ? /\r?\n/ : unescaped(payloadDelimiter);
-  const lines = text.split(delimiter).filter((line) => line !== '');
+  const text = readText('--payload-file', payloadFile, 'payload');
+  const delimiter = payloadDelimiter === undefined ? '\n' : unescaped(payloadDelimiter);
+  const lines: string[] = [];
+  for (let start = 0; start < text.length && lines.length < records; ) {
+    const found = delimiter === '' ? start + 1 : text.indexOf(delimiter, start);
+    const end = found < 0 ? text.length : found;
+    const line = text.slice(start, payloadDelimiter === undefined && text[found - 1] === '\r' ? end - 1 : end);
+    if (line !== '') checkCount(payloadFile, lines.push(line), PAYLOAD_RECORDS_MAX, 'records');
+    start = end + delimiter.length;
+  }
   if (lines.length === 0) throw new UsageError(`--payload-file ${payloadFile}: the file has no records`);
   return lines;
 }

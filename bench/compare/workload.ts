@@ -8,8 +8,8 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { extname } from 'node:path';
-import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
-import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
+import { FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
+import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import { KEYS, type Keys } from '../load/partition-chooser.ts';
 import type { PeerLoadSetting } from '../load/peer-load.ts';
 import { ACKS } from '../load/workload.ts';
@@ -170,8 +170,9 @@ function read(nameOrFile: string): [value: unknown, origin: string] {
   const origin = builtIns === undefined ? nameOrFile : `workload ${nameOrFile}`;
   try {
     const file = builtIns === undefined ? nameOrFile : new URL(`${nameOrFile}.json`, builtIns);
-    return [JSON.parse(decodeText(readBounded(file))), origin];
+    return [JSON.parse(readUserText(file, 'settings')), origin];
   } catch (error) {
+    if (error instanceof FileLimitError) throw new WorkloadError(error.message);
     throw new WorkloadError(`${origin}: ${(error as Error).message}; allowed: a JSON object`);
   }
 }

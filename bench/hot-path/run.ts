@@ -8,10 +8,11 @@
 //
 // CPU time is less sensitive to background load than wall time. The pairs are short and many, because a shared machine
 // changes speed within a second. Their median ratio resolves a few percent.
-import { readFileSync } from 'node:fs';
+
 import { parseArgs } from 'node:util';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import { CODECS } from '@mqlab/core/protocol/record-batch.ts';
 import { monotonicMs } from '../load/monotonic.ts';
 import { type Endpoint, fetchFrames, prebuiltBatch, produceFrames } from '../load/prebuilt-frames.ts';
@@ -57,7 +58,7 @@ let topics = 0;
 function leaderOf({ address, clientSettings }: RunningPeer): Endpoint {
   const port = Number(address.split(',')[0]!.split(':').at(-1));
   const truststore = clientSettings?.['ssl.truststore.location'];
-  return truststore === undefined ? port : { port, authority: readFileSync(truststore, 'utf8') };
+  return truststore === undefined ? port : { port, authority: readUserText(truststore, 'credentials') };
 }
 
 async function measure(cluster: RunningPeer): Promise<Record<string, number>> {

@@ -3,7 +3,7 @@
  *
  * Invariant: a parsed workload is complete and within limits. The error for an unknown or invalid property names it.
  */
-import { readFileSync } from 'node:fs';
+import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import { among, type Check, checkProperties, integer, integerOr } from './workload-checks.ts';
 
 export const ACKS = ['0', '1', 'all'] as const;
@@ -61,5 +61,5 @@ export function parseWorkload(value: unknown, origin: string): Workload {
 /** Loads a built-in workload. */
 export function namedWorkload(name: string): Workload {
   const file = new URL(`./workloads/${name}.json`, import.meta.url);
-  return parseWorkload(JSON.parse(readFileSync(file, 'utf8')), `workload ${name}`);
+  return parseWorkload(JSON.parse(readUserText(file, 'settings')), `workload ${name}`);
 }

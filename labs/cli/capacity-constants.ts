@@ -76,10 +76,10 @@ export async function chooseConstants(flags: ConstantsFlags, inputs: CapacityInp
   if (test !== null) return { constants: RECORDED_CONSTANTS, test };
   if (typeof json === 'object' && json !== null && 'constants' in json) return parseFile(name, savedPlan, json);
   const { measuredByRun } = await import('../catalog/capacity/measured-figures.ts');
-  const { readRunData } = await import('@mqlab/reports/load-run-data.ts');
+  const { checkRunData } = await import('@mqlab/reports/load-run-data.ts');
   let by: MeasuredBy | null;
   try {
-    const data = readRunData(flags.measured);
+    const data = checkRunData(json, flags.measured);
     if (data.schema === 'mqlab.bench-run/1') {
       const { constantsOfRun } = await import('@mqlab/bench/capacity/kafka/constants-of-run.ts');
       return { constants: constantsOfRun(data) };

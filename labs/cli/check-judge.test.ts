@@ -39,7 +39,7 @@ test.for([
     /saved\.json is damaged: .* remove the field "digest"/,
   ],
   ['deeply nested', RELEASED.replace('"warnings":[]', `"warnings":${'['.repeat(1e5)}${']'.repeat(1e5)}`), /nested/],
-  ['full of values', RELEASED.replace('"warnings":[]', `"warnings":[${'0,'.repeat(8e6)}0]`), /8 million values/],
+  ['full of values', RELEASED.replace('"warnings":[]', `"warnings":[${'0,'.repeat(8e6)}0]`), /more than .* values/],
   [
     'out of range',
     RELEASED.replace(/"atMs":[\d.]+/, '"atMs":1e999'),

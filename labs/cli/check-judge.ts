@@ -19,7 +19,7 @@ import {
 import { effectColumns, rowsOf } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
 import type { Choices } from '../check/service/saved/choices.ts';
-import { HISTORY_BYTES_MAX, parseHistory } from '../check/service/saved/format.ts';
+import { parseHistory } from '../check/service/saved/format.ts';
 import { type Judgment, judgeAgain } from '../check/service/saved/judge-again.ts';
 
 /** Some rules take quadratic time, which only a history that no check has written makes long. */
@@ -41,7 +41,7 @@ export function judgeFile(file: string, { json, lang, ...choices }: JudgeFlags):
 export function judgmentOf(file: string, lang?: Language, choices: Choices = {}, msMax = JUDGE_MS_MAX): Judgment {
   if (!attempt(() => statSync(file).isFile()))
     throw new UsageError(`--judge: ${file} is not a file. Name the check-history.json beside a report.`);
-  const text = readText('--judge', file, HISTORY_BYTES_MAX);
+  const text = readText('--judge', file, 'history');
   try {
     // Only a script can be given a timeout that interrupts synchronous code.
     const judge = (): Judgment => judgeAgain(parseHistory(text, file), lang, choices);

@@ -4,9 +4,11 @@
  *
  * The guide is served from a separate origin, because it runs inline scripts that must not reach the console's API.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { loadQuestions, renderReports } from '@mqlab/reports/index.ts';
 import { type ReportServer, serveReports } from '@mqlab/reports/serve.ts';
 
@@ -31,7 +33,7 @@ export class Study {
 
   #directory(): string {
     const page = join(this.#reports, PAGE);
-    if (existsSync(page) && readFileSync(page, 'utf8').includes(QUESTION)) return this.#reports;
+    if (existsSync(page) && readUserFile(page, 'binary').includes(QUESTION)) return this.#reports;
     const directory = mkdtempSync(join(tmpdir(), 'mqlab-study-'));
     this.#made = directory;
     writeFileSync(join(directory, PAGE), renderReports([], { questions: loadQuestions() }).get(PAGE)!);

@@ -3,8 +3,10 @@
  *
  * Invariant: that is the only file that is ever written twice. A solution gets a directory of its own.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { hasText } from '@mqlab/core/ports/real/user-files.ts';
 import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
 import { LANGUAGES, type Language } from '../exercises/catalog.ts';
 import { createFiles, isTaken, readState } from '../exercises/learner-files.ts';
@@ -64,8 +66,7 @@ export function writeSolution(course: Course, stage: number, language: Language)
     const directory = join(course.directory, 'solutions', `stage-${stage}${copy === 1 ? '' : `.${copy}`}`);
     const solution: Course = { ...course, directory, language, stage, passed: stage, hints: 0 };
     if (!isTaken(directory)) createCourse(solution);
-    const has = (name: string, text: string): boolean =>
-      existsSync(join(directory, name)) && readFileSync(join(directory, name), 'utf8') === text;
+    const has = (name: string, text: string): boolean => hasText(join(directory, name), text);
     if (has(STATE, stateOf(solution)) && [...sourcesOf(stage, language)].every((file) => has(...file)))
       return directory;
   }

@@ -1,9 +1,10 @@
 /** Creates files in a learner's directory without overwriting any, and reads the file that holds the progress. */
+
 import { existsSync, lstatSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { MIB, readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
-import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
+import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import type { Lang } from './text.ts';
 import { WORDS } from './words.ts';
 
@@ -30,9 +31,9 @@ export function readState(directory: string, name: string, command: string): Sta
   };
   let state: Record<string, unknown> = {};
   try {
-    state = Object(JSON.parse(decodeText(readBounded(file, MIB)).trim()));
+    state = Object(JSON.parse(readUserText(file, 'settings').trim()));
   } catch (error) {
-    invalid((error as Error).message);
+    invalid(error instanceof FileLimitError ? error.reason : (error as Error).message);
   }
   const field = <T>(key: string, allowed: readonly T[]): T =>
     allowed.find((each) => each === state[key]) ?? invalid(`expected "${key}" to be one of ${allowed.join(', ')}`);

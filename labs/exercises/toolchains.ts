@@ -3,8 +3,10 @@
  *
  * Invariant: dependencies are installed again only if the file that lists them has changed.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { hasText, readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import type { Language } from './catalog.ts';
 import { PROJECTS } from './projects.ts';
 import { basePython, IS_WINDOWS, JVM_FLAGS, javac, requireJdk, requireTool, run, type Site } from './tools.ts';
@@ -80,9 +82,9 @@ export const TOOLCHAINS: Readonly<Record<Language, Toolchain>> = { java, python,
 /** @throws UsageError if a tool is missing or fails. */
 export async function install(language: Language, site: Site, onInstall?: () => void): Promise<void> {
   const toolchain = TOOLCHAINS[language];
-  const manifest = readFileSync(join(site.directory, PROJECTS[language].manifest), 'utf8');
+  const manifest = readUserText(join(site.directory, PROJECTS[language].manifest), 'source');
   const stamp = join(site.directory, toolchain.installed, '.mqlab-installed');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === manifest && toolchain.isIntact(site)) return;
+  if (hasText(stamp, manifest) && toolchain.isIntact(site)) return;
   await toolchain.require(site);
   onInstall?.();
   await toolchain.install(site);
@@ -91,5 +93,5 @@ export async function install(language: Language, site: Site, onInstall?: () => 
 }
 
 function jarsOf({ directory }: Site): string[] {
-  return readFileSync(join(directory, CLASSPATH), 'utf8').trim().split(delimiter);
+  return readUserText(join(directory, CLASSPATH), 'source').trim().split(delimiter);
 }

@@ -3,8 +3,10 @@
  *
  * Invariant: no file of the learner is overwritten or deleted.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { hasText } from '@mqlab/core/ports/real/user-files.ts';
 import { EXERCISES, type Exercise, LANGUAGES, type Language } from './catalog.ts';
 import { create, createFiles, isTaken, readState } from './learner-files.ts';
 import { PROJECTS, sourcesOf } from './projects.ts';
@@ -61,7 +63,7 @@ export function writeSolution({ directory, exercise, language }: Workspace): str
   const kept: string[] = [];
   for (const [relative, text] of sourcesOf(exercise, language, 'solution')) {
     const path = join(directory, relative);
-    if (existsSync(path) && readFileSync(path, 'utf8') === text) continue;
+    if (hasText(path, text)) continue;
     if (isTaken(path)) {
       // The suffix comes last, so that a compiler ignores the file.
       let copy = `${path}.mine`;

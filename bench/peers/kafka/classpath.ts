@@ -4,12 +4,14 @@
  *
  * Invariants: only `installKafka` uses the network. A cached class path is used only if all of its jars exist.
  */
+
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import { pomVersion } from '../maven.ts';
 
 const pom = fileURLToPath(new URL('pom.xml', import.meta.url));
@@ -43,7 +45,7 @@ function find(): Classpath {
   if (!canRun('java', '-version')) return { missing: 'Cannot run java. Install Java 17 or newer.' };
   const given = process.env.MQLAB_KAFKA_CLASSPATH;
   if (given !== undefined)
-    return { classpath: given.startsWith('@') ? readFileSync(given.slice(1), 'utf8').trim() : given, version };
+    return { classpath: given.startsWith('@') ? readUserText(given.slice(1), 'source').trim() : given, version };
   const kept = whole(classpathFile());
   if (kept !== null) return { classpath: kept, version };
   // The jars may already be in the local repository, where Maven can resolve them offline.

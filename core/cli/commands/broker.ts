@@ -21,6 +21,7 @@ import {
 import { command, flag } from '../kit/flags.ts';
 import { onNpxEnd } from '../kit/npx-end.ts';
 import { note } from '../kit/output.ts';
+import { checkSettingFiles } from '../kit/setting-files.ts';
 import { onOwnerGone } from '../kit/temporary.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
@@ -105,6 +106,7 @@ function settingsOf(file: string | undefined, flags: Flags): Map<string, string>
     if (at <= 0) throw new UsageError(`--set ${each}: expected KEY=VALUE`);
     single.set(each.slice(0, at).trim(), each.slice(at + 1).trim());
   }
+  checkSettingFiles(single);
   const short = (name: string, value: string, ...settings: string[]): void => {
     const same = settings.find((setting) => single.has(setting));
     if (same !== undefined) throw new UsageError(`${name} conflicts with --set ${same}=${single.get(same)}`);

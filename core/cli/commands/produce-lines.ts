@@ -1,5 +1,7 @@
-import { closeSync, createReadStream, openSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import type { ProducerRecord, RecordHeader } from '../../client/producer/record.ts';
+import { FileLimitError, MIB } from '../../ports/real/file-limits.ts';
+import { chunksOfUserFile } from '../../ports/real/user-files.ts';
 import { flagProperty, unescaped } from '../kit/client-options.ts';
 import { note } from '../kit/output.ts';
 import { UsageError } from '../kit/usage-error.ts';
@@ -16,7 +18,7 @@ export const PROPERTIES = [
   'ignore.error',
 ];
 const LINE_FEED = 10;
-const LINE_BYTES_MAX = 64 * 1024 * 1024;
+const LINE_BYTES_MAX = 64 * MIB;
 const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 
 type Parsed = Pick<ProducerRecord, 'key' | 'value' | 'headers'>;
@@ -98,7 +100,7 @@ function split(bytes: Buffer, delimiter: Buffer): Buffer[] {
 export function checkFile(file: string | undefined): void {
   if (file === undefined) return;
   try {
-    closeSync(openSync(file, 'r'));
+    accessSync(file, constants.R_OK);
   } catch (error) {
     throw new UsageError(`--file ${file}: ${(error as Error).message}`);
   }
@@ -106,11 +108,10 @@ export function checkFile(file: string | undefined): void {
 
 /** Yields lines as bytes, without the line ending (`\n` or `\r\n`) and without a leading byte order mark. */
 export async function* linesOf(file: string | undefined): AsyncGenerator<Buffer> {
-  const input: AsyncIterable<Buffer> =
-    file === undefined ? process.stdin : createReadStream(file, { highWaterMark: 1 << 20 });
+  const input: AsyncIterable<Buffer> = file === undefined ? process.stdin : chunksOfUserFile(file, MIB);
   let rest: Buffer = Buffer.alloc(0);
   let isFirst = true;
-  for await (const chunk of input) {
+  for await (const chunk of withLineEnds(input, file ?? 'stdin')) {
     let bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
     if (isFirst && bytes.length >= BYTE_ORDER_MARK.length) {
       isFirst = false;
@@ -122,9 +123,23 @@ export async function* linesOf(file: string | undefined): AsyncGenerator<Buffer>
       start = end + 1;
     }
     rest = bytes.subarray(start);
-    if (rest.length > LINE_BYTES_MAX) throw new UsageError(`a line exceeds the maximum of ${LINE_BYTES_MAX} bytes`);
   }
   if (rest.length > 0) yield withoutReturn(rest);
+}
+
+/** Joins the chunks of a long line once, because joining them one by one takes quadratic time. */
+async function* withLineEnds(input: AsyncIterable<Buffer>, name: string): AsyncGenerator<Buffer> {
+  const held: Buffer[] = [];
+  let lineBytes = 0;
+  for await (const chunk of input) {
+    const end = chunk.lastIndexOf(LINE_FEED);
+    lineBytes = end < 0 ? lineBytes + chunk.length : chunk.length - end - 1;
+    if (lineBytes > LINE_BYTES_MAX)
+      throw new FileLimitError(name, `a line is longer than the limit of ${LINE_BYTES_MAX / MIB} MiB`);
+    if (end < 0) held.push(chunk);
+    else yield held.length === 0 ? chunk : Buffer.concat([...held.splice(0), chunk]);
+  }
+  yield Buffer.concat(held);
 }
 
 function withoutMark(bytes: Buffer): Buffer {

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { decodeSnapshot } from '../../log/producer-snapshot.ts';
+import { readUserFile } from '../../ports/real/user-files.ts';
 import { batchesOfFile, type DumpedLine } from './log-file.ts';
 
 /**
@@ -91,7 +92,7 @@ export function* dumpSnapshot(path: string): Generator<DumpedLine> {
 }
 
 function read(path: string): { buffer: Buffer; baseOffset: number } {
-  return { buffer: readFileSync(path), baseOffset: Number.parseInt(basename(path), 10) };
+  return { buffer: readUserFile(path, 'binary'), baseOffset: Number.parseInt(basename(path), 10) };
 }
 
 function problem(text: string): DumpedLine {

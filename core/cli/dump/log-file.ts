@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { openUserFile } from '../../ports/real/user-files.ts';
 import { ControlType, decodeControlType, endTxnMarkerOf } from '../../protocol/control-record.ts';
 import { recordsOf } from '../../protocol/record.ts';
 import { BATCH_HEADER_BYTES, batchBytesAt, RecordBatch } from '../../protocol/record-batch.ts';
@@ -34,13 +34,13 @@ export function* batchesOfFile(
 ): Generator<
   { readonly batch: RecordBatch; readonly position: number } | { readonly problem: string; readonly position: number }
 > {
-  const file = openSync(path, 'r');
+  const file = openUserFile(path);
   try {
-    const size = fstatSync(file).size;
-    const header = Buffer.alloc(BATCH_HEADER_BYTES);
+    const { size } = file;
     for (let position = 0; position < size; ) {
       const left = size - position;
-      if (readSync(file, header, 0, Math.min(left, BATCH_HEADER_BYTES), position) < BATCH_HEADER_BYTES)
+      const header = file.read(position, BATCH_HEADER_BYTES);
+      if (header.length < BATCH_HEADER_BYTES)
         return yield { position, problem: `${left} trailing bytes after the last complete batch` };
       const bytes = batchBytesAt(header, 0);
       // A killed broker leaves the preallocated part of a segment in place.
@@ -50,13 +50,11 @@ export function* batchesOfFile(
         return yield { position, problem: `invalid batch size of ${bytes} bytes` };
       if (bytes > left)
         return yield { position, problem: `truncated batch: expected ${bytes} bytes, but only ${left} remain` };
-      const buffer = Buffer.allocUnsafe(bytes);
-      readSync(file, buffer, 0, bytes, position);
-      yield { batch: new RecordBatch(buffer), position };
+      yield { batch: new RecordBatch(file.read(position, bytes)), position };
       position += bytes;
     }
   } finally {
-    closeSync(file);
+    file.close();
   }
 }
 

@@ -5,6 +5,7 @@ import { isProviderSetting } from '../../security/config-providers.ts';
 import { readCommandConfig, resolveForCommand } from './command-config.ts';
 import { type Flag, flag } from './flags.ts';
 import { note } from './output.ts';
+import { checkSettingFiles } from './setting-files.ts';
 import { warnIfUnreachable } from './unreachable.ts';
 import { UsageError } from './usage-error.ts';
 
@@ -103,6 +104,7 @@ export function properties(
     }
     result[key] = pair.slice(at + 1);
   }
+  checkSettingFiles(Object.entries(result));
   return result;
 }
 

@@ -227,7 +227,8 @@ function checkFlags(made: Command, { actions = [], flags }: CommandShape, values
 }
 
 function checkRefusal({ long, refusal }: Flag): void {
-  if (refusal !== null) throw new UsageError(`${long} is not supported: ${refusal}`);
+  // An alias is a plain option, which does not have the field.
+  if (refusal) throw new UsageError(`${long} is not supported: ${refusal}`);
 }
 
 function checkOnce(option: Option, values: Given): void {

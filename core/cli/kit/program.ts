@@ -11,7 +11,7 @@ const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
 
 /** Matched by name, because the client modules are loaded lazily. */
-const USAGE_ERRORS = ['UsageError', 'ConfigError'];
+export const USAGE_ERRORS = ['UsageError', 'ConfigError', 'FileLimitError'];
 
 /** `usageErrors` lists the names of further error classes that mean exit code 2. */
 export async function runProgram(commands: readonly Command[], usageErrors: readonly string[] = []): Promise<void> {

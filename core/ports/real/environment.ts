@@ -1,10 +1,10 @@
 /** The real environment port. HTTP, DNS and cryptography are loaded on first use, to keep the broker's start fast. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+
+import { existsSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { isAbsolute, normalize, sep } from 'node:path';
 import type { Environment } from '../environment.ts';
-
-const FILE_BYTES_MAX = 1024 * 1024;
+import { readUserText } from './user-files.ts';
 
 export function realEnvironment(variables: Readonly<Record<string, string | undefined>> = process.env): Environment {
   return {
@@ -26,8 +26,7 @@ function readText(location: string | URL): string {
   const stat = statSync(location, { throwIfNoEntry: false });
   if (stat === undefined) throw new Error(`${location} does not exist`);
   if (!stat.isFile()) throw new Error(`${location} is not a regular file`);
-  if (stat.size > FILE_BYTES_MAX) throw new Error(`${location} is larger than ${FILE_BYTES_MAX} bytes`);
-  return readFileSync(location, 'utf8');
+  return readUserText(location, 'settings');
 }
 
 async function canonicalNames(host: string): Promise<readonly string[]> {

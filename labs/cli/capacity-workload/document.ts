@@ -1,5 +1,7 @@
 /** Reads a workload in JSON or YAML: a list of topics or a map by name, at the top level or under `topics`. */
+
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { checkCount } from '@mqlab/core/ports/real/file-limits.ts';
 import JSON5 from 'json5';
 import { parseAllDocuments } from 'yaml';
 import { type Column, cellOf, columnOf, type Field, isOtherTopicConfig, isRemark, readingNotes } from './columns.ts';
@@ -9,6 +11,8 @@ import { suggestionText, VALID_NAMES } from './unknown-columns.ts';
 type Fields = Readonly<Record<string, unknown>>;
 
 const PROBLEMS_MAX = 20;
+/** JSON5 builds a string character by character, which takes 32 bytes for each. */
+const JSON5_CHARACTERS_MAX = 2_000_000;
 const NO_VALUE = /^(|~|null)$/;
 
 const isMap = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -19,6 +23,7 @@ export function parseJson(text: string): unknown {
     return JSON.parse(text);
   } catch {
     try {
+      checkCount('it is not strict JSON', text.length, JSON5_CHARACTERS_MAX, 'characters');
       return JSON5.parse(text);
     } catch (error) {
       throw new UsageError(`invalid JSON: ${(error as Error).message.replace('JSON5: ', '')}`);

@@ -10,9 +10,9 @@ import {
   topicOf,
   withMessageSize,
 } from '@mqlab/bench/capacity/topic-fields.ts';
-import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
 import { documentRows, parseJson, parseYaml } from './document.ts';
 import { defaultsOf, readingsOf, withoutPlaceholders } from './placeholders.ts';
 import { type Row, type Rows, tableRows } from './table.ts';
@@ -31,29 +31,24 @@ export interface Workload {
 const TOPICS_MAX = 100_000;
 const READINGS_MAX = 20;
 
-function textOf(file: string, encoding: string | undefined): string {
-  const text = readText('--workload', file);
-  if (encoding === undefined) return text;
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(readBounded(file));
-  } catch {
-    throw new UsageError(`--workload ${file}: cannot be decoded with --encoding ${encoding}`);
-  }
-}
-
 /** The content decides where the extension does not, as for `/dev/stdin`. */
 function rowsOf(file: string, text: string): Rows {
   if (text.startsWith('PK\x03\x04') || text.includes('\0'))
     throw new UsageError('expected text. Save a spreadsheet as "CSV UTF-8"');
-  if (/\.ya?ml$/i.test(file)) return documentRows(parseYaml(text));
+  if (/\.ya?ml$/i.test(file)) return yamlRows(file, text);
   if (/\.json[c5]?$/i.test(file) || /^\s*([{[]|\/[/*])/.test(text)) return documentRows(parseJson(text));
   const isYaml = !/\.[ct]sv$/i.test(file) && /^(topics:|- +[\w-]+:)/m.test(text);
-  const rows = isYaml ? documentRows(parseYaml(text)) : tableRows(text);
+  const rows = isYaml ? yamlRows(file, text) : tableRows(text);
   if (rows !== null) return rows;
   throw new UsageError(
     'expected a header row with the topic and its load, such as name,ingress,retention. ' +
       'If the file is not UTF-8, use --encoding',
   );
+}
+
+function yamlRows(file: string, text: string): Rows {
+  checkValues(`--workload ${file}`, text, 'settings');
+  return documentRows(parseYaml(text));
 }
 
 /** A field replaces the defaults that say the same in another way. */
@@ -129,7 +124,7 @@ function topicOfRow(
 }
 
 export function readWorkload(file: string, flags: TopicTexts, encoding?: string): Workload {
-  const text = textOf(file, encoding);
+  const text = readText('--workload', file, 'table', encoding);
   try {
     const { rows, defaults: shared = {}, notes } = rowsOf(file, text);
     if (rows.length === 0) throw new UsageError('topics: expected at least one topic');

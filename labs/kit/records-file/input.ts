@@ -10,7 +10,7 @@ import { stringify } from 'lossless-json';
 import { packageFolder } from '../package-folder.ts';
 import { InputError } from './input-error.ts';
 import { jsonRows } from './json-rows.ts';
-import type { Row } from './row.ts';
+import { RECORD_CHARACTERS_MAX, type Row } from './row.ts';
 import { tableRows } from './table-rows.ts';
 import { textOf } from './text.ts';
 
@@ -41,6 +41,8 @@ export interface Input {
 export const RECORDS_MAX = 20_000;
 /** The limit for all records together. Every worker thread holds a copy. */
 export const INPUT_CHARACTERS_MAX = 16 * 1024 * 1024;
+/** Empty rows and cells count toward no record. This leaves room for what a parser reads ahead. */
+const GAP_CHARACTERS_MAX = 6 * RECORD_CHARACTERS_MAX;
 const LINES_SHOWN_MAX = 10;
 const DEFAULT_FILE = 'data/flights-20k.json';
 const DEFAULT_KEY = 'origin';
@@ -103,14 +105,21 @@ async function* rowsOf(file: string, encoding: string | undefined, note: (text: 
   const text = textOf(file, encoding);
   const first = await text.next();
   const begin = first.done ? '' : first.value;
-  const all = startingWith(begin, text);
+  let gapCharacters = 0;
+  async function* all(): AsyncGenerator<string> {
+    yield begin;
+    for await (const piece of text) {
+      gapCharacters += piece.length;
+      if (gapCharacters > GAP_CHARACTERS_MAX)
+        throw new InputError(`${name}: no record ends within the limit of ${GAP_CHARACTERS_MAX} characters`);
+      yield piece;
+    }
+  }
   const isJson = /\.(json|jsonl|ndjson)$/i.test(file) || (!/\.(csv|tsv|tab)$/i.test(file) && /^\s*[[{]/.test(begin));
-  yield* isJson ? jsonRows(name, all) : tableRows(name, all, note);
-}
-
-async function* startingWith(begin: string, rest: AsyncGenerator<string>): AsyncGenerator<string> {
-  yield begin;
-  yield* rest;
+  for await (const row of isJson ? jsonRows(name, all()) : tableRows(name, all(), note)) {
+    gapCharacters = 0;
+    yield row;
+  }
 }
 
 /** Finds the key field, ignoring case. Without `key`, returns the first field. */

@@ -77,7 +77,9 @@ async function* valuesOf(name: string, text: AsyncIterable<string>): AsyncGenera
     }
     value += piece.slice(from);
     if (value.length > RECORD_CHARACTERS_MAX) {
-      throw new InputError(`${name} line ${startLine}: a record longer than ${RECORD_CHARACTERS_MAX} characters`);
+      throw new InputError(
+        `${name} line ${startLine}: a record longer than ${RECORD_CHARACTERS_MAX} characters, which is the limit`,
+      );
     }
   }
   const last = found();

@@ -77,7 +77,8 @@ async function* joined(head: string, rest: AsyncIterator<string>): AsyncGenerato
 }
 
 function reasonOf({ code, message }: CsvError): string {
-  if (code === 'CSV_MAX_RECORD_SIZE') return `a record longer than ${RECORD_CHARACTERS_MAX} characters`;
+  if (code === 'CSV_MAX_RECORD_SIZE')
+    return `a record longer than ${RECORD_CHARACTERS_MAX} characters, which is the limit`;
   return /QUOTE/.test(code) ? 'a quote is not closed, or occurs inside an unquoted field' : message;
 }
 

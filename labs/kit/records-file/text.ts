@@ -4,12 +4,11 @@
  *
  * Invariant: no character is guessed or replaced. Invalid bytes are an error that names the line.
  */
-import { isUtf8 } from 'node:buffer';
-import { createReadStream } from 'node:fs';
-import { basename } from 'node:path';
-import { InputError } from './input-error.ts';
 
-const PIECE_BYTES = 64 * 1024;
+import { isUtf8 } from 'node:buffer';
+import { basename } from 'node:path';
+import { chunksOfUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { InputError } from './input-error.ts';
 
 /** Magic numbers of binary formats. */
 const NO_TEXT: readonly (readonly [start: string, what: string])[] = [
@@ -45,13 +44,10 @@ export async function* textOf(file: string, encoding?: string): AsyncGenerator<s
 }
 
 async function* bytesOf(file: string): AsyncGenerator<Buffer> {
-  const stream = createReadStream(file, { highWaterMark: PIECE_BYTES });
   try {
-    yield* stream as AsyncIterable<Buffer>;
+    yield* chunksOfUserFile(file);
   } catch (error) {
     throw new InputError(`${file}: cannot be read (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
-  } finally {
-    stream.destroy();
   }
 }
 

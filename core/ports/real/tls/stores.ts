@@ -1,7 +1,10 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TlsSettings, TlsStore } from '../../tls.ts';
+import { FileLimitError } from '../file-limits.ts';
+import { decodeText } from '../text-encoding.ts';
+import { readUserFile, readUserText } from '../user-files.ts';
 import { isJks, readJks } from './jks.ts';
 import { der, pkcs12 } from './on-demand.ts';
 import type { StoreEntries } from './pkcs12.ts';
@@ -52,11 +55,11 @@ const JCEKS_MAGIC = 'cececece';
 function contentOf(store: TlsStore, role: 'keystore' | 'truststore', keyPassword: string | null): Content {
   const isKeystore = role === 'keystore';
   const { location, password, keyLocation = null } = store;
-  const key = keyLocation === null ? (store.key ?? '') : readFileSync(keyLocation, 'latin1');
+  const key = keyLocation === null ? (store.key ?? '') : readUserText(keyLocation, 'credentials');
   const fromPem = (text: string): Content => pemContent(`${key}\n${text}`, isKeystore, keyPassword ?? password);
   if (location === null) return fromPem(store.certificates ?? '');
   if (!isKeystore && statSync(location).isDirectory()) return fromPem(directoryText(location));
-  const bytes = readFileSync(location);
+  const bytes = readUserFile(location, 'credentials');
   const ofKeys = isKeystore ? (keyPassword ?? password ?? '') : null;
   const fromEntries = ({ keys, certificates, trusted }: StoreEntries): Content => ({
     keys: keys.map((each) => createPrivateKey({ key: each, format: 'der', type: 'pkcs8' })),
@@ -66,7 +69,7 @@ function contentOf(store: TlsStore, role: 'keystore' | 'truststore', keyPassword
   if (bytes.toString('hex', 0, 4) === JCEKS_MAGIC) {
     throw new StoreError('JCEKS stores are not supported. Convert it to PKCS12 with keytool -importkeystore');
   }
-  if (bytes[0] !== DER_SEQUENCE || bytes.includes('-----BEGIN ')) return fromPem(bytes.toString('latin1'));
+  if (bytes[0] !== DER_SEQUENCE || bytes.includes('-----BEGIN ')) return fromPem(decodeText(bytes));
   // A certificate starts with a sequence, a PKCS #12 store with its version.
   if (der().readValue(bytes).at(0).tag === DER_SEQUENCE) return fromPem(certificatePem(bytes));
   return fromEntries(pkcs12().readPkcs12(bytes, password ?? '', ofKeys));
@@ -77,7 +80,7 @@ function directoryText(directory: string): string {
   return readdirSync(directory)
     .map((name) => join(directory, name))
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())
-    .map((path) => readFileSync(path, 'latin1'))
+    .map((path) => readUserText(path, 'credentials'))
     .join('\n');
 }
 
@@ -103,6 +106,7 @@ function told<T>(what: string, { location }: TlsStore, read: () => T): T {
   try {
     return read();
   } catch (error) {
+    if (error instanceof FileLimitError) throw new StoreError(`${what} ${error.message}`);
     const { code, message, path } = error as NodeJS.ErrnoException;
     const why = code !== 'ENOENT' ? message : `no such file${path === location ? '' : `: ${path}`}`;
     throw new StoreError(`${what}${location === null ? '' : ` ${location}`}: ${why}`);

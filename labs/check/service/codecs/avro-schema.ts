@@ -1,7 +1,7 @@
 /** Loads an `.avsc` or `.avpr` file. A type that it does not define is taken from the nearest `.avsc` file that does. */
 
 import { extname } from 'node:path';
-import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
+import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { compileAvro } from '@mqlab/core/registry/avro/compile.ts';
 import { inlineAvro, namedTypes } from '@mqlab/core/registry/avro/inline.ts';
 import { STEPS_MAX } from '@mqlab/core/registry/limits.ts';
@@ -45,7 +45,7 @@ export function loadAvro(path: string, typeName: string | undefined, cwd: string
 /** Java's parser allows comments. A protocol gives its list of types. */
 function readAvroFile(path: string): unknown {
   const comments = /("[^"\\]*(?:\\.[^"\\]*)*")|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/g;
-  if (readBounded(path).subarray(0, 4).equals(CONTAINER_MAGIC)) {
+  if (readUserFile(path, 'schema').subarray(0, 4).equals(CONTAINER_MAGIC)) {
     throw new Error('it has data, not a schema. Extract the schema with: avro-tools getschema');
   }
   const json = parseJson(readSchemaFile(path).replace(comments, '$1'));

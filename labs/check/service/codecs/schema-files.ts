@@ -2,8 +2,7 @@
 
 import { type Dirent, readdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
-import { decodeText } from '@mqlab/core/cli/kit/text-file.ts';
+import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import { ancestorsOf } from '../ancestors.ts';
 import { attempt } from '../attempt.ts';
 
@@ -12,7 +11,7 @@ const ENTRIES_MAX = 20_000;
 const SKIPPED = /^(\..*|node_modules|target|build|dist|venv|__pycache__)$/;
 
 export function readSchemaFile(path: string): string {
-  return decodeText(readBounded(path));
+  return readUserText(path, 'schema');
 }
 
 /**

@@ -1,9 +1,12 @@
 /** Finds the `application.*` files and the libraries of a JVM service from its command. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+
+import { existsSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
-import { unzipSync } from 'fflate';
+import { checkValues, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
+import { type OpenFile, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { literal } from '../text/words.ts';
-import { decodeText, namesIn, readTextIfAny } from './text-file.ts';
+import { namesIn, readHeadIfAny, readTextIfAny, textOf, uninspected } from './text-file.ts';
+import { entriesOf } from './zip.ts';
 
 export interface ConfigFile {
   /** Such as `application-dev.yml`. */
@@ -19,6 +22,12 @@ interface ClassPath {
   /** The names of jars, and the text of build files. */
   readonly libraries: string;
   readonly notes: readonly string[];
+}
+
+interface Jar {
+  readonly files: readonly ConfigFile[];
+  readonly libraries: readonly string[];
+  readonly classPath: readonly string[];
 }
 
 const CONFIG_NAME = /^application(-.+)?\.(properties|ya?ml)$/;
@@ -52,7 +61,7 @@ export function classPathOf(words: readonly string[], cwd: string, classPathVari
     entries.push(join(cwd, 'src/main/resources'));
     const isNative = /^(node|python|ruby|go|npm|npx|deno|bun|dotnet|php)[\d.]*(\.exe)?$/.test(basename(words[0] ?? ''));
     if (isNative) return { files, libraries: '', notes };
-    libraries.push(...BUILD_FILES.flatMap((name) => readTextIfAny(join(cwd, name)) ?? []));
+    libraries.push(...BUILD_FILES.flatMap((name) => readHeadIfAny(join(cwd, name)) ?? []));
   }
   const all = new Set(entries);
   let opened = 0;
@@ -92,33 +101,34 @@ function expand(path: string): string[] {
   return names.map((name) => join(dirname(path), name));
 }
 
-function readJar(path: string): { files: ConfigFile[]; libraries: string[]; classPath: string[] } | undefined {
-  // An executable jar starts with a shell script. Its offsets may or may not include that script.
-  for (const skipsScript of [false, true]) {
-    try {
-      const bytes = readFileSync(path);
-      const libraries: string[] = [];
-      const filter = ({ name }: { name: string }): boolean => {
-        // A shaded jar has no nested jars, but it keeps the Maven metadata of its libraries.
-        if (/\.jar$|^META-INF\/maven\/.*\/pom\.properties$/.test(name)) libraries.push(name);
-        return name === MANIFEST || CONFIG_ENTRY.test(name);
-      };
-      const entries = unzipSync(skipsScript ? bytes.subarray(bytes.indexOf('PK\x03\x04')) : bytes, { filter });
-      if (!skipsScript && bytes[0] !== 0x50 && Object.keys(entries).length === 0) continue;
-      const names = Object.keys(entries)
-        .filter((name) => name !== MANIFEST)
-        .sort();
-      const files = [
-        ...names.filter((name) => name.includes('config/')),
-        ...names.filter((name) => !name.includes('config/')),
-      ].map((name) => ({
-        name: basename(name),
-        origin: `${basename(name)} in ${basename(path)}`,
-        text: decodeText(entries[name]!),
-      }));
-      const manifest = decodeText(entries[MANIFEST] ?? new Uint8Array()).replaceAll('\n ', '');
-      return { files, libraries, classPath: /^Class-Path: (.*)/m.exec(manifest)?.[1]?.trim().split(/ +/) ?? [] };
-    } catch {}
+function readJar(path: string): Jar | undefined {
+  try {
+    return withUserFile(path, (file) => contentOf(file, basename(path)));
+  } catch (error) {
+    if (error instanceof FileLimitError) throw uninspected(error);
+    return undefined;
   }
-  return undefined;
+}
+
+function contentOf(file: OpenFile, jar: string): Jar {
+  const libraries: string[] = [];
+  const configs = new Map<string, ConfigFile>();
+  let manifest = '';
+  for (const { name, read } of entriesOf(file)) {
+    // A shaded jar has no nested jars, but it keeps the Maven metadata of its libraries.
+    if (/\.jar$|^META-INF\/maven\/.*\/pom\.properties$/.test(name)) libraries.push(name);
+    else if (name === MANIFEST) manifest = textOf(read(`${name} in ${jar}`, 'source')).replaceAll('\n ', '');
+    else if (CONFIG_ENTRY.test(name)) {
+      const origin = `${basename(name)} in ${jar}`;
+      const text = textOf(read(origin, 'settings'));
+      checkValues(origin, text, 'settings');
+      configs.set(name, { name: basename(name), origin, text });
+    }
+  }
+  const names = [...configs.keys()].sort();
+  const files = [
+    ...names.filter((name) => name.includes('config/')),
+    ...names.filter((name) => !name.includes('config/')),
+  ].map((name) => configs.get(name)!);
+  return { files, libraries, classPath: /^Class-Path: (.*)/m.exec(manifest)?.[1]?.trim().split(/ +/) ?? [] };
 }

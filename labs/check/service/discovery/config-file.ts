@@ -3,13 +3,12 @@
  *
  * Invariant: an error names the file, the line and the cause, and quotes nothing from the file, which has passwords.
  */
-import { MIB, readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
 import { parse } from 'lossless-json';
 import { Document, type ErrorCode, isMap, isScalar, parseDocument, Scalar, visit, type YAMLMap } from 'yaml';
 import { attempt } from '../attempt.ts';
 import { bare } from '../codecs/json.ts';
 import { CheckSetupError } from '../result.ts';
-import { decodeText } from './text-file.ts';
+import { readNamedText } from './text-file.ts';
 
 type Fail = (offset: number, cause: string) => never;
 
@@ -46,28 +45,13 @@ export function causeOf(code: ErrorCode): string {
   return CAUSES[code] ?? QUOTE_IT;
 }
 
-/** The parser needs several hundred times as much memory. */
-const YAML_BYTES_MAX = 4 * MIB;
-
 /** The text with its indentation repaired, and a function that reports a problem in it. */
 export function readYamlText(
   name: string,
   path: string,
   allowsTabs = true,
 ): { readonly text: string; readonly fail: Fail } {
-  let text: string;
-  try {
-    text = decodeText(readBounded(path, YAML_BYTES_MAX));
-  } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    const causes: Record<string, string> = {
-      ENOENT: 'no such file',
-      EISDIR: 'is a directory',
-      EACCES: 'permission denied',
-      EFBIG: (error as Error).message,
-    };
-    throw new CheckSetupError(`${name}: ${causes[code] ?? `cannot be read (${code})`}`);
-  }
+  let text = readNamedText(name, path);
   const fail: Fail = (offset, cause) => {
     throw new CheckSetupError(`${name}, line ${text.slice(0, offset).split('\n').length}: ${cause}.`);
   };

@@ -2,8 +2,11 @@
  * Reads everything that a service gets or is known to read. It runs for every check, whichever options are set.
  *
  * Invariants: no connection is opened, and a file that is missing or invalid is not an error.
+ * One that is too large is.
  */
+
 import { type Application, readApplication, type Setting } from './application.ts';
+import { type CommandFile, commandFilesOf } from './command-files.ts';
 import { composeValuesOf, projectsAround } from './compose/surroundings.ts';
 import { envFilesOf } from './env-files.ts';
 import { type Program, variablesOf, wordsOf } from './variables.ts';
@@ -15,6 +18,7 @@ export interface Configuration {
   readonly settings: ReadonlyMap<string, Setting>;
   /** The values of every env file that it may load. */
   readonly envFiles: readonly Setting[];
+  readonly commandFiles: readonly CommandFile[];
   /** Every value of every source, also one that is overridden or belongs to an inactive profile. */
   readonly values: readonly Setting[];
 }
@@ -29,6 +33,7 @@ export function readConfiguration(program: Program): Configuration {
   const envFiles = envFilesOf(words, program);
   return {
     ...{ words, application, settings, envFiles },
+    commandFiles: commandFilesOf(words, cwd),
     get values(): Setting[] {
       const composed = projectsAround(cwd, env).flatMap(composeValuesOf);
       return [...settings.values(), ...envFiles, ...application.written, ...composed];

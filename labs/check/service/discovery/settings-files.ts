@@ -35,8 +35,16 @@ export function parseProperties(text: string): Properties[] {
   });
 }
 
+/** The gate and the masker of each job ask for the same text, and a large one takes seconds. */
+let lastYaml: { readonly text: string; readonly documents: Properties[] | undefined } | undefined;
+
 /** One map per document, with dotted keys. Undefined if the text is not YAML. */
 export function parseYamlProperties(text: string): Properties[] | undefined {
+  if (lastYaml?.text !== text) lastYaml = { text, documents: parseYaml(text) };
+  return lastYaml.documents?.map((each) => new Map(each));
+}
+
+function parseYaml(text: string): Properties[] | undefined {
   // Maven replaces @name@ when it builds the application.
   const documents = parseAllDocuments(text.replace(/(?<=: )@[\w.-]+@/g, '""'), {
     schema: 'failsafe',

@@ -3,13 +3,12 @@ import { resolve } from 'node:path';
 import { attempt } from '../attempt.ts';
 import type { Setting } from './application.ts';
 import { parseDotenv } from './settings-files.ts';
-import { readTextIfAny } from './text-file.ts';
+import { readHeadIfAny, readTextIfAny } from './text-file.ts';
 
 export const ENVIRONMENT = 'the environment';
 const SCRIPT = /\.([cm]?[jt]s|py|rb|php|go|java|sh)$/;
 /** As a worker or a server names it, such as `billing.tasks` or `billing:app`. */
 const PYTHON_MODULE = /^(?:--app=)?([a-z_]\w*(?:\.\w+)*)(?::[\w.]+)?$/i;
-const SCRIPT_CHARACTERS_MAX = 1_000_000;
 
 export interface Program {
   readonly command: string | readonly string[];
@@ -36,7 +35,7 @@ function split(text: string): string[] {
 }
 
 function npmScript(name: string, cwd: string): string {
-  const text = readTextIfAny(resolve(cwd, 'package.json')) ?? '{}';
+  const text = readTextIfAny(resolve(cwd, 'package.json'), 'schema') ?? '{}';
   return attempt(() => String(JSON.parse(text).scripts?.[name] ?? '')) ?? '';
 }
 
@@ -71,8 +70,8 @@ export function scriptsOf(words: readonly string[], cwd: string): { readonly pat
     )
     .map((word) => resolve(cwd, word))
     .flatMap((path) => {
-      const text = readTextIfAny(path);
-      return text === undefined ? [] : { path, text: text.slice(0, SCRIPT_CHARACTERS_MAX) };
+      const text = readHeadIfAny(path);
+      return text === undefined ? [] : { path, text };
     });
 }
 

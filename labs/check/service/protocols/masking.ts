@@ -9,6 +9,11 @@ const NAME = new RegExp(`(?:${SECRET})(?:[_-]?(?:hash|key))?$|(?:^|[_.-])pass$`,
 const WORD = new RegExp(`(?:${SECRET})(?![a-z])`, 'i');
 /** A shorter password, such as `app`, is masked only where it stands as a password. It would match ordinary words. */
 const KNOWN_CHARACTERS_MIN = 4;
+/** Up to the header's value, as HTTP has it, or as a language prints a map, a pair or JSON in a string. */
+const AUTHORIZATION = String.raw`(?:[Aa]uthorization|AUTHORIZATION)(?:\\?["']\]?,|(?:\\?["']\]?)? ?(?::|=>?))[ \t[]{0,4}(?:b?\\?["'])?`;
+const SCHEME = String.raw`[A-Za-z][\w.-]{1,40} +`;
+const TOKEN = String.raw`[\w.~+/=:%|!@#-]`;
+const PARAMETER = String.raw`[\w-]{1,40}=(?:\\?"[^"\\\n]{0,2048}\\?"|[^\s,"'\\=\])}][^\s,"'\\]*)`;
 
 /** The first group of each pattern stays. Repetitions are bounded, because a service can log lines of any length. */
 export const PATTERNS: readonly RegExp[] = [
@@ -17,7 +22,16 @@ export const PATTERNS: readonly RegExp[] = [
   // user:password@tcp(host)
   /((?:^|[\s="'])[\w.-]{1,64}:)(?!\/\/)\S{1,256}(?=@(?:tcp[46]?|unix)?\()/g,
   /(jdbc:oracle:\w+:[^\s/@]{1,128}\/)\S{1,256}(?=@)/gi,
+  // A scheme with parameters, such as Digest, with a token, or none. `authorization: declined by the bank` is prose.
+  new RegExp(
+    `(${AUTHORIZATION}(?=[A-Z])${SCHEME})(?![\\w-]+=\\\\?["'](?:[,}\\])]|$))${PARAMETER}(?:, ?${PARAMETER}){0,20}`,
+    'g',
+  ),
+  new RegExp(`(${AUTHORIZATION}(?:(?=[A-Z])${SCHEME}(?![a-z]+ )|${SCHEME}(?=${TOKEN}{16})))${TOKEN}{4,}`, 'g'),
+  new RegExp(String.raw`(${AUTHORIZATION})(?![A-Z][A-Za-z\d]*(?:-[A-Z\d]+)* \*)(?=[a-z_-]*[A-Z\d])${TOKEN}{16,}`, 'g'),
   /(\b(?:Bearer|Authorization["']?\s?[:=]\s?["']?(?:Basic|Token))\s+)[\w.~+/=-]+/gi,
+  // The signed URLs of S3, Google Cloud Storage and Azure, also in HTML, in JSON and inside another URL.
+  /((?:[?&]|&amp;|\\u0026|%26|%3F)(?:sig|[\w-]{0,16}(?:signature|credential|security-token|access(?:key)?id))(?:=|%3D))(?:[\w.~+/=%@-]|\\\/){1,4096}/gi,
   new RegExp(
     String.raw`(\b(?:IDENTIFIED(?:\s+WITH\s+\S+)?\s+(?:BY|AS)|(?<!["'$])PASSWORD|PASSWORD(?=[\s(]))\s*\(?\s*)(?:${QUOTED})`,
     'gi',

@@ -6,7 +6,7 @@
  * - A history without a digest is accepted only if its structure and its content have no flaw.
  */
 import { createHash } from 'node:crypto';
-import { excessOfJson, MIB } from '@mqlab/core/cli/kit/bounded-input.ts';
+import { excessOfJson, MIB } from '@mqlab/core/ports/real/file-limits.ts';
 import { canonicalJson } from '@mqlab/core/registry/json-values.ts';
 import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
@@ -16,9 +16,8 @@ import { flawOfStructure } from './structure.ts';
 
 export type { SavedHistory };
 
-export const HISTORY_BYTES_MAX = 128 * MIB;
-/** A history grows if it is indented, or saved as UTF-16. */
-const WRITTEN_BYTES_MAX = HISTORY_BYTES_MAX / 2;
+/** Half of what `--judge` reads at most. A history grows if it is indented, or saved as UTF-16. */
+const WRITTEN_BYTES_MAX = 64 * MIB;
 const TOO_LARGE = 'A run that the report shows was too large to save.';
 const DETAIL_CHARACTERS_MAX = 200;
 

@@ -6,24 +6,17 @@ import { readProject } from '../discovery/compose/project.ts';
 import { serviceNamed } from '../discovery/compose/roles.ts';
 import { selectProject } from '../discovery/compose/selection.ts';
 import { type Configuration, readConfiguration } from '../discovery/configuration.ts';
-import { ENVIRONMENT } from '../discovery/variables.ts';
+import { ENVIRONMENT, type Program } from '../discovery/variables.ts';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 
 export type Variable = readonly [name: string, value: string];
 
-/** Every value in the files around the services, also one that is overridden or belongs to another container. */
-export function valuesInFiles(
-  options: ServiceCheck,
-  exported: NodeJS.ProcessEnv,
-  read?: readonly Setting[],
-): Variable[] {
-  return inFiles(read ?? configurationsOf(options, exported).flatMap(({ values }) => values));
-}
-
 /** The values of `.env` and `application.*` that take effect. */
 export function settingsInFiles(options: ServiceCheck, exported: NodeJS.ProcessEnv): Variable[] {
-  return configurationsOf(options, exported).flatMap(({ settings }) => inFiles([...settings.values()]));
+  return configurationsOf(options, exported).flatMap(({ configuration }) =>
+    inFiles([...configuration.settings.values()]),
+  );
 }
 
 /**
@@ -45,19 +38,20 @@ export function valuesInCompose({ secretsFrom, cwd = '.' }: ServiceCheck, export
   ];
 }
 
-function configurationsOf(
+export function configurationsOf(
   { command, services, cwd = '.', env }: ServiceCheck,
   exported: NodeJS.ProcessEnv,
-): Configuration[] {
-  return Object.values(services ?? { '': { command: command ?? [] } }).map((service) =>
-    readConfiguration({
+): { readonly program: Program; readonly configuration: Configuration }[] {
+  return Object.values(services ?? { '': { command: command ?? [] } }).map((service) => {
+    const program = {
       command: service.command ?? [],
       cwd: resolve(cwd, service.cwd ?? '.'),
       env: { ...exported, ...env, ...service.env },
-    }),
-  );
+    };
+    return { program, configuration: readConfiguration(program) };
+  });
 }
 
-function inFiles(settings: readonly Setting[]): Variable[] {
+export function inFiles(settings: readonly Setting[]): Variable[] {
   return settings.flatMap(({ name, value, origin }): Variable[] => (origin === ENVIRONMENT ? [] : [[name, value]]));
 }

@@ -40,6 +40,16 @@ export class Fragments {
     }
   }
 
+  /** Indexes an eighth of the fragments. They still cover the whole text, but up to seven characters at a cut remain. */
+  addSparse(text: string, weight: number): void {
+    for (let at = 0; at < text.length; at += FRAGMENT_CHARACTERS)
+      this.add(text.slice(0, at + FRAGMENT_CHARACTERS).slice(-FRAGMENT_CHARACTERS), () => weight);
+  }
+
+  get size(): number {
+    return this.#weights.size;
+  }
+
   /** Gives the lowest weight to the fragments that this text has too. */
   discount(text: string): void {
     const folded = fold(text);

@@ -20,7 +20,7 @@ import { FRAGMENT_CHARACTERS, Fragments, type Match, WEIGHT } from './fragments.
 import { isLocalPath } from './harmless.ts';
 import { opaqueInValue } from './opaque.ts';
 import type { TextPlace } from './option-texts.ts';
-import { spansOf, WORD_LETTERS_MAX, wordsIn } from './words.ts';
+import { isToken, spansOf, WORD_LETTERS_MAX, wordsIn } from './words.ts';
 
 /** One value of the configuration. */
 export interface Source {
@@ -30,6 +30,8 @@ export interface Source {
   readonly isAmbient?: boolean;
   /** The user has listed its variable under `secrets`. */
   readonly isListed?: boolean | undefined;
+  /** It is never doubtful. Only what its name or syntax declares is secret, or also its random tokens. */
+  readonly only?: 'declared' | 'tokens';
 }
 
 /** What a check needs to stay readable. It is asked only when a text has a match. */
@@ -43,8 +45,10 @@ export interface Vocabulary {
 const WORD_CHARACTERS_MIN = 4;
 const DOUBTFUL_CHARACTERS_MIN = 6;
 const DOUBTFUL_START_CHARACTERS = 16;
-/** Of a longer secret, only this much is indexed in its escaped forms. */
-const ESCAPED_CHARACTERS_MAX = 8192;
+/** A longer value is classified in pieces, because some rules take quadratic time. */
+const VALUE_CHARACTERS_MAX = 8192;
+/** A secret takes about a kilobyte per character in all its forms. Further secrets are indexed only as they are. */
+const FRAGMENTS_MAX = 300_000;
 const ONE_WORD = /^[^a-z\d]*[a-z]+[^a-z\d]*$/i;
 /** Apart from its secrets, it stays readable. */
 const ADDRESS = /:\/\/|\b([Hh]ost|Server)=|\{(bootstrap|amqp|registry|http|dir|[\w.]*(host|port))\}/;
@@ -56,15 +60,23 @@ export class Masker {
   /** The starts of the doubtful values. */
   readonly #starts = new Set<string>();
   readonly #wordPattern: RegExp | undefined;
+  #fragmentsMax = FRAGMENTS_MAX;
 
   /** @param publicNames A value that only looks secret is none if it is one of these, or part of a local path. */
-  constructor(sources: readonly Source[] = [], publicNames: readonly string[] = []) {
+  constructor(given: readonly Source[] = [], publicNames: readonly string[] = []) {
+    const sources = distinct(given);
     const paths = sources.flatMap(({ text }) => (isLocalPath(text) ? text : []));
-    const isPublic = (text: string): boolean => publicNames.includes(text) || paths.some((path) => path.includes(text));
+    const allPaths = paths.join('\0');
+    const isPublic = (text: string): boolean => publicNames.includes(text) || allPaths.includes(text);
     const declared = new Set<string>();
     const guessed = new Set<string>();
-    for (const { text, place, isAmbient, isListed } of sources) {
-      const { secrets, isDeclared, isHarmless } = classify(text, place, isAmbient);
+    for (const { text, place, isAmbient, isListed, only } of sources) {
+      const { secrets, isDeclared, isHarmless } = classify(text, place, isAmbient || only !== undefined);
+      if (only !== undefined && !isDeclared) {
+        const parts = only === 'tokens' ? secrets.map((span) => text.slice(...span)) : [];
+        for (const part of parts.filter(isToken)) guessed.add(part);
+        continue;
+      }
       for (const span of secrets) (isDeclared || isListed ? declared : guessed).add(text.slice(...span));
       if (isListed && secrets.length === 0) {
         if (text.length < DOUBTFUL_START_CHARACTERS) declared.add(text);
@@ -78,6 +90,8 @@ export class Masker {
     }
     for (const secret of guessed) if (!isPublic(secret)) this.#addSecret(secret, false);
     for (const text of [...paths, ...publicNames]) this.#fragments.discount(text);
+    // Many values that only look random must not crowd out a password.
+    this.#fragmentsMax += this.#fragments.size;
     for (const secret of declared) this.#addSecret(secret, true);
     const words = [...this.#words].sort((a, b) => b.length - a.length).map(wordPattern);
     this.#wordPattern = words.length === 0 ? undefined : new RegExp(words.join('|'), 'g');
@@ -115,6 +129,10 @@ export class Masker {
     );
   }
 
+  get #isFull(): boolean {
+    return this.#fragments.size + this.#starts.size > this.#fragmentsMax;
+  }
+
   #hasStart(text: string, { start, end }: Match): boolean {
     const found = text.slice(start, end);
     for (const each of this.#starts) if (found.includes(each)) return true;
@@ -129,6 +147,8 @@ export class Masker {
       const isRandom = !isDeclared || opaqueInValue(secret).length > 0;
       if (secret.length < FRAGMENT_CHARACTERS || (!isRandom && isOneWord(secret))) {
         for (const each of ESCAPES) this.#words.add([...secret].map(each).join(''));
+      } else if (this.#isFull) {
+        this.#fragments.addSparse(secret, isRandom ? WEIGHT.random : WEIGHT.phrase);
       } else {
         const weights = new Uint8Array(secret.length).fill(isRandom ? WEIGHT.random : WEIGHT.phrase);
         for (const [start, end] of wordsIn(secret))
@@ -137,12 +157,12 @@ export class Masker {
         if (isDeclared || !weights.includes(WEIGHT.random))
           this.#starts.add(secret.slice(0, DOUBTFUL_START_CHARACTERS));
       }
-      this.#addEncodings(secret);
+      if (!this.#isFull) this.#addEncodings(secret);
     }
   }
 
   #addEncodings(secret: string): void {
-    for (const each of encodingsOf(secret.slice(0, ESCAPED_CHARACTERS_MAX)))
+    for (const each of encodingsOf(secret))
       this.#fragments.add(each, (start) =>
         isTelling(each.slice(start, start + FRAGMENT_CHARACTERS)) ? WEIGHT.random : WEIGHT.word,
       );
@@ -152,6 +172,10 @@ export class Masker {
   #addDoubtful(value: string, isPhrase = false): void {
     if (value.length < DOUBTFUL_CHARACTERS_MIN || isOneWord(value)) return;
     if (value.length < FRAGMENT_CHARACTERS) return void this.#words.add(value);
+    if (this.#isFull) {
+      this.#starts.add(value.slice(0, DOUBTFUL_START_CHARACTERS));
+      return void this.#fragments.addSparse(value, WEIGHT.word);
+    }
     for (const form of this.#addForms(value, new Uint8Array(value.length).fill(isPhrase ? WEIGHT.phrase : WEIGHT.word)))
       this.#starts.add(form.slice(0, DOUBTFUL_START_CHARACTERS));
   }
@@ -159,7 +183,7 @@ export class Masker {
   /** @param weights By position in the secret. */
   #addForms(secret: string, weights: Uint8Array): Set<string> {
     const forms = new Set<string>();
-    const words = (secret.slice(0, ESCAPED_CHARACTERS_MAX).match(/[a-z]+/gi) ?? []).filter(isOneWord);
+    const words = (secret.match(/[a-z]+/gi) ?? []).filter(isOneWord);
     const alphabet = [...new Set(secret.replace(/[a-z\d]/gi, ''))];
     const tables = new Map(ESCAPES.map((each) => alphabet.map(each)).map((table) => [table.join('\0'), table]));
     for (const table of tables.values()) {
@@ -167,7 +191,7 @@ export class Masker {
       const own: number[] = [];
       let form = '';
       let at = 0;
-      for (const character of forms.size === 0 ? secret : secret.slice(0, ESCAPED_CHARACTERS_MAX)) {
+      for (const character of secret) {
         form += escapes.get(character) ?? character;
         while (own.length < form.length) own.push(weights[at]!);
         at += character.length;
@@ -183,6 +207,24 @@ export class Masker {
     }
     return forms;
   }
+}
+
+/** Each value once, and a long one in pieces. */
+function distinct(sources: readonly Source[]): Source[] {
+  const seen = new Set<string>();
+  return sources.flatMap((source) => {
+    const { text, place, isAmbient, only } = source;
+    const pieces: Source[] = [];
+    for (let at = 0; at < text.length; ) {
+      const most = text.slice(at, at + VALUE_CHARACTERS_MAX);
+      const gap = at + most.length < text.length ? Math.max(...[...' \n,'].map((each) => most.lastIndexOf(each))) : -1;
+      const piece = gap > 0 ? most.slice(0, gap + 1) : most;
+      at += piece.length;
+      if (seen.size < seen.add(`${place.kind} ${place.path} ${isAmbient} ${only} ${piece}`).size)
+        pieces.push(piece === text ? source : { ...source, text: piece });
+    }
+    return pieces;
+  });
 }
 
 function isOneWord(text: string): boolean {

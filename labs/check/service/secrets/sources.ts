@@ -1,20 +1,20 @@
 /** Collects the values of everything that a check reads or hands on, and builds its masker from them. */
-import { resolve } from 'node:path';
+
+import { dirname, resolve } from 'node:path';
+import { filesReadBy, type ReadFile } from '@mqlab/core/ports/real/user-files.ts';
 import { attempt } from '../attempt.ts';
 import type { Setting } from '../discovery/application.ts';
+import { argumentsOf } from '../discovery/brokers/sources.ts';
 import { parseProperties } from '../discovery/settings-files.ts';
-import { readTextIfAny } from '../discovery/text-file.ts';
+import { readNamedText, withLineFeeds } from '../discovery/text-file.ts';
 import type { ServiceCheck } from '../options.ts';
 import { named } from './classify.ts';
-import { type Variable, valuesInCompose, valuesInFiles } from './configured.ts';
+import { configurationsOf, inFiles, type Variable, valuesInCompose } from './configured.ts';
 import { maskedError } from './data.ts';
+import { type FileSource, secretsBehind, secretsInFile } from './file-secrets.ts';
+import { settingsIn } from './file-settings.ts';
 import { Masker, type Source } from './masker.ts';
 import { mapTexts } from './option-texts.ts';
-import { spansOf } from './words.ts';
-
-/** `name = value`, `name: value` and `"name": "value",` in a config file of any format. */
-const SETTING = /^[\s{-]*(?:export )?["']?([\w.-]+)["']? ?[=:] ?(?:"((?:[^"\\]|\\.)*)",?|'(.*)',?|(.*?))\s*$/gm;
-const ELEMENT = /<([\w.-]+)>([^<]+)<\/\1>/g;
 
 /**
  * @param options With their references resolved. They need not be valid, because an error may quote them.
@@ -25,22 +25,48 @@ export function maskerOf(
   exported: NodeJS.ProcessEnv = process.env,
   configured?: readonly Setting[],
 ): Masker {
-  const { secrets, cwd = '.', template = [], commandConfig, topic, effectsTopic, queue, effectsQueue } = options;
+  const {
+    secrets,
+    cwd = '.',
+    template = [],
+    commandConfig,
+    definitions,
+    topic,
+    effectsTopic,
+    queue,
+    effectsQueue,
+  } = options;
   const sourceOf = ([name, text]: Variable): Source => ({
     text,
     place: named(name),
     isListed: secrets?.includes(name),
   });
   const ambient = Object.entries(exported).map(([name, text = '']) => ({ ...sourceOf([name, text]), isAmbient: true }));
-  const readers: (() => Source[])[] = [
-    () => inOptions(options),
-    () => valuesInFiles(options, exported, configured).map(sourceOf),
-    () => valuesInCompose(options, exported).map(sourceOf),
-    () => [template].flat().flatMap((path) => inConfigFile(readTextIfAny(resolve(cwd, path)) ?? '')),
-    () => (commandConfig === undefined ? [] : inProperties(readTextIfAny(commandConfig) ?? '').map(sourceOf)),
-  ];
+  const read = (path: string): string => readNamedText(path, path);
+  let services: ReturnType<typeof configurationsOf> = [];
+  const values: Variable[][] = [];
   // The check reports a source that it needs and cannot read.
-  const sources = readers.flatMap((read) => attempt(read) ?? []);
+  const files = filesReadBy(() => {
+    services = attempt(() => configurationsOf(options, exported)) ?? [];
+    if (options.send !== undefined)
+      services.push(
+        ...(attempt(() => configurationsOf({ cwd, env: options.env, command: options.send }, exported)) ?? []),
+      );
+    const readers: (() => Variable[])[] = [
+      () => inFiles(services.flatMap(({ configuration }) => configuration.values)),
+      () => inFiles(configured ?? []),
+      () => valuesInCompose(options, exported),
+      () => [template].flat().flatMap((path) => inTemplate(path, read(resolve(cwd, path)))),
+      () => (commandConfig === undefined ? [] : inProperties(read(commandConfig))),
+    ];
+    for (const each of readers) values.push(attempt(each) ?? []);
+    if (definitions !== undefined) attempt(() => readNamedText(definitions, resolve(cwd, definitions), 'json'));
+  });
+  const sources = [
+    ...(attempt(() => inOptions(options)) ?? []),
+    ...values.flat().map(sourceOf),
+    ...inReadFiles(files, services),
+  ];
   const names = [topic, effectsTopic, queue, effectsQueue].flatMap((name) => name ?? []);
   return new Masker([...ambient, ...sources], names);
 }
@@ -68,19 +94,31 @@ function inProperties(text: string): Variable[] {
   return parseProperties(text).flatMap((document) => [...document]);
 }
 
-function inConfigFile(text: string): Source[] {
-  const settings = [...text.matchAll(SETTING), ...text.matchAll(ELEMENT)].map(
-    ([, name, double, single, plain]): Source => ({
-      text: double ? unescaped(double) : (single ?? plain ?? ''),
-      place: named(name!),
-    }),
+/** A template takes the place of variables, so its values are classified as theirs are. */
+function inTemplate(path: string, text: string): Variable[] {
+  return [...settingsIn(path, text)].flatMap(([key, value]): Variable[] =>
+    key === '' ? [] : [[key.split('.').at(-1)!, value]],
   );
-  const lines = spansOf(text, /.+/g).map(
-    (span): Source => ({ text: text.slice(...span), place: { kind: 'shell', path: ['template'], before: [] } }),
-  );
-  return [...settings, ...lines];
 }
 
-function unescaped(text: string): string {
-  return attempt(() => JSON.parse(`"${text}"`)) ?? text;
+/** The secrets of the files that the reader has opened, and of those to which they or the services point. */
+function* inReadFiles(files: readonly ReadFile[], services: ReturnType<typeof configurationsOf>): Generator<Source> {
+  const isRead = (path: string): boolean => files.some((file) => file.path === path);
+  function* followed(path: string, sources: Iterable<FileSource>): Generator<Source> {
+    for (const source of sources) {
+      yield source;
+      if (source.pointer === undefined) continue;
+      for (const cwd of new Set([dirname(path), ...services.map(({ program }) => program.cwd)]))
+        yield* secretsBehind([source.pointer, source.text], cwd, isRead);
+    }
+  }
+  // In a file of another kind, random text is the name of a queue or a checksum.
+  for (const { path, kind, text } of files)
+    yield* followed(path, secretsInFile(path, withLineFeeds(text), kind === 'settings' ? 'tokens' : 'declared'));
+  for (const { program, configuration } of services) {
+    const { settings, envFiles, words, commandFiles } = configuration;
+    for (const { path, text, note } of commandFiles) if (note) yield* secretsInFile(path, text, 'declared');
+    for (const { name, value } of [...settings.values(), ...envFiles, ...argumentsOf(words, program.env)])
+      yield* followed(resolve(program.cwd, `${value}`), secretsBehind([name, `${value}`], program.cwd, isRead));
+  }
 }

@@ -66,6 +66,12 @@ export function isNoise(text: string): boolean {
   return 2 * tokens.filter(isReadable).join('').length <= tokens.join('').length;
 }
 
+/** Whether a text that is not made of words is a key, rather than a pattern, a format or another language. */
+export function isToken(text: string): boolean {
+  if (text.match(/[a-z\d]{10,}/gi)?.some(isRandom)) return true;
+  return /^[!-~]{8,}$/.test(text) && isNoise(text) && [/[a-z]/, /[A-Z]/, /\d/].every((kind) => kind.test(text));
+}
+
 /** The words of four or more letters. They also occur in text that has nothing to do with a secret. */
 export function wordsIn(text: string): Span[] {
   return spansOf(text, TOKEN).filter(

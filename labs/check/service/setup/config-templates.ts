@@ -1,9 +1,7 @@
 /** Reads the config files of `--template`, for a service that takes its addresses from a file. */
 
-import { statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { readBounded } from '@mqlab/core/cli/kit/bounded-input.ts';
-import { decodeText } from '../discovery/text-file.ts';
+import { readNamedText } from '../discovery/text-file.ts';
 import { uses } from '../rig/environment.ts';
 import type { Service } from '../rig/setup.ts';
 import { fail } from './option-types.ts';
@@ -14,20 +12,11 @@ export function withTemplates(services: Service[], paths: readonly string[], cwd
   const templates = new Map<string, string>();
   for (const path of paths) {
     const file = resolve(cwd, path);
-    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) fail(`--template ${path}: no such file`);
     if (templates.has(basename(file))) fail(`--template ${path}: another template has the name ${basename(file)}`);
-    templates.set(basename(file), templateText(path, file));
+    templates.set(basename(file), readNamedText(`--template ${path}`, file));
   }
   if (!services.some((service) => uses('dir', service))) {
     fail(`--template ${paths[0]}: the service is not told where its copy is. Pass {dir}/${basename(paths[0]!)} to it.`);
   }
   return services.map((each) => (uses('dir', each) ? { ...each, templates: Object.fromEntries(templates) } : each));
-}
-
-function templateText(path: string, file: string): string {
-  try {
-    return decodeText(readBounded(file));
-  } catch (error) {
-    return fail(`--template ${path}: ${(error as Error).message}`);
-  }
 }

@@ -5,7 +5,7 @@
  */
 import { resolve } from 'node:path';
 import { attempt } from '../attempt.ts';
-import { namesIn, readTextIfAny } from '../discovery/text-file.ts';
+import { namesIn, readHeadIfAny } from '../discovery/text-file.ts';
 import { scriptsOf, wordsOf } from '../discovery/variables.ts';
 import type { Envelope, Framework, Transport } from '../frameworks/framework.ts';
 import { FRAMEWORKS, frameworkNamed, transportOf } from '../frameworks/list.ts';
@@ -98,7 +98,7 @@ function startedBy({ command, cwd }: Service): Framework | undefined {
 /** The scripts in the command say more than the project, which may have several programs. */
 function dependedOnBy({ command, cwd, title }: Service): Framework {
   const scripts = scriptsOf(wordsOf(command, cwd), cwd).map(({ text }) => text);
-  const project = namesIn(cwd).flatMap((name) => (PROJECT_FILE.test(name) && readTextIfAny(resolve(cwd, name))) || []);
+  const project = namesIn(cwd).flatMap((name) => (PROJECT_FILE.test(name) && readHeadIfAny(resolve(cwd, name))) || []);
   for (const texts of [scripts, project]) {
     const found = FRAMEWORKS.filter(({ dependency }) => texts.some((text) => dependency?.test(text)));
     if (found.length === 1) return found[0]!;

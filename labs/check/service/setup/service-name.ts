@@ -1,6 +1,7 @@
 /** Derives the name that results give to a service from its command. */
-import { readFileSync, statSync } from 'node:fs';
+
 import { basename, resolve } from 'node:path';
+import { readHeadIfAny } from '../discovery/text-file.ts';
 
 const APPLICATION = /^[A-Za-z_][\w.]*:[A-Za-z_]\w*(\(.*\))?$/;
 
@@ -31,10 +32,9 @@ function pythonModule(words: readonly string[]): string | undefined {
 
 /** The arguments in Java's `@file`. */
 function argumentsIn(path: string): string[] {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return [];
   return (
-    readFileSync(path, 'utf8')
-      .replace(/^\s*#.*/gm, '')
+    readHeadIfAny(path)
+      ?.replace(/^\s*#.*/gm, '')
       .match(/"[^"]*"|\S+/g) ?? []
   ).map((word) => word.replace(/^"|"$/g, ''));
 }

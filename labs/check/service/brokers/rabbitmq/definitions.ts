@@ -1,7 +1,7 @@
 /** Reads the file of `--definitions`, and creates its topology. RabbitMQ exports such a file, and AMQP cannot list it. */
 import type { ConfirmChannel } from 'amqplib';
 import * as v from 'valibot';
-import { readTextIfAny } from '../../discovery/text-file.ts';
+import { readNamedText } from '../../discovery/text-file.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Table } from './fields.ts';
 import { ROOT_START } from './namespace/names.ts';
@@ -67,7 +67,7 @@ export interface Definitions extends Pick<File, 'queues' | 'exchanges' | 'bindin
 export function readDefinitions(path: string, vhost: string): Definitions {
   const reject = (problem: string): never =>
     fail(`--definitions ${path}: ${problem}. Expected a file that rabbitmqctl export_definitions has written.`);
-  const text = readTextIfAny(path) ?? reject('no such file');
+  const text = readNamedText(`--definitions ${path}`, path, 'json');
   let json: unknown;
   try {
     json = JSON.parse(text);

@@ -3,11 +3,9 @@
  *
  * Invariant: a setting is fixed unless an environment variable of its name is certain to override it.
  */
-import { resolve } from 'node:path';
 import { type Setting, variableOf } from '../application.ts';
 import type { Configuration } from '../configuration.ts';
 import { parseJsonProperties, parseYamlProperties } from '../settings-files.ts';
-import { readTextIfAny } from '../text-file.ts';
 import { type Program, variablesReadBy } from '../variables.ts';
 
 export const COMMAND = 'the command';
@@ -18,10 +16,6 @@ export interface Candidate extends Setting {
 }
 
 const FRAMEWORK = /spring|quarkus|micronaut/i;
-const CONFIG_FILE = /\.(ya?ml|json|toml|ini|conf|cfg|properties)$/;
-/** The framework's own files are among the settings. */
-const NOT_CONFIG = /(^|[/=])(package|tsconfig[\w.]*|pyproject)\.\w+$|(spring|quarkus)\.config\./;
-const CHARACTERS_MAX = 1_000_000;
 /** Without an address, Spring connects to localhost. */
 const SPRING_CLIENTS = [
   [/spring-rabbit|starter-amqp/, 'SPRING_RABBITMQ_ADDRESSES', 'localhost:5672'],
@@ -29,14 +23,12 @@ const SPRING_CLIENTS = [
 ] as const;
 
 export function candidatesOf({ cwd, env }: Program, configuration: Configuration): Candidate[] {
-  const { words, application, settings, envFiles } = configuration;
+  const { words, application, settings, envFiles, commandFiles } = configuration;
   const set = [...settings.values(), ...envFiles.filter(({ name, isFixed }) => isFixed || env[name] === undefined)];
   const isFramework = FRAMEWORK.test(`${application.libraries} ${application.written.map(({ name }) => name)}`);
-  const files = words
-    .filter((word) => CONFIG_FILE.test(word) && !NOT_CONFIG.test(word))
-    .map((word) => word.replace(/^-[\w.-]+=/, ''))
-    .filter((path) => !(isFramework && /(^|\/)application[^/]*$/.test(path)))
-    .flatMap((path) => settingsInFile(path, readTextIfAny(resolve(cwd, path))?.slice(0, CHARACTERS_MAX) ?? ''));
+  const files = commandFiles
+    .filter(({ path }) => !(isFramework && /(^|\/)application[^/]*$/.test(path)))
+    .flatMap(({ path, text }) => settingsInFile(path, text));
   const uncertain = [...(isFramework ? [] : application.written), ...files];
   const read = [
     ...variablesReadBy(words, cwd),

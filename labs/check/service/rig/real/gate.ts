@@ -120,15 +120,17 @@ function inspectAll(
 function inspect(program: Program, settings: Settings, inherited: NodeJS.ProcessEnv, known: KnownBrokers): Inspection {
   const { command, cwd, env: given, templates = {} } = program;
   const proxied = Object.fromEntries(settings.dependencies.map(({ name }) => [name, `{${name}}`]));
-  const read = (variables: Variables): { candidates: Candidate[]; redirects: Redirect[] } => {
+  const read = (variables: Variables): { candidates: Candidate[]; redirects: Redirect[]; notes: string[] } => {
     const started = { command, cwd, env: { ...inherited, ...proxied, ...variables } };
     const inTemplates = Object.entries(templates).flatMap(([name, text]) =>
       settingsInFile(`the template ${name}`, text),
     );
-    const candidates = [...candidatesOf(started, readConfiguration(started)), ...inTemplates];
+    const configuration = readConfiguration(started);
+    const notes = configuration.commandFiles.flatMap(({ note }) => note ?? []);
+    const candidates = [...candidatesOf(started, configuration), ...inTemplates];
     for (const { broker, scheme, isApi, addresses } of candidates.flatMap(({ value }) => mentionsIn(value, known)))
       if (scheme !== '' && !isApi) for (const address of addresses) known.learn(broker, address);
-    return { candidates, redirects: redirectsOf(candidates, known) };
+    return { candidates, redirects: redirectsOf(candidates, known), notes };
   };
   const before = read(given);
   const defaults = defaultVariables(settings.brokerDefinition.address);
@@ -147,7 +149,9 @@ function inspect(program: Program, settings: Settings, inherited: NodeJS.Process
   );
   return {
     env: { ...Object.fromEntries(lone.map(({ port }) => [port, `{${PROXIES[known.own]}.port}`])), ...env },
-    found: [...lines.values()].map((group) => redirectedLine(group, isGiven(group[0]!), known.own)),
+    found: [...lines.values()]
+      .map((group) => redirectedLine(group, isGiven(group[0]!), known.own))
+      .concat(before.notes),
     problems: [
       ...contradicted.map((each) => ({ text: givenProblem(each, known.own) })),
       ...after.redirects

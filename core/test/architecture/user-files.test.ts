@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { isTest, sourceFiles } from './source-files.ts';
+
+/**
+ * The modules that may open a file without `core/ports/real/user-files.ts`, by the start of their paths. Add one only
+ * if the user can neither name its files nor edit them.
+ */
+const ALLOWED = {
+  'the readers': 'core/ports/real/user-files.ts reports/existing-files.ts',
+  'streams and stores, which stay outside the heap': 'reports/serve.ts labs/check/service/stores/sqlite/',
+  '/proc, and descriptors': `
+    bench/hot-path/start.ts bench/load/memory-reserve.ts bench/load/process-usage.ts core/cli/kit/npx-end.ts
+    core/ports/real/late-close.ts core/ports/real/platform.ts core/ports/real/rename.ts core/ports/real/spare-handles.ts
+    core/testing/test-node.ts labs/check/service/discovery/connections.ts labs/check/service/rig/real/processes.ts`,
+  'what mqlab and its servers have written': `
+    bench/compare/tools/ bench/goals/parts/failover.ts bench/load/page-cache.ts bench/peers/ bench/toolchains/
+    core/local-cluster/cluster-layout.ts core/local-cluster/cluster-security.ts core/ports/real/file-lock.ts
+    core/ports/real/files.ts core/registry/journal.ts labs/catalog/ labs/check/harness/
+    labs/check/service/stores/existing/own-entries.ts labs/cli/check-seal.ts labs/kit/targets/local-disk.ts`,
+  "mqlab's own sources and content": `
+    bench/capacity/cpu/limit/record.ts bench/micro/micro.ts bench/scale/run-scale.ts core/cli/image-code.ts
+    core/cli/kit/release.ts core/cli/mqlab.js core/cli/start-image.ts core/faults/control/routes.ts labs/check/defaults/
+    labs/check/service/report/background.ts labs/cli/check-schema.ts labs/cli/record/ labs/console/page-files.ts
+    labs/course/sources.ts labs/course/workspace.ts labs/exercises/projects.ts labs/kit/drivers/versions.ts
+    labs/kit/engine/lab-data.ts labs/kit/engine/recorded-costs.ts labs/kit/mutations/ labs/kit/quoted-code.ts
+    labs/package/ labs/playground/engine/ reports/content.ts reports/page/ reports/story/ reports/study/
+    reports/write-sample.ts`,
+  "the learner's program": 'labs/course/stages/',
+};
+
+const FILE_SYSTEM = /(?:import\s([^;'"]*?)\sfrom\s|\()['"](?:node:)?fs(?:\/promises)?['"]/g;
+const READING = /^(?!\{|type )|\b((read(File|v)?|open)(Sync)?|createReadStream|openAsBlob|promises)\b/;
+
+function canReadFiles(code: string): boolean {
+  return [...code.matchAll(FILE_SYSTEM)].some(([, names = '']) => READING.test(names));
+}
+
+test("a user's file is opened only by the bounded reader", () => {
+  const allowed = Object.values(ALLOWED).flatMap((paths) => paths.trim().split(/\s+/));
+  const readers = sourceFiles().flatMap(({ path, text }) => (!isTest(path) && canReadFiles(text) ? path : []));
+  expect(readers.filter((path) => !allowed.some((start) => path.startsWith(start)))).toEqual([]);
+});
+
+test('the check for readers flags each way to import one, and ignores listing and writing', () => {
+  for (const names of ['{ readFile as load }', '* as fs', 'fs', '{\n  openSync,\n}'])
+    expect(canReadFiles(`import ${names} from 'node:fs';`)).toBe(true);
+  expect(canReadFiles("await import('node:fs/promises')")).toBe(true);
+  expect(canReadFiles("import { readdirSync, writeFileSync } from 'node:fs';")).toBe(false);
+});
