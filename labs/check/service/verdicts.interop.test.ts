@@ -160,3 +160,16 @@ describe.concurrent('checkService', { timeout: 180_000 }, () => {
     await Promise.all([producer.close(), admin.close()]);
   });
 });
+
+test.for([
+  ['before the first record', 57, 1e9],
+  ['far beyond the end', 5e9, 0],
+] as const)('a service that seeks to an offset %s gets its messages', async ([, offset, firstOffset], context) => {
+  const options = {
+    env: { SEEK: String(offset) },
+    firstOffset,
+    faults: 'retriable-error',
+    expect: 'at-least-once',
+  } as const;
+  context.expect(await checkService(optionsFor(context, '', options))).toMatchObject({ verdict: 'pass' });
+});

@@ -19,7 +19,9 @@ export function existingDataOf(rigs: readonly Rig[]): Reported {
 }
 
 export function firstOffsetLines({ conversation: { shift }, settings }: Rig): string[] {
-  if (shift.first === 0 || settings.firstOffset !== undefined) return [];
+  if (shift.first === (settings.firstOffset ?? 0)) return [];
+  if (settings.firstOffset !== undefined)
+    return [`Offsets start at ${shift.first}, after those that the service has stored.`];
   return [`The stores may have data, so offsets start at ${shift.first}. To change that, add --first-offset N.`];
 }
 

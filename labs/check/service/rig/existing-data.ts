@@ -24,6 +24,9 @@ import type { Machine } from './machine.ts';
 import type { Settings } from './setup.ts';
 import { targetsOf } from './stores.ts';
 
+/** A larger checkpoint is a time in milliseconds. */
+const STORED_OFFSET_MAX = 1e11;
+
 export class ExistingData {
   readonly census = new Census();
   readonly changes: Changes;
@@ -85,15 +88,17 @@ export class ExistingData {
     for (const [state, before] of this.#before) {
       const snapshot = reset === undefined ? before : await state.snapshot().catch(() => before);
       await state.survey(snapshot, census);
-      for (const offset of storedOffsetsIn(snapshot)) if (offset < 2 ** 48) stored = Math.max(stored, offset);
+      for (const offset of storedOffsetsIn(snapshot))
+        if (offset < STORED_OFFSET_MAX) stored = Math.max(stored, Math.floor(offset));
     }
     for (const text of listed) census.add(text);
     // A service writes somewhere. If mqlab sees no such place, the service may have a hard-coded one.
     if (this.#before.size === 0 && effects === undefined && !hasStub && !ownsStores) census.isComplete = false;
     this.#conversation.messages.avoid(listed, census);
-    if (brokerDefinition.capabilities.includes('partitions'))
-      this.#conversation.shift.first =
-        firstOffset ?? (census.isEmpty ? 0 : census.freeOffset(this.#machine.random, stored));
+    if (!brokerDefinition.capabilities.includes('partitions')) return;
+    const { shift } = this.#conversation;
+    if (firstOffset !== undefined) shift.first = Math.max(firstOffset, stored > 0 ? stored + 1 : 0);
+    else if (!census.isEmpty) shift.first = census.freeOffset(this.#machine.random, stored);
   }
 
   /** Counts the changes. Call it when the service has stopped. */

@@ -120,8 +120,8 @@ export class Mirror {
     const checksums = new Map(await table.buckets(this.#boundary, () => false));
     if (phase === 'start') {
       this.#checksums = checksums;
-      if (table.isCopiedAtStart) await this.#copyBody(table, lens, checksums);
-      else if (this.#mayCopyEarly) await this.#copyEarly(table, checksums);
+      if (this.#mayCopyEarly) await this.#copyEarly(table, checksums);
+      if (table.isCopiedAtStart && this.#copy === undefined) await this.#copyBody(table, lens, checksums);
       return;
     }
     this.#originals = 'unknown';

@@ -23,8 +23,17 @@ import {
   unaccounted,
   whyKey,
 } from './effect.ts';
+import { FIRST_OFFSETS } from './existing/census.ts';
 import { gaugeOf, mayBeTrimmed, mayRecur, observationsOf, totalOf } from './gauge.ts';
-import { growsInSteps, isBookkeeping, isStatus, RECORDS_PATH, recordsPath, whyNoAmount } from './names.ts';
+import {
+  growsInSteps,
+  isBookkeeping,
+  isStatus,
+  RECORDS_PATH,
+  recordsPath,
+  STORED_OFFSET,
+  whyNoAmount,
+} from './names.ts';
 import { isTooCoarse, roundingErrorOf, TOO_COARSE } from './precision.ts';
 import { isIncremented, mayAccumulate } from './wire.ts';
 
@@ -128,7 +137,10 @@ function learnPart(part: Column, name: string, byName: string | undefined): Lear
   const isRecord = !study.isExpected(name) && (isText ? recordsPath(column) : isBookkeeping('', name));
   const reason = (isText ? undefined : guess) ?? (isRecord ? RECORDS_PATH : undefined);
   const messages = study.changes.flatMap(({ subjects }) => subjects).length;
-  const growsLikeAmount = isComputed && !isText && edits.some((edit) => !isStep(stepOf(edit, column), messages));
+  // On a store with data, the stored offset of each partition jumps once.
+  const mayJump = reason === STORED_OFFSET && cells.every(({ value = 0n }) => toNumber(value) >= FIRST_OFFSETS.min);
+  const growsLikeAmount =
+    isComputed && !isText && !mayJump && edits.some((edit) => !isStep(stepOf(edit, column), messages));
   if (reason !== undefined && !(growsLikeAmount && growsInSteps(reason))) return guessed(name, reason);
   const isCode = isStatus(column) && !isComputed && cells.every(({ text }) => /^-?\d$/.test(text));
   if (!isText && !isCode) return unaccounted(name, IRREGULAR);

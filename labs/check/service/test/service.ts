@@ -38,7 +38,10 @@ const consumer = new Consumer(realPorts(), {
   ...(has('static') ? { 'group.instance.id': 'billing-0' } : {}),
 });
 consumer.subscribe([has('other-topic') ? 'payments' : 'orders'], {
-  onPartitionsAssigned: (partitions) => void (has('seek-to-end') && consumer.seekToEnd(partitions)),
+  onPartitionsAssigned: (partitions) => {
+    if (has('seek-to-end')) void consumer.seekToEnd(partitions);
+    if (process.env.SEEK) for (const each of partitions) consumer.seek(each, Number(process.env.SEEK));
+  },
 });
 
 /** Does not use `fetch`, whose code takes long to load. The checks start this service hundreds of times. */

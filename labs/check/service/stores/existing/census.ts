@@ -10,7 +10,7 @@ const NUMBER = /\d{6,}/g;
 const EXACT_DIGITS = 15;
 const NUMBERS_MAX = 1_000_000;
 /** These fit a 32-bit column. They are above the numbers of ids, and below the current time in seconds. */
-const FIRST_OFFSETS = { min: 1_000_000_000, max: 1_500_000_000, step: 10_000 };
+export const FIRST_OFFSETS = { min: 1_000_000_000, max: 1_500_000_000, step: 10_000 };
 /** More records than a check writes to one partition. */
 export const OFFSETS_PER_CHECK = 200_000;
 

@@ -58,10 +58,12 @@ export class Changes {
     const all = new Map([...before.collections, ...after.collections].map((each) => [idOf(each), each]));
     for (const { store, name, schema } of all.values()) {
       const [old, now] = [collectionIn(before, store, name), collectionIn(after, store, name)];
+      // A table that has grown large during the check, as by --seed, has only new rows.
+      if (isEmpty(old) && now.originals !== undefined) continue;
       const place = { store, name, unit: schema.unit ?? 'row' };
       const usage = usageIn(after, store, name);
       const onlyAdds = usage !== undefined && !mayChange(usage);
-      const isComparable = (old.originals === undefined) === (now.originals === undefined) || isEmpty(old);
+      const isComparable = (old.originals === undefined) === (now.originals === undefined);
       const hasHidden = now.originals === 'unknown' || Boolean(old.unlisted || now.schema.coverage || now.problem);
       const isWritten = usage !== undefined || old.digest !== now.digest;
       if (!onlyAdds && (!isComparable || (hasHidden && isWritten))) this.noteUnknown(place);

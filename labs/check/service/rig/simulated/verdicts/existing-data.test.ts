@@ -123,5 +123,17 @@ test.for([57, 1_600_000_000, 9e9])('a service that skips records up to its store
     }),
   );
   const store = databaseWith({ offsets: [0, 1].map((id) => ({ id, offset })) });
-  expect((await simulate(script, KILL, store)).verdict).toBe('pass');
+  for (const firstOffset of [undefined, 0])
+    expect((await simulate(script, { ...KILL, firstOffset }, store)).verdict).toBe('pass');
+});
+
+test('a stored offset that is computed from its old value is set aside, although it jumps', async () => {
+  const script = sink(({ db }, { id, partition, offset }) =>
+    db.transaction(async (tx) => {
+      const [row] = await tx.select('offsets', { where: { id: partition } });
+      await tx.claim('charges', { id });
+      await tx.add('offsets', partition, 'offset', offset - Number(row?.offset ?? 0));
+    }),
+  );
+  expect((await simulate(script, { ...KILL, partitions: 4 }, databaseWith({ accounts }))).reason).toBeNull();
 });
