@@ -1,10 +1,11 @@
 // The contract of every peer and driver, against the real server: no loss, no duplicates, order within a partition
-// where the system promises it, and durability after a kill.
+// where the system promises it, durability after a kill, and no port outside loopback.
 //
 // MQLAB_PEERS=NAME,NAME selects some peers.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { exposedPorts } from '@mqlab/core/test/listening.ts';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from './peer.ts';
 import { PEERS } from './peers.ts';
@@ -62,6 +63,7 @@ function conforms(peers: readonly Peer[]): void {
     expect(server.startMs).toBeGreaterThan(0);
     for (const user of users) await user.beforeKill(server);
     await new Promise((resolve) => setTimeout(resolve, topicAgeMs));
+    expect(exposedPorts(server.pids)).toEqual([]);
     for (const pid of server.pids) process.kill(pid, 'SIGKILL');
     await server.stop();
     await expectExit(server);

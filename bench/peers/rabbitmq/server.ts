@@ -81,7 +81,11 @@ export function nodeCommand(node: RabbitmqNode): ServerCommand {
       RABBITMQ_MNESIA_BASE: at('mnesia'),
       RABBITMQ_LOG_BASE: at('log'),
       RABBITMQ_PID_FILE: at('pid'),
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '-kernel inet_dist_use_interface {127,0,0,1}',
+      // Inherited values could open further ports.
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '',
+      RABBITMQ_ENABLED_PLUGINS: '',
+      // Also for rabbitmqctl, and for the short-lived node with which the server looks for its port mapper.
+      ERL_AFLAGS: '-kernel inet_dist_use_interface {127,0,0,1}',
       ERL_EPMD_PORT: `${epmdPort}`,
       ERL_EPMD_ADDRESS: '127.0.0.1',
       // Makes the script exec the node, so that there is one process and it receives SIGTERM.

@@ -3,12 +3,17 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { startServers } from '../../start-server.ts';
+import { runTool } from '../../toolchains/build.ts';
 import { findJars, pomVersion } from '../maven.ts';
 import type { Found, PeerStart, RunningPeer } from '../peer.ts';
 
 const pom = new URL('pom.xml', import.meta.url);
+const plugin = new URL('NoReplication.java', import.meta.url);
+/** Also present in runtimes that have no `javac` command. Its classes suit the JVM that loads them. */
+const compiler = 'jdk.compiler';
 /** The packages that RocketMQ's start scripts open on Java 17. */
 const javaOpens = [
   '--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED',
@@ -23,8 +28,8 @@ const startMsMax = 120_000;
 const stopMsMax = 20_000;
 
 export function findRocketmq(): Found {
-  if (spawnSync('java', ['-version'], { stdio: 'ignore' }).status !== 0)
-    return { isThere: false, why: 'RocketMQ needs Java. Install it with: apt-get install openjdk-17-jre-headless' };
+  if (spawnSync('java', ['--describe-module', compiler], { stdio: 'ignore' }).status !== 0)
+    return { isThere: false, why: 'RocketMQ needs a JDK. Install it with: apt-get install openjdk-17-jdk-headless' };
   const jars = findJars(pom);
   return 'missing' in jars
     ? { isThere: false, why: `RocketMQ: ${jars.missing}` }
@@ -34,15 +39,14 @@ export function findRocketmq(): Found {
 interface RocketmqStart extends PeerStart {
   /** Additional broker settings. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
-  /** Additional class path entries. */
-  readonly plugins?: readonly string[];
 }
 
 export async function startRocketmq(start: RocketmqStart): Promise<RunningPeer & { readonly nameServer: string }> {
-  const { dataDir, flushBeforeAck, settings, plugins = [] } = start;
+  const { dataDir, flushBeforeAck, settings } = start;
   const jars = findJars(pom);
   if ('missing' in jars) throw new Error(jars.missing);
   const at = (name: string): string => join(dataDir, name);
+  await buildPlugin(at('plugin'), jars.classpath);
   const [namePort] = (await freePorts(1)) as [number];
   const [port, replicationPort] = await brokerPorts();
   mkdirSync(at('conf'), { recursive: true });
@@ -78,7 +82,7 @@ export async function startRocketmq(start: RocketmqStart): Promise<RunningPeer &
     `-Drocketmq.home.dir=${dataDir}`,
     `-Drmq.logback.configurationFile=${at('conf/logback.xml')}`,
     '-cp',
-    [jars.classpath, ...plugins].join(delimiter),
+    [jars.classpath, at('plugin')].join(delimiter),
     main,
     '-c',
     at(configuration),
@@ -103,6 +107,17 @@ export async function startRocketmq(start: RocketmqStart): Promise<RunningPeer &
     },
   ]);
   return { address: `127.0.0.1:${port}`, nameServer: `127.0.0.1:${namePort}`, ...servers };
+}
+
+/** RocketMQ has no setting for the address of its replication port, so a plugin keeps that port closed. */
+async function buildPlugin(directory: string, classpath: string): Promise<void> {
+  const services = join(directory, 'META-INF/service');
+  mkdirSync(services, { recursive: true });
+  writeFileSync(join(services, 'org.apache.rocketmq.store.ha.HAService'), 'NoReplication\n');
+  // Only the launcher expands the wildcard in the class path. The compiler inherits it.
+  const args = ['-cp', classpath, 'com.sun.tools.javac.Main', '-proc:none', '-d', directory, fileURLToPath(plugin)];
+  const { code, text } = await runTool('java', args, startMsMax);
+  if (code !== 0) throw new Error(`Cannot compile the plugin that keeps RocketMQ on loopback:\n${text}`);
 }
 
 /** Finds three consecutive free ports. The broker implicitly uses the lowest for its VIP channel. */

@@ -1,6 +1,5 @@
 /** Runs the Java programs of `app/` against a temporary RocketMQ broker and PostgreSQL server. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { findRocketmq, startRocketmq } from '@mqlab/bench/peers/rocketmq/server.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { type RunningServer, startServer } from '@mqlab/bench/start-server.ts';
@@ -40,12 +39,7 @@ async function runOnServers(classpath: string): Promise<Results> {
   try {
     const postgres = await startPostgres();
     running.push(postgres);
-    const rocketmq = await startRocketmq({
-      dataDir,
-      flushBeforeAck: false,
-      settings: INTERVALS,
-      plugins: noReplicationPlugin(dataDir, classpath),
-    });
+    const rocketmq = await startRocketmq({ dataDir, flushBeforeAck: false, settings: INTERVALS });
     running.push(rocketmq);
     const { host, pathname, username } = new URL(postgres.url);
     const properties = Object.entries({
@@ -66,14 +60,6 @@ async function runOnServers(classpath: string): Promise<Results> {
     for (const each of running.toReversed()) await each.stop();
     removeScratch(dataDir);
   }
-}
-
-/** Returns the class path entries with which the broker loads `app/NoReplication.java`. */
-function noReplicationPlugin(dataDir: string, classpath: string): string[] {
-  const services = join(dataDir, 'plugin/META-INF/service');
-  mkdirSync(services, { recursive: true });
-  writeFileSync(join(services, 'org.apache.rocketmq.store.ha.HAService'), 'NoReplication\n');
-  return [join(dataDir, 'plugin'), classpath.split(delimiter)[0]!];
 }
 
 async function killProducer(start: StartProgram): Promise<Results['orders']> {

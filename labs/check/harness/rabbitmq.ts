@@ -53,13 +53,9 @@ export async function startSharedRabbitmq(count: number, more: object = {}): Pro
     },
     async exportDefinitions() {
       const exported = join(mkdtempSync(join(dataDir, 'export-')), 'definitions.json');
-      const env = {
-        ...process.env,
-        ...command.env,
-        RABBITMQ_CTL_ERL_ARGS: command.env!.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS,
-      };
+      const env = { ...process.env, ...command.env, detached: '' };
       const control = join(dirname(command.command), 'rabbitmqctl');
-      await promisify(execFile)(control, ['export_definitions', exported], { env: { ...env, detached: '' } });
+      await promisify(execFile)(control, ['export_definitions', exported], { env });
       return readFileSync(exported, 'utf8');
     },
     async stop() {

@@ -2,6 +2,7 @@
 import { type SpawnOptions, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { exposedPorts } from '@mqlab/core/test/listening.ts';
 
 const OUTPUT_CHARACTERS_MAX = 4000;
 
@@ -26,9 +27,12 @@ export async function startServerProcess(
   const server = spawn(program!, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = new Promise<void>((resolve) => server.once('close', () => resolve()));
   const stop = async (): Promise<void> => {
+    // Some servers open further ports after they are ready.
+    const exposed = exposedPorts([server.pid!]);
     server.kill('SIGKILL');
     await exited;
     rmSync(directory, { recursive: true, force: true });
+    if (exposed.length > 0) throw new Error(`${program} listened outside loopback, on port ${exposed.join(', ')}`);
   };
   let output = '';
   await new Promise<void>((resolve, reject) => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, type ForeignBroker, owned, skipped, startBroker } from '../../foreign/harness.ts';
+import { exposedPorts } from '../../listening.ts';
 import { type JavaProcess, javaApplication, runJava } from '../java-application.ts';
 
 const application = owned
@@ -57,7 +58,13 @@ describe.skipIf(missing !== undefined && skipped('Kafka Connect', missing))(
       writeFileSync(path('worker.properties'), settings.join('\n'));
       const started = runJava(application, 'connect.Worker', [path('worker.properties')]);
       worker = started;
-      return eventually('the worker', () => started.lines.find((line) => line.startsWith('http')), WAIT_MS_MAX);
+      const url = await eventually(
+        'the worker',
+        () => started.lines.find((line) => line.startsWith('http')),
+        WAIT_MS_MAX,
+      );
+      expect(exposedPorts([started.child.pid!])).toEqual([]);
+      return url;
     }
 
     beforeAll(async () => {

@@ -4,6 +4,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kafkaClasspath, tools } from '@mqlab/core/test/foreign/java.ts';
+import { exposedPorts } from '@mqlab/core/test/listening.ts';
 
 const WAIT_MS_MAX = 400_000;
 const ROUNDS = 5;
@@ -31,6 +32,7 @@ export class Session {
     const server = (this.server = this.start([...this.#command, '--port', this.address.split(':')[1]!]));
     await this.until(() => server.stdout.endsWith('\n') && server.stderr.includes('Ctrl-C'));
     this.address = /^ready (127\.0\.0\.1:\d+)\n$/.exec(server.stdout)![1]!;
+    assert.deepEqual(exposedPorts([server.process.pid!]), []);
   }
 
   start([file, ...args]: readonly string[]): Child {
