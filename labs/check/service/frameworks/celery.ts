@@ -9,6 +9,7 @@ export const celery: Framework = {
   dependency: /\bcelery\b/i,
   // Keys that end in a UUID are grouped as `celery-*`. Each result is also published under its key.
   state: ['celery-\\*', 'channel celery-*', 'celery-task*-meta-*', 'celery_task*meta*', 'django_celery_results_*'],
+  brokerSetting: /(broker(_url)?|\s-b)\b\W{1,4}[^,\s]{1,40}/gi,
   transports: [
     {
       broker: RABBITMQ,

@@ -8,6 +8,7 @@ export const dramatiq: Framework = {
   command: /(^|[\s/])(dramatiq(-gevent)?\s+[\w$"'-]|rundramatiq\b)/,
   dependency: /dramatiq\b/i,
   state: ['django_dramatiq_task*'],
+  brokerSetting: /\b\w{1,20}Broker\b/g,
   transports: [
     {
       broker: RABBITMQ,

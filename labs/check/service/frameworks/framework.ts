@@ -12,6 +12,8 @@ export interface Framework {
   readonly dependency?: RegExp;
   /** The tables and keys in which it records tasks, as patterns of `--ignore`. A failed task writes them too. */
   readonly state?: readonly string[];
+  /** Matches each place that selects its broker, in a command, a module or an env file. */
+  readonly brokerSetting?: RegExp;
   readonly transports: readonly Transport[];
 }
 

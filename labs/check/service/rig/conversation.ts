@@ -145,7 +145,7 @@ export class Conversation {
   readonly clock: Clock;
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
-  readonly guards = new Guards();
+  guards = new Guards();
   shift = new OffsetShift();
   readonly overwrites = new Overwrites();
   readonly background = new Background();

@@ -23,6 +23,7 @@ import { Entities } from './entities.ts';
 import type { Machine } from './machine.ts';
 import type { Settings } from './setup.ts';
 import { targetsOf } from './stores.ts';
+import { TaskQueues } from './task-queues.ts';
 
 /** A larger checkpoint is a time in milliseconds. */
 const STORED_OFFSET_MAX = 1e11;
@@ -30,6 +31,7 @@ const STORED_OFFSET_MAX = 1e11;
 export class ExistingData {
   readonly census = new Census();
   readonly changes: Changes;
+  readonly tasks: TaskQueues;
   readonly #settings: Settings;
   readonly #conversation: Conversation;
   readonly #machine: Machine;
@@ -49,6 +51,16 @@ export class ExistingData {
     this.#conversation = conversation;
     this.#machine = machine;
     this.changes = settings.changes ?? new Changes();
+    this.tasks = new TaskQueues(settings, conversation, {
+      targets: targetsOf(settings, machine),
+      // The start that finds the topic takes no census.
+      mayHaveData: () =>
+        !this.census.isEmpty ||
+        [...this.#before.values()].some(({ collections }) =>
+          collections.some(({ entries, unlisted, problem }) => entries.length > 0 || unlisted || problem),
+        ),
+      onGap: (subject, reason) => this.#noteGap(subject, reason),
+    });
   }
 
   get gaps(): string[] {
@@ -74,6 +86,8 @@ export class ExistingData {
     }
     if (this.#unidentified.size > 0) this.census.isComplete = false;
     this.#conversation.guards.onProtocol = (name, protocol) => this.#onProtocol(name, protocol);
+    await this.tasks.open();
+    this.#conversation.guards.otherwise = (...call) => this.tasks.check(...call);
   }
 
   /**
@@ -103,6 +117,7 @@ export class ExistingData {
 
   /** Counts the changes. Call it when the service has stopped. */
   async close(): Promise<void> {
+    await this.tasks.close();
     await Promise.all(this.#opening.values());
     for (const name of this.census.isEmpty ? [] : this.#unused)
       this.#noteGap(name, 'no request passed through its proxy');

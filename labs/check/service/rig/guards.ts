@@ -9,6 +9,9 @@ export class Guards {
   refusal: string | undefined;
   /** Sees what the service speaks. The requests wait for the promise, which may add a guard, and must not reject. */
   onProtocol: (dependency: string, protocol: ProtocolName) => Promise<void> | undefined = () => undefined;
+  /** Decides on each request that no guard in `all` has held. */
+  otherwise: (dependency: string, request: Request, protocol: ProtocolName) => ReturnType<Guard['check']> = () =>
+    undefined;
   readonly #allowed = new WeakSet<Request>();
 
   /** Undefined if the requests may be forwarded now. Otherwise it resolves with whether to call it again. */
@@ -16,9 +19,9 @@ export class Guards {
     const opening = this.onProtocol(dependency, protocol);
     if (opening !== undefined) return opening.then(() => true);
     const guard = this.all.get(dependency);
-    if (guard === undefined) return undefined;
     for (const request of requests) {
-      const decision = this.#allowed.has(request) ? undefined : guard.check(request);
+      if (this.#allowed.has(request)) continue;
+      const decision = guard?.check(request) ?? this.otherwise(dependency, request, protocol);
       if (decision !== undefined) return this.#await(decision, request, dependency);
       this.#allowed.add(request);
     }

@@ -17,6 +17,8 @@ export class Instance {
   readonly positions = new Map<string, number>();
   /** The ports at which it reaches mqlab. */
   readonly ports = new Set<number>();
+  /** The stores that it has reached through a guard, but not through a dependency's proxy. */
+  readonly detours = new Set<string>();
   isAlive = true;
   isPaused = false;
   /** mqlab has asked it to end. */

@@ -15,6 +15,7 @@ import type { Broker, BrokerProxy } from './broker.ts';
 import type { Processes } from './child.ts';
 import { Conversation } from './conversation.ts';
 import { DependencyProxy } from './dependency-proxy.ts';
+import { Detours } from './detours.ts';
 import {
   addressesOf,
   environmentOf,
@@ -29,6 +30,7 @@ import type { Machine } from './machine.ts';
 import { Messages } from './messages.ts';
 import { openRelay, type Relay } from './relay.ts';
 import type { Service, Settings } from './setup.ts';
+import type { TaskQueues } from './task-queues.ts';
 
 /** The name of the dependency at `{http}`. */
 export const HTTP_CHANNEL = 'downstream';
@@ -41,6 +43,7 @@ export interface Surroundings {
   readonly conversation: Conversation;
   readonly machine: Machine;
   readonly processes: Processes;
+  readonly existingData?: { readonly tasks: TaskQueues };
   readonly httpPort: number | undefined;
   /** A port that resets every connection, in place of a broker that the check does not use. */
   readonly closedPort?: number | undefined;
@@ -63,22 +66,28 @@ export async function launch(
   const proxies = await openProxies(instance, service, around);
   const { addresses } = instance;
   const { command } = service;
+  const { conversation, machine } = around;
+  const tasks = settings.ownsStores ? undefined : around.existingData?.tasks;
+  const detours = tasks && new Detours({ settings, conversation, network: machine.network, tasks, instance });
   try {
     const filled =
       typeof command === 'string'
         ? fillCommand(command, addresses)
         : { command: command.map((word) => substitute(word, addresses)), env: {} };
+    const env = { ...environmentOf(settings, addresses, service, machine.env), ...filled.env };
     instance.child = processes.start(
-      filled.command,
-      { ...environmentOf(settings, addresses, service, around.machine.env), ...filled.env },
+      (await detours?.command(filled.command)) ?? filled.command,
+      (await detours?.environment(env)) ?? env,
       service.cwd,
     );
   } catch (error) {
+    detours?.close();
     await proxies.close();
     throw error;
   }
   instance.ended = watch(instance, around).then(async () => {
     await instance.clock.sleep(DRAIN_MS);
+    detours?.close();
     await proxies.close();
     if (instance.isAbandoned) return;
     await Promise.all(proxies.writes);

@@ -1,7 +1,7 @@
 /**
  * Watches for connections that do not go through a proxy. No fault reaches them, and no write on them is seen.
  *
- * Invariant: mqlab never connects to such an address. It therefore takes any unknown one for a database.
+ * Invariant: mqlab never probes such an address. It therefore takes any unknown one for a database.
  */
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
@@ -116,8 +116,8 @@ export class Bypasses {
       ]),
       settings.port,
     ]);
-    const seen = [...this.#watched.values()]
-      .flatMap(({ remotes }) => [...remotes])
+    const seen = [...this.#watched]
+      .flatMap(([{ detours }, { remotes }]) => [...remotes, ...detours])
       .filter((each) => !own.has(portOf(each)));
     const isProxied = ({ address }: Dependency): boolean =>
       dependencies.some((each) => hasPort(each, address.port) && conversation.traits.protocols.has(each.name));
@@ -143,7 +143,14 @@ function hasPort({ addresses }: Dependency, port: number): boolean {
 export function bypassesOf({ rig }: Search): string[] {
   const own = rig.running.flatMap(({ ports, addresses }) => [...ports, Number(addresses.port)]);
   const allowed = new Set([...own, rig.settings.port ?? 0]);
-  return [...new Set(rig.running.flatMap(({ child }) => rig.machine.connectionsOf?.(child)?.bypassing(allowed) ?? []))];
+  return [
+    ...new Set(
+      rig.running.flatMap(({ child, detours }) => [
+        ...(rig.machine.connectionsOf?.(child)?.bypassing(allowed) ?? []),
+        ...detours,
+      ]),
+    ),
+  ];
 }
 
 /** A sentence to append to the advice for a bypass, if a proxy can listen on that address. */

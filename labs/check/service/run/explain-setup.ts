@@ -70,6 +70,8 @@ function startProblem(rig: Rig, instance: Instance): Problem {
       text: `${service} did not start: it ${exit}. Check the command after --.`,
       symptom: { type: 'not-started', error: instance.startError },
     };
+  const { explanation } = rig.existingData.tasks;
+  if (explanation !== undefined && apis.size === 0 && send === undefined) return { text: `${service} ${explanation}` };
   if (exit !== null) {
     const hasConnected = apis.size > 0;
     const when = hasConnected

@@ -104,6 +104,7 @@ async function startWithoutOffsets(rig: Rig): Promise<void> {
 
 async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
   const { rig, feed } = search;
+  rig.existingData.tasks.begin();
   if (!isReset) await rig.reset().then(async () => rig.conversation.messages.avoid(await listedEffects(rig)));
   await rig.prepare('--seed', rig.settings.seed);
   if (!feed.source.isLog) await awaitFirstSend(search);

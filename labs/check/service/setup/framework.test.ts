@@ -48,7 +48,7 @@ test("without --task, a project's dependency does not make a service a worker", 
 
 test.for<[ServiceCheck, string]>([
   [{}, 'A Celery worker needs --task NAME'],
-  [{ task: 'a', broker: 'kafka' }, 'Add --broker rabbitmq'],
+  [{ task: 'a', broker: 'kafka' }, 'If the worker uses RabbitMQ, add --broker rabbitmq'],
   [{ task: 'a', command: './start' }, 'Add --framework with one of: celery, dramatiq, nestjs'],
   [{ task: 'a', framework: 'rq' }, '--framework rq: expected celery or'],
   [{ task: ' ' }, 'expected the name of a task'],
@@ -135,4 +135,14 @@ test('an unregistered task is an error only if it is the one that mqlab sends', 
     rejectionIn("Received unregistered task of type 'mail.send'.", frameworkNamed('celery'), settingsIn({ task }));
   expect(about('mail.send')).toContain('has no handler with that name');
   expect(about('send')).toBeUndefined();
+});
+
+test.for<[string, Record<string, string>]>([
+  ['dramatiq billing', { 'billing.py': 'set_broker(RedisBroker(url=URL))' }],
+  [CELERY, { 'billing.py': 'Celery(broker=os.environ["REDIS_URL"])' }],
+  [CELERY, { '.env': 'CELERY_BROKER_URL=sqla+postgresql://localhost/shop' }],
+])('the worker "%s" on a store is not told to add --broker', ([command, files]) => {
+  expect(() => settingsIn({ command, task: 'a', broker: 'kafka' }, files)).toThrow(
+    /from a store, so it was not started.$/,
+  );
 });

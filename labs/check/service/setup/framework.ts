@@ -15,6 +15,7 @@ import { uses } from '../rig/environment.ts';
 import { names } from '../rig/expectations.ts';
 import type { Service, Step } from '../rig/setup.ts';
 import { exampleMessageOf, hasArguments, missingTaskText } from '../rig/tasks.ts';
+import { SERVERS } from '../stores/list.ts';
 import { fail } from './option-types.ts';
 
 const PROJECT_FILE = /^(package\.json|pyproject\.toml|Pipfile|setup\.(py|cfg)|requirements.*\.(txt|in))$/;
@@ -37,7 +38,10 @@ export function withFramework(options: ServiceCheck, services: readonly Service[
   if (transport === undefined) {
     if (hasOwnMessages && options.framework === undefined) return options;
     const other = framework.transports[0]!.broker;
-    return fail(`mqlab checks ${framework.name} only on ${other}. Add --broker ${other.toLowerCase()}.`);
+    const advice = services.some((each) => isOnStore(framework, each, other))
+      ? 'This worker takes its tasks from a store, so it was not started.'
+      : `If the worker uses ${other}, add --broker ${other.toLowerCase()}.`;
+    return fail(`mqlab checks ${framework.name} only on ${other}. ${advice}`);
   }
   const port = options.port ?? (tasks.length > 0 ? defaultPortOf(transport, services[0]!, broker) : undefined);
   const known = { ...options, framework: framework.id, ...(port !== undefined && { port }) };
@@ -85,6 +89,19 @@ function defaultPortOf({ defaultAddress }: Transport, service: Service, { addres
   const modules = scriptsOf(words, service.cwd).flatMap(({ path, text }) => (path.endsWith('.sh') ? [] : text));
   const isDefault = modules.length > 0 && ![...words, ...modules].some((text) => defaultAddress.unless.test(text));
   return isDefault ? defaultAddress.port : undefined;
+}
+
+/** This only selects the advice. `rig/task-queues.ts` protects the tasks. */
+function isOnStore({ brokerSetting }: Framework, { command, cwd, env }: Service, broker: string): boolean {
+  const words = wordsOf(command, cwd);
+  const text = [
+    words.join(' '),
+    ...scriptsOf(words, cwd).map((each) => each.text),
+    ...Object.entries(env).map((each) => each.join('=')),
+    readTextIfAny(resolve(cwd, '.env')),
+  ].join('\n');
+  const selected = (brokerSetting && text.match(brokerSetting)?.join(' ')) ?? '';
+  return SERVERS.some(({ mentions }) => mentions.test(selected)) && !text.toLowerCase().includes(broker.toLowerCase());
 }
 
 function startedBy({ command, cwd }: Service): Framework | undefined {

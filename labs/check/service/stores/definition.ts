@@ -1,8 +1,9 @@
 /** What `NAME/definition.ts` says about a store. The engine asks it for a property, and never for its name. */
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
-import type { Protocol } from '../protocols/protocol.ts';
+import type { Protocol, Request } from '../protocols/protocol.ts';
 import type { Guard, GuardContext } from './existing/guard.ts';
+import type { QueueContext, QueueGuard } from './queue-guard.ts';
 import type { Login, Store } from './store.ts';
 
 /** The syntaxes of connection strings that `address.ts` reads. */
@@ -86,6 +87,10 @@ export interface ServerStore extends Product {
   /** Loads its driver only now. */
   open(login: Login): Promise<Store>;
   openGuard?(login: Login, context: GuardContext): Promise<Guard>;
+  /** For a store that has queues. It must not reject, even if the login does not work. */
+  openQueueGuard?(login: Login, context: QueueContext): Promise<QueueGuard>;
+  /** Whether a request takes whichever entries are next, as a worker does. */
+  claimsTask?(request: Request): boolean;
   /** Its reader lists only what the service has written. Its guard takes the census, and counts the changes. */
   readonly readsOnlyWrites?: true;
   /** Replaces parts of the login. `given` is what is in the connection string. */

@@ -42,6 +42,9 @@ export const mongodb: ServerStore = {
     matches: (response) => response.length > 16 && response.readInt32LE(12) === 2013,
   },
 
+  // A lock or a counter names its document, and needs no order.
+  claimsTask: ({ shape, role, bytes }) =>
+    /^findAndModify /i.test(shape) && (role === 'delete' || bytes.includes('\x03sort\0')),
   open: async (login) => (await import('./reader.ts')).open(login),
   // The database in a URL is often only the one that has the user.
   login: ({ database, options }, variable) => ({

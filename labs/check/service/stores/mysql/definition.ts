@@ -1,5 +1,6 @@
 import { passwordAfter } from '../../protocols/masking.ts';
 import { type ServerStore, SQL_PREFIXES } from '../definition.ts';
+import { claimsRows } from '../queue-guard.ts';
 import { protocol } from './decoder.ts';
 
 export const mysql: ServerStore = {
@@ -32,6 +33,7 @@ export const mysql: ServerStore = {
     matches: (response) => response.length > 20 && protocol.matches(response) === 'yes',
   },
 
+  claimsTask: claimsRows,
   open: async (login) => (await import('./reader.ts')).open(login),
   needsUser: true,
   readsAllDatabases: true,

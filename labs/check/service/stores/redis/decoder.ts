@@ -1,5 +1,6 @@
 /** Redis's RESP2 and RESP3. A request is one command. A connection that subscribes or monitors becomes opaque. */
 
+import { attempt } from '../../attempt.ts';
 import { isSecretName, MASK } from '../../protocols/masking.ts';
 import {
   type Access,
@@ -75,6 +76,14 @@ export const protocol: Protocol = {
   open: (mask) => new RedisSession(mask),
 };
 
+/** What the server gets in place of a request, as its guard has decided. */
+export const substitutes = new WeakMap<Request, Buffer>();
+
+/** The command and its arguments, in latin1. Empty for a request that was not decoded. */
+export function argumentsOf({ bytes }: Request): string[] {
+  return attempt(() => readFrame(bytes))?.leaves.map((each) => each.toString('latin1')) ?? [];
+}
+
 class RedisSession implements Session {
   inTransaction = false;
   continuesAs?: 'tcp';
@@ -147,7 +156,7 @@ class RedisSession implements Session {
   }
 
   toServer(request: Request): Buffer {
-    return this.#failures.get(request)?.substitute ?? request.bytes;
+    return this.#failures.get(request)?.substitute ?? substitutes.get(request) ?? request.bytes;
   }
 
   replace(bytes: Buffer): Replacement | null {

@@ -33,6 +33,7 @@ export const redis: ServerStore = {
   },
 
   open: async (login) => (await import('./reader.ts')).open(login),
+  openQueueGuard: async (login, context) => (await import('./guard.ts')).openQueueGuard(login, context),
   login: ({ database }, variable) => ({ database: database ?? variable('DATABASE', 'DB')?.match(/^\d+$/)?.[0] }),
   defaultDatabase: () => '0',
 };

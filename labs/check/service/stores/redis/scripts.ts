@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 export const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?\b/;
 const CALL = /\b(?:redis|server)\s*(?:\.\s*p?call\b(?:\s*\(\s*(["'])([\w.]+)\1\s*[,)])?|(?!\s*\.))/g;
 const SCRIPTS_MAX = 1000;
+const SOURCE_CHARACTERS_MAX = 64 * 1024;
 /** What Redis says at a write in a read-only call, and to a script that declares writes. */
 const WRITE_REFUSED =
   /-ERR (?:Write commands are not allowed from read-only scripts|Can not execute a script with write flag using \*_ro command)\./g;
@@ -11,20 +12,28 @@ const WRITE_REFUSED =
 const NO_READ_ONLY_CALLS = /^-ERR unknown command/;
 
 /** By SHA-1, which names the same script on every connection and server. */
-const known = new Map<string, readonly string[] | undefined>();
+const known = new Map<string, { readonly source?: string; readonly commands: readonly string[] | undefined }>();
 
 /** Remembers a script, and returns its commands. Undefined if it computes one, or declares flags. */
 export function commandsOfSource(source: string): readonly string[] | undefined {
   const names = [...source.matchAll(CALL)].map(([, , name]) => name?.toUpperCase());
   const commands = !source.startsWith('#!') && names.every((name) => name !== undefined) ? names : undefined;
-  if (known.size < SCRIPTS_MAX) known.set(createHash('sha1').update(source).digest('hex'), commands);
+  if (known.size < SCRIPTS_MAX)
+    known.set(createHash('sha1').update(source).digest('hex'), {
+      commands,
+      ...(source.length <= SOURCE_CHARACTERS_MAX && { source }),
+    });
   return commands;
 }
 
 /** The commands that a call of a script can run, if they are known. */
 export function commandsOfCall(command: string, script = ''): readonly string[] | undefined {
   if (command === 'EVAL') return commandsOfSource(script);
-  return command === 'EVALSHA' ? known.get(script.toLowerCase()) : undefined;
+  return command === 'EVALSHA' ? known.get(script.toLowerCase())?.commands : undefined;
+}
+
+export function sourceOfCall(command: string, script: string): string | undefined {
+  return command === 'EVAL' ? script : known.get(script.toLowerCase())?.source;
 }
 
 /** The same call as `EVAL_RO`, `EVALSHA_RO` or `FCALL_RO`. Redis then runs the script up to its first write. */
