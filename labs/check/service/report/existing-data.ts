@@ -22,7 +22,9 @@ export function firstOffsetLines({ conversation: { shift }, settings }: Rig): st
   if (shift.first === (settings.firstOffset ?? 0)) return [];
   if (settings.firstOffset !== undefined)
     return [`Offsets start at ${shift.first}, after those that the service has stored.`];
-  return [`The stores may have data, so offsets start at ${shift.first}. To change that, add --first-offset N.`];
+  return [
+    `The stores may have data, so offsets start at ${shift.first}. A lower --first-offset can replace that data.`,
+  ];
 }
 
 export function isUntouched({ existingData }: Reported): boolean {
@@ -32,7 +34,10 @@ export function isUntouched({ existingData }: Reported): boolean {
 export function dataLines(result: Reported): string[] {
   const { stores = [], changes = [], unguarded = [] } = result.existingData ?? {};
   if (changes.length === 0 && stores.length > 0)
-    return [`No existing data in ${stores.join(', ')} was changed or deleted.`, ...unguarded];
+    return [
+      `No existing data in ${stores.join(', ')} was changed or deleted. What the check added stays there.`,
+      ...unguarded,
+    ];
   const sizeOf = ({ changed, deleted }: ChangedEntries): number => changed + deleted;
   const sorted = changes.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const others = sorted.slice(COLLECTIONS_SHOWN_MAX);

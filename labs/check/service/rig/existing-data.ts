@@ -11,13 +11,14 @@
  */
 import { resolve } from 'node:path';
 import type { ProtocolName } from '../protocols/protocol.ts';
-import type { Snapshot } from '../stores/collection.ts';
+import type { Collection, Snapshot } from '../stores/collection.ts';
 import { Census, numbersIn, OFFSETS_PER_CHECK } from '../stores/existing/census.ts';
 import { Changes } from '../stores/existing/changes.ts';
 import type { GuardContext } from '../stores/existing/guard.ts';
 import { SERVERS } from '../stores/list.ts';
 import { State, type StoreTarget } from '../stores/state.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
+import { unqualified } from '../stores/wire.ts';
 import type { Conversation } from './conversation.ts';
 import { Entities } from './entities.ts';
 import type { Machine } from './machine.ts';
@@ -53,12 +54,7 @@ export class ExistingData {
     this.changes = settings.changes ?? new Changes();
     this.tasks = new TaskQueues(settings, conversation, {
       targets: targetsOf(settings, machine),
-      // The start that finds the topic takes no census.
-      mayHaveData: () =>
-        !this.census.isEmpty ||
-        [...this.#before.values()].some(({ collections }) =>
-          collections.some(({ entries, unlisted, problem }) => entries.length > 0 || unlisted || problem),
-        ),
+      mayHaveData: (tables) => this.#mayHaveData(tables),
       onGap: (subject, reason) => this.#noteGap(subject, reason),
     });
   }
@@ -77,7 +73,10 @@ export class ExistingData {
     const { dependencies, sqlite, cwd, unnamed } = this.#settings;
     const files = new Map([...(unnamed?.files ?? []), ...sqlite].map((path) => [resolve(cwd, path), path]));
     for (const name of unnamed?.servers ?? [])
-      this.#noteGap(name, `the service reaches it without a proxy. Add --dependency ${name}=ADDRESS`);
+      this.#noteGap(
+        name,
+        `it is not a dependency, so mqlab does not count its changes. Add --dependency ${name}=ADDRESS`,
+      );
     for (const target of targetsOf({ ...this.#settings, sqlite: [...files.values()] }, this.#machine)) {
       const product = dependencies.find(({ name }) => name === target.name)?.product;
       if (shared?.reads(target.name)) await this.#watch(target, shared);
@@ -130,6 +129,17 @@ export class ExistingData {
       }
       await state.close();
     }
+  }
+
+  /** @param tables Those that a request names. One that names none may reach any. */
+  #mayHaveData(tables: readonly string[]): boolean {
+    const all = [...this.#before.values()].flatMap(({ collections }) => collections);
+    const hasRows = ({ entries, unlisted, originals, problem, isView }: Collection): boolean =>
+      Boolean(entries.length || unlisted || originals || problem || isView);
+    const named = tables.map((table) => all.filter(({ name }) => unqualified(name) === unqualified(table)));
+    if (named.length > 0 && named.every(({ length }) => length > 0)) return named.flat().some(hasRows);
+    // The start that finds the topic takes no census.
+    return !this.census.isEmpty || all.some(hasRows);
   }
 
   #count(state: State, before: Snapshot, after: Snapshot): void {

@@ -22,7 +22,7 @@ const SCOPE = 'mqlab cannot check a worker that takes its tasks from a store';
 
 interface Stores {
   readonly targets: readonly StoreTarget[];
-  mayHaveData(): boolean;
+  mayHaveData(tables: readonly string[]): boolean;
   onGap(subject: string, reason: string): void;
 }
 
@@ -84,7 +84,7 @@ export class TaskQueues {
     }
     const isConnected = (): boolean => this.#isUnderWay() || this.#conversation.traits.apis.size > 0;
     if (isConnected() || this.#settings.send !== undefined || !server?.claimsTask?.(request)) return undefined;
-    if (!this.#stores.mayHaveData()) return undefined;
+    if (!this.#stores.mayHaveData(request.targets)) return undefined;
     this.#polled ??= name;
     return this.#until(isConnected, Infinity).then(() => undefined);
   }

@@ -122,7 +122,8 @@ export class OverwriteGuard<Named extends Intent> implements Guard {
     return (
       refused &&
       `The service tried to replace or delete ${refused.name} in ${this.#store}, which existed before the check. ` +
-        `mqlab did not forward the request. Give the check an empty ${container}.`
+        `mqlab did not forward the request. Give the check an empty ${container}. ` +
+        'A service that reuses names after a restart also replaces data in production.'
     );
   }
 }

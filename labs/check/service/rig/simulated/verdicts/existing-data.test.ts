@@ -137,3 +137,16 @@ test('a stored offset that is computed from its old value is set aside, although
   );
   expect((await simulate(script, { ...KILL, partitions: 4 }, databaseWith({ accounts }))).reason).toBeNull();
 });
+
+test('a service may drain its empty outbox before it connects to the broker, but gets no waiting task', async () => {
+  const script: Script = async (service) => {
+    for (const { id } of await service.db.select('jobs', { locks: true })) await service.db.delete('jobs', id!);
+    await credit(service);
+  };
+  const store = databaseWith({ accounts });
+  const jobs = store.databaseOf().table('jobs').rows;
+  expect((await simulate(script, KILL, store)).verdict).toBe('pass');
+  jobs.set(1, { id: 1 });
+  await expect(simulate(script, KILL, store)).rejects.toThrow('asks DB for tasks');
+  expect(jobs.size).toBe(1);
+});
