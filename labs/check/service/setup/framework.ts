@@ -98,7 +98,7 @@ function isOnStore({ brokerSetting }: Framework, { command, cwd, env }: Service,
     words.join(' '),
     ...scriptsOf(words, cwd).map((each) => each.text),
     ...Object.entries(env).map((each) => each.join('=')),
-    readTextIfAny(resolve(cwd, '.env')),
+    readHeadIfAny(resolve(cwd, '.env')),
   ].join('\n');
   const selected = (brokerSetting && text.match(brokerSetting)?.join(' ')) ?? '';
   return SERVERS.some(({ mentions }) => mentions.test(selected)) && !text.toLowerCase().includes(broker.toLowerCase());
