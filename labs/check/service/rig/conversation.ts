@@ -14,6 +14,7 @@ import type { Deed } from '../phrases/sentence.ts';
 import type { ProtocolName, Role, TransientError } from '../protocols/protocol.ts';
 import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { protocolNamed } from '../stores/list.ts';
+import type { Probes } from '../stores/login.ts';
 import { Wire } from '../stores/wire.ts';
 import { isErrorLine, shortLogLine } from '../text/log-line.ts';
 import type { Action } from './action.ts';
@@ -146,6 +147,7 @@ export class Conversation {
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
   guards = new Guards();
+  readonly probes: Probes = new Map();
   shift = new OffsetShift();
   readonly overwrites = new Overwrites();
   readonly background = new Background();

@@ -86,7 +86,13 @@ export class ExistingData {
     if (this.#unidentified.size > 0) this.census.isComplete = false;
     this.#conversation.guards.onProtocol = (name, protocol) => this.#onProtocol(name, protocol);
     await this.tasks.open();
-    this.#conversation.guards.otherwise = (...call) => this.tasks.check(...call);
+    this.#conversation.guards.otherwise = (name, request, protocol) => {
+      const isUnknown =
+        protocol === 'http' && !this.#watched.has(name) && dependencies.some((each) => each.name === name);
+      if (isUnknown && /^(PUT|DELETE) /.test(request.shape))
+        this.#noteGap(name, 'mqlab cannot read this server, on which the service replaces or deletes resources');
+      return this.tasks.check(name, request, protocol);
+    };
   }
 
   /**
@@ -167,9 +173,9 @@ export class ExistingData {
   /** Returns whether the dependency is a store that mqlab can read. */
   async #openReader(target: StoreTarget): Promise<boolean> {
     const { name } = target;
-    const { messages, wire } = this.#conversation;
+    const { messages, wire, probes } = this.#conversation;
     try {
-      const state = await State.open([{ ...target, isOnlyWatched: true }], this.#settings.cwd, messages, wire);
+      const state = await State.open([{ ...target, probes, isOnlyWatched: true }], this.#settings.cwd, messages, wire);
       this.#gaps.delete(name);
       if (state.withoutLogin.length > 0)
         this.#noteGap(name, `mqlab has no login for it. Add --reader ${name}=http://USER:PASSWORD@HOST:PORT`);

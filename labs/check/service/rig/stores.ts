@@ -48,10 +48,8 @@ export class Stores {
 
   /** @throws CheckSetupError if a store cannot be read. */
   static async open(settings: Settings, conversation: Conversation, machine: Machine): Promise<Stores> {
-    return new Stores(
-      await State.open(targetsOf(settings, machine), settings.cwd, conversation.messages, conversation.wire),
-      conversation,
-    );
+    const targets = targetsOf(settings, machine).map((each) => ({ ...each, probes: conversation.probes }));
+    return new Stores(await State.open(targets, settings.cwd, conversation.messages, conversation.wire), conversation);
   }
 
   /** Including those that are no longer judged. */
@@ -153,9 +151,9 @@ function namesRouteOf(dependency: string, { expectations, ignore = [], accept = 
 }
 
 /** With `--effects`, a store that speaks HTTP gives its own errors, even if mqlab has no login for it. */
-export async function recognizeApis({ dependencies }: Settings, { wire }: Conversation): Promise<void> {
+export async function recognizeApis({ dependencies }: Settings, { wire, probes }: Conversation): Promise<void> {
   for (const each of dependencies.filter(({ product }) => product === 'http')) {
-    const api = (await apiAt(each, each.address).catch(() => undefined))?.server.api;
+    const api = (await apiAt(each, each.address, probes).catch(() => undefined))?.server.api;
     if (api !== undefined) wire.apis.set(each.name, api);
   }
 }

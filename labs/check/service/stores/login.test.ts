@@ -9,6 +9,7 @@ import { settingsOf } from '../setup/settings.ts';
 import { parseDependency } from './address.ts';
 import { serverOf } from './login.ts';
 import { followed } from './test/followed.ts';
+import { guarded } from './test/guarded.ts';
 
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener);
@@ -59,4 +60,15 @@ test.for([
   const stores = await Stores.open(settings, (await proxied(SEARCH)).conversation, { env: {} } as Machine);
   await stores.close();
   expect(stores.unread).toEqual(unread);
+});
+
+test('an unknown HTTP server gets one GET /, and is reported as unguarded after a PUT', async () => {
+  const seen: string[] = [];
+  const address = await serve(({ method, url }, response) => response.end(String(seen.push(`${method} ${url}`))));
+  const { url, data } = await guarded(`http://${address}`);
+  await fetch(`${url}files`, { method: 'POST' });
+  expect(data.gaps).toEqual([]);
+  await fetch(`${url}files/1`, { method: 'PUT' });
+  expect(seen).toEqual(['GET /', 'POST /files', 'PUT /files/1']);
+  expect(data.gaps).toEqual([expect.stringContaining('DB is not guarded')]);
 });

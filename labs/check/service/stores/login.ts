@@ -1,6 +1,7 @@
 /** Works out which store a dependency is, and the credentials that are not in its connection string. */
 
 import { connect } from 'node:net';
+import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Dependency } from './address.ts';
 import type { ServerStore } from './definition.ts';
@@ -48,19 +49,26 @@ interface Recognized {
   readonly isHttp: boolean;
 }
 
+/** By address: the outcomes of `GET /`, so that a check sends it only once to a server that is up. */
+export type Probes = Map<string, Promise<Recognized | undefined>>;
+
 /** Undefined if the dependency is no supported store. Rejects if it has to be probed, and is unreachable. */
-export async function serverOf(dependency: Dependency, address: Address): Promise<Recognized | undefined> {
+export async function serverOf(
+  dependency: Dependency,
+  address: Address,
+  probes?: Probes,
+): Promise<Recognized | undefined> {
   const { name, product, text } = dependency;
   const named = SERVERS.find((each) => each.name === product);
   if (named !== undefined) {
     if (named.api === undefined || named.probe === undefined) return { server: named, isHttp: named.api !== undefined };
     // Its drivers use the same scheme for both protocols.
-    return (await apiAt(dependency, address).catch(() => undefined)) ?? { server: named, isHttp: false };
+    return (await apiAt(dependency, address, probes).catch(() => undefined)) ?? { server: named, isHttp: false };
   }
   if (product === 'http') {
     // Any other API may be started later, as by --reset.
     const mustBeUp = SERVERS.some(({ api, mentions }) => api !== undefined && mentions.test(name));
-    return apiAt(dependency, address).catch((error) => (mustBeUp ? Promise.reject(error) : undefined));
+    return apiAt(dependency, address, probes).catch((error) => (mustBeUp ? Promise.reject(error) : undefined));
   }
   if (product !== '' || /^(?!tcp:).*:\/\//i.test(text)) return undefined;
   const probed = SERVERS.filter(({ probe }) => probe !== undefined);
@@ -71,13 +79,21 @@ export async function serverOf(dependency: Dependency, address: Address): Promis
       probe!.matches(response),
     );
     if (found !== undefined) return { server: found, isHttp: false };
-    if (response.toString('latin1', 0, 5) === 'HTTP/') return apiAt(dependency, address).catch(() => undefined);
+    if (response.toString('latin1', 0, 5) === 'HTTP/') return apiAt(dependency, address, probes).catch(() => undefined);
   }
   return undefined;
 }
 
+export function apiAt(dependency: Dependency, address: Address, probes?: Probes): Promise<Recognized | undefined> {
+  const key = addressText(address);
+  const outcome = probes?.get(key) ?? probeApi(dependency, address);
+  probes?.set(key, outcome);
+  outcome.catch(({ code }: NodeJS.ErrnoException) => code === 'ECONNREFUSED' && probes?.delete(key));
+  return outcome;
+}
+
 /** Sends `GET /`. That has no credentials, so any certificate will do. */
-export async function apiAt({ requiresTls }: Dependency, address: Address): Promise<Recognized | undefined> {
+async function probeApi({ requiresTls }: Dependency, address: Address): Promise<Recognized | undefined> {
   const client = new HttpClient({ ...address, tls: requiresTls ? { rejectUnauthorized: false } : undefined });
   try {
     const response = await client.request('GET', '/', { timeoutMs: HTTP_PROBE_TIMEOUT_MS });

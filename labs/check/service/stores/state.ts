@@ -14,7 +14,7 @@ import type { ServerStore } from './definition.ts';
 import type { Census } from './existing/census.ts';
 import type { Guard, GuardContext } from './existing/guard.ts';
 import { FILE_STORE } from './list.ts';
-import { loginOf, serverOf } from './login.ts';
+import { loginOf, type Probes, serverOf } from './login.ts';
 import { maskSecrets } from './masking.ts';
 import { type Login, NoLoginError, type Scope, type Store, TableError, type Target } from './store.ts';
 import { isWritten, mayChange, usagesOf, Wire } from './wire.ts';
@@ -38,6 +38,7 @@ export interface StoreTarget {
   readonly isJudgedByRoute?: boolean;
   /** It is read only for its existing data. That must not change how its requests are decoded and judged. */
   readonly isOnlyWatched?: boolean;
+  readonly probes?: Probes | undefined;
   /** Default: the reader of its kind of server. */
   readonly open?: ((login: Login) => Promise<Store>) | undefined;
 }
@@ -235,7 +236,7 @@ export class State {
 }
 
 async function connect(
-  { name, text, isFile, env, database, product, open }: StoreTarget,
+  { name, text, isFile, env, database, product, probes, open }: StoreTarget,
   cwd: string,
 ): Promise<Source | 'no login' | undefined> {
   const named = { names: [name], label: name };
@@ -251,7 +252,8 @@ async function connect(
     const secrets = [...dependency.secrets];
     let place = `${address.host}:${address.port}`;
     try {
-      const { server, isHttp } = (await serverOf({ ...dependency, ...(product && { product }) }, address)) ?? {};
+      const { server, isHttp } =
+        (await serverOf({ ...dependency, ...(product && { product }) }, address, probes)) ?? {};
       if (server === undefined) return undefined;
       const login = { ...loginOf(dependency, address, server, env), ...(isHttp && { isHttp }) };
       secrets.push(login.password ?? '', login.token ?? '');
