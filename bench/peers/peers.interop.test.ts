@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exposedPorts } from '@mqlab/core/test/listening.ts';
 import { afterAll, describe, expect, test, vi } from 'vitest';
+import { QUICK_JVM_ANY_GC } from '../toolchains/jvm.ts';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from './peer.ts';
 import { PEERS } from './peers.ts';
 import { rabbitmqPeers } from './rabbitmq/peers.ts';
@@ -28,7 +29,7 @@ const topicAgeMs = 4_000;
 process.env.ERL_FLAGS ??= '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none';
 
 // These JVMs live for seconds, so the optimizing compiler only costs CPU time.
-process.env.JAVA_TOOL_OPTIONS ??= '-XX:TieredStopAtLevel=1';
+process.env.JAVA_TOOL_OPTIONS ??= QUICK_JVM_ANY_GC.join(' ');
 
 const installed: Peer[] = [];
 for (const peer of PEERS) {

@@ -3,12 +3,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
+import { QUICK_JAVAC } from './jvm.ts';
 
 const OFFLINE_MS_MAX = 60_000;
 const ONLINE_MS_MAX = 180_000;
 const COMPILE_MS_MAX = 90_000;
-/** javac runs briefly, so it gains nothing from the optimizing compiler. */
-const JAVAC_JVM = ['-J-XX:TieredStopAtLevel=1'];
 const JAVAC_FLAGS = ['-parameters', '-encoding', 'UTF-8', '-Xlint:all,-processing,-serial,-classfile', '-proc:none'];
 
 export type JavaApplication = { readonly classpath: string } | Missing;
@@ -19,7 +18,8 @@ export type JavaApplication = { readonly classpath: string } | Missing;
  * @throws If the sources do not compile.
  */
 export async function javaApplication(directory: string, others: readonly string[] = []): Promise<JavaApplication> {
-  if ((await runTool('javac', ['-version'], OFFLINE_MS_MAX)).code !== 0)
+  // With -J-version, the JVM exits before it loads the compiler.
+  if ((await runTool('javac', ['-J-version'], OFFLINE_MS_MAX)).code !== 0)
     return { missing: 'javac is not installed. Run: apt-get install default-jdk-headless' };
   const jars = await resolveJars(join(directory, 'pom.xml'));
   return 'missing' in jars ? jars : compile([directory, ...others], jars.classpath);
@@ -62,7 +62,7 @@ async function compile(directories: readonly string[], classpath: string): Promi
     .sort();
   const classes = cachePath('classes', [classpath, ...sources.map((path) => readFileSync(path, 'utf8'))]);
   await buildOnce(classes, async (partial) => {
-    const args = [...JAVAC_JVM, ...JAVAC_FLAGS, '-d', partial, '-cp', classpath, ...sources];
+    const args = [...QUICK_JAVAC, ...JAVAC_FLAGS, '-d', partial, '-cp', classpath, ...sources];
     const { code, text } = await runTool('javac', args, COMPILE_MS_MAX);
     if (code !== 0) throw new Error(`${directories[0]} does not compile:\n${text}`);
     return undefined;

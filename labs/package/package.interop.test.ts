@@ -18,6 +18,7 @@ import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { thisRelease } from '@mqlab/bench/release.ts';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { kafkaClasspath } from '../../core/test/foreign/java.ts';
 import { githubScript } from '../docs/test/ci-recipes.ts';
@@ -359,7 +360,7 @@ test.skipIf('missing' in java)(
   async ({ skip }) => {
     if (problem !== null) skip(problem);
     const { classpath } = java as { classpath: string };
-    const jvm = ['-XX:TieredStopAtLevel=1', '-cp', classpath];
+    const jvm = [...QUICK_JVM, '-cp', classpath];
     const output = await expectRun('java', [...jvm, 'OrdersTest.java', join(app, 'node_modules/.bin/mqlab')]);
     expect(output).toContain('order-1 paid');
   },

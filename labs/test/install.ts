@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
 import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
 import { resolveJars } from '@mqlab/bench/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
 import { CLIENTS } from '@mqlab/core/test/registry/clients.ts';
 import { buildPrograms, type Language } from '../check/harness/programs.ts';
@@ -16,7 +17,7 @@ const ROOT = resolve(import.meta.dirname, '../..');
 const INSTALL_MS_MAX = 600_000;
 
 // Maven runs briefly, so it gains nothing from the optimizing compiler.
-process.env.MAVEN_OPTS ??= '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+process.env.MAVEN_OPTS ??= QUICK_JVM.join(' ');
 
 const at = (path: string): string => join(ROOT, path);
 

@@ -3,12 +3,13 @@ import { recordPayload } from '../../payload.ts';
 import { kafkaToolsMissing, withKafkaTools } from '../../peers/kafka/tools.ts';
 import { mqlabBroker } from '../../peers/mqlab/mqlab.ts';
 import { thisRelease } from '../../release.ts';
+import { QUICK_JVM_ANY_GC } from '../../toolchains/jvm.ts';
 import { runCompare } from '../run-compare.ts';
 import { Session } from '../session.ts';
 import { loadWorkloads } from '../workload.ts';
 
 // No test here judges a speed, and the JVMs live for seconds. The optimizing compiler would only cost CPU time.
-process.env.JAVA_TOOL_OPTIONS ??= '-XX:TieredStopAtLevel=1';
+process.env.JAVA_TOOL_OPTIONS ??= QUICK_JVM_ANY_GC.join(' ');
 
 const missing = kafkaToolsMissing();
 

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunningServer, startServer } from '../../start-server.ts';
+import { QUICK_JVM } from '../../toolchains/jvm.ts';
 import { kafkaClasspath } from './classpath.ts';
 
 export type KafkaSettings = Readonly<Record<string, string | number | boolean>>;
@@ -18,7 +19,7 @@ export const CLUSTER_ID = 'bXFsYWItZXh0ZXJuYWwtMA';
 /** Kafka logs this when it is ready. */
 export const STARTED = 'Kafka Server started';
 /** Starts quickly and uses little memory. Not for performance measurements. */
-export const SMALL_JVM: readonly string[] = ['-Xms128m', '-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+export const SMALL_JVM: readonly string[] = ['-Xms128m', '-Xmx512m', ...QUICK_JVM];
 
 const START_MS_MAX = 180_000;
 /** A clean shutdown flushes every partition, and there can be thousands. */

@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import kafkajs from 'kafkajs';
 import { kafkaClasspath } from '../foreign/java.ts';
 import { interpreter } from '../foreign/python.ts';
@@ -20,15 +21,7 @@ export interface Client extends AsyncDisposable {
 
 export async function javaClient(servers: string, name: string): Promise<Client> {
   const { classpath } = kafkaClasspath() as { classpath: string };
-  return spawned('java', [
-    '-XX:TieredStopAtLevel=1',
-    '-XX:+UseSerialGC',
-    '-cp',
-    classpath,
-    'FaultClient',
-    servers,
-    name,
-  ]);
+  return spawned('java', [...QUICK_JVM, '-cp', classpath, 'FaultClient', servers, name]);
 }
 
 export async function librdkafkaClient(servers: string, name: string): Promise<Client> {

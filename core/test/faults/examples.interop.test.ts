@@ -2,6 +2,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { skipped } from '../foreign/harness.ts';
 import { interpreter } from '../foreign/python.ts';
@@ -14,7 +15,7 @@ const env = {
   ...process.env,
   MQLAB: LAUNCHER,
   // For Maven, and for the JVM that it forks to run the test.
-  JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+  JAVA_TOOL_OPTIONS: QUICK_JVM.join(' '),
   ...(process.env.MQLAB_GO === '0' ? { GOPROXY: 'off' } : {}),
 };
 

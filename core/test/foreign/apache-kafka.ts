@@ -5,6 +5,9 @@ import { type KafkaSettings, nodeSettings, startKafkaNode } from '@mqlab/bench/p
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
 
+/** By default, the log cleaner allocates 128 MiB at startup. */
+const SMALL_CLEANER: KafkaSettings = { 'log.cleaner.dedupe.buffer.size': 2 << 20 };
+
 export interface ApacheKafka {
   readonly bootstrap: string;
   readonly dataDir: string;
@@ -28,7 +31,7 @@ export async function startApacheKafka(
   if (template !== undefined) cpSync(template, dataDir, { recursive: true });
   const [port, controllerPort] = ports === undefined ? await freePorts(2) : [ports.port, ports.controllerPort];
   const node = { id: Number(overrides['node.id'] ?? 1), port: port!, controllerPort: controllerPort! };
-  const settings = { ...nodeSettings(node, [node], dataDir), ...overrides };
+  const settings = { ...nodeSettings(node, [node], dataDir), ...SMALL_CLEANER, ...overrides };
   const start = () => startKafkaNode(join(dir, 'server.properties'), settings);
   let server = await start();
   return {

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { QUICK_JAVAC } from '@mqlab/bench/toolchains/jvm.ts';
 
 const directory = fileURLToPath(new URL('java/', import.meta.url));
 const cacheDir = fileURLToPath(new URL('../../../node_modules/.cache/mqlab/', import.meta.url));
@@ -28,7 +29,17 @@ export function withOwnClasses(classpath: string): { readonly classpath: string 
   if (existsSync(classes)) return all;
   const outputDirectory = `${classes}.${process.pid}`;
   mkdirSync(outputDirectory, { recursive: true });
-  const args = ['-encoding', 'UTF-8', '-proc:none', '-d', outputDirectory, '-cp', classpath, ...sources];
+  const args = [
+    ...QUICK_JAVAC,
+    '-encoding',
+    'UTF-8',
+    '-proc:none',
+    '-d',
+    outputDirectory,
+    '-cp',
+    classpath,
+    ...sources,
+  ];
   const { status, stderr, error } = spawnSync('javac', args, { encoding: 'utf8' });
   if (error !== undefined) return { missing: `javac cannot be run (${error.message})` };
   if (status !== 0) throw new Error(`java/ does not compile: ${stderr}`);

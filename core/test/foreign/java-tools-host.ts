@@ -1,6 +1,7 @@
 // The shared JVM that runs Kafka's command-line tools (java/KafkaTools.java). It starts with the first call and exits
 // with this process. A call that times out kills the JVM and all calls in it. The next call starts a new one.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 
 export interface JavaResult {
   /** Null if the call timed out. */
@@ -9,12 +10,7 @@ export interface JavaResult {
   readonly stderr: string;
 }
 
-const jvm = [
-  '-Xmx256m',
-  '-XX:TieredStopAtLevel=1',
-  '-XX:+UseSerialGC',
-  '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
-];
+const jvm = ['-Xmx256m', ...QUICK_JVM, '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
 
 /** Runs one call in a separate JVM, for tools that act only at JVM exit. */
 export function javaAlone(

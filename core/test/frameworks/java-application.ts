@@ -2,6 +2,7 @@
 // in ../foreign/java.ts.
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { JavaApplication } from '@mqlab/bench/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 
 export { type JavaApplication, javaApplication } from '@mqlab/bench/toolchains/java.ts';
 
@@ -24,8 +25,7 @@ export function runJava(application: JavaApplication, main: string, args: readon
     '-Xmx384m',
     // Java 17 otherwise uses the locale's encoding, which may be ASCII.
     '-Dfile.encoding=UTF-8',
-    '-XX:TieredStopAtLevel=1',
-    '-XX:+UseSerialGC',
+    ...QUICK_JVM,
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
   ];
   const child = spawn('java', [...jvm, '-cp', application.classpath, main, ...args], {

@@ -13,13 +13,14 @@ import { createInterface } from 'node:readline';
 import { buildOnce, cachePath, type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
 import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
 import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
 
 type Built = { readonly command: readonly string[] } | Missing;
 
 const INSTALL_MS_MAX = 600_000;
 const RUN_MS_MAX = 150_000;
-const JVM = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+const JVM = ['-Xmx256m', ...QUICK_JVM];
 const at = (path: string): string => join(import.meta.dirname, path);
 
 export const SCHEMAS = at('schemas');

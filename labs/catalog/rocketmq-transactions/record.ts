@@ -4,6 +4,7 @@ import { findRocketmq, startRocketmq } from '@mqlab/bench/peers/rocketmq/server.
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { type RunningServer, startServer } from '@mqlab/bench/start-server.ts';
 import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
 import { printed, waitFor } from '../../kit/recorded-lab.ts';
 import type { LabRecorder } from '../../kit/recording.ts';
@@ -50,7 +51,7 @@ async function runOnServers(classpath: string): Promise<Results> {
       faulty: FAULTY,
     }).map(([name, value]) => `-D${name}=${value}`);
     const start: StartProgram = async (main, rest) => {
-      const args = ['-Xmx256m', '-XX:TieredStopAtLevel=1', ...properties, '-cp', classpath, main, ...rest];
+      const args = ['-Xmx256m', ...QUICK_JVM, ...properties, '-cp', classpath, main, ...rest];
       const program = await startServer({ name: main, command: 'java', args, ready: { line: /^ready$/ }, ...LIMITS });
       running.push(program);
       return program;
