@@ -4,7 +4,7 @@
  *
  * On a virtual machine, the host backs a page on its first touch, and that time is charged to the process that touches
  * it. A guest that reports free pages loses them again within seconds, so touching them once is not enough (see
- * `docs/benchmarks.md`).
+ * `README.md`).
  *
  * Invariant: at most a quarter of the available memory is held, and only during `withMemoryReserve`. A measurement that
  * writes more continues in ordinary memory. Outside Linux, free memory is only touched once.

@@ -8,6 +8,8 @@ import { FILES, MANUALS, PAGES, parse, ROOT, read } from './markdown.ts';
 
 const exists = (path: string) => existsSync(join(ROOT, path));
 const WRITTEN = PAGES.filter((path) => !path.startsWith('reports/sample/'));
+const MODULE_READMES = PAGES.filter((path) => path.endsWith('/README.md') && !MANUALS.includes(path));
+const FOR_MAINTAINERS = ['architecture', 'contributing', 'check-extending'].map((name) => `labs/docs/${name}.md`);
 const commands = await commandsOf(allCommands);
 const { scripts } = JSON.parse(read('package.json'));
 
@@ -61,6 +63,20 @@ function unknownCommands(text: string): string[] {
   });
 }
 
+/** The repository paths of a page's links to other files and directories. */
+function linkedFrom(page: string, text = read(page)): string[] {
+  return parse(text)
+    .links.filter((link) => !/^([a-z]+:|#)/.test(link))
+    .map((link) => posix.join(posix.dirname(page), link.split('#')[0]!));
+}
+
+/** A link to a directory counts, because a code host shows its README. */
+function linkedModuleReadmes(page: string, text = read(page)): string[] {
+  return linkedFrom(page, text)
+    .flatMap((path) => [path, posix.join(path, 'README.md')])
+    .filter((path) => MODULE_READMES.includes(path));
+}
+
 const problems = (pages: string[], find: (page: string) => string[]) =>
   pages.flatMap((page) => find(page).map((problem) => `${page}: ${problem}`));
 
@@ -86,11 +102,19 @@ test('the docs checks report a broken link, a missing path, and an unknown comma
 
 test('every manual is reachable from both READMEs through the index', () => {
   const index = 'labs/docs/README.md';
-  const linkedFrom = (page: string): string[] =>
-    parse(read(page)).links.map((link) => posix.join(posix.dirname(page), link.split('#')[0]!));
   for (const readme of ['README.md', 'labs/docs/README.zh.md']) expect(linkedFrom(readme)).toContain(index);
   const reachable = ['README.md', index, ...linkedFrom(index)];
   expect(MANUALS.filter((page) => !reachable.includes(page))).toEqual([]);
+});
+
+test('only the pages for maintainers link to the README of a module', () => {
+  const forUsers = MANUALS.filter((page) => !FOR_MAINTAINERS.includes(page));
+  expect(problems(forUsers, linkedModuleReadmes)).toEqual([]);
+});
+
+test("a link to a module's README or its directory is reported, and one to the index or the root README is not", () => {
+  const text = '[a](../check/README.md#invariants) [b](../../core/log/) [c](README.md) [d](../../README.md)';
+  expect(linkedModuleReadmes('labs/docs/check.md', text)).toEqual(['labs/check/README.md', 'core/log/README.md']);
 });
 
 test('the environment page lists exactly the MQLAB_ variables that the code uses', () => {
