@@ -15,13 +15,17 @@ export function existingPython(requirements: string): string {
   return existsSync(python) ? python : base;
 }
 
-/** Returns the environment's interpreter. Its scripts, such as `pip`, do not work, because the directory is renamed. */
+/** Returns the environment's interpreter. Its scripts, such as `pytest`, do not work: the directory is renamed. */
 export async function pythonEnvironment(requirements: string): Promise<{ readonly python: string } | Missing> {
   const directory = directoryOf(requirements);
   const missing = await buildOnce(directory, async (partial) => {
+    const python = join(partial, INTERPRETER);
+    // Installing pip takes longer than most libraries, so the base interpreter's pip is used if possible.
+    const isPipShared = await canShareBasePip();
+    const pip = isPipShared ? [base, '-m', 'pip', '--python', python] : [python, '-m', 'pip'];
     const steps = [
-      [base, '-m', 'venv', partial],
-      [join(partial, INTERPRETER), '-m', 'pip', 'install', '--quiet', '--requirement', requirements],
+      [base, '-m', 'venv', ...(isPipShared ? ['--without-pip'] : []), partial],
+      [...pip, 'install', '--quiet', '--disable-pip-version-check', '--requirement', requirements],
     ];
     for (const [program, ...args] of steps) {
       const { code, text } = await runTool(program!, args, INSTALL_MS_MAX);
@@ -30,4 +34,10 @@ export async function pythonEnvironment(requirements: string): Promise<{ readonl
     return undefined;
   });
   return missing ?? { python: join(directory, INTERPRETER) };
+}
+
+/** Whether the base interpreter has a pip with the option `--python`. */
+async function canShareBasePip(): Promise<boolean> {
+  const { text } = await runTool(base, ['-c', 'import pip; print(pip.__version__)'], INSTALL_MS_MAX);
+  return Number.parseInt(text, 10) >= 23;
 }
