@@ -6,6 +6,9 @@ import { dirname, join, posix, relative, sep } from 'node:path';
 
 const SPECIFIER = /(from\s+|import\()(['"])(\.[^'"]*|@mqlab\/[^'"]*)\2/g;
 
+/** Parallel checkers repeat each other's work. The compiler is a Go program, and little of its memory becomes garbage. */
+export const QUICK_TSC = { flags: ['--checkers', '1'], env: { GOGC: 'off', GOMEMLIMIT: '2GiB' } } as const;
+
 export function writeTypes(face: string, top: string, made: string): void {
   const types = join(made, 'types');
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc');
@@ -25,7 +28,9 @@ export function writeTypes(face: string, top: string, made: string): void {
     JSON.stringify({ extends: join(top, 'tsconfig.json'), compilerOptions, include: [], files: [face] }),
   );
   try {
-    const { status, stdout } = spawnSync(process.execPath, [compiler, '-p', config], { encoding: 'utf8' });
+    const args = [compiler, ...QUICK_TSC.flags, '-p', config];
+    const env = { ...process.env, ...QUICK_TSC.env };
+    const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', env });
     if (status !== 0) throw new Error(`Failed to generate the type declarations:\n${stdout}`);
   } finally {
     rmSync(config, { force: true });

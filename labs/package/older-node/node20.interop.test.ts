@@ -8,6 +8,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { QUICK_TSC } from '../types.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 const MODULES = join(import.meta.dirname, 'modules.d.ts');
@@ -29,9 +30,8 @@ async function compile(name: string, sources: object, canary: string): Promise<s
   writeFileSync(join(directory, `${name}.mts`), canary);
   const compilerOptions = { target: 'es2023', lib: ['es2023'], typeRoots: [directory] };
   writeFileSync(config, JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), compilerOptions, ...sources }));
-  // Parallel checkers repeat each other's work. That and frequent garbage collection cost a third of the CPU time.
-  const args = [join(ROOT, 'node_modules/typescript/bin/tsc'), '--checkers', '1', '--pretty', 'false', '-p', config];
-  const env = { ...process.env, GOGC: '300' };
+  const args = [join(ROOT, 'node_modules/typescript/bin/tsc'), ...QUICK_TSC.flags, '--pretty', 'false', '-p', config];
+  const env = { ...process.env, ...QUICK_TSC.env };
   const output = await new Promise<string>((done) => {
     execFile(process.execPath, args, { cwd: ROOT, env }, (_error, stdout, stderr) => done(stdout + stderr));
   });
