@@ -1,12 +1,12 @@
 // Builds a small Java application from a `pom.xml` and the `*.java` files beside it. Maven downloads the jars that are
-// not in the local repository, unless MQLAB_JAVA=0.
+// not in the local repository, unless MQLAB_JAVA=0. It tries offline first, unless MQLAB_JAVA=1.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
 import { QUICK_JAVAC } from './jvm.ts';
 
 const OFFLINE_MS_MAX = 60_000;
-const ONLINE_MS_MAX = 180_000;
+const ONLINE_MS_MAX = 600_000;
 const COMPILE_MS_MAX = 90_000;
 const JAVAC_FLAGS = ['-parameters', '-encoding', 'UTF-8', '-Xlint:all,-processing,-serial,-classfile', '-proc:none'];
 
@@ -37,8 +37,7 @@ export async function resolveJars(pom: string): Promise<JavaApplication> {
   if (classpath !== undefined) return { classpath };
   const goal = ['-q', '-B', '-f', pom, 'dependency:build-classpath', `-Dmdep.outputFile=${file}`];
   let missing = '';
-  // The download is tried twice, because two Maven processes can collide in an empty repository.
-  for (const online of process.env.MQLAB_JAVA === '0' ? [false] : [false, true, true]) {
+  for (const online of mavenAttempts()) {
     const { code, text } = await runTool(
       'mvn',
       online ? goal : ['-o', ...goal],
@@ -53,6 +52,12 @@ export async function resolveJars(pom: string): Promise<JavaApplication> {
     if (code === undefined || (online && code === null)) break;
   }
   return { missing };
+}
+
+/** Whether each attempt may download. Two may, because Maven processes can collide in an empty repository. */
+function mavenAttempts(): readonly boolean[] {
+  if (process.env.MQLAB_JAVA === '0') return [false];
+  return process.env.MQLAB_JAVA === '1' ? [true, true] : [false, true, true];
 }
 
 async function compile(directories: readonly string[], classpath: string): Promise<JavaApplication> {

@@ -6,6 +6,7 @@ import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
 import { resolveJars } from '@mqlab/bench/toolchains/java.ts';
 import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
+import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
 import { CLIENTS } from '@mqlab/core/test/registry/clients.ts';
 import { buildPrograms, type Language } from '../check/harness/programs.ts';
 import { EXERCISES, type Language as ExerciseLanguage } from '../exercises/catalog.ts';
@@ -16,7 +17,8 @@ type Step = readonly [name: string, run: () => Promise<object | Missing>];
 const ROOT = resolve(import.meta.dirname, '../..');
 const INSTALL_MS_MAX = 600_000;
 
-// Maven runs briefly, so it gains nothing from the optimizing compiler.
+// Jars are expected to be missing, so an offline attempt would only cost another start of Maven.
+process.env.MQLAB_JAVA ??= '1';
 process.env.MAVEN_OPTS ??= QUICK_JVM.join(' ');
 
 const at = (path: string): string => join(ROOT, path);
@@ -54,6 +56,8 @@ const exercises = (language: ExerciseLanguage): Step => [
 const LISTS: readonly (readonly Step[])[] = [
   [
     ...['kafka', 'rocketmq', 'artemis', 'trogdor'].map(peer),
+    // Otherwise, the first test files all compile them at once.
+    ['the Java test clients', async () => kafkaClasspath()],
     ...['connect', 'questions', 'spring', 'streams'].map((name) => jars(`core/test/frameworks/${name}`)),
     jars('core/testing/examples/spring'),
     jars('labs/check/defaults/rabbitmq/spring'),
