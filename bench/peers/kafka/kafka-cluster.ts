@@ -19,13 +19,12 @@ import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { shellWord } from '../../cleanup/shell-word.ts';
 import { kafkaClasspath } from './classpath.ts';
 import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes, pidFileOf } from './cluster-directory.ts';
-import { formatStorage, nodeAddresses, nodeSettings, SMALL_JVM, STARTED, serverArgs } from './node.ts';
+import { formatStorage, nodeAddresses, nodeSettings, SMALL_CLEANER, SMALL_JVM, STARTED, serverArgs } from './node.ts';
 
 const BROKERS_DEFAULT = 3;
 /** Shorter than the labs' timeout for `--start-broker`. */
 const START_MS_MAX = 110_000;
-const STOP_MS_MAX = 60_000;
-const POLL_MS = 50;
+const POLL_MS = 200;
 
 /**
  * The timeouts are shorter than Kafka's defaults for a quick failover, but long enough for nodes that share a few
@@ -66,7 +65,11 @@ async function configure(dir: string, brokers: number): Promise<readonly number[
   const found = kafkaClasspath();
   if ('missing' in found) throw new UsageError(found.missing);
   const nodes = nodeAddresses(await freePorts(2 * brokers));
-  const settings = nodes.map((node) => ({ ...nodeSettings(node, nodes, dataOf(dir, node.id)), ...SETTINGS }));
+  const settings = nodes.map((node) => ({
+    ...nodeSettings(node, nodes, dataOf(dir, node.id)),
+    ...SMALL_CLEANER,
+    ...SETTINGS,
+  }));
   createNodes(dir, new Map(nodes.map(({ id }, i) => [id, settings[i]!])));
   for (const { id } of nodes) formatStorage(configOf(dir, id), dataOf(dir, id));
   return nodes.map(({ id }) => id);
@@ -92,17 +95,12 @@ async function start(dir: string, id: number): Promise<void> {
   }
 }
 
+/** The node's files are deleted next, so it needs no controlled shutdown. */
 async function stop(dir: string, id: number): Promise<void> {
   const pid = pidOf(dir, id);
   if (pid === null) return;
-  // A paused process cannot handle SIGTERM.
-  process.kill(pid, 'SIGCONT');
-  process.kill(pid, 'SIGTERM');
-  const deadline = performance.now() + STOP_MS_MAX;
-  while (pidOf(dir, id) !== null) {
-    if (performance.now() > deadline) process.kill(pid, 'SIGKILL');
-    await wait(POLL_MS);
-  }
+  process.kill(pid, 'SIGKILL');
+  while (pidOf(dir, id) !== null) await wait(POLL_MS);
 }
 
 function bootstrapOf(dir: string): string {

@@ -20,6 +20,8 @@ export const CLUSTER_ID = 'bXFsYWItZXh0ZXJuYWwtMA';
 export const STARTED = 'Kafka Server started';
 /** Starts quickly and uses little memory. Not for performance measurements. */
 export const SMALL_JVM: readonly string[] = ['-Xms128m', '-Xmx512m', ...QUICK_JVM];
+/** By default, the log cleaner allocates 128 MiB at startup. */
+export const SMALL_CLEANER: KafkaSettings = { 'log.cleaner.dedupe.buffer.size': 2 << 20 };
 
 const START_MS_MAX = 180_000;
 /** A clean shutdown flushes every partition, and there can be thousands. */

@@ -1,12 +1,9 @@
 // One Apache Kafka node in a temporary directory, for tests that compare mqlab with it. `bench/peers/kafka` starts it.
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { type KafkaSettings, nodeSettings, startKafkaNode } from '@mqlab/bench/peers/kafka/node.ts';
+import { type KafkaSettings, nodeSettings, SMALL_CLEANER, startKafkaNode } from '@mqlab/bench/peers/kafka/node.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
-
-/** By default, the log cleaner allocates 128 MiB at startup. */
-const SMALL_CLEANER: KafkaSettings = { 'log.cleaner.dedupe.buffer.size': 2 << 20 };
 
 export interface ApacheKafka {
   readonly bootstrap: string;
