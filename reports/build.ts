@@ -6,6 +6,7 @@
  * of new runs is still saved. Files that mqlab did not generate are never overwritten or deleted
  * (`generated-files.ts`).
  */
+
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
@@ -16,6 +17,7 @@ import { isLanguage, type Language, languages, perLanguage } from './language/la
 import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
 import { checkRunData, readRunData, runDataFiles, runDataText, runName, writeRunData } from './load-run-data.ts';
+import { mainLabsFirst } from './main-labs.ts';
 import { chartPath, repeatedWitnesses, reportFile, witnessChartName } from './markdown-blocks.ts';
 import { anchor, reportAnchor } from './page/inline-markdown.ts';
 import { narrowPath } from './page/markdown-page.ts';
@@ -106,10 +108,10 @@ function labReports(
   });
 }
 
-/** Orders labs by their lowest claim id. */
+/** Orders the main labs first, and the others by their lowest claim id. */
 function labOrder(a: LabRunData, b: LabRunData): number {
   const key = (run: LabRunData) => `${[...run.claims.map((claim) => claim.id)].sort()[0] ?? 'Z'} ${run.lab}`;
-  return key(a) < key(b) ? -1 : 1;
+  return mainLabsFirst(a.lab, b.lab) || (key(a) < key(b) ? -1 : 1);
 }
 
 /**

@@ -52,6 +52,14 @@ export function markdownText(text: string): string {
   );
 }
 
+/** Like `markdownText`, but a name or a command between backticks stays a code span. It has no markup characters. */
+export function markdownProse(text: string): string {
+  return markdownText(text).replace(
+    /(?<![`\\])\\`((?:[A-Za-z\d .=/-]|\\_)+)\\`(?!\\`)/g,
+    (_, code: string) => `\`${code.replaceAll('\\', '')}\``,
+  );
+}
+
 /** A one-line code span. Its delimiter is longer than any run of backticks in the text. */
 export function markdownCode(text: string): string {
   const line = printable(text).replace(/\s+/g, ' ').trim();

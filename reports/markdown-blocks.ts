@@ -6,7 +6,7 @@
  * that the text lacks.
  */
 import type { ChartSpec, Tone } from './chart-spec.ts';
-import { markdownCellCode, markdownCode, markdownFence, markdownText } from './escape.ts';
+import { markdownCode, markdownFence, markdownProse, markdownText } from './escape.ts';
 import { formatFigureFully, formatNumber } from './format.ts';
 import type { Language } from './language/languages.ts';
 import { type ReportWords, reportWords } from './language/report-words.ts';
@@ -65,9 +65,9 @@ export function markdownTable(columns: readonly Column[], rows: readonly (readon
 }
 
 function cellText(cell: TableCell, figures: Readonly<Record<string, Figure>>): string {
-  if (cell === null) return '–';
+  if (cell === null || cell === '') return '–';
   if (typeof cell === 'number') return formatNumber(cell);
-  if (typeof cell === 'string') return markdownText(cell);
+  if (typeof cell === 'string') return markdownProse(cell);
   if ('figure' in cell) {
     const figure = figures[cell.figure];
     if (figure === undefined) throw new Error(`no figure named ${cell.figure}: the run data was not validated`);
@@ -87,7 +87,7 @@ export function tableBlock(table: Table, figures: Readonly<Record<string, Figure
     columns,
     table.rows.map((row) => row.map((cell) => cellText(cell, figures))),
   );
-  const note = table.note === undefined ? '' : `\n\n*${markdownText(table.note)}*`;
+  const note = table.note === undefined ? '' : `\n\n*${markdownProse(table.note)}*`;
   return `**${markdownText(table.title)}**\n\n${body}${note}`;
 }
 
@@ -102,7 +102,7 @@ export function chartPath(report: string, name: string): string {
 }
 
 export function chartBlock(report: string, name: string, chart: ChartSpec): string {
-  const caption = chart.caption === undefined ? '' : `\n\n*${markdownText(chart.caption)}*`;
+  const caption = chart.caption === undefined ? '' : `\n\n*${markdownProse(chart.caption)}*`;
   return `![${markdownText(chart.title)}](${chartPath(report, name)})${caption}`;
 }
 
@@ -137,12 +137,17 @@ export function alsoSeenLine({ client, target, replay }: Witness, words: ReportW
   return `- ${words.alsoSeen(markdownText(client), markdownText(target))}${markdownCode(replay)}`;
 }
 
-/** A counterexample. Its timeline and its plan are raw English text, so only the English report has them. */
+/**
+ * A counterexample. Its timeline and its plan are raw English text, so only the English report has them.
+ *
+ * @param isAlone Adds the plan and the replay command, for a report without a list of replay commands.
+ */
 export function witnessBlock(
   report: string,
   name: string,
   witness: Witness,
   words: ReportWords = reportWords.en,
+  isAlone = true,
 ): string {
   const { title, claim, variant, target, client, finding, plan, shrunkFrom } = witness;
   const faults = plan.filter((step) => step.kind === 'fault').length;
@@ -150,18 +155,18 @@ export function witnessBlock(
   const isEnglish = words.language === 'en';
   const shrunk = shrunkFrom === undefined ? '' : `, shrunk from ${formatNumber(shrunkFrom)} steps`;
   const count = (amount: number, one: string) => `${amount} ${one}${amount === 1 ? '' : 's'}`;
-  const raw = [
-    `![${markdownText(`Timeline: ${title}`)}](${chartPath(report, witnessChartName(name))})`,
+  const where = isAlone || target !== 'sim' ? [claim, words.term(variant), target, client] : [claim];
+  const planned = [
     `Plan (${count(plan.length - faults, 'operation')}, ${count(faults, 'fault')}${shrunk}), seed ${markdownCode(witness.seed)}:`,
     markdownFence(plan.map((step) => `${step.kind === 'fault' ? '!' : ' '} ${step.text}`).join('\n'), 'text'),
   ];
   return [
-    `**${markdownText(title)}** (${claim}, ${words.term(variant)}, ${markdownText(target)}, ${markdownText(client)})`,
+    `**${markdownText(title)}** (${markdownText(where.join(', '))})`,
     storyBlock(witness, narration),
     `✘ **${markdownText(finding.checker)}**: ${markdownText(isEnglish ? finding.detail : (narration?.outcome ?? finding.detail))}`,
-    ...(isEnglish ? raw : []),
-    words.replay,
-    markdownFence(witness.replay, 'sh'),
+    ...(isEnglish ? [`![Timeline of these steps](${chartPath(report, witnessChartName(name))})`] : []),
+    ...(isEnglish && isAlone ? planned : []),
+    ...(isAlone ? [words.replay, markdownFence(witness.replay, 'sh')] : []),
   ].join('\n\n');
 }
 
@@ -187,76 +192,127 @@ function unique(values: readonly string[]): string[] {
   return [...new Set(values)];
 }
 
-/** The box of one claim: its verdict, text, scope, runs and replay commands. */
-export function verdictBox(run: LabRunData, claimId: string, words: ReportWords = reportWords.en): string {
+type Setup = Pick<VerdictRow, 'client' | 'version' | 'seed'>;
+
+/** The client, the system and the seed that most rows of a run have. A report states them once. */
+function usualSetup({ verdicts }: LabRunData): Setup {
+  const usual = (field: keyof Setup): string => {
+    const values = verdicts.map((row) => row[field]);
+    const count = (value: string): number => values.filter((each) => each === value).length;
+    return unique(values).sort((a, b) => count(b) - count(a))[0] ?? '';
+  };
+  return { client: usual('client'), version: usual('version'), seed: usual('seed') };
+}
+
+export function setupLine(run: LabRunData, words: ReportWords): string {
+  const { client, version, seed } = usualSetup(run);
+  return words.usualSetup(markdownText(client), markdownText(version), markdownCode(seed));
+}
+
+/** The target of a row, and what differs from the usual setup. */
+function placeOf(row: VerdictRow, usual: Setup, words: ReportWords): string {
+  const others = (['client', 'version', 'seed'] as const).filter((field) => row[field] !== usual[field]);
+  return [
+    row.target,
+    ...others.map((field) => (field === 'seed' ? `${words.columns.seed} ${row.seed}` : row[field])),
+  ].join(', ');
+}
+
+/**
+ * The box of one claim: its verdict, its text and its runs.
+ *
+ * @param isAlone Adds the systems, the scope, the setup and the replay commands, which a generated report has elsewhere.
+ */
+export function verdictBox(
+  run: LabRunData,
+  claimId: string,
+  words: ReportWords = reportWords.en,
+  isAlone = true,
+): string {
   const claim = run.claims.find((entry) => entry.id === claimId);
   const rows = run.verdicts.filter((row) => row.claim === claimId);
   const first = rows[0];
   if (claim === undefined || first === undefined)
     throw new Error(`no verdict on ${claimId}: the run data was not validated`);
-  const hasScenarios = rows.some((row) => row.scenario !== undefined);
-  const table = markdownTable(
-    [
-      { name: words.columns.variant },
-      ...(hasScenarios ? [{ name: words.columns.scenario }] : []),
-      { name: words.columns.result },
-      { name: words.columns.expected },
-      { name: words.columns.runs, align: 'right' },
-      { name: words.columns.target },
-      { name: words.columns.client },
-      { name: words.columns.seed },
-      { name: words.columns.version },
-    ],
-    rows.map((row) => [
-      words.term(row.variant),
-      ...(hasScenarios ? [markdownText(row.scenario ?? '')] : []),
-      foundText(row, words),
-      expectedText(row, words),
-      formatNumber(row.runs),
-      markdownText(row.target),
-      markdownText(row.client),
-      markdownCellCode(row.seed),
-      markdownText(row.version),
-    ]),
-  );
-  return quoted(
-    [
-      `**${verdictSigns[first.claimVerdict]} ${claim.id} · ${words.term(first.claimVerdict)}**`,
-      markdownText(claim.text),
-      ...[testedOn(systemsOfClaim(run, claimId), words.language)].filter(Boolean).map(markdownText),
-      ...unique(rows.map((row) => row.scope)).map((scope) => words.labeled(words.scope, markdownText(scope))),
-      table,
-      ...(words.language === 'en' ? [...measurementLines(rows), ...exercisedLines(rows)] : []),
-      words.replay,
-      markdownFence(replayLines(rows), 'sh'),
-    ].join('\n\n'),
+  const usual = usualSetup(run);
+  // A report opens with the scope of each claim that is not plainly true.
+  const scopes = unique(rows.map((row) => row.scope)).slice(isAlone || first.claimVerdict === 'confirmed' ? 0 : 1);
+  const context = [
+    markdownText(testedOn(systemsOfClaim(run, claimId), words.language)),
+    setupLine(run, words),
+    words.replay,
+    replayBlock(run, rows, words),
+  ];
+  const blocks = [
+    `**${verdictSigns[first.claimVerdict]} ${claim.id} · ${words.term(first.claimVerdict)}**`,
+    markdownProse(claim.text),
+    ...scopes.map((scope) => words.labeled(words.scope, markdownProse(scope))),
+    scenarioTable(
+      rows.filter((row) => row.measurement === undefined),
+      usual,
+      words,
+    ),
+    unique(rows.flatMap((row) => measurementLine(row, usual, words) ?? [])).join('\n'),
+    ...(isAlone ? context : []),
+  ];
+  return quoted(blocks.filter((block) => block !== '').join('\n\n'));
+}
+
+/** One row per scenario and result, with its runs on each target. Goals have only English names. */
+function scenarioTable(rows: readonly VerdictRow[], usual: Setup, words: ReportWords): string {
+  if (rows.length === 0) return '';
+  const hasGoals = words.language === 'en' && rows.some((row) => row.exercised.length > 0);
+  const leadOf = (row: VerdictRow): string[] => [
+    markdownProse([words.term(row.variant), row.scenario].filter(Boolean).join(': ')),
+    runVerdictText(row.verdict, words) +
+      findingsText(row) +
+      (row.verdict === row.expected ? '' : expectedText([row.expected], words)),
+  ];
+  const { scenario, result, runs, goals } = words.columns;
+  return markdownTable(
+    [scenario, result, runs, ...(hasGoals ? [goals] : [])].map((name) => ({ name })),
+    groupsOf(rows, (row) => leadOf(row).join()).map((same) => {
+      const exercised = groupsOf(
+        same.flatMap((row) => row.exercised),
+        ({ goal }) => goal,
+      ).map((counts) =>
+        counts.reduce((sum, { goal, reached, of }) => ({ goal, reached: sum.reached + reached, of: sum.of + of })),
+      );
+      return [
+        ...leadOf(same[0]!),
+        markdownText(same.map((row) => `${formatNumber(row.runs)} (${placeOf(row, usual, words)})`).join(', ')),
+        ...(hasGoals ? [exercisedText({ ...same[0]!, exercised })] : []),
+      ];
+    }),
   );
 }
 
-function foundText(row: VerdictRow, words: ReportWords): string {
-  const { measurement } = row;
-  if (measurement === undefined) return runVerdictText(row.verdict, words) + findingsText(row);
-  return (
-    claimVerdictText(measurement.found, words) +
-    (measurement.outcome === 'skipped' ? '' : ` (${words.term(measurement.basis)})`)
-  );
+/** The items with equal keys, in the order of their first appearance. */
+export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[][] {
+  const keys = items.map(keyOf);
+  return unique(keys).map((key) => items.filter((_, at) => keys[at] === key));
 }
 
-function expectedText({ measurement, expected, verdict }: VerdictRow, { term }: ReportWords): string {
-  if (measurement === undefined) return expected === verdict ? term('as expected') : `**${term(expected)}**`;
-  const { outcome } = measurement;
-  return outcome === 'as expected' || outcome === 'skipped'
-    ? term(outcome)
-    : `**${measurement.expected.map(term).join(` ${term('or')} `)}**`;
+function expectedText(expected: readonly string[], { columns, term }: ReportWords): string {
+  return ` (**${columns.expected}: ${expected.map(term).join(` ${term('or')} `)}**)`;
 }
 
-/** The measured values that the scope does not already state. */
-function measurementLines(rows: readonly VerdictRow[]): string[] {
-  return rows.flatMap(({ measurement, scope, target }) =>
-    measurement === undefined || measurement.detail === scope
-      ? []
-      : [`**Result** (${markdownText(target)}): ${markdownText(measurement.detail)}`],
-  );
+/** A measured row, with the values that the scope does not already state. These are English text. */
+function measurementLine(row: VerdictRow, usual: Setup, words: ReportWords): string | undefined {
+  if (row.measurement === undefined) return undefined;
+  const { outcome, found, basis, detail, expected } = row.measurement;
+  const how = [
+    words.term(outcome === 'skipped' ? outcome : basis),
+    ...(basis === 'derived' ? [] : [placeOf(row, usual, words)]),
+    ...(row.runs > 1 ? [`n = ${formatNumber(row.runs)}`] : []),
+  ];
+  const texts = [
+    `${claimVerdictText(found, words)} (${how.join(', ')})`,
+    row.scenario,
+    words.language === 'en' && detail !== row.scope ? detail : undefined,
+  ];
+  const isExpected = outcome === 'as expected' || outcome === 'skipped';
+  return `- ${markdownProse(texts.filter(Boolean).join(': '))}${isExpected ? '' : expectedText(expected, words)}`;
 }
 
 /** The verdict of one claim. It states if the verdict is unexpected or based on recorded results. */
@@ -267,31 +323,27 @@ export function claimSummary(rows: readonly VerdictRow[]): string {
   return rows.some(({ measurement }) => measurement?.basis === 'recorded') ? `${text} (recorded)` : text;
 }
 
-/** The coverage goals that the runs reached. Rows with equal results share a line. */
-function exercisedLines(rows: readonly VerdictRow[]): string[] {
-  const lines = new Map<string, string[]>();
-  for (const row of rows)
-    if (row.exercised.length > 0) {
-      const text = exercisedText(row);
-      lines.set(text, [...(lines.get(text) ?? []), markdownText(`${row.scenario ?? row.variant}, ${row.target}`)]);
-    }
-  return [...lines].map(
-    ([text, where]) => `**Runs that reached each situation** (${unique(where).join('; ')}): ${text}`,
-  );
-}
-
-/** Lists each replay command once, with a comment that says which rows it replays. */
-function replayLines(rows: readonly VerdictRow[]): string {
-  const commands = unique(rows.map((row) => row.replay));
-  if (commands.length === 1) return commands[0] ?? '';
-  return commands
-    .map((command) => {
-      const what = rows
-        .filter((row) => row.replay === command)
-        .map((row) => `${row.scenario ?? row.variant} (${row.target}, ${row.client})`);
-      return `# ${unique(what).join('; ').replace(/\s+/g, ' ')}\n${command}`;
-    })
-    .join('\n');
+/** Lists each replay command once, with a comment that says what it replays. */
+export function replayBlock(
+  run: LabRunData,
+  rows: readonly VerdictRow[],
+  words: ReportWords,
+  witnesses: readonly Witness[] = [],
+): string {
+  const usual = usualSetup(run);
+  const entries = [
+    ...rows.map((row) => ({ replay: row.replay, what: row.scenario ?? row.claim, where: placeOf(row, usual, words) })),
+    ...witnesses
+      .filter(({ replay }) => !rows.some((row) => row.replay === replay))
+      .map(({ replay, title, target }) => ({ replay, what: title, where: target })),
+  ];
+  const lines = groupsOf(entries, ({ replay }) => replay).map((same) => {
+    const [what, where] = (['what', 'where'] as const).map((field) =>
+      unique(same.map((each) => each[field])).join('; '),
+    );
+    return `${`# ${what} (${where})`.replace(/\s+/g, ' ')}\n${same[0]!.replay}`;
+  });
+  return markdownFence(lines.join('\n'), 'sh');
 }
 
 function findingsText(row: VerdictRow): string {

@@ -2,12 +2,21 @@
  * Renders a lab's report. It starts with the finding, one story, one chart and the limits. The appendix has every run
  * with its replay command, the other results and the method. A recorded run has no appendix.
  */
-import { markdownText } from './escape.ts';
+import { markdownProse, markdownText } from './escape.ts';
 import type { Language } from './language/languages.ts';
 import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
-import { chartBlock, reportFile, tableBlock, verdictBox } from './markdown-blocks.ts';
-import { appendix, counterexamples, judgedClaims, priceTable } from './render-lab.ts';
+import {
+  chartBlock,
+  repeatedWitnesses,
+  replayBlock,
+  reportFile,
+  setupLine,
+  tableBlock,
+  verdictBox,
+  witnessBlock,
+} from './markdown-blocks.ts';
+import { appendix, judgedClaims, priceTable } from './render-lab.ts';
 import { findingBlocks, storyBlocks } from './render-summary.ts';
 import type { LabRunData } from './run-data.ts';
 import { translatedRun } from './study/labels.ts';
@@ -62,20 +71,26 @@ export function renderEvidence(
     ...section(`## ${words.finding}`, findingBlocks(run, language)),
     ...section(`## ${words.story}`, storyBlocks(run, language, questions)),
     ...section(`## ${words.result}`, leading === undefined ? [] : [resultBlock(leading)]),
-    ...section(`## ${words.limits}`, [run.limits.map((limit) => `- ${markdownText(limit)}`).join('\n')]),
+    ...section(`## ${words.limits}`, [run.limits.map((limit) => `- ${markdownProse(limit)}`).join('\n')]),
     ...questionLinks(run.lab, questions, language, fileOf),
   ];
   const cost = priceTable(run, words);
   const costSystems = new Set(run.price?.flatMap(({ after }) => run.figures[after]?.systems ?? []));
+  const repeated = repeatedWitnesses(run.witnesses);
+  const counterexamples = Object.entries(run.witnesses).flatMap(([name, witness]) =>
+    repeated.has(name) ? [] : witnessBlock(run.lab, name, witness, words, false),
+  );
+  const hasVerdicts = run.verdicts.length > 0;
   const details = [
     `## ${words.appendix}`,
-    ...section(
-      `### ${words.verdicts}`,
-      judgedClaims(run).map((claim) => verdictBox(run, claim, words)),
-    ),
+    ...section(`### ${words.verdicts}`, [
+      run.verdicts.some(({ measurement }) => measurement === undefined) ? words.methodText : '',
+      hasVerdicts ? setupLine(run, words) : '',
+      ...judgedClaims(run).map((claim) => verdictBox(run, claim, words, false)),
+    ]),
     ...section(
       `### ${words.counterexamples}`,
-      Object.keys(run.witnesses).length === 0 ? [] : [words.counterexamplesLead, ...counterexamples(run, words)],
+      counterexamples.length === 0 ? [] : [words.counterexamplesLead, ...counterexamples],
     ),
     ...section(`### ${words.measurements}`, [
       ...Object.keys(run.charts).flatMap((name) => (name === leading ? [] : resultBlock(name))),
@@ -86,10 +101,10 @@ export function renderEvidence(
       ),
       ...(cost === '' ? [] : [`**${words.cost}**`, cost, markdownText(testedOn([...costSystems], language))]),
     ]),
-    ...section(`### ${words.method}`, [
-      run.verdicts.some(({ measurement }) => measurement === undefined) ? words.methodText : '',
-    ]),
     ...(language === 'en' ? appendix(run) : []),
+    `### ${words.replays}`,
+    words.replaysLead(run.lab),
+    hasVerdicts ? replayBlock(run, run.verdicts, words, Object.values(run.witnesses)) : '',
   ];
   const parts = isRecorded(run) ? summary : [...summary, ...details];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;

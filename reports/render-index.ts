@@ -31,7 +31,7 @@ export function renderIndex(labs: readonly LabRunData[], benches: readonly Bench
   );
   const parts = [
     '# Claims and verdicts',
-    'Each verdict comes from a run, which the listed command replays. A verdict is evidence within its stated scope, not proof.',
+    'Each verdict comes from a run, which the listed command replays. A verdict is evidence within its stated scope, not proof. An id such as C70 identifies a claim in the reports and in `--json`.',
     summary(judged),
     ...groups(judged).flatMap(([group, entries]) => [`## ${markdownText(group)}`, claimTable(entries)]),
     labs.length === 0 ? '' : '## Lab reports',
@@ -93,7 +93,6 @@ function claimTable(entries: readonly Judged[]): string {
       { name: 'Tested on' },
       { name: 'Lab' },
       { name: 'Runs', align: 'right' },
-      { name: 'Seed' },
       { name: 'Command' },
     ],
     entries.map(({ claim, run, rows }) => {
@@ -106,7 +105,6 @@ function claimTable(entries: readonly Judged[]): string {
         markdownText(systemsText(systemsOfClaim(run, claim.id), 'en') || representative.version),
         `[${run.lab}](${run.lab}.md)`,
         formatNumber(rows.reduce((sum, row) => sum + row.runs, 0)),
-        markdownCellCode(representative.seed),
         markdownCellCode(representative.replay),
       ];
     }),

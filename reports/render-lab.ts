@@ -5,7 +5,7 @@
  * Results that a template does not place are still included. Counterexamples go to section 3, and other charts and
  * tables go to the appendix.
  */
-import { markdownCellCode, markdownCode, markdownText } from './escape.ts';
+import { markdownCellCode, markdownCode, markdownProse, markdownText } from './escape.ts';
 import {
   formatChange,
   formatFigure,
@@ -21,6 +21,7 @@ import {
   chartBlock,
   claimSummary,
   exercisedText,
+  groupsOf,
   markdownTable,
   repeatedWitnesses,
   runVerdictText,
@@ -161,22 +162,45 @@ export function priceTable(run: LabRunData, words: ReportWords = reportWords.en)
   );
 }
 
-/** The settings, environment, measurements and history of a run. */
+/** The settings and the environment of a run, and the measurements that the rest of its report does not show. */
 export function appendix(run: LabRunData): string[] {
-  return [clientTables(run), ...environment(run), figureTable(run.figures), history(run)];
+  return [otherMeasurements(run), clientTables(run), ...environment(run)];
 }
 
-function clientTables(run: LabRunData): string {
-  const clients = run.clients ?? [];
-  if (clients.length === 0) return '';
-  const rows = clients.flatMap((client) =>
-    Object.entries(client.settings).map(([key, value]) => [
-      markdownText(`${client.name} ${client.version}`),
-      markdownCellCode(key),
-      markdownCellCode(value),
-    ]),
+/** Values with the same origin share a line. */
+function otherMeasurements({ figures, tables, price = [], summary }: LabRunData): string {
+  const cells = Object.values(tables).flatMap(({ rows }) => rows.flat());
+  const shown = new Set([
+    ...cells.flatMap((cell) => (typeof cell === 'object' && cell !== null && 'figure' in cell ? cell.figure : [])),
+    ...price.flatMap(({ before, after }) => [before, after]),
+    ...(summary?.en.quoted ?? []),
+  ]);
+  const others = Object.entries(figures).filter(
+    ([name, { label }]) => !shown.has(name) && (label === 'measured' || label === 'recorded'),
   );
-  return `### Client settings\n\n${markdownTable([{ name: 'Client' }, { name: 'Setting' }, { name: 'Value' }], rows)}`;
+  const lines = groupsOf(others, ([, figure]) => originOf(figure)).map((same) => {
+    const values = same.map(
+      ([name, figure]) => `${markdownCode(name)} ${formatFigureFully({ ...figure, label: 'measured' })}`,
+    );
+    return `- ${values.join(', ')}: ${originOf(same[0]![1])}`;
+  });
+  return lines.length === 0 ? '' : `### Other measurements\n\n${lines.join('\n')}`;
+}
+
+function originOf({ label, systems, source = '' }: Figure): string {
+  const parts = [source.startsWith(label) ? '' : label, systemsText(systems, 'en'), source];
+  return markdownProse(parts.filter((part) => part !== '').join('; '));
+}
+
+/** Clients with the same settings share a table. */
+function clientTables({ clients = [] }: LabRunData): string {
+  const blocks = groupsOf(clients, ({ settings }) => JSON.stringify(settings)).map((same) =>
+    markdownTable(
+      [{ name: 'Setting' }, { name: markdownText(same.map(({ name, version }) => `${name} ${version}`).join(', ')) }],
+      Object.entries(same[0]!.settings).map(([key, value]) => [markdownCellCode(key), markdownProse(value) || '–']),
+    ),
+  );
+  return blocks.length === 0 ? '' : ['### Client settings', ...blocks].join('\n\n');
 }
 
 function unplacedBlocks(run: LabRunData, placed: ReadonlySet<string>): string[] {
@@ -215,21 +239,12 @@ export function environment(run: RunData): string[] {
 export function figureTable(figures: Readonly<Record<string, Figure>>): string {
   const entries = Object.entries(figures);
   if (entries.length === 0) return '';
-  const hasSystems = entries.some(([, { systems }]) => systems !== undefined);
   const table = markdownTable(
-    [
-      { name: 'Name' },
-      { name: 'Value', align: 'right' },
-      { name: 'Basis' },
-      ...(hasSystems ? [{ name: 'System' }] : []),
-      { name: 'Source' },
-    ],
+    [{ name: 'Name' }, { name: 'Value', align: 'right' }, { name: 'Basis' }],
     entries.map(([name, figure]) => [
       markdownCellCode(name),
       formatFigureFully({ ...figure, label: 'measured' }),
-      figure.label,
-      ...(hasSystems ? [markdownText(systemsText(figure.systems, 'en'))] : []),
-      markdownText(figure.source ?? ''),
+      originOf(figure),
     ]),
   );
   return `### All measurements\n\n${table}`;
@@ -237,7 +252,7 @@ export function figureTable(figures: Readonly<Record<string, Figure>>): string {
 
 export function limits(sentences: readonly string[], words: ReportWords = reportWords.en): string {
   if (sentences.length === 0) return '';
-  return `### ${words.limits}\n\n${sentences.map((sentence) => `- ${markdownText(sentence)}`).join('\n')}`;
+  return `### ${words.limits}\n\n${sentences.map((sentence) => `- ${markdownProse(sentence)}`).join('\n')}`;
 }
 
 function history(run: LabRunData): string {

@@ -1,9 +1,9 @@
 /** The part of a lab's report that people read: the finding, one story and one chart. */
-import { markdownText } from './escape.ts';
+import { markdownProse, markdownText } from './escape.ts';
 import type { Language } from './language/languages.ts';
 import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
-import { storyBlock, verdictSigns } from './markdown-blocks.ts';
+import { groupsOf, storyBlock, tableBlock, verdictSigns } from './markdown-blocks.ts';
 import { judgedClaims } from './render-lab.ts';
 import type { LabRunData } from './run-data.ts';
 import { narrateStory } from './story/narrate.ts';
@@ -13,10 +13,26 @@ import type { Question } from './study/load-questions.ts';
 import { reportOutlines } from './study/report-outlines.ts';
 import { systemsOfClaim, testedOn } from './systems.ts';
 
-/** The lab's finding, then each claim with its verdict. The finding is omitted if the run contradicts it. */
+/** The lab's finding with the numbers of this run, then the claims. The finding is omitted if the run contradicts it. */
 export function findingBlocks(run: LabRunData, language: Language): string[] {
+  const summary = run.summary?.[language];
+  const [first = '', ...rest] = summary?.paragraphs.map(markdownProse) ?? [];
+  const table = summary?.table === undefined ? '' : tableBlock(summary.table, run.figures);
+  return [headlineOf(run, language), first, table, ...rest, ...claimBlocks(run, language)];
+}
+
+function headlineOf({ lab, verdicts, summary }: LabRunData, language: Language): string {
+  const words = reportWords[language];
+  const unexpected = new Set(verdicts.flatMap((row) => (row.verdict === row.expected ? [] : row.claim)));
+  if (unexpected.size > 0) return words.unexpected(wordsOf(language).list([...unexpected]));
+  if (summary !== undefined) return `**${markdownProse(summary[language].headline ?? words.noFinding)}**`;
+  if (verdicts.every(({ verdict }) => verdict === 'inconclusive')) return words.noFinding;
+  return reportOutlines().get(lab)?.finding[language] ?? '';
+}
+
+/** One list of the claims with their verdicts. A note below it names the systems. */
+function claimBlocks(run: LabRunData, language: Language): string[] {
   const words = wordsOf(language);
-  const unexpected = new Set(run.verdicts.flatMap((row) => (row.verdict === row.expected ? [] : row.claim)));
   const claims = judgedClaims(run).map((id) => ({
     text: run.claims.find((claim) => claim.id === id)!.text,
     verdict: run.verdicts.find((row) => row.claim === id)!.claimVerdict,
@@ -26,18 +42,19 @@ export function findingBlocks(run: LabRunData, language: Language): string[] {
   }));
   // The reader can skip a claim that is plainly true. The others need their reason.
   const item = ({ id, text, verdict, scope }: (typeof claims)[number]): string => {
-    const reason = verdict === 'confirmed' ? '' : ` ${markdownText(words.sentence(scope, true))}`;
-    return `- ${verdictSigns[verdict]} **${words.verdicts[verdict]}** (${id}) ${words.quoted(markdownText(text))}${reason}`;
+    const reason = verdict === 'confirmed' ? '' : ` ${markdownProse(words.sentence(scope, true))}`;
+    return `- ${verdictSigns[verdict]} **${words.verdicts[verdict]}** (${id}) ${words.quoted(markdownProse(text))}${reason}`;
   };
-  const lists = [...new Set(claims.map(({ where }) => where))].flatMap((where) => [
-    where,
-    claims
-      .filter((claim) => claim.where === where)
-      .map(item)
-      .join('\n'),
-  ]);
-  const finding = reportOutlines().get(run.lab)?.finding[language] ?? '';
-  return [unexpected.size === 0 ? finding : reportWords[language].unexpected(words.list([...unexpected])), ...lists];
+  if (claims.length === 0) return [];
+  const notes = groupsOf(
+    claims.filter(({ where }) => where !== ''),
+    ({ where }) => where,
+  ).map((same) => words.labeled(words.list(same.map(({ id }) => id)), same[0]!.where));
+  return [
+    reportWords[language].claimsLead(claims[0]!.id),
+    claims.map(item).join('\n'),
+    notes.length === 0 ? '' : `*${notes.join(' ')}*`,
+  ];
 }
 
 /** The written story of a question with its fix, or else one counterexample of the run. */

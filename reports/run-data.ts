@@ -263,6 +263,20 @@ const historyOperation = object({
 export type HistoryExcerpt = TypeOf<typeof historyExcerpt>;
 const historyExcerpt = object({ note: string, total: count, operations: v.array(historyOperation) });
 
+/** What a run found, in its own numbers and in one language. */
+export type RunSummary = TypeOf<typeof runSummary>;
+const runSummary = object({
+  /** Absent if the run does not support the lab's finding. */
+  headline: v.optional(text),
+  /** Lines for the terminal, each with where its numbers come from. */
+  results: v.array(object({ source: text, text })),
+  /** The opening of the report, and its comparison of the variants. */
+  paragraphs: v.array(text),
+  table: v.optional(table),
+  /** The measurements that it shows. */
+  quoted: v.array(name),
+});
+
 const runBase = {
   machine,
   /** The versions of `mqlab` and of every client and peer system, by name. */
@@ -295,6 +309,7 @@ export const labRunShape = object({
   question: text,
   claims: v.array(claimText),
   verdicts: v.array(verdictRow),
+  summary: v.optional(object({ en: runSummary, zh: runSummary })),
   witnesses: mapOf(witness, name),
   /** Markdown templates by language, which earlier releases stored. Empty in new runs. */
   text: strings,

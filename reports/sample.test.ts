@@ -1,23 +1,13 @@
 /** Reads every lab report in `sample/` for errors that a reader sees at once. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { tablesOf } from './test/reading-problems.ts';
 
 const directory = new URL('./sample/', import.meta.url);
 const reports = readdirSync(directory)
   .filter((name) => name.endsWith('.md') && !/^(?:\d\d-|bench-|study-guide|index|terms|exercises|course)/.test(name))
   .map((name) => ({ name, text: readFileSync(new URL(name, directory), 'utf8').replace(/^> ?/gm, '') }));
-
-/** The cells of each table, with the header as the first row. */
-function tablesOf(text: string): string[][][] {
-  return (text.match(/(?:^\|.*\n)+/gm) ?? []).map((table) =>
-    table
-      .trim()
-      .split('\n')
-      .filter((_, at) => at !== 1)
-      .map((row) => row.split(/(?<!\\)\|/).slice(1, -1))
-      .map((cells) => cells.map((cell) => cell.trim())),
-  );
-}
 
 /** The numbered steps of each story, with its outcome. */
 function storiesOf(text: string): { steps: string[]; outcome: string }[] {

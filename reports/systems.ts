@@ -14,6 +14,7 @@ export const ownSystems = {
   simulator: { en: 'mqlab’s simulator', zh: 'mqlab 的模拟器' },
   /** A feature of another product, rebuilt for a lab. */
   model: { en: 'a model in mqlab’s simulator', zh: 'mqlab 模拟器里的模型' },
+  threads: { en: 'mqlab’s worker threads', zh: 'mqlab 的工作线程' },
   'example-queue': { en: 'mqlab’s example queue', zh: 'mqlab 的示例队列' },
   'capacity-model': { en: 'mqlab’s capacity model', zh: 'mqlab 的容量模型' },
   disk: { en: 'the test machine’s disk', zh: '测试机的磁盘' },

@@ -19,6 +19,7 @@ const RUN_EXAMPLES = `
 A plan is one test case: a few records and the faults to inject.
 
 Examples:
+  mqlab lab run dedup ordering backlog capacity --brief
   mqlab lab run dedup
   mqlab lab run dedup --input orders.csv --key customer
   mqlab lab run --all --bootstrap-server localhost:9092`;
@@ -67,6 +68,7 @@ export function labCommand(): Command {
     .option('--out <dir>', 'Directory for the reports', REPORTS_OUT)
     .option('--lang <lang>', 'The language of the results and of the study guide: en or zh (default: en)')
     .option('--history <file>', 'With --replay: write the full history to this file')
+    .option('--brief', 'Print only the finding of each lab. A quick run then uses fewer plans and one client')
     .option('--verbose', 'With several labs: print every scenario before the summary table')
     .option('--json', 'Print one JSON object per verdict')
     .addHelpText('after', RUN_EXAMPLES)
@@ -80,8 +82,9 @@ export function labCommand(): Command {
 async function list(flags: { readonly json?: boolean; readonly lang?: string }): Promise<void> {
   const language = oneOf('--lang', flags.lang ?? 'en', ['en', 'zh']);
   const { labLabels } = await import('@mqlab/reports/study/labels.ts');
+  const { mainLabsFirst } = await import('@mqlab/reports/main-labs.ts');
   const { labNames, loadLab } = await import('../kit/registry.ts');
-  for (const name of labNames()) {
+  for (const name of labNames().sort(mainLabsFirst)) {
     const { title, question, claims, scenarios } = await loadLab(name);
     const subject = labLabels(name, language).get(title) ?? question;
     if (flags.json)

@@ -31,6 +31,7 @@ export interface RunFlags {
   readonly history?: string;
   readonly json?: boolean;
   readonly verbose?: boolean;
+  readonly brief?: boolean;
 }
 
 /** A replay token describes the whole run, so it excludes the flags of a search. Broker commands come in pairs. */
@@ -39,6 +40,7 @@ export const RUN_RULES: FlagRules = {
     not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out', '--lang', '--verbose'],
   },
   '--verbose': { not: ['--json'] },
+  '--brief': { not: ['--json', '--verbose', '--replay'] },
   '--command-config': { with: ['--bootstrap-server'] },
   '--topic-prefix': { with: ['--bootstrap-server'] },
   '--history': { with: ['--replay'] },

@@ -68,3 +68,15 @@ test('mqlab lab run --lang zh prints its results in Chinese, and names the Chine
   ]);
   await expect(outputOf({ lang: 'fr' })).rejects.toThrow(/--lang.*en.*zh/);
 });
+
+test('mqlab lab run --brief prints one finding per lab, the total and how to open the reports', async () => {
+  vi.stubEnv('npm_command', 'start');
+  vi.stubEnv('npm_lifecycle_script', 'mqlab lab run dedup --brief');
+  expect(await outputOf({ brief: true }).finally(() => vi.unstubAllEnvs())).toEqual([
+    MEASURING,
+    'dedup: failures reproduced: 1, scenarios that held: 1, measured claims: 1',
+    '',
+    expect.stringMatching(/^3 verdicts in \d+ s: all as expected/),
+    expect.stringMatching(/index\.html, or run npx mqlab report serve$/),
+  ]);
+});

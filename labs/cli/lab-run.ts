@@ -1,4 +1,5 @@
 /** `mqlab lab run` without `--replay`: runs labs, writes their reports and prints the result. */
+
 import { join, relative } from 'node:path';
 import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { messageOf } from '@mqlab/bench/cleanup/with-cleanup.ts';
@@ -15,6 +16,7 @@ import type { LabProgress, LabRun, RunLabOptions } from '../kit/engine/lab-runne
 import { runLabs } from '../kit/engine/run-lab.ts';
 import { TARGET_KINDS } from '../kit/targets/target.ts';
 import { EXIT_DIFFERS, exitCodeOf, verdictLine } from '../kit/verdict.ts';
+import { labBrief } from './lab-brief.ts';
 import { environmentOf, labNamesOf, type RunFlags } from './lab-flags.ts';
 import { labResult, lessonOf, paragraph, sections } from './lab-result.ts';
 import { summaryTable, totalLine } from './lab-summary.ts';
@@ -24,10 +26,12 @@ import { checkReportDirectory, writeReports } from './write-reports.ts';
 
 /** The minimum time between two progress lines in a pipe. */
 const PIPE_INTERVAL_MS = 20_000;
+/** With `--brief`, the quick profile runs few plans of each fix. */
+const BRIEF_SEARCH = { quickRunsMin: 16, searchMsMax: 0 } as const;
 
 /**
  * Returns the exit code. One lab prints its scenarios and its lesson before it measures anything. Several labs print
- * one summary table, unless `--verbose`.
+ * one summary table, unless `--verbose`. `--brief` prints only each lab's finding.
  */
 export async function runAndReport(named: readonly string[], flags: RunFlags): Promise<number> {
   const names = await labNamesOf(named, flags);
@@ -42,28 +46,33 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     );
   }
   const isSeveral = names.length > 1;
-  const isDetailed = !isSeveral || flags.verbose === true;
+  const isBrief = flags.brief === true;
+  const isDetailed = !isBrief && (!isSeveral || flags.verbose === true);
+  const words = LAB_WORDS[language];
   const beganMs = performance.now();
   const runs: LabRunData[] = [];
   const failed = new Map<string, unknown>();
   const skippedCounts = new Map<string, number>();
-  const progress = new Progress();
-  progress.show(isSeveral ? `${names.length} labs` : names[0]!, 0, 0, 'starting');
+  const progress = new Progress(process.stderr, words.counter);
+  const subject = isSeveral ? words.labs(names.length) : names[0]!;
+  progress.show(subject, 0, 0, words.starting);
   let shownMs = beganMs;
   const onProgress = ({ lab, part, done, of, note }: LabProgress): void => {
     if (!process.stderr.isTTY && performance.now() - shownMs < PIPE_INTERVAL_MS) return;
     shownMs = performance.now();
-    progress.show(`${isSeveral ? `[${runs.length}/${names.length} done] ` : ''}${lab}: ${part}`, done, of, note);
+    const [title, about] = words.step(lab, part, note);
+    progress.show((isSeveral ? words.labsDone(runs.length, names.length) : '') + title, done, of, about);
   };
   /** The number of verdicts that were printed before the measurements. */
   let early = 0;
   const printVerdicts = (data: LabRunData): void => {
     const verdicts = data.verdicts.slice(early);
     if (flags.json) for (const row of verdicts) console.log(verdictLine(row));
+    else if (isBrief) say(labBrief(data, language));
     else if (early > 0) for (const section of sections({ ...data, verdicts }, language)) say(`${section}\n`);
     else if (isDetailed) say(`${labResult(data, language)}\n`);
   };
-  const hasLesson = !isSeveral && flags.json !== true;
+  const hasLesson = !isSeveral && !isBrief && flags.json !== true;
   const onScenarios = async ({ data }: LabRun): Promise<void> => {
     const lesson = hasLesson ? await lessonLines(data, language) : [];
     progress.clear();
@@ -75,6 +84,7 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     progress.clear();
     runs.push(data);
     printVerdicts(data);
+    if (isBrief && hasCluster && !data.verdicts.some(({ target }) => target === 'external')) say(words.notExternal);
     // A scenario that needs an external cluster is not worth a line in every default run.
     const isNarrowed = hasCluster || flags.target !== undefined || flags.client !== undefined;
     const lines = skippedLines(data, isNarrowed ? skipped : [], hasCluster);
@@ -88,20 +98,24 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     failed.set(lab, error);
     if (isSeveral) note(`mqlab: lab ${lab} failed: ${messageOf(error)}`);
   };
-  const callbacks = isSeveral ? { onProgress } : { onProgress, onScenarios };
+  const callbacks = isSeveral || isBrief ? { onProgress } : { onProgress, onScenarios };
   await runLabs(names, { ...options, ...callbacks }, onRun, onError).finally(() => progress.clear());
   if (!isSeveral && failed.size > 0) throw failed.get(names[0]!);
   const rows = runs.flatMap((run) => run.verdicts);
   // A lab without scenarios has only measured verdicts.
   if (hasLesson && early === 0 && rows.length > 0) for (const line of await lessonLines(runs[0]!, language)) say(line);
-  if (runs.length > 0) await writeReports(flags.out, { runs, language });
+  if (runs.length > 0) {
+    if (process.stderr.isTTY) progress.show(subject, 0, 0, words.writing);
+    await writeReports(flags.out, { runs, language }).finally(() => progress.clear());
+  }
   if (!flags.json && runs.length > 0) {
-    const words = LAB_WORDS[language];
     const path = (file: string): string => relative('.', join(flags.out, file));
-    if (isSeveral) say(`${summaryTable(runs, [...failed.keys()], skippedCounts, language)}\n`);
+    if (isBrief) say([...failed.keys()].map((lab) => `${lab}: ${words.error}\n`).join(''));
+    else if (isSeveral) say(`${summaryTable(runs, [...failed.keys()], skippedCounts, language)}\n`);
     say(totalLine(rows, (performance.now() - beganMs) / 1000, language));
-    if (runs.some(({ wasMachineBusy }) => wasMachineBusy)) say(paragraph(reportWords[language].busyMachine));
-    if (isSeveral) say(words.reports(path('index.html'), called('report serve')));
+    if (runs.some(({ wasMachineBusy }) => wasMachineBusy))
+      say(isBrief ? words.busyMachine : paragraph(reportWords[language].busyMachine));
+    if (isSeveral || isBrief) say(words.reports(path('index.html'), called('report serve')));
     else if (rows.length > 0) say(`\n${words.report(path(reportFile(names[0]!, language)), called('report serve'))}`);
   }
   if (failed.size === 0) return exitCodeOf(rows);
@@ -114,10 +128,12 @@ async function optionsOf(flags: RunFlags): Promise<RunLabOptions> {
   if (targets?.includes('external') && flags.bootstrapServer === undefined) {
     throw new UsageError('--target external requires --bootstrap-server HOST:PORT');
   }
+  const isShort = flags.brief === true && flags.profile === 'quick';
   return {
+    ...(isShort ? BRIEF_SEARCH : {}),
     profile: oneOf('--profile', flags.profile, ['quick', 'full']),
     targets,
-    clients: flags.client?.map((each) => oneOf('--client', each, CLIENT_NAMES)),
+    clients: flags.client?.map((each) => oneOf('--client', each, CLIENT_NAMES)) ?? (isShort ? ['mqlab'] : undefined),
     seed: flags.seed === undefined ? undefined : wholeNumber('--seed', flags.seed, 0, 0xffff_ffff),
     runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1),
     ...(await environmentOf(flags)),

@@ -32,7 +32,7 @@ export function summaryTable(
   return table(words.columns, [...rows, ...errors]) + hint;
 }
 
-function resultOf(rows: readonly VerdictRow[], language: Language): string {
+export function resultOf(rows: readonly VerdictRow[], language: Language): string {
   const words = LAB_WORDS[language];
   if (rows.length === 0) return words.nothingRan;
   const parts = (['unexpected', 'inconclusive'] as const).flatMap((section) => {

@@ -52,6 +52,18 @@ const en = {
   columns: ['LAB', 'REPRODUCED', 'HELD', 'MEASURED', 'RESULT'],
   skips: (count: number) => ` (${count} skipped)`,
   error: 'ERROR',
+  seeReport: (problems: string) => `${problems}. See the report.`,
+  counts: (reproduced: number, held: number, measured: number) =>
+    `failures reproduced: ${reproduced}, scenarios that held: ${held}, measured claims: ${measured}`,
+  notExternal: '  No verdict comes from your cluster.',
+  busyMachine: 'This machine was busy, so do not rely on the real times and rates.',
+  labs: (count: number) => `${count} labs`,
+  starting: 'starting',
+  writing: 'writing the reports',
+  /** The title and the note of a progress line. The engine describes its steps in English. */
+  step: (lab: string, part: string, note: string): [string, string] => [`${lab}: ${part}`, note],
+  labsDone: (done: number, of: number) => `[${done}/${of} done] `,
+  counter: (done: number, of: number) => ` (${done} of ${of})`,
   details: 'For details, run one lab or add --verbose.',
   nothingRan: 'nothing ran',
   asExpected: 'as expected',
@@ -64,7 +76,7 @@ const en = {
   total: (count: number, seconds: string, outcome: string) =>
     `${count} ${count === 1 ? 'verdict' : 'verdicts'} in ${seconds} s: ${outcome}.`,
   notMeasured: (count: number) => ` Not measured: ${count} more.`,
-  reports: (page: string, command: string) => `Reports: ${page}, or run ${command}`,
+  reports: (page: string, command: string) => `Reports: open ${page}, or run ${command}`,
   report: (file: string, command: string) =>
     `Report, with a replay command for each result: ${file}\nTo read it in the browser: ${command}`,
 };
@@ -116,6 +128,16 @@ const zh: typeof en = {
   columns: ['实验', '已复现', '无问题', '实测', '结果'],
   skips: (count) => `（跳过 ${count} 项）`,
   error: '出错',
+  seeReport: (problems) => `${problems}，详见报告。`,
+  counts: (reproduced, held, measured) => `复现故障 ${reproduced} 项，未发现问题 ${held} 项，实测 ${measured} 项`,
+  notExternal: '  没有来自你的集群的结论。',
+  busyMachine: '本机负载过高，真实的耗时和吞吐不可信。',
+  labs: (count) => `${count} 个实验`,
+  starting: '启动中',
+  writing: '正在生成报告',
+  step: (lab) => [lab, '运行中'],
+  labsDone: (done, of) => `[已完成 ${done}/${of}] `,
+  counter: (done, of) => `（${done}/${of}）`,
   details: '单独运行某个实验，或加上 --verbose，可以查看详情。',
   nothingRan: '没有运行',
   asExpected: '符合预期',
@@ -123,7 +145,7 @@ const zh: typeof en = {
   outcomes: { expected: '全部符合预期', unexpected: '至少一项不符合预期', inconclusive: '至少一项无法判定' },
   total: (count, seconds, outcome) => `共 ${count} 项结论，用时 ${seconds} 秒：${outcome}。`,
   notMeasured: (count) => `另有 ${count} 项未测。`,
-  reports: (page, command) => `报告：${page}，也可以运行 ${command}`,
+  reports: (page, command) => `报告：打开 ${page}，也可以运行 ${command}`,
   report: (file, command) => `报告（每个结果都附有重放命令）：${file}\n在浏览器里阅读：${command}`,
 };
 

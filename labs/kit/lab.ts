@@ -7,6 +7,7 @@
  * A lab is a directory `labs/catalog/NAME/`. Its `lab.ts` exports it as `lab`. Its report is generated from the run,
  * and the prose about its subject is in `labs/questions/`.
  */
+
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import type {
   ClientSettings,
@@ -25,6 +26,7 @@ import type { ClientName } from './drivers/driver.ts';
 import type { LoadedEnvironment } from './environment.ts';
 import type { Recorder } from './history/history.ts';
 import type { MeasuredClaim } from './measured-claim.ts';
+import type { Summarize } from './summary.ts';
 import type { SystemRules } from './systems.ts';
 import type { Ability, ClusterWishes, Target, TargetKind } from './targets/target.ts';
 import type { Conclusion } from './verdict.ts';
@@ -188,6 +190,8 @@ export interface Lab {
    * results in the lab's `recorded-costs.json` instead, unless it uses an external cluster.
    */
   readonly costs?: (context: FigureContext) => Promise<LabCosts>;
+  /** Loads the function that states a run's result in numbers, for `--brief` and the opening of the report. */
+  readonly summary?: () => Promise<{ readonly summarize: Summarize }>;
   /** The results that do not come from mqlab's broker. */
   readonly systems?: SystemRules;
   readonly clients?: readonly ClientSettings[];

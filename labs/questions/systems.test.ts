@@ -44,8 +44,15 @@ describe.each(languages)('%s', (language) => {
   test.each(recorded)('the report of $lab names the system of each verdict in its finding', (run) => {
     const [, finding] = renderEvidence(run, language, written, ({ name }) => `${name}.md`).split(/^## /m);
     for (const { claim } of run.verdicts) {
-      const before = finding!.slice(0, finding!.indexOf(`(${claim})`)).split('\n\n');
-      expect(before.at(-2), claim).toContain(systemsText(systemsOfClaim(run, claim), language));
+      const notes = finding!
+        .trim()
+        .split('\n\n')
+        .at(-1)!
+        .split(/(?<=[.。]) (?=C\d)/);
+      expect(
+        notes.find((note) => new RegExp(`${claim}\\b`).test(note)),
+        claim,
+      ).toContain(systemsText(systemsOfClaim(run, claim), language));
     }
   });
 });

@@ -8,15 +8,12 @@ const en = {
   /** Verdicts, variants and other identifiers. */
   term: (identifier: string) => identifier,
   columns: {
-    variant: 'Variant',
     scenario: 'Scenario',
     result: 'Result',
     expected: 'Expected',
     runs: 'Runs',
-    target: 'Target',
-    client: 'Client',
-    seed: 'Seed',
-    version: 'Version',
+    goals: 'Runs that reached each situation',
+    seed: 'seed',
   },
   costColumns: ['Metric', 'Before', 'After', 'Change'],
   withinNoise: 'within the noise',
@@ -45,7 +42,14 @@ const en = {
     'No run of this lab violated an invariant, so there is no counterexample. This is evidence, not proof.',
   measurements: 'Measurements',
   cost: 'Cost of the fix',
-  method: 'Method',
+  noFinding: 'This run does not have the results for a finding.',
+  claimsLead: (id: string) =>
+    `The lab tests these common claims. An id such as ${id} identifies a claim in the reports and in \`--json\`.`,
+  usualSetup: (client: string, system: string, seed: string) =>
+    `Unless a result says otherwise, it is as expected, and comes from ${system} with the client ${client} and the seed ${seed}.`,
+  replays: 'Replay',
+  replaysLead: (lab: string) =>
+    `A replay token prints the plan and the steps of its run, and \`--history FILE\` saves the whole history. A run also writes \`data/${lab}.json\`, with all inputs, derived values and history hashes.`,
   methodText:
     'A scenario runs generated plans of operations and faults, and checkers judge each history. A `before` scenario is expected to fail, and an `after` scenario is expected to hold. The `sim` target runs mqlab’s broker in simulated time, and `local` runs it as real processes.',
   limits: 'Limits',
@@ -76,22 +80,19 @@ const zh: typeof en = {
   labeled: (label, text) => `**${label}**：${text}`,
   term: (identifier) => zhTerms[identifier] ?? identifier,
   columns: {
-    variant: '版本',
     scenario: '场景',
     result: '结果',
     expected: '预期',
     runs: '运行次数',
-    target: '目标',
-    client: '客户端',
+    goals: '触发各情形的次数',
     seed: '种子',
-    version: 'broker',
   },
   costColumns: ['指标', '之前', '之后', '变化'],
   withinNoise: '在误差范围内',
   scope: '适用范围',
   replay: '重放：',
   alsoSeen: (client, target) => `在 ${target} 目标上用 ${client} 也能复现：`,
-  lead: '本报告由实验的一次运行生成。时间线、运行环境和全部测量值见英文版。',
+  lead: '本报告由实验的一次运行生成。时间线、运行环境和其他测量值见英文版。',
   busyMachine: '本机负载过高，这次测得的耗时和吞吐不可信。学习指南仍使用此前记录的结果。',
   recordedLead: (lab, date) => `这是 ${date} 一次运行的摘要。运行 \`npx mqlab lab run ${lab}\` 可以得到完整报告。`,
   finding: '主要发现',
@@ -109,7 +110,13 @@ const zh: typeof en = {
   noCounterexample: '这个实验没有任何一次运行违反不变量，所以没有反例。这是证据，不是证明。',
   measurements: '测量结果',
   cost: '修复的代价',
-  method: '方法',
+  noFinding: '本次运行的结果不足以得出结论。',
+  claimsLead: (id) => `实验检验了下面这些常见说法。${id} 这样的编号用来在报告和 \`--json\` 里指代一条说法。`,
+  usualSetup: (client, system, seed) =>
+    `除非另有注明，结果都符合预期，来自 ${system}，客户端是 ${client}，种子是 ${seed}。`,
+  replays: '重放',
+  replaysLead: (lab) =>
+    `重放会打印那次运行的计划和步骤，\`--history FILE\` 可以保存完整历史。全部输入、推算值和历史哈希在运行生成的 \`data/${lab}.json\` 里。`,
   methodText:
     '每个场景运行自动生成的操作和故障计划，再由检查器判定每份历史。修复前的场景预期会失败，修复后的预期不会。`sim` 目标按模拟时间运行 mqlab 的 broker，`local` 目标用真实进程运行它。',
   limits: '局限',

@@ -1,7 +1,9 @@
 /** Renders the front page, the glossary and the cheat sheet in one language. */
+
 import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
+import { mainLabsFirst } from '../main-labs.ts';
 import type { LabRunData } from '../run-data.ts';
 import { exercisesOf } from '../study/exercise.ts';
 import { reportLanguage } from '../study/fill.ts';
@@ -91,10 +93,12 @@ function shortcutsHtml(latest: LabRunData | undefined, language: Language, isPla
 
 function reportsHtml(local: readonly LabRunData[], language: Language): string {
   const words = wordsOf(language);
-  const items = local.map(
-    (run) =>
-      `<li><a href="#${reportOf(run, language)}">${escapeXml(translatedRun(run, language).title)}</a> <span class="note">${run.lab}, ${run.startedAt.slice(0, 10)}</span></li>`,
-  );
+  const items = [...local]
+    .sort((a, b) => mainLabsFirst(a.lab, b.lab))
+    .map(
+      (run) =>
+        `<li><a href="#${reportOf(run, language)}">${escapeXml(translatedRun(run, language).title)}</a> <span class="note">${run.lab}, ${run.startedAt.slice(0, 10)}</span></li>`,
+    );
   return `<section id="${anchor('reports', language)}"><h2>${escapeXml(words.yourReports)}</h2>
 ${local.length === 0 ? blocksHtml(words.noReports, language) : `<ul>${items.join('\n')}</ul>`}
 </section>`;

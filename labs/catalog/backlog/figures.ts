@@ -45,6 +45,7 @@ const SIM = {
   startRecords: 0,
   tickMs: 10_000,
   pollMs: 5000,
+  heartbeatIntervalMs: 15_000,
 };
 /** Seconds of real time. The work is long enough that late timers on a busy machine change it little. */
 const LOCAL = { workMs: 20, awayMs: 0, arrivalsPerSecond: 8, startRecords: 80, tickMs: 25, pollMs: 20 };
@@ -52,19 +53,34 @@ const ROUNDS_MAX = 5;
 
 type Drains = Readonly<Record<DrainLayout, DrainCurve>>;
 
+/** With the defaults, simulated hours are mostly heartbeats and checkpoints. No broker fails in a drain. */
+const QUIET_BROKER = {
+  ...QUICK_GROUPS,
+  'broker.heartbeat.interval.ms': '60000',
+  'broker.session.timeout.ms': '300000',
+  'metadata.max.idle.interval.ms': '0',
+  'replica.high.watermark.checkpoint.interval.ms': '600000',
+};
+
+async function inSim<T>({ seed }: SimulateContext, body: (target: Target) => Promise<T>): Promise<T> {
+  const target = await openTarget('sim', { seed, broker: QUIET_BROKER });
+  return target.run(() => body(target), 24 * HOUR_MS).finally(() => target.close());
+}
+
+/** Drains the backlog of an outage in each layout. */
+export async function simulateDrains(context: SimulateContext, awayMs: number): Promise<Out> {
+  const out: Out = { figures: {}, charts: {}, tables: {} };
+  const drains = await drainAll(context, { ...SIM, awayMs }, 2 * awayMs, (body) => inSim(context, body));
+  reportDrains(drains, 'sim', SIM.workMs, SIM.arrivalsPerSecond, out);
+  out.figures['sim-away'] = { value: awayMs / HOUR_MS, unit: 'h', label: 'given', source: 'simulated time' };
+  return out;
+}
+
 /** Simulates hours of backlog, per-key order and poll sizes. */
 export async function simulateBacklog(context: SimulateContext): Promise<Out> {
-  const out: Out = { figures: {}, charts: {}, tables: {} };
-  const inSim = async <T>(body: (target: Target) => Promise<T>): Promise<T> => {
-    const target = await openTarget('sim', { seed: context.seed, broker: QUICK_GROUPS });
-    const result = await target.run(() => body(target), 24 * HOUR_MS);
-    await target.close();
-    return result;
-  };
-  const hours = await drainAll(context, SIM, 6 * HOUR_MS, inSim);
-  reportDrains(hours, 'sim', SIM.workMs, SIM.arrivalsPerSecond, out);
+  const out = await simulateDrains(context, SIM.awayMs);
   Object.assign(out.charts, await keyLanes(context, IN_TURN, BY_KEY));
-  await inSim((target) => pollSizes(context, target, POLL_LOADS, out));
+  await inSim(context, (target) => pollSizes(context, target, POLL_LOADS, out));
   return out;
 }
 
@@ -145,7 +161,7 @@ function roundOf(figures: Out['figures'], kind: 'sim' | 'local'): Round {
 
 async function drainAll(
   { input }: SimulateContext,
-  scale: typeof SIM,
+  scale: typeof LOCAL,
   drainMsMax: number,
   onTarget: (body: (target: Target) => Promise<DrainCurve>) => Promise<DrainCurve>,
 ): Promise<Drains> {
@@ -213,8 +229,6 @@ function reportDrains(drains: Drains, kind: 'sim' | 'local', recordMs: number, a
     label: 'measured',
     source: 'share of the forwarded records in the fullest temporary partition',
   };
-  if (isVirtual)
-    figures['sim-away'] = { value: SIM.awayMs / HOUR_MS, unit: 'h', label: 'given', source: 'simulated time' };
 
   const shown: readonly DrainLayout[] = ['unchanged', 'round-robin', 'by-key'];
   charts[`${kind}-drain`] = {

@@ -19,6 +19,7 @@ const CLIENTS: readonly ClientSettings[] = [
     'max.poll.records':
       'dispatcher: 2 in the search, the default (500) in measurements; consumers: the default, or 100 in drains',
     'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes, the default in measurements`,
+    'heartbeat.interval.ms': '15000 in the simulated drains',
     acks: 'all',
     'enable.idempotence': 'true',
     'everything else': 'client defaults',
@@ -50,6 +51,8 @@ export const lab: Lab = {
   measureWaits: async (context) => (await import('./figures.ts')).measureWaits(context),
   figures: async (context) => (await import('./figures.ts')).takeFigures(context),
   costs: async (context) => (await import('./figures.ts')).backlogCosts(context),
+  summary: () => import('./summary.ts'),
+  systems: { 'sim-*': ['simulator'] },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {
     'app/round-robin-dispatcher.ts': ['round-robin'],

@@ -11,9 +11,9 @@ export interface Round {
   readonly largerPolls: number;
 }
 
-const SPEED_UP_MIN = 1.25;
+export const SPEED_UP_MIN = 1.25;
 /** Ten consumers on one partition. Noise stays below this value, and a real speed-up would be far above it. */
-const NO_SPEED_UP_MAX = 1.5;
+export const NO_SPEED_UP_MAX = 1.5;
 
 interface Check extends Pick<MeasuredClaim<never>, 'claim' | 'aspect' | 'variant'> {
   readonly metric: keyof Round;

@@ -20,6 +20,8 @@ export function exampleFigures({ sections }: Plan): Figures {
   return {
     ...ruleFigures(),
     ...Object.fromEntries(lines.flatMap(({ name, figure }) => (figure === null ? [] : [[`plan-${name}`, figure]]))),
+    ...Object.fromEntries(lines.flatMap(({ name, notes }) => (notes === undefined ? [] : [[`rule-${name}`, notes]]))),
+    'rule-replicas': { value: EXAMPLE_INPUTS.replicas, unit: 'count', label: 'given' },
     'plan-partitions-slow-consumer': derived(partitions, 'count', slow),
   };
 }

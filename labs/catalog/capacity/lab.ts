@@ -1,6 +1,7 @@
 /**
  * The `capacity` lab. It plans the classic example with the capacity model, and compares the model's predictions with
- * measurements of Apache Kafka. With an external cluster, it also runs a load test and plans with its throughput.
+ * measurements of Apache Kafka. It sends the example's peak load to a local broker.
+ * With an external cluster, it also runs a load test and plans with its throughput.
  */
 import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
@@ -29,8 +30,12 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
   if (hour !== null)
     figures['hour-peak-factor'] = derived(hour, 'ratio', 'busiest hour / average hour of the input records');
   const plan = examplePlan(load.figures);
+  const example = exampleFigures(plan);
+  const peak = context.targets.includes('local')
+    ? await (await import('./peak-load.ts')).measurePeak(context, example)
+    : {};
   return {
-    figures: { ...figures, ...validation.figures, ...exampleFigures(plan) },
+    figures: { ...figures, ...validation.figures, ...example, ...peak },
     charts: { ...validation.charts, ...load.charts },
     tables: { ...validation.tables, plan: planTable(plan), ...load.tables },
     verdicts: [
@@ -39,6 +44,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
     ],
     systems: {
       ...allFrom(load, isExternal ? 'external' : 'capacity-model'),
+      ...allFrom({ figures: peak }, 'mqlab'),
       ...allFrom(validation, 'Apache Kafka'),
       ...Object.fromEntries(['C85', 'C86', 'C87'].map((claim) => [claim, ['Apache Kafka']])),
       '*': ['capacity-model'],
@@ -82,6 +88,7 @@ export const lab: Lab = {
   conclusions: [],
   measuredClaims: MEASURED_CLAIMS,
   figures: takeFigures,
+  summary: () => import('./summary.ts'),
   clients: [
     usedClient('mqlab', {
       acks: 'all (the default)',

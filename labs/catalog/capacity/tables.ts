@@ -12,26 +12,18 @@ const SHOWN =
 
 export function planTable(plan: Plan): Table {
   return {
-    title: 'The plan for the example, compared with a common rule of thumb',
-    columns: [
-      { name: 'Quantity' },
-      { name: 'Plan', align: 'right' },
-      { name: 'Label' },
-      { name: 'Rule of thumb', align: 'right' },
-      { name: 'Source' },
-    ],
+    title: 'How the plan is calculated',
+    columns: [{ name: 'Quantity' }, { name: 'Plan', align: 'right' }, { name: 'Label' }, { name: 'Source' }],
     rows: plan.sections.flatMap(({ title, lines }) =>
       lines
         .filter(({ name }) => SHOWN.test(name))
-        .map(({ words, figure, notes, missing }): TableCell[] => [
+        .map(({ words, figure, missing }): TableCell[] => [
           `${title}: ${words}`,
           figure === null ? '–' : formatFigure(figure),
           figure === null ? 'missing' : figure.label,
-          notes === undefined ? '' : formatFigure(notes),
           figure === null ? (missing ?? '') : (figure.source ?? ''),
         ]),
     ),
-    note: 'The label describes the value in the Plan column. All rule-of-thumb values are borrowed.',
   };
 }
 

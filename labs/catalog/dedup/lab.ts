@@ -59,6 +59,8 @@ export const lab: Lab = {
   quickSearchMs: 4_000,
   simulate: async (context) => (await import('./figures/figures.ts')).simulateDedup(context),
   figures: async (context) => (await import('./figures/figures.ts')).dedupFigures(context),
+  summary: () => import('./summary.ts'),
+  systems: { 'table.*': ['simulator'], 'expiry.*': ['simulator'] },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {
     'application.ts': ['loop'],

@@ -12,6 +12,7 @@ import type { FigureContext, LabCosts, LabFigures, SimulateContext } from '../..
 import { type CommitPolicy, HighestFinished, Watermark } from './app/commit-policies.ts';
 import { crashCosts } from './crash-costs.ts';
 import { pictures } from './pictures.ts';
+import { reorderings } from './reorderings.ts';
 import {
   type Cell,
   hottestKeyBound,
@@ -35,7 +36,7 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const HASH_ROUNDS = 300;
 const WAIT_MS = 2;
-const RECORDS: Readonly<Record<WorkKind, number>> = { compute: 220, wait: 80 };
+const RECORDS: Readonly<Record<WorkKind, number>> = { compute: 128, wait: 80 };
 const ROUNDS_MAX = { quick: 3, full: 11 } as const;
 const CELLS_SHARE = 0.55;
 const PAIRS = { quick: 2, full: 9 } as const;
@@ -54,7 +55,8 @@ const CELLS: readonly Cell[] = [
 ];
 
 export async function simulateOrdering(context: SimulateContext): Promise<LabFigures> {
-  return { ...(await crashCosts(context)), charts: await pictures(context) };
+  const { figures, tables } = await crashCosts(context);
+  return { figures: { ...figures, ...(await reorderings(context)) }, tables, charts: await pictures(context) };
 }
 
 export async function orderingCosts({ profile, input, progress }: FigureContext): Promise<LabCosts> {
@@ -78,6 +80,10 @@ export async function figures(context: FigureContext): Promise<LabFigures> {
   let cells: Measured[];
   try {
     cells = await measureCells(CELLS, threads, inputKeys, RECORDS, ROUNDS_MAX[profile], cellsDeadline);
+    const pool = await measureRounds(['even', 'hot'] as const, { rounds: ROUNDS_MAX[profile] }, (spread) =>
+      throughput(poolOf(threads.wait.workers), keysOf(spread, RECORDS.wait, inputKeys)),
+    );
+    for (const [spread, perSecond] of pool) all[`pool.${spread}`] = medianFigure(perSecond, 'records/s');
   } finally {
     await threads.close();
   }

@@ -89,6 +89,15 @@ export const lab: Lab = {
   simulate: async (context) => (await import('./figures.ts')).simulateOrdering(context),
   figures: async (context) => (await import('./figures.ts')).figures(context),
   costs: async (context) => (await import('./figures.ts')).orderingCosts(context),
+  summary: () => import('./summary.ts'),
+  systems: {
+    policies: ['simulator'],
+    'throughput*': ['threads'],
+    'speed*': ['threads'],
+    'pool.*': ['threads'],
+    'keyed.*': ['threads'],
+    'policy.*': ['threads'],
+  },
   limits: [
     'In the simulator, workers are tasks in simulated time. Target local and the measurements use real threads.',
     'kafkajs and @platformatic/kafka do not wait for the application before they revoke a partition, so a clean handover is tested only with the mqlab client.',

@@ -1,6 +1,7 @@
 // Generates the pages that repeat what the code defines. `npm run docs` updates them.
 
 import { commandsOf } from '@mqlab/core/cli/kit/command-set.ts';
+import { mainLabsFirst } from '@mqlab/reports/main-labs.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Argument, Command, Option } from 'commander';
 import { expect, test } from 'vitest';
@@ -113,7 +114,7 @@ test('check-fault-kinds.md matches the definitions of the faults', async () => {
 });
 
 test('labs.md matches the list generated from the lab definitions', async () => {
-  const labs = await Promise.all(labNames().map(loadLab));
+  const labs = await Promise.all(labNames().sort(mainLabsFirst).map(loadLab));
   const rows = labs.map(({ name, question, scenarios }) => [
     `[${name}](../../reports/sample/${name}.md)`,
     prose(question),
@@ -123,7 +124,8 @@ test('labs.md matches the list generated from the lab definitions', async () => 
   const page = [
     NOTICE,
     '# List of labs',
-    `Run one with \`npx mqlab lab run NAME\`. Each name links to a sample report. A lab without scenarios only takes
+    `\`npm start\` runs the first four.
+Run one with \`npx mqlab lab run NAME\`. Each name links to a sample report. A lab without scenarios only takes
 measurements. The last column marks the labs with scenarios for [your own cluster](external-cluster.md).`,
     table(['Lab', 'Question', 'Scenarios', 'External cluster'], rows),
   ];

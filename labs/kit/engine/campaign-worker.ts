@@ -2,6 +2,7 @@
  * The worker thread of a campaign. It runs plans by number, a given plan, or a lab's `simulate` step. Labs are loaded
  * once.
  */
+import { flushCompileCache } from 'node:module';
 import { isMainThread } from 'node:worker_threads';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, withRecords } from '../environment.ts';
@@ -82,6 +83,8 @@ export async function prepare({ module, ...settings }: PrepareTask): Promise<voi
   await labOf(module);
   await withRecords(settings);
   await Promise.all([import('../targets/sim-target.ts'), import('@mqlab/core/sim-cluster/start-node.ts')]);
+  // The real processes of this run load the same modules, long before this worker exits.
+  flushCompileCache();
 }
 
 export async function runBatch({ task, from, until }: CampaignBatch): Promise<RunSummary[]> {

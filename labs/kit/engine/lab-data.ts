@@ -1,4 +1,5 @@
 /** Assembles the run data that a lab's report is rendered from. */
+
 import { readFile } from 'node:fs/promises';
 import { thisMachine } from '@mqlab/bench/machine.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
@@ -7,6 +8,7 @@ import type { ClientName } from '../drivers/driver.ts';
 import { clientVersion } from '../drivers/versions.ts';
 import type { Lab, LabFigures } from '../lab.ts';
 import { excerptOf } from '../story/story.ts';
+import { summaryOf } from '../summary.ts';
 import { withSystems } from '../systems.ts';
 import type { TargetKind } from '../targets/target.ts';
 import { fixedRunsOf, type RowSettings, rowsOf, witnessesOf } from './rows.ts';
@@ -62,7 +64,8 @@ export async function labData(
     tables: taken.tables ?? {},
     limits: [...lab.limits, ...(taken.limits ?? []), ...(targets.includes('external') ? [PROXY_LIMIT] : [])],
   };
-  return withSystems(data, { ...taken.systems, ...lab.systems }, targets);
+  const summary = lab.summary === undefined ? {} : { summary: summaryOf(data, (await lab.summary()).summarize) };
+  return withSystems({ ...data, ...summary }, { ...taken.systems, ...lab.systems }, targets);
 }
 
 async function readText(lab: Lab): Promise<Record<string, string>> {

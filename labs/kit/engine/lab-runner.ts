@@ -45,6 +45,8 @@ export interface RunLabOptions extends Environment {
   readonly clients?: readonly ClientName[];
   readonly seed?: number;
   readonly runs?: number;
+  /** In the quick profile, the minimum number of simulator runs for a fix. More follow while a goal is missing. */
+  readonly quickRunsMin?: number;
   readonly workers?: number;
   readonly budgetMs?: number;
   /** The time for searching beyond the minimum number of runs. Default: a share of the budget. */
@@ -388,6 +390,7 @@ export class LabRunner {
       profile,
       seed: this.#seed,
       runs,
+      quickRunsMin: this.#options.quickRunsMin,
       inputName: this.#inputName,
       workers: this.#workers,
       deadline,

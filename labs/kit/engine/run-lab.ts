@@ -52,10 +52,10 @@ export async function runLabs(
   const shared = {
     cpuShare: bareLoopCpuShare,
     handlesUncaught: onError !== undefined,
-    ...options,
     ...(names.length > 1 && options.profile === 'quick'
       ? { searchMsMax: (QUICK_SEARCH_MS * SEARCH_LANES) / names.length }
       : {}),
+    ...options,
   };
   const workers = options.workers ?? Math.max(1, os.availableParallelism());
   // An external cluster runs one scenario at a time.

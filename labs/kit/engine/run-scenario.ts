@@ -42,6 +42,7 @@ export interface ScenarioSettings extends Environment {
   readonly profile: Profile;
   readonly seed: number;
   readonly runs?: number;
+  readonly quickRunsMin?: number;
   /** An alias of `input`, which takes precedence. */
   readonly inputOptions?: InputOptions;
   readonly inputName: string;
@@ -148,7 +149,7 @@ function workOf(scenario: Scenario, settings: ScenarioSettings): Work {
     settings,
     task,
     runs,
-    promised: isQuickSearch ? Math.min(runs, QUICK_RUNS_PROMISED) : runs,
+    promised: isQuickSearch ? Math.min(runs, settings.quickRunsMin ?? QUICK_RUNS_PROMISED) : runs,
     // A thread can hold only one simulated world, so parallel searches run in workers.
     run: async ({ plan, seed }) => {
       const isWorkers = target === 'sim' && pool !== undefined;

@@ -28,6 +28,7 @@ export interface DrainSettings {
   readonly startRecords: number;
   readonly tickMs: number;
   readonly pollMs: number;
+  readonly heartbeatIntervalMs?: number;
   readonly input: readonly InputRecord[];
   /** Part of the topic names, so that one broker can serve several drains. */
   readonly name: string;
@@ -115,6 +116,7 @@ export async function measureDrain(target: Target, settings: DrainSettings): Pro
       {
         ...reads,
         pollMs,
+        heartbeatIntervalMs: settings.heartbeatIntervalMs,
         maxPollRecords: POLL_RECORDS,
         onAssigned: (partitions) => (ready += partitions.length > 0 ? 1 : 0),
       },
@@ -143,18 +145,21 @@ export async function measureDrain(target: Target, settings: DrainSettings): Pro
       await wait(Math.max(0, from + next * tickMs - clock.monotonic()));
     }
   })();
-  const floor = Math.max(consumers, Math.ceil((settings.arrivalsPerSecond * tickMs) / 1000));
+  // Every layout has the same finish line: the arrivals of one tick, and one record in progress.
+  const floor = Math.ceil((settings.arrivalsPerSecond * tickMs) / 1000) + 1;
   points.push([0, backlog]);
   while (produced - effects > floor && clock.monotonic() - start < settings.drainMsMax) {
     await wait(tickMs);
     points.push([clock.monotonic() - start, produced - effects]);
   }
   const drainMs = clock.monotonic() - start;
+  const left = produced - effects;
   isArriving = false;
   await arriving;
   isStopping = true;
   await Promise.all(running);
   await producer.close();
+  if (left > floor) throw new Error(`The drain ${name} had ${left} records left after ${settings.drainMsMax} ms`);
   const forwarded = [...perPartition.values()];
   const total = forwarded.reduce((sum, count) => sum + count, 0);
   return {

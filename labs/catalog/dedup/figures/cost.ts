@@ -16,7 +16,7 @@ import { EmbeddedDatabase } from '../../../kit/stores/embedded-database.ts';
 import { EmbeddedRedis } from '../../../kit/stores/embedded-redis.ts';
 import { uniqueStoreName } from '../../../kit/stores/open-stores.ts';
 import { type DatabaseServer, inTransaction, type KeyValueServer } from '../../../kit/stores/store.ts';
-import { CHECK_PROCESS_SET, SET_NX_LEASE } from '../strategies/global-id.ts';
+import { CHECK_PROCESS_SET, SET_NX_FIRST, SET_NX_LEASE } from '../strategies/global-id.ts';
 import { INSERT, LOOK_UP_THEN_INSERT, UPSERT } from '../strategies/primary-key.ts';
 import { readOrder, type Stores, type Strategy } from '../strategies/strategy.ts';
 import { OUTBOX_RELAY, UNIQUE } from '../strategies/unique-constraint.ts';
@@ -26,6 +26,7 @@ const MEASURED: readonly Strategy[] = [
   LOOK_UP_THEN_INSERT,
   UPSERT,
   CHECK_PROCESS_SET,
+  SET_NX_FIRST,
   SET_NX_LEASE,
   UNIQUE,
   OUTBOX_RELAY,

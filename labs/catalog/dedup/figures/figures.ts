@@ -4,6 +4,7 @@ import type { Figure } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
 import type { FigureContext, LabFigures, SimulateContext } from '../../../kit/lab.ts';
 import { SESSION_MS } from '../run.ts';
+import { COMPARED } from '../summary.ts';
 import { measurePrice } from './cost.ts';
 import { type ExpiryPoint, expiryChart, measureExpiry } from './expiry.ts';
 import { makeStateTable, type StateTable, stateChart } from './state-table.ts';
@@ -11,18 +12,30 @@ import { makeStateTable, type StateTable, stateChart } from './state-table.ts';
 const ROUND_MS = { quick: 60, full: 500 } as const;
 const ROUNDS = { quick: 3, full: 5 } as const;
 
-interface Simulated {
+interface Simulated extends LabFigures {
   readonly table: StateTable;
   readonly points: readonly ExpiryPoint[];
 }
 
 export async function simulateDedup({ input, seed }: SimulateContext): Promise<Simulated> {
-  return { table: await makeStateTable(input, seed), points: await measureExpiry(input, seed) };
+  const table = await makeStateTable(input, seed);
+  return { table, figures: faultCounts(table), points: await measureExpiry(input, seed) };
+}
+
+export function faultCounts({ rows }: StateTable): Record<string, Figure> {
+  const figures: Record<string, Figure> = {};
+  const source = 'one run in the simulator for a crash and for a pause at each step';
+  for (const { id, runs } of rows.filter((row) => row.id in COMPARED)) {
+    figures[`faults.runs.${id}`] = measured(runs.length, 'count', source);
+    for (const outcome of ['repeated', 'lost'])
+      figures[`faults.${outcome}.${id}`] = measured(runs.filter((each) => each === outcome).length, 'count', source);
+  }
+  return figures;
 }
 
 export async function dedupFigures(context: FigureContext): Promise<LabFigures> {
   const { input, options, profile, progress } = context;
-  const { table, points } = context.simulated as Simulated;
+  const { table, points, figures } = context.simulated as Simulated;
   progress('cost of each strategy');
   const price = await measurePrice(input, options, ROUND_MS[profile], ROUNDS[profile]);
 
@@ -34,6 +47,7 @@ export async function dedupFigures(context: FigureContext): Promise<LabFigures> 
   const offRule = points.filter(({ delayMs, expiryMs, isRepeated }) => isRepeated !== delayMs > expiryMs).length;
   return {
     figures: {
+      ...figures,
       ...price.figures,
       'table.runs': count(table.runs, 'one run per step of each strategy, for crashes and for pauses'),
       'table.cells': count(cells.length, 'crash and pause points in both tables'),

@@ -21,6 +21,8 @@ export interface StateRow {
   readonly id: string;
   readonly title: string;
   readonly outcomes: Readonly<Record<Strike, ReadonlyMap<Moment, CellOutcome>>>;
+  /** The outcome of each run. */
+  readonly runs: readonly CellOutcome[];
 }
 
 export interface StateTable {
@@ -33,14 +35,20 @@ const STEPS_MAX = 40;
 export const PAUSE_MS = LEASE_MS + 300;
 const WORSE: Readonly<Record<CellOutcome, number>> = { holds: 0, stale: 1, repeated: 1, lost: 2 };
 
-export async function makeStateTable(input: readonly InputRecord[], seed: number): Promise<StateTable> {
+export async function makeStateTable(
+  input: readonly InputRecord[],
+  seed: number,
+  ids: readonly string[] = Object.keys(WAYS),
+): Promise<StateTable> {
   const rows: StateRow[] = [];
   let runs = 0;
-  for (const [id, { strategy }] of Object.entries(WAYS)) {
+  for (const id of ids) {
+    const { strategy } = WAYS[id]!;
     const isLatest = /latest|newer/.test(id);
     const known = SCENARIOS.find((scenario) => scenario.id === id)!;
     const scenario = { ...known, checks: isLatest ? [lastWriter] : [effectCount()] };
     const outcomes = { crash: new Map<Moment, CellOutcome>(), pause: new Map<Moment, CellOutcome>() };
+    const all: CellOutcome[] = [];
     // A key that holds the latest value needs a second record to lose an update.
     const records = isLatest ? [{ key: 0 }, { key: 0 }] : [{ key: 0 }];
     for (const strike of ['crash', 'pause'] as const) {
@@ -57,11 +65,12 @@ export async function makeStateTable(input: readonly InputRecord[], seed: number
         runs++;
         const moment = goal.slice(strike.length + 2) as Moment;
         const outcome = outcomeOf(made.results.flatMap(({ findings }) => findings.map(({ name }) => name)));
+        all.push(outcome);
         const known = outcomes[strike].get(moment);
         if (known === undefined || WORSE[outcome] > WORSE[known]) outcomes[strike].set(moment, outcome);
       }
     }
-    rows.push({ id, title: strategy.title, outcomes });
+    rows.push({ id, title: strategy.title, outcomes, runs: all });
   }
   return { rows, runs };
 }

@@ -227,7 +227,7 @@ function storedTable(played: readonly Played[]): Table {
       const isAgain = batches.slice(0, at).some(({ values }) => values.some((known) => batch.values.includes(known)));
       const number = (field: number): TableCell => (field < 0 ? '–' : field);
       return [
-        at === 0 ? one.title : '',
+        one.title,
         batch.offset,
         isAgain ? { text: `${value} again`, tone: 'bad' } : value,
         number(batch.producerId),

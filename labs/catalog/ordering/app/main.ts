@@ -2,6 +2,7 @@
  * The consumer application as a child process: `node main.ts '{…}'`. It shuts down cleanly on SIGTERM or on a request
  * from its parent, and exits when the parent does.
  */
+import { flushCompileCache } from 'node:module';
 import { onLifelineEnd, onShutdownRequest } from '@mqlab/core/local-cluster/lifeline.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { ClientName } from '../../../kit/drivers/driver.ts';
@@ -27,6 +28,8 @@ export interface ProcessSettings {
 
 const settings = JSON.parse(process.argv[2]!) as ProcessSettings;
 const driver = await loadDriver(settings.client, realPorts(), settings.bootstrap);
+// The process may be killed, and the next one should start from the cache.
+flushCompileCache();
 const threads = await openThreadWorkers(settings.workers, {
   journal: settings.journal,
   kind: 'wait',

@@ -1,0 +1,27 @@
+/** Offers the example's peak load to one real mqlab broker. The plan is for Apache Kafka, and does not use the result. */
+import { type Figures, measured } from '@mqlab/bench/capacity/figures.ts';
+import { runLoad } from '@mqlab/bench/load/run-load.ts';
+import { namedWorkload } from '@mqlab/bench/load/workload.ts';
+import { recordPayload } from '@mqlab/bench/payload.ts';
+import { startBroker } from '@mqlab/bench/peers/mqlab/server-process.ts';
+import type { FigureContext } from '../../kit/lab.ts';
+
+const DURATIONS = { quick: { warmupMs: 1500, measureMs: 1000 }, full: { warmupMs: 2000, measureMs: 10_000 } } as const;
+
+export async function measurePeak({ input, profile, progress }: FigureContext, plan: Figures): Promise<Figures> {
+  progress('the peak load on a real broker');
+  const recordBytes = plan['plan-recordBytes']!.value;
+  const recordsPerSecond = Math.round(plan['plan-peak-records-per-second']!.value);
+  const workload = { ...namedWorkload('records-1k'), ...DURATIONS[profile], recordBytes, recordsPerSecond };
+  const values = input.map(({ value }) => value);
+  const payload = recordPayload(values, recordBytes, 'input records');
+  const broker = await startBroker();
+  const server = { bootstrap: broker.bootstrap, pids: [broker.pid] };
+  const { failed, unfinished, latency } = await runLoad({ workload, payload, server }).finally(() => broker.stop());
+  const source = `open loop at ${recordsPerSecond} records/s, one broker, one partition, acks=all`;
+  return {
+    'peak-duration': { value: workload.measureMs / 1000, unit: 's', label: 'given' },
+    'peak-unacknowledged': measured(failed + unfinished, 'count', { source }),
+    ...(latency?.count ? { 'peak-p99': measured(latency.p99Ms, 'ms', { source, samples: latency.count }) } : {}),
+  };
+}
