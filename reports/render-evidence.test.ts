@@ -15,7 +15,11 @@ const run: LabRunData = {
 };
 const questions = loadQuestions();
 const files = renderReports([run], { questions });
-const headingsOf = (file: string) => files.get(file)!.match(/^##? .*$/gm);
+const headingsOf = (file: string) =>
+  files
+    .get(file)!
+    .replace(/^```[\s\S]*?^```/gm, '')
+    .match(/^##? .*$/gm);
 
 test('a lab report has the sections Finding, What happens, Result, Limits and Appendix, in English and Chinese', () => {
   expect(headingsOf('ordering.md')).toEqual([

@@ -390,7 +390,7 @@ export class LabRunner {
       profile,
       seed: this.#seed,
       runs,
-      quickRunsMin: this.#options.quickRunsMin,
+      quickRunsMin: scenario.expected === 'holds' ? this.#options.quickRunsMin : undefined,
       inputName: this.#inputName,
       workers: this.#workers,
       deadline,
