@@ -28,6 +28,26 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
+test.runIf(process.platform === 'linux')('a complete look finds the connection of a new child process', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const script = `require('node:net').connect(${port}, '127.0.0.1'); process.stdin.resume().on('end', process.exit);`;
+  const shell = spawn('sh', ['-c', 'read line; "$0" -e "$1"; true', process.execPath, script]);
+  onTestFinished(() => {
+    shell.stdin.end();
+    server.close();
+  });
+  const connections = new Connections(shell.pid!);
+  const remotes = (): string[] => {
+    connections.look(true);
+    return [...connections.remotes];
+  };
+  expect(remotes()).toEqual([]);
+  shell.stdin.write('\n');
+  await expect.poll(remotes).toEqual([`127.0.0.1:${port}`]);
+});
+
 test('bypassing() returns nothing for a process that does not exist', () => {
   expect(new Connections(2 ** 30).bypassing(new Set())).toEqual([]);
 });

@@ -4,11 +4,19 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
+import type { Address } from '@mqlab/core/ports/network.ts';
 import { attempt } from '../attempt.ts';
 import { SERVERS } from '../stores/list.ts';
 
 const STATE = { established: '01', connecting: '02', listening: '0A' } as const;
 const COMMAND_MS_MAX = 5000;
+
+interface TcpSocket {
+  readonly local: Address;
+  readonly remote: Address;
+  readonly state: string;
+  readonly inode: string;
+}
 
 export function portOf(address: string): number {
   return Number(address.slice(address.lastIndexOf(':') + 1));
@@ -21,11 +29,14 @@ export class Connections {
   readonly listening = new Set<number>();
   readonly #pid: number;
   #family: number[];
+  readonly #parents = new Map<number, number>();
   #known = new Set<string>();
+  /** The sockets about which a further look shows nothing new: they are connected, listening or Unix sockets. */
+  #settled = new Set<string>();
 
   constructor(pid: number) {
     this.#pid = pid;
-    this.#family = familyOf(pid);
+    this.#family = familyOf(pid, this.#parents);
   }
 
   /** Takes a look, and returns the remotes that have none of these ports. */
@@ -36,28 +47,37 @@ export class Connections {
 
   /** @param isComplete Also finds new child processes, and sockets that were not yet connected at an earlier look. */
   look(isComplete: boolean): void {
-    if (isComplete) this.#family = familyOf(this.#pid);
+    if (isComplete) this.#family = familyOf(this.#pid, this.#parents);
     const inodes = new Set(this.#family.flatMap(socketsOf));
     if (!isComplete && [...inodes].every((each) => this.#known.has(each))) return;
-    const sockets = ['tcp', 'tcp6']
-      .flatMap((table) => procText(`${this.#pid}/net/${table}`).split('\n').slice(1))
-      .map((line) => line.trim().split(/\s+/))
-      .filter((fields) => inodes.has(fields[9] ?? ''))
-      .map((fields) => ({
-        local: addressOf(fields[1]!),
-        remote: addressOf(fields[2]!),
-        state: fields[3],
-        inode: fields[9]!,
-      }));
+    this.#settled = new Set([...this.#settled].filter((each) => inodes.has(each)));
+    const sockets = this.#tcpSockets(new Set([...inodes].filter((each) => !this.#settled.has(each))));
     this.#known = inodes;
     for (const { state, local } of sockets) if (state === STATE.listening) this.listening.add(local.port);
     for (const { local, remote, state, inode } of sockets) {
       if (state === STATE.connecting) this.#known.delete(inode);
+      if (state === STATE.established || state === STATE.listening) this.#settled.add(inode);
       // Such a connection is incoming, or between the service's own processes.
       const isInternal =
         this.listening.has(local.port) || (this.listening.has(remote.port) && remote.host === local.host);
       if (state === STATE.established && !isInternal) this.remotes.add(`${remote.host}:${remote.port}`);
     }
+  }
+
+  /** Reads only until all are found, because the kernel takes milliseconds to list even an empty TCP table. */
+  #tcpSockets(wanted: Set<string>): TcpSocket[] {
+    const take = (table: string, inodeAt: number): string[][] =>
+      (wanted.size === 0 ? [] : procText(`${this.#pid}/net/${table}`).split('\n'))
+        .map((line) => line.trim().split(/\s+/))
+        .filter((fields) => wanted.delete(fields[inodeAt] ?? ''));
+    const rows = [...take('tcp', 9), ...take('tcp6', 9)];
+    for (const fields of take('unix', 6)) this.#settled.add(fields[6]!);
+    return rows.map((row) => ({
+      local: addressOf(row[1]!),
+      remote: addressOf(row[2]!),
+      state: row[3]!,
+      inode: row[9]!,
+    }));
   }
 
   /** The paths of the databases that it reaches by a Unix socket. /proc does not show a peer, so this needs `ss`. */
@@ -89,14 +109,16 @@ export function holdsSocket(pid: number, inode: string): boolean {
   return socketsOf(pid).includes(inode) || familyOf(pid).some((each) => socketsOf(each).includes(inode));
 }
 
-function familyOf(pid: number): number[] {
-  const pids = (attempt(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name)).map(Number);
+/** @param parents The parent of each process at the previous call, which saves reading it again. It is updated. */
+function familyOf(pid: number, parents = new Map<number, number>()): number[] {
+  const pids = new Set((attempt(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name)).map(Number));
+  // An orphan has a new parent.
+  for (const [each, parent] of parents) if (!pids.has(each) || !pids.has(parent)) parents.delete(each);
   // The name in parentheses can contain spaces and parentheses.
   const parentOf = (each: number): number => Number(/^.*\) \S (\d+)/s.exec(procText(`${each}/stat`))?.[1]);
-  const parents = pids.map(parentOf);
+  for (const each of pids) if (!parents.has(each)) parents.set(each, parentOf(each));
   const family = new Set([pid]);
-  for (const member of family)
-    for (const [index, each] of pids.entries()) if (parents[index] === member) family.add(each);
+  for (const member of family) for (const [each, parent] of parents) if (parent === member) family.add(each);
   return [...family];
 }
 
@@ -107,7 +129,7 @@ function socketsOf(pid: number): string[] {
 }
 
 /** The kernel prints an address as 32-bit words in the machine's byte order. */
-function addressOf(text: string): { host: string; port: number } {
+function addressOf(text: string): Address {
   const [hex, port] = text.split(':');
   const bytes = Buffer.from(hex!, 'hex');
   if (endianness() === 'LE') bytes.swap32();

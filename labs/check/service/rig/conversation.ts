@@ -240,6 +240,8 @@ export class Conversation {
   deliveryAtMs = 0;
   /** When anything last concerned a message. */
   activeAtMs = 0;
+  /** Called whenever that happens. */
+  onActive: (() => void) | undefined;
   /** When a dependency last committed a write. */
   writeAtMs = 0;
   /** When a committed offset last advanced, or null. */
@@ -351,6 +353,7 @@ export class Conversation {
 
   touch(messages: readonly Message[] = []): void {
     this.activeAtMs = this.now();
+    this.onActive?.();
     for (const message of messages) message.seenAtMs = this.activeAtMs;
   }
 

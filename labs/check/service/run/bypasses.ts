@@ -36,17 +36,24 @@ export class Bypasses {
   }
 
   start(): void {
-    const { clock, machine } = this.#search.rig;
+    const { clock, machine, conversation } = this.#search.rig;
     if (machine.connectionsOf === undefined) return;
     const [beganMs, realMs] = [clock.now(), clock.real()];
-    const isBusy = this.#isEager && beganMs - this.#search.rig.conversation.activeAtMs < STEP_MS;
+    const isBusy = this.#isEager && beganMs - conversation.activeAtMs < STEP_MS;
     const isDue = beganMs - this.#lookedAtMs > BYPASS_INTERVAL_MS;
     if (isDue || isBusy) this.#look(isDue && !isBusy && this.#isEager);
     const lookMs = clock.real() - realMs;
-    const pauseMs = this.#isEager
-      ? Math.min(PAUSE_FACTOR * lookMs, 10)
-      : Math.max(LATER_PAUSE_FACTOR * lookMs, BYPASS_INTERVAL_MS);
-    this.#cancel = clock.after(pauseMs, () => this.start());
+    if (!this.#isEager) this.#pause(Math.max(LATER_PAUSE_FACTOR * lookMs, BYPASS_INTERVAL_MS));
+    else if (isBusy) this.#pause(Math.min(PAUSE_FACTOR * lookMs, 10));
+    else {
+      this.#pause(Math.max(1, this.#lookedAtMs + BYPASS_INTERVAL_MS - clock.now()));
+      conversation.onActive = () => this.#pause(0);
+    }
+  }
+
+  #pause(ms: number): void {
+    this.stop();
+    this.#cancel = this.#search.rig.clock.after(ms, () => this.start());
   }
 
   /** Takes a complete look, and looks less often from now on. */
@@ -58,6 +65,7 @@ export class Bypasses {
 
   stop(): void {
     this.#cancel?.();
+    this.#search.rig.conversation.onActive = undefined;
   }
 
   /** Adds the warnings and notes to the profile. Returns why a pass is inconclusive, if it is. */
