@@ -4,6 +4,7 @@ import { isChangelog } from '../broker-terms.ts';
 import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
 import * as tally from '../judge/tally.ts';
+import { append } from '../stores/collection.ts';
 import { READ_INTERVAL_MS_MAX } from '../timing.ts';
 import { counted, type Effect, type EffectSource, nameOf, type Reading } from './effect-source.ts';
 import { guaranteeOf } from './expectations.ts';
@@ -62,10 +63,7 @@ export async function readingOf(source: EffectSource, { conversation }: Rig): Pr
     throw new Error(`${source.flag} ${error.message}`);
   });
   effects.forEach((effect, position) => {
-    for (const message of conversation.messages.in(effect.text)) {
-      if (!reading.has(message)) reading.set(message, []);
-      reading.get(message)!.push({ ...effect, position });
-    }
+    for (const message of conversation.messages.in(effect.text)) append(reading, message, { ...effect, position });
   });
   return reading;
 }

@@ -1,5 +1,6 @@
 /** The databases that mqlab reads itself, and the effects that it has learned in them. */
 import { resolve } from 'node:path';
+import type { Write } from '../judge/holding.ts';
 import { audit } from '../stores/audit.ts';
 import {
   type Batch,
@@ -14,7 +15,7 @@ import { apiAt } from '../stores/login.ts';
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
 import { isSameTable } from './background.ts';
 import type { Conversation } from './conversation.ts';
-import type { EffectSource } from './effect-source.ts';
+import type { Effect, EffectSource } from './effect-source.ts';
 import type { Machine } from './machine.ts';
 import type { Message } from './messages.ts';
 import type { Settings } from './setup.ts';
@@ -91,18 +92,23 @@ export class Stores {
 
   sourceOf(effect: StateEffect): EffectSource {
     const { name, perMessage, isBookkeeping, kind, collection } = effect;
-    // Without an order in the store, the order of the writes to it stands in.
-    const writtenAt = ({ writes }: Message): number | undefined =>
-      writes.find(({ targets }) => targets.some((each) => isSameTable(this.#lens.generalize(each), collection)))?.atMs;
+    // Each read covers every message so far.
+    const known = new WeakMap<Write, boolean>();
+    const isOwnTable = (target: string): boolean => isSameTable(this.#lens.generalize(target), collection);
+    const isOwn = (write: Write): boolean =>
+      known.get(write) ?? known.set(write, write.targets.some(isOwnTable)).get(write)!;
     const read: EffectSource['read'] = async () => {
       const { byId } = measure(effect, this.latest, this.subjects);
-      return this.subjects.flatMap((message) => {
-        const found = byId?.get(message.id);
-        if (found === undefined) return [];
-        const position = found.times > 0 ? (found.position ?? writtenAt(message)) : undefined;
-        const applied = { times: found.times, actual: found.actual, ...(position !== undefined && { position }) };
-        return [{ text: message.id, applied }];
-      });
+      const effects: Effect[] = [];
+      for (const { id, writes } of this.subjects) {
+        const found = byId?.get(id);
+        if (found === undefined) continue;
+        const { times, actual } = found;
+        // Without an order in the store, the order of the writes to it stands in.
+        const position = times > 0 ? (found.position ?? writes.find(isOwn)?.atMs) : undefined;
+        effects.push({ text: id, applied: position === undefined ? { times, actual } : { times, actual, position } });
+      }
+      return effects;
     };
     return { flag: name, name, perMessage, isBookkeeping, isValue: kind === 'value', read };
   }

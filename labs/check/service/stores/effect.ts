@@ -154,6 +154,10 @@ export function entriesOf(collection: Collection, id: string): Entry[] {
   return placesOf(collection, id).map((at) => collection.entries[at]!);
 }
 
+export function isSameList<T>(a: readonly T[], b: readonly T[]): boolean {
+  return a === b || (a.length === b.length && a.every((each, at) => each === b[at]));
+}
+
 export function columnsOf(entries: readonly Entry[]): string[] {
   const columns = new Set<string>();
   for (const { cells } of entries) for (const column of cells.keys()) columns.add(column);

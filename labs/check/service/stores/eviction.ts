@@ -1,6 +1,7 @@
 /** Tells an entry that was evicted, as from a capped list or an outbox, from one that was never written. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Collection } from './collection.ts';
-import { placesOf, type Reading, type Subject } from './effect.ts';
+import { isSameList, placesOf, type Reading, type Subject } from './effect.ts';
 import { isOutbox } from './names.ts';
 
 const REMOVED: Reading = { times: 1, actual: 'removed' };
@@ -15,6 +16,8 @@ export class Evictions {
   /** By key: the first message that had the entry. */
   readonly #owners = new Map<string, string>();
   #reads = 0;
+  /** The previous read, if its collection had evicted nothing. Its readings then depend only on the entries. */
+  #last: { collection: Collection; subjects: readonly Subject[]; byId: Map<string, Reading> } | undefined;
 
   constructor(witness: string, { entries }: Collection) {
     this.#witness = witness;
@@ -37,6 +40,14 @@ export class Evictions {
     subjects: readonly Subject[],
     readingOf: (subject: Subject) => Reading,
   ): Map<string, Reading> {
+    const previous = this.#last;
+    if (
+      previous &&
+      isSameList(previous.collection.entries, collection.entries) &&
+      isSameList(previous.subjects, subjects) &&
+      isDeepStrictEqual(previous.collection.schema, collection.schema)
+    )
+      return previous.byId;
     const now = this.#reads++;
     this.#noteOwners(collection.entries);
     const isPresent = (id: string): boolean => placesOf(collection, id).length > 0;
@@ -65,7 +76,10 @@ export class Evictions {
       const isDue = subject.isAcknowledged !== false && !subject.isPoison;
       return isCapped && isDue && oldestAt >= this.#askedAt.get(subject.id)! ? REMOVED : readingOf(subject);
     };
-    return new Map(subjects.map((subject) => [subject.id, read(subject)]));
+    const byId = new Map<string, Reading>();
+    for (const subject of subjects) byId.set(subject.id, read(subject));
+    this.#last = isCapped || empties ? undefined : { collection, subjects: [...subjects], byId };
+    return byId;
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type Change,
   columnsOf,
   entriesOf,
+  isSameList,
   type Learned,
   nameOf,
   placesOf,
@@ -123,27 +124,33 @@ function reader(check: Check, evictions: Evictions, direction: number): StateEff
   // Each read covers every message so far, and readers keep the entries that have not changed.
   const known = new WeakMap<Subject, { readonly entries: readonly Entry[]; readonly reading: Reading }>();
   return (collection, subjects) => {
+    const positionOf = positionsIn(collection, direction);
     const read = (subject: Subject): Reading => {
-      const [entries, last] = [entriesOf(collection, subject.id), known.get(subject)];
-      const isSame = last?.entries.length === entries.length && entries.every((each, at) => each === last.entries[at]);
-      if (!isSame) known.set(subject, { entries, reading: check.read(entries, subject) });
-      const [{ reading }, position] = [known.get(subject)!, positionOf(collection, subject.id, direction)];
-      return position === undefined ? reading : { ...reading, position };
+      const entries = entriesOf(collection, subject.id);
+      let last = known.get(subject);
+      if (last === undefined || !isSameList(last.entries, entries))
+        known.set(subject, (last = { entries, reading: check.read(entries, subject) }));
+      const position = positionOf(subject.id);
+      return position === undefined ? last.reading : { ...last.reading, position };
     };
     return { byId: evictions.read(collection, subjects, read), isOverwritten: evictions.isOverwritten(collection) };
   };
 }
 
-/** The position of a message's first entry. */
-function positionOf(collection: Collection, id: string, direction: number): number | undefined {
+/** Gives the position of a message's first entry. */
+function positionsIn(collection: Collection, direction: number): (id: string) => number | undefined {
   const { types = {}, isOrdered } = collection.schema;
   const serial = Object.keys(types).find((column) => types[column] === 'serial');
-  const positions = placesOf(collection, id).flatMap((at) => {
-    const cell = serial === undefined ? undefined : collection.entries[at]!.cells.get(serial);
-    if (cell?.kind === 'number') return [toNumber(cell.value!)];
-    return isOrdered ? [direction < 0 ? collection.entries.length - 1 - at : at] : [];
-  });
-  return positions.length === 0 ? undefined : Math.min(...positions);
+  if (serial === undefined && !isOrdered) return () => undefined;
+  return (id) => {
+    const positions: number[] = [];
+    for (const at of placesOf(collection, id)) {
+      const cell = serial === undefined ? undefined : collection.entries[at]!.cells.get(serial);
+      if (cell?.kind === 'number') positions.push(toNumber(cell.value!));
+      else if (isOrdered) positions.push(direction < 0 ? collection.entries.length - 1 - at : at);
+    }
+    return positions.length === 0 ? undefined : Math.min(...positions);
+  };
 }
 
 /** Negative for a list that grows at its head. */
