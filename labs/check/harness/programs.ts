@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
 import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
 import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
 
 /** `workers` are Python programs that the command of their framework starts, such as `celery -A billing worker`. */
@@ -11,8 +12,7 @@ export type Language = 'python' | 'workers' | 'node' | 'go' | 'java' | 'spring';
 /** Returns the command line of a program, given its file name, Go command or main class. */
 export type Launcher = (program: string) => string[];
 
-/** A check restarts the JVM many times, so these flags favor startup time over peak speed. */
-const JVM_FLAGS = ['-Xmx256m', '-Xshare:auto', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'];
+const JVM_FLAGS = ['-Xmx256m', ...QUICK_JVM];
 
 /**
  * Builds the programs in the `language` subdirectory of `root`.

@@ -48,6 +48,7 @@ test.concurrent.for([
     writeFileSync(join(cwd, 'mqlab.yaml'), `${CONFIG}faults: duplicate,dependency-error\n`);
     const env = {
       PATH: [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter),
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       XDG_CACHE_HOME: cwd,
       DATABASE_URL: database.url,
       SHARD: '1',

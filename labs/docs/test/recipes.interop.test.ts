@@ -4,6 +4,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileS
 import { tmpdir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { resolveJars } from '@mqlab/bench/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { afterAll, describe, expect, test } from 'vitest';
 import { startMongo, whyNoMongo } from '../../kit/test/mongo-server.ts';
 import { parse, ROOT, read } from './markdown.ts';
@@ -28,7 +29,8 @@ function run(ending: string, variables: object = {}): Promise<{ code: unknown; o
   const command = commands.find((each) => each.endsWith(ending))!;
   const script = command.replace('npx mqlab check', '"$0" "$1" check --out "reports-$$"');
   const args = ['-c', `exec ${script}`, process.execPath, join(ROOT, 'core/cli/mqlab.js')];
-  const env = { PATH: process.env.PATH, XDG_CACHE_HOME: cwd, ...variables };
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  const env = { PATH, NODE_COMPILE_CACHE, JAVA_TOOL_OPTIONS: QUICK_JVM.join(' '), XDG_CACHE_HOME: cwd, ...variables };
   return new Promise((resolve) => {
     execFile('sh', args, { cwd, env }, (error, stdout, stderr) =>
       resolve({ code: error === null ? 0 : error.code, output: stdout + stderr }),

@@ -3,12 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { isOnPath, pathOf, startServerProcess } from './server-process.ts';
 
 /** OpenSearch does not run as root. */
 const NOBODY = 65_534;
-const JVM_OPTIONS = ['-Xms256m', '-Xmx1g', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xlog:disable'];
+const JVM_OPTIONS = ['-Xms256m', '-Xmx1g', ...QUICK_JVM, '-Xlog:disable'];
+/** HTTP, scripted updates and `_delete_by_query`. Each further module adds to the start. */
+const MODULES = ['transport-netty4', 'lang-painless', 'reindex'];
 
 /** The reason why no server can be started, or null. */
 export function whyNoOpenSearch(): string | null {
@@ -22,11 +25,10 @@ export async function startOpenSearch(): Promise<{ readonly url: string; stop():
   const installed = dirname(dirname(realpathSync(program)));
   // The server writes to its home, so it gets a private one.
   const home = mkdtempSync(join(tmpdir(), 'mqlab-opensearch-'));
-  for (const name of ['bin', 'config', 'agent', 'lib', 'modules']) {
-    if (name === 'bin' || name === 'config') cpSync(join(installed, name), join(home, name), { recursive: true });
-    else symlinkSync(join(installed, name), join(home, name));
-  }
-  for (const name of ['plugins', 'logs', 'tmp']) mkdirSync(join(home, name));
+  for (const name of ['modules', 'plugins', 'logs', 'tmp']) mkdirSync(join(home, name));
+  for (const name of ['config', ...MODULES.map((each) => `modules/${each}`)])
+    cpSync(join(installed, name), join(home, name), { recursive: true });
+  for (const name of ['bin', 'agent', 'lib']) symlinkSync(join(installed, name), join(home, name));
   const [port, transport] = await freePorts(2);
   const settings = {
     'discovery.type': 'single-node',
@@ -36,21 +38,18 @@ export async function startOpenSearch(): Promise<{ readonly url: string; stop():
     'cluster.routing.allocation.disk.threshold_enabled': false,
   };
   writeFileSync(join(home, 'config/opensearch.yml'), JSON.stringify(settings));
-  writeFileSync(
-    join(home, 'config/jvm.options'),
-    [...JVM_OPTIONS, `-Djava.io.tmpdir=${home}/tmp`, '21-:-javaagent:agent/opensearch-agent.jar'].join('\n'),
-  );
   const isRoot = process.getuid?.() === 0;
   if (isRoot) execFileSync('chown', ['-RhP', String(NOBODY), home]);
-  const java = [join(program, '../../lib/jvm'), join(installed, 'jdk')].find(existsSync);
-  const env = {
-    PATH: process.env.PATH,
-    OPENSEARCH_JAVA_HOME: java ?? process.env.JAVA_HOME,
-    OPENSEARCH_TMPDIR: join(home, 'tmp'),
-    LC_ALL: 'C.UTF-8',
-  };
+  const jdk = [join(program, '../../lib/jvm'), join(installed, 'jdk')].find(existsSync) ?? process.env.JAVA_HOME;
+  // The start script would first run two more JVMs, for the keystore and the options.
+  const command = [
+    ...[jdk === undefined ? 'java' : join(jdk, 'bin/java'), ...JVM_OPTIONS, '-javaagent:agent/opensearch-agent.jar'],
+    ...[`-Djava.io.tmpdir=${home}/tmp`, `-Dopensearch.path.home=${home}`, `-Dopensearch.path.conf=${home}/config`],
+    ...['-Dlog4j2.disable.jmx=true', '-cp', `${home}/lib/*`, 'org.opensearch.bootstrap.OpenSearch'],
+  ];
+  const env = { PATH: process.env.PATH, LC_ALL: 'C.UTF-8' };
   const options = { cwd: home, env, ...(isRoot && { uid: NOBODY, gid: NOBODY }) };
-  const stop = await startServerProcess([join(home, 'bin/opensearch')], '] started', home, options);
+  const stop = await startServerProcess(command, '] started', home, options);
   const url = `http://127.0.0.1:${port}`;
   await fetch(`${url}/_cluster/health?wait_for_status=yellow`);
   return { url, stop };
