@@ -1,4 +1,11 @@
 import { Kafka, logLevel } from 'kafkajs';
+import RequestQueue from 'kafkajs/src/network/requestQueue/index.js';
+
+// KafkaJS 2.2.4 checks an empty request queue every millisecond, which costs an idle service 5 % of a core.
+const { scheduleCheckPendingRequests } = RequestQueue.prototype;
+RequestQueue.prototype.scheduleCheckPendingRequests = function () {
+  if (this.pending.length > 0) scheduleCheckPendingRequests.call(this);
+};
 
 const print = ({ log }) => console.error(`KafkaJS: ${log.message}${log.error ? `: ${log.error}` : ''}`);
 

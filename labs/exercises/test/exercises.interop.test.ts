@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
 import amqp from 'amqplib';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { skipped } from '../../../core/test/foreign/harness.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../check/harness/rabbitmq.ts';
 import { isOnRabbitmq } from '../catalog.ts';
@@ -18,6 +18,9 @@ const CAUSES: Readonly<Record<string, RegExp>> = {
   'double-charge node wrong-offset-key-parallel-calls': /\(Idempotency-Key: ([^)]+)\).*\(Idempotency-Key: (?!\1\))/,
 };
 const START_INTERVAL_MS = 3000;
+
+// A grade mostly waits for the service's timers.
+vi.setConfig({ maxConcurrency: 9 });
 
 /** The checks that wait longest start first. */
 const cost = ({ language, expected: [grade] }: Attempt): number =>

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
 import { Corpus } from './corpus.ts';
 import type { Service } from './rows/row.ts';
@@ -21,6 +21,8 @@ const correct = ['spring-inbox', 'python-store-after-write', 'go-amqp-auto-ack-f
 );
 
 // A check mostly waits for the service's timers, so several run at once.
+vi.setConfig({ maxConcurrency: 5 });
+
 describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
   let directory: string;
   let corpus: Corpus;

@@ -1,8 +1,15 @@
 // The KafkaJS setup that the Node.js services share.
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import RequestQueue from 'kafkajs/src/network/requestQueue/index.js';
 import { exit } from './common.mjs';
 
 export { charge, exit, safe } from './common.mjs';
+
+// KafkaJS 2.2.4 checks an empty request queue every millisecond, which costs an idle service 5 % of a core.
+const { scheduleCheckPendingRequests } = RequestQueue.prototype;
+RequestQueue.prototype.scheduleCheckPendingRequests = function () {
+  if (this.pending.length > 0) scheduleCheckPendingRequests.call(this);
+};
 
 export const kafka = new Kafka({ brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(','), logLevel: logLevel.ERROR });
 
