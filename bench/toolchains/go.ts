@@ -7,12 +7,21 @@ import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
 const BUILD_MS_MAX = 600_000;
 
 /**
+ * Without inlining, debug information and C code, a build takes half the CPU time. Go shares compiled packages only
+ * between builds with the same settings.
+ */
+export const QUICK_GO = {
+  flags: ['-gcflags=all=-l -dwarf=false', '-ldflags=-s -w'],
+  env: { CGO_ENABLED: '0', GOGC: '400' },
+} as const;
+
+/**
  * Returns a directory with one binary per command, named like the command's directory.
  * @throws If the sources do not compile.
  */
 export async function goBinaries(module: string): Promise<{ readonly directory: string } | Missing> {
   const go = process.env.MQLAB_GO_COMMAND ?? 'go';
-  const env = process.env.MQLAB_GO === '0' ? { ...process.env, GOPROXY: 'off' } : process.env;
+  const env = { ...process.env, ...QUICK_GO.env, ...(process.env.MQLAB_GO === '0' && { GOPROXY: 'off' }) };
   const files = readdirSync(module, { recursive: true, encoding: 'utf8' })
     .filter((file) => file === 'go.mod' || file.endsWith('.go'))
     .sort();
@@ -21,8 +30,8 @@ export async function goBinaries(module: string): Promise<{ readonly directory: 
     const download = await runTool(go, ['mod', 'download'], BUILD_MS_MAX, module, env);
     if (download.code === undefined) return { missing: `${go} is not installed. See https://go.dev/doc/install` };
     if (download.code !== 0) return { missing: `${go} mod download failed: ${download.text.trim().slice(-300)}` };
-    const args = ['build', '-mod=readonly', '-buildvcs=false', '-o', `${partial}/`, './...'];
-    const { code, text } = await runTool(go, args, BUILD_MS_MAX, module);
+    const args = ['build', ...QUICK_GO.flags, '-mod=readonly', '-buildvcs=false', '-o', `${partial}/`, './...'];
+    const { code, text } = await runTool(go, args, BUILD_MS_MAX, module, env);
     if (code !== 0) throw new Error(`${module} does not compile:\n${text}`);
     return undefined;
   });

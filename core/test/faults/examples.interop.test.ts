@@ -2,6 +2,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { QUICK_GO } from '@mqlab/bench/toolchains/go.ts';
 import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { skipped } from '../foreign/harness.ts';
@@ -13,6 +14,7 @@ const go = process.env.MQLAB_GO_COMMAND ?? 'go';
 const mvn = ['mvn', '-B', ...(process.env.MQLAB_JAVA === '0' ? ['--offline'] : [])];
 const env = {
   ...process.env,
+  ...QUICK_GO.env,
   MQLAB: LAUNCHER,
   // For Maven, and for the JVM that it forks to run the test.
   JAVA_TOOL_OPTIONS: QUICK_JVM.join(' '),
@@ -39,7 +41,7 @@ const EXAMPLES = [
     name: 'go',
     needs: 'Go and franz-go. Install Go, then run: npm run test:install',
     probe: [go, 'list', '-deps', 'github.com/twmb/franz-go/pkg/kgo'],
-    command: [go, 'test', '-vet=off', '-count=1', '-v'],
+    command: [go, 'test', ...QUICK_GO.flags, '-vet=off', '-count=1', '-v'],
     passed: /--- PASS: TestConsumerSurvivesABrokerKill/,
   },
 ];
