@@ -46,7 +46,8 @@ export function kafkaClasspath(): Classpath {
 /** These tools print their totals at JVM exit. */
 const alone: ReadonlySet<keyof typeof tools> = new Set(['verifiableProducer', 'verifiableConsumer']);
 
-let host: JavaToolsHost | undefined;
+/** Test files that share a worker process load this module again, but use the same JVM. */
+const worker = globalThis as { kafkaToolsHost?: JavaToolsHost };
 
 export async function java(
   tool: keyof typeof tools,
@@ -57,8 +58,9 @@ export async function java(
   const at = kafkaClasspath();
   if ('missing' in at) throw new Error(at.missing);
   if (alone.has(tool)) return javaAlone(at.classpath, tools[tool], args, msMax);
-  if (host === undefined || host.isEnded) host = new JavaToolsHost(at.classpath);
-  return host.run(tools[tool], args, input, msMax);
+  if (worker.kafkaToolsHost === undefined || worker.kafkaToolsHost.isEnded)
+    worker.kafkaToolsHost = new JavaToolsHost(at.classpath);
+  return worker.kafkaToolsHost.run(tools[tool], args, input, msMax);
 }
 
 /** One error line of dump-log, with the file that it was reading. */
