@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { epmdCommand, findRabbitmq, nodeCommand } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { epmdCommand, findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
-import { SERVER_START_MS_MAX } from '../service/brokers/rabbitmq/server.ts';
+import { serverCommand } from '../service/brokers/rabbitmq/server.ts';
 
 export const TEST_USER = { name: 'app', password: 'k9/Tq@w2-secret' };
 
@@ -44,8 +44,8 @@ export async function startSharedRabbitmq(count: number, more: object = {}): Pro
   writeFileSync(file, JSON.stringify(definitions));
   const node = { name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort };
   const epmd = await startServer(epmdCommand(epmdPort));
-  const command = nodeCommand({ ...node, settings: [`load_definitions = ${file}`] });
-  const server = await startServer({ ...command, startMsMax: SERVER_START_MS_MAX });
+  const command = serverCommand({ ...node, settings: [`load_definitions = ${file}`] });
+  const server = await startServer(command);
   return {
     nextUrl() {
       if (vhosts.length === 0) throw new Error(`All ${count} virtual hosts have been used`);

@@ -28,14 +28,13 @@ const cost = ({ language, expected: [grade] }: Attempt): number =>
 const attempts = ATTEMPTS.filter(({ isInCi }) => isInCi).toSorted((a, b) => cost(b) - cost(a));
 
 let nextStartAtMs = 0;
-let rabbitmq: Promise<SharedRabbitmq> | undefined;
+let rabbitmq: SharedRabbitmq | undefined;
 /** A second try finds its virtual host as the first one has left it. */
 const urls = new Map<Attempt, string>();
 
-async function urlFor(attempt: Attempt): Promise<string | undefined> {
+function urlFor(attempt: Attempt): string | undefined {
   if (!isOnRabbitmq(attempt.exercise)) return undefined;
-  rabbitmq ??= startSharedRabbitmq(attempts.filter(({ exercise }) => isOnRabbitmq(exercise)).length);
-  if (!urls.has(attempt)) urls.set(attempt, (await rabbitmq).nextUrl());
+  if (!urls.has(attempt)) urls.set(attempt, rabbitmq!.nextUrl());
   return urls.get(attempt);
 }
 
@@ -49,7 +48,7 @@ async function checkQueue(url: string, queue: string): Promise<void> {
 async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> {
   const missing = isOnRabbitmq(attempt.exercise) ? whyNoRabbitmq() : null;
   if (missing !== null) return { missing };
-  const url = await urlFor(attempt);
+  const url = urlFor(attempt);
   nextStartAtMs = Math.max(performance.now(), nextStartAtMs + START_INTERVAL_MS);
   await sleep(Math.max(0, nextStartAtMs - performance.now()));
   // Many checks already share the cores, and each further job costs a start and a run without faults.
@@ -61,8 +60,11 @@ async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> 
 
 beforeAll(async () => {
   for (const { exercise, language } of attempts) await dependenciesOf(exercise, language);
+  // Beside running grades, the server would get little CPU time, and those that wait for it would hold up the others.
+  if (whyNoRabbitmq() === null)
+    rabbitmq = await startSharedRabbitmq(attempts.filter(({ exercise }) => isOnRabbitmq(exercise)).length);
 }, CHECK_MS_MAX);
-afterAll(async () => (await rabbitmq)?.stop());
+afterAll(() => rabbitmq?.stop());
 
 test.concurrent.for(attempts.map((each) => [each.title, each.expected.join(' or '), each] as const))(
   '%s: %s',

@@ -4,7 +4,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { epmdCommand, findRabbitmq, nodeCommand } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { epmdCommand, findRabbitmq, nodeCommand, type RabbitmqNode } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { type RunningServer, type ServerCommand, startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { CheckSetupError } from '../../result.ts';
@@ -13,7 +13,7 @@ import type { Site } from './virtual-host.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
 /** A start takes about 10 s of CPU time, which a busy CI runner spreads over minutes. */
-export const SERVER_START_MS_MAX = 300_000;
+const SERVER_START_MS_MAX = 300_000;
 const NOT_INSTALLED =
   '--broker rabbitmq: rabbitmq-server is not on the PATH. Install it (apt-get install rabbitmq-server, or brew install rabbitmq), or give a test server as --broker amqp://USER:PASSWORD@HOST:PORT/VHOST.';
 
@@ -21,6 +21,14 @@ export interface OwnServer extends Site {
   /** A clean shutdown, and a start on the same data. */
   restart(): Promise<void>;
   stop(): Promise<void>;
+}
+
+/** The command of a node that shares the machine with a check. */
+export function serverCommand(node: RabbitmqNode): ServerCommand {
+  const command = nodeCommand(node);
+  // By default, every node binds its busiest scheduler to the first core, even if another core is idle.
+  const env = { ...command.env, RABBITMQ_SCHEDULER_BIND_TYPE: 'u' };
+  return { ...command, env, cwd: node.dataDir, startMsMax: SERVER_START_MS_MAX };
 }
 
 /** @throws CheckSetupError */
@@ -45,7 +53,7 @@ export async function startOwnServer(): Promise<OwnServer> {
   });
   try {
     const node = { name: 'mqlab@localhost', dataDir, homeDir: dataDir, port, distPort, epmdPort };
-    const command = { ...nodeCommand(node), cwd: dataDir, startMsMax: SERVER_START_MS_MAX };
+    const command = serverCommand(node);
     await start(epmdCommand(epmdPort));
     let running = await start(command);
     const restart = async (): Promise<void> => {
