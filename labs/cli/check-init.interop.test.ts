@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { expect, test } from 'vitest';
 import { checkService } from '../check/service/check-service.ts';
-import { directoryFor, SERVICE } from '../check/service/test/checks.ts';
+import { BARE_ENV, directoryFor, SERVICE } from '../check/service/test/checks.ts';
 import { optionsOf } from './check-options.ts';
 import { schemaText } from './check-schema.ts';
 
@@ -16,7 +16,7 @@ const init = (cwd: string, ...words: string[]) =>
   promisify(execFile)(
     process.execPath,
     [join(import.meta.dirname, 'main.ts'), 'check', '--init', '--topic', 'orders', ...words],
-    { cwd, env: {} },
+    { cwd, env: BARE_ENV },
   );
 const composeText = (url: string, ports: string) => `services:
   api: { image: api, ports: [${ports}] }
@@ -85,7 +85,7 @@ test('--init writes no file that lacks a database of the Compose file', async (c
   const [stopped] = await freePorts(1);
   writeFileSync(join(cwd, 'compose.yaml'), composeText('redis://api', `'${stopped}:6379'`));
   const words = [join(import.meta.dirname, 'main.ts'), 'check', '--init', '--', process.execPath, SERVICE, 'http'];
-  await expect(promisify(execFile)(process.execPath, words, { cwd, env: {} })).rejects.toMatchObject({
+  await expect(promisify(execFile)(process.execPath, words, { cwd, env: BARE_ENV })).rejects.toMatchObject({
     code: 2,
     stderr: expect.stringMatching(/docker compose up -d api.*--ignore-compose/s),
   });

@@ -12,7 +12,7 @@ import {
   SPELLINGS,
   secrets,
 } from '../check/service/secrets/test/surroundings.ts';
-import { directoryFor, directoryWith } from '../check/service/test/checks.ts';
+import { BARE_ENV, directoryFor, directoryWith } from '../check/service/test/checks.ts';
 import { optionsOf } from './check-options.ts';
 
 const SERVICE = join(import.meta.dirname, '../check/service/secrets/test/leaking-service.ts');
@@ -71,7 +71,7 @@ function mqlab(
     execFile(
       process.execPath,
       [join(import.meta.dirname, 'main.ts'), 'check', ...words],
-      { cwd, env: { ...env, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE } },
+      { cwd, env: { ...env, ...BARE_ENV } },
       (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
     ),
   );

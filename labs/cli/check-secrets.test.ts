@@ -7,7 +7,7 @@ import type { ServiceCheck } from '../check/service/options.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { resolveSecrets } from '../check/service/secrets/resolve.ts';
 import { tokenOf, withOptionsKey } from '../check/service/setup/token.ts';
-import { directoryFor, optionsFor } from '../check/service/test/checks.ts';
+import { BARE_ENV, directoryFor, optionsFor } from '../check/service/test/checks.ts';
 import { cacheOptions } from './check-cache.ts';
 import { optionsOf } from './check-options.ts';
 
@@ -35,7 +35,7 @@ test('--init writes a reference in place of a password, and a check needs its va
   ];
   const stdout = execFileSync(process.execPath, [join(import.meta.dirname, 'main.ts'), 'check', ...flags], {
     cwd,
-    env: {},
+    env: BARE_ENV,
     encoding: 'utf8',
   });
   const config = join(cwd, 'mqlab.yaml');
@@ -53,7 +53,7 @@ test('--init copies a name from the Compose file, and only addresses, numbers an
   writeFileSync(join(cwd, 'local.env'), 'PARTNER=open-sesame\nLEVEL=info\nTTL=86400000\nSITE=shop.example.com\n');
   const flags = ['check', '--init', '--topic', 'orders', '--', 'billing'];
   const main = join(import.meta.dirname, 'main.ts');
-  const stdout = execFileSync(process.execPath, [main, ...flags], { cwd, env: {}, encoding: 'utf8' });
+  const stdout = execFileSync(process.execPath, [main, ...flags], { cwd, env: BARE_ENV, encoding: 'utf8' });
   const config = join(cwd, 'mqlab.yaml');
   expect(stdout + readFileSync(config, 'utf8')).not.toContain('sesame');
   const options = optionsOf([], { config });

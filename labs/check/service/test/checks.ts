@@ -7,6 +7,9 @@ import type { ServiceCheck } from '../options.ts';
 
 export const SERVICE = fileURLToPath(new URL('./service.ts', import.meta.url));
 
+/** An environment without the machine's variables. Without the cache, the CLI would compile all its sources again. */
+export const BARE_ENV: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE };
+
 export function directoryFor({ onTestFinished }: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-check-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));

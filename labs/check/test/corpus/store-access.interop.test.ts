@@ -30,7 +30,7 @@ function isMissing(store: 'mariadb' | 'postgres'): boolean {
   return missing !== null && skipped(`access to ${store}`, missing);
 }
 
-describe.skipIf(isMissing('mariadb'))('mqlab check with MariaDB', () => {
+describe.skipIf(isMissing('mariadb'))('mqlab check with MariaDB', { concurrent: true }, () => {
   /** @param readable The tables that the reader may read. */
   async function openWithUsers(context: TestContext, readable: string) {
     const { address } = await stores.open('mariadb', directoryFor(context), true);
@@ -86,7 +86,7 @@ describe.skipIf(isMissing('mariadb'))('mqlab check with MariaDB', () => {
   });
 });
 
-describe.skipIf(isMissing('postgres'))('mqlab check with PostgreSQL', () => {
+describe.skipIf(isMissing('postgres'))('mqlab check with PostgreSQL', { concurrent: true }, () => {
   async function openWithAccounts(context: TestContext): Promise<string> {
     const { address } = await stores.open('postgres', directoryFor(context), false);
     await execute(address, 'CREATE TABLE accounts (name text PRIMARY KEY, balance numeric(12, 2) NOT NULL)');
