@@ -1,8 +1,8 @@
 /** Grades stages of one program, and shrinks a failure. */
 import fc from 'fast-check';
-import { Processes } from '../../check/service/rig/real/processes.ts';
 import { seedOf, shrink } from '../../kit/engine/search.ts';
-import { type Launch, Program } from '../host/program.ts';
+import type { Launch } from '../host/program.ts';
+import { ProgramPool } from '../host/program-pool.ts';
 import type { Plan } from '../plans/plan.ts';
 import { SmallerPlans } from '../plans/smaller.ts';
 import { type Search, scriptsOf } from '../plans/stage-plans.ts';
@@ -16,29 +16,26 @@ export interface StageGrade extends Pick<Outcome, 'failure' | 'crashes' | 'costs
 
 export const SEARCH: Search = { seed: 1, runs: 1, sweeps: true };
 
-/** Processes start ahead of their use, on another core. Each is used once. */
-const SPARES = 2;
 /** Shrinking is bounded by a count, so its result does not depend on the machine. */
 const SHRINK_EFFORT = 220;
 /** Each run with one of these takes seconds. */
 const SLOW: readonly Failure['kind'][] = ['hang', 'flood', 'event-flood'];
 
 export class Grader {
-  readonly #launch: Launch;
-  readonly #processes: Processes;
-  readonly #spares: Program[] = [];
+  readonly #pool: ProgramPool;
+  #trustsReload = true;
 
   constructor(launch: Launch) {
-    this.#launch = launch;
-    this.#processes = new Processes(launch.directory);
+    this.#pool = new ProgramPool(launch);
   }
 
-  /** Stops at the first plan that fails. */
+  /** Stops at the first plan that fails. The first plan of a stage always runs in new processes. */
   async grade(stage: number, search: Search = SEARCH): Promise<StageGrade> {
     const totals = { stage, plans: 0, crashes: 0, costs: {} };
     const scripts = scriptsOf(stage, search);
     for (let next = scripts.next(); !next.done; ) {
-      const outcome = await this.run({ stage, seed: seedOf(search.seed, totals.plans++), ...next.value });
+      const plan = { stage, seed: seedOf(search.seed, totals.plans++), ...next.value };
+      const outcome = await (totals.plans === 1 ? this.run(plan) : this.#runReusing(plan));
       totals.crashes += outcome.crashes;
       Object.assign(totals.costs, outcome.costs);
       if (outcome.failure !== null) return { ...totals, failure: outcome.failure };
@@ -48,11 +45,17 @@ export class Grader {
   }
 
   run(plan: Plan, trace?: NodeOptions['trace']): Promise<Outcome> {
-    const startProgram = (): Program => {
-      while (this.#spares.length <= SPARES) this.#spares.push(new Program(this.#processes, this.#launch));
-      return this.#spares.shift()!;
-    };
-    return runPlan(plan, { startProgram, trace });
+    return runPlan(plan, { startProgram: () => this.#pool.start(), trace });
+  }
+
+  /** Only a run in new processes can fail a program. */
+  async #runReusing(plan: Plan): Promise<Outcome> {
+    if (!this.#trustsReload || !this.#pool.offersReload) return this.run(plan);
+    const outcome = await runPlan(plan, { startProgram: () => this.#pool.reuse() });
+    if (outcome.failure === null) return outcome;
+    const confirmed = await this.run(plan);
+    this.#trustsReload = confirmed.failure !== null;
+    return confirmed;
   }
 
   /** The shortest failure of the same kind that it finds, or null if the plan does not fail like that again. */
@@ -77,8 +80,7 @@ export class Grader {
     return shortest;
   }
 
-  async close(): Promise<void> {
-    for (const spare of this.#spares) spare.kill();
-    await this.#processes.close();
+  close(): Promise<void> {
+    return this.#pool.close();
   }
 }

@@ -30,6 +30,9 @@ export interface Channel {
   read(): Promise<readonly Command[]>;
 }
 
+/** A program from its start to its crash. */
+export type Incarnation = Channel & Pick<Program, 'stderr' | 'onStderr' | 'closed' | 'kill'>;
+
 const LINES_MAX = 50_000;
 const CHARACTERS_MAX = 64 * 1024 * 1024;
 const STDERR_CHARACTERS_KEPT = 8192;
@@ -39,6 +42,7 @@ export class Program implements Channel {
   /** The end of what it has written to stderr. */
   stderr = '';
   onStderr: ((text: string) => void) | null = null;
+  offersReload = false;
   /** Resolves with the exit code or the signal, once all output has arrived. */
   readonly closed: Promise<string>;
   readonly #processes: Processes;
@@ -46,6 +50,7 @@ export class Program implements Channel {
   readonly #timeoutMs: number;
   #lines: string[] = [];
   #unfinished = '';
+  #isBetweenEvents = false;
   #ended: Error | null = null;
   #wake: (() => void) | null = null;
 
@@ -81,6 +86,7 @@ export class Program implements Channel {
   }
 
   write(line: object): void {
+    this.#isBetweenEvents = false;
     this.#child.stdin!.write(`${JSON.stringify(line)}\n`);
   }
 
@@ -101,6 +107,8 @@ export class Program implements Channel {
           commands.push(command);
           if (command.type !== 'done' && command.type !== 'read' && command.type !== 'list') continue;
           this.#lines = this.#lines.slice(at + 1);
+          this.#isBetweenEvents = command.type === 'done';
+          this.offersReload ||= 'reloads' in command && command.reloads === true;
           return commands;
         }
         this.#lines = [];
@@ -118,6 +126,13 @@ export class Program implements Channel {
     } finally {
       clearInterval(watch);
     }
+  }
+
+  /** Tells it to discard its memory. Returns false if it has not offered that, or is inside the learner's code. */
+  reload(): boolean {
+    if (!this.offersReload || !this.#isBetweenEvents) return false;
+    this.write({ type: 'reload', id: 0 });
+    return true;
   }
 
   /** Sends SIGKILL to the program and its children. */

@@ -1,8 +1,8 @@
-/** One simulated machine with the learner's program on it. It restarts immediately, as a new process, after a crash. */
+/** One simulated machine with the learner's program on it. It restarts immediately after a crash. */
 import type { SimProcess } from '@mqlab/core/ports/sim/process.ts';
 import { Disk, type DiskOutcome } from '../host/disk.ts';
 import { Machine } from '../host/machine.ts';
-import type { Channel, Program } from '../host/program.ts';
+import type { Channel, Incarnation } from '../host/program.ts';
 import type { Command, Notice, Request } from '../host/protocol.ts';
 import type { Crash, NodeName } from '../plans/plan.ts';
 import type { Simulation } from './simulation.ts';
@@ -15,8 +15,7 @@ const EVENT_MAX = { commands: 30_000, bytes: DISK_BYTES };
 
 export interface NodeOptions {
   readonly retention: number;
-  /** Returns a process that has not been used. */
-  startProgram(): Program;
+  startProgram(): Incarnation;
   /** Receives each line of the three streams. */
   trace?(timeMs: number, node: string, stream: 'stdin' | 'stdout' | 'stderr', line: string): void;
 }
@@ -40,7 +39,7 @@ export class Meter {
 export class Node {
   readonly name: NodeName;
   machine!: Machine;
-  program!: Program;
+  program!: Incarnation;
   meter!: Meter;
   /** Its program has broken the protocol, or sent the reply that failed the run. */
   hasFailed = false;
@@ -166,7 +165,7 @@ export class Node {
     this.machine.notify({ type: 'recover', node: this.name, retention: this.#options.retention });
   }
 
-  #channelTo(program: Program): Channel {
+  #channelTo(program: Incarnation): Channel {
     program.onStderr = (text) => this.#trace('stderr', text.trimEnd());
     return {
       read: () => this.#simulation.outside(() => program.read()),

@@ -13,6 +13,7 @@ import { sourcesOf } from '../sources.ts';
 import { buildProgram, MAIN_FILES } from '../toolchains.ts';
 import { createCourse, STAGES } from '../workspace.ts';
 import { type Attempt, type Edit, NEXT_FAILURES, withGrader } from './attempt.ts';
+import { gradeCountingStarts } from './count-starts.ts';
 
 type Ported = 'python' | 'java';
 type Mistake = readonly [title: string, stage: number, kind: Failure['kind'], edit: Edit];
@@ -45,6 +46,12 @@ const THROWING: Readonly<Record<Ported, Edit>> = {
 const CONSTRUCTORS: Readonly<Record<Ported, Edit>> = {
   python: ['def recover(self, event: dict)', 'def __init__(self)'],
   java: ['void recover(Json event)', 'Broker()'],
+};
+
+/** Edits of stage 3 that fail if the state of a class or module survives a reload. */
+const LOADED_ONCE: Readonly<Record<Ported, Edit>> = {
+  python: ['class Broker:', 'import entries as _e\nassert not hasattr(_e, "seen")\n_e.seen = True\nclass Broker:'],
+  java: ['public class Broker {', 'public class Broker { static int seen; { if (seen++ > 0) System.exit(1); }'],
 };
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -104,6 +111,12 @@ for (const language of ['python', 'java'] as const) {
       expect(failure?.kind).toBe('exit');
       expect(failure?.stderr).toMatch(/^订单$/m);
       expect(failure?.stderr).toContain(language === 'java' ? `(${file}:${line})` : `${file}", line ${line},`);
+    });
+
+    test('most crashes reload the code, with none of its state', async () => {
+      const { grade, starts } = await gradeCountingStarts({ stage: 3, language, edits: [LOADED_ONCE[language]] });
+      expect(grade.failure).toBeNull();
+      expect(starts).toBeLessThan(grade.crashes);
     });
 
     test("the broker's constructor can use the disk", async () => {

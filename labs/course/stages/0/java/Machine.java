@@ -2,6 +2,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
 import java.lang.reflect.*;
+import java.net.*;
 import java.util.*;
 
 /**
@@ -102,18 +103,34 @@ final class Machine {
       Json event = receive();
       // The first event has been read, so the constructor can already use the disk.
       Object broker = brokerClass.getDeclaredConstructor().newInstance();
-      for (; ; event = receive()) {
+      for (; !event.getString("type").equals("reload"); event = receive()) {
         String type = event.getString("type");
         Method handler = handlers.get(type);
         if (type.equals("timer")) timers.remove(event.getString("name")).run();
         else if (handler == null) reply(event, Map.of("error", "UNSUPPORTED"));
         else if (takesJson(handler)) handler.invoke(broker, event);
         else throw new NoSuchMethodException("Expected " + type + "(Json), found " + handler);
-        command("done", Map.of("id", event.getLong("id")));
+        long id = event.getLong("id");
+        command("done", id == 1 ? Map.of("id", id, "reloads", true) : Map.of("id", id));
       }
+      command("done", Map.of("id", 0));
+      output.flush();
+      if (Machine.class.getClassLoader() == ClassLoader.getSystemClassLoader()) reloadForever(brokerClass);
     } catch (Throwable error) {
       (error instanceof InvocationTargetException ? error.getCause() : error).printStackTrace();
       System.exit(1);
+    }
+  }
+
+  /** After a simulated crash, loads your classes again. That is faster than starting a JVM. */
+  private static void reloadForever(Class<?> brokerClass) throws Exception {
+    URL[] classes = {brokerClass.getProtectionDomain().getCodeSource().getLocation()};
+    while (true) {
+      try (var loader = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
+        Method main = loader.loadClass(brokerClass.getName()).getMethod("main", String[].class);
+        main.setAccessible(true);
+        main.invoke(null, (Object) new String[0]);
+      }
     }
   }
 

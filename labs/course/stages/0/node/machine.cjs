@@ -47,10 +47,29 @@ function crc32(data) {
 
 /** Creates your broker. For each event, calls its method that has the name of the event's type. */
 function run(Broker) {
+  serve(Broker);
+  command({ type: 'done', id: 0 });
+  flush();
+  if (isReloaded) throw RELOAD;
+  // After a simulated crash, load your code again. That is faster than starting a process.
+  for (isReloaded = true; ; ) {
+    timers.clear();
+    timerCount = 0;
+    for (const name of Object.keys(globalThis)) if (!globals.has(name)) delete globalThis[name];
+    for (const path of Object.keys(require.cache)) if (path !== __filename) delete require.cache[path];
+    try {
+      return require('node:module').runMain();
+    } catch (error) {
+      if (error !== RELOAD) throw error;
+    }
+  }
+}
+
+function serve(Broker) {
   let event = receive();
   // The first event has been read, so the constructor can already use the disk.
   const broker = new Broker();
-  for (; ; event = call({ type: 'done', id: event.id })) {
+  for (; event.type !== 'reload'; event = call({ type: 'done', id: event.id, reloads: event.id === 1 || undefined })) {
     // Look in the class, so that a field such as `this.role` does not hide the method.
     const handler = event.type === 'timer' ? timers.get(event.name) : Broker.prototype[event.type];
     timers.delete(event.name);
@@ -64,8 +83,11 @@ const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
   for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? 0xedb88320 ^ (crc >>> 1) : crc >>> 1;
   return crc;
 });
+const RELOAD = Symbol('reload');
+const globals = new Set(Object.keys(globalThis));
 const timers = new Map();
 const buffer = Buffer.alloc(65536);
+let isReloaded = false;
 let timerCount = 0;
 let output = '';
 

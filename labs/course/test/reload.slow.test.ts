@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import type { Edit } from './attempt.ts';
+import { gradeCountingStarts } from './count-starts.ts';
+
+const NO_OFFER: Edit = ['reloads: event.id === 1 || undefined', ''];
+const atLoad = (code: string): Edit => ['class Broker {', `${code}\nclass Broker {`];
+
+test('a program that reloads gets the same grade from less than half the processes', async () => {
+  const restarted = await gradeCountingStarts({ stage: 3, edits: [NO_OFFER] });
+  const reloaded = await gradeCountingStarts({ stage: 3 });
+  expect(restarted.grade.failure).toBeNull();
+  expect(reloaded.grade).toEqual(restarted.grade);
+  expect(reloaded.starts).toBeLessThan(restarted.starts / 2);
+});
+
+test('a reload discards global variables and the state of imported modules', async () => {
+  const code = `if (globalThis.seen || require('./entries.cjs').seen || require.main !== module) process.exit(1);
+    globalThis.seen = require('./entries.cjs').seen = true;`;
+  const { grade, starts } = await gradeCountingStarts({ stage: 3, edits: [atLoad(code)] });
+  expect(grade.failure).toBeNull();
+  expect(starts).toBeLessThan(grade.crashes);
+});
+
+test('a correct program that cannot be loaded twice passes in new processes', async () => {
+  const code = "Object.defineProperty(Array.prototype, 'last', { value() {} });";
+  const { grade, starts } = await gradeCountingStarts({ stage: 2, edits: [atLoad(code)] });
+  expect(grade.failure).toBeNull();
+  expect(starts).toBeGreaterThan(grade.crashes);
+});
+
+test('a program whose only storage is memory that survives a reload loses records', async () => {
+  const code = `process.kept ??= '';
+    disk.append = (_, data) => { process.kept += data; };
+    disk.read = () => Buffer.from(process.kept);`;
+  const { grade } = await gradeCountingStarts({ stage: 2, edits: [atLoad(code)] });
+  expect(grade.failure?.kind).toBe('lost');
+});
