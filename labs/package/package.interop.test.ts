@@ -1,6 +1,8 @@
 /**
  * Packs the package, installs it into an empty directory outside the checkout, and uses it there as the README says. It
  * runs on the machine's own Node.js, or on MQLAB_PACKAGE_NODE and MQLAB_NODES. If the install fails, the tests are skipped.
+ *
+ * @usesEveryFile
  */
 import { execFile, spawn } from 'node:child_process';
 import {

@@ -9,7 +9,7 @@ const STEPS: readonly (readonly [script: string, env?: Record<string, string>])[
   ['types'],
   ['lint'],
   ['test'],
-  ['test:interop'],
+  ['test:long'],
   ['test:interop -- core/test/foreign', { MQLAB_FOREIGN_PROXY: '1' }],
   [`generated-services -- --seed ${seed}`],
   [`generated-verdicts -- --seed ${seed}`],

@@ -1,5 +1,5 @@
 // Quotas over the wire protocol. The enforced rates are measured in virtual time, in
-// core/broker/quotas/enforcement.test.ts.
+// core/broker/quotas/enforcement.slow.test.ts.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Produce } from '../../protocol/messages/00-produce.ts';
 import { Fetch } from '../../protocol/messages/01-fetch.ts';

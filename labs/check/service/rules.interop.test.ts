@@ -1,4 +1,4 @@
-// The faults that need the real broker or its Schema Registry. `rules.test.ts` has the others.
+// The faults that need the real broker or its Schema Registry. `rules.slow.test.ts` has the others.
 import { describe, test } from 'vitest';
 import { checkService } from './check-service.ts';
 import { optionsFor } from './test/checks.ts';

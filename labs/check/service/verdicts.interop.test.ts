@@ -1,4 +1,4 @@
-// The verdicts that need real processes or the real broker, on one small service. `verdicts.test.ts` has the others.
+// The verdicts that need real processes or the real broker, on one small service. `verdicts.slow.test.ts` has the others.
 // The corpus covers third-party clients, and `saved/` the causes.
 
 import { once } from 'node:events';

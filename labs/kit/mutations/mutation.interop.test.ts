@@ -1,4 +1,4 @@
-// The long searches for mutations. `mutation.test.ts` has a short one.
+// The long searches for mutations. `mutation.isolated.slow.test.ts` has a short one.
 import { expect, test } from 'vitest';
 import { loadMutation, mutationNames } from './mutation.ts';
 import { runMutations } from './run-mutations.ts';

@@ -3,6 +3,8 @@
  * Node 20 and ES2023, so an API that Node 20 lacks is a compile error.
  *
  * To fix an error, avoid the API or add a fallback to this directory. `globals.ts` is not an option for the library.
+ *
+ * @usesEveryFile
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

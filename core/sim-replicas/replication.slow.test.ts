@@ -14,7 +14,7 @@ async function run(options: PlanOptions): Promise<void> {
     const { acked } = await runPlan(options);
     expect(acked).toBeGreaterThan(20);
   } catch (error) {
-    const again = `MQLAB_SEED=${options.seed} npx vitest run --config .vitest.config.ts core/sim-replicas`;
+    const again = `MQLAB_SEED=${options.seed} npm test -- core/sim-replicas`;
     throw new Error(`plan ${options.kind}, seed ${options.seed}; again with ${again}`, { cause: error });
   }
 }

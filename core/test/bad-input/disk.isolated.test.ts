@@ -1,6 +1,6 @@
 // Full or failing disks under a simulated broker. The affected partition goes offline with Kafka's error, and other
 // partitions and connections are unaffected. Every acknowledged record survives a restart. A cluster node exits
-// instead, and others take over: see `broker/test/disk-failover.test.ts`.
+// instead, and others take over: see `broker/test/disk-failover.slow.test.ts`.
 import { expect, test } from 'vitest';
 import type { DiskOperation, SimDisk } from '../../ports/sim/disk.ts';
 import { ErrorCode } from '../../protocol/errors.ts';

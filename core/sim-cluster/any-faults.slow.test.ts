@@ -120,7 +120,7 @@ async function run(seed: number): Promise<void> {
   };
   // Every second plan has dedicated controllers.
   await withCluster(3, SETTINGS, use, { seed, controllers: seed % 2 === 0 ? 3 : 0 }).catch((error: unknown) => {
-    const again = `MQLAB_SEED=${seed} npx vitest run --config .vitest.config.ts core/sim-cluster/any-faults`;
+    const again = `MQLAB_SEED=${seed} npm test -- core/sim-cluster/any-faults`;
     throw new Error(`seed ${seed}: ${faults.join(', ')}; again with ${again}`, { cause: error });
   });
 }

@@ -1,11 +1,18 @@
-// A file named `*.interop.test.ts` belongs to `npm run test:interop`, and any other `*.test.ts` to `npm test`.
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import { promisify } from 'node:util';
+import {
+  importsOf,
+  isTest,
+  ROOT,
+  type SourceFile,
+  sourceFiles,
+  targetOf,
+} from '@mqlab/core/test/architecture/source-files.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { importsOf, isTest, ROOT, type SourceFile, sourceFiles, targetOf } from './source-files.ts';
+import { kindOf, LEVELS, type Level } from './levels.ts';
 
 /** Third-party clients, and the modules that find or start other programs. */
 const INTEROP_MODULES = [
@@ -40,28 +47,39 @@ function outsideNeeds(start: SourceFile): string[] {
 }
 
 function vitest(args: readonly string[]): Promise<{ stdout: string }> {
-  return promisify(execFile)(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), ...args], { cwd: ROOT });
+  return promisify(execFile)(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), ...args], {
+    cwd: ROOT,
+    env: { ...process.env, MQLAB_TEST_COSTS: undefined },
+  });
 }
 
-async function filesOfScript(name: string): Promise<string[]> {
-  const script: string = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).scripts[name];
-  const { stdout } = await vitest(['list', '--filesOnly', ...script.split(' ').slice(2), '--json']);
-  const listed = JSON.parse(stdout) as { file: string; projectName: string }[];
-  // The project `proxied` runs some interop files a second time.
-  return listed
-    .filter(({ projectName }) => projectName !== 'proxied')
-    .map(({ file }) => relative(ROOT, file).split(sep).join('/'))
-    .sort();
-}
+test('every test file is run once, at the level and with the isolation that its name gives', async () => {
+  const { stdout } = await vitest(['list', '--filesOnly', '--config', '.vitest.config.ts', '--json']);
+  const listed = (JSON.parse(stdout) as { file: string; projectName: string }[]).map(
+    ({ file, projectName }) => `${relative(ROOT, file).split(sep).join('/')} ${projectName}`,
+  );
+  expect(listed.sort()).toEqual(tests.map(({ path }) => `${path} ${kindOf(path)!.name}`));
+  // A misspelled or misplaced suffix would be ignored.
+  expect(tests.map(({ path }) => basename(path, kindOf(path)!.suffix)).filter((name) => name.includes('.'))).toEqual(
+    [],
+  );
+});
 
-test('every test file is run by exactly one of npm test and npm run test:interop', async () => {
-  const [unitTests, interop] = await Promise.all([filesOfScript('test'), filesOfScript('test:interop')]);
-  expect(unitTests).toEqual(tests.filter((file) => !isInterop(file)).map(({ path }) => path));
-  expect(interop).toEqual(tests.filter(isInterop).map(({ path }) => path));
+test('.ci/run runs every level', () => {
+  const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+  const { scripts } = JSON.parse(read('package.json'));
+  const steps = [...read('.ci/run').matchAll(/^test_step npm (?:run )?(\S+)/gm)];
+  expect(steps.flatMap(([, name]) => scripts[name!].split(' ').at(-1).split(','))).toEqual(LEVELS);
+});
+
+test('every module with a slow test also has a quick one', () => {
+  const modulesOf = (level: Level) =>
+    new Set(tests.flatMap(({ path }) => (kindOf(path)!.level === level ? dirname(path).split('/', 2).join('/') : [])));
+  expect([...modulesOf('slow').difference(modulesOf('quick'))]).toEqual([]);
 });
 
 test('a test that needs a third-party client or an external program is named *.interop.test.ts', () => {
-  const unitTests = tests.filter((file) => !isInterop(file) && !file.path.endsWith('architecture/suites.test.ts'));
+  const unitTests = tests.filter((file) => !isInterop(file) && !file.path.endsWith('test/levels.test.ts'));
   expect(unitTests.flatMap((file) => outsideNeeds(file).map((need) => `${file.path} uses ${need}`))).toEqual([]);
 });
 
@@ -82,10 +100,25 @@ test('the CI reporter fails a run that has skipped or todo tests, and lists each
     describe.skip('suite', () => test('inside', () => {}));
     describe.todo('empty');`;
   writeFileSync(join(directory, 'a.test.js'), source);
-  const reporter = join(import.meta.dirname, 'no-skips.ts');
+  const reporter = join(ROOT, 'core/test/architecture/no-skips.ts');
   const names = ['empty', 'skipIf', 'runIf', 'todo', 'context (a reason)', 'suite > inside'];
   await expect(vitest(['run', '--root', directory, '--globals', '--reporter', reporter])).rejects.toMatchObject({
     code: 1,
     stderr: expect.stringContaining(`did not run:\n${names.map((name) => `  a.test.js > ${name}\n`).join('')}`),
   });
+});
+
+test('the summary shows failures with their output and the reasons for skips, and nothing of a passed test', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'mqlab-summary-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const source = `console.warn('skipped: no kcat');
+    test('passes', () => console.log('noise'));
+    test('skips', ({ skip }) => skip('no Java'));\n\n\n
+    test('fails', () => { console.log('a' + ' clue'); throw new Error('broken'); });`;
+  writeFileSync(join(directory, 'a.test.js'), source);
+  const reporter = join(import.meta.dirname, 'summary.ts');
+  const run = await vitest(['run', '--root', directory, '--globals', '--reporter', reporter]).catch((error) => error);
+  expect(run.code).toBe(1);
+  for (const text of ['no kcat', 'no Java', 'a clue', 'Error: broken']) expect(run.stdout + run.stderr).toContain(text);
+  expect(run.stdout + run.stderr).not.toContain('noise');
 });

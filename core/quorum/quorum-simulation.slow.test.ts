@@ -12,7 +12,7 @@ async function run(seed: number) {
   try {
     return await runPlan(seed);
   } catch (error) {
-    const command = `MQLAB_QUORUM_SEED=${seed} npx vitest run --config .vitest.config.ts core/quorum/quorum-simulation.test.ts`;
+    const command = `MQLAB_QUORUM_SEED=${seed} npm test -- core/quorum/quorum-simulation.slow.test.ts`;
     throw new Error(`seed ${seed}: ${error instanceof Error ? error.message : String(error)}\n${command}`, {
       cause: error,
     });
