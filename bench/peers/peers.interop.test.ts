@@ -28,8 +28,8 @@ const topicAgeMs = 4_000;
 // Erlang's schedulers spin while they wait, which makes RabbitMQ start very slowly on busy cores.
 process.env.ERL_FLAGS ??= '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none';
 
-// These JVMs live for seconds, so the optimizing compiler only costs CPU time.
-process.env.JAVA_TOOL_OPTIONS ??= QUICK_JVM_ANY_GC.join(' ');
+// These JVMs live for seconds. With TLS, which its driver does not use, RocketMQ takes twice the CPU time.
+process.env.JAVA_TOOL_OPTIONS ??= [...QUICK_JVM_ANY_GC, '-Dtls.server.mode=disabled'].join(' ');
 
 const installed: Peer[] = [];
 for (const peer of PEERS) {
