@@ -335,7 +335,11 @@ test('an install from git builds the package', { timeout: 3 * TEST_MS_MAX }, asy
   if (problem !== null) skip(problem);
   const cwd = mkdtempSync(join(tempDir, 'from-git-'));
   writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
-  const installed = await run('npm', ['install', '--prefer-offline', `git+file://${ROOT}`], systemNode, cwd);
+  // npm clones the repository three times, so it gets one without the history.
+  const repository = join(tempDir, 'mqlab.git');
+  await expectRun('git', ['init', '--bare', '--initial-branch=main', repository]);
+  await expectRun('git', ['--git-dir', repository, 'fetch', '--depth=1', `file://${ROOT}`, 'HEAD:refs/heads/main']);
+  const installed = await run('npm', ['install', '--prefer-offline', `git+file://${repository}`], systemNode, cwd);
   expect(installed.code, installed.errors).toBe(0);
   const listed = await run(systemNode, ['node_modules/.bin/mqlab', 'lab', 'list'], systemNode, cwd);
   expect(listed.output, listed.errors).toContain('dedup');
