@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { answerOf } from './capacity-answer.ts';
 import { capacityReport } from './capacity-report.ts';
 import { summaryText } from './capacity-summary.ts';
@@ -20,6 +20,12 @@ const sheet = (replicas: number): string =>
       `orders,a,40MB/s,48,3,7d,,zstd\nlogs,b,27MB/s,60,${replicas},7d,50GiB,lz4\nmetrics,c,8MB/s,36,${replicas},1d,,zstd`,
   );
 const GCP = '--provider gcp --tls --optimize --tolerate zone';
+
+// A workload's notes go to stderr.
+beforeAll(() => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  return () => write.mockRestore();
+});
 
 test.each([
   [SIX, '--disk-size 2TB', 6],

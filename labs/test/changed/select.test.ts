@@ -34,6 +34,10 @@ describe('in this repository', () => {
     expect(selectedBy(changed)).toContainEqual(expect.stringContaining(name));
   });
 
+  test('a change to the check selects no client suite of the broker', () => {
+    expect(selectedBy('labs/check/service/run/learn.ts').filter((path) => /foreign\/.*interop/.test(path))).toEqual([]);
+  });
+
   test.each(['package-lock.json', 'core/package.json', '.vitest.config.ts', 'labs/test/setup.ts'])(
     'a change to %s selects every test',
     (changed) => expect(selectedBy(changed)).toEqual(tests),

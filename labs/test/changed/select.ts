@@ -49,7 +49,7 @@ export class TestSelector {
     const data = loose.filter((path) => !path.endsWith('.ts'));
     for (const { path, text, files, around, directories, listed, words } of sources) {
       const found = [...below(around, data), ...below(directories, loose), ...below(listed, paths)]
-        .filter((to) => kindOf(to) === undefined && !to.endsWith('/README.md') && (isTest(path) || !isTest(to)))
+        .filter((to) => kindOf(to) === undefined && !to.endsWith('/README.md') && mayUse(path, to))
         .concat(path === LAUNCHER ? [PROGRAM] : []);
       const runsCommands = isTest(path) || /mqlab\.js'|_LAUNCHER/.test(text);
       this.#uses.set(path, {
@@ -104,6 +104,11 @@ export class TestSelector {
     }
     return reached;
   }
+}
+
+/** Product code uses neither tests nor the examples of the manual. */
+function mayUse(from: string, to: string): boolean {
+  return isTest(from) || !(isTest(to) || to.includes('/examples/'));
 }
 
 function chainTo(path: string, reached: ReadonlyMap<string, string>): string[] {
