@@ -163,9 +163,10 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     timeout: 600_000,
   }, async ({ skip, onTestFinished }) => {
     if (problem !== null) skip(problem);
-    const block = /```sh\n([\s\S]*?)```/.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))![1]!;
-    const commands = [...block.matchAll(/^npx mqlab ([^#\n]+)/gm)].map((match) => match[1]!.trim().split(' '));
-    expect(commands.map((args) => args.slice(0, 2).join(' '))).toEqual(['check --example', 'lab run', 'report serve']);
+    const start: string = JSON.parse(read('package.json')).scripts.start;
+    const lines = ['npx mqlab check --example', 'npm start', 'npx mqlab report serve'];
+    for (const line of lines) expect(read('README.md')).toContain(line);
+    const commands = lines.map((line) => line.replace('npm start', `npx ${start}`).split(' ').slice(2));
     const cwd = mkdtempSync(join(app, 'first-'));
     const mqlab = join(app, 'node_modules/.bin/mqlab');
     const first = (at: number) => run(node, [mqlab, ...commands[at]!], node, cwd);
@@ -176,6 +177,7 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     expect(existsSync(join(cwd, 'mqlab-reports/check.html'))).toBe(true);
     // 3 means inconclusive, which a measurement can be on a busy machine.
     expect([0, 3], lab.output + lab.errors).toContain(lab.code);
+    expect(lab.output).toMatch(/^dedup: .*^ordering: .*^backlog: .*^capacity: /ms);
     expect(existsSync(join(cwd, 'mqlab-reports/index.html'))).toBe(true);
     const server = spawn(node, [mqlab, ...commands[2]!], { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
     onTestFinished(() => void server.kill('SIGKILL'));
