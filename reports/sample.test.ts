@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { tablesOf } from './test/reading-problems.ts';
+import { readingProblems, tablesOf } from './test/reading-problems.ts';
 
 const directory = new URL('./sample/', import.meta.url);
 const reports = readdirSync(directory)
@@ -19,6 +19,10 @@ function storiesOf(text: string): { steps: string[]; outcome: string }[] {
 
 const tables = reports.flatMap(({ name, text }) => tablesOf(text).map((rows) => ({ name, rows })));
 const stories = reports.flatMap(({ name, text }) => storiesOf(text).map((story) => ({ name, ...story })));
+
+test('no sample has an empty cell, a repeated column or another problem for its reader', () => {
+  expect(reports.flatMap(({ name, text }) => readingProblems(text).map((problem) => [name, problem]))).toEqual([]);
+});
 
 // A report filters and reorders rows, so the row above may be any row, or none.
 test('no cell of a table refers to the row above it', () => {

@@ -61,13 +61,13 @@ test('npm start runs the labs that are listed first', () => {
 });
 
 test.each([
-  ['dedup', /^dedup: A unique id .*\n {2}simulator .* plain insert [1-9]\d*\/\d+, unique id 0\/\d+$/],
+  ['dedup', /^dedup: A unique id .*\n {2}simulator .* plain insert [1-9]\d*\/\d+, unique id 0\/\d+ \(.*\)$/],
   ['ordering', /^ordering: A thread pool .*\n {2}simulator .* pool [1-5]\/5, queues 0\/5$/],
   [
     'backlog',
     /^backlog: More consumers .*\n {2}simulated time +180 records: 1 consumer [34][\d.]* min, .* 0\.\d+ min$/,
   ],
-  ['capacity', /^capacity: 100,000,000 .* 3 Kafka brokers .*\n {2}model .* peak 23.7 MB\/s$/],
+  ['capacity', /^capacity: 100,000,000 .* 3 Kafka brokers .*\n {2}model .* peak of 23.7 MB\/s$/],
 ])('%s prints its finding with the numbers of the run, and nothing about a target that did not run', (lab, output) => {
   expect(labBrief(runs[lab]!, 'en')).toMatch(output);
 });
@@ -120,6 +120,13 @@ test('throughputs whose ranges overlap are marked as noise', async () => {
     briefWith('ordering', { 'throughput.wait.even.1': rate(400), 'throughput.wait.even.8': rate(eight) });
   expect(await brief(450)).toContain('too noisy to compare');
   expect(await brief(900)).toMatch(/real threads +1 queue 400 records\/s, 8 queues 900 records\/s$/);
+});
+
+test('a table gives no throughput whose rounds differ tenfold', async () => {
+  const rate = (min: number): Figure => ({ ...measured(900, 'records/s'), min, max: 1000 });
+  const run = { ...runs.dedup!, figures: { 'throughput.insert': rate(100), 'throughput.unique': rate(800) } };
+  const { table } = summaryOf(run, (await (await loadLab('dedup')).summary!()).summarize).en;
+  expect(table!.rows.map((row) => row[1])).toEqual(['too noisy', expect.stringMatching(/^900/)]);
 });
 
 test('the real broker’s line adds up the clients, and counts a run with two claims once', async () => {

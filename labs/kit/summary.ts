@@ -10,6 +10,9 @@ import type { Figure, LabRunData, RunSummary, Table } from '@mqlab/reports/run-d
 
 type Text = string | undefined;
 
+/** The ratio of the best round to the worst above which their median says nothing. */
+const SPREAD_MAX = 3;
+
 const SOURCES = {
   simulator: { en: 'simulator', zh: '模拟器' },
   simulatedTime: { en: 'simulated time', zh: '模拟时间' },
@@ -69,6 +72,7 @@ export class RunValues {
   /** The same with the range of its rounds. */
   readonly ranged = (name: string): Text => {
     const figure = this.figure(name);
+    if ((figure?.max ?? 0) > SPREAD_MAX * (figure?.min ?? 0)) return this.say('too noisy', '误差太大');
     return all`${this.text(name)} ${figure && formatSpread({ ...figure, samples: undefined })}`?.trim();
   };
 

@@ -17,8 +17,8 @@ export function summarize(values: RunValues): SummaryDraft {
   const drain = (kind: Kind, layout: DrainLayout) => text(`${kind}-${layout}-drain`);
   const compared = (kind: Kind) =>
     say(
-      all`${text(`${kind}-backlog`)} records: 1 consumer ${drain(kind, 'unchanged')}, ten ${drain(kind, 'more-consumers')}, ten on 10 partitions ${drain(kind, 'by-key')}`,
-      all`${text(`${kind}-backlog`)} 条：1 个消费者 ${drain(kind, 'unchanged')}，10 个 ${drain(kind, 'more-consumers')}，再配 10 个分区 ${drain(kind, 'by-key')}`,
+      all`${text(`${kind}-backlog`)} records: 1 consumer ${drain(kind, 'unchanged')}, ten ${drain(kind, 'more-consumers')}, ten with forwarding ${drain(kind, 'by-key')}`,
+      all`${text(`${kind}-backlog`)} 条：1 个消费者 ${drain(kind, 'unchanged')}，10 个 ${drain(kind, 'more-consumers')}，10 个加转发 ${drain(kind, 'by-key')}`,
     );
   const shows = (kind: Kind): boolean =>
     value(`${kind}-by-key-speed-up`) >= SPEED_UP_MIN && value(`${kind}-more-consumers-speed-up`) <= NO_SPEED_UP_MAX;
@@ -28,8 +28,8 @@ export function summarize(values: RunValues): SummaryDraft {
     headline:
       shows('sim') && (!hasReal || isUndecided || shows('local'))
         ? say(
-            'More consumers drain a backlog faster only with more partitions.',
-            '只加消费者不加分区，积压不会消化得更快。',
+            'More consumers do not drain one partition faster. Forwarding it to ten partitions does.',
+            '单个分区的积压，加消费者没有用，转发到十个分区才会变快。',
           )
         : undefined,
     results: { simulatedTime: compared('sim'), broker: noisy ?? compared('local') },

@@ -9,24 +9,24 @@ export function summarize({ say, value, text }: RunValues): SummaryDraft {
   const by = (constraint: string) => plan(`brokers-by-${constraint}`);
   return {
     headline: say(
-      all`${plan('records-per-day')} messages a day need ${plan('brokers')} Kafka brokers and ${plan('disk')} of disk.`,
-      all`每天 ${plan('records-per-day')} 条消息需要 ${plan('brokers')} 台 Kafka broker 和 ${plan('disk')} 磁盘。`,
+      all`${plan('records-per-day')} messages a day take an estimated ${plan('brokers')} Kafka brokers and ${plan('disk')} of disk in all.`,
+      all`每天 ${plan('records-per-day')} 条消息，估计需要 ${plan('brokers')} 台 Kafka broker，共 ${plan('disk')} 磁盘。`,
     ),
     results: {
       model: say(
-        all`${plan('recordBytes')} each, ${plan('replicas')} replicas, kept ${plan('retentionSeconds')}, peak ${peak}`,
-        all`每条 ${plan('recordBytes')}，${plan('replicas')} 副本，保留 ${plan('retentionSeconds')}，峰值 ${peak}`,
+        all`${plan('recordBytes')} each, ${plan('replicas')} replicas, kept ${plan('retentionSeconds')}, ${plan('peakFactor')} peak of ${peak}`,
+        all`每条 ${plan('recordBytes')}，${plan('replicas')} 副本，保留 ${plan('retentionSeconds')}，${plan('peakFactor')} 峰值 ${peak}`,
       ),
       broker: say(
-        all`one broker at that peak: p99 latency ${p99}, ${missed} failed writes`,
-        all`按峰值写入一台 broker：p99 延迟 ${p99}，失败 ${missed} 条`,
+        all`${text('peak-duration')} of that peak, unreplicated: produce p99 ${p99}, ${missed} failed writes`,
+        all`单副本按峰值写入 ${text('peak-duration')}：p99 延迟 ${p99}，失败 ${missed} 条`,
       ),
       external: say(all`one producer wrote ${maximum} to one partition`, all`一个生产者向一个分区写入 ${maximum}`),
     },
     paragraphs: [
       say(
-        all`${plan('users')} users each send ${plan('messagesPerUser')} messages of ${plan('recordBytes')} a day, which are kept for ${plan('retentionSeconds')}. That is ${plan('records-per-second')} on average, and ${peak} at a ${plan('peakFactor')} peak. mqlab’s capacity model plans ${plan('brokers')} brokers with ${plan('cores')} cores each, ${plan('controllers')} controllers and ${plan('partitions')} partitions. The strictest constraint decides the brokers: availability needs ${by('safety')}, CPU ${by('cpu')}, network ${by('network')}, disk throughput ${by('disk-throughput')} and disk size ${by('disk-size')}.`,
-        all`${plan('users')} 个用户每人每天发 ${plan('messagesPerUser')} 条 ${plan('recordBytes')} 的消息，保留 ${plan('retentionSeconds')}。平均 ${plan('records-per-second')}，${plan('peakFactor')} 峰值时是 ${peak}。mqlab 的容量模型给出 ${plan('brokers')} 台 ${plan('cores')} 核的 broker、${plan('controllers')} 个 controller 和 ${plan('partitions')} 个分区。broker 数取决于最紧的约束：可用性要 ${by('safety')} 台，CPU ${by('cpu')} 台，网络 ${by('network')} 台，磁盘吞吐 ${by('disk-throughput')} 台，磁盘容量 ${by('disk-size')} 台。`,
+        all`${plan('users')} users each send ${plan('messagesPerUser')} messages of ${plan('recordBytes')} a day, which are kept for ${plan('retentionSeconds')}. That is ${plan('records-per-second')} on average, and ${peak} at a ${plan('peakFactor')} peak. mqlab’s capacity model plans ${plan('brokers')} brokers with ${plan('cores')} cores each, ${plan('controllers')} separate controllers and ${plan('partitions')} partitions. Slow consumers need more partitions. The strictest constraint decides the brokers: availability needs ${by('safety')}, CPU ${by('cpu')}, network ${by('network')}, disk throughput ${by('disk-throughput')} and disk size ${by('disk-size')}.`,
+        all`${plan('users')} 个用户每人每天发 ${plan('messagesPerUser')} 条 ${plan('recordBytes')} 的消息，保留 ${plan('retentionSeconds')}。平均 ${plan('records-per-second')}，${plan('peakFactor')} 峰值时是 ${peak}。mqlab 的容量模型给出 ${plan('brokers')} 台 ${plan('cores')} 核的 broker、${plan('controllers')} 个独立的 controller 和 ${plan('partitions')} 个分区。消费慢时需要更多分区。broker 数取决于最紧的约束：可用性要 ${by('safety')} 台，CPU ${by('cpu')} 台，网络 ${by('network')} 台，磁盘吞吐 ${by('disk-throughput')} 台，磁盘容量 ${by('disk-size')} 台。`,
       ),
       say(
         all`For scale, this run sent that peak to one real mqlab broker for ${text('peak-duration')}, without replication. The p99 latency of a write was ${p99}, and ${missed} writes failed or timed out. The plan does not use this measurement.`,
@@ -48,8 +48,8 @@ export function summarize({ say, value, text }: RunValues): SummaryDraft {
         [say('Page cache per broker', '单机页缓存'), plan('page-cache'), text('rule-page-cache')],
       ],
       note: say(
-        all`Both columns are calculated. The plan’s page cache covers a consumer lag of ${plan('lagSeconds')}. For your own workload, run \`npx mqlab capacity\`.`,
-        all`两列都是推算值。规划的页缓存能覆盖 ${plan('lagSeconds')} 的消费延迟。要规划自己的业务，运行 \`npx mqlab capacity\`。`,
+        all`Both columns are calculated from this load, without rounding it. The plan’s page cache covers a consumer lag of ${plan('lagSeconds')}. For your own workload, run \`npx mqlab capacity\`.`,
+        all`两列都按上述负载推算，没有取整。规划的页缓存能覆盖 ${plan('lagSeconds')} 的消费延迟。要规划自己的业务，运行 \`npx mqlab capacity\`。`,
       ),
     },
   };

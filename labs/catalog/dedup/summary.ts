@@ -27,15 +27,18 @@ export function summarize({ say, value, text, ranged, realRuns }: RunValues): Su
   return {
     headline: isShown
       ? say(
-          'A unique id in the same transaction stops duplicates after a crash.',
-          '唯一 ID 和业务在同一个事务里提交，宕机后就不会重复处理。',
+          'A unique id in the same database transaction stops duplicates after a redelivery.',
+          '唯一 ID 和业务在同一个数据库事务里提交，重新投递也不会重复处理。',
         )
       : undefined,
-    results: { simulator: compared(simulated), broker: compared(real) },
+    results: {
+      simulator: all`${compared(simulated)}${say(' (faults at each step)', '（每一步都注入故障）')}`,
+      broker: compared(real),
+    },
     paragraphs: [
       say(
-        all`A consumer writes one payment per message. The simulator crashed or paused it at each of its steps, one fault per run. A plain insert paid twice in ${simulated('insert')} runs, and one with a unique message id in the same transaction in ${simulated('unique')}. An id in Redis paid twice in ${after} runs if it was set after the payment. Set before, it lost the payment in ${before}.`,
-        all`消费者为每条消息写一笔付款。模拟器让它在每一步宕机或暂停，每次运行一个故障。直接插入有 ${simulated('insert')} 次重复付款，在同一个事务里写入唯一的消息 ID 是 ${simulated('unique')} 次。ID 放在 Redis 里，付款后写入有 ${after} 次重复，付款前写入有 ${before} 次漏付。`,
+        all`A consumer writes one payment per message. The simulator crashed or paused it at each of its steps, one fault per run, so a strategy with more steps has more runs. A plain insert paid twice in ${simulated('insert')} runs, and one with a unique message id in the same transaction in ${simulated('unique')}. An id in Redis paid twice in ${after} runs if it was set after the payment. Set before, it lost the payment in ${before}.`,
+        all`消费者为每条消息写一笔付款。模拟器让它在每一步宕机或暂停，每次运行一个故障，所以步骤多的方案运行次数也多。直接插入有 ${simulated('insert')} 次重复付款，在同一个事务里写入唯一的消息 ID 是 ${simulated('unique')} 次。ID 放在 Redis 里，付款后写入有 ${after} 次重复，付款前写入有 ${before} 次漏付。`,
       ),
     ],
     table: {
