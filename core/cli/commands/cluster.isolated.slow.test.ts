@@ -4,6 +4,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, expect, test } from 'vitest';
+import { portRange } from '../../test/port-range.ts';
 
 const launcher = join(import.meta.dirname, '../mqlab.js');
 const directory = mkdtempSync(join(tmpdir(), 'mqlab-cluster-'));
@@ -66,7 +67,16 @@ test('invalid cluster options are rejected with the allowed values', () => {
 
 test('mqlab cluster prints its nodes and ready, reports dead nodes, reuses its data, and exits with 0 on a clean shutdown', async () => {
   const data = join(directory, 'data');
-  const first = startCluster('--brokers', '3', '--data', data, '--set', 'num.partitions=2');
+  const first = startCluster(
+    '--brokers',
+    '3',
+    '--data',
+    data,
+    '--port',
+    await portRange(6),
+    '--set',
+    'num.partitions=2',
+  );
   const ready = await first.ready;
   expect(ready).toMatch(/^ready 127\.0\.0\.1:\d+,127\.0\.0\.1:\d+,127\.0\.0\.1:\d+$/);
   const nodes = first.lines.slice(0, -1).map((line) => /^broker (\d) (\S+) pid (\d+) (\S+)$/.exec(line)!);
@@ -84,7 +94,7 @@ test('mqlab cluster prints its nodes and ready, reports dead nodes, reuses its d
   const second = startCluster('--data', data);
   expect(await second.ready).toBe(ready);
   expect(await second.end('SIGINT')).toBe(0);
-}, 120_000);
+});
 
 test('--brokers cores starts one broker per CPU core, spreads a new topic over all of them, and warns about replication factor 1', async () => {
   const data = join(directory, 'cores');
@@ -104,7 +114,7 @@ test('--brokers cores starts one broker per CPU core, spreads a new topic over a
   await expect.poll(() => addresses.map((_, at) => partitionsOf(at + 1).length)).toEqual(addresses.map(() => 1));
   expect(await cluster.end('SIGTERM')).toBe(0);
   expect(usageErrorOf('--controllers', '9', '--data', data)).toContain('holds a cluster with --brokers cores');
-}, 120_000);
+});
 
 test('no broker is left running after kill -9 of the cluster command or a closed terminal', async () => {
   const isProcessAlive = (pid: number): boolean => {
@@ -114,12 +124,13 @@ test('no broker is left running after kill -9 of the cluster command or a closed
       return false;
     }
   };
+  const port = await portRange(1);
   for (const signal of ['SIGKILL', 'SIGHUP'] as const) {
-    const cluster = startCluster('--brokers', '1', '--data', join(directory, 'killed'));
+    const cluster = startCluster('--brokers', '1', '--data', join(directory, 'killed'), '--port', port);
     await cluster.ready;
     const pid = Number(/ pid (\d+) /.exec(cluster.lines[0]!)![1]);
     expect(isProcessAlive(pid)).toBe(true);
     await cluster.end(signal);
     await expect.poll(() => isProcessAlive(pid), { timeout: 20_000 }).toBe(false);
   }
-}, 120_000);
+});
