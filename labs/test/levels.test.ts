@@ -49,7 +49,7 @@ function outsideNeeds(start: SourceFile): string[] {
 function vitest(args: readonly string[]): Promise<{ stdout: string }> {
   return promisify(execFile)(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), ...args], {
     cwd: ROOT,
-    env: { ...process.env, MQLAB_TEST_COSTS: undefined },
+    env: { ...process.env, MQLAB_TEST_COSTS: undefined, FORCE_COLOR: undefined, NO_COLOR: '1' },
   });
 }
 
