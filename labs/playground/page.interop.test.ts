@@ -19,7 +19,7 @@ import { TOUR } from './tour.ts';
 
 const STEPS_MAX = 80;
 
-describe.skipIf(chromiumPath === undefined)('the playground in a browser', { timeout: 120_000 }, () => {
+describe.skipIf(chromiumPath === undefined)('the playground in a browser', () => {
   let browser: Browser;
   let directory: string;
 
@@ -61,14 +61,13 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', { tim
   async function until(page: Page, sentence: RegExp): Promise<void> {
     await page.waitForSelector('.on .sentence');
     const seen = (await page.evaluate(`(async () => {
-      const text = (part) => document.querySelector('.on ' + part).innerText;
       const seen = [];
-      while (seen.push(text('.sentence')) < ${STEPS_MAX} && !${sentence}.test(seen.at(-1))) {
-        const clock = text('.clock');
+      while (true) {
+        while (document.querySelector('.on [data-busy]')) await new Promise((resolve) => setTimeout(resolve, 5));
+        seen.push(document.querySelector('.on .sentence').textContent);
+        if (seen.length === ${STEPS_MAX} || ${sentence}.test(seen.at(-1))) return seen;
         document.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
-        while (text('.clock') === clock) await new Promise(requestAnimationFrame);
       }
-      return seen;
     })()`)) as string[];
     expect(seen.at(-1), seen.join('\n')).toMatch(sentence);
   }
@@ -114,6 +113,9 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', { tim
   test('acks=all is rejected once two leaders are dead, and an unclean election loses an order', async () => {
     const { page, messages } = await open('');
     await page.click('.on .shortcuts a[href="#play"]');
+    await page.waitForSelector('.on .sentence');
+    // Play and pause. After that, a command no longer starts the clock, which could run past the awaited sentence.
+    await page.evaluate(`for (const key of 'pp') document.dispatchEvent(new KeyboardEvent('keydown', { key }))`);
     await page.click('.on .producer .main');
     await until(page, /acknowledgement for order 1/);
     await page.click(broker(1, 'kill'));

@@ -116,7 +116,7 @@ export class Controller {
   }
 
   #render(): void {
-    const { response, snapshot, drawn, latest, mode } = this.playback;
+    const { response, snapshot, drawn, latest, mode, isBusy } = this.playback;
     const { canGoBack, error } = response;
     if (drawn !== null && drawn !== this.#reported)
       this.#host.onSnapshot(drawn, this.#tour !== null ? 'tour' : this.#isDemo ? 'demo' : null);
@@ -134,7 +134,7 @@ export class Controller {
     render(
       <LanguageContext value={language}>
         <PlayView
-          {...{ snapshot, drawn, latest, mode, canGoBack, error }}
+          {...{ snapshot, drawn, latest, mode, isBusy, canGoBack, error }}
           tour={this.#tour}
           cue={this.#cue}
           onControl={(control) => this.#control(control)}

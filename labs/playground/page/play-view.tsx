@@ -21,6 +21,7 @@ type Props = {
   latest: readonly PlayEvent[];
   canGoBack: boolean;
   mode: Mode;
+  isBusy: boolean;
   error: string | undefined;
   tour: { readonly stop: number; readonly hasArrived: boolean } | null;
   cue: Command | undefined;
@@ -63,7 +64,7 @@ function TimeControls({ tour, mode, canGoBack, snapshot, onControl }: Props) {
 }
 
 export function PlayView(props: Props) {
-  const { snapshot, drawn, latest, error, tour, cue, onControl, onCommand, copyLink } = props;
+  const { snapshot, drawn, latest, isBusy, error, tour, cue, onControl, onCommand, copyLink } = props;
   const words = useWords();
   const keyInput = useRef<HTMLInputElement>(null);
   const [isCopied, setCopied] = useState(false);
@@ -76,7 +77,7 @@ export function PlayView(props: Props) {
   const log = describeEvents(snapshot.happenings, words).reverse().slice(0, EVENTS_SHOWN);
   return (
     <ControlsContext value={{ run: onCommand, send, cue }}>
-      <div class="play system" data-tour={tour?.stop}>
+      <div class="play system" data-tour={tour?.stop} data-busy={isBusy || undefined}>
         <div class="now">
           <div class="narration" role="status">
             {tour?.hasArrived ? (

@@ -75,6 +75,11 @@ export class Playback {
     return { ...snapshot, wanted };
   }
 
+  /** Whether the worker still owes a response. */
+  get isBusy(): boolean {
+    return this.#inFlight !== null || this.#queue.length > 0;
+  }
+
   /** Opens a session. If `from` is a prefix of `token`, the session starts there and plays the rest. */
   open(token: string, from: string | null = null, stopsAtEnd = false): void {
     this.#stopsAtEnd = stopsAtEnd;
