@@ -1,5 +1,6 @@
 /** Runs compilers and package managers in a learner's directory, for the exercises and the course. */
 import { runTool, type ToolResult } from '@mqlab/bench/toolchains/build.ts';
+import { QUICK_JAVAC, QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Words } from './words.ts';
 
@@ -23,7 +24,7 @@ export async function requireJdk(site: Site): Promise<void> {
 }
 
 export function tool({ directory }: Site, program: string, args: readonly string[]): Promise<ToolResult> {
-  const env = { MAVEN_OPTS: JVM_FLAGS.join(' '), ...process.env };
+  const env = { MAVEN_OPTS: QUICK_JVM.join(' '), ...process.env };
   // On Windows these two are batch files.
   return IS_WINDOWS && ['npm', 'mvn'].includes(program)
     ? runTool('cmd', ['/c', program, ...args], TOOL_MS_MAX, directory, env)
@@ -48,6 +49,6 @@ export async function run(site: Site, program: string, args: readonly string[]):
 
 /** @throws UsageError with the compiler's errors. */
 export function javac(site: Site, args: readonly string[]): Promise<void> {
-  const flags = [...JVM_FLAGS.map((each) => `-J${each}`), '-parameters', '-encoding', 'UTF-8', '-proc:none'];
+  const flags = [...QUICK_JAVAC, '-parameters', '-encoding', 'UTF-8', '-proc:none'];
   return run(site, 'javac', [...flags, ...args]);
 }

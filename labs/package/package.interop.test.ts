@@ -55,9 +55,12 @@ interface Ended {
 }
 
 function run(command: string, args: readonly string[], node = systemNode, cwd = app): Promise<Ended> {
-  // The inherited npm settings belong to the checkout. A registry behind a proxy needs the machine's certificates.
-  const own = Object.entries(process.env).filter(([name]) => !/^npm_|^NODE_(?!EXTRA_CA_CERTS$)|^VITEST/.test(name));
-  const env = { ...Object.fromEntries(own), PATH: [dirname(node), ...PATH].join(delimiter) };
+  // The inherited settings belong to the checkout.
+  const own = Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_|VITEST)/.test(name));
+  // A registry behind a proxy needs the machine's certificates. Node.js 20 parses them at every start.
+  const isInstall = /\bnpm install\b/.test([command, ...args].join(' '));
+  const NODE_EXTRA_CA_CERTS = isInstall ? process.env.NODE_EXTRA_CA_CERTS : undefined;
+  const env = { ...Object.fromEntries(own), NODE_EXTRA_CA_CERTS, PATH: [dirname(node), ...PATH].join(delimiter) };
   return new Promise((resolve) => {
     execFile(command, args, { cwd, env, maxBuffer: 1 << 26 }, (error, output, errors) =>
       resolve({ code: error === null ? 0 : Number(error.code ?? 1), output, errors }),
@@ -160,7 +163,7 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
   });
 
   test('the first commands of the README check a service, run a lab and serve its report', {
-    timeout: 600_000,
+    timeout: 3 * TEST_MS_MAX,
   }, async ({ skip, onTestFinished }) => {
     if (problem !== null) skip(problem);
     const start: string = JSON.parse(read('package.json')).scripts.start;

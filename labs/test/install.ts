@@ -70,9 +70,8 @@ const LISTS: readonly (readonly Step[])[] = [
   [
     ['the Python clients', () => pythonEnvironment(at('core/test/foreign/python/requirements.txt'))],
     corpus('python'),
-    ['the Python frameworks', () => buildPrograms(at('labs/check/defaults'), 'workers')],
-    exercises('python'),
   ],
+  [['the Python frameworks', () => buildPrograms(at('labs/check/defaults'), 'workers')], exercises('python')],
   [registryClient('python'), registryClient('node'), exercises('node')],
 ];
 
