@@ -67,7 +67,6 @@ test('if the user’s index.html blocks the report, the build throws but still s
 
 test.each(['en', 'zh'])(
   'a rebuild overwrites mqlab’s own reports, including those of earlier releases that have no marker comment (%s)',
-  { timeout: 120_000 },
   (language) => {
     const written = build({ questions, language });
     build({ questions, language });

@@ -50,4 +50,4 @@ test('runCompare() measures the mqlab broker, and notes a system that is not ins
   ])
     expect(metrics).toContain(metric);
   for (const { median } of data.results) expect(median).toBeGreaterThanOrEqual(0);
-}, 60_000);
+});

@@ -112,7 +112,7 @@ function filesOf(logDir: string, name: RegExp): string[] {
     .map((each) => join(directory, each));
 }
 
-describe.skipIf('missing' in classpath)('Apache Kafka', { timeout: 120_000 }, () => {
+describe.skipIf('missing' in classpath)('Apache Kafka', () => {
   const root = mkdtempSync(join(tmpdir(), 'mqlab-quorum-'));
   const logDir = join(root, 'ours');
   let kafka: ApacheKafka | undefined;

@@ -20,14 +20,10 @@ async function run(options: PlanOptions): Promise<void> {
 }
 
 // Claims: C41, C42, C43
-test.each(KINDS)(
-  'acknowledged records survive and replicas converge under fault plans of kind %s',
-  async (kind) => {
-    const seeds = SEED === undefined ? Array.from({ length: PLANS }, (_, i) => i + 1) : [Number(SEED)];
-    for (const seed of seeds) await run({ seed, kind });
-  },
-  120_000,
-);
+test.each(KINDS)('acknowledged records survive and replicas converge under fault plans of kind %s', async (kind) => {
+  const seeds = SEED === undefined ? Array.from({ length: PLANS }, (_, i) => i + 1) : [Number(SEED)];
+  for (const seed of seeds) await run({ seed, kind });
+});
 
 test('the same seed produces the same history', async () => {
   const first = await runPlan({ seed: 7, kind: 'flushed' });

@@ -264,7 +264,7 @@ describe.skipIf(isMissing)('--prometheus', () => {
       server.kill('SIGKILL');
       await exited;
     };
-  }, 120_000);
+  });
 
   test('reads byte rates, record size, fan-out and peak load from JMX exporter metrics, across counter resets', async () => {
     const { topics, traffic, limits } = await planOf(flagsOf('jmx'));

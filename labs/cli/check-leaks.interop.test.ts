@@ -143,41 +143,37 @@ test(
     ),
 );
 
-test(
-  '--init copies no secret, and a check finds those of Compose without exported variables',
-  { timeout: 120_000 },
-  (context) =>
-    fc.assert(
-      fc.asyncProperty(planted, async (each) => {
-        const cwd = projectWith(context, each);
-        const reader = `STORE_URL=redis://:${encodeURIComponent(each.reader)}@127.0.0.1:1`;
-        const flags = [
-          '--init',
-          '--topic',
-          'orders',
-          '--env',
-          `SIZE=${each.flag}`,
-          '--header',
-          `trace=${each.header}`,
-          '--reader',
-          reader,
-        ];
-        const { code, stdout, stderr } = await mqlab(cwd, {}, ...flags, '--', 'billing', `--mode=${each.argument}`);
-        expect(code, stderr).toBe(0);
-        const written = readFileSync(join(cwd, 'mqlab.yaml'), 'utf8');
-        expectNoLeak({ terminal: stdout + stderr, written }, each);
-        expect(written).not.toContain('battery');
-        expect(written).toContain('LOG_LEVEL: info');
+test('--init copies no secret, and a check finds those of Compose without exported variables', (context) =>
+  fc.assert(
+    fc.asyncProperty(planted, async (each) => {
+      const cwd = projectWith(context, each);
+      const reader = `STORE_URL=redis://:${encodeURIComponent(each.reader)}@127.0.0.1:1`;
+      const flags = [
+        '--init',
+        '--topic',
+        'orders',
+        '--env',
+        `SIZE=${each.flag}`,
+        '--header',
+        `trace=${each.header}`,
+        '--reader',
+        reader,
+      ];
+      const { code, stdout, stderr } = await mqlab(cwd, {}, ...flags, '--', 'billing', `--mode=${each.argument}`);
+      expect(code, stderr).toBe(0);
+      const written = readFileSync(join(cwd, 'mqlab.yaml'), 'utf8');
+      expectNoLeak({ terminal: stdout + stderr, written }, each);
+      expect(written).not.toContain('battery');
+      expect(written).toContain('LOG_LEVEL: info');
 
-        const needed = [...stdout.matchAll(/^Set +(\w+)/gm)].map(([, name]) => [name!, 'a']);
-        expect(needed).toHaveLength(4);
-        expect(
-          resolveSecrets(optionsOf([], { config: join(cwd, 'mqlab.yaml') }), Object.fromEntries(needed)),
-        ).toMatchObject({
-          env: { FLAVOR: each.compose, COLOR: each.envFile, MOTTO: 'Correct horse, battery staple' },
-          dependencies: { STORE_URL: `redis://:${encodeURIComponent(each.url)}@127.0.0.1:1` },
-        });
-      }),
-      { numRuns: 2 },
-    ),
-);
+      const needed = [...stdout.matchAll(/^Set +(\w+)/gm)].map(([, name]) => [name!, 'a']);
+      expect(needed).toHaveLength(4);
+      expect(
+        resolveSecrets(optionsOf([], { config: join(cwd, 'mqlab.yaml') }), Object.fromEntries(needed)),
+      ).toMatchObject({
+        env: { FLAVOR: each.compose, COLOR: each.envFile, MOTTO: 'Correct horse, battery staple' },
+        dependencies: { STORE_URL: `redis://:${encodeURIComponent(each.url)}@127.0.0.1:1` },
+      });
+    }),
+    { numRuns: 2 },
+  ));

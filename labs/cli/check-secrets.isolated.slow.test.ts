@@ -114,9 +114,7 @@ test('the error about a malformed flag does not repeat its secret', () => {
   );
 });
 
-test('accept takes the real and the masked name of an effect that has a secret', {
-  timeout: 180_000,
-}, async (context) => {
+test('accept takes the real and the masked name of an effect that has a secret', async (context) => {
   const token = 'xkqjzvbnwqxzkjvq';
   const check = (effect: string): Promise<ServiceResult> =>
     checkService({

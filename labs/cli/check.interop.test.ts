@@ -28,7 +28,7 @@ function isRunning(pid: string): boolean {
   }
 }
 
-describe.concurrent('mqlab check', { timeout: 180_000 }, () => {
+describe.concurrent('mqlab check', () => {
   test('reports a duplicate as JSON, JUnit, Markdown and HTML, and --replay reproduces it from the replay token alone', async (context) => {
     const { expect } = context;
     const cwd = directoryFor(context);

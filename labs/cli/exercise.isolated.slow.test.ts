@@ -160,15 +160,11 @@ test.each([
   ['copier', 'amqp://127.0.0.1', /only for the exercises on RabbitMQ/],
   ['rabbitmq-consumer', 'kafka', /expected rabbitmq or amqp:/],
   ['rabbitmq-consumer', 'amqps://127.0.0.1', /was not graded\.\n.*does not support TLS/],
-])(
-  'check of %s rejects --broker %s',
-  async (name, broker, message) => {
-    const directory = mkdtempSync(join(top, 'queue-'));
-    printed(() => run.start(name, directory, { language: 'node' }));
-    await expect(run.check(directory, ['service'], { broker })).rejects.toThrow(message);
-  },
-  90_000,
-);
+])('check of %s rejects --broker %s', async (name, broker, message) => {
+  const directory = mkdtempSync(join(top, 'queue-'));
+  printed(() => run.start(name, directory, { language: 'node' }));
+  await expect(run.check(directory, ['service'], { broker })).rejects.toThrow(message);
+});
 
 test('without redis-server, check says in one line how to get it', async () => {
   const directory = mkdtempSync(join(top, 'sale-'));
@@ -176,7 +172,7 @@ test('without redis-server, check says in one line how to get it', async () => {
   const { code, stderr } = await mqlab(['check', directory], { PATH: top });
   expect(code).toBe(2);
   expect(stderr.trim()).toMatch(/^.*apt-get install redis-server.*--redis redis:.*$/);
-}, 90_000);
+});
 
 test.each([
   ['copier', 'redis://127.0.0.1', /does not use Redis/],
@@ -194,4 +190,4 @@ test('a command after -- replaces the starter, and its output is shown if it doe
   expect(code).toBe(2);
   expect(stdout).toContain('| from the directory');
   expect(stdout).not.toContain('--env');
-}, 90_000);
+});

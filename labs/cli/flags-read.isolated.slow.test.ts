@@ -196,7 +196,6 @@ test.each(shapes.map(({ path, shape, operands }) => [path, shape, operands] as c
     }
     expect(ignored).toEqual([]);
   },
-  120_000,
 );
 
 function withinTime<T>(task: Promise<T>, args: readonly string[]): Promise<T> {

@@ -84,7 +84,7 @@ test('a service that exits at once gets its progress and its reason in Chinese',
     verdict: 'error',
     reason: expect.stringMatching(/^服务还没连上 Kafka 就退出了，退出码为 7。.*\n服务最后的输出：\n {2}\| boom$/),
   });
-}, 90_000);
+});
 
 test.for([
   ['failing-call@downstream#1', 'a call that hangs and then keeps failing'],

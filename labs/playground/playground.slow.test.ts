@@ -1,6 +1,6 @@
 import { loadQuestions } from '@mqlab/reports/index.ts';
 import { loadPlayground } from '@mqlab/reports/page/playground-html.ts';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { historyHash } from '../kit/history/history-text.ts';
 import { GOAL_NAMES } from './goals.ts';
 import { type Command, PLAN_DEFAULT, type Plan, PlanError } from './plan.ts';
@@ -11,9 +11,6 @@ import { takeSnapshot } from './take-snapshot.ts';
 import { parsePlan, planToken } from './token.ts';
 
 const { challenges, situations } = loadPlayground();
-
-/** A test that times out leaves its simulation open and fails all later tests, so the timeout is generous. */
-vi.setConfig({ testTimeout: 120_000 });
 
 const open: Session[] = [];
 afterEach(async () => {

@@ -1,10 +1,8 @@
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { Player } from './player.ts';
 import type { PlaySnapshot } from './snapshot.ts';
 import { parsePlan } from './token.ts';
 import { FRONT_DEMO, TOUR } from './tour.ts';
-
-vi.setConfig({ testTimeout: 120_000 });
 
 const player = new Player();
 afterAll(() => player.close());

@@ -1,12 +1,10 @@
 import fc from 'fast-check';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Player } from './player.ts';
 import { Session } from './session.ts';
 import type { PlaySnapshot } from './snapshot.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 import { parsePlan } from './token.ts';
-
-vi.setConfig({ testTimeout: 120_000 });
 
 async function snapshotAt(token: string): Promise<PlaySnapshot> {
   const session = await Session.replay(parsePlan(token));

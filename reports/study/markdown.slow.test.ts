@@ -49,7 +49,7 @@ describe.each([
   { name: 'no lab was run', runs: [], language: 'en' },
   { name: 'only dedup was run', runs: [dedup], language: 'en' },
   { name: 'Chinese is the primary language', runs: [dedup], language: 'zh' },
-])('the Markdown study guide when $name', { timeout: 180_000 }, ({ runs, language }) => {
+])('the Markdown study guide when $name', ({ runs, language }) => {
   let rendered: Map<string, string> | undefined;
   const render = (): Map<string, string> => (rendered ??= renderReports(runs, { questions, language }));
   const fileOf = (name: string, of: string): string => (of === language ? `${name}.md` : `${name}.${of}.md`);
@@ -125,7 +125,7 @@ describe.each([
   );
 });
 
-test('with isMarkdownOnly, no HTML or JSON file is written and no link is broken', { timeout: 180_000 }, () => {
+test('with isMarkdownOnly, no HTML or JSON file is written and no link is broken', () => {
   const files = renderReports([dedup], { questions, isMarkdownOnly: true });
   expect([...files.keys()].filter((path) => /\.(?:html|json)$/.test(path))).toEqual([]);
   expect([...files.keys()].filter(isGuide).flatMap((path) => problemsIn(path, files))).toEqual([]);

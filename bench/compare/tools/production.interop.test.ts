@@ -44,9 +44,7 @@ test('a benchmark with Kafka’s perf tools, three replicas, TLS and zstd report
   ]);
 });
 
-test('the payload file keeps the size of values with newlines, and a ProducerPerformance failure is thrown with its exit code', {
-  timeout: 120_000,
-}, async (context) => {
+test('the payload file keeps the size of values with newlines, and a ProducerPerformance failure is thrown with its exit code', async (context) => {
   if (missing !== null) context.skip(missing);
   await withKafkaTools(async (tools) => {
     const payload = recordPayload(['two\nlines', 'ü\x1e'], 'real', 'odd records');
@@ -56,9 +54,7 @@ test('the payload file keeps the size of values with newlines, and a ProducerPer
   });
 });
 
-test('ProducerPerformance is throttled to recordsPerSecond, and its warm-up records are excluded from the result', {
-  timeout: 120_000,
-}, async (context) => {
+test('ProducerPerformance is throttled to recordsPerSecond, and its warm-up records are excluded from the result', async (context) => {
   if (missing !== null) context.skip(missing);
   const session = await Session.open({ peer: mqlabBroker, version: '0' }, false);
   context.onTestFinished(() => session.close());

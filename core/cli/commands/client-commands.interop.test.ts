@@ -104,7 +104,7 @@ test('mqlab consume reads the lines that mqlab produce sent, and mqlab groups sh
   expect((await on('groups', '--describe', '--group', 'g')).code).toBe(1);
   const configs = await on('configs', '--describe', '--topic', 't', '--all');
   expect(configs.stdout).toMatch(/^SETTING +VALUE +FROM/);
-}, 60_000);
+});
 
 const jsonLines = ({ stdout }: Run): Record<string, unknown>[] =>
   stdout
@@ -143,7 +143,7 @@ test('mqlab configs sets, describes and deletes topic configs and client quotas'
   expect(quotas).toEqual([{ entity: expect.arrayContaining(entity), quotas: { producer_byte_rate: 5000 } }]);
   await on('configs', '--alter', ...user, '--delete-config', 'producer_byte_rate');
   expect((await on('configs', '--describe', ...user)).stdout).toBe('No quotas found.\n');
-}, 60_000);
+});
 
 test('mqlab perf reports its record counts, and mqlab dump-log lists the records and detects a CRC mismatch', async () => {
   await on('topics', '--create', '--topic', 'p', '--partitions', '1');
@@ -167,7 +167,7 @@ test('mqlab perf reports its record counts, and mqlab dump-log lists the records
   const broken = await mqlab(['dump-log', '--files', log]);
   expect(broken).toMatchObject({ code: 1, stderr: 'mqlab: 1 problem found\n' });
   expect(broken.stdout).toMatch(/PROBLEM stored CRC \d+ does not match computed CRC \d+/);
-}, 60_000);
+});
 
 test('mqlab transactions lists and describes an open transaction, and find-hanging does not report it', async () => {
   const producer = new Producer(realPorts(), { 'bootstrap.servers': server, 'transactional.id': 'cli-tx' });
@@ -191,7 +191,7 @@ test('mqlab transactions lists and describes an open transaction, and find-hangi
   });
   await producer.abortTransaction();
   await producer.close();
-}, 60_000);
+});
 
 test('missing or invalid flags exit with code 2, and the message names the flag and the allowed values', async () => {
   const cases: [string[], RegExp][] = [
@@ -234,7 +234,7 @@ test('missing or invalid flags exit with code 2, and the message names the flag 
     expect({ args, code }).toEqual({ args, code: 2 });
     expect(stderr).toMatch(message);
   }
-}, 60_000);
+});
 
 test('mqlab produce with parse.key=true exits with code 2 on a line without a key separator, and names the line', async () => {
   const given = ['produce', '--bootstrap-server', server, '--topic', 't', '--property', 'parse.key=true'];

@@ -37,9 +37,7 @@ function start(...args: string[]): Promise<string[]> {
   });
 }
 
-test('a secured cluster accepts only authenticated clients, and its records survive a leader failure', {
-  timeout: 60_000,
-}, async () => {
+test('a secured cluster accepts only authenticated clients, and its records survive a leader failure', async () => {
   const fastFailover = ['broker.session.timeout.ms=2000', 'broker.heartbeat.interval.ms=500'];
   const lines = await start('--secure', ...fastFailover.flatMap((each) => ['--set', each]));
   const servers = { 'bootstrap.servers': lines.at(-1)!.slice('ready '.length) };

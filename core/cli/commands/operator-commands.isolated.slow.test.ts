@@ -38,7 +38,7 @@ beforeAll(async () => {
   const producer = new Producer(realPorts(), { 'bootstrap.servers': server });
   for (let i = 0; i < 10; i++) await producer.send({ topic: 'a', partition: 0, value: `v${i}`, timestamp: 1000 + i });
   await producer.close();
-}, 120_000);
+});
 
 afterAll(async () => {
   cluster.removeAllListeners('exit');

@@ -17,7 +17,7 @@ const PARTITIONS = 600;
 const CONNECTIONS = 800;
 const reason = process.platform === 'win32' ? 'needs ulimit' : null;
 
-describe.skipIf(reason !== null && skipped('low ulimit -n', reason))('low ulimit -n', { timeout: 60_000 }, () => {
+describe.skipIf(reason !== null && skipped('low ulimit -n', reason))('low ulimit -n', () => {
   let broker: ForeignBroker;
   let wire: Wire;
 

@@ -78,7 +78,7 @@ test('a broker with a full disk hands over its leaderships, exits with the reaso
   await admin.close();
 });
 
-test('a broker started on a full disk exits immediately with the reason', { timeout: 60_000 }, async (context) => {
+test('a broker started on a full disk exits immediately with the reason', async (context) => {
   const small = disk(context);
   small.fill();
   const settings = { listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': join(small.mountPoint, 'data') };

@@ -37,7 +37,7 @@ function skipReason(): string | null {
 }
 const reason = skipReason();
 
-describe.skipIf(reason !== null && skipped('scale', reason))('scale', { timeout: 60_000 }, () => {
+describe.skipIf(reason !== null && skipped('scale', reason))('scale', () => {
   let broker: ForeignBroker;
   let wire: Wire;
   let topic: string;

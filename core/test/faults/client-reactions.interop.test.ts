@@ -63,7 +63,7 @@ describe.skipIf(noKafka !== undefined && skipped('faults on Apache Kafka', noKaf
   afterAll(async () => {
     await run(process.execPath, [KAFKA_CLUSTER, 'down', directory]);
     rmSync(directory, { recursive: true, force: true });
-  }, 120_000);
+  });
 
   reactionsTo(async () => {
     directory = mkdtempSync(join(tmpdir(), 'mqlab-faults-kafka-'));
@@ -81,7 +81,7 @@ function reactionsTo(start: () => Promise<Fixture>): void {
       CLIENTS.map(({ name }) => ({ name })),
     );
   }, 240_000);
-  afterAll(() => kafka?.stop(), 120_000);
+  afterAll(() => kafka?.stop());
   test.for(CLIENTS)(
     '$name retries after a lost response or NOT_LEADER_OR_FOLLOWER, surfaces a denied commit, and rejoins after eviction',
     { timeout: 120_000 },

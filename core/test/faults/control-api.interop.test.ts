@@ -15,7 +15,6 @@ import { realPorts } from '../../ports/real/ports.ts';
 import { type Fixture, LAUNCHER, run, startFixture } from './fixture.ts';
 
 const WAIT = { timeout: 20_000, interval: 20 };
-const SLOW = { timeout: 90_000 };
 
 /** Returns a function that sends one record without idempotence and resolves with its offset. */
 function senderTo({ bootstrap }: Fixture, topic: string, partition = 0): () => Promise<number> {
@@ -103,28 +102,24 @@ describe('the control API of mqlab broker --control-port', () => {
     expect(await kafka.ok('GET', '/brokers')).toMatchObject([{ state: 'running' }]);
   });
 
-  test(
-    'the control API stays up when the broker is killed, and the restarted broker keeps its address, data and fault rules',
-    SLOW,
-    async () => {
-      const send = senderTo(kafka, 'kept');
-      expect(await send()).toBe(0);
-      expect(await kafka.ok('POST', '/brokers/1/kill')).toMatchObject({ state: 'stopped', pid: null });
-      expect(await kafka.call('POST', '/brokers/1/pause')).toMatchObject({ status: 409 });
-      const { id } = await kafka.ok('POST', '/rules', { api: 'Produce', action: 'drop-response' });
-      expect(await kafka.ok('POST', '/brokers/1/start')).toMatchObject({ state: 'running', address: kafka.bootstrap });
-      expect(await send()).toBe(2);
-      expect((await kafka.ok('GET', '/requests?api=Produce')).slice(-2)).toMatchObject([
-        { fault: { rule: id } },
-        { fault: null },
-      ]);
-      await kafka.ok('POST', '/brokers/1/restart');
-      expect(await send()).toBe(3);
-      await kafka.ok('POST', '/brokers/1/power-off');
-      await kafka.ok('POST', '/reset');
-      expect(await send()).toBe(3);
-    },
-  );
+  test('the control API stays up when the broker is killed, and the restarted broker keeps its address, data and fault rules', async () => {
+    const send = senderTo(kafka, 'kept');
+    expect(await send()).toBe(0);
+    expect(await kafka.ok('POST', '/brokers/1/kill')).toMatchObject({ state: 'stopped', pid: null });
+    expect(await kafka.call('POST', '/brokers/1/pause')).toMatchObject({ status: 409 });
+    const { id } = await kafka.ok('POST', '/rules', { api: 'Produce', action: 'drop-response' });
+    expect(await kafka.ok('POST', '/brokers/1/start')).toMatchObject({ state: 'running', address: kafka.bootstrap });
+    expect(await send()).toBe(2);
+    expect((await kafka.ok('GET', '/requests?api=Produce')).slice(-2)).toMatchObject([
+      { fault: { rule: id } },
+      { fault: null },
+    ]);
+    await kafka.ok('POST', '/brokers/1/restart');
+    expect(await send()).toBe(3);
+    await kafka.ok('POST', '/brokers/1/power-off');
+    await kafka.ok('POST', '/reset');
+    expect(await send()).toBe(3);
+  });
 
   test('a hold rule added while the broker is paused takes effect after resume, and blocks the Produce until it is released', async () => {
     const send = senderTo(kafka, 'held');
@@ -178,113 +173,97 @@ describe('the control API of mqlab broker --control-port', () => {
     expect((await kafka.ok('GET', '/groups/workers')).epoch).toBeGreaterThan(before.epoch);
   });
 
-  test(
-    'mqlab fault add creates a rule through the control API, and exits with code 2 for an incomplete rule',
-    SLOW,
-    async () => {
-      const fault = (...args: string[]) => run(process.execPath, [LAUNCHER, 'fault', ...args, '--control', kafka.url]);
-      const { stdout } = await fault('add', 'drop-response', '--client-id', '7', '--times', '2', '--keep-open');
-      const rule = JSON.parse(stdout);
-      expect(rule).toMatchObject({ clientId: '7', times: 2, close: false });
-      expect(await kafka.ok('GET', `/rules/${rule.id}`)).toEqual(rule);
-      await expect(fault('add', 'delay')).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining('"ms"') });
-    },
-  );
+  test('mqlab fault add creates a rule through the control API, and exits with code 2 for an incomplete rule', async () => {
+    const fault = (...args: string[]) => run(process.execPath, [LAUNCHER, 'fault', ...args, '--control', kafka.url]);
+    const { stdout } = await fault('add', 'drop-response', '--client-id', '7', '--times', '2', '--keep-open');
+    const rule = JSON.parse(stdout);
+    expect(rule).toMatchObject({ clientId: '7', times: 2, close: false });
+    expect(await kafka.ok('GET', `/rules/${rule.id}`)).toEqual(rule);
+    await expect(fault('add', 'delay')).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining('"ms"') });
+  });
 
-  test(
-    'on mqlab proxy, fault rules and broker isolation work, but killing a broker or cutting a broker link returns 501',
-    SLOW,
-    async () => {
-      await using proxy = await startFixture('proxy', '--bootstrap-server', kafka.bootstrap, '--control-port', '0');
-      expect(await proxy.call('POST', '/brokers/1/kill')).toMatchObject({
-        status: 501,
-        body: { error: expect.stringContaining('A proxy cannot kill a broker') },
-      });
-      expect(await proxy.call('POST', '/links/cut', { between: [1, 2] })).toMatchObject({ status: 501 });
-      const send = senderTo(proxy, 'events', 1);
-      await proxy.ok('POST', '/rules', { api: 'Produce', action: 'drop-response' });
-      expect(await send()).toBe(1);
-      expect(await proxy.ok('POST', '/brokers/1/isolate')).toMatchObject({ isolated: true });
-      const sent = send();
-      expect(await Promise.race([sent, sleep(100, 'waiting')])).toBe('waiting');
-      await proxy.ok('POST', '/reset');
-      expect(await sent).toBe(2);
-    },
+  test('on mqlab proxy, fault rules and broker isolation work, but killing a broker or cutting a broker link returns 501', async () => {
+    await using proxy = await startFixture('proxy', '--bootstrap-server', kafka.bootstrap, '--control-port', '0');
+    expect(await proxy.call('POST', '/brokers/1/kill')).toMatchObject({
+      status: 501,
+      body: { error: expect.stringContaining('A proxy cannot kill a broker') },
+    });
+    expect(await proxy.call('POST', '/links/cut', { between: [1, 2] })).toMatchObject({ status: 501 });
+    const send = senderTo(proxy, 'events', 1);
+    await proxy.ok('POST', '/rules', { api: 'Produce', action: 'drop-response' });
+    expect(await send()).toBe(1);
+    expect(await proxy.ok('POST', '/brokers/1/isolate')).toMatchObject({ isolated: true });
+    const sent = send();
+    expect(await Promise.race([sent, sleep(100, 'waiting')])).toBe('waiting');
+    await proxy.ok('POST', '/reset');
+    expect(await sent).toBe(2);
+  });
+});
+
+test('the control API of mqlab cluster fires a one-time rule once across brokers, moves leaders, cuts links and resets', async () => {
+  await using kafka = await startFixture(
+    'cluster',
+    '--temporary',
+    '--control-port',
+    '0',
+    '--topic',
+    'orders:3:3',
+    '--topic',
+    'single',
+  );
+  const senders = [0, 1, 2].map((partition) => senderTo(kafka, 'orders', partition));
+  await Promise.all(senders.map((send) => send()));
+  await kafka.ok('POST', '/rules', { api: 'Produce', action: 'drop-response' });
+  expect((await Promise.all(senders.map((send) => send()))).sort()).toEqual([1, 1, 2]);
+
+  for (const topic of ['orders', 'single']) {
+    const [before] = await kafka.ok('GET', `/topics/${topic}`);
+    const after = await kafka.ok('POST', `/topics/${topic}/0/move-leader`);
+    expect(after.leader).not.toBe(before.leader);
+    expect(after.replicas).toHaveLength(before.replicas.length);
+  }
+  expect(await kafka.ok('POST', '/links/cut', { between: [1, 3] })).toMatchObject([
+    { cutFrom: [3] },
+    { cutFrom: [] },
+    { cutFrom: [1] },
+  ]);
+  await kafka.ok('POST', '/brokers/2/kill');
+  expect(await kafka.ok('POST', '/reset')).toMatchObject(Array(3).fill({ state: 'running', cutFrom: [] }));
+  expect(await senders[0]!()).toBeGreaterThan(1);
+
+  const directory = kafka.lines[0]!.split(/ pid \d+ /)[1]!;
+  expect(existsSync(directory)).toBe(true);
+  kafka.child.stdin.end();
+  expect(await kafka.exited).toEqual([0, null]);
+  expect(existsSync(join(directory, '..'))).toBe(false);
+});
+
+test('--topic creates a topic at startup without extra output, and leaves an existing topic unchanged', async () => {
+  const data = mkdtempSync(join(tmpdir(), 'mqlab-topics-'));
+  onTestFinished(() => rmSync(data, { recursive: true }));
+  const plain = await startFixture('broker', '--port', '0', '--data', data, '--topic', 'orders:3');
+  await plain.stop();
+  expect(plain.lines).toEqual([`ready ${plain.bootstrap}`]);
+  await using again = await startFixture(
+    'broker',
+    '--port',
+    '0',
+    '--data',
+    data,
+    '--topic',
+    'orders',
+    '--control-port',
+    '0',
+  );
+  expect(await again.ok('GET', '/topics/orders')).toHaveLength(3);
+  await again.stop();
+  expect([await again.exited, existsSync(data)]).toEqual([[0, null], true]);
+  await expect(startFixture('cluster', '--temporary', '--topic', 'orders:1:4')).rejects.toThrow(
+    'replicas 4: expected an integer from 1 to 3',
   );
 });
 
-test(
-  'the control API of mqlab cluster fires a one-time rule once across brokers, moves leaders, cuts links and resets',
-  SLOW,
-  async () => {
-    await using kafka = await startFixture(
-      'cluster',
-      '--temporary',
-      '--control-port',
-      '0',
-      '--topic',
-      'orders:3:3',
-      '--topic',
-      'single',
-    );
-    const senders = [0, 1, 2].map((partition) => senderTo(kafka, 'orders', partition));
-    await Promise.all(senders.map((send) => send()));
-    await kafka.ok('POST', '/rules', { api: 'Produce', action: 'drop-response' });
-    expect((await Promise.all(senders.map((send) => send()))).sort()).toEqual([1, 1, 2]);
-
-    for (const topic of ['orders', 'single']) {
-      const [before] = await kafka.ok('GET', `/topics/${topic}`);
-      const after = await kafka.ok('POST', `/topics/${topic}/0/move-leader`);
-      expect(after.leader).not.toBe(before.leader);
-      expect(after.replicas).toHaveLength(before.replicas.length);
-    }
-    expect(await kafka.ok('POST', '/links/cut', { between: [1, 3] })).toMatchObject([
-      { cutFrom: [3] },
-      { cutFrom: [] },
-      { cutFrom: [1] },
-    ]);
-    await kafka.ok('POST', '/brokers/2/kill');
-    expect(await kafka.ok('POST', '/reset')).toMatchObject(Array(3).fill({ state: 'running', cutFrom: [] }));
-    expect(await senders[0]!()).toBeGreaterThan(1);
-
-    const directory = kafka.lines[0]!.split(/ pid \d+ /)[1]!;
-    expect(existsSync(directory)).toBe(true);
-    kafka.child.stdin.end();
-    expect(await kafka.exited).toEqual([0, null]);
-    expect(existsSync(join(directory, '..'))).toBe(false);
-  },
-);
-
-test(
-  '--topic creates a topic at startup without extra output, and leaves an existing topic unchanged',
-  SLOW,
-  async () => {
-    const data = mkdtempSync(join(tmpdir(), 'mqlab-topics-'));
-    onTestFinished(() => rmSync(data, { recursive: true }));
-    const plain = await startFixture('broker', '--port', '0', '--data', data, '--topic', 'orders:3');
-    await plain.stop();
-    expect(plain.lines).toEqual([`ready ${plain.bootstrap}`]);
-    await using again = await startFixture(
-      'broker',
-      '--port',
-      '0',
-      '--data',
-      data,
-      '--topic',
-      'orders',
-      '--control-port',
-      '0',
-    );
-    expect(await again.ok('GET', '/topics/orders')).toHaveLength(3);
-    await again.stop();
-    expect([await again.exited, existsSync(data)]).toEqual([[0, null], true]);
-    await expect(startFixture('cluster', '--temporary', '--topic', 'orders:1:4')).rejects.toThrow(
-      'replicas 4: expected an integer from 1 to 3',
-    );
-  },
-);
-
-test('the control API restarts a broker and describes a topic on a cluster with TLS and SASL', SLOW, async () => {
+test('the control API restarts a broker and describes a topic on a cluster with TLS and SASL', async () => {
   const flags = ['--secure', '--brokers', '1', '--topic', 'orders:2'];
   await using kafka = await startFixture('cluster', '--temporary', '--control-port', '0', ...flags);
   await kafka.ok('POST', '/brokers/1/restart');

@@ -123,9 +123,7 @@ describe.skipIf(!owned && skipped('acceptance', 'an external broker cannot be ki
     await broker?.dispose();
   });
 
-  test('20,000 records per third-party client are all consumed across a broker kill -9, and kafka-dump-log finds the logs valid', {
-    timeout: 180_000,
-  }, async () => {
+  test('20,000 records per third-party client are all consumed across a broker kill -9, and kafka-dump-log finds the logs valid', async () => {
     const clients: Record<string, (ledger: Ledger) => Flow> = { kafkajs: withKafkajs, platformatic: withPlatformatic };
     if (kcatMissing === undefined) clients.kcat = withKcat;
     else skipped('acceptance: kcat', kcatMissing);

@@ -11,7 +11,7 @@ import { java, kafkaClasspath, type tools } from './java.ts';
 const classpath = kafkaClasspath();
 const isSkipped = 'missing' in classpath ? skipped('kafka-acls', classpath.missing) : !owned;
 
-describe.skipIf(isSkipped)('kafka-acls', { timeout: 90_000 }, () => {
+describe.skipIf(isSkipped)('kafka-acls', () => {
   let broker: ForeignBroker;
 
   beforeAll(async () => {

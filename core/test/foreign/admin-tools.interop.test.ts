@@ -11,7 +11,7 @@ import { dumpLog, java, kafkaClasspath, type tools } from './java.ts';
 const classpath = kafkaClasspath();
 const isSkipped = 'missing' in classpath ? skipped('operators’ tools', classpath.missing) : !owned;
 
-describe.skipIf(isSkipped)('operators’ tools', { timeout: 90_000 }, () => {
+describe.skipIf(isSkipped)('operators’ tools', () => {
   const root = mkdtempSync(join(tmpdir(), 'mqlab-tools-'));
   const [a, b] = [join(root, 'a'), join(root, 'b')];
   let broker: ForeignBroker;

@@ -24,7 +24,7 @@ import { kcat, kcatMissing } from './kcat.ts';
 const TOPIC = 'across';
 const PARTITIONS = 3;
 
-describe.skipIf(!owned)('three brokers', { timeout: 120_000 }, () => {
+describe.skipIf(!owned)('three brokers', () => {
   let cluster: KillableCluster;
   const scratch = mkdtempSync(join(tmpdir(), 'mqlab-cluster-tools-'));
 
@@ -39,7 +39,7 @@ describe.skipIf(!owned)('three brokers', { timeout: 120_000 }, () => {
     await cluster.admin.createTopics([
       { name: TOPIC, partitions: PARTITIONS, replicationFactor: 3, configs: { 'min.insync.replicas': '2' } },
     ]);
-  }, 60_000);
+  });
   afterAll(async () => {
     await cluster?.stopAll();
     cluster?.remove();

@@ -24,9 +24,7 @@ describe.skipIf(missing !== undefined && skipped('confluent-kafka', missing))('c
     await disposeClean(broker, 'confluent-kafka');
   });
 
-  test('can produce, consume, use both group protocols, administer, run transactions and report errors', {
-    timeout: 150_000,
-  }, async () => {
+  test('can produce, consume, use both group protocols, administer, run transactions and report errors', async () => {
     const results = await runPython('confluent_suite.py', broker.bootstrap);
     expect(results.filter(({ error }) => error !== null)).toEqual([]);
     expect(results.length).toBeGreaterThanOrEqual(checkCountMin);

@@ -9,7 +9,7 @@ import { dataFiles, dumpLog, java, kafkaClasspath } from './java.ts';
 
 const messageCount = 40;
 
-describe('the consumer group protocol', { timeout: 60_000 }, () => {
+describe('the consumer group protocol', () => {
   let broker: ForeignBroker;
   let wire: Wire;
   let topic: string;

@@ -26,9 +26,7 @@ describe.skipIf(missing !== undefined && skipped('franz-go', missing))('franz-go
   });
   afterAll(() => disposeClean(broker, 'franz-go'));
 
-  test('can produce, consume, use both group protocols, administer, run transactions and report errors', {
-    timeout: 150_000,
-  }, async () => {
+  test('can produce, consume, use both group protocols, administer, run transactions and report errors', async () => {
     const program = join((built as { directory: string }).directory, 'foreign');
     const results = await runChecks(program, [broker.bootstrap]);
     expect(results.filter(({ error }) => error !== null)).toEqual([]);

@@ -82,9 +82,7 @@ async function addRule(bootstrap: string, user: string): Promise<string[]> {
 const values = (from: number, until: number): string[] =>
   Array.from({ length: until - from }, (_, i) => `v${from + i}`).sort();
 
-test('Apache Kafka serves the records, offsets and ACLs of a data directory that mqlab wrote, and mqlab reopens it afterwards', {
-  timeout: 120_000,
-}, async (context) => {
+test('Apache Kafka serves the records, offsets and ACLs of a data directory that mqlab wrote, and mqlab reopens it afterwards', async (context) => {
   if (!owned) return context.skip(skipped('a folder handed over', 'the broker under test is not ours') && 'not ours');
   if ('missing' in classpath) {
     return context.skip(skipped('a folder handed over', classpath.missing) && classpath.missing);

@@ -15,7 +15,7 @@ registerKafkajsCodecs();
 const at = kafkaClasspath();
 const bytesOfSegment = 1024 * 1024;
 
-describe.skipIf('missing' in at && skipped('Java tools', at.missing))('Java tools', { timeout: 60_000 }, () => {
+describe.skipIf('missing' in at && skipped('Java tools', at.missing))('Java tools', () => {
   let broker: ForeignBroker;
   let kafka: kafkajs.Kafka;
   let admin: Admin;
@@ -110,7 +110,6 @@ describe.skipIf('missing' in at && skipped('Java tools', at.missing))('Java tool
 
   test.skipIf(!owned && skipped('dump-log', 'the data folder of an external broker is not ours'))(
     'kafka-dump-log finds no error in the data directory, after a kill and after a clean shutdown',
-    { timeout: 120_000 },
     async () => {
       const topic = await createTopic('dump', 1, [{ name: 'segment.bytes', value: String(bytesOfSegment) }]);
       const records = flights(20_000);

@@ -14,7 +14,7 @@ import { dataFiles, dumpLog, kafkaClasspath } from './java.ts';
 const sample = fileURLToPath(new URL('../../log/test/kafka-written', import.meta.url));
 const classpath = kafkaClasspath();
 
-describe.skipIf(!owned)('a data directory written by Apache Kafka', { timeout: 60_000 }, () => {
+describe.skipIf(!owned)('a data directory written by Apache Kafka', () => {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-folder-'));
   let broker: ForeignBroker;
 

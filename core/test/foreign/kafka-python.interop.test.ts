@@ -18,9 +18,7 @@ describe.skipIf(missing !== undefined && skipped('kafka-python', missing))('kafk
     await disposeClean(broker, 'kafka-python');
   });
 
-  test('can produce, consume, use groups, administer, run transactions and report errors', {
-    timeout: 150_000,
-  }, async () => {
+  test('can produce, consume, use groups, administer, run transactions and report errors', async () => {
     const results = await runPython('kafka_python_suite.py', broker.bootstrap);
     expect(results.filter(({ error }) => error !== null)).toEqual([]);
     expect(results.length).toBeGreaterThanOrEqual(checkCountMin);

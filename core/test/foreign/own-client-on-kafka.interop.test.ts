@@ -40,7 +40,7 @@ describe.skipIf(isMissing)("mqlab's client on Apache Kafka", () => {
     });
     servers = { 'bootstrap.servers': kafka.bootstrap };
     admin = new Admin(realPorts(), servers);
-  }, 90_000);
+  });
   afterAll(async () => {
     await admin?.close();
     await kafka?.dispose();

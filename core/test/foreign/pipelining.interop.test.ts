@@ -18,7 +18,7 @@ const missing = pythonMissing('confluent_kafka');
 describe.skipIf(!owned || (missing !== undefined && skipped('pipelining', missing)))(
   'pipelined Produce requests',
   () => {
-    test('no record is lost, duplicated or reordered by a leader change or a quota', { timeout: 150_000 }, async () => {
+    test('no record is lost, duplicated or reordered by a leader change or a quota', async () => {
       const cluster = await KillableCluster.start(3, {
         'broker.session.timeout.ms': '3000',
         'broker.heartbeat.interval.ms': '300',

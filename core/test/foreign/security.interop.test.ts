@@ -169,9 +169,7 @@ describe.skipIf(!owned && skipped('security', 'the broker is not ours'))('secure
       return `${stdout}\n${stderr}`;
     }
 
-    test('kafka-topics connects with mutual TLS, PLAIN and SCRAM, and reports a wrong password or a missing certificate', {
-      timeout: 60_000,
-    }, async () => {
+    test('kafka-topics connects with mutual TLS, PLAIN and SCRAM, and reports a wrong password or a missing certificate', async () => {
       const certificate = `ssl.keystore.type=PEM\nssl.keystore.location=${file('alice.pem')}\n`;
       expect(await topics('SSL', 'ssl', certificate)).toContain(TOPIC);
       for (const mechanism of MECHANISMS) {
@@ -185,9 +183,7 @@ describe.skipIf(!owned && skipped('security', 'the broker is not ours'))('secure
       expect(await topics('SSL', 'nobody', '')).toContain('SslAuthenticationException');
     });
 
-    test('kafka-delegation-tokens creates a token, and kafka-topics authenticates with it', {
-      timeout: 60_000,
-    }, async () => {
+    test('kafka-delegation-tokens creates a token, and kafka-topics authenticates with it', async () => {
       const config = file('token.properties', `security.protocol=SASL_SSL\n${trust()}${login('PLAIN')}`);
       const common = ['--bootstrap-server', at('SASL_SSL'), '--command-config', config];
       const created = await java('delegationTokens', [...common, '--create', '--max-life-time-period', '-1']);

@@ -17,7 +17,7 @@ const GROUP_RESOURCE = 32;
 const offsetsOf = (records: readonly Delivered[]) => records.map((each) => each.offset);
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
-describe.skipIf(missing !== undefined)('share groups', { timeout: 90_000 }, () => {
+describe.skipIf(missing !== undefined)('share groups', () => {
   let broker: ForeignBroker;
   let probe: ShareProbe;
   let wire: Wire;

@@ -12,7 +12,7 @@ import { kcat, kcatMissing } from './kcat.ts';
 const classpath = kafkaClasspath();
 const groups = 3;
 
-describe('transactions of third-party clients', { timeout: 60_000 }, () => {
+describe('transactions of third-party clients', () => {
   let broker: ForeignBroker;
   let kafka: kafkajs.Kafka;
   let admin: Admin;

@@ -38,7 +38,7 @@ describe.skipIf('missing' in at && skipped("options of Kafka's scripts", at.miss
         }
       }
       expect(missing).toEqual([]);
-    }, 120_000);
+    });
   },
 );
 

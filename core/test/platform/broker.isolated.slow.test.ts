@@ -96,7 +96,6 @@ test.runIf(CAN_IMITATE)(
     expect(await valuesOf('trimmed', 4)).toEqual([3, 4]);
     expect(log.join('\n')).not.toMatch(/EPERM|EBADF|offline/);
   },
-  90_000,
 );
 
 test.runIf(CAN_IMITATE)(
@@ -113,5 +112,4 @@ test.runIf(CAN_IMITATE)(
     expect(await once(cluster, 'exit')).toEqual([0, null]);
     for (const node of ['node-1', 'node-2']) expect(readdirSync(join(data, node))).toContain('.kafka_cleanshutdown');
   },
-  90_000,
 );

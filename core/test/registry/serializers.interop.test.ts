@@ -33,7 +33,6 @@ test.skipIf(missing !== undefined && skipped('Schema Registry clients', missing)
   ['python', 'go', 'node'],
 ] as Name[][])(
   "third-party clients read each other's Avro, Protobuf and JSON Schema records when the %s client registers the schemas",
-  { timeout: 180_000 },
   async (...names) => {
     const directory = mkdtempSync(join(tmpdir(), 'mqlab-registry-'));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));

@@ -52,7 +52,6 @@ async function brokerOver(directory: string, set: Readonly<Record<string, string
 
 test.each([true, false])(
   'a data directory of release b5f3c82 opens with all data (clean shutdown: %s)',
-  { timeout: 120_000 },
   async (isClean) => {
     const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
@@ -82,9 +81,7 @@ const expectedOf3dd8182: unknown = JSON.parse(readFileSync(at('expected-3dd8182.
 const read3dd8182 = async (bootstrap: string): Promise<unknown> =>
   JSON.parse(await program('read', bootstrap, 'program-3dd8182.ts'));
 
-test('a data directory of release 3dd8182 opens with all data and ELR disabled, and ELR can then be enabled', {
-  timeout: 120_000,
-}, async () => {
+test('a data directory of release 3dd8182 opens with all data and ELR disabled, and ELR can then be enabled', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   cpSync(at('written-by-3dd8182'), directory, { recursive: true });
@@ -102,9 +99,7 @@ test('a data directory of release 3dd8182 opens with all data and ELR disabled, 
   expect(await read3dd8182(broker.bootstrap)).toEqual(expectedOf3dd8182);
 });
 
-test('a client program written against the API of release 3dd8182 still writes and reads the expected data', {
-  timeout: 120_000,
-}, async () => {
+test('a client program written against the API of release 3dd8182 still writes and reads the expected data', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const broker = await brokerOver(directory, WITH_ACLS);
@@ -116,9 +111,7 @@ const expectedOf3f08882 = JSON.parse(readFileSync(at('expected-3f08882.json'), '
 const read3f08882 = async (bootstrap: string): Promise<unknown> =>
   JSON.parse(await program('read', bootstrap, 'program-3f08882.ts'));
 
-test('a data directory of release 3f08882 opens with all data, including its eligible leader replicas', {
-  timeout: 120_000,
-}, async () => {
+test('a data directory of release 3f08882 opens with all data, including its eligible leader replicas', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   cpSync(at('written-by-3f08882'), directory, { recursive: true });
@@ -127,9 +120,7 @@ test('a data directory of release 3f08882 opens with all data, including its eli
   expect(broker.stderr()).toBe('');
 });
 
-test('a client program written against the API of release 3f08882 still writes and reads the expected data', {
-  timeout: 120_000,
-}, async () => {
+test('a client program written against the API of release 3f08882 still writes and reads the expected data', async () => {
   await using cluster = await startCluster({ brokers: 2 });
   await program('write', cluster.bootstrapServers, 'program-3f08882.ts');
   expect(await read3f08882(cluster.bootstrapServers)).toEqual({ ...expectedOf3f08882, isr: [1, 2], elr: [] });

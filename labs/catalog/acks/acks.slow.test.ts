@@ -61,7 +61,7 @@ test('the table of settings against faults shows data loss for acks=1, unclean e
   }
   // The followers are in the ELR.
   expect(toneOf('acks=all, min ISR 2', 'last ISR member loses power')).toBe('good');
-}, 120_000);
+});
 
 test('below min.insync.replicas, an acks=1 write is acknowledged but invisible until enough replicas are in sync', async () => {
   const target = await openTarget('sim', { seed: SEED, ...CLUSTER });

@@ -96,7 +96,7 @@ test('a replay token round-trips its fault, contains no command or environment v
   expect(() => parseToken(token.slice(0, 20))).toThrow(/complete token/);
 });
 
-describe.concurrent('a service that does not work without faults', { timeout: 120_000 }, () => {
+describe.concurrent('a service that does not work without faults', () => {
   test.for([
     ['', { command: ['no-such-program'] }, /did not start: it could not be started/],
     ['', { command: 'echo no config >&2; exit 3' }, /exited with code 3 before it connected[\s\S]*\| no config/],

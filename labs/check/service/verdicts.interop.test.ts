@@ -25,7 +25,7 @@ import { settingsOf } from './setup/settings.ts';
 import { optionsFor } from './test/checks.ts';
 import { expectPass } from './test/verdicts.ts';
 
-describe.concurrent('checkService', { timeout: 180_000 }, () => {
+describe.concurrent('checkService', () => {
   test('a service that bypasses the proxy of a dependency does not pass', async (context) => {
     const server = createServer((_, response) => response.end()).listen(0, '127.0.0.1');
     context.onTestFinished(() => void server.close().closeAllConnections());

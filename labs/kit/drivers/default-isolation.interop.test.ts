@@ -35,29 +35,21 @@ beforeAll(async () => {
     expect((await producer[end]()).outcome).toBe('ok');
   }
   await producer.close();
-}, 60_000);
+});
 afterAll(() => target.close());
 
-test.each(CLIENT_NAMES)(
-  '%s uses its documented default isolation level',
-  async (name) => {
-    const client = target.app(`c-${name}`).client(name);
-    const consumer = await client.consumer({ group: name, topics: ['t'], fromBeginning: true });
-    const seen: string[] = [];
-    while (!seen.includes('committed')) seen.push(...(await consumer.poll(500)).map(({ value }) => value));
-    await consumer.close();
-    const isolation = seen.includes('aborted') ? 'read_uncommitted' : 'read_committed';
-    expect(client.defaults['isolation.level']).toBe(isolation);
-    expect(isolation).toBe(name === 'mqlab' ? 'read_uncommitted' : 'read_committed');
-  },
-  60_000,
-);
+test.each(CLIENT_NAMES)('%s uses its documented default isolation level', async (name) => {
+  const client = target.app(`c-${name}`).client(name);
+  const consumer = await client.consumer({ group: name, topics: ['t'], fromBeginning: true });
+  const seen: string[] = [];
+  while (!seen.includes('committed')) seen.push(...(await consumer.poll(500)).map(({ value }) => value));
+  await consumer.close();
+  const isolation = seen.includes('aborted') ? 'read_uncommitted' : 'read_committed';
+  expect(client.defaults['isolation.level']).toBe(isolation);
+  expect(isolation).toBe(name === 'mqlab' ? 'read_uncommitted' : 'read_committed');
+});
 
-test.skipIf(!hasKcat)(
-  'librdkafka defaults to read_committed',
-  () => {
-    const seen = execFileSync('kcat', ['-b', target.bootstrap, '-C', '-t', 't', '-e', '-q'], { encoding: 'utf8' });
-    expect(seen.trim()).toBe('committed');
-  },
-  60_000,
-);
+test.skipIf(!hasKcat)('librdkafka defaults to read_committed', () => {
+  const seen = execFileSync('kcat', ['-b', target.bootstrap, '-C', '-t', 't', '-e', '-q'], { encoding: 'utf8' });
+  expect(seen.trim()).toBe('committed');
+});

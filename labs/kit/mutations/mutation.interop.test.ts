@@ -11,7 +11,7 @@ test('the replication simulator detects every injected replication bug within 80
   const results = await runMutations(mutations, { inReplicas: true, workers: 2, plansMax: PLANS_MAX });
   expect(results.filter(({ status }) => status !== 'caught')).toEqual([]);
   expect(results.length).toBeGreaterThanOrEqual(10);
-}, 120_000);
+});
 
 test('the checkers detect two injected broker bugs: a high watermark that advances early, and a deposed leader that keeps leading', async () => {
   const mutations = [await loadMutation('watermark-early'), await loadMutation('deposed-leader-leads')];
@@ -20,10 +20,10 @@ test('the checkers detect two injected broker bugs: a high watermark that advanc
     ['watermark-early', 'caught'],
     ['deposed-leader-leads', 'caught'],
   ]);
-}, 120_000);
+});
 
 test('the storage fault simulation detects two injected bugs: reused offsets, and an empty replica that becomes leader', async () => {
   const ids = ['end-offset-moves-back', 'empty-replica-leads'];
   const results = await runMutations(await Promise.all(ids.map(loadMutation)), { workers: 2, plansMax: 12 });
   expect(results.map(({ status }) => status)).toEqual(['caught', 'caught']);
-}, 120_000);
+});

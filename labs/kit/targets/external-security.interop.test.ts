@@ -62,7 +62,7 @@ beforeAll(async () => {
   bootstrap = await startSecureCluster();
   await grantAclsOfManual();
   superUser = new Admin(commandPorts(superUserConfig), { 'bootstrap.servers': bootstrap });
-}, 60_000);
+});
 afterEach(async () => {
   expect((await superUser.listTopics()).filter((name) => !name.startsWith('__'))).toEqual([]);
   expect(await superUser.listGroups()).toEqual([]);

@@ -28,4 +28,4 @@ test('a three-process cluster has a controller after kill, pause, network and fu
   } finally {
     await target.close();
   }
-}, 120_000);
+});

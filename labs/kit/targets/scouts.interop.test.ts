@@ -14,4 +14,4 @@ test('a lab run with only --target local finds the retry topic reordering, and r
   const { results } = await runner.result();
   expect(new Set(results.map(({ target }) => target))).toEqual(new Set(['local']));
   expect(results.find(({ scenario }) => scenario.id === 'retry-order')!.witness).not.toBeNull();
-}, 120_000);
+});

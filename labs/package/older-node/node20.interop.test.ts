@@ -57,15 +57,13 @@ const NEWER = [
 ];
 const POLYFILLED = ['Map.groupBy([], String);', 'Promise.withResolvers();', 'new Set().union(new Set());'];
 
-test('the library type-checks against the APIs of Node 20 without polyfills', { timeout: 120_000 }, async () => {
+test('the library type-checks against the APIs of Node 20 without polyfills', async () => {
   const canary = [...NEWER, ...POLYFILLED];
   const files = [join(ROOT, 'labs/package/index.ts'), MODULES, 'library.mts'];
   expectOnlyCanaryErrors(await compile('library', { files, include: [] }, canary.join('\n')), canary);
 });
 
-test('the CLI, child processes and worker threads type-check against the APIs of Node 20 plus the bundled polyfills', {
-  timeout: 120_000,
-}, async () => {
+test('the CLI, child processes and worker threads type-check against the APIs of Node 20 plus the bundled polyfills', async () => {
   const sources = {
     files: [MODULES, POLYFILLS, 'programs.mts'],
     include: ['core', 'labs', 'bench', 'reports'].map((name) => join(ROOT, name)),

@@ -19,7 +19,7 @@ test('every alternative that a study question lets the reader choose runs in the
   const { ways, problems } = await runs;
   expect(problems).toEqual([]);
   expect(ways).toBeGreaterThan(20);
-}, 120_000);
+});
 
 test.skipIf(chromiumPath === undefined)(
   'a replay token gives the same history in Node.js and in a browser',
@@ -55,5 +55,4 @@ test.skipIf(chromiumPath === undefined)(
       rmSync(directory, { recursive: true, force: true });
     }
   },
-  120_000,
 );

@@ -18,7 +18,7 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
   beforeAll(async () => {
     // A benchmark run must also write the complete study guide.
     [browser] = await Promise.all([launchChromium(), writeReports(outDir, { runs: [microRun] })]);
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await browser?.close();
@@ -66,7 +66,7 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
     await outcome.getByText('Order 17 was paid once.').waitFor();
     expect(problems).toEqual([]);
     await page.close();
-  }, 120_000);
+  });
 
   test('reruns with a changed strategy in Chinese, without horizontal scrolling on a phone', async () => {
     const { page, story } = await open('zh.consume-once');
@@ -77,5 +77,5 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     expect(problems).toEqual([]);
     await page.close();
-  }, 120_000);
+  });
 });

@@ -19,7 +19,7 @@ const PHONE = { width: 375, height: 667 };
 const titleOf = (id: string, language: 'en' | 'zh' = 'en'): string =>
   plain(written.find((question) => question.id === id)!.texts[language].title);
 
-describe.skipIf(chromiumPath === undefined)('the quiz in a browser', { timeout: 180_000 }, () => {
+describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
   const outDir = mkdtempSync(join(tmpdir(), 'mqlab-quiz-'));
   const problems: string[] = [];
   let browser: Browser;
@@ -27,7 +27,7 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', { timeout: 
 
   beforeAll(async () => {
     [browser] = await Promise.all([launchChromium(), writeReports(outDir, { runs: [microRun] })]);
-  }, 180_000);
+  });
 
   afterEach(async () => {
     await page.close();

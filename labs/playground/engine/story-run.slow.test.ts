@@ -60,7 +60,6 @@ test.each(['exactly-once', 'consume-once'])(
     for (const { moment, held } of moments)
       expect((await playStory({ ...storyRequest, moment }, loadLab)).held).toBe(held);
   },
-  60_000,
 );
 
 test('in the sequence diagram of a rerun with another strategy, each delivery arrow points from Kafka to the consumer', async () => {

@@ -92,7 +92,7 @@ describe.skipIf(missing !== undefined && skipped('Spring Kafka', missing))('Spri
     return got.sort();
   }
 
-  test('the listener receives each record sent by KafkaTemplate once and in order', { timeout: 90_000 }, async () => {
+  test('the listener receives each record sent by KafkaTemplate once and in order', async () => {
     const shown = await waitForOutput('shown', values.length - lost.length);
     expect(shown.map(([, , value]) => value).sort()).toEqual(values.filter((value) => !lost.includes(value)).sort());
     for (const partition of ['0', '1']) {
@@ -105,7 +105,7 @@ describe.skipIf(missing !== undefined && skipped('Spring Kafka', missing))('Spri
     await eventually('announced', () => spring.lines.includes(`announced ${values.length} ${sum}`), waitMsMax);
   });
 
-  test('a record that always fails goes to the dead-letter topic with its reason', { timeout: 90_000 }, async () => {
+  test('a record that always fails goes to the dead-letter topic with its reason', async () => {
     const dead = await waitForOutput('lost', lost.length);
     expect(dead.map(([topic, value]) => [topic, value]).sort()).toEqual(
       lost.map((value) => ['landings', value]).sort(),
@@ -115,7 +115,7 @@ describe.skipIf(missing !== undefined && skipped('Spring Kafka', missing))('Spri
     expect(ends.reduce((sum, { high }) => sum + Number(high), 0)).toBe(lost.length);
   });
 
-  test('executeInTransaction writes all of its records or none', { timeout: 90_000 }, async () => {
+  test('executeInTransaction writes all of its records or none', async () => {
     await eventually('shifts', () => spring.lines.includes('shifts'), waitMsMax);
     expect(spring.lines).toContain('shift failed: nobody came to the night shift');
     const hours = (name: string) => Array.from({ length: 8 }, (_, hour) => `${name} ${hour}`);
@@ -123,9 +123,7 @@ describe.skipIf(missing !== undefined && skipped('Spring Kafka', missing))('Spri
     expect(await read('shifts', true)).toEqual([...hours('day'), ...hours('night')]);
   });
 
-  test("KafkaTransactionManager commits a record's two outputs and its offset atomically", {
-    timeout: 90_000,
-  }, async () => {
+  test("KafkaTransactionManager commits a record's two outputs and its offset atomically", async () => {
     const ends = (await admin.fetchTopicOffsets('landings')).map(({ partition, high }) => ({
       partition,
       offset: high,
@@ -147,9 +145,7 @@ describe.skipIf(missing !== undefined && skipped('Spring Kafka', missing))('Spri
     expect(await read('bookings', true)).toEqual([...booked, ...half].sort());
   });
 
-  test("a clean shutdown leaves the application's groups empty and all offsets committed", {
-    timeout: 90_000,
-  }, async () => {
+  test("a clean shutdown leaves the application's groups empty and all offsets committed", async () => {
     expect(await spring.end('SIGTERM')).toBe(143);
     const { groups } = await admin.describeGroups(['board', 'lost', 'bookings']);
     expect(groups.map(({ state }) => state)).toEqual(['Empty', 'Empty', 'Empty']);

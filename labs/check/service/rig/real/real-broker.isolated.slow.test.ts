@@ -23,9 +23,7 @@ const CONNECT = `const { hostname, port } = new URL(process.env.JOBS);
 require('node:fs').writeFileSync(process.env.TRIED ?? 'service', '');
 require('node:net').connect(Number(port), hostname).on('error', () => {}).unref();`;
 
-test('with listed effects, neither the service nor --reset reaches a broker in .env', {
-  timeout: 120_000,
-}, async (context) => {
+test('with listed effects, neither the service nor --reset reaches a broker in .env', async (context) => {
   const { seen, port } = await realBroker(context);
   const node = `"${process.execPath}" --env-file=.env -r ./connect.cjs`;
   const options = optionsFor(context, 'http idempotent', {
@@ -45,9 +43,7 @@ test('with listed effects, neither the service nor --reset reaches a broker in .
   expect(JSON.stringify(result)).toMatch(/^(?!.*hunter2).*An address of Kafka in EVENTS \(\.env\)/s);
 });
 
-test('a dependency that only its protocol shows to be a broker gets no request', {
-  timeout: 120_000,
-}, async (context) => {
+test('a dependency that only its protocol shows to be a broker gets no request', async (context) => {
   const { seen, port } = await realBroker(context);
   const options = optionsFor(context, 'http', { dependencies: { EVENTS: `127.0.0.1:${port}` } });
   await expect(checkService(options)).rejects.toThrow('--dependency EVENTS is an address of Kafka');

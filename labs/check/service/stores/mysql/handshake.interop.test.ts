@@ -17,7 +17,7 @@ describe.skipIf(missing !== null && skipped('the handshake of MySQL', missing))(
     server = await startMysql();
     root = await createConnection({ host: '127.0.0.1', port: server.port, user: 'root', multipleStatements: true });
     await root.query('CREATE DATABASE lab; CREATE TABLE lab.t (id longtext)');
-  }, 120_000);
+  });
   afterAll(() => root.end().finally(() => server.stop()));
   // The server has not cached the password of a new user.
   beforeEach(() =>

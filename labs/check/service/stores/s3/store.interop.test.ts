@@ -10,7 +10,7 @@ let server: Awaited<ReturnType<typeof startS3>>;
 
 beforeAll(async () => {
   if (whyNoS3() === null) server = await startS3();
-}, 120_000);
+});
 afterAll(() => server?.stop());
 beforeEach(({ skip }) => skip(whyNoS3() !== null, whyNoS3() ?? ''));
 

@@ -41,13 +41,13 @@ describe.for(SERVICES)('%s on %s', ([, broker, script, options]) => {
   const check = (more: ServiceCheck): Promise<ServiceResult> =>
     simulate(script, { ...SHORT_WAITS, ...options, ...more });
 
-  test('a check without --faults tries each kind, or says why not', { timeout: 120_000 }, async () => {
+  test('a check without --faults tries each kind, or says why not', async () => {
     // The default check of a consumer takes long, and its listing is the same.
     const result = await check(options.send === undefined ? { profile: 'quick' } : {});
     expect([result.verdict, unexplained(kinds, result)]).toEqual(['pass', []]);
   });
 
-  test('so does a shard, with each kind named in --faults', { timeout: 120_000 }, async () => {
+  test('so does a shard, with each kind named in --faults', async () => {
     expect(unexplained(kinds, await check({ faults: kinds, shard: '8/8' }))).toEqual([]);
   });
 });
