@@ -14,8 +14,8 @@ export function summarize({ say, value, text }: RunValues): SummaryDraft {
     ),
     results: {
       model: say(
-        all`${plan('recordBytes')} each, ${plan('replicas')} replicas, kept ${plan('retentionSeconds')}, ${plan('peakFactor')} peak of ${peak}`,
-        all`每条 ${plan('recordBytes')}，${plan('replicas')} 副本，保留 ${plan('retentionSeconds')}，${plan('peakFactor')} 峰值 ${peak}`,
+        all`${plan('recordBytes')} each, ${plan('replicas')} replicas, kept ${plan('retentionSeconds')}, peak ${peak} (${plan('peakFactor')} the average)`,
+        all`每条 ${plan('recordBytes')}，${plan('replicas')} 副本，保留 ${plan('retentionSeconds')}，峰值 ${peak}（均值的 ${plan('peakFactor')}）`,
       ),
       broker: say(
         all`${text('peak-duration')} of that peak, unreplicated: produce p99 ${p99}, ${missed} failed writes`,

@@ -32,7 +32,7 @@ export function summarize({ say, value, text, ranged, realRuns }: RunValues): Su
         )
       : undefined,
     results: {
-      simulator: all`${compared(simulated)}${say(' (faults at each step)', '（每一步都注入故障）')}`,
+      simulator: all`${compared(simulated)}${say(' (one run per fault point)', '（每个故障点运行一次）')}`,
       broker: compared(real),
     },
     paragraphs: [
