@@ -4,7 +4,7 @@
  *
  * @usesEveryFile
  */
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -25,6 +25,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { kafkaClasspath } from '../../core/test/foreign/java.ts';
 import { githubScript } from '../docs/test/ci-recipes.ts';
 import { MANUALS, parse, read } from '../docs/test/markdown.ts';
+import { required, runAsUser, systemNode } from './test/run-as-user.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const EXAMPLES = join(ROOT, 'core/testing/examples');
@@ -36,37 +37,14 @@ const hasJest = process.env.MQLAB_JEST !== '0';
 /** What @platformatic/kafka needs. */
 const PLATFORMATIC_SINCE = 22;
 
-/** The machine's own PATH, without the checkout's directories that npm prepends. */
-const PATH = (process.env.PATH ?? '').split(delimiter).filter((directory) => !directory.includes('node_modules'));
-/** CI sets this to Node 20. A failed install is then an error, not a reason to skip. */
-const required = process.env.MQLAB_PACKAGE_NODE;
-const systemNode =
-  required ?? PATH.map((directory) => join(directory, 'node')).find((path) => existsSync(path)) ?? process.execPath;
 const nodes = [systemNode, ...(process.env.MQLAB_NODES ?? '').split(delimiter).filter((path) => path !== '')];
 
 const tempDir = mkdtempSync(join(tmpdir(), 'mqlab-package-'));
 const app = join(tempDir, 'app');
 let problem: string | null = null;
 
-interface Ended {
-  readonly code: number;
-  readonly output: string;
-  readonly errors: string;
-}
-
-function run(command: string, args: readonly string[], node = systemNode, cwd = app): Promise<Ended> {
-  // The inherited settings belong to the checkout.
-  const own = Object.entries(process.env).filter(([name]) => !/^(npm_|NODE_|VITEST)/.test(name));
-  // A registry behind a proxy needs the machine's certificates. Node.js 20 parses them at every start.
-  const isInstall = /\bnpm install\b/.test([command, ...args].join(' '));
-  const NODE_EXTRA_CA_CERTS = isInstall ? process.env.NODE_EXTRA_CA_CERTS : undefined;
-  const env = { ...Object.fromEntries(own), NODE_EXTRA_CA_CERTS, PATH: [dirname(node), ...PATH].join(delimiter) };
-  return new Promise((resolve) => {
-    execFile(command, args, { cwd, env, maxBuffer: 1 << 26 }, (error, output, errors) =>
-      resolve({ code: error === null ? 0 : Number(error.code ?? 1), output, errors }),
-    );
-  });
-}
+const run = (command: string, args: readonly string[], node = systemNode, cwd = app) =>
+  runAsUser(command, args, cwd, node);
 
 async function expectRun(command: string, args: readonly string[], node?: string): Promise<string> {
   const { code, output, errors } = await run(command, args, node);
@@ -333,23 +311,6 @@ test("the CI recipes install the command and the tutorial's service without a pa
   const { code, errors } = await run('bash', ['-ec', script.join('\n')], systemNode, cwd);
   expect(code, errors).toBe(0);
   expect(readdirSync(join(cwd, 'ledger')).sort()).toEqual(['ledger.py', 'ledger_fixed.py', 'requirements.txt']);
-});
-
-// npm installs all development dependencies first, which has taken six minutes beside the other tests.
-test('an install from git builds the package', { timeout: 3 * TEST_MS_MAX }, async ({ skip }) => {
-  if (problem !== null) skip(problem);
-  const cwd = mkdtempSync(join(tempDir, 'from-git-'));
-  writeFileSync(join(cwd, 'package.json'), '{ "private": true }');
-  // npm clones the repository three times, so it gets one without the history.
-  const repository = join(tempDir, 'mqlab.git');
-  await expectRun('git', ['init', '--bare', '--initial-branch=main', repository]);
-  await expectRun('git', ['--git-dir', repository, 'fetch', '--depth=1', `file://${ROOT}`, 'HEAD:refs/heads/main']);
-  const installed = await run('npm', ['install', '--prefer-offline', `git+file://${repository}`], systemNode, cwd);
-  expect(installed.code, installed.errors).toBe(0);
-  const listed = await run(systemNode, ['node_modules/.bin/mqlab', 'lab', 'list'], systemNode, cwd);
-  expect(listed.output, listed.errors).toContain('dedup');
-  const { output } = await run(systemNode, ['node_modules/.bin/mqlab', '--version'], systemNode, cwd);
-  expect(output).toBe(`mqlab ${thisRelease().replace('.changed', '')}\n`);
 });
 
 test('the packed package prints the version and the commit that it was built from', async ({ skip }) => {

@@ -67,10 +67,7 @@ const LISTS: readonly (readonly Step[])[] = [
     exercises('java'),
   ],
   [['franz-go', () => goBinaries(at('core/test/foreign/go'))], corpus('go'), registryClient('go')],
-  [
-    ['the Python clients', () => pythonEnvironment(at('core/test/foreign/python/requirements.txt'))],
-    corpus('python'),
-  ],
+  [['the Python clients', () => pythonEnvironment(at('core/test/foreign/python/requirements.txt'))], corpus('python')],
   [['the Python frameworks', () => buildPrograms(at('labs/check/defaults'), 'workers')], exercises('python')],
   [registryClient('python'), registryClient('node'), exercises('node')],
 ];
