@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quietProgram, runIn } from '@mqlab/core/cli/test/run-program.ts';
 import { afterAll, vi } from 'vitest';
-import { allCommands } from '../all-commands.ts';
+import { capacityCommand } from '../capacity.ts';
+
+/** Without the other commands, a change to one of them does not select the planner's tests. */
+const commands = { 'Measure:': { capacity: async () => capacityCommand() } };
 
 export const directory = mkdtempSync(join(tmpdir(), 'mqlab-capacity-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -20,7 +23,7 @@ export function file(name: string, content: unknown): string {
 export async function capacity(flags: string): Promise<string> {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   try {
-    const { error } = await runIn(await quietProgram('capacity', allCommands), ['capacity', ...flags.split(' ')]);
+    const { error } = await runIn(await quietProgram('capacity', [{ commands }]), ['capacity', ...flags.split(' ')]);
     if (error !== null) throw error;
     return log.mock.calls.join('\n');
   } finally {
