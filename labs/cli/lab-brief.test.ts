@@ -67,7 +67,7 @@ test.each([
     'backlog',
     /^backlog: More consumers .*\n {2}simulated time +180 records: 1 consumer [34][\d.]* min, .* 0\.\d+ min$/,
   ],
-  ['capacity', /^capacity: 100,000,000 .* 3 Kafka brokers .*\n {2}model .* peak of 23.7 MB\/s$/],
+  ['capacity', /^capacity: 100,000,000 .* 3 Kafka brokers .*\n {2}model .* peak 23.7 MB\/s \(20× the average\)$/],
 ])('%s prints its finding with the numbers of the run, and nothing about a target that did not run', (lab, output) => {
   expect(labBrief(runs[lab]!, 'en')).toMatch(output);
 });
