@@ -10,6 +10,7 @@ import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { serverCommand } from '../service/brokers/rabbitmq/server.ts';
 
 export const TEST_USER = { name: 'app', password: 'k9/Tq@w2-secret' };
+const EXPORT_ATTEMPTS = 3;
 
 export interface SharedRabbitmq {
   /** The URL of a virtual host that has not been used, for `--broker`. */
@@ -55,8 +56,15 @@ export async function startSharedRabbitmq(count: number, more: object = {}): Pro
       const exported = join(mkdtempSync(join(dataDir, 'export-')), 'definitions.json');
       const env = { ...process.env, ...command.env, detached: '' };
       const control = join(dirname(command.command), 'rabbitmqctl');
-      await promisify(execFile)(control, ['export_definitions', exported], { env });
-      return readFileSync(exported, 'utf8');
+      for (let attempt = 1; ; attempt++) {
+        try {
+          await promisify(execFile)(control, ['export_definitions', exported], { env });
+          return readFileSync(exported, 'utf8');
+        } catch (error) {
+          // RabbitMQ 3.10 cannot export the parameter that it sets while any virtual host deletes an exchange.
+          if (attempt === EXPORT_ATTEMPTS || !String(error).includes('runtime_parameter_definition')) throw error;
+        }
+      }
     },
     async stop() {
       await Promise.all([server.kill(), epmd.kill()]);
