@@ -1,5 +1,5 @@
 // Share group delivery (KIP-932), tested with raw requests: sessions, acquisition, acknowledgements, locks, limits and
-// start offsets. Membership is tested in share-group-membership.test.ts. These tests initialize the share partition's
+// start offsets. Membership is tested in share-group-membership.slow.test.ts. These tests initialize the share partition's
 // state directly, which is all that ShareFetch needs.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';

@@ -46,7 +46,7 @@ test('in any order of events, each epoch has one leader and committed records ar
       leaders += model.leaderCount;
       committed += model.committed.length;
     } catch (error) {
-      const command = `MQLAB_RAFT_SEED=${seed} npm test -- core/quorum/raft-model.test.ts`;
+      const command = `MQLAB_RAFT_SEED=${seed} npm test -- core/quorum/raft-model.slow.test.ts`;
       throw new Error(`seed ${seed}: ${String(error)}\n${command}`, { cause: error });
     }
   }
