@@ -10,6 +10,7 @@ const ROOT = resolve(import.meta.dirname, '../..');
 
 // npm installs all development dependencies first, which takes minutes beside the other tests.
 test('an install from git builds the package', { timeout: 900_000 }, async ({ skip }) => {
+  // This path also makes `test:changed` select the test when the build changes.
   expect(JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).scripts.prepare).toContain(
     'labs/package/prepare.js',
   );

@@ -141,7 +141,7 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
   });
 
   test('the first commands of the README check a service, run a lab and serve its report', {
-    timeout: 3 * TEST_MS_MAX,
+    timeout: 600_000,
   }, async ({ skip, onTestFinished }) => {
     if (problem !== null) skip(problem);
     const start: string = JSON.parse(read('package.json')).scripts.start;
