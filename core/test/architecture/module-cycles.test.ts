@@ -3,17 +3,12 @@ import { importsOf, isTest, sourceFiles, targetOf } from './source-files.ts';
 
 /** The modules of these directories (their subdirectories and files) have no import cycles, including type imports. */
 const DIRECTORIES = ['core/broker', 'core/cli', 'bench', 'reports', 'labs', 'labs/kit', 'labs/check/service'];
-/** It runs whole checks, so it is a module above the engine and not a part of `rig`. */
-const SIMULATED_RIG = 'labs/check/service/rig/simulated/';
+const SIMULATED_RIG = 'labs/check/service/simulation/';
 
 type Arrows = ReadonlyMap<string, ReadonlySet<string>>;
 
 function modulesOf(directory: string): Arrows {
-  const moduleOf = (path: string): string =>
-    path
-      .slice(directory.length + 1)
-      .replace(/^rig\/simulated/, 'simulated')
-      .split('/')[0]!;
+  const moduleOf = (path: string): string => path.slice(directory.length + 1).split('/')[0]!;
   const arrows = new Map<string, Set<string>>();
   for (const file of sourceFiles()) {
     if (!file.path.startsWith(`${directory}/`) || isTest(file.path) || /testing/.test(file.path)) continue;

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { FAULT_KINDS } from './deprecated/fault.ts';
 import type { ServiceCheck } from './options.ts';
-import { checkBehaviors } from './rig/simulated/test/behaviors.ts';
+import { checkBehaviors } from './simulation/test/behaviors.ts';
 
 test.for([
   ['http skip-4xx idempotent', { faults: 'server-error' }, 'lost', /^server-error@.*429/],

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import type { ServiceCheck } from './options.ts';
 import { junitOf } from './report/junit.ts';
 import { reportFiles } from './report/report.ts';
-import { checkBehaviors } from './rig/simulated/test/behaviors.ts';
 import { tokenOf } from './setup/token.ts';
+import { checkBehaviors } from './simulation/test/behaviors.ts';
 import { expectPass } from './test/verdicts.ts';
 
 test.for([

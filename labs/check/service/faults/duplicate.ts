@@ -53,7 +53,7 @@ export const duplicate: FaultDefinition = {
         // In a sequence, the older steps come again after the last one.
         feed.later(async () => {
           first.records = steps.length > 1 ? steps.slice(0, -1) : steps;
-          if (rig.conversation.ledger.inputs.size > 1) await awaitEffects(rig, batch, profile.lossGraceMs);
+          if (rig.conversation.consumption.inputs.size > 1) await awaitEffects(rig, batch, profile.lossGraceMs);
         });
         scene.give([first]);
       }

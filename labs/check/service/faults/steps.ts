@@ -83,7 +83,7 @@ export function kill(moment: Moment, when = during(moment)): void {
 /** Whether the service has declared the message done, although its request has not completed. */
 export function isOvertaken({ feed, rig, message, request }: Moment): boolean {
   if (message === null || request === 'none') return false;
-  return rig.conversation.ledger.duePlaces(message).length > 0
+  return rig.conversation.consumption.duePlaces(message).length > 0
     ? rig.conversation.isCommitted(message)
     : feed.source.isDeclaredDone(message);
 }

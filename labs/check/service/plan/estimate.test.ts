@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { CheckProgress } from '../options.ts';
-import { simulate } from '../rig/simulated/simulate.ts';
-import { charge, consuming } from '../rig/simulated/test/parts.ts';
-import { VirtualClock } from '../rig/simulated/virtual-clock.ts';
+import { simulate } from '../simulation/simulate.ts';
+import { charge, consuming } from '../simulation/test/parts.ts';
+import { VirtualClock } from '../simulation/virtual-clock.ts';
 
 const nameOf = (activity: CheckProgress['activity']) => activity?.type === 'injecting' && activity.fault;
 

@@ -43,7 +43,7 @@ export interface Broker extends Sessions, Partial<Abilities>, Remarks {
   inputOf(rig: RigView): Input;
   /** What the service has published to a destination. */
   effectsOf(destination: string): EffectSource;
-  /** Brings the ledger up to date with what the broker does without telling a client. */
+  /** Brings `Consumption` up to date with what the broker does without telling a client. */
   refresh?(): Promise<void>;
   /** Without `groups`: called when the service did not start. Returns whether it has made another attempt worthwhile. */
   adapt?(): boolean;
@@ -79,7 +79,7 @@ interface Remarks {
 
 /** How mqlab's messages get into the broker. */
 export interface Input {
-  /** Stores the messages in order, places them in the ledger, and marks them as acknowledged. */
+  /** Stores the messages in order, places them in `Consumption`, and marks them as acknowledged. */
   give(messages: readonly Message[]): Promise<void>;
   /** Makes a stopped service skip what it has not processed. */
   skipBacklog(): Promise<void>;

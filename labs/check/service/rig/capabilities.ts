@@ -63,6 +63,6 @@ export interface Restart {
   readonly looksTransient: boolean;
   /** Does what the consumers of the service's outputs would have done by now. */
   drainOutputs(): Promise<void>;
-  /** Restarts while no instance is connected. After `onRestarted`, it removes the lost messages from the ledger. */
+  /** Restarts while no instance is connected. After `onRestarted`, it removes the lost messages from `Consumption`. */
   run(onRestarted: () => void): Promise<void>;
 }

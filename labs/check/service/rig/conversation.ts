@@ -19,12 +19,12 @@ import { Wire } from '../stores/wire.ts';
 import { isErrorLine, shortLogLine } from '../text/log-line.ts';
 import type { Action } from './action.ts';
 import { Background } from './background.ts';
+import type { Consumption } from './consumption.ts';
 import { Excuses } from './excuses.ts';
 import { FinishedSteps } from './finished-steps.ts';
 import { Guards } from './guards.ts';
 import { EVENTS_MAX, makeRoom } from './history-bound.ts';
 import type { Instance } from './instance.ts';
-import type { Ledger } from './ledger.ts';
 import type { Message, Messages } from './messages.ts';
 import { OffsetShift } from './offset-shift.ts';
 import { Offsets } from './offsets.ts';
@@ -139,9 +139,9 @@ export interface Traits {
 
 export class Conversation {
   readonly messages: Messages;
-  /** The ledger of a broker with partitions. It stays empty if the broker sets another. */
+  /** The consumption of a broker with partitions. It stays empty if the broker sets another. */
   readonly offsets: Offsets<Message>;
-  ledger: Ledger;
+  consumption: Consumption;
   cast: BrokerCast = { broker: IMPLIED_BROKER };
   readonly clock: Clock;
   readonly wire: Wire;
@@ -261,7 +261,7 @@ export class Conversation {
     this.messages = messages;
     this.wire = new Wire(messages);
     this.offsets = new Offsets(inputs, partitions, clock);
-    this.ledger = this.offsets;
+    this.consumption = this.offsets;
     this.#topic = inputs[0] ?? '';
   }
 
@@ -440,12 +440,12 @@ export class Conversation {
 
   /** Whether no group will read the message again. */
   isCommitted(message: Message): boolean {
-    const places = this.ledger.duePlaces(message);
-    return places.length > 0 && places.every((place) => this.ledger.isPast(place));
+    const places = this.consumption.duePlaces(message);
+    return places.length > 0 && places.every((place) => this.consumption.isPast(place));
   }
 
   get isAllCommitted(): boolean {
-    return this.ledger.isAllCommitted;
+    return this.consumption.isAllCommitted;
   }
 }
 

@@ -128,9 +128,9 @@ export class DeadLetters {
     if (deadLetterTopics.includes(topic)) return true;
     const isOutput = topic === effectsTopic || [titleOf(topic), topic].some((each) => expectations.has(each));
     const isState = isInternal(topic) && !hasDeadLetterName(topic);
-    const { ledger } = this.#conversation;
-    if (isOutput || isState || ledger.inputs.has(topic)) return false;
-    return ledger.roleOf(topic) && ledger.roleOf(topic) === 'dead-letter';
+    const { consumption } = this.#conversation;
+    if (isOutput || isState || consumption.inputs.has(topic)) return false;
+    return consumption.roleOf(topic) && consumption.roleOf(topic) === 'dead-letter';
   }
 
   #signOf(topic: string): ReturnType<typeof deadLetterSign> {

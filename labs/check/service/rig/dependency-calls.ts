@@ -232,12 +232,14 @@ export class DependencyCalls {
   }
 
   #repeatsIn(requests: readonly Request[]): string[] {
-    const { finishedSteps, ledger, offsets } = this.#channel.conversation;
-    const isFinished = (place: Place): boolean => ledger.isPast(place) || offsets.finished(place) > place.offset;
+    const { finishedSteps, consumption, offsets } = this.#channel.conversation;
+    const isFinished = (place: Place): boolean => consumption.isPast(place) || offsets.finished(place) > place.offset;
     const steps = requests.map((each) => this.#stepOf(each));
     return this.requested
       .filter((message) => steps.some((step) => finishedSteps.has(message, step)))
-      .filter((message) => ledger.duePlaces(message).length > 0 && ledger.duePlaces(message).every(isFinished))
+      .filter(
+        (message) => consumption.duePlaces(message).length > 0 && consumption.duePlaces(message).every(isFinished),
+      )
       .map(({ id }) => id);
   }
 

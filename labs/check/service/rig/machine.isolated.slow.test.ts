@@ -5,13 +5,13 @@ import { describe, expect, test } from 'vitest';
 import { eventsOf } from '../judge/history.ts';
 import type { Socket } from '../network.ts';
 import { settingsOf } from '../setup/settings.ts';
+import { simulatedMachine } from '../simulation/machine.ts';
+import type { Program } from '../simulation/process.ts';
+import { VirtualClock } from '../simulation/virtual-clock.ts';
 import type { Instance } from './instance.ts';
 import type { Machine } from './machine.ts';
 import { REAL_MACHINE } from './real/machine.ts';
 import { Rig } from './rig.ts';
-import { simulatedMachine } from './simulated/machine.ts';
-import type { Program } from './simulated/process.ts';
-import { VirtualClock } from './simulated/virtual-clock.ts';
 
 const WAIT_MS_MAX = 60_000;
 const tick: Program = async (process) => {

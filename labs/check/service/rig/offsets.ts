@@ -3,7 +3,7 @@
 import type { Clock } from '../clock.ts';
 import type { Records } from '../judge/history.ts';
 import { MEMBER_SILENCE_MS } from '../timing.ts';
-import type { Ledger, Placed, Reader } from './ledger.ts';
+import type { Consumption, Placed, Reader } from './consumption.ts';
 import { laneOf, type Place } from './place.ts';
 
 interface GroupUser {
@@ -13,7 +13,7 @@ interface GroupUser {
   readonly readyAtMs: number | null;
 }
 
-export class Offsets<Message extends Placed> implements Ledger {
+export class Offsets<Message extends Placed> implements Consumption {
   readonly inputs: ReadonlySet<string>;
 
   readonly pipeline: Set<string>;

@@ -86,7 +86,7 @@ function measuredOf(message: Message, source: EffectSource, reading: Reading, ri
     return { times: Number(text === source.finalText), actual: rig.mask(text).slice(0, TEXT_CHARACTERS_MAX) };
   }
   // A caller has no key, so the record's key orders its messages.
-  const lane = `${rig.conversation.ledger.inputs.size === 0 ? (first.key ?? '') : ''} ${first.partition}`;
+  const lane = `${rig.conversation.consumption.inputs.size === 0 ? (first.key ?? '') : ''} ${first.partition}`;
   const { key, partition, position } = first;
   const isScattered = effects.some((each) => each.key === key && each.partition !== partition);
   const record = { ...(key !== undefined && { key }), ...(isScattered && { isScattered }) };
@@ -131,21 +131,21 @@ export function isMissing(message: Message, readings: Readings, rig: Rig, isStri
 }
 
 export function isInRetryTopic(message: Message, rig: Rig): boolean {
-  const { ledger, traits } = rig.conversation;
+  const { consumption, traits } = rig.conversation;
   return message.places.some(
     (place) =>
-      !ledger.pipeline.has(place.topic) &&
+      !consumption.pipeline.has(place.topic) &&
       traits.fetchedTopics.has(place.topic) &&
       !isChangelog(place.topic) &&
       !rig.deadLetters.has(place.topic) &&
-      !ledger.isPast(place),
+      !consumption.isPast(place),
   );
 }
 
 /** Whether the service has replaced a message by a copy in its own input, and has not finished that copy. */
-export function isRescheduled({ places, forwardedTo }: Message, { conversation: { ledger } }: Rig): boolean {
-  const own = places.filter(({ topic }) => ledger.inputs.has(topic) && forwardedTo.has(topic));
-  return own.some((place) => ledger.isPast(place)) && own.some((place) => !ledger.isPast(place));
+export function isRescheduled({ places, forwardedTo }: Message, { conversation: { consumption } }: Rig): boolean {
+  const own = places.filter(({ topic }) => consumption.inputs.has(topic) && forwardedTo.has(topic));
+  return own.some((place) => consumption.isPast(place)) && own.some((place) => !consumption.isPast(place));
 }
 
 /** Whether an outbox or a retry topic may still have a message. */

@@ -35,12 +35,12 @@ export function expectedOf(
 
 /** Why a topic is not an output of the service, if it is not. */
 export function whyNoOutput(topic: string, rig: Rig): string | undefined {
-  const { ledger, traits, background } = rig.conversation;
+  const { consumption, traits, background } = rig.conversation;
   const noun = titleOf(topic).split(' ')[0];
   if (rig.deadLetters.has(topic)) return `a dead-letter ${noun}`;
   if (!background.withMessages.has(topic) && [...traits.fetchedTopics].some((each) => familyOf(each) === topic))
     return 'control traffic without ids, which the service reads itself';
-  if (ledger.inputs.has(topic) || traits.fetchedTopics.has(topic))
+  if (consumption.inputs.has(topic) || traits.fetchedTopics.has(topic))
     return `the service reads it back, as it would a retry ${noun}`;
   if (rig.settings.expectations.has(titleOf(topic))) return 'only some messages reach it, and it excuses no loss';
   return isInternal(topic) ? 'an internal topic of a framework' : undefined;

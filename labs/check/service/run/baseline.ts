@@ -88,7 +88,7 @@ export async function baseline(search: Search): Promise<Run> {
   profile.timed = { size: FULL_SIZE, workMs: profile.workMs };
   learnPipeline(search, batch);
   profile.commitsPromptly =
-    conversation.ledger.pipeline.size > 0 && (await rig.until(() => conversation.isAllCommitted, STEP_MS));
+    conversation.consumption.pipeline.size > 0 && (await rig.until(() => conversation.isAllCommitted, STEP_MS));
   conversation.interceptors.delete(record);
   learnHabits(search, batch, calls);
   rig.deadLetters.isBaseline = false;
@@ -191,12 +191,12 @@ function workMsOf({ rig }: Search, { completeAtMs }: Settled): number {
 
 /** The topics that the service both writes and reads without faults, as between the services of a saga. */
 function learnPipeline({ rig }: Search, batch: readonly Message[]): void {
-  const { ledger, traits } = rig.conversation;
+  const { consumption, traits } = rig.conversation;
   for (const { topic } of batch.flatMap(({ places }) => places)) {
     const isRouted =
       batch.filter(({ places }) => places.some((each) => each.topic === topic)).length > batch.length / 2;
     if (isRouted && traits.fetchedTopics.has(topic) && !isChangelog(topic) && !rig.deadLetters.has(topic))
-      ledger.pipeline.add(topic);
+      consumption.pipeline.add(topic);
   }
 }
 

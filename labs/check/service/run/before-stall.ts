@@ -15,7 +15,7 @@ export function beforeStall({ conversation }: Rig, batches: readonly Observed[])
   const hasCommitted = messages.some((each) => conversation.isCommitted(each));
   const isFinished = (each: Message): boolean =>
     each.deadLetter === undefined && (hasCommitted ? conversation.isCommitted(each) : isStarted(each));
-  if (conversation.ledger.inputs.size === 0 || messages.every(isStarted) || !messages.some(isFinished))
+  if (conversation.consumption.inputs.size === 0 || messages.every(isStarted) || !messages.some(isFinished))
     return undefined;
   const kept = batches
     .map((batch) => ({ ...batch, subjects: batch.subjects.filter(isFinished) }))

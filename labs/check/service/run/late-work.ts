@@ -27,7 +27,7 @@ export function watchForLateWork({ rig, feed }: Search): void {
   const known = new Set(feed.sent.flatMap((each) => stepsOf(each, rig)));
   // A redelivered message may take another path through the handler.
   conversation.observers.add((event) => {
-    if (event.type === 'delivered' && conversation.ledger.inputs.has(event.source))
+    if (event.type === 'delivered' && conversation.consumption.inputs.has(event.source))
       for (const { id } of event.records) learned.delete(id);
   });
   const isNew = (step: string): boolean => !known.has(step);

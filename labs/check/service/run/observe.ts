@@ -50,18 +50,18 @@ export function readOf(
 
 function stateOf(message: Message, readings: Readings, rig: Rig, setAside?: Readings): MessageState {
   const { conversation } = rig;
-  const { ledger } = conversation;
+  const { consumption } = conversation;
   const { id, key, seenAtMs, isAcknowledged, hasFailedCall, isPoison, isAborted, deadLetter } = message;
-  const inputs = message.places.filter(({ topic }) => ledger.inputs.has(topic));
+  const inputs = message.places.filter(({ topic }) => consumption.inputs.has(topic));
   const mayBeMissing =
     readings.shortfall?.withHeld || [readings, setAside].some((each) => each && lacksEffect(message, each, rig));
   return {
     ...{ id, key, lane: message.partition, seenAtMs, isAcknowledged, hasFailedCall, isPoison, isAborted },
     places: inputs.map(slotOf),
     isEarlier: !conversation.batch.has(message),
-    needsCommit: ledger.duePlaces(message).length > 0,
+    needsCommit: consumption.duePlaces(message).length > 0,
     isCommitted: conversation.isCommitted(message),
-    isInputCommitted: inputs.every((place) => ledger.isPast(place)),
+    isInputCommitted: inputs.every((place) => consumption.isPast(place)),
     isForwarded: message.forwardedTo.size > 0,
     isInBroker: message.places.length > 0,
     isInRetryTopic: isInRetryTopic(message, rig),

@@ -276,8 +276,8 @@ export async function recover(search: Search): Promise<void> {
   const { rig, feed, profile } = search;
   for (const instance of rig.running) instance.kill();
   await rig.until(() => rig.instances.length === 0, START_MS_MAX);
-  const { ledger } = rig.conversation;
-  const pastIn = ({ places }: Message): number => places.filter((each) => ledger.isPast(each)).length;
+  const { consumption } = rig.conversation;
+  const pastIn = ({ places }: Message): number => places.filter((each) => consumption.isPast(each)).length;
   const before = feed.sent.map(pastIn);
   await rig.reset();
   await feed.source.skipBacklog();

@@ -245,5 +245,5 @@ export function withReads(
 
 /** Whether every message has been fetched or committed. */
 export function isCaughtUp({ conversation, running }: Rig): boolean {
-  return conversation.ledger.isCaughtUp(running);
+  return conversation.consumption.isCaughtUp(running);
 }

@@ -37,9 +37,9 @@ interface Burst {
 }
 
 export function outputTopicsOf(rig: Rig): string[] {
-  const { ledger, traits } = rig.conversation;
+  const { consumption, traits } = rig.conversation;
   return [...traits.producedTopics].filter(
-    (topic) => !ledger.inputs.has(topic) && !rig.deadLetters.has(topic) && !isInternal(topic),
+    (topic) => !consumption.inputs.has(topic) && !rig.deadLetters.has(topic) && !isInternal(topic),
   );
 }
 

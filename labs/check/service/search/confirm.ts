@@ -134,7 +134,7 @@ export async function awaitLateEffects(search: Search, first: Run): Promise<Run>
     sinceMs +
     (lateTimeout !== undefined
       ? lateTimeoutMs
-      : stuckTimeoutMs * (rig.routine.isDeferred && rig.conversation.ledger.inputs.size === 0 ? 0.6 : 0.3));
+      : stuckTimeoutMs * (rig.routine.isDeferred && rig.conversation.consumption.inputs.size === 0 ? 0.6 : 0.3));
   for (;;) {
     await rig.wait(Math.min(READ_INTERVAL_MS_MAX, deadlineMs - rig.now()));
     const isLast = rig.now() >= deadlineMs;

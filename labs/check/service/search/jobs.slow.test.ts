@@ -4,14 +4,14 @@ import { checkOnRigs } from '../check-on-rigs.ts';
 import type { CheckProgress, ServiceCheck } from '../options.ts';
 import type { ServiceResult } from '../result.ts';
 import type { Settings } from '../rig/setup.ts';
-import type { Script } from '../rig/simulated/script.ts';
-import { openSimulatedRig, optionsFor, simulate } from '../rig/simulated/simulate.ts';
-import { charge, chargeAgain, consuming, retry, subscribing } from '../rig/simulated/test/parts.ts';
-import { VirtualClock } from '../rig/simulated/virtual-clock.ts';
 import { HistoryCollector } from '../saved/collector.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
 import { settingsOfJobs } from '../setup/jobs.ts';
 import { settingsOf } from '../setup/settings.ts';
+import type { Script } from '../simulation/script.ts';
+import { openSimulatedRig, optionsFor, simulate } from '../simulation/simulate.ts';
+import { charge, chargeAgain, consuming, retry, subscribing } from '../simulation/test/parts.ts';
+import { VirtualClock } from '../simulation/virtual-clock.ts';
 
 // A slow handler gets small backlogs, which are most of the CPU time of a simulated check.
 const slowly: typeof charge = (service, order) => charge(service, order).then(() => service.sleep(200));

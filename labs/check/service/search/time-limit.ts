@@ -28,7 +28,7 @@ export function awaitedBy({ rig, feed }: Job): string {
   const untouched = batch.filter((each) => !isHandled(each, rig));
   if (untouched.length > 0) return `${service} to process ${listed(untouched)}`;
   const open = batch.filter(
-    (each) => conversation.ledger.duePlaces(each).length > 0 && !conversation.isCommitted(each),
+    (each) => conversation.consumption.duePlaces(each).length > 0 && !conversation.isCommitted(each),
   );
   if (open.length > 0)
     return `${service} to ${rig.supports('acknowledgements') ? 'acknowledge' : 'commit'} ${listed(open)}`;

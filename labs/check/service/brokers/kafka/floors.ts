@@ -6,7 +6,7 @@
  * fetch what the new owner has committed.
  */
 
-import type { Placed } from '../../rig/ledger.ts';
+import type { Placed } from '../../rig/consumption.ts';
 import type { Offsets } from '../../rig/offsets.ts';
 import { laneOf, type Place } from '../../rig/place.ts';
 

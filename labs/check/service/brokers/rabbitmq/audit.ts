@@ -1,4 +1,4 @@
-/** Compares the ledger with the lengths of the real queues, which is all that AMQP tells without taking a message. */
+/** Compares the model of the queues with the lengths of the real queues, which is all that AMQP tells without taking a message. */
 
 import type { Conversation } from '../../rig/conversation.ts';
 import { RETRY_MS, SHORT_HOLD_MS, TIMER_MS } from '../../timing.ts';

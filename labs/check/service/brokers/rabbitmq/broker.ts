@@ -62,7 +62,7 @@ export class RabbitMq implements Broker {
     this.#server = 'restart' in place ? place : undefined;
     this.#stop = place.stop;
     this.host = new VirtualHost(place, conversation, this.#policyQueue);
-    conversation.ledger = this.host.queues;
+    conversation.consumption = this.host.queues;
     if (settings.queue !== undefined && settings.send === undefined) this.host.queues.addInput(settings.queue);
   }
 

@@ -44,7 +44,7 @@ export class QueueInput implements Input {
 
   async #publish(queues: readonly string[], items: readonly OwnedRecord[]): Promise<void> {
     const { conversation } = this.#rig;
-    const { queues: ledger, admin } = this.#host;
+    const { queues: consumption, admin } = this.#host;
     const exchange = await this.#exchangeFor(queues, items);
     const outgoing: Outgoing[] = [];
     for (const item of items) outgoing.push(await this.#encode(item, exchange ?? '', queues[0] ?? ''));
@@ -60,19 +60,19 @@ export class QueueInput implements Input {
         ttlMs: undefined,
         isPersistent: true,
       };
-      for (const queue of queues) ledger.addInput(queue);
-      const placed = queues.length > 0 ? queues : [[...ledger.inputs].at(-1)!.replace(/^queue /, '')];
-      const own = placed.map((queue) => ledger.place(message, queue, envelope));
-      for (const records of ledger.recordsOf(own))
+      for (const queue of queues) consumption.addInput(queue);
+      const placed = queues.length > 0 ? queues : [[...consumption.inputs].at(-1)!.replace(/^queue /, '')];
+      const own = placed.map((queue) => consumption.place(message, queue, envelope));
+      for (const records of consumption.recordsOf(own))
         conversation.note(RABBITMQ, { type: 'stored', ...records, isCopy: this.#written.has(record) });
       this.#written.add(record);
       return own;
     });
-    if (exchange === undefined) ledger.remove(copies.flat(), 'no-queue');
+    if (exchange === undefined) consumption.remove(copies.flat(), 'no-queue');
     const accepted = exchange === undefined ? [] : await admin.publish(outgoing).catch(cannotPublish);
     items.forEach(({ message }, at) => {
       // A full queue can reject a message, which its publisher then knows.
-      if (accepted[at] === false) for (const copy of copies[at]!) ledger.forget(copy);
+      if (accepted[at] === false) for (const copy of copies[at]!) consumption.forget(copy);
       else message.isAcknowledged = true;
     });
   }

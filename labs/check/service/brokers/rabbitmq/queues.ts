@@ -6,9 +6,9 @@
  */
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
 import type { Acknowledgement, Departure, Records } from '../../judge/history.ts';
+import type { Consumption, Placed } from '../../rig/consumption.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
-import type { Ledger, Placed } from '../../rig/ledger.ts';
 import type { Message } from '../../rig/messages.ts';
 import { laneOf, type Place } from '../../rig/place.ts';
 import type { Route, Topology } from './topology.ts';
@@ -42,7 +42,7 @@ const LIMITS: readonly Departure[] = ['expired', 'delivery-limit', 'overflow'];
 /** Since RabbitMQ 4.0. */
 export const DEFAULT_DELIVERY_LIMIT = 20;
 
-export class Queues implements Ledger {
+export class Queues implements Consumption {
   readonly inputs = new Set<string>();
   readonly pipeline = new Set<string>();
   /** By destination, what the service has published and what RabbitMQ has dead-lettered, in order. */

@@ -1,0 +1,28 @@
+/** The simulated broker as queues with acknowledgements. RabbitMQ's adapter runs on it unchanged. */
+import { GUEST } from '../../brokers/rabbitmq/address.ts';
+import { RabbitMq } from '../../brokers/rabbitmq/broker.ts';
+import type { Network } from '../../network.ts';
+import type { Broker } from '../../rig/broker.ts';
+import type { Conversation } from '../../rig/conversation.ts';
+import type { Settings } from '../../rig/setup.ts';
+import { adminConnection } from './admin.ts';
+import { Queues } from './queues.ts';
+import { ServerConnection } from './server.ts';
+
+const RESTART_MS = 5000;
+
+export async function openQueueBroker(
+  settings: Settings,
+  conversation: Conversation,
+  network: Network,
+): Promise<Broker> {
+  const queues = new Queues();
+  const { port, close } = await network.listen((socket) => new ServerConnection(socket, queues));
+  return new RabbitMq(settings, conversation, {
+    address: { ...GUEST, host: '127.0.0.1', port },
+    network,
+    dial: async () => adminConnection(queues),
+    restart: () => conversation.clock.sleep(RESTART_MS).then(() => queues.restart()),
+    stop: async () => close(),
+  });
+}
