@@ -10,6 +10,8 @@ const LISTED = /^export (?:type )?\{([^}]*)\}/gm;
 const COMMENT = /\/\*\*[\s\S]*?\*\/|^\s*\/\/.*/gm;
 /** The types of release 3f08882 that no other file names. `exports-3f08882.txt` has only the runtime exports. */
 const RELEASED_TYPES: Readonly<Record<string, readonly string[]>> = {
+  'deprecated/confirm.ts': ['Confirmed'],
+  'deprecated/settle.ts': ['Settled'],
   'deprecated/effects.ts': ['Effect', 'EffectSource'],
   'deprecated/judge.ts': ['Sighting'],
   'deprecated/launch.ts': ['Surroundings'],

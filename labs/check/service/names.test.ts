@@ -69,7 +69,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         text: /'(denied|leader-change|unroutable|poison|tombstone|add-partition|aborted)'/g,
       },
       { why: 'A broker warns of what its own fault would show', files: /^brokers\//, text: /'broker-restart'/g },
-      { why: 'A wait can leave held messages', files: /^(run\/settle|saved\/structure)/, text: /'leave'/g },
+      { why: 'A wait can leave held messages', files: /^(run\/(wait|baseline)|saved\/structure)/, text: /'leave'/g },
       { why: 'It asks which faults a saved check had', files: /^saved\/choices/, text: /'duplicate'/g },
       {
         why: 'An option and a duration',

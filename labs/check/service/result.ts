@@ -147,6 +147,12 @@ export interface RetryPolicy {
   readonly outcome: 'retrying' | 'dropped' | 'dead-lettered' | 'exits' | 'rejected' | 'acknowledged';
 }
 
+/** A message that still lacked effects when the search ended. It may be lost, or only late. */
+export interface OverdueMessage {
+  readonly id: string;
+  readonly effects: readonly string[];
+}
+
 /** What became of an entry of `accept`. */
 export interface AcceptResult extends AcceptEntry {
   /** `gone` means that a complete check did not see it. A check that tried only some faults gives `not-seen`. */
@@ -198,7 +204,7 @@ export interface ServiceResult {
     /** The longest time for which one instance ran. Work on a slower timer may not have been seen. */
     readonly uptimeSeconds?: number;
     readonly backlogMessages: number;
-    /** How long mqlab waited at the end for messages in an outbox or a retry topic. */
+    /** The longest wait for messages in an outbox or a retry topic. */
     readonly lateSeconds: number;
     /** Absent without `soak`. */
     readonly soakSeconds?: number;
@@ -232,6 +238,8 @@ export interface ServiceResult {
   readonly output?: readonly string[];
   /** Set if Ctrl-C or another signal ended the search. */
   readonly isInterrupted?: true;
+  /** About 100 at most. Absent if there is none, and in a pass. */
+  readonly overdue?: readonly OverdueMessage[];
   readonly runs: readonly TriedFault[];
   /** The request behind each point in a dependency, where it is readable. */
   readonly points: Readonly<Record<string, string>>;

@@ -54,6 +54,7 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
     verdict: b.verdict,
     reason: b.reason,
     ...(b.isInterrupted && { isInterrupted: true, reasonId: b.reasonId }),
+    ...(b.overdue && { overdue: b.overdue }),
     violations: b.violations,
     accepted: (a.accepted ?? []).map((each, at) => (b.accepted?.[at]?.status === 'occurred' ? b.accepted[at] : each)),
     warnings: distinct([...a.warnings, ...b.warnings], ({ text }) => text),

@@ -31,8 +31,6 @@ export const MEMBER_SILENCE_MS = 3200;
 export const CONSUMER_SILENCE_MS = 4000;
 /** Longer than the usual interval of a flush, an outbox poll or an automatic commit. */
 export const TIMER_MS = 6200;
-/** After this time, a relay with the usual interval of 5 s has polled once. */
-export const FIRST_POLL_MS = 5400;
 /** The writes within this time count as one beat of a timer. It is a little less than the usual interval of 1 s. */
 export const BURST_MS = 850;
 /** A client is backing off if a brief fault takes longer than this. */
@@ -92,8 +90,6 @@ export const JOIN_MS_MAX = 20_000;
 export const SILENCE_MS_MAX = 30_000;
 /** A timer of the service, such as its session timeout. A longer `--late-timeout` raises this. */
 export const OWN_TIMER_MS_MAX = 90_000;
-/** A run waits no longer than this for a message that is held. */
-export const HELD_GRACE_MS_MAX = 2000;
 
 // The rig and the search.
 

@@ -15,6 +15,16 @@ export const GENERAL_RULES = {
     'Unknown. The steps that mqlab observed support none of the usual causes.',
     "Replay the fault, and follow the message through the steps and the service's log to where it was last seen.",
   ],
+  race: [
+    'lost',
+    'Messages that came one at a time had all of their effects, but messages that came together did not. Their handlers may overwrite shared state, or give up after a conflict.',
+    'Change a shared row in one atomic statement or under a lock, and keep no per-message state in shared variables. If an optimistic lock fails, roll back and run that transaction again.',
+  ],
+  'stale-checkpoint': [
+    'consume-once',
+    'The service had finished the message before it stopped cleanly, but the next instance sent it again. The saved position was before that message.',
+    'Save the position after the last finished message, not the one at its start. If you save it on a timer, also save it on SIGTERM.',
+  ],
   erased: [
     'lost',
     'The write succeeded, but a new instance then dropped or emptied tables, as a schema script does that runs at every start.',

@@ -2,7 +2,7 @@ import { type Sighting, sightingsOf } from '../judge/sightings.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { historyOf, promisesOf } from '../run/case.ts';
-import type { Settled } from '../run/settle.ts';
+import type { Settled } from '../run/wait.ts';
 
 export type { Sighting };
 

@@ -125,6 +125,11 @@ export async function retire(search: Search, instance: Instance, when: When = { 
   await stopGracefully(search, instance, { type: 'signaled', signal: 'SIGTERM', when });
 }
 
+/** The next run then has new instances. It replaces those of a stuck service by itself. */
+export async function retireAll(search: Search): Promise<void> {
+  if (!search.profile.isBlocked) for (const instance of search.rig.running) await retire(search, instance);
+}
+
 /** Leaves the newest `count` instances of a service running. */
 export async function retireOlder(search: Search, service: string, count = 1): Promise<void> {
   for (const older of search.rig.runningOf(service).slice(0, -count)) await retire(search, older);

@@ -1,6 +1,8 @@
 /** What the search knows about the service's behavior. Faults choose their points and their waits from it. */
+
 import { isPublish, isToBroker } from '../broker-terms.ts';
 import type { History } from '../judge/history.ts';
+import { EMPTY_LEDGER, type Ledger } from '../judge/ledger.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { ViolationKind, Warning } from '../result.ts';
 import type { Call } from '../rig/conversation.ts';
@@ -65,8 +67,8 @@ export interface Profile {
   hasLongTimer?: boolean;
   /** By service: why two instances cannot run together, once that has been seen. */
   singleInstance: Map<string, { readonly reason: string; readonly isFenced: boolean }>;
-  /** False while a loss is repeated: its first run has shown that waiting for an outbox does not help. */
-  waitsForHeld: boolean;
+  /** Where the unfinished messages stood at the latest read. */
+  ledger: Ledger;
   /** The last run ended with the service stuck, so the next one must clear it first. */
   isBlocked: boolean;
   /** The messages that mqlab has skipped or reset after a stall. They cannot be judged. */
@@ -95,8 +97,10 @@ export interface Profile {
   overlooked?: readonly ViolationKind[];
   /** The scenario that is replayed comes from a search without crashes. */
   isGraceful?: boolean | undefined;
-  /** Set if the service continues its work on finished messages: the steps that each message must reach. */
-  lateSteps?: readonly string[];
+  /** The service continues its work on finished messages, on a slow timer. */
+  hasLateWork?: boolean;
+  /** Messages that came one at a time had all of their effects. */
+  hasReference?: boolean;
   /** The longest delay of deferred work. With `--send`, how many messages were awaited, and whether records lack ids. */
   readonly relay: { awaited: number; delayMs: number; isAnonymous: boolean };
   /** The longest outage of anything, that of the broker, and the largest backlog so far. */
@@ -127,7 +131,7 @@ export function initialProfile(stuckMs: number): Profile {
     lossGraceMs: stuckMs / 2,
     stuckMs,
     singleInstance: new Map(),
-    waitsForHeld: true,
+    ledger: EMPTY_LEDGER,
     isBlocked: false,
     discarded: new Set(),
     badRecords: new Set(),

@@ -10,7 +10,7 @@
 import { groupBy } from '../group-by.ts';
 import { readingsIn } from './deviations.ts';
 import { type Disturbances, disturbancesIn, hasFailed } from './disturbances.ts';
-import { type CallEvent, destinationOf, isAnonymous, shapeOf } from './failed-calls.ts';
+import { isAnonymous, stepOf } from './failed-calls.ts';
 import { eventsOf, finalReadOf, type History, type MessageState, scenarioOf } from './history.ts';
 import type { Sighting } from './sightings.ts';
 import { TOLERANCE } from './tally.ts';
@@ -23,6 +23,7 @@ export type AvoidableCause =
   | 'repeated-work'
   | 'needless-redelivery'
   | 'uncommitted-on-shutdown'
+  | 'stale-checkpoint'
   | 'never-commits'
   | 'off-by-one'
   | 'poll-interval';
@@ -41,13 +42,10 @@ export interface Avoidable {
 
 interface Facts extends Disturbances {
   readonly scenario: ReturnType<typeof scenarioOf>;
-  /** The service keeps work elsewhere after it has acknowledged a message, and can repeat it from there. */
-  readonly isDeferred: boolean;
+  /** When the service had finished all of its work, and was about to be restarted. */
+  readonly idleAtMs: number | undefined;
   readonly hasOneReader: boolean;
 }
-
-/** The start of a statement identifies it, whatever the size of its batch. */
-const STEP_CHARACTERS = 24;
 
 export function avoidableIn(history: History): Avoidable[] {
   const identical = eventsOf(history, 'identical').flatMap(({ effect: name, ids, times }) =>
@@ -61,10 +59,11 @@ export function avoidableIn(history: History): Avoidable[] {
   const facts: Facts = {
     ...disturbancesIn(history),
     scenario,
-    isDeferred:
-      habits.isProducer || setup.services > 1 || read.service.routine.isDeferred || read.service.polled?.length > 0,
+    idleAtMs: eventsOf(history, 'fault').find(({ label }) => label === 'idle')?.atMs,
     hasOneReader: [...acknowledgements.values()].every((own) => own.every(({ group }) => group === own[0]!.group)),
   };
+  const { routine, polled } = read.service;
+  const defersAny = habits.isProducer || setup.services > 1 || routine.isDeferred || polled?.length > 0;
   const trails = trailsIn(history);
   const states = new Map(read.messages.map((each) => [each.id, each]));
   const duplicates = duplicatesIn(history);
@@ -79,7 +78,8 @@ export function avoidableIn(history: History): Avoidable[] {
     // A sum, or records that differ in size, do not show which message was repeated. Its redelivery does.
     const isVague = effect === undefined || setup.hasVariedInput === true;
     if ((effect === undefined && !isInSum) || (isVague && trail.redeliveries.length === 0)) return [];
-    const cause = state.isEarlier ? causeOfEarlier(trail, facts) : causeOf(trail, facts);
+    const isDeferred = defersAny && (state.hasFailedCall === true || !repeatsOnly(routine.inline ?? [], trail));
+    const cause = state.isEarlier ? causeOfEarlier(trail, isDeferred) : causeOf(trail, facts, isDeferred);
     return cause === undefined ? [] : [{ cause, id, effect }];
   });
   return [...identical, ...found];
@@ -155,31 +155,40 @@ function rewindOf(
   });
 }
 
+/** A service keeps the work of its other steps elsewhere after it has acknowledged a message, and can repeat it from there. */
+function repeatsOnly(inline: readonly string[], { calls, repeats }: Trail): boolean {
+  const steps = calls.filter((each) => !isAnonymous(each)).map(stepOf);
+  const repeated = [...steps.filter((step, at) => steps.indexOf(step) < at), ...repeats.map(stepOf)];
+  return repeated.length > 0 && repeated.every((step) => inline.includes(step));
+}
+
 /** A message of an earlier run may be redelivered because of a failure that this history does not have. */
-function causeOfEarlier({ deliveries, acknowledgements, repeats }: Trail, facts: Facts): AvoidableCause | undefined {
-  const isFromMemory = deliveries.length + acknowledgements.length === 0 && repeats.length > 0 && !facts.isDeferred;
+function causeOfEarlier(
+  { deliveries, acknowledgements, repeats }: Trail,
+  isDeferred: boolean,
+): AvoidableCause | undefined {
+  const isFromMemory = deliveries.length + acknowledgements.length === 0 && repeats.length > 0 && !isDeferred;
   return isFromMemory ? 'repeated-after-commit' : undefined;
 }
 
-function causeOf(trail: Trail, facts: Facts): AvoidableCause | undefined {
+function causeOf(trail: Trail, facts: Facts, isDeferred: boolean): AvoidableCause | undefined {
   const { redeliveries, calls } = trail;
   const { habits, fault } = facts.scenario;
   const isRedelivered = redeliveries.length > 0;
   if (calls.some(hasFailed)) return undefined;
-  if (!isRedelivered && !facts.isDeferred && isRepeatedAfterCommit(trail, facts)) return 'repeated-after-commit';
+  if (!isRedelivered && !isDeferred && isRepeatedAfterCommit(trail, facts)) return 'repeated-after-commit';
   if (facts.failureAtMs < Infinity) return undefined;
   if (isRedelivered && isLeftByShutdown(trail, facts))
     return habits.commitsOneShort ? 'off-by-one' : 'uncommitted-on-shutdown';
-  if (facts.hasMembershipChanged && (isRedelivered || facts.isDeferred))
+  const { idleAtMs = Infinity } = facts;
+  const isResent = calls.some((each) => !isAnonymous(each) && each.atMs > idleAtMs) && isFinishedBy(idleAtMs, trail);
+  if (isResent && !isRedelivered) return 'stale-checkpoint';
+  if (facts.hasMembershipChanged && (isRedelivered || isDeferred))
     return fault.kinds.includes('backlog') && facts.evicted.has(trail.deliveries[0]?.process ?? '')
       ? 'poll-interval'
       : undefined;
   const isWorkedBefore = calls.length === 0 || calls[0]!.atMs <= (redeliveries.at(-1)?.atMs ?? 0);
   return isRedelivered && facts.hasOneReader && isWorkedBefore ? 'needless-redelivery' : 'repeated-work';
-}
-
-function stepOf(call: CallEvent): string {
-  return `${destinationOf(call)} ${call.type === 'request' ? shapeOf(call.label).slice(0, STEP_CHARACTERS) : ''}`;
 }
 
 /** Whether the calls after a moment only repeat steps that were complete by then. */

@@ -8,7 +8,7 @@ import { isErased, isLocated, overwrittenIn } from './erasure.ts';
 import { failedOnlyInside200, isAnonymous, isConflict, shapeOf, unnoticedWriteOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
-import { unfinishedOf } from './progress.ts';
+import { ledgerOf } from './ledger.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
@@ -66,6 +66,7 @@ export type Cause =
   | 'unawaited-failure'
   | 'unawaited-produce'
   | 'failed-produce'
+  | 'race'
   | 'skipped'
   | 'unfetched'
   | 'dropped-poll'
@@ -300,7 +301,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isBlocked: blocker !== undefined,
     isRepeating: history.filter((each) => isWork(each, id)).length > 1,
     isTriedOnce: !isRefused && eventsOf(history, 'failed').filter(({ ids }) => ids.includes(id)).length === 1,
-    isLeftBehind: unfinishedOf(history).stuck.get(id)?.isOvertaken === true,
+    isLeftBehind: ledgerOf(history).entries.get(id)?.stall?.isOvertaken === true,
     isPolling:
       effects.some((each) => each.kind !== 'total' && !each.byId[id]?.times) && polls(history.slice(since + 1), id),
   };
@@ -358,6 +359,7 @@ function lostByConsumer(facts: Facts): Cause {
   if (has(FAILURES) && !isStarted && exits === 0 && !facts.isKilled)
     return facts.isCommitted ? 'dropped-poll' : 'passed-uncommitted';
   if (facts.isRedelivered && facts.mayHaveMarked && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
+  if (facts.isFaultless && facts.hasReference && facts.isConsumed && (has(['none']) || isStarted)) return 'race';
   if (facts.isFaultless) return has(['backlog']) && !facts.isConsumed ? 'unfetched' : 'skipped';
   // Each of the other causes is a commit.
   if (!facts.isCommitted) return 'passed-uncommitted';

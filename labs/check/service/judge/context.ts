@@ -50,6 +50,8 @@ export interface Habits {
   readonly neverCommits?: boolean;
   /** It asks the broker for committed records only. */
   readonly readsCommitted?: boolean;
+  /** Messages like these had all of their effects when they came one at a time. */
+  readonly hasReference?: boolean;
   readonly hasDatabase: boolean;
   /** It has a database whose requests mqlab does not see, such as SQLite. */
   readonly hasHiddenStore?: boolean;
@@ -84,6 +86,8 @@ export interface Routine {
   readonly isTwoPhase: boolean;
   /** It does its work after it has committed or acknowledged the message. */
   readonly isDeferred: boolean;
+  /** The steps that their service does only before its own commit. Absent in earlier releases. */
+  readonly inline?: readonly string[];
   /** Its last step is to send the message to Kafka or over HTTP. */
   readonly endsInOutput: boolean;
   /** The write by which it lets go of a message, such as marking an outbox row as sent. */
@@ -104,6 +108,8 @@ export interface ServiceState {
   readonly tracksOutput: boolean;
   /** When an instance last became ready. With two instances, one may have no partition. */
   readonly readyAtMs: number;
+  /** When the latest fault ended. Absent in earlier releases. */
+  readonly healedAtMs?: number;
 }
 
 /** A wait for the service to finish a batch. */
@@ -153,7 +159,7 @@ export interface Limits {
   /** The time for the work after a delivery, and for the commit after that. */
   readonly workMs: number;
   readonly commitMs: number;
-  /** A message that may be held is awaited, left to the final read, or treated like any other. */
+  /** A message that may be held is awaited, left to a later wait, or treated like any other. */
   readonly held: 'await' | 'leave' | 'ignore';
   /** The service acknowledges each message by itself, so one that stays unacknowledged holds a prefetch slot. */
   readonly awaitsAcknowledgements?: boolean;
@@ -163,9 +169,9 @@ export interface Limits {
   readonly ignoresTotals: boolean;
 }
 
-/** The wait at the end of a search, for messages that were missing when their run ended. */
-export interface FinalWait {
-  readonly kind: 'final';
+/** A wait without faults, for messages that were missing when their run ended, or (`again`) that had looked lost. */
+export interface LateWait {
+  readonly kind: 'final' | 'again';
   readonly ids: readonly string[];
   readonly beganAtMs: number;
   readonly limits: Pick<Limits, 'graceMs' | 'lateMs'>;
@@ -174,7 +180,7 @@ export interface FinalWait {
 /** What mqlab was waiting for when it read the effects. */
 export type Wait =
   | BatchWait
-  | FinalWait
+  | LateWait
   /** Messages that were written before the first start, or that had looked lost. */
   | { readonly kind: 'start' | 'again'; readonly ids: readonly string[] }
   /** The latest of a series of probes. Each replaced one that had failed. */

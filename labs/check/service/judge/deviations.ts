@@ -3,7 +3,7 @@
  * set aside. `evidence.ts` follows these deviations through a search.
  */
 import { type EffectReading, eventsOf, type History, type Read, scenarioOf } from './history.ts';
-import { unfinishedOf } from './progress.ts';
+import { idsWith, ledgerOf } from './ledger.ts';
 import { type Finding, violationsOf } from './verdict.ts';
 
 /** The latest reading of each effect. A read that is appended to a run later does not have all of them. */
@@ -16,7 +16,7 @@ export function readingsIn(history: History): EffectReading[] {
 export function concluded(history: History): History {
   const last = eventsOf(history, 'read').at(-1)!;
   // What waits behind a stalled message is a part of that stall.
-  const isStalled = unfinishedOf(history).stuck.size > 0;
+  const isStalled = idsWith('stuck', ledgerOf(history)).length > 0;
   const read: Read = {
     ...last,
     messages: last.messages.map((each) => (isStalled ? each : { ...each, isInputCommitted: true })),

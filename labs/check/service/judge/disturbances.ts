@@ -15,7 +15,7 @@ export interface Disturbances {
 }
 
 const MEMBERSHIP = ['SIGTERM', 'stopped', 'joins'];
-const LOAD = ['backlog', 'normal traffic', 'downtime', 'copies'];
+const LOAD = ['backlog', 'normal traffic', 'downtime', 'idle', 'copies'];
 
 /** Whether the service got an error or no response. A conflict only shows that the work had been done. */
 export function hasFailed(call: CallEvent): boolean {

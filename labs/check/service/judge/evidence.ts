@@ -9,7 +9,7 @@
  */
 import type { ViolationKind } from '../result.ts';
 import { type Acceptance, hasEffects, isAccepted } from './accepted.ts';
-import type { FinalWait } from './context.ts';
+import type { LateWait } from './context.ts';
 import { concluded, effectFindingsIn, isAlike, readingsIn } from './deviations.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type Read, scenarioOf } from './history.ts';
 import { isAbsence, isMinor, type Sighting, sightingsFrom, sightingsIn, weigh } from './sightings.ts';
@@ -47,11 +47,11 @@ interface Followed {
 export class Evidence {
   /** The effects whose order a run has shown. */
   readonly ordered = new Set<string>();
-  readonly #limits: FinalWait['limits'];
+  readonly #limits: LateWait['limits'];
   readonly #followed: Followed[] = [];
   #runs: { readonly events: History; readonly own: readonly Followed[] }[] = [];
 
-  constructor(limits: FinalWait['limits']) {
+  constructor(limits: LateWait['limits']) {
     this.#limits = limits;
   }
 

@@ -37,6 +37,15 @@ export function shapeOf(label: string): string {
   return label.replace(/[\da-f-]{8,}|\d+/gi, '');
 }
 
+export function serviceOf({ process }: Event): string {
+  return process.replace(/ \d+$/, '');
+}
+
+/** What one service does to one effect. The start of a statement identifies it, whatever the size of its batch. */
+export function stepOf(call: CallEvent): string {
+  return `${serviceOf(call)} ${destinationOf(call)} ${call.type === 'request' ? shapeOf(call.label).slice(0, 24) : ''}`;
+}
+
 /** The moment at which an instance writes a message to a topic that may hold dead letters. */
 interface Handover {
   readonly id: string;
@@ -77,10 +86,10 @@ export function hasOverlap(history: History, to: string): boolean {
 /** An example of a step that was rejected for each of the messages, and never succeeded. */
 export function alwaysRejected(history: History, ids: readonly string[]): CallEvent | undefined {
   // The values of a statement differ between messages.
-  const stepOf = (call: CallEvent): string =>
+  const statementOf = (call: CallEvent): string =>
     `${destinationOf(call)} ${call.type === 'request' ? shapeOf(call.label.replace(/'[^']*('|$)/g, '')) : ''}`;
   const responded = history.filter(isCall).filter(({ outcome }) => outcome !== undefined);
-  return [...groupBy(responded, stepOf).values()].find(
+  return [...groupBy(responded, statementOf).values()].find(
     (calls) =>
       calls.every((each) => isRejected(each) && !isConflict(each)) &&
       (calls.every(isAnonymous)

@@ -6,6 +6,7 @@
 
 import { wordsOf } from '../text/words.ts';
 import type { Routine, Write } from './context.ts';
+import { isAnonymous, isCall, serviceOf, stepOf } from './failed-calls.ts';
 import { covers, type History, type Slot, slotsOf } from './history.ts';
 
 export type { Routine, Write };
@@ -47,18 +48,25 @@ export function routineOf(writes: readonly Write[], outputAtMs: number | null, i
   };
 }
 
-/** With several services or steps: whether a service works on a message when every record of it that was fetched is committed. */
-export function worksAfterCommit(history: History, id: string): boolean {
-  let uncommitted: Slot[] | undefined;
-  return history.some((event) => {
-    if (event.type === 'delivered') {
-      const own = slotsOf(event, [id]);
-      if (own.length > 0) uncommitted = [...(uncommitted ?? []), ...own];
+/** Splits the steps for some messages by whether their service had an uncommitted delivery of the message each time. */
+export function stepsIn(history: History, ids: readonly string[]): Record<'inline' | 'deferred', string[]> {
+  const [all, deferred] = [new Set<string>(), new Set<string>()];
+  for (const id of ids) {
+    const uncommitted = new Map<string, Slot[]>();
+    for (const event of history) {
+      const service = serviceOf(event);
+      const own = uncommitted.get(service) ?? [];
+      if (event.type === 'delivered') uncommitted.set(service, [...own, ...slotsOf(event, [id])]);
+      if (event.type === 'acknowledged')
+        uncommitted.set(
+          service,
+          own.filter((slot) => !covers(event, slot)),
+        );
+      if (isCall(event) && !isAnonymous(event) && event.ids.includes(id))
+        (own.length > 0 ? all : deferred).add(stepOf(event));
     }
-    if (event.type === 'acknowledged') uncommitted = uncommitted?.filter((place) => !covers(event, place));
-    const isWork = event.type === 'published' || (event.type === 'request' && !event.isFollowing);
-    return isWork && event.ids.includes(id) && uncommitted?.length === 0;
-  });
+  }
+  return { inline: [...all].filter((step) => !deferred.has(step)), deferred: [...deferred] };
 }
 
 /** Whether the service has taken a lock for the message that expires. The next instance then has to wait for it. */

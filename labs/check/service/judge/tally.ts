@@ -58,7 +58,22 @@ export function shortfallOf<M extends Subject>(
   return { withHeld: isShort(isDue), withoutHeld: isShort((each) => isDue(each) && !tally.isHeld(each)) };
 }
 
-export function tallyOf({ messages, effects, service }: ReadEvent): Tally<MessageState> {
+/** By name, how much each sum lacks of what all its messages add. */
+export function shortfallsOf({ effects }: Pick<ReadEvent, 'effects'>): Map<string, number> {
+  return new Map(
+    effects.flatMap((sum) => {
+      if (sum.kind !== 'total' || sum.guarantee === 'at-most-once') return [];
+      const deviation = deviationOf(sum, Object.values(sum.amounts), []);
+      return deviation?.kind === 'lost' ? [[sum.name, Math.abs(deviation.expected - sum.actual)] as const] : [];
+    }),
+  );
+}
+
+const tallies = new WeakMap<ReadEvent, Tally<MessageState>>();
+
+export function tallyOf(read: ReadEvent): Tally<MessageState> {
+  if (tallies.has(read)) return tallies.get(read)!;
+  const { messages, effects, service } = read;
   const byId = effects.filter((each) => each.kind !== 'total');
   const sums = effects
     .filter((each) => each.kind === 'total')
@@ -76,5 +91,7 @@ export function tallyOf({ messages, effects, service }: ReadEvent): Tally<Messag
       return mayBeHeld(evidence, service.routine);
     },
   };
-  return { ...tally, shortfall: shortfallOf(sums, messages.filter(tally.isInTotals), tally) };
+  return tallies
+    .set(read, { ...tally, shortfall: shortfallOf(sums, messages.filter(tally.isInTotals), tally) })
+    .get(read)!;
 }

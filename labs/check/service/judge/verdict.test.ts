@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { coverageOf, guaranteesOf, leftOutDoses } from './coverage.ts';
 import type { EffectReading, MessageState } from './history.ts';
-import { mayBeHeld, routineOf, type Write, worksAfterCommit } from './holding.ts';
+import { mayBeHeld, routineOf, stepsIn, type Write } from './holding.ts';
 import { history, keyed, message, stallAt, total } from './test/histories.ts';
 import { deviationsOf, type Promises, violationsOf } from './verdict.ts';
 
@@ -247,5 +247,8 @@ test('work is deferred only if it follows the commit of the service that does it
   const write = { type: 'request', to: 'DB', label: 'INSERT', ids: ['m1'] } as const;
   const saga = [fetch('orders'), produce, commit('orders'), fetch('paid'), write, commit('paid')];
   const outbox = [fetch('orders'), write, commit('orders'), produce, fetch('paid'), commit('paid')];
-  expect([saga, outbox].map((events) => worksAfterCommit(history(events, [], []), 'm1'))).toEqual([false, true]);
+  expect([saga, outbox].map((events) => stepsIn(history(events, [], []), ['m1']))).toEqual([
+    { inline: ['Instance topic paid ', 'Instance DB INSERT'], deferred: [] },
+    { inline: ['Instance DB INSERT'], deferred: ['Instance topic paid '] },
+  ]);
 });

@@ -12,7 +12,7 @@ import { MISSING } from '../stores/effect.ts';
 import { isAccepted } from './accepted.ts';
 import type { Promises } from './context.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type MessageState } from './history.ts';
-import { type JudgedMessage, progressOf, unfinishedOf } from './progress.ts';
+import { idsWith, type JudgedMessage, ledgerOf, messagesOf } from './ledger.ts';
 import { TOLERANCE } from './tally.ts';
 import { deviationOf } from './total.ts';
 
@@ -76,22 +76,13 @@ function findingsOf(history: History, promises: Promises): Finding[] {
 
 /** Every difference from exactly once, including those that the effect's guarantee allows. */
 export function deviationsOf(history: History, promises: Promises = {}): Finding[] {
-  const [messages, { effects }] = [progressOf(history), finalReadOf(history)];
-  const byId = effects.filter((each) => each.kind !== 'total');
-  const timesOf = ({ id }: MessageState): number[] => byId.map((each) => each.byId[id]?.times ?? 0);
-  const isDue = (message: MessageState): boolean =>
-    !isExcused(message) && (message.isAcknowledged || timesOf(message).some((times) => times > 0));
-  const judged = messages.filter(({ isPoison }) => !isPoison);
-  const due = judged.filter(isDue);
+  const [messages, { effects }] = [messagesOf(history), finalReadOf(history)];
+  const due = messages.filter(({ status }) => status !== 'excused');
   return effects.flatMap((effect) => {
     if (effect.kind === 'value') return wrongValues(effect, due, promises, history);
-    if (effect.kind !== 'total') return wrongCounts(effect, judged, due);
+    if (effect.kind !== 'total') return wrongCounts(effect, messages);
     return wrongTotal(effect, due);
   });
-}
-
-function isExcused({ deadLetter, hasFailedCall, isPoison }: MessageState): boolean {
-  return deadLetter !== undefined && (hasFailedCall === true || isPoison === true);
 }
 
 function isForbidden({ kind, effect }: Finding, history: History): boolean {
@@ -108,9 +99,9 @@ function findingOf(kind: ViolationKind, effect: ByIdReading, messages: readonly 
   return ids.length === 0 ? [] : [{ kind, effect: name, ids, actual: byId[ids[0]!]?.actual, expected }];
 }
 
-function wrongCounts(effect: ByIdReading, all: readonly JudgedMessage[], due: readonly JudgedMessage[]): Finding[] {
+function wrongCounts(effect: ByIdReading, all: readonly JudgedMessage[]): Finding[] {
   const timesOf = ({ id }: MessageState): number => effect.byId[id]?.times ?? 0;
-  const lost = due.filter((each) => each.progress === 'passed' && timesOf(each) < 1 - TOLERANCE);
+  const lost = all.filter((each) => each.status === 'lost' && timesOf(each) < 1 - TOLERANCE);
   const duplicated = all.filter((each) => timesOf(each) > 1 + TOLERANCE);
   return [...findingOf('lost', effect, lost), ...findingOf('duplicated', effect, duplicated)];
 }
@@ -122,11 +113,11 @@ function wrongValues(
   { isSequence }: Promises,
   history: History,
 ): Finding[] {
-  const wrong = due.filter(({ id, progress }) => {
+  const wrong = due.filter(({ id, status }) => {
     const applied = effect.byId[id];
     return (
       applied?.times !== 1 &&
-      (progress === 'passed' || (isSequence === true && progress === 'done' && Boolean(applied?.actual)))
+      (status === 'lost' || (isSequence === true && status === 'done' && Boolean(applied?.actual)))
     );
   });
   const endsInFailure = (id: string): boolean => {
@@ -149,7 +140,7 @@ function wrongValues(
 function wrongTotal(effect: EffectReading & { kind: 'total' }, due: readonly JudgedMessage[]): Finding[] {
   const { name, amounts, actual } = effect;
   const counted = due.filter(({ id }) => Object.hasOwn(amounts, id));
-  const required = counted.filter(({ progress }) => progress === 'done' || progress === 'passed');
+  const required = counted.filter(({ status }) => status === 'done' || status === 'lost');
   const requiredIds = new Set(required.map(({ id }) => id));
   const amountsOf = (isRequired: boolean): number[] =>
     Object.entries(amounts).flatMap(([id, amount]) => (requiredIds.has(id) === isRequired ? amount : []));
@@ -159,7 +150,7 @@ function wrongTotal(effect: EffectReading & { kind: 'total' }, due: readonly Jud
     { kind, effect: name, ids, isAnonymous: true, actual: signed(actual), expected: signed(expected) },
   ];
   if (deviation.kind === 'duplicated') return of('duplicated', Object.keys(amounts), deviation.expected);
-  const passed = required.filter(({ progress }) => progress === 'passed').map(({ id }) => id);
+  const passed = required.filter(({ status }) => status === 'lost').map(({ id }) => id);
   return passed.length > 0 ? of('lost', passed, deviation.expected) : [];
 }
 
@@ -185,7 +176,7 @@ function hasApplied(effect: EffectReading, id: string): boolean {
 }
 
 function stalls(history: History): Finding[] {
-  const ids = [...unfinishedOf(history).stuck.keys()];
+  const ids = idsWith('stuck', ledgerOf(history));
   return ids.length === 0 ? [] : [{ kind: 'stuck', effect: null, ids }];
 }
 

@@ -14,9 +14,10 @@ import type { AcceptEntry } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
 import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
 import { expectedOf, judgedEffects, judgedNames } from '../run/accounting.ts';
-import type { Confirmed } from '../search/confirm.ts';
+import { overdueText } from '../search/announcer.ts';
 import { byCopy } from '../search/extent.ts';
 import type { Job } from '../search/job.ts';
+import type { Confirmed } from '../search/repeat.ts';
 import type { FaultSearch } from '../search/search.ts';
 import { hasFaults } from '../setup/accept.ts';
 import { OBSTACLES, type Obstacle } from '../symptom.ts';
@@ -26,7 +27,9 @@ import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './a
 import { clientOf } from './clients.ts';
 import { existingDataOf, firstOffsetLines } from './existing-data.ts';
 import { explained, warningOf } from './explain.ts';
+import { overdueOf, withOverdue } from './overdue.ts';
 import { cutLogLine, storyOf } from './story.ts';
+import { unrepeatedWarningOf } from './unrepeated.ts';
 import { violationLine } from './wording.ts';
 
 const NO_ORDER =
@@ -49,11 +52,12 @@ export function resultOf(
     tokenFor({
       ...fault,
       ...(retiresGracefully(search) && { isGraceful: true }),
-      ...(profile.lateSteps !== undefined && { hasLateWork: true }),
+      ...(profile.hasLateWork && { hasLateWork: true }),
     });
   const violationOf = (confirmed: Confirmed): Violation => {
     const { run, sighting, reproduced, attempts } = confirmed;
-    const job = jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].includes(confirmed));
+    const job =
+      jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].some((each) => each === confirmed));
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
     const findings = [
       ...sighting.findings.map((each) => ({ ...each, under: run.fault.kind })),
@@ -108,6 +112,8 @@ export function resultOf(
   const deadLetters = all(({ feed }) => feed.sent).filter(({ deadLetter }) => deadLetter !== undefined);
   const excludedKinds = kindsOn(settings.brokerDefinition).filter((kind) => !settings.faults.selected.includes(kind));
   const repeatedKeys = sum(({ rig }) => (rig.http?.repeatedKeys ?? 0) + rig.httpRoutes.repeatedKeys);
+  const overdue = overdueOf(jobs);
+  const lateness = overdue.length > 0 ? ` ${overdueText(jobs.flatMap((job) => job.overdue))}, and may be lost.` : '';
   const result: ServiceResult = {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
@@ -124,10 +130,13 @@ export function resultOf(
     deadLetters: deadLetters.length,
     badDeadLetters: deadLetters.filter(({ isPoison, isAborted }) => isPoison && !isAborted).length,
     effects: withRoutineDuplicates(
-      guaranteesOf(
-        judgedEffects(rig).map((each) => expectedOf(each, rig)),
-        [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
-        all(({ examiner }) => examiner.evidence.deviations),
+      withOverdue(
+        guaranteesOf(
+          judgedEffects(rig).map((each) => expectedOf(each, rig)),
+          [...broken, ...excused.map((each) => ({ ...each, isAccepted: !isNew(each) }))],
+          all(({ examiner }) => examiner.evidence.deviations),
+        ),
+        overdue,
       ),
       avoidable.filter(isNew),
     ),
@@ -140,7 +149,7 @@ export function resultOf(
       ...(brokerOutageMs > 0 && { brokerOutageSeconds: secondsOf(brokerOutageMs) }),
       backlogMessages: backlog,
       uptimeSeconds: Math.floor(most((job) => job.rig.uptimeMs) / 1000),
-      lateSeconds: secondsOf(most(({ examiner }) => examiner.lateMs)),
+      lateSeconds: secondsOf(most(({ examiner }) => examiner.overdue.waitedMs)),
       ...(Number.isFinite(pollIntervalMs) && { pollIntervalSeconds: secondsOf(pollIntervalMs) }),
     },
     seconds: secondsOf(totalMs),
@@ -162,7 +171,8 @@ export function resultOf(
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
     client: client?.title ?? null,
     ...(rig.broker.title && { broker: rig.broker.title }),
-    reason: violations.length > 0 || interruption === null ? null : interruption,
+    reason: violations.length > 0 || interruption === null ? null : interruption + lateness,
+    ...(overdue.length > 0 && { overdue }),
     ...(violations.length === 0 && reasonIdOf(search)),
     ...(search.endedBy === 'time-limit' && { hasTimedOut: true, output: search.output! }),
     ...(search.endedBy === 'interrupt' && { isInterrupted: true }),
@@ -193,12 +203,14 @@ export function resultOf(
 }
 
 function warningsOf({ rig, profile, examiner }: Job, client: string | undefined): Warning[] {
-  return profile.warnings.map((each) => {
+  const noted = profile.warnings.map((each) => {
     const advice = each.kind === 'offset-reset' && rig.settings.services.length === 1 && adviceFor(each.kind, client);
-    if (advice) return { ...each, fix: advice.fix };
-    const sighting = examiner.unrepeated.get(each);
-    return sighting === undefined ? each : { ...each, story: storyOf(sighting) };
+    return advice ? { ...each, fix: advice.fix } : each;
   });
+  return [
+    ...noted,
+    ...examiner.unrepeated.map((each) => ({ ...unrepeatedWarningOf(each), story: storyOf(each.sighting) })),
+  ];
 }
 
 function reasonIdOf({ endedBy, interruption, faults }: FaultSearch): Pick<ServiceResult, 'reasonId'> {

@@ -3,7 +3,7 @@
 import { brokerNamed } from '../brokers/list.ts';
 import { isLocated, overwrittenIn } from '../judge/erasure.ts';
 import { brokerIn, eventsOf, finalReadOf, type History } from '../judge/history.ts';
-import { unfinishedOf } from '../judge/progress.ts';
+import { ledgerOf } from '../judge/ledger.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
 import { castOf } from '../rig/broker-facts.ts';
 import type { Voice } from './voice.ts';
@@ -62,7 +62,7 @@ function placeOf(effect: string, voice: Voice): string {
 
 function stallOf({ id, history }: Sighting, { phrases: { outcomes } }: Voice): string {
   const exits = eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length;
-  const { idleMs, isProbe, isOvertaken } = unfinishedOf(history).stuck.get(id)!;
+  const { idleMs, isProbe, isOvertaken } = ledgerOf(history).entries.get(id)!.stall!;
   const seconds = Math.round(idleMs / 1000);
   const { deadLetter } = finalReadOf(history).messages.find((each) => each.id === id) ?? {};
   if (exits >= CRASH_LOOP_EXITS) return outcomes.crashLoop(id, exits);

@@ -46,7 +46,7 @@ export function headline(given: ServiceResult): string {
   const { service, faults, violations } = result;
   if (violations[0] !== undefined) return violationLine(result, violations[0]);
   if (result.verdict === 'inconclusive')
-    return `No violation in ${faults.tried} of ${faults.total} faults. ${result.reason}`;
+    return `${result.overdue ? 'No verdict after' : 'No violation in'} ${faults.tried} of ${faults.total} faults. ${result.reason}`;
   if (result.verdict === 'fail') return `${service} has ${warningsText(result)}, which --strict does not allow`;
   return passLine(result);
 }
@@ -205,6 +205,9 @@ export function groupsOf<T extends EffectRow>(effects: readonly T[]): T[][] {
 
 /** @param isPartial Not every fault was tried. */
 export function rowsOf(effects: readonly EffectRow[], isPartial: boolean): string[][] {
+  // Nothing is called intact while a message is unaccounted for.
+  const hasOverdue = effects.some(({ observed }) => observed.startsWith('overdue'));
+  const soFar = (observed: string): string => (hasOverdue ? 'no verdict' : isPartial ? `${observed} so far` : observed);
   return groupsOf(effects).map(([first, ...others]) => {
     const { name, perMessage, expected, observed } = first!;
     const isRow = others.some((each) => isColumnOf(each.name, name));
@@ -212,7 +215,7 @@ export function rowsOf(effects: readonly EffectRow[], isPartial: boolean): strin
       others.length === 0 ? name : `${name} and ${counted(others.length, isRow ? 'column' : 'more column')}`,
       perMessage,
       expected.replaceAll('-', ' '),
-      isPartial && observed.endsWith(' once') ? `${observed} so far` : observed,
+      observed.endsWith(' once') ? soFar(observed) : observed,
     ];
   });
 }

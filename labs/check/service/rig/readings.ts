@@ -24,6 +24,13 @@ export interface Readings extends ReadonlyMap<EffectSource, Reading> {
   readonly setAside?: Readings;
 }
 
+/** The effects could not be read, so nothing can be said about the run. */
+export class UnreadableError extends Error {}
+
+export function unreadable({ message }: Error): never {
+  throw new UnreadableError(message);
+}
+
 export async function readEffects(rig: Rig): Promise<Readings> {
   const readings = new Map<EffectSource, Reading>();
   await rig.broker.refresh?.();
@@ -57,14 +64,31 @@ async function readSetAside(rig: Rig): Promise<Readings> {
   return Object.assign(readings, { growth });
 }
 
-export async function readingOf(source: EffectSource, { conversation }: Rig): Promise<Reading> {
-  const reading = new Map<Message, (Effect & { position: number })[]>();
+const latest = new WeakMap<EffectSource, { readonly effects: readonly Effect[]; readonly reading: Reading }>();
+
+/** Looks for ids only from the first effect that differs from the previous read. */
+export async function readingOf(source: EffectSource, { conversation: { messages } }: Rig): Promise<Reading> {
   const effects = await source.read().catch((error: Error) => {
     throw new Error(`${source.flag} ${error.message}`);
   });
-  effects.forEach((effect, position) => {
-    for (const message of conversation.messages.in(effect.text)) append(reading, message, { ...effect, position });
-  });
+  const known = latest.get(source) ?? { effects: [], reading: new Map() as Reading };
+  let same = 0;
+  while (same < effects.length && effects[same] === known.effects[same]) same++;
+  if (same === effects.length && same === known.effects.length) return known.reading;
+  const reading = new Map(same === 0 ? [] : known.reading);
+  for (const [message, own] of same < known.effects.length ? reading : []) {
+    if (own[0]!.position >= same) reading.delete(message);
+    else if (own.at(-1)!.position >= same)
+      reading.set(
+        message,
+        own.filter(({ position }) => position < same),
+      );
+  }
+  const added = new Map<Message, (Effect & { position: number })[]>();
+  for (const [at, effect] of effects.slice(same).entries())
+    for (const message of messages.in(effect.text)) append(added, message, { ...effect, position: same + at });
+  for (const [message, own] of added) reading.set(message, reading.get(message)?.concat(own) ?? own);
+  latest.set(source, { effects: [...effects], reading });
   return reading;
 }
 

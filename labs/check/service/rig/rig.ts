@@ -93,6 +93,8 @@ export class Rig implements Surroundings {
   /** With `--send` and no `{port}`: how long the first instance took to accept a message. */
   blindStartMs = 0;
   isFaultActive = false;
+  /** When the latest fault ended. */
+  healedAtMs = 0;
   /** The id of the framework that the service's log shows. */
   #logged: string | undefined;
   /** Why its framework has no handler for mqlab's messages. */
@@ -173,6 +175,11 @@ export class Rig implements Surroundings {
   /** Whether every service has an instance that can take messages. */
   get isUp(): boolean {
     return this.settings.services.every(({ name }) => this.runningOf(name).some(({ isReady }) => isReady));
+  }
+
+  /** Whether every message has been fetched or committed. */
+  get isCaughtUp(): boolean {
+    return this.conversation.consumption.isCaughtUp(this.running);
   }
 
   /** @deprecated Use `broker`. */

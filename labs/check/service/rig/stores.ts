@@ -37,10 +37,14 @@ export class Stores {
   /** The further effects that there would be if `--expect` overruled every guess. */
   overruled: readonly StateEffect[] = [];
   readonly state: State;
+  readonly options: LearnOptions;
   readonly #lens: Lens;
   #learned: (Learned & { readonly batches: readonly Batch[] }) | undefined;
 
-  private constructor(state: State, { messages }: Conversation) {
+  private constructor(state: State, { messages }: Conversation, { expectations, sequence }: Settings) {
+    const named = [...expectations.keys()].map((each) => each.toLowerCase());
+    const isExpected = (name: string): boolean => name !== '*' && named.includes(name.toLowerCase());
+    this.options = { isSequence: sequence !== undefined, isExpected };
     this.state = state;
     this.unread = state.unread;
     this.withoutLogin = state.withoutLogin;
@@ -50,7 +54,8 @@ export class Stores {
   /** @throws CheckSetupError if a store cannot be read. */
   static async open(settings: Settings, conversation: Conversation, machine: Machine): Promise<Stores> {
     const targets = targetsOf(settings, machine).map((each) => ({ ...each, probes: conversation.probes }));
-    return new Stores(await State.open(targets, settings.cwd, conversation.messages, conversation.wire), conversation);
+    const state = await State.open(targets, settings.cwd, conversation.messages, conversation.wire);
+    return new Stores(state, conversation, settings);
   }
 
   /** Including those that are no longer judged. */
@@ -63,7 +68,8 @@ export class Stores {
     return Object.fromEntries(this.effects.map(({ name, store }) => [name, this.state.serverOf(store)?.name]));
   }
 
-  learn(batches: readonly Batch[], options: LearnOptions): Learned {
+  learn(batches: readonly Batch[]): Learned {
+    const { options } = this;
     this.#learned = { ...learn(batches, options), batches };
     const { effects, masked } = this.#learned;
     const isListed = ({ name, collection }: StateEffect): boolean =>
@@ -92,22 +98,20 @@ export class Stores {
 
   sourceOf(effect: StateEffect): EffectSource {
     const { name, perMessage, isBookkeeping, kind, collection } = effect;
-    // Each read covers every message so far.
-    const known = new WeakMap<Write, boolean>();
-    const isOwnTable = (target: string): boolean => isSameTable(this.#lens.generalize(target), collection);
-    const isOwn = (write: Write): boolean =>
-      known.get(write) ?? known.set(write, write.targets.some(isOwnTable)).get(write)!;
+    const isOwn = ({ targets }: Write): boolean =>
+      targets.some((target) => isSameTable(this.#lens.generalize(target), collection));
+    let effects: Effect[] = [];
     const read: EffectSource['read'] = async () => {
       const { byId } = measure(effect, this.latest, this.subjects);
-      const effects: Effect[] = [];
-      for (const { id, writes } of this.subjects) {
-        const found = byId?.get(id);
-        if (found === undefined) continue;
-        const { times, actual } = found;
+      effects = this.subjects.map(({ id, writes }, at): Effect => {
+        const { times, actual, position: stored } = byId!.get(id)!;
+        const known = effects[at]?.applied;
         // Without an order in the store, the order of the writes to it stands in.
-        const position = times > 0 ? (found.position ?? writes.find(isOwn)?.atMs) : undefined;
-        effects.push({ text: id, applied: position === undefined ? { times, actual } : { times, actual, position } });
-      }
+        const position = times > 0 ? (stored ?? known?.position ?? writes.find(isOwn)?.atMs) : undefined;
+        // A read skips the effects that are the same objects as before.
+        if (known?.times === times && known.actual === actual && known.position === position) return effects[at]!;
+        return { text: id, applied: position === undefined ? { times, actual } : { times, actual, position } };
+      });
       return effects;
     };
     return { flag: name, name, perMessage, isBookkeeping, isValue: kind === 'value', read };

@@ -48,6 +48,18 @@ export class Totals {
     return total.value() - (this.#origins.get(total) ?? 0);
   }
 
+  /**
+   * Also counts messages from before the checkpoint.
+   * @param growthOf What they have added to a total. If that is unknown, they count as complete there.
+   */
+  include(messages: readonly Message[], growthOf: (total: Total) => number | undefined): void {
+    for (const message of messages) this.open.add(message);
+    for (const total of this.all) {
+      const growth = growthOf(total) ?? messages.reduce((sum, each) => sum + total.amountOf(each), 0);
+      this.#origins.set(total, this.#origins.get(total)! - growth);
+    }
+  }
+
   /** Starts counting from the latest snapshot. */
   checkpoint(hasEffect: (message: Message) => boolean): void {
     for (const each of this.all) this.#origins.set(each, each.value());

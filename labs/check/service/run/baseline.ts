@@ -8,7 +8,7 @@ import { isChangelog } from '../broker-terms.ts';
 import { COMMIT_WAIT_MS, FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import type { History } from '../judge/history.ts';
-import { routineOf, worksAfterCommit } from '../judge/holding.ts';
+import { routineOf, stepsIn } from '../judge/holding.ts';
 import { NO_FAULT } from '../plan/fault.ts';
 import type { Warning } from '../result.ts';
 import { CheckSetupError } from '../result.ts';
@@ -20,16 +20,15 @@ import { judged } from './case.ts';
 import { effectsError, latenessError } from './explain-setup.ts';
 import { listsCopies, noteIdentical } from './identical.ts';
 import { middlesOf } from './injection.ts';
-import { awaitLateWork } from './late-work.ts';
 import { checkExpectations, learnEffects } from './learn.ts';
 import { awaitRecords, checkMainPath, neverCommits, owesCommit } from './main-path.ts';
 import { idsOf, readOf } from './observe.ts';
 import { pointsIn, redeliveredIn } from './points.ts';
 import { lastOutputOf, markBadRecords, type Run } from './run.ts';
-import { type Settled, Settling } from './settle.ts';
-import { giveBatch, start } from './start.ts';
-import { observeIdleStores } from './stillness.ts';
+import { observeIdleStores } from './snapshots.ts';
+import { firstSizeOf, giveBatch, start } from './start.ts';
 import { noteEarlyOutputs } from './traffic.ts';
+import { awaitMessages, type Settled } from './wait.ts';
 
 export { isWork };
 
@@ -40,7 +39,7 @@ export async function baseline(search: Search): Promise<Run> {
   const { rig, feed, profile } = search;
   const { conversation, settings } = rig;
   const calls: Call[] = [];
-  let bufferMs: number | undefined;
+  let [bufferMs, burstMs]: (number | undefined)[] = [];
   const record: Interceptor = (call) => {
     const { firstDeliveryAtMs } = conversation;
     if (isWork(call) && firstDeliveryAtMs !== null) bufferMs ??= rig.now() - firstDeliveryAtMs;
@@ -60,18 +59,17 @@ export async function baseline(search: Search): Promise<Run> {
   const again = async (): Promise<void> => {
     conversation.beginRun();
     calls.length = 0;
-    bufferMs = undefined;
+    bufferMs = burstMs = undefined;
     batch = await giveBatch(search, FULL_SIZE);
   };
-  if (settings.isAutomatic || settings.sequence !== undefined) {
-    const learned = await learnEffects(search, batch, before);
-    // A violation among these is judged like one in the baseline.
-    if (await hasDeviation(search, learned)) batch = learned;
-    else await again();
+  if (firstSizeOf(rig) === 1) {
+    // A violation among the messages of learning is judged like one in the baseline.
+    [batch, burstMs] = await learnEffects(search, batch[0]!, before);
+    if (batch.length === 0) await again();
   }
   checkExpectations(search);
   let settled = await settle(search, batch);
-  const coldMs = workMsOf(search, settled);
+  const coldMs = burstMs ?? workMsOf(search, settled);
   if (coldMs > settings.stuckTimeoutMs && !feed.source.isLog) throw latenessError(search, batch, coldMs);
   if (
     coldMs > STEP_MS &&
@@ -82,7 +80,7 @@ export async function baseline(search: Search): Promise<Run> {
     await again();
     settled = await settle(search, batch);
   }
-  profile.workMs = Math.max(workMsOf(search, settled), profile.relay.delayMs);
+  profile.workMs = Math.max(burstMs ?? workMsOf(search, settled), profile.relay.delayMs);
   profile.bufferMs = bufferMs ?? 0;
   profile.lossGraceMs = (feed.source.isLog ? 1000 : 2000) + profile.workMs + Math.max(coldMs, profile.workMs);
   profile.timed = { size: FULL_SIZE, workMs: profile.workMs };
@@ -128,25 +126,16 @@ async function awaitAcknowledgement(search: Search, batch: readonly Message[]): 
   if (await rig.until(() => !owesCommit(search), COMMIT_WAIT_MS)) return undefined;
   // Every wait now includes the acknowledgements.
   profile.commitsPromptly = true;
-  const settled = await new Settling(search, batch, null).wait();
+  const settled = await awaitMessages(search, batch, null);
   profile.isBlocked = profile.commitsPromptly = owesCommit(search);
   return profile.isBlocked ? runOf(search, batch, settled) : undefined;
 }
 
 /** Waits for a restarted service to process its messages again. The sums then start from there. */
 async function settleAgain(search: Search, batch: readonly Message[]): Promise<History> {
-  const { history } = runOf(search, batch, await new Settling(search, batch, null).wait());
+  const { history } = runOf(search, batch, await awaitMessages(search, batch, null));
   search.rig.totals.checkpoint(() => true);
   return history;
-}
-
-async function hasDeviation(search: Search, messages: readonly Message[]): Promise<boolean> {
-  const { rig } = search;
-  const readings = [...(await readEffects(rig))];
-  markBadRecords(search, messages, true);
-  return messages.some(
-    (each) => !each.isPoison && readings.some(([source, reading]) => appliedOf(each, source, reading, rig).times !== 1),
-  );
 }
 
 function runOf(search: Search, batch: readonly Message[], settled: Settled): Run {
@@ -161,8 +150,8 @@ function runOf(search: Search, batch: readonly Message[], settled: Settled): Run
 async function settle(search: Search, batch: readonly Message[]): Promise<Settled> {
   const { rig, feed } = search;
   await awaitRecords(search);
-  await awaitLateWork(search, batch);
-  const settled = await new Settling(search, batch, null).wait();
+  // After a reference, a message that is held for longer is overdue, and the search waits for it.
+  const settled = await awaitMessages(search, batch, null, { held: search.profile.hasReference ? 'leave' : 'await' });
   const { readings } = settled;
   const works = (message: Message): boolean =>
     message.deadLetter === undefined &&
@@ -217,9 +206,12 @@ function learnHabits({ rig, feed, profile }: Search, batch: readonly Message[], 
   // A later service or step always follows the commit of an earlier one.
   const isDeferred =
     feed.source.isLog && (rig.settings.services.length > 1 || rig.settings.steps.length > 1)
-      ? worksAfterCommit(rig.conversation.history, id)
+      ? stepsIn(history, [id]).deferred.length > 0
       : declaredAtMs !== null && declaredAtMs < lastAtMs;
-  rig.routine = routineOf(writes, outputAtMs, isDeferred);
+  const { inline, deferred } = stepsIn(history, idsOf(batch));
+  // A poll that leads to no step after the commit can lead to any step.
+  const isKnown = traits.polledDependencies.size === 0 || (deferred.length > 0 && profile.commitsPromptly);
+  rig.routine = { ...routineOf(writes, outputAtMs, isDeferred), inline: isKnown ? inline : [] };
 }
 
 /** A commit on a timer can follow one batch by chance, but not two. */
@@ -228,7 +220,7 @@ async function confirmPromptCommits(search: Search): Promise<void> {
   const round = feed.createRound();
   profile.commitsPromptly = false;
   feed.give(round);
-  await new Settling(search, round, null).wait();
+  await awaitMessages(search, round, null, { held: 'leave' });
   profile.commitsPromptly = await rig.until(() => rig.conversation.isAllCommitted, STEP_MS);
 }
 

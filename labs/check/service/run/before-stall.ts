@@ -1,15 +1,13 @@
 /** If one message ends the consumer, the others still show what a message does. The judge then finds the stall. */
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
-import type { Batch } from '../stores/learn.ts';
-import type { OutputBatch } from './outputs.ts';
-
-type Observed = Omit<Batch, 'subjects'> & OutputBatch;
+import type { Sample } from './sampler.ts';
+import { isHandled } from './traffic.ts';
 
 /** The batches with only the messages that the service finished. Undefined unless it finished some, and left others. */
-export function beforeStall({ conversation }: Rig, batches: readonly Observed[]): Observed[] | undefined {
-  const isStarted = (each: Message): boolean =>
-    conversation.isCommitted(each) || each.writes.length > 0 || each.outputAtMs !== null;
+export function beforeStall(rig: Rig, batches: readonly Sample[]): Sample[] | undefined {
+  const { conversation } = rig;
+  const isStarted = (each: Message): boolean => isHandled(each, rig);
   const messages = batches.flatMap(({ subjects }) => subjects);
   // Without a commit, nothing shows that the last message has had all of its effects.
   const hasCommitted = messages.some((each) => conversation.isCommitted(each));

@@ -14,7 +14,7 @@ import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { judgedEffects } from './accounting.ts';
 import { readOf } from './observe.ts';
-import type { Settled } from './settle.ts';
+import type { Settled } from './wait.ts';
 
 /** Judges `messages`, which may include those of earlier runs. */
 export function judged(
@@ -96,6 +96,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
       commitsOffsetsInTransaction: traits.apis.has('TxnOffsetCommit'),
       commitsOneShort: rig.conversation.offsets.isOneShort,
       ...(profile.uncommittedRestart && rig.conversation.commitAtMs === null && { neverCommits: true }),
+      ...(profile.hasReference && rig.settings.input === undefined && { hasReference: true }),
       hasDatabase,
       hasHiddenStore: rig.settings.sqlite.length > 0,
       hasRelay:

@@ -14,7 +14,7 @@ import type { Rig } from '../rig/rig.ts';
 import type { Problem } from '../symptom.ts';
 import { shortLogLine } from '../text/log-line.ts';
 import { bypassesOf, hardCodedHint } from './bypasses.ts';
-import type { Settled } from './settle.ts';
+import type { Settled } from './wait.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
 const ERROR_LINES_SHOWN = 4;

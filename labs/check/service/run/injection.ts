@@ -166,6 +166,7 @@ export class Injection {
       .catch((error: unknown) => this.#fail(error))
       .finally(() => {
         if (--this.#scripts === 0) rig.isFaultActive = false;
+        rig.healedAtMs = rig.now();
         rig.conversation.touch();
       });
   }

@@ -1,61 +1,50 @@
 /**
- * Learns what one message does, from a few batches without faults. The first also contains the service's migrations
+ * Learns what one message does, from a few samples without faults. The first also contains the service's migrations
  * and its shared rows.
  *
  * Invariant: something that changed but is not judged is listed in `rig.accounts`.
  */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
-import type { Search } from '../faults/profile.ts';
+import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { CheckSetupError } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import type { EffectSource } from '../rig/effect-source.ts';
 import { checkNamed, isIgnored, names } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
-import { readEffects } from '../rig/readings.ts';
+import { appliedOf, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { isTotal, type Total } from '../rig/totals.ts';
 import { editsBetween } from '../stores/difference.ts';
 import { collectionIn, entriesOf, type Learned, setAside, unaccounted, usageIn } from '../stores/effect.ts';
-import { type Batch, measure, type StateEffect } from '../stores/learn.ts';
+import { type Batch, growthOf, measure, type StateEffect } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
-import { type Collection, changedBetween, type Snapshot, type Subject } from '../stores/state.ts';
+import type { Collection, Snapshot, Subject } from '../stores/state.ts';
 import { judgedNames, listBackground } from './accounting.ts';
 import { beforeStall } from './before-stall.ts';
 import { noEffectsError } from './explain-setup.ts';
-import { awaitLateWork, awaitNextStep, expectLateWork, watchForLateWork } from './late-work.ts';
-import { learnOutputs, listAnonymous, type OutputBatch } from './outputs.ts';
-import { Stillness, snapshotOf } from './stillness.ts';
+import { learnOutputs } from './outputs.ts';
+import { subjectsOf, takeSamples } from './reference.ts';
+import { watchForLateWork } from './relearn.ts';
+import { markBadRecords } from './run.ts';
+import { type Sample, Sampler } from './sampler.ts';
 import { addedTextsIn, candidatesOf } from './traffic.ts';
 
-const LATER_SIZES = [4, 7];
-const REPEATED_RECORDS = 5;
-
-type Observed = Omit<Batch, 'subjects'> & OutputBatch;
-
 /**
- * Adds the effects to the rig. Returns the messages that it gave.
+ * Adds the effects to the rig. Returns the messages that it gave if some of them deviate, and how long a burst took.
  * @throws CheckSetupError if there is no effect.
  */
-export async function learnEffects(search: Search, first: readonly Message[], origin: Snapshot): Promise<Message[]> {
-  const { rig } = search;
-  const watch = new Stillness(search);
-  const early = await observeBatches(search, watch, first, origin);
-  // A relay that begins late does the work for several batches at once, so they count as the first one.
-  const isPremature = early.length > 1 && !watch.hasGivenUp && (await resumesWork(search, watch));
-  const given = early.flatMap(({ subjects }) => subjects);
-  if (isPremature) {
-    await watch.wait();
-    expectLateWork(search);
-    await awaitLateWork(search, given);
-  }
-  const batches = isPremature ? await observeBatches(search, watch, given, origin) : early;
-  if (!watch.hasGivenUp) watchForLateWork(search);
-  const finished = watch.hasGivenUp ? beforeStall(rig, batches) : undefined;
-  const samples = finished ?? batches;
-  await learnOutputs(rig, watch.isBroken && !finished ? [] : candidatesOf(rig), samples);
-  if (samples.length > 1 && rig.stores) await learnStores(search, watch, samples);
+export async function learnEffects(search: Search, first: Message, origin: Snapshot): Promise<[Message[], number]> {
+  const { rig, feed } = search;
+  const sampler = new Sampler(search, origin);
+  const { samples: all, deviant = [] } = await takeSamples(search, sampler, first);
+  checkReadable(all[0]!.after, rig);
+  if (!sampler.hasGivenUp) watchForLateWork(search);
+  const finished = sampler.hasGivenUp ? beforeStall(rig, all) : undefined;
+  const samples = finished ?? all;
+  await learnOutputs(rig, sampler.isBroken && !finished ? [] : candidatesOf(rig), samples);
+  if (samples.length > 1 && rig.stores) await learnStores(search, sampler, samples);
   dropIgnored(search);
   listBackground(rig);
   rig.conversation.background.learningMs = rig.clock.real() - rig.startedAtMs;
@@ -65,47 +54,20 @@ export async function learnEffects(search: Search, first: readonly Message[], or
   const isAmount = (name: string): boolean =>
     rig.stores?.effects.some((each) => each.name === name && each.isRunningAmount) === true;
   const isWork = (name: string): boolean => !isFailureRecord(name.split('.')[0]!) || isExpected(name) || isAmount(name);
-  if (!judged.some(isWork)) throw noEffectsError(search, first, judged);
-  await readEffects(rig);
-  const done = new Set(finished?.flatMap(({ subjects }) => subjects));
-  rig.totals.checkpoint((each) => finished === undefined || done.has(each));
-  return batches.flatMap(({ subjects }) => subjects);
-}
-
-async function resumesWork(search: Search, watch: Stillness): Promise<boolean> {
-  if (await watch.awaitFirstPoll()) return true;
-  if (search.rig.settings.hasLateWork) await awaitNextStep(search);
-  return search.rig.settings.hasLateWork === true;
-}
-
-async function observeBatches(
-  search: Search,
-  watch: Stillness,
-  first: readonly Message[],
-  origin: Snapshot,
-): Promise<Observed[]> {
-  const { rig, feed } = search;
-  await watch.wait();
-  const batches = [
-    { before: origin, after: await snapshotOf(rig, true), subjects: first, anonymous: await listAnonymous(rig) },
-  ];
-  checkReadable(batches[0]!.after, rig);
-  if (first.every(({ deadLetter }) => deadLetter !== undefined) || watch.isBroken) return batches;
-  const observe = async (size: number): Promise<Observed> => {
-    const subjects = Array.from({ length: size }, (_, at) => feed.createIn(at < 3 ? 0 : at % feed.source.lanes));
-    feed.give(subjects);
-    await awaitLateWork(search, subjects);
-    const after = await watch.wait(watch.laterStillMs);
-    return { before: batches.at(-1)!.after, after, subjects, anonymous: await listAnonymous(rig) };
-  };
-  for (const size of LATER_SIZES) batches.push(await observe(size));
-  const hasChanged = ({ before, after }: Observed): boolean => changedBetween(before, after).length > 0;
-  if (rig.settings.input === undefined || !hasChanged(batches.at(-1)!)) return batches;
-  // While all customers differ, an upsert looks like an insert.
-  rig.conversation.messages.rewind(REPEATED_RECORDS);
-  const repeated = await observe(REPEATED_RECORDS);
-  // Otherwise the service deduplicates on another field than the id.
-  return hasChanged(repeated) ? [...batches, repeated] : batches;
+  if (!judged.some(isWork))
+    throw noEffectsError(search, feed.sent.slice(feed.sent.indexOf(first)).slice(0, FULL_SIZE), judged);
+  const readings = [...(await readEffects(rig))];
+  rig.totals.checkpoint((each) => finished === undefined || subjectsOf(finished).includes(each));
+  rig.totals.include(subjectsOf(deviant), ({ name }) => {
+    const effect = rig.stores?.effects.find((each) => each.name === name);
+    return effect && growthOf(effect, deviant);
+  });
+  const [messages, { workMs = 0 }] = [subjectsOf(deviant.length > 0 ? deviant : all), [...all, ...deviant].at(-1)!];
+  markBadRecords(search, messages, true);
+  const deviates = (each: Message): boolean =>
+    !each.isPoison && readings.some(([source, reading]) => appliedOf(each, source, reading, rig).times !== 1);
+  if (subjectsOf(all).some(deviates)) search.profile.hasReference = false;
+  return [deviant.length > 0 || messages.some(deviates) ? messages : [], workMs];
 }
 
 /** @throws CheckSetupError if the service writes to a table that the reader has no privilege for. */
@@ -118,17 +80,12 @@ function checkReadable(snapshot: Snapshot, { settings }: Rig): void {
   }
 }
 
-async function learnStores(search: Search, watch: Stillness, batches: readonly Observed[]): Promise<void> {
+async function learnStores(search: Search, sampler: Sampler, batches: readonly Sample[]): Promise<void> {
   const { rig } = search;
-  const { settings, accounts } = rig;
-  const stores = rig.stores!;
-  const named = [...settings.expectations.keys()].map((each) => each.toLowerCase());
-  const { effects, masked } = stores.learn(typicalOf(batches, rig), {
-    isSequence: settings.sequence !== undefined,
-    isExpected: (name) => name !== '*' && named.includes(name.toLowerCase()),
-  });
+  const [{ accounts }, stores] = [rig, rig.stores!];
+  const { effects, masked } = stores.learn(typicalOf(batches, rig));
   accounts.add(masked);
-  const isOwn = await ownEffectFilter(search, watch);
+  const isOwn = await ownEffectFilter(search, sampler);
   const { background } = rig.conversation;
   const isUnprompted = ({ name, collection }: StateEffect): boolean => background.changes(collection, name);
   sampleTables(rig, batches);
@@ -207,18 +164,15 @@ function dropIgnored({ rig }: Search): void {
 }
 
 /** An entity that is only set up shows which effects are those of the setup. */
-async function ownEffectFilter(search: Search, watch: Stillness): Promise<(effect: StateEffect) => boolean> {
+async function ownEffectFilter(search: Search, sampler: Sampler): Promise<(effect: StateEffect) => boolean> {
   const { rig, feed } = search;
-  if (rig.settings.setup === undefined || rig.stores === undefined || watch.isBroken) return () => true;
-  const before = rig.stores.latest;
+  if (rig.settings.setup === undefined || rig.stores === undefined || sampler.isBroken) return () => true;
   const control = feed.createIn(0);
   control.records = control.records.filter(({ step }) => step.isSetup);
   await feed.setUpOnly(control);
-  const after = await watch.wait(watch.laterStillMs);
-  return (effect) => {
-    if (effect.kind !== 'total') return measure(effect, after, [control]).byId?.get(control.id)?.times !== 1;
-    return (
-      Math.abs(measure(effect, after, []).total! - measure(effect, before, []).total! - effect.amountOf(control)) > 1e-9
-    );
-  };
+  const sample = await sampler.take([]);
+  return (effect) =>
+    effect.kind === 'total'
+      ? Math.abs(growthOf(effect, [sample]) - effect.amountOf(control)) > 1e-9
+      : measure(effect, sample.after, [control]).byId?.get(control.id)?.times !== 1;
 }

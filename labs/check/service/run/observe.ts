@@ -1,7 +1,9 @@
 /** Records what the rig knows as the `read` events of a history. It decides nothing. */
 
+import type { Search } from '../faults/profile.ts';
 import type { ServiceState, Wait } from '../judge/context.ts';
 import type { EffectReading, MessageState, Read } from '../judge/history.ts';
+import { afterRead } from '../judge/ledger.ts';
 import type { Message } from '../rig/messages.ts';
 import { slotOf } from '../rig/place.ts';
 import { appliedOf, hasEffect, isInRetryTopic, isRescheduled, lacksEffect, type Readings } from '../rig/readings.ts';
@@ -10,6 +12,19 @@ import { expectedOf } from './accounting.ts';
 
 export function idsOf(messages: Iterable<{ readonly id: string }>): string[] {
   return [...messages].map(({ id }) => id);
+}
+
+/** Updates the ledger with a read, and returns that read. */
+export function record(
+  search: Search,
+  messages: readonly Message[],
+  readings: Readings,
+  wait: Wait,
+  atMs?: number,
+): Read {
+  const read = readOf(search.rig, messages, readings, wait, atMs);
+  search.profile.ledger = afterRead(search.profile.ledger, read);
+  return read;
 }
 
 /** @param atMs When the readings began. */
@@ -71,13 +86,15 @@ function stateOf(message: Message, readings: Readings, rig: Rig, setAside?: Read
   };
 }
 
-function serviceOf({ settings, conversation: { traits, commitAtMs }, routine, running }: Rig): ServiceState {
+function serviceOf({ settings, conversation, routine, running, healedAtMs }: Rig): ServiceState {
+  const { traits, commitAtMs } = conversation;
   return {
     isProducer: settings.send !== undefined,
     isSequence: settings.sequence !== undefined,
     hasFetched: traits.fetchedTopics.size > 0,
     hasCommitted: commitAtMs !== null || traits.apis.has('OffsetCommit'),
     routine,
+    healedAtMs,
     polled: [...traits.polledDependencies],
     tracksOutput: traits.tracksOutput,
     readyAtMs: Math.max(0, ...running.map(({ readyAtMs }) => readyAtMs ?? 0)),

@@ -10,10 +10,11 @@ import { AT_STARTUP, setAside, unaccounted } from '../stores/effect.ts';
 import { whyNoOutput } from './accounting.ts';
 import { candidatesOf } from './traffic.ts';
 
-/** A batch, with the records or requests without an id that each output had after it. */
+/** A batch, with the records or requests without an id that each output had after it and before it. */
 export interface OutputBatch {
   readonly subjects: readonly Message[];
   readonly anonymous: ReadonlyMap<EffectSource, readonly string[]>;
+  readonly anonymousBefore: OutputBatch['anonymous'];
 }
 
 export async function listAnonymous(rig: Rig): Promise<OutputBatch['anonymous']> {
@@ -50,17 +51,13 @@ function learnAnonymous(rig: Rig, source: EffectSource, name: string, batches: r
   const lists = batches.map(({ anonymous }) => anonymous.get(source) ?? []);
   const countOf = (texts: readonly string[]): number =>
     texts.filter((text) => !background.includes(nameOf(source), text)).length;
-  background.samples.set(
-    nameOf(source),
-    batches
-      .slice(1)
-      .map(({ subjects }, at) => ({ messages: subjects.length, texts: lists[at + 1]!.slice(lists[at]!.length) })),
-  );
+  const added = batches.slice(1).map(({ subjects, anonymousBefore }, at) => {
+    const texts = lists[at + 1]!.slice(anonymousBefore.get(source)?.length);
+    return { subjects, messages: subjects.length, texts, amount: countOf(texts) };
+  });
+  background.samples.set(nameOf(source), added);
   const counts = lists.map(countOf);
-  const observations = batches
-    .slice(1)
-    .map(({ subjects }, at) => ({ subjects, amount: counts[at + 1]! - counts[at]! }));
-  const amount = fitAmount(observations);
+  const amount = fitAmount(added);
   let count = counts.at(-1)!;
   if (amount === undefined) {
     const irregular = unaccounted(

@@ -10,23 +10,22 @@ import { debuglog } from 'node:util';
 import { addSecond, awaitSharing, retire, retireOlder, startAll } from '../faults/instances.ts';
 import { definitionOf, pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, TIMED } from '../faults/plugin.ts';
-import { FULL_SIZE, quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
+import { FULL_SIZE, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { durationOf } from '../faults/random/plan.ts';
 import { overwrittenIn } from '../judge/erasure.ts';
 import type { History } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
-import { outcomeOfWait } from '../judge/waiting.ts';
 import { type Fault, faultName, isFaultless } from '../plan/fault.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import { hasEffect, isMissing, readEffects } from '../rig/readings.ts';
+import { hasEffect, isMissing, readEffects, unreadable } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
 import { judged } from './case.ts';
 import { Injection } from './injection.ts';
-import { idsOf, readOf } from './observe.ts';
-import { type Patience, type Settled, Settling, withReads } from './settle.ts';
+import { idsOf, record } from './observe.ts';
+import { awaitMessages, type Patience, type Settled, withReads } from './wait.ts';
 import { Watch } from './watch.ts';
 
 /** `NODE_DEBUG=mqlab-check` prints the history of every run. */
@@ -60,8 +59,7 @@ interface RunOptions {
   readonly patience?: Patience;
 }
 
-/** The effects could not be read, so nothing can be said about the run. */
-export class UnreadableError extends Error {}
+export { UnreadableError } from '../rig/readings.ts';
 
 export function fullSizeOf(fault: Fault, search: Search): number {
   const { kind, point } = fault;
@@ -98,13 +96,7 @@ export async function run(
     await retireFenced(search, injection, service);
     const stuckMs = profile.stuckMs + backoffMsOf(fault, rig);
     const patience = { stuckMs, ...options.patience };
-    const settle = async (): Promise<Settled> =>
-      readable(await new Settling(search, batch, injection, patience).wait());
-    // One reading then serves both the batch and the probe.
-    const isProbedAtOnce = since !== undefined && (await commitsWithoutPause(injection));
-    let settled = isProbedAtOnce ? await probe(search, injection, patience) : await settle();
-    if (isProbedAtOnce && batch.some((each) => isMissing(each, settled.readings, rig, false)))
-      settled = merged(settled, await settle(), search);
+    let settled = readable(await awaitMessages(search, batch, injection, patience));
     const hasFired =
       fault.kind === 'none' || watch.confirmed !== undefined || (injection.hasFired && injection.skipped === null);
     injection.end();
@@ -123,11 +115,14 @@ export async function run(
     const isOpen = settled.stuck.length === 0 && (result.sightings.length === 0 || settings.all === true);
     // The next run also shows whether a single instance works, which saves a slow service half of its time.
     const isWorthProbing = sufferer?.isAlive && (profile.workMs < TIMER_MS / 2 || rig.runningOf(service).length > 1);
-    const isUnprobed = isOpen && !isProbedAtOnce && !isWorthProbing && options.isFollowed === true;
-    if (isOpen && !isProbedAtOnce && !isUnprobed) {
+    // It may take a further message to flush one that is held, so the wait for that must not begin without one.
+    const isFollowed = options.isFollowed === true && !batch.some(({ id }) => profile.ledger.entries.has(id));
+    const isUnprobed = isOpen && !isWorthProbing && isFollowed;
+    if (isOpen && !isUnprobed) {
       if (!options.keepsPair && fault.plan === undefined) await keepOnly(search, sufferer, service);
       const ignoresTotals = settled.readings.shortfall?.withHeld === true;
-      settled = merged(settled, await probe(search, injection, { ...patience, ignoresTotals }), search);
+      const probed = await probe(search, injection, { ...patience, ignoresTotals });
+      settled = withReads(search, probed, [...settled.reads!, ...probed.reads!]);
       result = judge();
     }
     if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, result.history, search);
@@ -167,28 +162,8 @@ function backoffMsOf({ kind, plan }: Fault, { settings }: Rig): number {
   return definition?.backoffMs?.(settings) ?? (definition?.outlasts === '--outage' ? settings.outageMs : 0);
 }
 
-function merged(earlier: Settled, later: Settled, search: Search): Settled {
-  return withReads(search, later, [...earlier.reads!, ...later.reads!]);
-}
-
-/** Whether a single instance gets over a brief fault and commits its batch, and only its effects remain to be read. */
-async function commitsWithoutPause(injection: Injection): Promise<boolean> {
-  const { rig, feed, profile, fault } = injection.scene;
-  const { conversation } = rig;
-  const isSimple = profile.commitsPromptly && !rig.routine.isDeferred && rig.totals.effects.length === 0;
-  if (!isSimple || rig.running.length !== 1 || pluginOf(fault.kind).phase !== 'no restart') return false;
-  const beganMs = rig.now();
-  const isIdle = (): boolean => !injection.isActive && !feed.isBusy;
-  const isCommitted = (): boolean => isIdle() && injection.hasFired && rig.isUp && conversation.isAllCommitted;
-  const hasPaused = (): boolean =>
-    isIdle() && rig.now() - Math.max(beganMs, conversation.activeAtMs) > quietMsOf(profile);
-  await rig.until(() => isCommitted() || hasPaused() || !rig.isUp, profile.lossGraceMs);
-  return isCommitted();
-}
-
 function readable(settled: Settled): Settled {
-  if (settled.readError !== null) throw new UnreadableError(settled.readError.message);
-  return settled;
+  return settled.readError === null ? settled : unreadable(settled.readError);
 }
 
 function trace(title: string, history: History, { rig }: Search): void {
@@ -220,16 +195,17 @@ async function probe(search: Search, injection: Injection, patience: Patience): 
   for (let batch = feed.createRound(); ; ) {
     feed.give(batch);
     const settled = readable(
-      await new Settling(search, batch, injection, { ...patience, awaitsHeld: true, isProbe: true }).wait(),
+      await awaitMessages(search, batch, injection, { held: 'await', ...patience, isProbe: true }),
     );
     if (settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
     beganMs ??= rig.now();
     const wait = { kind: 'probes', ids: idsOf(batch), beganAtMs: beganMs, stuckMs: patience.stuckMs! } as const;
-    const read = readOf(rig, batch, settled.readings, wait);
-    const { isOver, open: failed } = outcomeOfWait(read);
-    if (isOver) return failed.length === 0 ? settled : withReads(search, settled, [...settled.reads!, read]);
+    const read = record(search, batch, settled.readings, wait);
+    const { entries, deadline } = search.profile.ledger;
+    const failed = batch.filter(({ id }) => entries.get(id)?.stage === 'uncommitted');
+    if (!deadline) return failed.length === 0 ? settled : withReads(search, settled, [...settled.reads!, read]);
     await rig.wait(PROBE_INTERVAL_MS);
-    batch = failed.map(({ lane }) => feed.createIn(lane));
+    batch = failed.map(({ partition }) => feed.createIn(partition));
   }
 }
 
@@ -291,8 +267,6 @@ export async function recover(search: Search): Promise<void> {
 /** Forgets what is outstanding in the totals, after a violation has been examined. */
 export async function startOver({ rig }: Search): Promise<void> {
   if (rig.totals.all.length === 0) return;
-  const readings = await readEffects(rig).catch((error: Error) => {
-    throw new UnreadableError(error.message);
-  });
+  const readings = await readEffects(rig).catch(unreadable);
   rig.totals.checkpoint((each) => hasEffect(each, readings, rig));
 }

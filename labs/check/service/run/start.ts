@@ -61,7 +61,7 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     typeof settings.setup !== 'string';
   if (settings.existingGroup || settings.services.length > 1) startGroupAtEnds(rig);
   for (let attempt = 1; ; attempt++) {
-    const batch = isEarly ? await give(search, FULL_SIZE) : [];
+    const batch = isEarly ? await give(search, firstSizeOf(rig)) : [];
     const encrypted = traits.encryptedDependencies.size;
     const isUp = await startServices(rig);
     const ahead = isUp ? await positionsAhead(rig, batch) : [];
@@ -109,7 +109,12 @@ async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
   await rig.prepare('--seed', rig.settings.seed);
   if (!feed.source.isLog) await awaitFirstSend(search);
   rig.conversation.beginRun();
-  return giveBatch(search, FULL_SIZE);
+  return giveBatch(search, firstSizeOf(rig));
+}
+
+/** If the effects have to be learned, the first message comes alone. */
+export function firstSizeOf({ settings }: Rig): number {
+  return settings.isAutomatic || settings.sequence !== undefined ? 1 : FULL_SIZE;
 }
 
 async function give({ rig, feed }: Search, size: number): Promise<Message[]> {

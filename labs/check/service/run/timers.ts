@@ -4,8 +4,6 @@ import { retire } from '../faults/instances.ts';
 import type { Search } from '../faults/profile.ts';
 import type { TimerWait } from '../judge/context.ts';
 import type { Timer } from '../rig/instance.ts';
-import type { Message } from '../rig/messages.ts';
-import { isMissing, isRescheduled, type Readings } from '../rig/readings.ts';
 import { OWN_TIMER_MS_MAX, TIMER_MS } from '../timing.ts';
 
 export class Timers {
@@ -49,15 +47,4 @@ export class Timers {
     profile.hasLongTimer = true;
     for (const instance of rig.running) await retire(this.#search, instance);
   }
-}
-
-/** States the gap if the check ends while the service still holds the retries of some messages. */
-export function noteRescheduled({ rig, profile }: Search, pending: readonly Message[], readings: Readings): void {
-  const held = pending.filter((each) => isRescheduled(each, rig) && isMissing(each, readings, rig, false));
-  if (held.length === 0) return;
-  const { service, lateTimeoutMs } = rig.settings;
-  profile.gaps.push(
-    `The retry of ${held[0]!.id}${held.length > 1 ? ` and ${held.length - 1} more` : ''}: ${service} published the message ` +
-      `again, and had not processed that copy after ${lateTimeoutMs / 1000} s. Shorten its retry delay for the check, or set --late-timeout above it.`,
-  );
 }

@@ -10,6 +10,8 @@ import { scenarioOf } from '../judge/history.ts';
 import { sightingsIn, toleratedAs } from '../judge/sightings.ts';
 import { avoidableWarningOf } from '../report/avoidable.ts';
 import { clientOf } from '../report/clients.ts';
+import { overdueOf } from '../report/overdue.ts';
+import { unrepeatedWarningOf } from '../report/unrepeated.ts';
 import type { AcceptResult, Warning } from '../result.ts';
 import { expectedOf, judgedEffects } from '../run/accounting.ts';
 import type { Job } from '../search/job.ts';
@@ -38,7 +40,9 @@ export class HistoryCollector {
       service: rig.settings.service,
       client: clientOf(rig.conversation.traits.clientNames, rig.framework)?.name ?? null,
       isStrict: rig.settings.strict === true,
-      warnings: [...avoidable, ...profile.warnings].filter(({ kind }) => isNew(kind)),
+      warnings: [...avoidable, ...profile.warnings, ...examiner.unrepeated.map(unrepeatedWarningOf)].filter(
+        ({ kind }) => isNew(kind),
+      ),
       shown: confirmed.map(([, { sighting, reproduced, attempts }]): SavedRun => {
         const { kind, isLasting, history } = sighting;
         const ids = sightingsIn(history).flatMap(({ findings }) => findings.flatMap((each) => each.ids));
@@ -67,7 +71,8 @@ export class HistoryCollector {
   }
 }
 
-function summaryOf({ rig, examiner }: Job): Summary {
+function summaryOf(job: Job): Summary {
+  const { rig, examiner } = job;
   const { expectations, ignore, faults, sequence } = rig.settings;
   return {
     expectations: [...expectations].map(([name, guarantee]) => ({ name, guarantee })),
@@ -78,6 +83,7 @@ function summaryOf({ rig, examiner }: Job): Summary {
     setAside: rig.setAside.map(({ effect, ...choice }) => ({ ...expectedOf(effect, rig), ...choice })),
     unjudged: rig.accounts.rows,
     deviations: examiner.evidence.deviations,
+    overdue: overdueOf([job]),
   };
 }
 
@@ -93,6 +99,7 @@ function merged(a: Summary, b: Summary): Summary {
     }),
     unjudged: uniqueBy('name', [...unjudged.filter(({ status }) => status === 'unaccounted'), ...unjudged]),
     deviations: distinct([...a.deviations, ...b.deviations]),
+    overdue: uniqueBy('id', [...(a.overdue ?? []), ...(b.overdue ?? [])]),
   };
 }
 

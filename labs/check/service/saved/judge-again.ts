@@ -16,6 +16,7 @@ import { mustRepeat, type Sighting, sightingsFrom, sightingsIn, weigh } from '..
 import { bySeverity, violationsOf } from '../judge/verdict.ts';
 import { distinctWarnings, withRoutineDuplicates } from '../report/avoidable.ts';
 import { type Explained, explained, warningOf } from '../report/explain.ts';
+import { withOverdue } from '../report/overdue.ts';
 import { violationLine } from '../report/wording.ts';
 import type { EffectResult, ServiceResult, Violation } from '../result.ts';
 import { gapOf } from '../rig/accounts.ts';
@@ -104,7 +105,10 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
     warnings: [...warnings, ...warned],
     reason,
     effects: withRoutineDuplicates(
-      guaranteesOf(chosen.effects, [...brokenBy(shown.map(({ sighting }) => sighting)), ...excused], deviations),
+      withOverdue(
+        guaranteesOf(chosen.effects, [...brokenBy(shown.map(({ sighting }) => sighting)), ...excused], deviations),
+        summary.overdue,
+      ),
       saved.warnings,
     ),
     ...(given.summary && { unjudged: chosen.unjudged }),

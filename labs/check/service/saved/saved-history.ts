@@ -1,7 +1,7 @@
 /** The content of the history file that is saved beside a report. README.md describes it. */
 import type { Deviation, KeptRun } from '../judge/evidence.ts';
 import type { EffectReading } from '../judge/history.ts';
-import type { AcceptResult, UnjudgedWrite, Violation, Warning } from '../result.ts';
+import type { AcceptResult, OverdueMessage, UnjudgedWrite, Violation, Warning } from '../result.ts';
 import type { SetAside } from '../rig/accounts.ts';
 
 export const FAMILY = 'mqlab.check-history/';
@@ -27,6 +27,8 @@ export interface Summary {
   readonly setAside: readonly SavedSetAside[];
   readonly unjudged: readonly UnjudgedWrite[];
   readonly deviations: readonly Deviation[];
+  /** Absent in a history of an earlier release. */
+  readonly overdue?: readonly OverdueMessage[];
 }
 
 export interface SavedHistory {

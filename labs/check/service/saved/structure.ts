@@ -91,6 +91,7 @@ const SUMMARY = object({
   setAside: v.array(
     object({ ...named, judgedIf: v.optional(v.picklist(['named', 'matched'])), group: v.optional(text) }),
   ),
+  overdue: v.optional(v.array(object({ id: name, effects: texts }))),
   unjudged: v.array(
     object({ name: text, status: v.picklist(['set-aside', 'unaccounted']), reason: name, isGuess: maybe }),
   ),
@@ -121,15 +122,15 @@ function readOf(flag: v.GenericSchema) {
   const wait = v.variant('kind', [
     batch,
     object({ kind: v.literal('final'), ids: texts, beganAtMs: number, limits: object(all(number, 'graceMs lateMs')) }),
-    object({ kind: v.picklist(['start', 'again']), ids: texts }),
+    object({ kind: v.picklist(['start', 'again']), ids: texts, limits: v.optional(v.never()) }),
     object({ kind: v.literal('probes'), ids: texts, beganAtMs: number, stuckMs: number }),
   ]);
   const routine = object({
-    ...{ shapes: texts, writeCount: number, closing: v.nullable(text) },
+    ...{ shapes: texts, writeCount: number, closing: v.nullable(text), inline: v.optional(texts) },
     ...all(flag, 'isTwoPhase isDeferred endsInOutput'),
   });
   const service = object({
-    ...{ routine, polled: texts, readyAtMs: number },
+    ...{ routine, polled: texts, readyAtMs: number, healedAtMs: v.optional(number) },
     ...all(flag, 'isProducer isSequence hasFetched hasCommitted tracksOutput'),
   });
   const effects = { effects: v.array(EFFECT), setAside: v.optional(v.array(EFFECT)) };
@@ -152,7 +153,7 @@ function scenarioOf(flag: v.GenericSchema) {
     }),
     habits: object({
       ...{ broker: v.optional(name), outputTopics: texts, readTopics: texts },
-      ...all(maybe, 'readsCommitted neverCommits hasHiddenStore'),
+      ...all(maybe, 'readsCommitted neverCommits hasHiddenStore hasReference'),
       ...all(flag, 'isProducer commitsOnTimer commitsOffsetsInTransaction commitsOneShort'),
       ...all(flag, 'hasDatabase hasRelay isVisible isSequence'),
       producer: v.nullable(object({ acks: number, isIdempotent: flag })),

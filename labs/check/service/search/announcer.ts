@@ -1,9 +1,12 @@
 /** Reports a finding as soon as it is seen, because the waits and repeats that confirm it take much longer. */
+import { withoutColumns } from '../judge/columns.ts';
 import { scenarioOf } from '../judge/history.ts';
+import type { Entry } from '../judge/ledger.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
 import type { EarlyFinding } from '../options.ts';
-import { faultTitle } from '../plan/fault.ts';
+import { type Fault, faultName, faultTitle } from '../plan/fault.ts';
 import type { ViolationKind } from '../result.ts';
+import { firstOf } from '../text/words.ts';
 
 const SYMPTOMS: Readonly<Record<ViolationKind, string>> = {
   lost: 'seems to be lost',
@@ -13,6 +16,12 @@ const SYMPTOMS: Readonly<Record<ViolationKind, string>> = {
   aborted: 'seems to have taken effect although it was aborted',
   slow: 'seems to be processed too slowly',
 };
+
+/** Such as `order-1 is overdue in payments, topic invoices`. */
+export function overdueText(entries: readonly Pick<Entry, 'id' | 'effects'>[]): string {
+  const rows = withoutColumns([...new Set(entries.flatMap(({ effects }) => effects))]);
+  return `${firstOf(entries.map(({ id }) => id))} ${entries.length > 1 ? 'are' : 'is'} overdue in ${rows.join(', ')}`;
+}
 
 export class Announcer {
   readonly #announced = new Set<ViolationKind>();
@@ -28,14 +37,20 @@ export class Announcer {
 
   /** Reports each kind once. */
   announce(sightings: readonly Sighting[]): void {
-    for (const sighting of sightings.filter(({ kind }) => !this.#announced.has(kind))) {
+    for (const sighting of sightings) {
       const { kind, id, history } = sighting;
-      const { name } = scenarioOf(history).fault;
-      const when = name === 'none' ? 'without any fault' : `after ${faultTitle(name)}`;
-      const text = `${isAmbiguous(sighting) ? 'A message' : id} ${SYMPTOMS[kind]} ${when}. This is not confirmed yet.`;
-      this.#announced.add(kind);
-      this.#tell({ kind, text, isWithdrawn: false });
+      this.#say(kind, `${isAmbiguous(sighting) ? 'A message' : id} ${SYMPTOMS[kind]}`, scenarioOf(history).fault.name);
     }
+  }
+
+  announceOverdue(entries: readonly Entry[], fault: Fault): void {
+    this.#say('lost', overdueText(entries), faultName(fault));
+  }
+
+  #say(kind: ViolationKind, what: string, fault: string): void {
+    const when = fault === 'none' ? 'without any fault' : `after ${faultTitle(fault)}`;
+    if (this.#announced.size < this.#announced.add(kind).size)
+      this.#tell({ kind, text: `${what} ${when}. This is not confirmed yet.`, isWithdrawn: false });
   }
 
   withdrawExcept(standing: readonly ViolationKind[]): void {

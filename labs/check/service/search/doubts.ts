@@ -3,9 +3,10 @@
  * has recurred yet, or because a size limit is not reached. Such an effect later falls short without any fault.
  */
 
-import { retire } from '../faults/instances.ts';
+import { retireAll } from '../faults/instances.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
-import type { Sighting } from '../judge/sightings.ts';
+import type { Confirmation } from '../judge/confirmation.ts';
+import { mustRepeat, type Sighting } from '../judge/sightings.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { type Fault, isFaultless, NO_FAULT } from '../plan/fault.ts';
 import { judgedNames } from '../run/accounting.ts';
@@ -24,12 +25,17 @@ export function isDoubtful({ rig }: Search, { findings }: Pick<Sighting, 'findin
   });
 }
 
+/** Why one run does not prove a sighting. */
+export function doubtOf(search: Search, sighting: Sighting): Confirmation['doubt'] {
+  return isDoubtful(search, sighting) ? 'expectation' : mustRepeat(sighting) ? 'chance' : undefined;
+}
+
 /** Withdraws the effects of a doubtful sighting that also deviate without a fault. Returns whether all of them do. */
 export async function refute(search: Search, fault: Fault, sighting: Sighting): Promise<boolean> {
   let refuted = sighting.findings;
   if (!isFaultless(fault)) {
     // The fault may have left the instance broken.
-    if (!search.profile.isBlocked) for (const instance of search.rig.running) await retire(search, instance);
+    await retireAll(search);
     await startOver(search);
     const { sightings } = await run(search, NO_FAULT, FULL_SIZE, undefined, { isFollowed: true });
     refuted = sightings.filter((each) => isDoubtful(search, each)).flatMap(({ findings }) => findings);

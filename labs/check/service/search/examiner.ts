@@ -3,53 +3,41 @@
 import { causeIn } from '../brokers/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
-import type { FinalWait } from '../judge/context.ts';
+import { after, type Confirmation } from '../judge/confirmation.ts';
 import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
-import { firstNewShortfall } from '../judge/shortfall.ts';
-import {
-  isAbsence,
-  isMinor,
-  mayBeUnreadOutput,
-  mustRepeat,
-  type Sighting,
-  sightingsIn,
-  toleratedAs,
-  weigh,
-} from '../judge/sightings.ts';
+import { type Entry, idsWith } from '../judge/ledger.ts';
+import { isAbsence, isMinor, type Sighting, toleratedAs, weigh } from '../judge/sightings.ts';
 import { acceptedFindingsOf, type Finding } from '../judge/verdict.ts';
-import { outcomeOfWait } from '../judge/waiting.ts';
 import type { EarlyFinding } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
-import type { TriedFault, ViolationKind, Warning } from '../result.ts';
-import type { Message } from '../rig/messages.ts';
-import { isMissing, type Readings, readEffects } from '../rig/readings.ts';
+import type { TriedFault } from '../result.ts';
+import { readEffects } from '../rig/readings.ts';
 import { judgedNames } from '../run/accounting.ts';
-import { promisesUnder } from '../run/case.ts';
-import { idsOf, readOf } from '../run/observe.ts';
-import { type Run, startOver, UnreadableError } from '../run/run.ts';
-import { withReads } from '../run/settle.ts';
-import { noteRescheduled } from '../run/timers.ts';
+import { idsOf } from '../run/observe.ts';
+import { type Run, startOver } from '../run/run.ts';
 import type { Activity } from '../symptom.ts';
-import { QUICK_REPEATS_MS, READ_INTERVAL_MS_MAX, REPEATS_MS } from '../timing.ts';
+import { QUICK_REPEATS_MS, REPEATS_MS } from '../timing.ts';
 import { Announcer } from './announcer.ts';
 import { AvoidableDuplicates } from './avoidable.ts';
-import { awaitLateEffects, type Confirmed, confirm, readAgain } from './confirm.ts';
-import { isDoubtful, refute, withdraw } from './doubts.ts';
+import { doubtOf, isDoubtful, refute, withdraw } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
+import { awaitLost, lateLimitsOf, Overdue, reread } from './overdue.ts';
+import { type Confirmed, repeat } from './repeat.ts';
 import { shrink } from './shrink.ts';
 import { suspectsOf, tracedTo } from './suspects.ts';
 
+type Found = Confirmed & Confirmation;
 type Report = (activity: Activity, finding?: EarlyFinding) => void;
 
 export class Examiner {
   readonly evidence: Evidence;
   /** By kind of violation, and with `--all` by its cause too. One that needs a producer's duplicate has its own key. */
-  readonly found = new Map<string, Confirmed>();
+  readonly found = new Map<string, Found>();
   /** The runs whose violations are only warnings. */
   readonly warned: Confirmed[] = [];
-  /** The evidence for each warning about something that did not repeat. */
-  readonly unrepeated = new Map<Warning, Sighting>();
+  /** What needed a repeat and got none, which is a warning too. */
+  readonly unrepeated: Confirmed[] = [];
   readonly avoidable = new AvoidableDuplicates();
   /** By the name of a fault, if it did not pass. */
   readonly outcomes = new Map<string, TriedFault['outcome']>();
@@ -57,20 +45,17 @@ export class Examiner {
   readonly excused = new Map<string, Finding & { readonly under: string }>();
   /** Messages before this position in `feed.sent` have been examined. */
   since = 0;
-  /** How long the final reads waited for messages that were held. */
-  lateMs = 0;
+  readonly overdue: Overdue;
+  readonly announcer: Announcer;
   readonly #search: Search;
   readonly #report: Report;
-  readonly #announcer: Announcer;
-  /** The messages that were missing when their run ended. */
-  readonly #pending = new Map<Message, Run>();
   #previous: Run | undefined;
   #examined: Run | undefined;
-  #settled: ReadonlyMap<string, Confirmed> = new Map();
 
   constructor(search: Search, report: Report) {
-    this.#announcer = new Announcer((finding) => report({ type: 'examining', kind: finding.kind }, finding));
-    this.evidence = new Evidence(finalLimitsOf(search));
+    this.announcer = new Announcer((finding) => report({ type: 'examining', kind: finding.kind }, finding));
+    this.evidence = new Evidence(lateLimitsOf(search));
+    this.overdue = new Overdue(search);
     this.#search = search;
     this.#report = report;
   }
@@ -82,7 +67,7 @@ export class Examiner {
     if (uncommittedRestart !== undefined) this.avoidable.add(uncommittedRestart, first.fault);
     const [sighting] = first.sightings;
     if (sighting !== undefined && causeIn(sighting) === 'offset-reset') {
-      this.found.set(sighting.kind, { run: first, sighting, reproduced: 0, attempts: 0 });
+      this.found.set(sighting.kind, { run: first, sighting, reproduced: 0, attempts: 0, state: 'confirmed' });
       this.since = this.#search.feed.sent.length;
       return !this.#search.rig.settings.all;
     }
@@ -94,66 +79,49 @@ export class Examiner {
 
   /** Returns true if the search is over. */
   async examine(result: Run): Promise<boolean> {
-    const { rig, profile } = this.#search;
+    const search = this.#search;
     const previous = this.#previous;
-    this.#previous = result;
-    this.#examined = result;
+    this.#previous = this.#examined = result;
     this.avoidable.add(result.history, result.fault);
-    const { readings, skipped, stuck } = result.settled;
-    for (const message of result.batch) {
-      if (isMissing(message, readings, rig, false) && !skipped.includes(message) && !stuck.includes(message))
-        this.#pending.set(message, result);
-    }
+    this.overdue.add(result);
     const looksLost = ({ sightings }: Run): boolean => weigh(sightings).failures.slice(0, 1).some(isAbsence);
-    this.#announcer.announce(weigh(result.sightings).failures);
+    this.announcer.announce(weigh(result.sightings).failures);
     // The late effect of an accepted loss would look like a duplicate in the sums of the next run.
-    const mayCountLate = rig.totals.effects.length > 0 && excusedIn(result).some(({ kind }) => kind === 'lost');
-    const run = looksLost(result) || mayCountLate ? await awaitLateEffects(this.#search, result) : result;
+    const mayCountLate = search.rig.totals.effects.length > 0 && excusedIn(result).some(({ kind }) => kind === 'lost');
+    const run = looksLost(result) || mayCountLate ? await awaitLost(search, result) : result;
     if (looksLost(result) && !looksLost(run)) {
-      profile.lossGraceMs = Math.max(profile.lossGraceMs, 0.5 * profile.stuckMs);
-      if (run.sightings.length === 0) await startOver(this.#search);
+      extendGrace(search);
+      if (run.sightings.length === 0) await startOver(search);
     }
-    return this.#pursueAll(run, previous);
+    let isOver = await this.#pursueAll(run, previous);
+    this.#examined = undefined;
+    this.overdue.prune();
+    if (!isOver && this.overdue.urgent.length > 0) isOver = await this.#resolve(({ stage }) => stage !== 'rescheduled');
+    return isOver;
   }
 
   /** Waits for what may still be held, and judges everything once more. Returns true if the search is over. */
   async finalRead(): Promise<boolean> {
-    const { rig, feed } = this.#search;
-    if (this.#previous === undefined || this.#search.profile.isBlocked) return false;
-    const { discarded, gaps } = this.#search.profile;
-    const unjudged = [...discarded].filter((message) => this.#pending.delete(message));
-    if (unjudged.length > 0 && rig.settings.reset !== undefined)
-      gaps.push('Some messages were not judged, because they were unfinished when mqlab ran --reset after a stall.');
-    const { readings, wait, missing } = await this.#awaitPending();
-    const runs = [...new Set(missing.map((each) => this.#pending.get(each)!))];
-    const run = runs[firstNewShortfall(runs.map(({ history }) => history))] ?? runs[0] ?? this.#previous;
-    const own = missing.filter((each) => this.#pending.get(each) === run);
-    const others = missing
-      .filter((each) => !own.includes(each))
-      .map((each) => [each, this.#pending.get(each)!] as const);
-    this.#pending.clear();
-    const messages = [...new Set([...feed.sent.slice(this.since), ...own])];
-    const read = readOf(rig, messages, readings, { ...wait, ids: idsOf(own) });
-    // This read also covers runs with faults, even if it follows the baseline.
-    const scenario = { ...eventsOf(run.history, 'scenario').at(-1)!, promises: promisesUnder(run.fault, this.#search) };
-    const history = [...run.history.filter(({ type }) => type !== 'concurrency'), read, scenario];
-    const settled = withReads(this.#search, { ...run.settled, readings }, [read]);
-    const last = { ...run, history, settled, sightings: sightingsIn(history) };
-    if (await this.#pursueAll(last, undefined)) return true;
-    if (others.length === 0 || this.found.has('lost')) return false;
-    // This run's loss was accepted or refuted, which says nothing about what another run lacks.
-    for (const [message, its] of others) this.#pending.set(message, its);
-    return this.finalRead();
+    const isOver = await this.#resolve(() => true);
+    if (!isOver) this.overdue.close();
+    return isOver;
   }
 
-  hasAnnounced(kind: ViolationKind): boolean {
-    return this.#announcer.has(kind);
-  }
-
-  /** Says that everything in `found` has been examined to the end. */
-  settle(): void {
-    this.#settled = new Map(this.found);
-    this.#examined = undefined;
+  async #resolve(isAwaited: (entry: Entry) => boolean): Promise<boolean> {
+    const { rig, profile } = this.#search;
+    if (this.#previous === undefined || profile.isBlocked) return false;
+    const entries = [...profile.ledger.entries.values()].filter(isAwaited);
+    const run = await this.overdue.resolve(entries, this.#previous, this.since, () => {
+      const late = this.overdue.urgent.filter(({ sinceMs }) => rig.now() - sinceMs > profile.lossGraceMs);
+      if (late.length > 0) this.announcer.announceOverdue(late, this.overdue.origins.get(late[0]!.id)!.fault);
+      this.#report({ type: 'waiting', seconds: rig.settings.lateTimeoutMs / 1000 });
+    });
+    const isOver = await this.#pursueAll(run, undefined);
+    this.overdue.prune();
+    // If this run's loss was accepted or refuted, that says nothing about what another run lacks.
+    return (
+      isOver || (idsWith('lost', profile.ledger).length > 0 && !this.found.has('lost') && this.#resolve(isAwaited))
+    );
   }
 
   /**
@@ -164,7 +132,7 @@ export class Examiner {
    */
   dropUnconfirmed(isSpare = false): Fault[] {
     const dropped = [...this.found].filter(
-      ([key, each]) => each.reproduced === 0 && (isSpare ? this.#settled.get(key) !== each : mustRepeat(each.sighting)),
+      ([, each]) => each.state === 'seen' && (isSpare || after(each, { type: 'end' }).state === 'withdrawn'),
     );
     for (const [key] of dropped) this.found.delete(key);
     const name = this.#examined && faultName(this.#examined.fault);
@@ -183,51 +151,17 @@ export class Examiner {
     this.#overlook(sighting.findings, run.fault);
   }
 
-  async #moveOn(): Promise<void> {
-    this.since = this.#search.feed.sent.length;
-    await startOver(this.#search);
-  }
-
-  /** The service is left alone meanwhile, because a restart would reset its timers. */
-  async #awaitPending(): Promise<{ readings: Readings; wait: FinalWait; missing: Message[] }> {
-    const { rig } = this.#search;
-    const beganMs = rig.now();
-    const pending = [...this.#pending.keys()];
-    const limits = finalLimitsOf(this.#search);
-    const wait = { kind: 'final', ids: idsOf(pending), beganAtMs: beganMs, limits } as const;
-    for (let isFirst = true; ; isFirst = false) {
-      const atMs = rig.now();
-      const readings = await readEffects(rig).catch((error: Error) => {
-        throw new UnreadableError(error.message);
-      });
-      const read = readOf(rig, [...new Set([...pending, ...rig.totals.open])], readings, wait, atMs);
-      const { isOver, passed } = outcomeOfWait(read);
-      if (isOver) {
-        const missing = pending.filter(({ id }) => passed.some((each) => each.id === id));
-        const readyAtMs = Math.min(beganMs, read.service.readyAtMs || beganMs);
-        const waitedMs = missing.length > 0 ? rig.now() - readyAtMs : isFirst ? 0 : rig.now() - beganMs;
-        this.lateMs = Math.max(this.lateMs, waitedMs);
-        noteRescheduled(this.#search, pending, readings);
-        return { readings, wait, missing };
-      }
-      if (isFirst) this.#report({ type: 'waiting', seconds: limits.lateMs / 1000 });
-      await rig.supervise();
-      await rig.wait(READ_INTERVAL_MS_MAX);
-    }
-  }
-
   /** Returns true if the search is over. */
   async #pursueAll(run: Run, previous: Run | undefined): Promise<boolean> {
     const search = this.#search;
     const { failures, warning } = weigh(run.sightings);
     const later: Event[] = [];
     const isDisturbed = this.#noteExcused(run);
-    this.#announcer.announce(failures);
+    this.announcer.announce(failures);
     for (const sighting of failures) {
       const isInDoubt = isDoubtful(search, sighting);
       if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
-      const origin = [...this.#pending].find(([{ id }]) => id === sighting.id)?.[1];
-      const first = { ...tracedTo(origin, run, sighting), reproduced: 0, attempts: 0 };
+      const first = { ...tracedTo(this.overdue.origins.get(sighting.id), run, sighting), reproduced: 0, attempts: 0 };
       if (await this.#pursue(first, previous, later)) {
         if (!this.#mayHideMore(first)) {
           this.#keep(run.history);
@@ -237,18 +171,20 @@ export class Examiner {
       }
       if (!search.rig.settings.all && !isInDoubt && this.found.has(this.#keyOf(sighting))) break;
     }
-    this.#announcer.withdrawExcept([...this.found.values()].map(({ sighting }) => sighting.kind));
+    this.announcer.withdrawExcept([...this.found.values()].map(({ sighting }) => sighting.kind));
     if (warning !== undefined) {
       this.warned.push({ run, sighting: warning, reproduced: 0, attempts: 0 });
       const isKnown = isAccepted({ kind: toleratedAs(warning)! }, search.rig.settings.accept);
       if (!this.outcomes.has(faultName(run.fault)))
         this.outcomes.set(faultName(run.fault), isKnown ? 'accepted' : 'warning');
-      for (const message of run.batch) this.#pending.delete(message);
+      for (const { id } of run.batch) this.overdue.origins.delete(id);
     }
     this.#keep([...run.history, ...later]);
     const loss = search.profile.overlooked?.includes('lost') ? this.found.get('lost') : undefined;
     if (loss !== undefined && !this.#mayHideMore(loss)) return true;
-    if (run.sightings.length > 0 || isDisturbed) await this.#moveOn();
+    if (run.sightings.length === 0 && !isDisturbed) return false;
+    this.since = search.feed.sent.length;
+    await startOver(search);
     return false;
   }
 
@@ -257,6 +193,8 @@ export class Examiner {
     const { settings, accept } = this.#search.rig;
     if (settings.replay !== undefined || settings.isBrief) return false;
     if (isMinor(sighting.kind) || needsCopy(sighting)) return true;
+    // Each further loss of this sort would take --late-timeout again.
+    if (eventsOf(run.history, 'read').at(-1)!.wait?.kind === 'final') return false;
     const others = [...this.excused.values(), ...(this.found.get('lost')?.sighting.findings ?? [])];
     return run.fault.kind !== 'none' && isPartialLoss(sighting, others, accept);
   }
@@ -283,7 +221,7 @@ export class Examiner {
           isAccepted({ ...finding, under: run.fault.kind }, this.#search.rig.accept) ? 'accepted' : 'fail',
         );
       // The recovery skips the backlog and resets the effects.
-      if (kind === 'stuck') this.#pending.clear();
+      if (kind === 'stuck') this.overdue.origins.clear();
     }
     return findings.some(({ kind }) => kind !== 'duplicated');
   }
@@ -309,104 +247,82 @@ export class Examiner {
    * @param later Gets the read that refutes it.
    */
   async #pursue(first: Confirmed, previous: Run | undefined, later: Event[]): Promise<boolean> {
-    const search = this.#search;
-    const { all, isBrief } = search.rig.settings;
-    const keyOf = ({ sighting }: Confirmed): string => this.#keyOf(sighting);
-    const key = keyOf(first);
-    const earlier = this.found.get(key);
-    const copied = this.found.get(`${first.sighting.kind} copy`);
-    const isRepeat = copied !== undefined && copied.reproduced > 0 && isSameBug(copied.sighting, first.sighting);
-    if (isRepeat || (all && earlier !== undefined && earlier.reproduced > 0)) {
-      this.outcomes.set(faultName(first.run.fault), 'fail');
-      this.#overlook(first.sighting.findings, first.run.fault);
+    const { all } = this.#search.rig.settings;
+    const { run, sighting } = first;
+    const key = this.#keyOf(sighting);
+    const isRepeated = (its: string): boolean => (this.found.get(its)?.reproduced ?? 0) > 0;
+    const [earlier, copy] = [this.found.get(key), `${sighting.kind} copy`];
+    if ((isRepeated(copy) && isSameBug(this.found.get(copy)!.sighting, sighting)) || (all && isRepeated(key))) {
+      this.outcomes.set(faultName(run.fault), 'fail');
+      this.#overlook(sighting.findings, run.fault);
       return !all;
     }
-    const keep = (confirmed: Confirmed): void => {
-      this.found.set(key, confirmed);
-      const { fault } = confirmed.run;
-      this.#report({ type: 'repeating', kind: first.sighting.kind, fault: faultName(fault) });
+    const found = await this.#reread(first, await this.#repeat(first, previous), later);
+    // The smallest run may show a cause that is already known.
+    const isKnown = this.#keyOf(found.sighting) !== key && isRepeated(this.#keyOf(found.sighting));
+    const kept = found.state === 'withdrawn' || isKnown ? earlier : found;
+    if (kept === undefined) this.found.delete(key);
+    else this.found.set(key, kept);
+    if (found.doubt === 'chance') this.unrepeated.push(first);
+    if (found.doubt === 'expectation') withdraw(this.#search, sighting.findings);
+    if (found.state === 'withdrawn') return false;
+    if (run.fault.during !== undefined) this.outcomes.set(faultName(run.fault.during), 'untried');
+    this.outcomes.set(faultName(found.run.fault), 'fail');
+    // An entry of `accept` must also list the kinds of the runs that do not become the example.
+    if (isAbsence(sighting) && (isKnown || found.run.fault.kind !== run.fault.kind))
+      this.#overlook(sighting.findings, run.fault);
+    // After repeats that failed, another fault may give a token that reproduces the violation.
+    return (found.reproduced > 0 || found.attempts === 0) && !all;
+  }
+
+  /** Tries each fault that may have caused it, until one repeats it. */
+  async #repeat(first: Confirmed, previous: Run | undefined): Promise<Found> {
+    const search = this.#search;
+    const { rig, profile } = search;
+    let found: Found = { ...first, state: 'seen', doubt: doubtOf(search, first.sighting) };
+    const keep = (latest: Confirmed): void => {
+      found = { ...found, ...latest, ...(latest.reproduced > 0 && after(found, { type: 'repeat' })) };
+      this.found.set(this.#keyOf(first.sighting), found);
+      this.#report({ type: 'repeating', kind: first.sighting.kind, fault: faultName(latest.run.fault) });
     };
     keep(first);
-    let confirmed = first;
-    const deadlineMs = search.rig.now() + (isBrief ? 0 : search.profile.isQuick ? QUICK_REPEATS_MS : REPEATS_MS);
     // A stall that comes with duplicates is a loop, and not a backoff.
-    const isProof = (each: Sighting): boolean => !mustRepeat(each) && !isDoubtful(search, each);
-    const isSettled = isBrief && first.run.sightings.some(isProof);
-    for (const suspect of isSettled ? [] : suspectsOf(first, previous)) {
+    const isProven = rig.settings.isBrief && first.run.sightings.some((each) => !doubtOf(search, each));
+    if (isProven && found.doubt === 'chance') found = { ...found, doubt: undefined };
+    const deadlineMs = rig.now() + (rig.settings.isBrief ? 0 : profile.isQuick ? QUICK_REPEATS_MS : REPEATS_MS);
+    for (const suspect of isProven ? [] : suspectsOf(first, previous)) {
       // If the kill alone does not repeat it, the scenario around it needs time too.
-      const untilMs = suspect.during === undefined ? deadlineMs : (search.rig.now() + deadlineMs) / 2;
-      confirmed = await (suspect.plan ? shrink : confirm)(search, confirmed, suspect, keep, untilMs);
-      if (confirmed.reproduced > 0) break;
+      const untilMs = suspect.during === undefined ? deadlineMs : (rig.now() + deadlineMs) / 2;
+      if (found.state === 'seen') keep(await (suspect.plan ? shrink : repeat)(search, found, suspect, keep, untilMs));
     }
-    const isRefuted = confirmed.reproduced === 0 && isDoubtful(search, first.sighting);
-    const isUnproven = !isSettled && !isRefuted && confirmed.reproduced === 0 && mustRepeat(first.sighting);
-    if (isUnproven) {
-      const warning = unrepeatedWarningOf(first);
-      search.profile.warnings.push(warning);
-      this.unrepeated.set(warning, first.sighting);
-    }
-    const isFalseAlarm = isRefuted || isUnproven || (await this.#hasComeLate(first, later));
-    // The smallest run may show a cause that is already known.
-    const isKnown = keyOf(confirmed) !== key && (this.found.get(keyOf(confirmed))?.reproduced ?? 0) > 0;
-    if (isFalseAlarm || isKnown) {
-      if (earlier === undefined) this.found.delete(key);
-      else this.found.set(key, earlier);
-    }
-    if (isRefuted) withdraw(search, first.sighting.findings);
-    const { during } = first.run.fault;
-    if (!isFalseAlarm && during !== undefined) this.outcomes.set(faultName(during), 'untried');
-    if (!isFalseAlarm) this.outcomes.set(faultName(confirmed.run.fault), 'fail');
-    // An entry of `accept` must also list the kinds of the runs that do not become the example.
-    if (!isFalseAlarm && isAbsence(first.sighting) && (isKnown || confirmed.run.fault.kind !== first.run.fault.kind))
-      this.#overlook(first.sighting.findings, first.run.fault);
-    // After repeats that failed, another fault may give a token that reproduces the violation.
-    return !isFalseAlarm && (confirmed.reproduced > 0 || confirmed.attempts === 0) && !all;
+    return { ...found, ...after(found, { type: 'end' }) };
   }
 
   /** The repeats have given the effects of a lost message more time. */
-  async #hasComeLate({ run, sighting }: Confirmed, later: Event[]): Promise<boolean> {
-    const { profile } = this.#search;
-    if (sighting.kind !== 'lost' || sighting.finding.isAnonymous) return false;
-    const { history, sightings } = await readAgain(this.#search, run, false);
-    if (sightings.some(({ kind }) => kind === 'lost')) return false;
+  async #reread({ run, sighting }: Confirmed, found: Found, later: Event[]): Promise<Found> {
+    const search = this.#search;
+    const mayBeLate = found.state === 'confirmed' && sighting.kind === 'lost' && !sighting.finding.isAnonymous;
+    const readings = mayBeLate && (await readEffects(search.rig).catch(() => null));
+    if (!readings) return found;
+    // The copy leaves out the totals, to which other runs have added since.
+    const { history, sightings } = reread(search, run, new Map(readings));
+    const result = { ...found, ...after(found, { type: 'reread', history }) };
+    if (result.state === 'confirmed') return result;
     later.push(history.at(-1)!);
-    profile.lossGraceMs = 0.9 * profile.stuckMs;
+    extendGrace(search);
     // A duplicate or a wrong order in that read is a violation of its own.
-    const others = sightings.filter(({ kind }) => !run.sightings.some((each) => each.kind === kind));
-    for (const each of weigh(others).failures.filter(
-      (one) => !isAbsence(one) && !isDoubtful(this.#search, one) && !this.found.has(one.kind),
-    ))
-      this.found.set(each.kind, { run, sighting: each, reproduced: 0, attempts: 0 });
-    return true;
+    for (const each of weigh(sightings.filter(({ kind }) => run.sightings.every((one) => one.kind !== kind))).failures)
+      if (!isAbsence(each) && !isDoubtful(search, each) && !this.found.has(each.kind))
+        this.found.set(each.kind, { run, sighting: each, reproduced: 0, attempts: 0, state: 'confirmed' });
+    return result;
   }
 }
 
-function finalLimitsOf({ rig: { settings } }: Search): FinalWait['limits'] {
-  const { lateTimeoutMs, stuckTimeoutMs } = settings;
-  return { lateMs: lateTimeoutMs, graceMs: Math.min(lateTimeoutMs, 0.3 * stuckTimeoutMs) };
+/** After an effect has come late, a run waits for the next ones almost as long as for a stall. */
+function extendGrace({ profile }: Search): void {
+  profile.lossGraceMs = Math.max(profile.lossGraceMs, 0.9 * profile.stuckMs);
 }
 
 function excusedIn({ history }: Run): Finding[] {
   return acceptedFindingsOf(history, scenarioOf(history).promises);
-}
-
-function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
-  const after = `after ${faultName(run.fault)}`;
-  if (mayBeUnreadOutput(sighting))
-    return {
-      kind: 'lost-output',
-      text: `The line for ${sighting.id} was missing ${after}. This did not repeat. Either the message was lost, or the line was still in a buffer.`,
-      fix: 'To tell these apart, judge a database or a file in place of --effects-stdout.',
-    };
-  return sighting.kind === 'stuck'
-    ? {
-        kind: 'stall',
-        text: `The service stalled once ${after}. This did not repeat.`,
-        fix: 'If its backoff is that long on purpose, raise --stuck-timeout.',
-      }
-    : {
-        kind: 'dead-letter',
-        text: `${sighting.id} was dead-lettered ${after}, although no call for it was seen to fail. This did not repeat.`,
-        fix: 'Validate pooled connections, and retry a call before you give up on its message.',
-      };
 }

@@ -1,6 +1,8 @@
 /** One rig at work. It carries out the steps of the plan, and examines its own runs. */
+
 import { definitionOf, pluginOf } from '../faults/list.ts';
 import { initialProfile, type Profile, type Search } from '../faults/profile.ts';
+import { type Entry, overdueIn } from '../judge/ledger.ts';
 import { policyOf } from '../judge/policy.ts';
 import { warningKindOf } from '../judge/sightings.ts';
 import { type Suspicion, suspicionsOf } from '../judge/suspicions.ts';
@@ -9,19 +11,17 @@ import { type Fault, faultName, NO_FAULT } from '../plan/fault.ts';
 import type { RunStep } from '../plan/next.ts';
 import type { RunReport } from '../plan/plan.ts';
 import type { RetryPolicy } from '../result.ts';
+import { unreadable } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { accountForWrites } from '../run/accounting.ts';
 import { baseline } from '../run/baseline.ts';
 import { Bypasses } from '../run/bypasses.ts';
 import { isStrictAbout } from '../run/case.ts';
-import { fullSizeOf, type Run, run, UnreadableError } from '../run/run.ts';
+import { fullSizeOf, type Run, run } from '../run/run.ts';
 import { auditBackground, awaitSlowBackground } from '../run/slow-background.ts';
 import { Feed } from '../sources/feed.ts';
 import type { Activity } from '../symptom.ts';
 import { Examiner } from './examiner.ts';
-
-/** A warning is not worth a long wait. */
-const BRIEF_EXITS_MAX = 1;
 
 export class Job implements Search {
   /** From 1. */
@@ -68,7 +68,8 @@ export class Job implements Search {
     const watches = mayKill && this.#isWatched(listed) ? '*' : undefined;
     const fault = rig.settings.replay === undefined ? { ...listed, watches } : listed;
     const isWarning = warningKindOf(fault.kind) !== undefined && !isStrictAbout(fault, rig);
-    const patience = isWarning ? { stuckMs: profile.stuckMs / 2, exitsMax: BRIEF_EXITS_MAX } : {};
+    // A warning is not worth a long wait.
+    const patience = isWarning ? { stuckMs: profile.stuckMs / 2, startsMax: rig.settings.services.length + 1 } : {};
     const beganMs = rig.clock.real();
     this.scenarioAtMs = beganMs;
     this.#report({ type: 'injecting', fault: faultName(fault) });
@@ -90,15 +91,18 @@ export class Job implements Search {
 
   /** Returns true if the search is over. */
   async finalRead(): Promise<boolean> {
-    await this.rig.stores?.refresh(true).catch((error: Error) => {
-      throw new UnreadableError(error.message);
-    });
+    await this.rig.stores?.refresh(true).catch(unreadable);
     const isOver = await this.examiner.finalRead();
     accountForWrites(this.rig, this.#hasAccounted);
     if (!this.#hasAccounted) await auditBackground(this.rig);
     this.#hasAccounted = true;
     if (this.examiner.found.size === 0 && !this.profile.isBlocked) await awaitSlowBackground(this);
     return isOver;
+  }
+
+  /** The messages that lacked an effect at the latest read, for longer than the run without faults explains. */
+  get overdue(): Entry[] {
+    return overdueIn(this.profile.ledger, this.profile.lossGraceMs);
   }
 
   suspicionsOf({ history }: Run): Suspicion[] {

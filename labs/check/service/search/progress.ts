@@ -1,5 +1,7 @@
 /** Tells the caller of a check how far its jobs are. */
+
 import { coverageOf } from '../judge/coverage.ts';
+import { REASONS } from '../judge/deadlines.ts';
 import type { CheckProgress, EarlyFinding } from '../options.ts';
 import { estimateMsOf, paceOf } from '../plan/estimate.ts';
 import { faultTitle } from '../plan/fault.ts';
@@ -17,7 +19,7 @@ export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, find
   const isSearching = activity.type === 'injecting' && plan.endsAt === undefined && plan.view.replay === undefined;
   const shown: Activity = activity.type === 'baseline' && !rig.isUp ? { type: 'starting' } : activity;
   // The first job that sees a finding announces it, and the last one withdraws it.
-  const isNews = finding && !jobs.some((each) => each !== job && each.examiner.hasAnnounced(finding.kind));
+  const isNews = finding && !jobs.some((each) => each !== job && each.examiner.announcer.has(finding.kind));
   return {
     tried: coverageOf(entries).tried,
     total: entries.length,
@@ -46,11 +48,13 @@ function secondsLeftOf(plan: CheckPlan, jobs: readonly Job[]): number {
 /** Explains a wait that the estimate does not include. */
 function detailOf(job: Job, activity: Activity): string | undefined {
   const { rig, profile } = job;
-  if (activity.type === 'baseline' && (rig.settings.hasLateWork || profile.lateSteps))
+  if (activity.type === 'baseline' && (rig.settings.hasLateWork || profile.hasLateWork))
     return 'learning again, because the service works on a timer (a shorter interval speeds up the check)';
+  const why = profile.ledger.deadline ? ` (${REASONS[profile.ledger.deadline.name]})` : '';
+  if (activity.type === 'waiting') return rig.mask(`waiting up to ${activity.seconds} s for ${awaitedBy(job)}${why}`);
   const silentMs = Math.min(rig.now() - rig.conversation.activeAtMs, rig.clock.real() - job.scenarioAtMs);
   if (activity.type !== 'injecting' || rig.isFaultActive || silentMs < TIMER_MS + profile.workMs) return undefined;
-  return rig.mask(`waiting for ${awaitedBy(job)} after ${textOf(activity)}`);
+  return rig.mask(`waiting for ${awaitedBy(job)} after ${textOf(activity)}${why}`);
 }
 
 function textOf(activity: Activity): string {

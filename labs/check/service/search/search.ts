@@ -37,15 +37,15 @@ import { names } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
-import { LateWorkError } from '../run/late-work.ts';
+import { LateWorkError } from '../run/relearn.ts';
 import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
-import type { Confirmed } from './confirm.ts';
 import { isSameBug, needsCopy } from './extent.ts';
 import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
+import type { Confirmed } from './repeat.ts';
 import { whereabouts } from './time-limit.ts';
 
 export type { Attempted };
@@ -154,12 +154,10 @@ export class FaultSearch implements Search {
       if (!isOver && sizer && sizer !== job) await job.rig.until(() => sizer.profile.isSized === true, SIZING_MS_MAX);
       while (!isOver) {
         job.rig.requireRunning();
-        job.examiner.settle();
         const step = this.#nextStepOf(job);
         if (step.type === 'end') return;
         isOver = await this.#carryOut(job, step);
       }
-      job.examiner.settle();
       this.#plan = endedBy(this.#plan, job.number);
       for (const each of this.jobs) if (this.#isSpare(each)) each.rig.interrupt();
     });

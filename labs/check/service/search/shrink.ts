@@ -1,5 +1,5 @@
 /** Repeats the violation of a plan with fewer and fewer steps, within a time budget. */
-import { retire } from '../faults/instances.ts';
+import { retireAll } from '../faults/instances.ts';
 import type { Search } from '../faults/profile.ts';
 import type { Plan, Step } from '../faults/random/plan.ts';
 import { focused } from '../judge/focus.ts';
@@ -7,9 +7,9 @@ import { eventsOf } from '../judge/history.ts';
 import type { Fault } from '../plan/fault.ts';
 import { run, startOver } from '../run/run.ts';
 import { REACTION_MS } from '../timing.ts';
-import type { Confirmed } from './confirm.ts';
+import type { Confirmed } from './repeat.ts';
 
-/** Has the contract of `confirm`. */
+/** Has the contract of `repeat`. */
 export async function shrink(
   search: Search,
   first: Confirmed,
@@ -17,12 +17,11 @@ export async function shrink(
   onStep: (confirmed: Confirmed) => void,
   deadlineMs: number,
 ): Promise<Confirmed> {
-  const { rig, profile } = search;
   const plan = fault.plan!;
   let best = first;
   const repeats = async (steps: readonly Step[]): Promise<boolean> => {
     // The damage may last as long as the process.
-    if (!profile.isBlocked) for (const instance of rig.running) await retire(search, instance);
+    await retireAll(search);
     await startOver(search);
     const last = await run(search, { ...fault, plan: withSteps(plan, steps) }, first.run.size);
     const sighting = last.sightings.find(({ kind }) => kind === first.sighting.kind);
@@ -37,7 +36,7 @@ export async function shrink(
   }
   for (const kind of new Set(steps.map((each) => each.kind))) {
     const others = steps.filter((each) => each.kind !== kind);
-    if (others.length > 0 && rig.now() < deadlineMs && (await repeats(others))) steps = others;
+    if (others.length > 0 && search.rig.now() < deadlineMs && (await repeats(others))) steps = others;
   }
   return best;
 }

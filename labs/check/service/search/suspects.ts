@@ -8,7 +8,7 @@ import { withOrigin } from '../judge/origin.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import type { Fault } from '../plan/fault.ts';
 import type { Run } from '../run/run.ts';
-import type { Confirmed } from './confirm.ts';
+import type { Confirmed } from './repeat.ts';
 
 /** @param origin The run that left the message unfinished, if there is one. */
 export function tracedTo(origin: Run | undefined, run: Run, seen: Sighting): Pick<Confirmed, 'run' | 'sighting'> {

@@ -1,8 +1,9 @@
 /** Says where a check was when its time limit ended it, and what it waits for. */
 
 import { faultTitle } from '../plan/fault.ts';
-import { isHandled } from '../run/traffic.ts';
+import { idsOf } from '../run/observe.ts';
 import type { Activity } from '../symptom.ts';
+import { firstOf } from '../text/words.ts';
 import type { Job } from './job.ts';
 
 /** Such as `in the run without faults, while mqlab was waiting for billing to process order-1`. */
@@ -16,21 +17,17 @@ function phaseOf(activity: Activity): string {
   return activity.type === 'baseline' ? 'in the run without faults' : 'after a fault';
 }
 
-export function awaitedBy({ rig, feed }: Job): string {
+export function awaitedBy({ rig, feed, profile }: Job): string {
   const { conversation, settings } = rig;
   const { service } = settings;
   if (rig.isFaultActive) return 'the fault to end';
   if (!rig.isUp) return `${service} to start ${feed.source.isLog ? 'consuming' : 'listening'}`;
   if (!feed.isIdle) return feed.source.isLog ? `${conversation.broker} to store messages` : 'the --send command';
-  const batch = [...conversation.batch];
-  const listed = (messages: typeof batch): string =>
-    `${messages[0]!.id}${messages.length > 1 ? ` and ${messages.length - 1} more` : ''}`;
-  const untouched = batch.filter((each) => !isHandled(each, rig));
-  if (untouched.length > 0) return `${service} to process ${listed(untouched)}`;
-  const open = batch.filter(
-    (each) => conversation.consumption.duePlaces(each).length > 0 && !conversation.isCommitted(each),
-  );
-  if (open.length > 0)
-    return `${service} to ${rig.supports('acknowledgements') ? 'acknowledge' : 'commit'} ${listed(open)}`;
-  return batch.length === 0 ? `${service} to become idle` : `the last effects of ${listed(batch)}`;
+  const all = [...profile.ledger.entries.values()];
+  const open = all.filter(({ stage }) => stage === 'uncommitted');
+  if (open.length === 0)
+    return all.length > 0 ? `the last effects of ${firstOf(idsOf(all))}` : `${service} to become idle`;
+  const isProcessed = open.every(({ effects }) => effects.length === 0) && profile.points.length > 0;
+  const commit = rig.supports('acknowledgements') ? 'acknowledge' : 'commit';
+  return `${service} to ${isProcessed ? commit : 'process'} ${firstOf(idsOf(open))}`;
 }

@@ -27,6 +27,8 @@ interface Simulation extends Conditions, Bounds {
   readonly clock?: VirtualClock;
   /** Gets the histories. */
   readonly collector?: HistoryCollector;
+  /** Stands for Ctrl-C. */
+  readonly signal?: AbortSignal;
 }
 
 const SINGLE = 'service';
@@ -40,12 +42,13 @@ export function simulate(
   given: ServiceCheck = {},
   simulation: Simulation = {},
 ): Promise<ServiceResult> {
-  const { clock = new VirtualClock(), collector } = simulation;
+  const { clock = new VirtualClock(), collector, signal } = simulation;
   const options = optionsFor(scripts, given);
   const only = options.replay === undefined ? undefined : parseToken(options.replay).fault;
   const open = (settings: Settings): Promise<Rig> => openSimulatedRig(settings, scripts, clock, simulation);
   const context: CheckContext = { only, collector, tokenFor: (fault) => tokenOf(options, fault) };
-  return clock.run(() => checkOnRigs(settingsOfJobs(options, settingsOf), open, context), simulation);
+  const jobs = settingsOfJobs(options, settingsOf).map((each) => ({ ...each, ...(signal && { signal }) }));
+  return clock.run(() => checkOnRigs(jobs, open, context), simulation);
 }
 
 /** Orders with an amount arrive in the topic or queue `orders`. The service has the database `DB`, and `{http}`. */

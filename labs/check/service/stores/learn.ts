@@ -112,6 +112,12 @@ export function measure(effect: StateEffect, snapshot: Snapshot, subjects: reado
   return effect.read(collectionIn(snapshot, effect.store, effect.collection), subjects);
 }
 
+/** What some batches have added to a total. */
+export function growthOf(effect: StateEffect, batches: readonly Batch[]): number {
+  const totalIn = (snapshot: Snapshot): number => measure(effect, snapshot, []).total!;
+  return batches.reduce((sum, { before, after }) => sum + totalIn(after) - totalIn(before), 0);
+}
+
 /** The latest state of each collection that occurs in any snapshot. */
 export function collectionsIn(snapshots: readonly Snapshot[]): Collection[] {
   const all = snapshots.flatMap(({ collections }) => collections.flatMap(withArrays));

@@ -9,6 +9,7 @@ import { whyNoWork } from './names.ts';
 import { IRREGULAR, learnColumn } from './sums.ts';
 
 export const PER_ENTITY = 'one entry per key, which messages can share';
+const PER_BATCH = 'one entry per batch, whose elements are accounted for instead';
 export const REMOVED = 'the service removes its entries again';
 
 /** @param ownsEntries Keyed effects cover the entries that contain an id. */
@@ -45,6 +46,7 @@ export function learnTotals(study: Study, ownsEntries: boolean): Learned {
       return { effects: [totalOf(study, name, gauge, count, { isCount: true, isTentative })], masked: [] };
     }
     if (isRemoving && created.length > 0) return setAside(name, REMOVED);
+    if (created.length > 0 && created.every(listsMessages)) return setAside(name, PER_BATCH);
     return !isRemoving && isPerEntity(study, edits) ? setAside(name, PER_ENTITY) : unaccounted(name, IRREGULAR);
   };
   const counted = learnCount();
@@ -53,6 +55,10 @@ export function learnTotals(study: Study, ownsEntries: boolean): Learned {
   const renamed = <T extends { name: string }>(each: T): T =>
     isTaken(each) ? { ...each, name: `${each.name} (sum)` } : each;
   return merged([counted, { effects: sums.effects.map(renamed), masked: sums.masked.map(renamed) }]);
+}
+
+function listsMessages({ arrays }: Entry): boolean {
+  return [...arrays.values()].flat().some(({ cells }) => [...cells.values()].some(({ kind }) => kind === 'id'));
 }
 
 /** Whether a second delivery would find the entry of the first, because the service chooses its key or looks it up. */

@@ -11,3 +11,8 @@ export function counted(count: number, unit: string): string {
 export function literal(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
+
+/** Such as `order-1 and 5 more`. */
+export function firstOf(names: readonly string[]): string {
+  return `${names[0]}${names.length > 1 ? ` and ${names.length - 1} more` : ''}`;
+}

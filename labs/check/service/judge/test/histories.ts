@@ -1,7 +1,6 @@
 import type { ServiceState } from '../context.ts';
 import type { EffectReading, EventData, History, MessageState } from '../history.ts';
 import { NO_ROUTINE } from '../holding.ts';
-import type { JudgedMessage } from '../progress.ts';
 
 export const SERVICE: ServiceState = {
   ...{ isProducer: false, isSequence: false, hasFetched: true, hasCommitted: true, tracksOutput: false },
@@ -16,7 +15,10 @@ const OBSERVED = {
   done: { isEarlier: true },
 };
 
-export const message = (id: string, { progress = 'done', ...more }: Partial<JudgedMessage> = {}): MessageState => ({
+export const message = (
+  id: string,
+  { progress = 'done', ...more }: Partial<MessageState & { progress: keyof typeof OBSERVED }> = {},
+): MessageState => ({
   id,
   key: 'k',
   lane: 0,

@@ -83,7 +83,8 @@ const droppingBuffer: Pair = {
     };
     const consumer = service.consumer({ onRevoked: isBuggy ? () => consumer.commit(buffer.splice(0)) : flush });
     for (let flushAtMs = 0; ; ) {
-      if (buffer.length === 0) flushAtMs = service.now() + 1500;
+      // Longer than a heartbeat, so the rebalance does not fall between two batches.
+      if (buffer.length === 0) flushAtMs = service.now() + 4500;
       const records = await consumer.poll();
       buffer.push(...records);
       if (service.now() > flushAtMs) await flush();

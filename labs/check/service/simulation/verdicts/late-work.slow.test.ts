@@ -129,12 +129,12 @@ test('a slow handler that commits first loses its message', async () => {
   expect(violations).toMatchObject([{ kind: 'lost', causeId: 'commit-first' }]);
 });
 
-test('a flush every 30 s gets a verdict with the option that its setup error names', async () => {
+test('a flush every 60 s gets a verdict with the option that its setup error names', async () => {
   const script: Script = async (service) => {
     const consumer = service.consumer();
     for (;;) {
       const buffer: Order[] = [];
-      for (const flushAtMs = service.now() + 30_000; service.now() < flushAtMs; )
+      for (const flushAtMs = service.now() + 60_000; service.now() < flushAtMs; )
         buffer.push(...ordersIn(...(await consumer.poll())));
       for (const order of buffer) await charge(service, order);
       await consumer.commit();
@@ -142,7 +142,7 @@ test('a flush every 30 s gets a verdict with the option that its setup error nam
   };
   const faults = ['dependency-error'];
   await expect(simulate(script, { faults })).rejects.toThrow('raise --stuck-timeout (20 s)');
-  expect(await simulate(script, { faults, stuckTimeout: 40 })).toMatchObject({ verdict: 'pass' });
+  expect(await simulate(script, { faults, stuckTimeout: 70 })).toMatchObject({ verdict: 'pass' });
 });
 
 test('a write that only a redelivery causes does not start the check again', async () => {

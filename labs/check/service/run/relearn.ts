@@ -1,5 +1,5 @@
 /**
- * Follows the work that a service does long after it has finished a message, such as that of a relay on a slow timer.
+ * Notices the work that a service does long after it has finished a message, such as that of a relay on a slow timer.
  *
  * The run without faults cannot wait for every timer. If such work shows up later, the effects were learned from
  * half-finished messages, and no verdict may rest on them. The check then starts again, and waits for that work.
@@ -7,7 +7,6 @@
 
 import { titleOf } from '../broker-terms.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
-import { groupBy } from '../group-by.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
@@ -43,52 +42,13 @@ export function watchForLateWork({ rig, feed }: Search): void {
   });
 }
 
-/** Leaves the service alone until one of its messages reaches another step, or for `--late-timeout`. */
-export async function awaitNextStep({ rig, feed }: Search): Promise<void> {
-  const count = (): number => feed.sent.flatMap((each) => stepsOf(each, rig)).length;
-  const before = count();
-  await rig.until(() => count() > before, rig.settings.lateTimeoutMs);
-}
-
-/** From now on, `awaitLateWork` waits for the steps that most of the first messages have reached. */
-export function expectLateWork({ rig, feed, profile }: Search): void {
-  const steps = feed.sent.slice(0, FULL_SIZE).flatMap((each) => stepsOf(each, rig));
-  profile.lateSteps = [...groupBy(steps, String)].flatMap(([step, { length }]) =>
-    length >= FULL_SIZE / 2 ? step : [],
-  );
-}
-
-/** Waits until the messages have reached the expected steps, and makes later waits long enough for that. */
-export async function awaitLateWork({ rig, profile }: Search, messages: readonly Message[]): Promise<void> {
-  const { lateSteps, relay } = profile;
-  if (lateSteps === undefined) return;
-  const { lateTimeoutMs, stuckTimeoutMs } = rig.settings;
-  const beganMs = rig.now();
-  const missing = (): string[] =>
-    messages.flatMap((each) => {
-      const own = stepsOf(each, rig);
-      return each.deadLetter === undefined ? lateSteps.filter((step) => !own.includes(step)) : [];
-    });
-  for (let left = missing(); left.length > 0; left = missing()) {
-    await rig.until(() => missing().length < left.length || !rig.isUp, lateTimeoutMs);
-    if (!rig.isUp) return;
-    if (missing().length === left.length) {
-      // Only some messages have these steps, or the service loses messages. The effects will show which.
-      profile.lateSteps = lateSteps.filter((step) => !left.includes(step));
-      return;
-    }
-    relay.delayMs = Math.max(relay.delayMs, rig.now() - beganMs);
-    profile.stuckMs = Math.max(stuckTimeoutMs, 2 * relay.delayMs);
-  }
-}
-
 /** A failure can take a message to a place that the others do not reach. */
 function isSentLate({ hasFailedCall, isPoison, declaredAtMs, outputAtMs }: Message): boolean {
   return !hasFailedCall && !isPoison && (outputAtMs ?? 0) - (declaredAtMs ?? Infinity) > PROCESS_SILENCE_MS;
 }
 
 /** Such as `topic invoices`, `POST /mail` and `UPDATE jobs`. A delete is a cleanup, and adds no effect. */
-function stepsOf(message: Message, rig: Rig): string[] {
+export function stepsOf(message: Message, rig: Rig): string[] {
   const writes = message.writes.flatMap(({ shape, targets, isDelete }) =>
     (isDelete ? [] : targets)
       .map((target) => rig.conversation.messages.generalize(target))

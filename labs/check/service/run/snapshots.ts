@@ -1,0 +1,64 @@
+/** Reads the stores before their effects are known, and refuses those that another program writes to. */
+
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import type { Search } from '../faults/profile.ts';
+import { CheckSetupError } from '../result.ts';
+import { isIgnored } from '../rig/expectations.ts';
+import type { Rig } from '../rig/rig.ts';
+import { changedBetween, type Snapshot } from '../stores/state.ts';
+import { HANDLER_SILENCE_MS, STEP_MS } from '../timing.ts';
+import { bypassesOf } from './bypasses.ts';
+
+const UNEXPLAINED_CHANGES_MAX = 2;
+
+/** @throws CheckSetupError if a store is unreadable. */
+export async function snapshotOf({ stores }: Rig, isThorough = false): Promise<Snapshot> {
+  return (stores?.refresh(isThorough) ?? Promise.resolve({ collections: [] })).catch((error: Error) => {
+    throw new CheckSetupError(`Cannot read the effects: ${error.message}`);
+  });
+}
+
+/** Reads the stores before the service starts. @throws CheckSetupError if one is unreadable, or changes by itself. */
+export async function observeIdleStores({ rig }: Search): Promise<Snapshot> {
+  let latest = await snapshotOf(rig);
+  let changed = latest.collections.map(({ name }) => name);
+  // One change can be a key that expires.
+  for (let round = 0; round < 2 && changed.length > 0; round++) {
+    await rig.wait(STEP_MS * (1 + 2 * round));
+    changed = changedBetween(latest, (latest = await snapshotOf(rig))).filter((name) => !isIgnored(name, rig.settings));
+  }
+  if (changed.length > 0) throw otherWriter(changed, 'before the service had started');
+  return latest;
+}
+
+/** Returns a reader, which throws CheckSetupError if a table keeps changing while the service sends no write. */
+export function guardedSnapshots(search: Search): () => Promise<Snapshot> {
+  const { rig, feed } = search;
+  const unexplained = new Map<string, number>();
+  let readAtMs = 0;
+  return async () => {
+    // A table may have changed at any time since the previous read began.
+    const [earlier, sinceMs] = [rig.stores?.latest, readAtMs];
+    readAtMs = rig.now();
+    const snapshot = await snapshotOf(rig);
+    const { activeAtMs, writeAtMs, traits } = rig.conversation;
+    const isVisible = traits.readableDependencies.size > 0 && rig.settings.sqlite.length === 0;
+    const isSilent = rig.isUp && sinceMs - Math.max(activeAtMs, writeAtMs) > HANDLER_SILENCE_MS;
+    // The setup command writes to the database directly, not through a proxy.
+    if (!earlier || !isVisible || !isSilent || (typeof rig.settings.setup === 'string' && !feed.isIdle))
+      return snapshot;
+    for (const name of changedBetween(earlier, snapshot).filter((each) => !isIgnored(each, rig.settings))) {
+      unexplained.set(name, (unexplained.get(name) ?? 0) + 1);
+      if (unexplained.get(name)! > UNEXPLAINED_CHANGES_MAX && bypassesOf(search).length === 0)
+        throw otherWriter([name], 'while the service sent no write');
+    }
+    return snapshot;
+  };
+}
+
+function otherWriter(collections: readonly string[], when: string): CheckSetupError {
+  return new CheckSetupError(
+    `Another program is writing to the database: ${collections.slice(0, 5).join(', ')} changed ${when}. Stop that ` +
+      `program, or use a separate database. If the service does not write there, add --ignore ${shellQuoted(collections[0]!)}.`,
+  );
+}
