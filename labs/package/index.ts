@@ -25,6 +25,7 @@ export {
   CheckSetupError,
   type EffectResult,
   type ExistingDataResult,
+  type OverdueMessage,
   type ServiceResult,
   type UnjudgedWrite,
   type Violation,

@@ -72,7 +72,16 @@ export function idsOf({ id, finding, history }: Sighting): string[] {
     return [id, ...finding.ids.filter((each) => each !== id)];
   const blocker = finding.kind === 'stuck' ? blockerOf(history, id) : undefined;
   if (blocker !== undefined) return [blocker, id];
-  return finding.overtakenBy === undefined ? [id] : [id, finding.overtakenBy];
+  const other = finding.overtakenBy ?? (finding.kind === 'lost' ? rivalOf(history, id) : undefined);
+  return other === undefined ? [id] : [id, other];
+}
+
+/** In a race without a fault: the message whose work began just before this one's, or else the first. */
+function rivalOf(history: History, id: string): string | undefined {
+  const scenario = eventsOf(history, 'scenario').at(-1);
+  if (scenario?.fault.name !== 'none' || !scenario.habits.hasReference) return undefined;
+  const started = [...new Set(eventsOf(history, 'request').flatMap(({ ids }) => ids))];
+  return started[started.indexOf(id) - 1] ?? started.find((each) => each !== id);
 }
 
 function eventsAbout(sighting: Sighting): Event[] {

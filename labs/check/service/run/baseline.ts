@@ -7,7 +7,6 @@
 import { isChangelog } from '../broker-terms.ts';
 import { COMMIT_WAIT_MS, FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
-import type { History } from '../judge/history.ts';
 import { routineOf, stepsIn } from '../judge/holding.ts';
 import { NO_FAULT } from '../plan/fault.ts';
 import type { Warning } from '../result.ts';
@@ -66,17 +65,14 @@ export async function baseline(search: Search): Promise<Run> {
     // A violation among the messages of learning is judged like one in the baseline.
     [batch, burstMs] = await learnEffects(search, batch[0]!, before);
     if (batch.length === 0) await again();
+    else if (profile.hasReference) profile.lossGraceMs = burstMs;
   }
   checkExpectations(search);
   let settled = await settle(search, batch);
   const coldMs = burstMs ?? workMsOf(search, settled);
   if (coldMs > settings.stuckTimeoutMs && !feed.source.isLog) throw latenessError(search, batch, coldMs);
-  if (
-    coldMs > STEP_MS &&
-    !settings.isAutomatic &&
-    runOf(search, batch, settled).sightings.length === 0 &&
-    feed.source.isLog
-  ) {
+  const mayBeCold = coldMs > STEP_MS && !settings.isAutomatic && feed.source.isLog;
+  if (mayBeCold && runOf(search, batch, settled).sightings.length === 0) {
     await again();
     settled = await settle(search, batch);
   }
@@ -104,8 +100,10 @@ export async function baseline(search: Search): Promise<Run> {
     const unacknowledged = await awaitAcknowledgement(search, batch);
     if (unacknowledged !== undefined) return unacknowledged;
   } else if (await neverCommits(search, batch)) {
-    const repeated = await settleAgain(search, batch);
-    profile.uncommittedRestart = repeated.map((each) =>
+    // The restarted service processes its messages again. The sums then start from there.
+    const { history } = runOf(search, batch, await awaitMessages(search, batch, null));
+    rig.totals.checkpoint(() => true);
+    profile.uncommittedRestart = history.map((each) =>
       each.type === 'scenario' ? { ...each, habits: { ...each.habits, neverCommits: true } } : each,
     );
     // The faults start from messages that have been processed once.
@@ -114,7 +112,14 @@ export async function baseline(search: Search): Promise<Run> {
     result = runOf(search, batch, settled);
     if (result.sightings.length > 0) return result;
   }
-  if (profile.commitsPromptly) await confirmPromptCommits(search);
+  if (profile.commitsPromptly) {
+    // A commit on a timer can follow one batch by chance, but not two.
+    const round = feed.createRound();
+    feed.give(round);
+    settled = await awaitMessages(search, round, null, { held: 'leave', commitMs: 0, awaitsAcknowledgements: false });
+    profile.commitsPromptly = await rig.until(() => conversation.isAllCommitted, STEP_MS);
+    if (settled.skipped.length > 0) return runOf(search, [...batch, ...round], settled);
+  }
   const violating = feed.source.isLog && !profile.points.some(isWork) ? await calibrate(search) : undefined;
   return violating ?? result;
 }
@@ -129,13 +134,6 @@ async function awaitAcknowledgement(search: Search, batch: readonly Message[]): 
   const settled = await awaitMessages(search, batch, null);
   profile.isBlocked = profile.commitsPromptly = owesCommit(search);
   return profile.isBlocked ? runOf(search, batch, settled) : undefined;
-}
-
-/** Waits for a restarted service to process its messages again. The sums then start from there. */
-async function settleAgain(search: Search, batch: readonly Message[]): Promise<History> {
-  const { history } = runOf(search, batch, await awaitMessages(search, batch, null));
-  search.rig.totals.checkpoint(() => true);
-  return history;
 }
 
 function runOf(search: Search, batch: readonly Message[], settled: Settled): Run {
@@ -160,7 +158,8 @@ async function settle(search: Search, batch: readonly Message[]): Promise<Settle
   const isRepeated = [...readings].some(([source, reading]) =>
     batch.every((each) => appliedOf(each, source, reading, rig).times > 1 && !listsCopies(source, reading, each)),
   );
-  const isForbidden = runOf(search, batch, settled).sightings.some(({ kind }) => kind === 'duplicated');
+  const isForbidden =
+    !search.profile.hasReference && runOf(search, batch, settled).sightings.some(({ kind }) => kind === 'duplicated');
   // A service that reads only some partitions needs another option, not a fix.
   const isPartial =
     feed.source.isLog &&
@@ -201,7 +200,8 @@ function learnHabits({ rig, feed, profile }: Search, batch: readonly Message[], 
       `Faults at further requests to ${channel}, which repeat or have no fixed place: ${shown.join(', ')}.`,
     );
   }
-  const { id, writes, outputAtMs, declaredAtMs } = middlesOf(batch)[0] ?? batch[0]!;
+  const complete = [...middlesOf(batch), ...batch].find((each) => !profile.ledger.entries.has(each.id));
+  const { id, writes, outputAtMs, declaredAtMs } = complete ?? batch[0]!;
   const lastAtMs = Math.max(outputAtMs ?? 0, ...writes.map(({ atMs }) => atMs));
   // A later service or step always follows the commit of an earlier one.
   const isDeferred =
@@ -212,16 +212,6 @@ function learnHabits({ rig, feed, profile }: Search, batch: readonly Message[], 
   // A poll that leads to no step after the commit can lead to any step.
   const isKnown = traits.polledDependencies.size === 0 || (deferred.length > 0 && profile.commitsPromptly);
   rig.routine = { ...routineOf(writes, outputAtMs, isDeferred), inline: isKnown ? inline : [] };
-}
-
-/** A commit on a timer can follow one batch by chance, but not two. */
-async function confirmPromptCommits(search: Search): Promise<void> {
-  const { rig, feed, profile } = search;
-  const round = feed.createRound();
-  profile.commitsPromptly = false;
-  feed.give(round);
-  await awaitMessages(search, round, null, { held: 'leave' });
-  profile.commitsPromptly = await rig.until(() => rig.conversation.isAllCommitted, STEP_MS);
 }
 
 /**

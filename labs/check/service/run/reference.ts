@@ -20,60 +20,67 @@ const REPEATED_RECORDS = 5;
 /** The first of the `samples` is a warm-up. `deviant` are the bursts that ended differently from them. */
 type Samples = { readonly samples: readonly Sample[]; readonly deviant?: readonly Sample[] };
 
+/** `singles` is empty if the service did not finish single messages in time. */
+type Round = { readonly warmUp: Sample; readonly singles: readonly Sample[]; readonly bursts: readonly Sample[] };
+
 /** @param first It has been given. */
 export async function takeSamples(search: Search, sampler: Sampler, first: Message): Promise<Samples> {
-  const { rig, feed } = search;
-  const size = feed.source.isLog ? FULL_SIZE : FULL_SIZE / 2;
-  const singles = [await sampler.take([first], { isFirst: true, isAlone: true })];
-  const isPrompt = ({ workMs, subjects: [message] }: Sample): boolean =>
-    workMs === undefined
-      ? rig.conversation.isCommitted(message!) && (message !== first || rig.settings.input !== undefined)
-      : (message === first || workMs < TIMER_MS / 2) && (feed.source.isLog || message!.outputAtMs !== null);
-  const keepsUp = (): boolean => !sampler.hasGivenUp && !rig.settings.hasLateWork && singles.every(isPrompt);
-  for (let count = 2; count <= size && keepsUp(); count++)
-    singles.push(await takeSingle(search, sampler, count > size / 3 && count < size));
-  // The first message of each partition may create shared rows.
-  const early = keepsUp()
-    ? [joined(singles.slice(0, size / 3)), joined(singles.slice(size / 3))]
-    : [joined([...singles, await takeBurst(search, sampler, size - singles.length, subjectsOf(singles))])];
-  if (subjectsOf(early).every(({ deadLetter }) => deadLetter) || sampler.isBroken) return { samples: [joined(early)] };
-  const bursts = await takeBursts(search, sampler);
-  if (sampler.hasGivenUp) return { samples: [...early, ...bursts] };
-  const late = await takeLateWork(search, sampler, [...early, ...bursts]);
-  if (late === undefined && early.length > 1) return compare(search, sampler, early, singles.slice(size / 3), bursts);
-  noteBatches(search, 'the service is slow, or waits for a full batch or a timer');
-  return { samples: late ?? [...early, ...bursts] };
-}
-
-async function compare(
-  search: Search,
-  sampler: Sampler,
-  early: Sample[],
-  singles: Sample[],
-  bursts: Sample[],
-): Promise<Samples> {
   const { rig, profile } = search;
+  let round = await takeRound(search, sampler, await sampler.take([first], { isFirst: true, isAlone: true }));
+  if (round.bursts.length === 0 || sampler.hasGivenUp) return { samples: samplesOf(round) };
+  round = (await takeLateWork(search, sampler, round)) ?? round;
+  const { singles, bursts } = round;
+  const fromBatches = (why: string, samples: readonly Sample[]): Samples => {
+    profile.notes.push(`A comparison with one message at a time: ${why}, so mqlab learned the effects from batches.`);
+    return { samples };
+  };
+  if (singles.length === 0) return fromBatches('the service did not finish a single message in 6 s', samplesOf(round));
   // The steps of the very first sequence came together.
-  const warmUp = { ...early[0]!, subjects: [] };
-  const reference = [warmUp, ...singles];
+  const reference: Sample[] = [{ ...round.warmUp, subjects: [] }, ...singles];
   let differences = await differencesOf(rig, reference, bursts);
   const isRace = (): boolean => differences.some(({ isBatching }) => !isBatching);
   profile.hasReference = differences.length === 0;
   if (isRace()) {
     // The outcome may depend on the record or on chance. As many single messages would then differ too.
     rig.conversation.messages.rewindTo(bursts[0]!.subjects[0]!.id);
-    for (const _ of subjectsOf(bursts))
-      if (!sampler.hasGivenUp) reference.push(await takeSingle(search, sampler, true));
+    for (const _ of subjectsOf(bursts)) if (!sampler.hasGivenUp) reference.push(await takeSingle(search, sampler));
     differences = await differencesOf(rig, reference, bursts);
-    if ((profile.hasReference = isRace())) return { samples: reference, deviant: bursts };
+    profile.hasReference = isRace();
   }
-  if (differences.length === 0) return { samples: [...early, ...bursts] };
-  noteBatches(search, `${differences[0]!.name} depends on the batch`);
-  return { samples: [warmUp, ...bursts] };
+  if (isRace()) return { samples: reference, deviant: bursts };
+  if (differences.length === 0) return { samples: samplesOf(round) };
+  return fromBatches(`${differences[0]!.name} depends on the batch`, [reference[0]!, ...bursts]);
 }
 
-function noteBatches({ profile }: Search, why: string): void {
-  profile.notes.push(`A comparison with one message at a time: ${why}, so mqlab learned the effects from batches.`);
+async function takeRound(search: Search, sampler: Sampler, first: Sample): Promise<Round> {
+  const { rig, feed } = search;
+  const size = feed.source.isLog ? FULL_SIZE : FULL_SIZE / 2;
+  const taken = [first];
+  const isPrompt = ({ workMs, subjects: [message] }: Sample, at: number): boolean =>
+    workMs === undefined
+      ? rig.conversation.isCommitted(message!) &&
+        (at > 0 || first.subjects.length > 1 || rig.settings.input !== undefined)
+      : (at === 0 || workMs < TIMER_MS) && (feed.source.isLog || message!.outputAtMs !== null);
+  const keepsUp = (): boolean => !sampler.hasGivenUp && !rig.settings.hasLateWork && taken.every(isPrompt);
+  for (let count = 2; count <= size && keepsUp(); count++)
+    taken.push(await takeSingle(search, sampler, count > size / 3 && count < size));
+  // The first message of each partition may create shared rows.
+  const singles = keepsUp() ? taken.splice(size / 3) : [];
+  const given = subjectsOf([...taken, ...singles]);
+  if (singles.length === 0 && given.length <= size) {
+    const rest = await giveBurst(search, size - given.length);
+    taken.push(await sampler.take([...given, ...rest], { isFirst: true }));
+  }
+  const isFailing = subjectsOf([...taken, ...singles]).every(({ deadLetter }) => deadLetter) || sampler.isBroken;
+  return {
+    warmUp: joined(taken),
+    singles: isFailing ? [] : singles,
+    bursts: isFailing ? [] : await takeBursts(search, sampler),
+  };
+}
+
+function samplesOf({ warmUp, singles, bursts }: Round): Sample[] {
+  return [warmUp, ...(singles.length > 0 ? [joined(singles)] : []), ...bursts];
 }
 
 function joined(samples: readonly Sample[]): Sample {
@@ -86,7 +93,7 @@ export function subjectsOf(samples: readonly Sample[]): Message[] {
 }
 
 /** Gives a sequence step by step. The last message of a sample gets the longer wait of a batch. */
-async function takeSingle({ rig, feed }: Search, sampler: Sampler, isAlone: boolean): Promise<Sample> {
+async function takeSingle({ rig, feed }: Search, sampler: Sampler, isAlone = true): Promise<Sample> {
   const message = feed.createIn(feed.sent.length % feed.source.lanes);
   const { records } = message;
   const isIdle = (): boolean => !feed.isBusy && rig.isCaughtUp && rig.now() - rig.conversation.activeAtMs > STEP_MS;
@@ -99,38 +106,32 @@ async function takeSingle({ rig, feed }: Search, sampler: Sampler, isAlone: bool
   return sampler.take([message], { isAlone });
 }
 
-/** @param unfinished The single messages that it completes to a first batch. */
-async function takeBurst(
-  search: Search,
-  sampler: Sampler,
-  length: number,
-  unfinished: Message[] = [],
-): Promise<Sample> {
+async function giveBurst(search: Search, length: number): Promise<Message[]> {
   const { feed } = search;
   const subjects = Array.from({ length }, (_, at) => feed.createIn(at < 3 ? 0 : at % feed.source.lanes));
   feed.give(subjects);
   await awaitRecords(search);
-  return sampler.take([...unfinished, ...subjects], { isFirst: unfinished.length > 0 });
+  return subjects;
 }
 
 async function takeBursts(search: Search, sampler: Sampler): Promise<Sample[]> {
   const { rig } = search;
   const bursts: Sample[] = [];
-  for (const size of BURST_SIZES) bursts.push(await takeBurst(search, sampler, size));
+  for (const size of BURST_SIZES) bursts.push(await sampler.take(await giveBurst(search, size)));
   const hasChanged = ({ before, after }: Sample): boolean => changedBetween(before, after).length > 0;
   if (rig.settings.input === undefined || !hasChanged(bursts.at(-1)!)) return bursts;
   // While all customers differ, an upsert looks like an insert.
   rig.conversation.messages.rewind(REPEATED_RECORDS);
-  const repeated = await takeBurst(search, sampler, REPEATED_RECORDS);
+  const repeated = await sampler.take(await giveBurst(search, REPEATED_RECORDS));
   // Otherwise the service deduplicates on another field than the id.
   return hasChanged(repeated) ? [...bursts, repeated] : bursts;
 }
 
 /** Takes new samples if the service resumes its work on finished messages, or has done so in an earlier search. */
-async function takeLateWork(search: Search, sampler: Sampler, samples: Sample[]): Promise<Sample[] | undefined> {
+async function takeLateWork(search: Search, sampler: Sampler, round: Round): Promise<Round | undefined> {
   const { rig, profile } = search;
   const stepsIn = (messages: readonly Message[]): string[] => messages.flatMap((each) => stepsOf(each, rig));
-  const all = subjectsOf(samples);
+  const all = subjectsOf(samplesOf(round));
   const known = stepsIn(all).length;
   if (!(await sampler.awaitFirstPoll())) {
     if (!rig.settings.hasLateWork) return undefined;
@@ -139,12 +140,12 @@ async function takeLateWork(search: Search, sampler: Sampler, samples: Sample[])
   profile.hasLateWork = true;
   await sampler.take(all, { isFirst: true });
   // A heartbeat that follows a single message looks like one of its steps.
-  const together = rig.settings.hasLateWork ? all : all.slice(FULL_SIZE);
+  const together = round.singles.length > 0 ? subjectsOf(round.bursts) : all;
   const steps = groupBy(stepsIn(together.slice(0, FULL_SIZE)), String);
   sampler.lateSteps = [...steps.keys()].filter((step) => steps.get(step)!.length >= FULL_SIZE / 2);
   // A relay that begins late does the work for several batches at once, so they count as the first one.
-  const again = [joined([...samples, await sampler.take(all)]), ...(await takeBursts(search, sampler))];
-  profile.relay.delayMs = Math.max(...again.map(({ workMs = 0 }) => workMs));
+  const again = await takeRound(search, sampler, joined([round.warmUp, await sampler.take(all)]));
+  profile.relay.delayMs = Math.max(0, ...again.bursts.map(({ workMs = 0 }) => workMs));
   profile.lossGraceMs = Math.max(profile.lossGraceMs, profile.relay.delayMs + TIMER_MS);
   profile.stuckMs = 2 * profile.lossGraceMs;
   return again;

@@ -36,7 +36,8 @@ export class Sampler {
   /** When the wait for each message ended. */
   readonly #finishedAtMs = new Map<Message, number>();
   #latest: Snapshot;
-  #anonymous: Sample['anonymous'] = new Map();
+  /** Each sample begins where the previous one ended, so that no change is in none. */
+  #previous: Pick<Sample, 'after' | 'anonymous'>;
   #longestGapMs = 0;
   /** The number of steps and places that a single message has reached. */
   #footprint = Infinity;
@@ -45,6 +46,7 @@ export class Sampler {
 
   constructor(search: Search, origin: Snapshot) {
     [this.#search, this.#latest, this.#snapshot] = [search, origin, guardedSnapshots(search)];
+    this.#previous = { after: origin, anonymous: new Map() };
     this.#traffic = new Traffic(search, search.rig.stores?.latest ?? origin);
   }
 
@@ -52,7 +54,7 @@ export class Sampler {
   async take(subjects: readonly Message[], { isFirst = false, isAlone = false }: Sampling = {}): Promise<Sample> {
     const [{ rig, feed, profile }, traffic] = [this.#search, this.#traffic];
     const { conversation, settings } = rig;
-    const [{ starts }, { reached }, beganMs, before] = [rig, traffic, rig.now(), this.#latest];
+    const [{ starts }, { reached }, beganMs] = [rig, traffic, rig.now()];
     traffic.messages = Math.max(subjects.length, FULL_SIZE / 2);
     traffic.changedAtMs.clear();
     const patienceMs = Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
@@ -102,8 +104,9 @@ export class Sampler {
     if (isFirst) this.#latest = await snapshotOf(rig, true);
     profile.ledger = EMPTY_LEDGER;
     const work = traffic.changedAtMs.size > 0 && { workMs: changedAtMs() - beganMs };
-    const [anonymousBefore, anonymous] = [this.#anonymous, (this.#anonymous = await listAnonymous(rig))];
-    return { before, after: this.#latest, subjects, anonymousBefore, anonymous, ...work };
+    const { after: before, anonymous: anonymousBefore } = this.#previous;
+    this.#previous = { after: this.#latest, anonymous: await listAnonymous(rig) };
+    return { ...this.#previous, before, anonymousBefore, subjects, ...work };
   }
 
   /** How long nothing may change. */

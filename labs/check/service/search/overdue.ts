@@ -28,8 +28,7 @@ export class Overdue {
   }
 
   add(run: Run): void {
-    const { entries } = this.#search.profile.ledger;
-    for (const { id } of run.batch) if (entries.get(id)?.status === 'pending') this.origins.set(id, run);
+    for (const id of idsWith('pending', this.#search.profile.ledger)) this.origins.set(id, this.origins.get(id) ?? run);
   }
 
   /** Takes the messages of repeats, and those that have been judged, out of the ledger. */

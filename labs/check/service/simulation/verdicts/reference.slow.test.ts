@@ -114,7 +114,7 @@ describe('batching is no finding', () => {
   });
 
   test.for([
-    ['a slow timer', Infinity, 5000],
+    ['a slow timer', Infinity, 8000],
     ['a full batch', 2, 15_000],
   ] as const)('and a service that waits for %s is learned from batches', async ([, size, ms]) => {
     const { verdict, outOfReach } = await check(batching(each(), size, ms));
