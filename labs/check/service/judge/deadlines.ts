@@ -5,7 +5,7 @@
  * about it for a while. If an outbox or a retry topic may still have it, its run ends without it. Otherwise the
  * service is stuck, once its own timers have passed. While it processes later messages, it gets more time.
  */
-import { HANDLER_SILENCE_MS, PROCESS_SILENCE_MS, TIMER_MS } from '../timing.ts';
+import { HANDLER_SILENCE_MS, PROCESS_SILENCE_MS, STEP_MS, TIMER_MS } from '../timing.ts';
 import type { BatchWait, LateWait } from './context.ts';
 import type { MessageState, Read } from './history.ts';
 import { hasLease } from './holding.ts';
@@ -171,4 +171,25 @@ function ofLate(read: Read, { kind, beganAtMs, limits }: LateWait, pending: read
   const deadline = lastAfter(read.atMs, deadlines);
   const statusOf = (stage: Stage) => (deadline || stage === 'rescheduled' ? 'pending' : 'lost');
   return { standings: awaited.map(({ id, stage }) => ({ id, stage, status: statusOf(stage) })), deadline };
+}
+
+/** What mqlab sees of some messages while it does not know their effects. */
+export interface Look extends Pick<BatchWait, 'activeAtMs' | 'effectAtMs' | 'progressAtMs' | 'isCaughtUp'> {
+  readonly atMs: number;
+  /** `effects` are the steps on a slow timer that it has yet to reach. */
+  readonly messages: readonly { readonly id: string; readonly stage: Stage; readonly effects: readonly string[] }[];
+  /** The slowest thing that could still continue the work, and the longest pause so far between two of its writes. */
+  readonly actor: 'handler' | 'process' | 'timer';
+  readonly gapMs: number;
+  /** Traffic that repeats an id can last for ever, and yet is no background. It gets `busyMs` after any progress. */
+  readonly limits: { readonly stuckMs: number; readonly lateMs: number; readonly busyMs: number };
+}
+
+export function deadlineOfLook({ messages, limits, effectAtMs, ...look }: Look): Deadline {
+  const lateMs = messages.some(({ effects }) => effects.length > 0) ? limits.lateMs : 0;
+  const silenceMs = { handler: STEP_MS, process: PROCESS_SILENCE_MS, timer: TIMER_MS }[look.actor] + 1.5 * look.gapMs;
+  const silentAtMs = Math.max(effectAtMs, look.activeAtMs) + Math.max(lateMs, Math.min(silenceMs, TIMER_MS));
+  const stalledAtMs = lateMs + Math.min(effectAtMs + limits.stuckMs, look.progressAtMs + limits.busyMs);
+  const isSilent = look.isCaughtUp && silentAtMs < stalledAtMs && messages.every(({ stage }) => stage === 'committed');
+  return isSilent ? { name: 'silence', atMs: silentAtMs } : { name: 'progress', atMs: stalledAtMs };
 }

@@ -58,8 +58,8 @@ describe('the ledger', () => {
     const ledger = afterLook({
       atMs,
       messages: [{ id: 'm1', stage, effects: [] }],
-      silentAtMs: 1000,
-      stalledAtMs: 20_000,
+      ...{ actor: 'handler', gapMs: 400, activeAtMs: 0, effectAtMs: 0, progressAtMs: 0, isCaughtUp: true },
+      limits: { stuckMs: 20_000, lateMs: 90_000, busyMs: 40_000 },
     });
     expect([ledger.deadline?.name, ledger.entries.get('m1')?.status]).toEqual([name, status]);
   });

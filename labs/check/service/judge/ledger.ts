@@ -4,7 +4,7 @@
  *
  * Invariant: only an unfinished message has an entry. An effect in a later read refutes a loss or a stall.
  */
-import { type Deadline, goesOn, outcomeOf, type Standing, stageOf } from './deadlines.ts';
+import { type Deadline, deadlineOfLook, goesOn, type Look, outcomeOf, type Standing, stageOf } from './deadlines.ts';
 import { isLocated, overwrittenIn } from './erasure.ts';
 import { eventsOf, type History, type MessageState, type Read } from './history.ts';
 import { hasEffect, isMissing, lacksEffect, shortfallsOf, TOLERANCE, tallyOf } from './tally.ts';
@@ -61,22 +61,12 @@ export function afterRead(ledger: Ledger, read: Read, skipped: readonly string[]
   return { entries, atMs, deadline };
 }
 
-/** What mqlab sees of some messages while it does not know their effects. */
-interface Look {
-  readonly atMs: number;
-  readonly messages: readonly Pick<Entry, 'id' | 'stage' | 'effects'>[];
-  /** When the service will have been silent for long enough, and when it will have made no progress for too long. */
-  readonly silentAtMs: number;
-  readonly stalledAtMs: number;
-}
-
-/** Nothing can be lost or overdue yet. The messages are finished, unless they stay in the ledger as stuck. */
-export function afterLook({ atMs, messages, silentAtMs, stalledAtMs }: Look): Ledger {
-  const isSilent = silentAtMs < stalledAtMs && messages.every(({ stage }) => stage !== 'uncommitted');
-  const deadline: Deadline = isSilent ? { name: 'silence', atMs: silentAtMs } : { name: 'progress', atMs: stalledAtMs };
-  const status = atMs > deadline.atMs ? 'stuck' : 'pending';
-  const entries = new Map(messages.map((each): [string, Entry] => [each.id, { ...each, status, sinceMs: Infinity }]));
-  return status === 'pending' ? { entries, deadline } : isSilent ? EMPTY_LEDGER : { entries };
+/** Nothing can be lost or overdue yet. When the wait is over, the messages are finished or stuck. */
+export function afterLook(look: Look): Ledger {
+  const deadline = deadlineOfLook(look);
+  const status = look.atMs > deadline.atMs ? 'stuck' : 'pending';
+  const entries = new Map(look.messages.map((each) => [each.id, { ...each, status, sinceMs: Infinity }] as const));
+  return status === 'pending' ? { entries, deadline } : deadline.name === 'silence' ? EMPTY_LEDGER : { entries };
 }
 
 export function ledgerOf(history: History): Ledger {

@@ -28,11 +28,11 @@ interface Started {
   readonly skipped: readonly Message[] | null;
 }
 
-export async function giveBatch({ rig, feed }: Search, size: number): Promise<Message[]> {
+export async function giveBatch({ rig, feed }: Search, size: number, needsService = true): Promise<Message[]> {
   const batch = feed.create(size);
   feed.give(batch);
   // The later steps of a sequence wait for the service.
-  await rig.until(() => !feed.isBusy || !rig.isUp, START_MS_MAX);
+  await rig.until(() => !feed.isBusy || (needsService && !rig.isUp), START_MS_MAX);
   return batch;
 }
 
@@ -61,7 +61,7 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
     typeof settings.setup !== 'string';
   if (settings.existingGroup || settings.services.length > 1) startGroupAtEnds(rig);
   for (let attempt = 1; ; attempt++) {
-    const batch = isEarly ? await give(search, firstSizeOf(rig)) : [];
+    const batch = isEarly ? await giveBatch(search, firstSizeOf(rig), false) : [];
     const encrypted = traits.encryptedDependencies.size;
     const isUp = await startServices(rig);
     const ahead = isUp ? await positionsAhead(rig, batch) : [];
@@ -115,13 +115,6 @@ async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
 /** If the effects have to be learned, the first message comes alone. */
 export function firstSizeOf({ settings }: Rig): number {
   return settings.isAutomatic || settings.sequence !== undefined ? 1 : FULL_SIZE;
-}
-
-async function give({ rig, feed }: Search, size: number): Promise<Message[]> {
-  const batch = feed.create(size);
-  feed.give(batch);
-  await rig.until(() => !feed.isBusy, START_MS_MAX);
-  return batch;
 }
 
 async function listedEffects(rig: Rig): Promise<string[]> {
@@ -208,7 +201,7 @@ async function awaitFirstSend(search: Search): Promise<void> {
   const instance = rig.runningOf(service!.name)[0]!;
   const deadlineMs = rig.now() + (usesPort(service!) ? CONNECT_MS_MAX : SILENCE_MS_MAX);
   for (;;) {
-    const batch = await give(search, 1);
+    const batch = await giveBatch(search, 1, false);
     if (batch[0]!.isAcknowledged) break;
     if (!instance.isAlive) throw startError(rig);
     if (rig.now() > deadlineMs) throw await effectsError(search, batch, null);
