@@ -63,6 +63,8 @@ function exercise(title: string, launcher: string): Variant {
 }
 
 const CORRECT = ['python-store-after-write', 'go-inbox', 'spring-inbox'];
+/** Each loses a message that might only be late. */
+const LOSING = ['node-pending-saga', 'node-parked-outbox'];
 const EXERCISES = ['early-commit node', 'early-commit python', 'double-charge node', 'double-charge java'];
 /** The variants of each subject. The others are compared with the first. */
 const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Variant>>>> = {
@@ -82,6 +84,9 @@ const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Variant>>>> = {
       name.replace(' ', ':'),
       { release: exercise(`${name} solution`, release), current: exercise(`${name} solution`, current) },
     ]),
+  ),
+  ...Object.fromEntries(
+    LOSING.map((name) => [name, { release: check(name, { launcher: release }), current: check(name, {}) }]),
   ),
   rows: {
     empty: check('node-inbox', {}),

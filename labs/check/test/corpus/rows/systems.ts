@@ -1,5 +1,5 @@
 // Binary formats, sequences, several services and Kafka Streams.
-import { CONSUMER, pair, type Service } from './row.ts';
+import { CONSUMER, PAYMENTS, pair, type Service } from './row.ts';
 
 const LONG_KEY = [...CONSUMER, '--message', '{"amount":5}', '--key', '{id}', '--key-format', 'long'];
 
@@ -46,6 +46,16 @@ export const SYSTEMS: readonly Service[] = [
     quick: 'lost-response',
     cause: 'marked-early',
     isInCi: true,
+  }),
+  ...pair('node-pending-saga', '', 'lost', {
+    store: 'postgres',
+    config: 'pending-saga.yaml',
+    quick: 'dependency-error',
+  }),
+  ...pair('node-parked-outbox', 'parked-outbox.mjs', 'lost', {
+    store: 'postgres',
+    flags: [...CONSUMER, ...PAYMENTS],
+    quick: 'dependency-error',
   }),
   ...pair('java-streams-count', 'StreamsCount {dir}', 'duplicated', {
     flags: CONSUMER,
