@@ -101,6 +101,8 @@ export interface TransientError {
   readonly isAfterWork?: true;
   /** The write is unacknowledged, so the client does not get the error. */
   readonly isSilent?: true;
+  /** The table, index or bucket does not exist. Only `missingErrorOf` returns such an error. */
+  readonly isMissing?: true;
 }
 
 export interface ListedError extends TransientError {

@@ -211,6 +211,19 @@ export function describe(executions: readonly (readonly [Statement, readonly Val
   };
 }
 
+/** Fills in `{table}` in an error's message. The name is safe in a literal, and fits into MySQL's MESSAGE_TEXT. */
+export function withTable<E extends { readonly message: string }>(
+  error: E,
+  { accesses = [] }: Pick<Request, 'accesses'>,
+): E {
+  const { database, name } = accesses.find(({ kind }) => kind !== 'read') ?? {};
+  const table = [database, name]
+    .filter(Boolean)
+    .join('.')
+    .replace(/[^\w.-]/g, '?');
+  return { ...error, message: error.message.replace('{table}', table.slice(0, 100)) };
+}
+
 /** A request that prepares statements and executes none. */
 export function describePrepared(statements: readonly Statement[], mask?: Mask): Description {
   const shape = `PREPARE ${statements.map((each) => each.shape).join('; ')}`;

@@ -9,13 +9,30 @@ interface Target {
   readonly protocol: string;
   readonly role?: Role;
   readonly roles?: readonly Role[];
+  readonly shape?: string;
   readonly isInTransaction?: boolean;
   readonly ownErrors?: readonly TransientError[];
   readonly isUnacknowledged?: boolean;
 }
 
 /** The errors that a real server can return for a request. The first can also last for one message alone. */
-export function transientErrorsOf({
+export function transientErrorsOf(request: Target): readonly TransientError[] {
+  return allErrorsOf(request).filter(({ isMissing }) => !isMissing);
+}
+
+/** The error of a write whose table, index or bucket does not exist. A store that always creates it has none. */
+export function missingErrorOf(request: Target): TransientError | undefined {
+  return changesSchema(request)
+    ? undefined
+    : allErrorsOf(request).find(({ isMissing, isSilent }) => isMissing && !isSilent);
+}
+
+/** Whether a request may create a destination. In an HTTP API, such a request is not a read or a write. */
+export function changesSchema({ protocol, role, shape = '' }: Target): boolean {
+  return protocol === 'http' ? role === 'unknown' : /(^|; ?)(create|alter|drop|rename) /i.test(shape);
+}
+
+function allErrorsOf({
   protocol,
   isInTransaction,
   ownErrors = [],

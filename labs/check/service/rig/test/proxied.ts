@@ -3,7 +3,7 @@ import { onTestFinished } from 'vitest';
 import { eventsOf } from '../../judge/history.ts';
 import type { HttpApi } from '../../protocols/http-api.ts';
 import { settingsOf } from '../../setup/settings.ts';
-import { transientErrorsOf } from '../../stores/transient-errors.ts';
+import { missingErrorOf, transientErrorsOf } from '../../stores/transient-errors.ts';
 import { Conversation } from '../conversation.ts';
 import { DependencyProxy } from '../dependency-proxy.ts';
 import type { Instance } from '../instance.ts';
@@ -23,7 +23,7 @@ export async function proxied(serverUrl: string, api?: HttpApi) {
   /** Fails the next call for which the error is listed. */
   const failNext = (name: string): void => {
     conversation.interceptors.add(function intercept(call) {
-      const error = transientErrorsOf(call).find((each) => each.name === name);
+      const error = [...transientErrorsOf(call), missingErrorOf(call)].find((each) => each?.name === name);
       if (error !== undefined) conversation.interceptors.delete(intercept);
       return error ?? 'pass';
     });

@@ -9,6 +9,7 @@ import {
   type Operation,
 } from '../../protocols/http-api.ts';
 import { canFail, type ServerSettings } from '../../protocols/protocol.ts';
+import { withTable } from '../../protocols/sql.ts';
 import { BINARY, type Mask, ResponseText } from '../../protocols/text.ts';
 import { acknowledgementOf, keepSession } from './async-insert.ts';
 import { type Block, readBlock, textOfBlock } from './block.ts';
@@ -52,7 +53,9 @@ function operationOf(request: HttpRequest, server: ServerSettings, mask?: Mask):
   const scope = `session ${user} ${query.get('session_id')}`;
   const context = { server, user, session: server.get(scope), request: Object.fromEntries(query) };
   const acknowledgement = dataStart === undefined ? {} : acknowledgementOf(statement, context);
-  const errors = ERRORS.filter((each) => canFail(each, statement, false)).map(apiErrorOf);
+  const errors = ERRORS.filter((each) => canFail(each, statement, false)).map((each) =>
+    apiErrorOf(withTable(each, statement)),
+  );
   return {
     ...description,
     ...acknowledgement,

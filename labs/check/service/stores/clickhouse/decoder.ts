@@ -24,7 +24,7 @@ import {
   sessionRequest,
   type TransientError,
 } from '../../protocols/protocol.ts';
-import type { Statement } from '../../protocols/sql.ts';
+import { type Statement, withTable } from '../../protocols/sql.ts';
 import { labelOf, type Mask, ResponseText } from '../../protocols/text.ts';
 import { acknowledgementOf, sessionAfter } from './async-insert.ts';
 import { type Block, textOfBlock } from './block.ts';
@@ -231,7 +231,7 @@ class NativeSession implements Session {
     if (error === undefined || exchange?.first === undefined || !canFail(error, exchange.first, false)) return false;
     // The server would store the blocks that it already has.
     if (exchange.error === undefined && !error.isAfterWork && !requests.includes(exchange.first)) return false;
-    exchange.error ??= error;
+    exchange.error ??= withTable(error, exchange.statement);
     return true;
   }
 

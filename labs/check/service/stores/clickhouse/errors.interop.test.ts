@@ -68,6 +68,15 @@ describe.skipIf(whyNoClickhouse() !== null || !isOnPath('clickhouse-client'))('C
     ['HTTP', 'httpUrl', overHttp],
     ['the native protocol', 'url', overNative],
   ] as const)('over %s', ([, address, insert]) => {
+    test('an injected missing table has the code of the real one, and stores nothing', async () => {
+      const { url, id, failNext } = await proxied(server[address], api);
+      failNext('no-table');
+      const injected = await insert(url, `VALUES ('${id}')`);
+      expect(Number(await server.run('SELECT count() FROM t'))).toBe(0);
+      await server.run('DROP TABLE t');
+      expect([injected, await insert(url, "VALUES ('real')")]).toEqual(['60 Table lab', '60 Table lab']);
+    });
+
     test.for(conditions)(
       'an injected %s has the code and the effect of the real one',
       async ([name, settings, cause, rows = "VALUES ('real')"]) => {

@@ -37,4 +37,13 @@ export const ERRORS: readonly ClickhouseError[] = [
     status: 408,
     message: 'Timeout exceeded: elapsed 30.001 seconds, maximum: 30',
   },
+  {
+    ...namedError('no-table', '60'),
+    roles: ['write'],
+    isMissing: true,
+    code: 60,
+    symbol: 'UNKNOWN_TABLE',
+    status: 404,
+    message: 'Table {table} does not exist',
+  },
 ];

@@ -11,6 +11,8 @@ export interface Action {
   readonly source: string;
   /** It has the sequence number with which the service read the document. */
   readonly isConditional: boolean;
+  /** Overrides `require_alias` of the request. */
+  readonly requiresAlias?: boolean;
 }
 
 export interface BulkAction extends Action {
@@ -61,6 +63,7 @@ export function bulkActionsOf(body: string, index: string, routing: string | und
       routing: fields.routing?.toString() ?? routing,
       source,
       isConditional: fields.if_seq_no !== undefined,
+      ...('require_alias' in fields && { requiresAlias: String(fields.require_alias) === 'true' }),
       lines: type === 'delete' ? `${header}\n` : `${header}\n${source}\n`,
     });
   }

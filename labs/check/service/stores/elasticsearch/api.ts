@@ -21,7 +21,7 @@ export const api: HttpApi = {
     const { index, endpoint, isDocument, isRead } = routeOf(request);
     if (endpoint === '_bulk') return bulk(request, index, mask);
     const [action] = actionsOf(request) ?? [];
-    if (action !== undefined) return single(action);
+    if (action !== undefined) return single(action, request);
     if (isDocument || READS.test(endpoint)) return read(index);
     const queried = queriedIndexOf(request);
     if (queried !== undefined) return byQuery(/update|reindex/.test(endpoint) ? 'script' : 'delete', queried, request);
@@ -77,7 +77,7 @@ function bulk({ method, path, query, body }: HttpRequest, index: string, mask: M
     label: labelOf(`${method} ${path} (${actions.length} for ${targets.join(', ')})`, mask),
     targets,
     accesses: actions.map((each) => accessOf(each)),
-    errors: bulkErrorsOf(actions),
+    errors: bulkErrorsOf(actions, query),
     outcomeOf(response) {
       const { items } = jsonOf<{ items?: Record<string, Result>[] }>(response);
       if (items === undefined) return {};
@@ -94,7 +94,7 @@ function bulk({ method, path, query, body }: HttpRequest, index: string, mask: M
   };
 }
 
-function single(action: Action): Operation {
+function single(action: Action, { query }: HttpRequest): Operation {
   const { type, index } = action;
   const name = collectionNameOf(index);
   return {
@@ -102,7 +102,7 @@ function single(action: Action): Operation {
     shape: `${type} ${name}`,
     targets: [name],
     accesses: [accessOf(action)],
-    errors: documentErrorsOf(action),
+    errors: documentErrorsOf(action, query),
     outcomeOf: (response) => (response.status < 400 ? { accesses: accessesOf(action, jsonOf(response)) } : {}),
   };
 }

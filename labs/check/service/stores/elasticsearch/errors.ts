@@ -1,12 +1,15 @@
 /**
  * The transient errors of a write: the block that a full disk puts on an index, and a shard whose write queue is full.
- * Both have the status 429. A bulk request reports them for each item, in a response with the status 200.
+ * Both have the status 429, and a missing index or alias has 404. A bulk request reports them for each item, in a
+ * response with the status 200.
  */
 import { namedError } from '../../phrases/faults.en.ts';
 import { type ApiError, type HttpResponse, httpResponse } from '../../protocols/http-api.ts';
 import type { Action, BulkAction } from './actions.ts';
 
 const TOO_MANY_REQUESTS = 429;
+const NOT_FOUND = 404;
+const NO_INDEX = { ...namedError('no-index', '404'), isMissing: true } as const;
 /** Elastic's clients reject a response without the name of the product. */
 const HEADERS = { 'content-type': 'application/json; charset=UTF-8', 'x-elastic-product': 'Elasticsearch' };
 
@@ -26,15 +29,31 @@ function queueFull(isElastic: boolean): Failure {
   return { type, reason: 'rejected execution of primary operation' };
 }
 
-export function documentErrorsOf(action: Action): ApiError[] {
-  const body = { error: { root_cause: [blocked(action)], ...blocked(action) }, status: TOO_MANY_REQUESTS };
-  const response = (): HttpResponse => httpResponse(TOO_MANY_REQUESTS, JSON.stringify(body), HEADERS);
-  return [{ ...namedError('read-only', '429'), response }];
+/** Without `require_alias`, it is the error of a cluster that does not create this index automatically. */
+function notFound({ index, requiresAlias }: Action, query: URLSearchParams): Failure {
+  const isAlias = requiresAlias ?? (query.get('require_alias') ?? 'false') !== 'false';
+  const why = isAlias ? ` and [require_alias] request flag is [true] and [${index}] is not an alias` : '';
+  const details = { index, index_uuid: '_na_' };
+  return { type: 'index_not_found_exception', reason: `no such index [${index}]${why}`, ...details };
 }
 
-export function bulkErrorsOf(actions: readonly BulkAction[]): ApiError[] {
-  const rejectAll = (failureOf: (action: Action) => Failure) => (): HttpResponse => {
-    const items = actions.map((each) => itemOf(each, failureOf(each)));
+/** A client may rightly take the 404 of a deletion for success. */
+function needsIndex({ type }: Action): boolean {
+  return type !== 'delete';
+}
+
+export function documentErrorsOf(action: Action, query: URLSearchParams): ApiError[] {
+  const reject = (failure: Failure, status: number) => (): HttpResponse =>
+    httpResponse(status, JSON.stringify({ error: { root_cause: [failure], ...failure }, status }), HEADERS);
+  return [
+    { ...namedError('read-only', '429'), response: reject(blocked(action), TOO_MANY_REQUESTS) },
+    ...(needsIndex(action) ? [{ ...NO_INDEX, response: reject(notFound(action, query), NOT_FOUND) }] : []),
+  ];
+}
+
+export function bulkErrorsOf(actions: readonly BulkAction[], query: URLSearchParams): ApiError[] {
+  const rejectAll = (failureOf: (action: Action) => Failure, status?: number) => (): HttpResponse => {
+    const items = actions.map((each) => itemOf(each, failureOf(each), status));
     return httpResponse(200, JSON.stringify({ took: 1, errors: true, items }), HEADERS);
   };
   return [
@@ -44,6 +63,9 @@ export function bulkErrorsOf(actions: readonly BulkAction[]): ApiError[] {
       response: rejectAll(() => queueFull(true)),
       partial: () => rejectOne(actions),
     },
+    ...(actions.every(needsIndex)
+      ? [{ ...NO_INDEX, response: rejectAll((each) => notFound(each, query), NOT_FOUND) }]
+      : []),
   ];
 }
 
@@ -66,6 +88,6 @@ function rejectOne(actions: readonly BulkAction[]): ReturnType<NonNullable<ApiEr
   };
 }
 
-function itemOf({ type, index, id }: Action, error: Failure): object {
-  return { [type]: { _index: index, _id: id ?? null, status: TOO_MANY_REQUESTS, error } };
+function itemOf({ type, index, id }: Action, error: Failure, status = TOO_MANY_REQUESTS): object {
+  return { [type]: { _index: index, _id: id ?? null, status, error } };
 }

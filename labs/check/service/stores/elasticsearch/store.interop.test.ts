@@ -88,6 +88,25 @@ test.for([
   },
 );
 
+test.for(['_bulk', '_doc/order-1'])('an injected missing alias at %s equals the real one', async (endpoint) => {
+  const { url, failNext } = await followed(server.url);
+  const request = {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: endpoint === '_bulk' ? orders(1) : '{}',
+  };
+  const observe = async (base: string): Promise<unknown[]> => {
+    const response = await fetch(new URL(`/absent/${endpoint}?require_alias=true`, base), request);
+    return [response.status, { ...((await response.json()) as object), took: 0 }];
+  };
+  const real = await observe(server.url);
+  await admin('PUT', '/behind', { aliases: { absent: {} } });
+  failNext('no-index');
+  const injected = await observe(url);
+  await admin('DELETE', '/behind');
+  expect(injected).toEqual(real);
+});
+
 test('a rejected item of a compressed bulk request is not stored, and the others are', async () => {
   const { url, ids, failNext } = await followed(server.url);
   failNext('item-rejected');

@@ -12,7 +12,14 @@ import {
   sessionRequest,
   type TransientError,
 } from '../../protocols/protocol.ts';
-import { type Description, describe, describePrepared, parseStatement, type Value } from '../../protocols/sql.ts';
+import {
+  type Description,
+  describe,
+  describePrepared,
+  parseStatement,
+  type Value,
+  withTable,
+} from '../../protocols/sql.ts';
 import { labelOf, type Mask } from '../../protocols/text.ts';
 import { MysqlCompression } from './compression.ts';
 import { DIALECT } from './dialect.ts';
@@ -235,7 +242,7 @@ class MysqlSession implements Session {
     if (error === undefined || (error.code === ER_LOCK_DEADLOCK && this.#usesXa)) return false;
     const targets = requests.filter((each) => canFail(error, each, true));
     if (targets.length === 0 || !targets.every((each) => this.#commands.has(each))) return false;
-    for (const request of targets) this.#commands.get(request)!.error = error;
+    for (const request of targets) this.#commands.get(request)!.error = withTable(error, request);
     return true;
   }
 

@@ -60,6 +60,15 @@ describe.skipIf(whyNoMariadb() !== null)('MySQL', () => {
     expect([injected, message.writes]).toEqual([[real, real], []]);
   });
 
+  test('an injected missing table equals the real one', async () => {
+    const { client, other, write, failNext } = await open();
+    const observe = () => errorOf(client.execute(write), 'errno', 'sqlState', 'message');
+    failNext('no-table');
+    const injected = await observe();
+    await other.query('DROP TABLE t');
+    expect(injected).toEqual(await observe());
+  });
+
   test('a deadlock excuses the first message of a transaction without BEGIN', async () => {
     const { client, write, failNext, conversation, message } = await open();
     const second = conversation.messages.next(0);

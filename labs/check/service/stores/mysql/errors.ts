@@ -36,12 +36,20 @@ export const MYSQL_ERRORS: readonly MysqlError[] = [
     state: 'HY000',
     message: 'The MySQL server is running with the --read-only option so it cannot execute this statement',
   },
+  {
+    ...namedError('no-table', '1146'),
+    roles: ['write'],
+    isMissing: true,
+    code: 1146,
+    state: '42S02',
+    message: "Table '{table}' doesn't exist",
+  },
 ];
 
 /** Runs the statements of `sql` up to the first that can have the error, and then raises it. */
 export function failingQuery(error: MysqlError, sql = ''): string {
   const statements = splitStatements(sql, DIALECT);
   const index = statements.findIndex((each) => canFail(error, each, true));
-  const signal = `SIGNAL SQLSTATE '${error.state}' SET MYSQL_ERRNO = ${error.code}, MESSAGE_TEXT = '${error.message}'`;
+  const signal = `SIGNAL SQLSTATE '${error.state}' SET MYSQL_ERRNO = ${error.code}, MESSAGE_TEXT = '${error.message.replaceAll("'", "''")}'`;
   return [...statements.slice(0, Math.max(0, index)).map((each) => each.sql), signal].join(';');
 }

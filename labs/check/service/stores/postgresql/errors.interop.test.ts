@@ -31,6 +31,7 @@ describe.skipIf(whyNoPostgres() !== null).for(['simple', 'extended'])('PostgreSQ
 
   const conditions: [string, string, (client: pg.Client, other: pg.Client) => Promise<unknown>][] = [
     ['read-only', update(1), (client) => client.query('SET TRANSACTION READ ONLY')],
+    ['no-table', update(1), (client) => client.query('ALTER TABLE t RENAME TO old')],
     ['serialization-failure', update(1), (_, other) => other.query(update(1))],
     ['statement-timeout', 'SELECT pg_sleep(60)', (client) => client.query('SET LOCAL statement_timeout = 100')],
     [

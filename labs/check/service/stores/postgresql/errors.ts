@@ -8,9 +8,11 @@ import { canFail, type ListedError, WORK, WRITES } from '../../protocols/protoco
 import { type Statement, splitStatements } from '../../protocols/sql.ts';
 import { DIALECT } from './dialect.ts';
 
+type Target = Pick<Statement, 'role' | 'shape' | 'targets'>;
+
 interface PostgresError extends ListedError {
   /** By their type codes in an ErrorResponse. */
-  fields(statement: Pick<Statement, 'role' | 'shape'>): Readonly<Record<string, string>>;
+  fields(statement: Target): Readonly<Record<string, string>>;
 }
 
 export const POSTGRES_ERRORS: readonly PostgresError[] = [
@@ -42,6 +44,16 @@ export const POSTGRES_ERRORS: readonly PostgresError[] = [
       C: '25006',
       M: `cannot execute ${writeOf(statement)} in a read-only transaction`,
       R: 'PreventCommandIfReadOnly',
+    }),
+  },
+  {
+    ...namedError('no-table', '42P01'),
+    roles: ['write'],
+    isMissing: true,
+    fields: ({ targets: [table = ''] }) => ({
+      C: '42P01',
+      M: `relation "${table}" does not exist`,
+      R: 'parserOpenTable',
     }),
   },
 ];
@@ -77,7 +89,7 @@ export function failureOf(request: Buffer, executed: readonly Statement[], error
   let executions = 0;
   for (const [at, bytes] of messages.entries()) {
     const type = String.fromCharCode(bytes[0]!);
-    const failure = (target: Pick<Statement, 'role' | 'shape'>, parts: Buffer[], hiddenSteps: number): Failure => ({
+    const failure = (target: Target, parts: Buffer[], hiddenSteps: number): Failure => ({
       substitute: Buffer.concat([...messages.slice(0, at), ...parts, ...messages.slice(at + 1)]),
       response: errorResponse(error.fields(target)),
       isAtCommit: target.role === 'commit',
@@ -86,11 +98,11 @@ export function failureOf(request: Buffer, executed: readonly Statement[], error
     });
     if ('dcfF'.includes(type)) return null;
     if (type === 'S' && executed.length === 0)
-      return failure({ role: 'commit', shape: '' }, [EXECUTE_MISSING_PORTAL, bytes], 0);
+      return failure({ role: 'commit', shape: '', targets: [] }, [EXECUTE_MISSING_PORTAL, bytes], 0);
     if (type === 'E') {
       const statement = executed[executions++]!;
       const hidden = statement.role === 'commit' ? ROLLBACK : [];
-      if (isTarget(statement)) return failure(statement, [...hidden, EXECUTE_MISSING_PORTAL], hidden.length);
+      if (isTarget(statement)) return failure(asBytes(statement), [...hidden, EXECUTE_MISSING_PORTAL], hidden.length);
     } else if (type === 'Q') {
       const statements = splitStatements(bytes.toString('latin1', 5, bytes.length - 1), DIALECT);
       const index = statements.findIndex(isTarget);
@@ -102,6 +114,11 @@ export function failureOf(request: Buffer, executed: readonly Statement[], error
     }
   }
   return null;
+}
+
+/** `message` writes one byte per character. */
+function asBytes(target: Target): Target {
+  return { ...target, targets: target.targets.map((name) => Buffer.from(name).toString('latin1')) };
 }
 
 /** The server names the statement inside a routine, which the proxy cannot see. */

@@ -5,7 +5,7 @@ import { readChunks } from '../../protocols/http-framing.ts';
 import { percentDecoded, readingsOf } from '../../protocols/http-readings.ts';
 import type { Access, Role } from '../../protocols/protocol.ts';
 import { labelOf } from '../../protocols/text.ts';
-import { ERROR_IN_200, SLOW_DOWN } from './errors.ts';
+import { ERROR_IN_200, NO_BUCKET, SLOW_DOWN } from './errors.ts';
 import { patternOf, textOf } from './objects.ts';
 import { textsIn } from './xml.ts';
 
@@ -48,6 +48,7 @@ export const api: HttpApi = {
     const { role, kind, failsIn200 }: Action = ACTIONS[name];
     const content = headers.has('x-amz-decoded-content-length') ? (readChunks(body, 0)?.content ?? body) : body;
     const accesses = kind === undefined ? [] : paths.map((each) => accessOf(kind, each));
+    const errors = [SLOW_DOWN, ...(failsIn200 ? [ERROR_IN_200] : []), ...(role === 'write' ? [NO_BUCKET] : [])];
     return {
       role,
       label: labelOf(`${name} ${path}`, mask),
@@ -56,7 +57,7 @@ export const api: HttpApi = {
       targets: [...new Set(paths.map((each) => patternOf(each)))],
       accesses,
       ...(kind === 'set' && { location: path }),
-      errors: request.method === 'HEAD' ? [] : failsIn200 ? [SLOW_DOWN, ERROR_IN_200] : [SLOW_DOWN],
+      errors: request.method === 'HEAD' ? [] : errors,
       outcomeOf({ status, body }): ReturnType<NonNullable<Operation['outcomeOf']>> {
         if (status === 404 && role === 'read') return { isError: false };
         const [code] = status >= 400 || failsIn200 ? textsIn(body, 'Code') : [];

@@ -17,6 +17,12 @@ export const ERROR_IN_200: ApiError = {
   response: () => errorResponse(200, 'InternalError', 'We encountered an internal error. Please try again.'),
 };
 
+export const NO_BUCKET: ApiError = {
+  ...namedError('no-bucket', '404 NoSuchBucket'),
+  isMissing: true,
+  response: () => errorResponse(404, 'NoSuchBucket', 'The specified bucket does not exist'),
+};
+
 function errorResponse(status: number, code: string, message: string): HttpResponse {
   const fields = `<Code>${code}</Code><Message>${message}</Message><RequestId>${REQUEST_ID}</RequestId>`;
   const headers = { 'content-type': 'application/xml', 'x-amz-request-id': REQUEST_ID };

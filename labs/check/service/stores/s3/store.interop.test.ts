@@ -44,11 +44,14 @@ test('an error inside the 200 of CompleteMultipartUpload leaves the upload open 
   expect(await ids()).toEqual({ 'lab/parts/*': ['order-1'] });
 });
 
-test('SlowDown stores nothing', async () => {
+test.for([
+  ['SlowDown', 503, 'slow-down'],
+  ['NoSuchBucket', 404, 'no-bucket'],
+] as const)('%s stores nothing', async ([code, status, name]) => {
   const { url, failNext } = await followed(server.url);
-  failNext('slow-down');
+  failNext(name);
   const response = await s3Request(url, 'PUT', '/lab/slow', 'order-1');
-  expect([response.status, textsIn(await response.text(), 'Code')]).toEqual([503, ['SlowDown']]);
+  expect([response.status, textsIn(await response.text(), 'Code')]).toEqual([status, [code]]);
   expect((await s3Request(url, 'GET', '/lab/slow')).status).toBe(404);
 });
 
