@@ -1,4 +1,5 @@
 /** Every broker, and how the options and a history name one. */
+import { variantCauseOf } from '../faults/variant-causes.ts';
 import { type Cause, causeOf } from '../judge/cause.ts';
 import { scenarioOf } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
@@ -23,5 +24,5 @@ export function brokerNamed(name: string | undefined): ListedBroker {
 
 export function causeIn(sighting: Sighting): Cause {
   const { fault, habits } = scenarioOf(sighting.history);
-  return causeOf({ ...sighting, fault, habits }, brokerNamed(habits.broker).causeOf);
+  return variantCauseOf({ ...sighting, fault, habits }, (given) => causeOf(given, brokerNamed(habits.broker).causeOf));
 }

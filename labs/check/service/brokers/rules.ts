@@ -40,6 +40,21 @@ export const GENERAL_RULES = {
     'The response had the status 200, and reported a failure in its body. The service did not send that write again.',
     'Check the body of each response, and every item of a bulk response. Retry what was rejected until it is stored, or fail before the message is committed or acknowledged.',
   ],
+  'missing-destination': [
+    'keeps-failing',
+    'The table, index, alias or bucket was missing for a moment, as during a migration or a rollover. The service dropped a valid message after that error.',
+    'Do not treat this error as a bad message. Retry until the destination is back, exit before the message is committed or acknowledged, or dead-letter it.',
+  ],
+  'skip-ahead': [
+    'lost',
+    'The service committed or acknowledged a record that it skipped. That also covered an earlier message, whose work was not done.',
+    'Mark a skipped record as done in the same way as any other. Commit, or acknowledge several messages at once, only up to the first unfinished one.',
+  ],
+  'wrong-item': [
+    'keeps-failing',
+    'After one item of a batch failed, the service retried or rejected an earlier message in its place. An index into a filtered batch does not fit the original one.',
+    'Keep each item together with its original record when you filter a batch. Find the failed message through that record or its id, not by its position.',
+  ],
   'unacknowledged-write': [
     'lost',
     'The write was not stored, and the service could not notice, because it does not wait for an acknowledgement.',

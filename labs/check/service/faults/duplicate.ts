@@ -2,11 +2,13 @@ import { isToBroker } from '../broker-terms.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { LATENCY_MS } from '../timing.ts';
+import { BETWEEN_VARIANTS, failBetween, proposeBetween } from './between.ts';
 import { quietlySlow } from './conditions/calls.ts';
 import { type Condition, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import { NO_INPUT } from './obstacles.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
+import { awaitBatch } from './steps.ts';
 
 const COPIES = 3;
 
@@ -21,13 +23,14 @@ export const duplicate: FaultDefinition = {
   title: "a producer's duplicate",
   titleZh: '重复消息',
   sentences: [COPIES_FACT],
+  variantDescriptions: BETWEEN_VARIANTS,
   phase: 'no restart',
   cost: 1.9,
   picks: { rank: 10, count: 2 },
   whyNoPoint: NO_INPUT,
   points: ({ isFirst, search }) =>
     isFirst && search.feed.source.isLog ? [{ point: 'adjacent' }, { point: 'later' }] : [],
-  smallerSizes: ({ point }) => (point === 'later' ? [2, 3] : [1, 2, 3]),
+  smallerSizes: ({ point, variant }) => (variant !== undefined ? [] : point === 'later' ? [2, 3] : [1, 2, 3]),
 
   whyLeftOut({ rig: { settings, conversation } }) {
     const isAtMostOnce = settings.expect === 'at-most-once';
@@ -38,6 +41,7 @@ export const duplicate: FaultDefinition = {
 
   async load(scene) {
     const { rig, feed, fault, size, profile } = scene;
+    if (fault.variant !== undefined) return failBetweenCopies(scene);
     const batch = feed.create(size);
     const first = batch[0]!;
     const { records } = first;
@@ -62,6 +66,10 @@ export const duplicate: FaultDefinition = {
     });
   },
 
+  finish(scene) {
+    if (scene.fault.point === 'later' && scene.rig.settings.steps.length === 1) proposeBetween(scene);
+  },
+
   step: {
     code: 9,
     family: 'broker',
@@ -70,6 +78,14 @@ export const duplicate: FaultDefinition = {
     start: copies,
   },
 };
+
+/** Two copies of a finished message reach both kinds of filter: for ids that are stored, and for those of one batch. */
+async function failBetweenCopies(scene: Scene): Promise<void> {
+  const original = scene.feed.createIn(0);
+  scene.give([original]);
+  await awaitBatch(scene, scene.profile.lossGraceMs);
+  await failBetween(scene, (side) => (side === 'before' ? [original, original] : [original]));
+}
 
 /** With `--ordered`, a copy of a dead letter could rightly take effect after later messages, so none is copied. */
 function copies(scene: Scene): Condition {

@@ -13,6 +13,7 @@ import { lastingMsOf, QUICK_FAULT_MS, REACTION_MS } from '../timing.ts';
 import { CLOSED, errorsOf, type Failure, failing, type Selector, transientFailureOf } from './conditions/calls.ts';
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
+import { DESTINATION_MISSING, NO_DESTINATION, proposeMissing, withoutDestination } from './missing-destination.ts';
 import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
 import { FALLBACK, fallbacksOf, proposeFaultsAt } from './recovery.ts';
@@ -35,8 +36,11 @@ export const lastingError: FaultDefinition = {
   details: 'See [the retry policy](check-faults.md#retry-policy).',
   title: 'a call that keeps failing',
   titleZh: '调用持续失败',
-  variantDescriptions: { [FALLBACK]: "One message's call keeps failing, and the write that puts it aside fails too." },
-  sentences: [FALLBACK_FAILED],
+  variantDescriptions: {
+    [FALLBACK]: "One message's call keeps failing, and the write that puts it aside fails too.",
+    [NO_DESTINATION]: 'The table, index, alias or bucket of a write is missing for a while.',
+  },
+  sentences: [FALLBACK_FAILED, DESTINATION_MISSING],
   phase: 'waiting',
   showsPolicy: true,
   cost: 20.1,
@@ -51,8 +55,10 @@ export const lastingError: FaultDefinition = {
   smallerSizes: () => [],
 
   inject(moment) {
-    const failFallback = moment.fault.variant === FALLBACK ? transientFailureOf : undefined;
-    return keepFailing(moment, failFallback);
+    if (moment.fault.variant === NO_DESTINATION) return withoutDestination(moment);
+    if (moment.fault.variant === FALLBACK) return keepFailing(moment, transientFailureOf);
+    proposeMissing(moment);
+    return keepFailing(moment);
   },
 
   step: {

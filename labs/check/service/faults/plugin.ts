@@ -49,6 +49,10 @@ export interface Scenario extends Owing {
   readonly watches?: string | undefined;
   /** For a rule's kill that owes nothing to the scenario in whose run it came: that scenario. No token has it. */
   readonly during?: Scenario;
+  /** For a proposal: even `--all` tries it only if its proposer has passed. */
+  readonly needsPass?: true;
+  /** For a proposal that builds on other kinds: it waits until only the last phase is left. */
+  readonly isLate?: true;
   /** For overlapping faults. */
   readonly plan?: Plan;
 }

@@ -2,19 +2,29 @@
 
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
+import type { Message } from '../rig/messages.ts';
+import { BETWEEN, BETWEEN_VARIANTS, failBetween, proposeBetween } from './between.ts';
 import { NO_INPUT } from './obstacles.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { noteAtBroker } from './steps.ts';
 
 const RECORD = 'record';
 
-function giveAround(scene: Scene, said: typeof POISON, valueFor: (id: string) => Buffer | null): void {
-  const { rig, feed } = scene;
-  const messages = [feed.createIn(0), feed.createIn(0), feed.createIn(0)];
-  const bad = messages[1]!;
+type ValueFor = (id: string) => Buffer | null;
+
+function createBad({ feed }: Scene, valueFor: ValueFor): Message {
+  const bad = feed.createIn(0);
   const record = bad.records.find(({ step }) => !step.isSetup)!;
   bad.isPoison = true;
   bad.records = [{ ...record, value: valueFor(bad.id) }];
+  return bad;
+}
+
+async function giveAround(scene: Scene, said: typeof POISON, valueFor: ValueFor): Promise<void> {
+  const { rig, feed, fault } = scene;
+  if (fault.variant !== undefined) return failBetween(scene, () => [createBad(scene, valueFor)]);
+  const messages = [feed.createIn(0), createBad(scene, valueFor), feed.createIn(0)];
+  const bad = messages[1]!;
   // A story about a queue follows the bad message itself.
   const fact = { before: messages[2]!.id, ...(rig.supports('acknowledgements') && { id: bad.id }) };
   noteAtBroker(scene, said.type, said(fact));
@@ -37,15 +47,19 @@ export const poison: FaultDefinition = {
   details: 'Stopping there is a warning. Losing a valid message next to it fails the check.',
   title: 'a malformed message',
   titleZh: '坏消息',
-  sentences: [POISON],
+  sentences: [POISON, BETWEEN],
+  variantDescriptions: BETWEEN_VARIANTS,
   phase: 'last',
   cost: 6.1,
   whyNoPoint: NO_INPUT,
   points: ({ isFirst, search }) => (isFirst && search.feed.source.isLog ? [{ point: RECORD }] : []),
   smallerSizes: () => [],
 
-  async load(scene) {
-    giveAround(scene, POISON, (id) => Buffer.from(`not a message: ${id} {`));
+  load: (scene) => giveAround(scene, POISON, (id) => Buffer.from(`not a message: ${id} {`)),
+
+  finish(scene) {
+    if (scene.fault.variant !== undefined) return;
+    proposeBetween(scene);
     const { named, selected } = scene.rig.settings.faults;
     // A service that one bad record blocks needs no second.
     if (named.length > 0 ? !named.includes('tombstone') : selected.includes('tombstone'))
@@ -71,5 +85,6 @@ export const tombstone: FaultDefinition = {
   cost: { runsWith: 'poison' },
   whyNoPoint: 'It is tried after the service has passed poison, or with --faults tombstone.',
   points: (points) => (points.search.rig.settings.faults.named.includes('tombstone') ? poison.points(points) : []),
-  load: async (scene) => giveAround(scene, TOMBSTONE, () => null),
+  load: (scene) => giveAround(scene, TOMBSTONE, () => null),
+  finish: proposeBetween,
 };

@@ -88,6 +88,13 @@ export function isOvertaken({ feed, rig, message, request }: Moment): boolean {
     : feed.source.isDeclaredDone(message);
 }
 
+/** Whether the user accepts a violation under one of these kinds, and not under that of the run. */
+export function isAcceptedOnlyUnder({ rig, fault }: Scene, kinds: readonly string[]): boolean {
+  return rig.accept.some(
+    ({ faults = [] }) => !faults.includes(fault.kind) && kinds.some((kind) => faults.includes(kind)),
+  );
+}
+
 /** Keeps the request pending. Kills the instance and returns true if it declares the message done meanwhile. */
 export async function killIfOvertaken(moment: Moment, isOver: () => boolean, msMax: number): Promise<boolean> {
   const isDue = (): boolean => moment.request === 'held' && isOvertaken(moment);

@@ -138,7 +138,8 @@ export function afterRun(before: CheckPlan, job: number, report: RunReport): Che
   };
   let plan: CheckPlan = { ...before, taken: before.taken.map((each) => (each === running ? entry : each)) };
   const isProposing = replay === undefined && (!hasSightings || all === true);
-  for (const proposal of isProposing ? report.proposals.toReversed() : []) plan = propose(plan, entry, proposal);
+  const proposals = report.proposals.filter(({ needsPass }) => !needsPass || !hasSightings);
+  for (const proposal of isProposing ? proposals.toReversed() : []) plan = propose(plan, entry, proposal);
   plan = defer(followUp(plan, report.suspicions, job), confirmed === undefined ? [] : [confirmed]);
   // A kill that did no damage may have healed what the fault itself would have done.
   const isCutShort = confirmed !== undefined && !hasSightings && replay === undefined && fault.plan === undefined;
@@ -262,12 +263,12 @@ function inserted(plan: CheckPlan, at: number, entries: readonly Attempted[], jo
   return { ...plan, open: plan.open.toSpliced(at, 0, ...ranked) };
 }
 
-/** A proposal comes next on the same job, unless its kind belongs to the last phase and that has not begun. */
+/** A proposal comes next on the same job, unless it is late or of the last phase, and that has not begun. */
 function propose(plan: CheckPlan, proposer: Attempted, fault: Fault): CheckPlan {
   if (isListed(plan, fault)) return plan;
-  const isOfLastPhase = isLast(untried(fault));
-  const at = isOfLastPhase && !isLast(proposer) ? plan.open.findLastIndex((each) => !isLast(each)) + 1 : 0;
-  return inserted(plan, at, [untried(fault, !isOfLastPhase, proposer.job)], proposer.job);
+  const isLate = fault.isLate || isLast(untried(fault));
+  const at = isLate && !isLast(proposer) ? plan.open.findLastIndex((each) => !isLast(each)) + 1 : 0;
+  return inserted(plan, at, [untried(fault, !isLate, proposer.job)], proposer.job);
 }
 
 /** Some clients double their backoff with every failure until they restart. A kill that is due anyway comes next. */

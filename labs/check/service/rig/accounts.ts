@@ -2,6 +2,7 @@
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { UnjudgedWrite } from '../result.ts';
+import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';
 import type { Masked } from '../stores/effect.ts';
 import type { EffectSource } from './effect-source.ts';
 import { names } from './expectations.ts';
@@ -29,6 +30,8 @@ export function gapOf(rows: readonly UnjudgedWrite[]): string | null {
 }
 
 export class Accounts {
+  /** The tables, indices and key patterns that got the dead letters of a fault. */
+  readonly deadLetters = new Set<string>();
   readonly #ignore: readonly string[];
   readonly #rows = new Map<string, Masked>();
 
@@ -73,6 +76,8 @@ export class Accounts {
       const { name, isUnaccounted } = row;
       if (this.#ignore.some((pattern) => names(pattern, name)))
         this.#rows.set(name, { name, reason: IGNORED, isUnaccounted: false });
+      else if (row.reason === ONLY_UNDER_FAULTS && this.deadLetters.has(name))
+        this.#rows.set(name, { name, reason: 'it holds dead letters', isUnaccounted: false });
       else if (!this.has(name) || (isUnaccounted && !this.#rows.get(name)!.isUnaccounted)) this.#rows.set(name, row);
     }
   }

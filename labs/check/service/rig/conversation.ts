@@ -52,6 +52,8 @@ export interface Call {
   /** Those of all its statements, if they differ. */
   readonly roles?: readonly Role[];
   readonly shape?: string;
+  /** See `Request`. */
+  readonly targets?: readonly string[];
   readonly bytes?: number;
   /** From 1, among the requests of its service to the dependency since the first delivery of the run. */
   readonly position?: number;

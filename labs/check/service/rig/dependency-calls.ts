@@ -152,6 +152,7 @@ export class DependencyCalls {
       protocol,
       ...roles,
       shape,
+      targets: requests.flatMap(({ targets }) => targets),
       isInTransaction,
       ...(requests.length === 1 && requests[0]!.ownErrors && { ownErrors: requests[0]!.ownErrors }),
       ...(requests.some((each) => each.location ?? (!each.accesses && putUrlIn(each.shape))) && { isPut: true }),
@@ -342,6 +343,8 @@ export class DependencyCalls {
     for (const { writes } of new Set(messages)) if (writes.push(write) > WRITES_MAX) writes.splice(1, 1);
     if (request.accesses?.some(({ increments }) => increments?.length))
       for (const each of conversation.messages.in(request.text)) conversation.finishedSteps.onWrite(each, request);
+    else if (messages.some(({ onStored }) => onStored))
+      for (const each of conversation.messages.in(request.text)) each.onStored?.(write);
   }
 
   /** A request is named by its position if the ids of its dependency are unreliable, or if it may be a write without any. */

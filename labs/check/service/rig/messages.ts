@@ -58,6 +58,10 @@ export interface Message {
   readonly forwardedTo: Set<string>;
   /** The dead-letter topic in which it is committed. */
   deadLetter: string | undefined;
+  /** Its dead letter is in a store, from which the service may still process it. */
+  isStoredAside?: true;
+  /** Lets a fault see each committed write with its id, except for a counter. */
+  onStored?: (write: Write) => void;
 }
 
 export interface OwnedRecord {

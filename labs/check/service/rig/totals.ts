@@ -30,7 +30,7 @@ export class Totals {
   readonly #setAside: readonly { readonly effect: object }[];
   /** The messages since the checkpoint. */
   readonly open = new Set<Message>();
-  /** Earlier messages that had neither an acknowledgement nor an effect. They may still arrive. */
+  /** Earlier messages without an effect that were not acknowledged, or were stored aside. They may still arrive. */
   readonly dormant = new Set<Message>();
   readonly #origins = new Map<Total, number>();
 
@@ -64,7 +64,7 @@ export class Totals {
   checkpoint(hasEffect: (message: Message) => boolean): void {
     for (const each of this.all) this.#origins.set(each, each.value());
     for (const message of [...this.open, ...this.dormant]) {
-      if (message.isAcknowledged || hasEffect(message)) this.dormant.delete(message);
+      if ((message.isAcknowledged && !message.isStoredAside) || hasEffect(message)) this.dormant.delete(message);
       else this.dormant.add(message);
     }
     this.open.clear();

@@ -131,10 +131,10 @@ export class Job implements Search {
   }
 
   /** A fault that is a kill needs no second one. */
-  #isWatched({ kind }: Fault): boolean {
+  #isWatched({ kind, watches }: Fault): boolean {
     const { faults, expect } = this.rig.settings;
     const allowsCrashes = faults.combined.some((each) => definitionOf(each)?.confirms === 'early-acknowledgement');
     const { kills, phase } = pluginOf(kind);
-    return allowsCrashes && expect !== 'at-most-once' && kills === undefined && phase !== 'last';
+    return allowsCrashes && expect !== 'at-most-once' && kills === undefined && (phase !== 'last' || !!watches);
   }
 }

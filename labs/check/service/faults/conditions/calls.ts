@@ -4,7 +4,7 @@ import { type BrokerProtocol, COMMIT_APIS, isPublish, isToBroker } from '../../b
 import type { Fact } from '../../phrases/faults.en.ts';
 import type { Cause, RequestName } from '../../phrases/parts.ts';
 import type { Action, Call, Outage } from '../../rig/conversation.ts';
-import { transientErrorsOf } from '../../stores/transient-errors.ts';
+import { type TransientError, transientErrorsOf } from '../../stores/transient-errors.ts';
 import { isWork } from '../profile.ts';
 import type { Condition, Stage } from './condition.ts';
 
@@ -50,7 +50,11 @@ export function errorsOf(
     const cause = { type: 'not-stored', hasConfirms: call.acks !== 0 } as const;
     return isPublish(call.channel) ? [{ action: 'error', label: 'not stored', cause }] : [];
   }
-  return transientErrorsOf(call).map((error) => ({
+  return transientErrorsOf(call).map(failureWith);
+}
+
+export function failureWith(error: TransientError): Failure {
+  return {
     action: error,
     label: error.name,
     cause: {
@@ -61,7 +65,7 @@ export function errorsOf(
       isAfterWork: error.isAfterWork,
       ...(error.isSilent && { isSilent: true }),
     },
-  }));
+  };
 }
 
 export function transientFailureOf(call: Call): Failure {

@@ -1,0 +1,58 @@
+/** The causes that only the variants in `between.ts` and `missing-destination.ts` show. It reads only a history. */
+import type { Case, Cause } from '../judge/cause.ts';
+import { isAnonymous, isCall, shapeOf } from '../judge/failed-calls.ts';
+import { eventsOf, finalReadOf } from '../judge/history.ts';
+import { BETWEEN, type Between } from './between.ts';
+import { DESTINATION_MISSING } from './missing-destination.ts';
+
+/** The service let go of the message after a failed call. */
+const DROPS: readonly Cause[] = [
+  'gave-up',
+  'unawaited-failure',
+  'unread-error',
+  'rejected',
+  'multiple-ack',
+  'passed-uncommitted',
+];
+
+/** @param usual Infers any other cause. */
+export function variantCauseOf(given: Case, usual: (given: Case) => Cause): Cause {
+  const { history, finding, fault, id } = given;
+  const factOf = (type: string): unknown => eventsOf(history, 'fault').find(({ fact }) => fact?.type === type)?.fact;
+  const between = factOf(BETWEEN.type) as Between | undefined;
+  if (between === undefined || between.ids.includes(id) || finding.kind === 'stuck') {
+    const cause = usual(given);
+    const isMissing = factOf(DESTINATION_MISSING.type) && !factOf('closed-instead');
+    return isMissing && DROPS.includes(cause) ? 'missing-destination' : cause;
+  }
+  if (finding.kind === 'lost' && isMistaken(given, between)) return 'wrong-item';
+  if (finding.kind === 'lost' && isPassedBySkip(given, between)) return 'skip-ahead';
+  return usual({ ...given, fault: { ...fault, kinds: [between.failure] } });
+}
+
+/** Whether the commit or the acknowledgement that passed the message was that of an unusual record. */
+function isPassedBySkip({ history, id }: Case, { ids: unusual }: Between): boolean {
+  const all = eventsOf(history, 'acknowledged');
+  const at = all.findIndex((each) => each.records.some((one) => one.id === id));
+  // The delivery that an acknowledgement of several messages names has the next event.
+  const { records = [] } = all[all[at]?.by === 'multiple' ? at + 1 : at] ?? {};
+  const [last] = records.toSorted((a, b) => b.position - a.position);
+  return last !== undefined && unusual.includes(last.id);
+}
+
+/** Whether just one earlier message got the retry or the dead letter that the failed one did not. */
+function isMistaken({ history, id }: Case, { ids: unusual }: Between): boolean {
+  const calls = history.filter(isCall).filter((each) => !isAnonymous(each));
+  const at = calls.findLastIndex(({ ids }) => ids.includes(id));
+  const { messages } = finalReadOf(history);
+  const own = messages.findIndex((each) => each.id === id);
+  if (at < 0) return false;
+  const stepOf = (call: (typeof calls)[number]): string => (call.type === 'request' ? shapeOf(call.label) : call.to);
+  const mistaken = messages.slice(0, own).filter((other) => {
+    const isSame = (call: (typeof calls)[number]): boolean =>
+      call.ids.includes(other.id) && call.process === calls[at]!.process && stepOf(call) === stepOf(calls[at]!);
+    if (unusual.includes(other.id) || !calls.slice(0, at + 1).some(isSame)) return false;
+    return other.deadLetter !== undefined || calls.slice(at + 1).some(isSame);
+  });
+  return mistaken.length === 1;
+}
