@@ -78,6 +78,7 @@ export const EN = {
     send: (id: string): Phrase => [`The caller sent ${id} to the service.`, id],
     acknowledged: (id: string): Phrase => [`The caller got the acknowledgement for ${id}.`, 'acknowledgement'],
     unacknowledged: (id: string): Phrase => [`The caller got no acknowledgement for ${id}.`, 'no acknowledgement'],
+    lastError: (who: string, line: string): Phrase => [`${who} logged its last error: "${line}"`, 'last error'],
     keyReused: (who: string, by: string): Phrase => [
       `${who} ignored the request, because ${by} had used the same Idempotency-Key.`,
       'key already used',

@@ -87,6 +87,7 @@ export const ZH: Phrases = {
     send: (id) => [t`调用方把${id}发给服务。`, id],
     acknowledged: (id) => [t`调用方收到了${id}的成功响应。`, '成功响应'],
     unacknowledged: (id) => [t`调用方没有收到${id}的成功响应。`, '没有成功响应'],
+    lastError: (who, line) => [`${t`${who}最后输出的错误是：`}“${line}”`, '最后的错误'],
     keyReused: (who, by) => [t`${who}忽略了这个请求，因为${by}已经用过同一个 Idempotency-Key。`, '幂等键已被用过'],
   },
 

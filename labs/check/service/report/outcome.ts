@@ -8,7 +8,7 @@ import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
 import { castOf } from '../rig/broker-facts.ts';
 import type { Voice } from './voice.ts';
 
-const CRASH_LOOP_EXITS = 2;
+export const CRASH_LOOP_EXITS = 2;
 /** The effects that an `--effects` flag selects. */
 const FLAGS = new Map([
   ['effects', '--effects'],

@@ -18,8 +18,9 @@ import type { StoryLine } from '../result.ts';
 import { shortLogLine } from '../text/log-line.ts';
 import { withCauses } from './cause-steps.ts';
 import { condensed } from './condense.ts';
+import { lastErrorOf } from './last-error.ts';
 import { excerptOf } from './log-excerpt.ts';
-import { outcomeOf } from './outcome.ts';
+import { CRASH_LOOP_EXITS, outcomeOf } from './outcome.ts';
 import type { StoryEvent } from './story-line.ts';
 import { type Telling, Voice } from './voice.ts';
 
@@ -52,14 +53,31 @@ export function storyEndingWith(sighting: Sighting, telling: Telling, outcome: (
   const voice = new Voice(telling, new Set(history.map(({ process }) => process).filter((name) => / \d+$/.test(name))));
   const { grammar } = voice.phrases;
   const text = grammar.sentence(outcome(voice));
-  return [...condensed(steps, voice), { text, from: '', label: grammar.gist(text), isFault: true }];
+  return [
+    ...condensed(steps, voice),
+    ...lastErrorLines(sighting, voice),
+    { text, from: '', label: grammar.gist(text), isFault: true },
+  ];
+}
+
+function lastErrorLines({ kind, history, id }: Sighting, voice: Voice): StoryLine[] {
+  if (kind !== 'stuck') return [];
+  const endings = eventsOf(history, 'fault').filter(({ label }) => ENDINGS.includes(label));
+  const stopped = endings.filter(({ label }) => label !== 'exit');
+  const isCrashLoop = endings.length - stopped.length >= CRASH_LOOP_EXITS;
+  const error = lastErrorOf(history, id, new Set((isCrashLoop ? stopped : endings).map(({ process }) => process)));
+  if (error === undefined) return [];
+  const from = voice.name(error.process);
+  const [text, label] = voice.phrases.calls.lastError(from, cutLogLine(error.line.trim()));
+  return [{ text, from, label, isFault: false }];
 }
 
 /** An excerpt of the service's output from the moment of the fault. */
 export function logOf({ history, id }: Sighting): string[] {
   const broker = brokerIn(history);
   const sufferer = eventsOf(history, 'fault').find(({ process }) => process !== broker)?.process;
-  return excerptOf(eventsOf(history, 'log'), id, sufferer);
+  const faultAt = history.findIndex(({ type }) => type === 'fault');
+  return excerptOf(faultAt < 0 ? [] : eventsOf(history.slice(faultAt), 'log'), id, sufferer);
 }
 
 export function cutLogLine(line: string): string {

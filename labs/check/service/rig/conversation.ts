@@ -16,7 +16,7 @@ import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { protocolNamed } from '../stores/list.ts';
 import type { Probes } from '../stores/login.ts';
 import { Wire } from '../stores/wire.ts';
-import { isErrorLine, shortLogLine } from '../text/log-line.ts';
+import { isErrorLine, shortLogLine, troubleIn } from '../text/log-line.ts';
 import type { Action } from './action.ts';
 import { Background } from './background.ts';
 import type { Consumption } from './consumption.ts';
@@ -253,6 +253,7 @@ export class Conversation {
   readonly #excuses = new Map<string, Excuses>();
   /** The kinds of call between the first delivery and the first fault of the check. */
   readonly #usual = new Set<string>();
+  readonly #errorShapes = new Set<string>();
   #hasHadFault = false;
   #logLines = 0;
   #hasFault = false;
@@ -294,6 +295,7 @@ export class Conversation {
     for (const excuses of this.#excuses.values()) excuses.beginRun();
     this.errorLines = [];
     this.#counts.clear();
+    this.#errorShapes.clear();
     this.#logLines = 0;
     this.#hasFault = false;
   }
@@ -319,21 +321,27 @@ export class Conversation {
   }
 
   /**
-   * Keeps the first lines after a fault, and the errors before it.
+   * Keeps the first lines after a fault, and the errors before it. A new kind of error is recorded at any time.
    * @param line Its level is read before it is masked, because a mask can break its JSON.
    */
   noteLog(process: string, line: string, masked = this.mask(line)): void {
     // A copy, because a slice would keep the whole chunk of output alive.
     const copy = (): string => Buffer.from(shortLogLine(masked, LOG_CHARACTERS_MAX)).toString();
-    if (this.#hasFault) {
-      // Half of the lines are reserved for errors, which may follow any amount of other output.
-      const hasRoom = this.#logLines < LOG_LINES_MAX || (this.#logLines < 2 * LOG_LINES_MAX && isErrorLine(line));
-      if (!hasRoom) return;
-      this.#logLines++;
+    // Half of the lines are reserved for errors, which may follow any amount of other output.
+    const hasRoom =
+      this.#hasFault && (this.#logLines < LOG_LINES_MAX || (this.#logLines < 2 * LOG_LINES_MAX && isErrorLine(line)));
+    if (hasRoom) this.#logLines++;
+    if (hasRoom || (troubleIn(line) && this.#isNewError(process, copy())))
       this.note(process, { type: 'log', line: copy() });
-    } else if (this.firstDeliveryAtMs !== null && this.errorLines.length < LOG_LINES_MAX && isErrorLine(line)) {
-      this.errorLines.push(copy());
-    }
+    const isBeforeFault = !this.#hasFault && this.firstDeliveryAtMs !== null;
+    if (isBeforeFault && this.errorLines.length < LOG_LINES_MAX && isErrorLine(line)) this.errorLines.push(copy());
+  }
+
+  /** Repeated attempts differ only in the words that have digits. */
+  #isNewError(process: string, line: string): boolean {
+    const { size } = this.#errorShapes;
+    const words = line.split(/[\s\p{P}]+/u).filter((word) => !/\d/.test(word));
+    return size < LOG_LINES_MAX && this.#errorShapes.add(`${process} ${words.join(' ')}`).size > size;
   }
 
   /** From now on, a dead letter excuses these messages. A call that names none may be for any unfinished one. */

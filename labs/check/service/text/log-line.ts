@@ -17,6 +17,9 @@ const CONTEXT_CHARACTERS_MAX = 80;
 const MESSAGE_CHARACTERS_MAX = 100;
 /** A line is shortened for the history, and again for a report. Its error is then near its start. */
 const REDUCED = /^(warn(ing)?|error|fatal|severe|critical) [a-z]/i;
+/** A count such as `failed=0` and an empty field such as `"error":null` report nothing. */
+const TROUBLE =
+  /(?<!\b(?:0|no) )(?:error|exception|refused|resource.locked|\b(?:err|fail(?:ed|ure)?|fatal|panic|cannot|could not|unable to|timed out|giving up))\b(?!"?[=:] ?(?:0\b|null|<?nil|None|false))|失败|异常|错误/i;
 /** The numbers of pino and Bunyan. */
 const LEVEL_NAMES = new Map(
   ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'].map((name, at) => [`${at + 1}0`, name]),
@@ -85,11 +88,22 @@ function contextOf(fields: readonly LogField[]): string[] {
     .map(([name, value]) => `${name}=${value}`);
 }
 
+function levelIn(line: string): string | undefined {
+  return levelOf(logFieldsOf(line)) ?? /\b(TRACE|DEBUG|INFO|WARN(ING)?|ERROR|FATAL|SEVERE|CRITICAL)\b/.exec(line)?.[0];
+}
+
 /** Whether the line has the level of an error, or names an exception. The word "error" alone is not enough. */
 export function isErrorLine(line: string): boolean {
-  const level =
-    levelOf(logFieldsOf(line)) ?? /\b(TRACE|DEBUG|INFO|WARN(ING)?|ERROR|FATAL|SEVERE|CRITICAL)\b/.exec(line)?.[0];
+  const level = levelIn(line);
   return level === undefined ? /(Exception|Error): /.test(line) : /^(error|fatal|severe|critical)$/i.test(level);
+}
+
+/** Also counts the words of a line without a level. An indented line is part of a stack trace or of a dumped object. */
+export function troubleIn(line: string): 'error' | 'warning' | undefined {
+  const level = levelIn(line);
+  if (level === undefined) return !/^(\t|\s\s)/.test(line) && TROUBLE.test(line) ? 'error' : undefined;
+  if (isErrorLine(line)) return 'error';
+  return /^warn/i.test(level) && TROUBLE.test(line) ? 'warning' : undefined;
 }
 
 /** What a line says, without the names of its fields and without values such as a trace id. */
