@@ -17,4 +17,5 @@ export type WarningKind =
   | 'stall'
   | 'bypass'
   | 'avoidable-duplicate'
+  | 'held-acks'
   | 'old-client';

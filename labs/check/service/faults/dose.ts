@@ -44,6 +44,12 @@ function requiredBacklogOf({ rig }: Search): number {
   return beyondPrefetch > LARGE ? FULL : Math.max(FULL, beyondPrefetch);
 }
 
+/** More than the prefetch limit. Without one, more than a service usually has in flight. */
+export function sizeBeyondWindowOf({ rig }: Search): number {
+  const { prefetch } = rig.conversation.traits;
+  return prefetch === 0 || prefetch > LARGE ? DEEP : Math.ceil(MARGIN * prefetch);
+}
+
 /**
  * @param messageMs The time of a batch divided by its size, which includes any wait for a timer.
  * @param busyMs The same without that wait.

@@ -8,6 +8,7 @@ import { NO_CALLS } from './obstacles.ts';
 import { firstCalls } from './outage.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { hold, noteFailure, requestName, withTraffic } from './steps.ts';
+import { WINDOW, watchWindow, windowFillerOf } from './window.ts';
 
 const HUNG_UP = sentence('hung-up', {
   en: () => ['The connection closed, and the request was not processed.', 'connection closed'],
@@ -17,7 +18,8 @@ const HUNG_UP = sentence('hung-up', {
 export const hang: FaultDefinition = {
   description: 'A request gets no response, while its partition keeps receiving messages.',
   queueDescription: 'A request gets no response, while the queue keeps receiving messages.',
-  details: 'Its connection closes after 12 s, or after 36 s if the service makes other calls meanwhile.',
+  details:
+    'Its connection closes after 12 s, or after 36 s if the service makes other calls meanwhile. A consumer that works past it gets [more messages than its window holds](check-faults.md#a-call-that-hangs).',
   title: 'a call that hangs',
   titleZh: '调用没有响应',
   sentences: [HUNG_UP],
@@ -27,24 +29,33 @@ export const hang: FaultDefinition = {
   weakerForms: ['dependency-error', 'slow-call'],
   outlasts: 'timeout',
   whyNoPoint: NO_CALLS,
-  points: firstCalls,
+  points(points) {
+    const { rig, feed } = points.search;
+    const hasWindow = points.isConsumer && feed.source.isLog && !rig.settings.isBrief;
+    return firstCalls(points).map((spot) => (hasWindow ? { ...spot, variant: WINDOW } : spot));
+  },
   smallerSizes: () => [],
 
   inject: (moment) => async () => {
-    const { rig, call, feed, profile } = moment;
+    const { rig, call, feed, profile, fault } = moment;
     const { history } = rig.conversation;
     const sinceMs = rig.now();
     const { hang: shortMs, longHang: longMs } = lastingMsOf(rig.settings);
     const hasGivenUp = (): boolean => eventsOf(history, 'fault').some(({ label }) => label === 'gives up');
     stageOf(moment).note(call, 'delayed', { type: 'no-response', request: requestName(moment) });
-    await withTraffic(moment, async () => {
+    const wait = async (): Promise<void> => {
       await hold(moment, hasGivenUp, Math.min(shortMs, profile.isQuick ? QUICK_FAULT_MS : Infinity));
       if (profile.isQuick) return;
       // A thread that is not blocked by the call may stop waiting for it.
       const isConcurrent =
         feed.source.isLog && eventsOf(rig.conversation.eventsSince(sinceMs), 'request').some(({ ids }) => ids[0]);
       if (isConcurrent) await hold(moment, hasGivenUp, longMs - shortMs);
-    });
+    };
+    if (fault.variant === WINDOW) {
+      let isOver = false;
+      const traffic = withTraffic(moment, wait, windowFillerOf(moment)).finally(() => (isOver = true));
+      await Promise.all([traffic, watchWindow(moment, () => isOver || hasGivenUp())]);
+    } else await withTraffic(moment, wait);
     if (hasGivenUp() || !call.instance.isAlive) return;
     noteFailure(moment, 'connection closed', HUNG_UP({}));
     call.abort!();

@@ -135,24 +135,35 @@ export async function awaitBatch({ rig, feed, profile, batch }: Scene, msMax: nu
   return (await awaitEffects(rig, batch, msMax)) !== null;
 }
 
+/** Whether the service has shown no work on the message. */
+export function isWaiting({ feed }: Search, message: Message): boolean {
+  return message.writes.length === 0 && message.outputAtMs === null && !feed.source.isDeclaredDone(message);
+}
+
+export function trafficLagMaxOf(search: Search): number {
+  return Math.max(TRAFFIC_LAG_MIN, sizeWithin(search, 2 * REACTION_MS));
+}
+
 /** Whether the run can take more messages: fewer than `lagMax` are waiting for the service. */
-export function canTakeMore({ feed, batch }: Scene, lagMax: number): boolean {
-  const isWaiting = (message: Message): boolean =>
-    message.writes.length === 0 && message.outputAtMs === null && !feed.source.isDeclaredDone(message);
+export function canTakeMore(scene: Scene, lagMax: number): boolean {
+  const { feed, batch } = scene;
   // A caller whose request has failed does not wait any more.
-  const lag = feed.source.isLog ? batch.filter(isWaiting).length : 0;
+  const lag = feed.source.isLog ? batch.filter((each) => isWaiting(scene, each)).length : 0;
   return feed.isIdle && lag < lagMax && batch.length < TRAFFIC_MESSAGES_MAX;
 }
 
-/** Gives a message to every partition at a steady rate while `work` runs. It pauses while the service is far behind. */
-export async function withTraffic(scene: Scene, work: () => Promise<void>): Promise<void> {
+/**
+ * Gives a message to every partition at a steady rate while `work` runs. It pauses while the service is far behind.
+ * @param more Creates further messages for each round.
+ */
+export async function withTraffic(scene: Scene, work: () => Promise<void>, more = (): Message[] => []): Promise<void> {
   const { feed } = scene;
   const { source } = feed;
-  const lagMax = Math.max(TRAFFIC_LAG_MIN, sizeWithin(scene, 2 * REACTION_MS));
+  const lagMax = trafficLagMaxOf(scene);
   let isOver = false;
   const give = async (): Promise<void> => {
     while (!(await scene.rig.until(() => isOver, (source.isLog ? 1 : 4) * TRAFFIC_INTERVAL_MS))) {
-      if (canTakeMore(scene, lagMax)) scene.give(feed.createRound());
+      if (canTakeMore(scene, lagMax)) scene.give([...feed.createRound(), ...more()]);
     }
   };
   await Promise.all([give(), work().finally(() => (isOver = true))]);

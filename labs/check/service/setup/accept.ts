@@ -24,6 +24,7 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   'avoidable-duplicate': false,
   'old-client': false,
   'delivery-limit': false,
+  'held-acks': false,
 };
 
 /** Whether an entry of this kind can be limited to some kinds of fault. */
