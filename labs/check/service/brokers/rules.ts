@@ -130,6 +130,11 @@ export const GENERAL_RULES = {
     'A call failed while the service was recovering from an earlier failure. The service neither repeated its recovery nor exited.',
     'Retry the whole recovery until it succeeds, or exit so that the service is restarted. Do not continue with a default, and do not let the error end only a thread or a task.',
   ],
+  'failed-start': [
+    'keeps-failing',
+    'The new instance started while the broker still had the session of the old one. It kept running, but did not consume even after that session had ended.',
+    `Retry joining or subscribing until it succeeds, or exit so that the service is restarted. After a crash, the old session lasts until its timeout. ${LONGER}`,
+  ],
   'late-relay': [
     'dual-write',
     'Without any fault, the service acknowledged the message but did not publish it in time.',

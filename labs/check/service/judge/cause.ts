@@ -57,6 +57,7 @@ export type Cause =
   | 'dead-lettered'
   | 'failed-fallback'
   | 'failed-recovery'
+  | 'failed-start'
   | 'failed-schema-lookup'
   | 'unread-topic'
   | 'marked-early'
@@ -241,6 +242,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
   const isWorkedAgain = history.some((each, at) => at > againAt && isWork(each, id));
   const later = deliveries.flatMap(({ records }) => records.slice(records.findIndex((each) => each.id === id) + 1));
   const endAt = faultAt('SIGKILL', 'exit', 'arrives');
+  const restart = history.slice(faultAt('session kept'));
   const delayedAt = faultAt('delayed');
   const has = (kinds: readonly string[]): boolean => fault.kinds.some((kind) => kinds.includes(kind));
   // An attempt whose connection is refused shows no request.
@@ -301,6 +303,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isRepeated: has(['duplicate', ...FAILURES]) || new Set(slots).size < slots.length,
     isKilled: Number.isFinite(faultAt('SIGKILL')),
     exits: eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length,
+    isNeverResumed: restart.length > 0 && !restart.some((each) => each.type === 'acknowledged' || isWork(each, id)),
     isBlocked: blocker !== undefined,
     isRepeating: history.filter((each) => isWork(each, id)).length > 1,
     isTriedOnce: !isRefused && eventsOf(history, 'failed').filter(({ ids }) => ids.includes(id)).length === 1,
@@ -436,6 +439,7 @@ function stuck(facts: Facts): Cause {
     return facts.outputTopics.length > 0 ? 'retry-conflict' : 'crash-loop';
   if (exits >= CRASH_LOOP_EXITS || isBlocked || (has(['duplicate']) && !isRedelivered)) return 'crash-loop';
   if (has(['recovery'])) return 'failed-recovery';
+  if (facts.isNeverResumed) return 'failed-start';
   if (facts.isPolling) return 'orphaned-lock';
   if (has(REBALANCES)) return has(['outage']) ? 'left-paused' : 'stopped-after-rebalance';
   if (has(['backlog', 'concurrent'])) return 'hung';

@@ -43,6 +43,8 @@ export interface Acknowledgements {
   readonly isCumulative: boolean;
   /** Several instances would share the messages. Otherwise each has its own exclusive queue. */
   readonly isShared: boolean;
+  /** A consumer has asked to be the only one of its queue. */
+  readonly isExclusive?: boolean;
 }
 
 /** The broker ends or blocks what an instance has opened. A result says whether there was anything to end. */

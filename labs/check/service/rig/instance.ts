@@ -42,6 +42,8 @@ export class Instance {
   beforeFetch: (() => Promise<void>) | undefined;
   /** If set, one partition fails in the next Fetch response that has records. Gets its name. */
   onDeniedFetch: ((partition: string) => void) | undefined;
+  /** While it is set, the broker does not notice the end of the process. It is called then, and resolves at the timeout. */
+  keepSession: (() => Promise<void>) | undefined;
   /** How it ended, if mqlab did not ask it to. */
   exit: string | null = null;
   /** Why its command could not be started. */

@@ -3,7 +3,7 @@
  * whose, whatever client ids the service uses.
  *
  * Invariant: an instance that ends is removed from its groups, and its transactions are aborted. The next instance
- * therefore never waits for a session or transaction timeout.
+ * therefore never waits for a session or transaction timeout. Only a fault delays that, with `Instance.keepSession`.
  */
 
 import { stripVTControlCharacters } from 'node:util';
@@ -162,6 +162,7 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   };
   const close = async (): Promise<void> => {
     for (const proxy of proxies) proxy.close();
+    await instance.keepSession?.();
     await broker.close();
     await directory?.remove();
   };

@@ -170,7 +170,12 @@ export class RabbitMq implements Broker {
     const isOwn = [...topology.queues].some(
       ([name, queue]) => queue.isExclusive && queues.inputs.has(queueNamed(name)),
     );
-    return { isAutomatic: habits.hasAutoAck, isCumulative: habits.hasMultipleAck, isShared: !isOwn };
+    return {
+      isAutomatic: habits.hasAutoAck,
+      isCumulative: habits.hasMultipleAck,
+      isShared: !isOwn,
+      isExclusive: habits.hasExclusiveConsumer,
+    };
   }
 
   whyNotConsuming(service: string): Problem {

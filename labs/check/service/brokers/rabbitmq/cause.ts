@@ -56,6 +56,7 @@ export function causeOf(general: Cause, { history, id, finding }: Case): Cause {
     (specific === 'ignored-confirm' && OF_OUTBOXES.includes(general)) ||
     (general === 'race' && (specific === 'automatic-ack' || specific === 'multiple-ack')) ||
     (specific === 'overtaken-redelivery' && general === 'late-retry') ||
+    general === 'failed-start' ||
     (general === 'failed-recovery' && finding.kind === 'stuck');
   return (isOutweighed ? undefined : specific) ?? ON_QUEUES[general] ?? general;
 }

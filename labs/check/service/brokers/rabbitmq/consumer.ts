@@ -38,7 +38,10 @@ export class Consumer {
   }
 
   /** @param tag Undefined for `basic.get`. */
-  onSubscribed({ queue, noAck }: Subscription, tag?: string): void {
+  onSubscribed(
+    { queue, noAck, exclusive = false }: Subscription & { readonly exclusive?: boolean },
+    tag?: string,
+  ): void {
     const { host, conversation, instance } = this.#channel;
     if (tag === undefined && this.#polled.has(queue)) return;
     if (tag === undefined) this.#polled.add(queue);
@@ -47,6 +50,8 @@ export class Consumer {
       this.#active.add(tag);
       host.consumerCounts.set(queue, (host.consumerCounts.get(queue) ?? 0) + 1);
     }
+    // The consumer of a reply queue is often exclusive too.
+    host.habits.hasExclusiveConsumer ||= exclusive && host.topology.queues.get(queue)?.isDurable === true;
     host.queues.consumed.add(queue);
     conversation.traits.fetchedTopics.add(queueNamed(queue));
     instance.joinAtMs = conversation.now();

@@ -43,6 +43,8 @@ export class Link {
   #hasClosed = false;
   /** The service gets nothing further. */
   #isCut = false;
+  /** The instance has ended, and RabbitMQ is not to notice yet. */
+  #isHalfOpen = false;
 
   constructor(client: Socket, parts: Client) {
     this.#parts = parts;
@@ -61,7 +63,7 @@ export class Link {
           this.#server.write(PROTOCOL_HEADER);
           [bytes, header] = [header.subarray(PROTOCOL_HEADER.length), undefined];
         }
-        if (!this.#isCut) for (const command of requests.read(bytes)) this.#enqueue(command);
+        if (!this.#isCut && !this.#isHalfOpen) for (const command of requests.read(bytes)) this.#enqueue(command);
       }),
     );
     this.#server.on('data', (chunk: Buffer) =>
@@ -79,6 +81,8 @@ export class Link {
 
   /** Cuts the connection, as a network failure does. Requests that are held never arrive. */
   reset(): void {
+    this.#isHalfOpen = this.#parts.instance.keepSession !== undefined;
+    if (this.#isHalfOpen) return void this.#waiting.splice(0);
     if (!this.#client.destroyed && !this.#isCut) {
       if (!this.#isClosing) this.resetAtMs = this.#parts.conversation.now();
       this.#client.resetAndDestroy();

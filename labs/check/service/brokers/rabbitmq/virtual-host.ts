@@ -34,7 +34,13 @@ export class VirtualHost {
   /** By queue, the number of the service's consumers. */
   readonly consumerCounts = new Map<string, number>();
   /** What the service has been seen to do. */
-  readonly habits = { hasAutoAck: false, hasMultipleAck: false, hasTransientOutput: false, republishesDeaths: false };
+  readonly habits = {
+    hasAutoAck: false,
+    hasMultipleAck: false,
+    hasExclusiveConsumer: false,
+    hasTransientOutput: false,
+    republishesDeaths: false,
+  };
   /** How mqlab's messages are routed, once that is known. */
   input: Route | undefined;
   /** Why the service cannot be checked, as the rest of a sentence about it. */

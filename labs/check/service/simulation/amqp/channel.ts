@@ -91,8 +91,8 @@ export class Channel {
     await this.#request({ name: 'queue.bind', ticket: 0, queue, ...route, nowait: false, table: NOTHING });
   }
 
-  async consume(queue: string, { prefetch = 10, noAck = false } = {}): Promise<void> {
-    const flags = { noLocal: false, noAck, exclusive: false, nowait: false };
+  async consume(queue: string, { prefetch = 10, noAck = false, exclusive = false } = {}): Promise<void> {
+    const flags = { noLocal: false, noAck, exclusive, nowait: false };
     const table = NOTHING;
     this.#send({ name: 'basic.qos', prefetchSize: 0, prefetchCount: prefetch, global: false });
     this.#isCancelled = false;

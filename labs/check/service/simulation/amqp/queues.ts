@@ -20,6 +20,7 @@ export interface Stored extends Publication {
 
 export interface Subscriber {
   readonly queue: string;
+  readonly isExclusive: boolean;
   hasRoom(): boolean;
   deliver(message: Stored): void;
 }

@@ -90,8 +90,10 @@ export class ServerConnection {
     }
   }
 
-  #consume({ queue, consumerTag, noAck }: MethodOf<'basic.consume'>): void {
+  #consume({ queue, consumerTag, noAck, exclusive: isExclusive }: MethodOf<'basic.consume'>): void {
     if (!this.#queues.topology.queues.has(queue)) return this.#fail(REPLY.notFound, `NOT_FOUND - no queue '${queue}'`);
+    if ([...this.#queues.subscribers].some((each) => each.queue === queue && (isExclusive || each.isExclusive)))
+      return this.#fail(REPLY.accessRefused, `ACCESS_REFUSED - queue '${queue}' in vhost '/' in exclusive use`);
     const prefetch = this.#prefetch;
     const deliver = (message: Stored): void => {
       const { exchange, routingKey, isRedelivered: redelivered } = message;
@@ -100,7 +102,7 @@ export class ServerConnection {
       if (!noAck) this.#unsettled.set(deliveryTag, message);
       this.#write(contentFrames(method, message));
     };
-    this.#subscribers.set(consumerTag, { queue, deliver, hasRoom: () => this.#unsettled.size < prefetch });
+    this.#subscribers.set(consumerTag, { queue, isExclusive, deliver, hasRoom: () => this.#unsettled.size < prefetch });
     this.#queues.subscribers.add(this.#subscribers.get(consumerTag)!);
     this.#send({ name: 'basic.consume-ok', consumerTag });
     this.#queues.dispatch();
