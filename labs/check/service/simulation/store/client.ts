@@ -18,7 +18,7 @@ interface Selection {
   readonly locks?: boolean;
 }
 
-class Statements {
+export class Statements {
   readonly #query: (sql: string) => Promise<Response>;
 
   constructor(query: (sql: string) => Promise<Response>) {
@@ -47,6 +47,12 @@ class Statements {
 
   async update(table: string, id: Value, values: Row): Promise<void> {
     await this.#query(`UPDATE ${table} SET ${pairsOf(values)} WHERE id = ${literalOf(id)}`);
+  }
+
+  /** Updates the row only if it still has the expected values. Returns whether it has. */
+  async updateIf(table: string, id: Value, expected: Row, values: Row): Promise<boolean> {
+    const where = pairsOf({ id, ...expected }, ' AND ');
+    return (await this.#query(`UPDATE ${table} SET ${pairsOf(values)} WHERE ${where}`)).count > 0;
   }
 
   async delete(table: string, id: Value): Promise<void> {

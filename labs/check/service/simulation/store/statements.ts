@@ -11,8 +11,8 @@ const LITERAL = /'(?:[^']|'')*'|-?\d+(?:\.\d+)?/g;
 /** `column = 'value'` or `column = table.column + 5`. */
 const ASSIGNMENT = new RegExp(`(\\w+) = ([\\w.]+ \\+ )?(${LITERAL.source})`, 'g');
 const INSERT = /^INSERT INTO (\w+) \((.*?)\) VALUES \((.*?)\)(?: ON CONFLICT \(id\) DO (NOTHING|UPDATE SET .*))?$/s;
-const UPDATE = /^UPDATE (\w+) SET (.*) WHERE id = (.*)$/s;
-const DELETE = /^DELETE FROM (\w+) WHERE id = (.*)$/s;
+const UPDATE = /^UPDATE (\w+) SET (.*) WHERE (id = .*)$/s;
+const DELETE = /^DELETE FROM (\w+) WHERE (id = .*)$/s;
 const SELECT = /^SELECT \* FROM (\w+)(?: WHERE (.*?))? ORDER BY id(?: LIMIT (\d+))?( FOR UPDATE SKIP LOCKED)?$/s;
 
 /** @throws SqlError */
@@ -23,11 +23,13 @@ export async function execute(sql: string, database: Database, transaction: Tran
   const table = database.table(name!);
   if (form === INSERT) return { tag: `INSERT 0 ${await insert(table, transaction, parts)}` };
   if (form === SELECT) return select(table, transaction, parts);
-  const id = parseLiteral(parts.at(-1)!);
+  const wanted = assigned({}, parts.at(-1)!);
+  const id = wanted.id!;
   if (transaction.get(table, id) !== undefined) await transaction.lock(table, id);
   const old = transaction.get(table, id);
-  if (old !== undefined) transaction.write(table, id, form === DELETE ? null : assigned(old, parts[0]!));
-  return { tag: `${form === DELETE ? 'DELETE' : 'UPDATE'} ${old === undefined ? 0 : 1}` };
+  const isFound = old !== undefined && matches(old, wanted);
+  if (isFound) transaction.write(table, id, form === DELETE ? null : assigned(old, parts[0]!));
+  return { tag: `${form === DELETE ? 'DELETE' : 'UPDATE'} ${isFound ? 1 : 0}` };
 }
 
 async function insert(
@@ -53,11 +55,15 @@ function select(table: Table, transaction: Transaction, [where = '', limit, lock
   const wanted = assigned({}, where);
   const candidates =
     wanted.id === undefined ? transaction.scan(table) : [transaction.get(table, wanted.id) ?? []].flat();
-  const matching = candidates.filter((row) => Object.keys(wanted).every((column) => row[column] === wanted[column]));
+  const matching = candidates.filter((row) => matches(row, wanted));
   const rows: Row[] = [];
   for (const row of matching.sort((a, b) => (a.id! < b.id! ? -1 : 1)))
     if (rows.length < Number(limit ?? Infinity) && (!locks || transaction.tryLock(table, row.id!))) rows.push(row);
   return { tag: `SELECT ${rows.length}`, rows };
+}
+
+function matches(row: Row, wanted: Row): boolean {
+  return Object.keys(wanted).every((column) => row[column] === wanted[column]);
 }
 
 function assigned(old: Row, assignments: string): Row {
