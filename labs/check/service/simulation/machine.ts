@@ -7,10 +7,12 @@ import type { Conversation } from '../rig/conversation.ts';
 import type { Machine } from '../rig/machine.ts';
 import type { Settings } from '../rig/setup.ts';
 import { openQueueBroker } from './amqp/broker.ts';
+import { Queues } from './amqp/queues.ts';
 import { LogBroker } from './kafka/broker.ts';
 import { MemoryNetwork } from './network.ts';
 import type { Program } from './process.ts';
 import { SimulatedProcesses } from './processes.ts';
+import type { MachineState } from './state.ts';
 import { Database } from './store/database.ts';
 import { readerOf, serve } from './store/server.ts';
 import type { VirtualClock } from './virtual-clock.ts';
@@ -29,20 +31,28 @@ export interface MachineOptions {
   readonly databaseOf?: (job: number) => Database;
 }
 
+interface SimulatedMachine extends Machine {
+  readonly network: MemoryNetwork;
+  /** Call it when the rig is open. It records the requests to `httpPort` from then on. */
+  watch(httpPort: number | undefined): MachineState;
+}
+
 /** Each dependency of the settings becomes a database. A machine serves one rig. */
 export function simulatedMachine(
   clock: VirtualClock,
   programs: ReadonlyMap<string, Program>,
   { seed = 1, latencyMs = 0.5, load = 0, databaseOf = () => new Database() }: MachineOptions = {},
-): Machine {
+): SimulatedMachine {
   const network = new MemoryNetwork(clock, new SimRandom(seed, 'network'), latencyMs);
   const databases = new Map<number, Database>();
+  const queues = new Queues();
+  let logs: LogBroker | undefined;
   const openBroker = async (settings: Settings, conversation: Conversation): Promise<Broker> => {
     if (!settings.brokerDefinition.capabilities.includes('groups'))
-      return openQueueBroker(settings, conversation, network);
-    const broker = new LogBroker(settings, conversation, network);
-    await createTopics(broker, settings, conversation);
-    return broker;
+      return openQueueBroker(settings, conversation, network, queues);
+    logs = new LogBroker(settings, conversation, network);
+    await createTopics(logs, settings, conversation);
+    return logs;
   };
   return {
     network,
@@ -66,6 +76,11 @@ export function simulatedMachine(
     serveFixedPorts: async () => {},
     openStore: async ({ name, port }) => readerOf(databases.get(port)!, name),
     mayHoldFileLock: () => false,
+    watch(httpPort) {
+      const requests: string[] = [];
+      if (httpPort !== undefined) network.tap(httpPort, (chunk) => requests.push(String(chunk)));
+      return { broker: logs?.state ?? queues, databases: [...databases.values()], requests };
+    },
   };
 }
 

@@ -23,8 +23,10 @@ interface End {
 
 interface Server extends End {
   onConnection(socket: Socket): void;
+  tap?: Tap;
 }
 
+type Tap = (chunk: unknown) => void;
 type Send = (to: MemorySocket, arrive: () => void) => void;
 
 export class MemoryNetwork implements Network {
@@ -55,6 +57,11 @@ export class MemoryNetwork implements Network {
     return { port, close: () => void this.#servers.delete(port) };
   }
 
+  /** Shows what arrives at the server on this port, on the connections that it accepts from now on. */
+  tap(port: number, tap: Tap): void {
+    this.#servers.get(port)!.tap = tap;
+  }
+
   connect({ port }: Pick<Address, 'port'>, end: End = {}): Socket {
     const server = this.#servers.get(port);
     const client = this.#socketAt(end);
@@ -63,6 +70,7 @@ export class MemoryNetwork implements Network {
       return client;
     }
     const accepted = this.#socketAt(server);
+    accepted.tap = server.tap;
     [client.peer, accepted.peer] = [accepted, client];
     this.#send(accepted, () => server.onConnection(accepted));
     this.#send(client, () => client.emit('connect'));
@@ -86,6 +94,7 @@ class MemorySocket extends Duplex implements Socket {
   readonly owner: SimLife | null;
   readonly arriving: (() => void)[] = [];
   peer: MemorySocket | undefined;
+  tap: Tap | undefined;
   readonly #send: Send;
   #hasHungUp = false;
 
@@ -117,7 +126,10 @@ class MemorySocket extends Duplex implements Socket {
   override _read(): void {}
 
   override _write(chunk: unknown, _encoding: unknown, done: () => void): void {
-    this.#toPeer((peer) => peer.push(chunk));
+    this.#toPeer((peer) => {
+      peer.tap?.(chunk);
+      peer.push(chunk);
+    });
     done();
   }
 

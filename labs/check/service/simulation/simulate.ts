@@ -12,6 +12,7 @@ import { parseToken, tokenOf } from '../setup/token.ts';
 import { type MachineOptions, simulatedMachine } from './machine.ts';
 import type { Program } from './process.ts';
 import { type Script, Service, send } from './script.ts';
+import type { MachineState } from './state.ts';
 import { type Bounds, VirtualClock } from './virtual-clock.ts';
 
 /** One service, or several by name. */
@@ -20,6 +21,8 @@ type Scripts = Script | Readonly<Record<string, Script>>;
 export interface Conditions extends MachineOptions {
   /** The time before the script of a new instance begins. Default: 100. */
   readonly startMs?: number;
+  /** Gets the state of each rig's machine, which outlives the check. */
+  readonly onMachine?: (state: MachineState) => void;
 }
 
 interface Simulation extends Conditions, Bounds {
@@ -74,6 +77,11 @@ export function openSimulatedRig(
   const programs = new Map<string, Program>([['send', send]]);
   for (const [name, script] of Object.entries(typeof scripts === 'function' ? { [SINGLE]: scripts } : scripts))
     programs.set(name, (process) => process.sleep(conditions.startMs ?? 100).then(() => script(new Service(process))));
+  const machine = simulatedMachine(clock, programs, conditions);
+  const opening = Rig.open(settings, machine).then((rig) => {
+    conditions.onMachine?.(machine.watch(rig.http?.port));
+    return rig;
+  });
   // A rig loads some of its modules when it opens.
-  return clock.outside(Rig.open(settings, simulatedMachine(clock, programs, conditions)));
+  return clock.outside(opening);
 }

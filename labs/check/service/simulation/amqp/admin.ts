@@ -31,7 +31,7 @@ export function adminConnection(queues: Queues): ChannelModel {
         if (queues.readyIn(name).length > 0) throw new Error('PRECONDITION_FAILED');
         queues.delete(name);
       },
-      purgeQueue: async (name: string) => queues.readyIn(name).splice(0),
+      purgeQueue: async (name: string) => queues.purge(name),
       publish(exchange: string, routingKey: string, body: Buffer, options: Options.Publish, confirm: () => void) {
         const { headers = {}, messageId = '', persistent: isPersistent = false } = options;
         queues.publish({ exchange, routingKey, body, headers, messageId, isPersistent });

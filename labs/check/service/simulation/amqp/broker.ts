@@ -6,7 +6,7 @@ import type { Broker } from '../../rig/broker.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { Settings } from '../../rig/setup.ts';
 import { adminConnection } from './admin.ts';
-import { Queues } from './queues.ts';
+import type { Queues } from './queues.ts';
 import { ServerConnection } from './server.ts';
 
 const RESTART_MS = 5000;
@@ -15,8 +15,8 @@ export async function openQueueBroker(
   settings: Settings,
   conversation: Conversation,
   network: Network,
+  queues: Queues,
 ): Promise<Broker> {
-  const queues = new Queues();
   const { port, close } = await network.listen((socket) => new ServerConnection(socket, queues));
   return new RabbitMq(settings, conversation, {
     address: { ...GUEST, host: '127.0.0.1', port },

@@ -5,6 +5,7 @@
  * Invariant: a message is either ready in its queue, or held by one consumer. A requeued one returns to its old place.
  */
 import { type Route, Topology } from '../../brokers/rabbitmq/topology.ts';
+import type { BrokerState } from '../state.ts';
 
 export interface Publication extends Route {
   readonly body: Buffer;
@@ -25,12 +26,22 @@ export interface Subscriber {
   deliver(message: Stored): void;
 }
 
-export class Queues {
+export class Queues implements BrokerState {
   readonly topology = new Topology();
   /** The one that has waited longest comes first. */
   readonly subscribers = new Set<Subscriber>();
   readonly #ready = new Map<string, Stored[]>();
+  readonly #written: Stored[] = [];
+  readonly #purged: Stored[] = [];
   #sequence = 0;
+
+  written(queue: string): string[] {
+    return bodiesIn(queue, this.#written);
+  }
+
+  unconsumed(queue: string): string[] {
+    return bodiesIn(queue, [...this.readyIn(queue), ...this.#purged]);
+  }
 
   readyIn(queue: string): Stored[] {
     return this.#ready.get(queue) ?? this.#ready.set(queue, []).get(queue)!;
@@ -39,8 +50,11 @@ export class Queues {
   /** Returns whether a queue has the message. */
   publish(message: Publication): boolean {
     const queues = this.topology.route(message);
-    for (const queue of queues)
-      this.readyIn(queue).push({ ...message, queue, sequence: ++this.#sequence, isRedelivered: false });
+    for (const queue of queues) {
+      const stored = { ...message, queue, sequence: ++this.#sequence, isRedelivered: false };
+      this.readyIn(queue).push(stored);
+      this.#written.push(stored);
+    }
     this.dispatch();
     return queues.length > 0;
   }
@@ -57,6 +71,10 @@ export class Queues {
   deadLetter(message: Stored): void {
     const route = this.topology.deadLetterRoute(message.queue, message);
     if (route !== undefined) this.publish({ ...message, ...route });
+  }
+
+  purge(queue: string): void {
+    this.#purged.push(...this.readyIn(queue).splice(0));
   }
 
   delete(queue: string): void {
@@ -83,4 +101,8 @@ export class Queues {
       subscriber.deliver(message);
     }
   }
+}
+
+function bodiesIn(queue: string, messages: readonly Stored[]): string[] {
+  return messages.filter((each) => each.queue === queue).map(({ body }) => String(body));
 }

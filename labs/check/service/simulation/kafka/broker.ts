@@ -22,15 +22,18 @@ import type { Settings } from '../../rig/setup.ts';
 import type { MemoryNetwork } from '../network.ts';
 import { openProxy } from './proxy.ts';
 import { KafkaServer } from './server.ts';
+import { LogState } from './state.ts';
 
 const ABORTING_PRODUCER = { producerId: 0, producerEpoch: 0 };
 
 export class LogBroker implements Broker {
+  readonly state: LogState;
   readonly whyNotConsuming = whyNotConsuming;
   readonly partitions: Partitions = {
     count: async (topic) => this.#server.topics.get(topic)!.length,
     grow: async (topic, count) => this.#server.grow(topic, count),
     truncate: async (starts) => {
+      this.state.skipTo(starts);
       for (const { topic, partition, offset } of starts) this.#server.log(topic, partition).startOffset = offset;
     },
   };
@@ -52,6 +55,7 @@ export class LogBroker implements Broker {
     this.#conversation = conversation;
     this.#network = network;
     this.#server = new KafkaServer(conversation.clock);
+    this.state = new LogState(this.#server);
   }
 
   openProxy(instance: Instance, conversation: Conversation): Promise<BrokerProxy> {
@@ -114,6 +118,7 @@ export class LogBroker implements Broker {
   }
 
   async setOffsets(group: string, places: readonly Place[]): Promise<void> {
+    this.state.skipTo(places);
     for (const { topic, partition, offset } of places)
       this.#server.group(group).offsets.set(`${topic}-${partition}`, offset);
   }

@@ -141,6 +141,12 @@ export class KafkaServer {
     return this.topics.get(topic)![partition]!;
   }
 
+  /** The first offset that is neither deleted nor committed by any group. */
+  firstUnconsumed(topic: string, partition: number): number {
+    const committed = Array.from(this.#groups.values(), ({ offsets }) => offsets.get(`${topic}-${partition}`) ?? 0);
+    return Math.max(this.log(topic, partition).startOffset, ...committed);
+  }
+
   /** Creates the topic, or adds the partitions that it lacks. */
   grow(topic: string, partitions: number): void {
     const logs = this.topics.get(topic) ?? [];
