@@ -12,6 +12,7 @@ const STEPS: readonly (readonly [script: string, env?: Record<string, string>])[
   ['test:long'],
   ['test:interop -- core/test/foreign', { MQLAB_FOREIGN_PROXY: '1' }],
   [`generated-services -- --seed ${seed}`],
+  [`generated-services -- --bugs --seed ${seed}`],
   [`generated-verdicts -- --seed ${seed}`],
   ['exercises'],
   ['corpus -- --quick --parallel 3'],

@@ -1,26 +1,29 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from './test/designs.ts';
-import { checkOf, describe } from './test/generated.ts';
+import { buggyCase, correctCase } from './test/generated/cases.ts';
+import { outcomeWithBug, outcomeWithoutBug } from './test/generated/outcomes.ts';
+import { trialOf } from './test/generated/trial.ts';
 
-// `npm run generated-services` also checks the others. A fast handler costs more CPU time, and a slow relay can leave a
-// check inconclusive, because the run without faults ends before it has changed the outbox.
-const cheap = cases.filter(
-  ({ design: { handlerMs, work, timerMs }, check }) =>
-    check.shard !== undefined && handlerMs >= 60 && (work !== 'outbox' || timerMs < 5000),
+// These are cheap cases of `npm run generated-services`, which replays one with `--from INDEX --cases 1`.
+const SEED = 1;
+
+test.for([19, 26, 27, 32, 42, 45])(
+  'correct service %i does no damage, and passes a shard of a default check',
+  async (index) => {
+    const trial = await trialOf(correctCase(SEED, index));
+    expect(outcomeWithoutBug(trial), [...trial.damage, ...trial.lines].join('\n')).toBe('pass');
+    expect(trial.faults).toBeGreaterThan(0);
+  },
 );
 
-test.for(['log', 'queue'])('a correct consumer of a %s passes a shard of a default check', (broker) =>
-  fc.assert(
-    fc.asyncProperty(
-      cheap.filter(({ design }) => design.broker === broker),
-      async (each) => {
-        const result = await checkOf(each);
-        expect(describe(result)).toBe('pass');
-        expect(result.faults.tried).toBeGreaterThan(0);
-      },
-    ),
-    // Shrinking would repeat whole checks.
-    { numRuns: 5, unbiased: true, endOnFailure: true },
-  ),
-);
+test.for([
+  ['commit-before-work', 0, /^invoices: .* lost/],
+  ['ignores-http-status', 11, /^\/charges: .* lost/],
+  ['no-deduplication', 14, /^shipments: .* duplicated/],
+  ['pool-commits-out-of-order', 28, /^charges: .* lost/],
+  ['failed-row-never-retried', 47, /^invoices: .* lost/],
+  ['publishes-before-row', 103, /^purchases.status: .* lost/],
+] as const)('the bug %s does damage that the oracle sees, and fails its check', async ([bug, index, damage]) => {
+  const trial = await trialOf(buggyCase(SEED, index, bug));
+  expect(trial.damage).toContainEqual(expect.stringMatching(damage));
+  expect(outcomeWithBug(trial)).toBe('damaged, FAIL');
+});

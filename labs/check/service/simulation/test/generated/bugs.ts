@@ -1,0 +1,108 @@
+/** The bugs, and the services that each fits. To find the code of one, search this directory for its name. */
+import type { FaultKind } from '../../../faults/list.ts';
+import { type Design, hasInbox, hasOutbox, type Stage, writesRows } from './designs.ts';
+
+type Fits = (stage: Stage, design: Design) => boolean;
+
+interface Definition {
+  readonly fits: Fits;
+  /** The kinds of fault that should trigger it. */
+  readonly faults: readonly FaultKind[];
+}
+
+const CRASHES = ['hold-then-kill', 'kill-before'] as const;
+const ERRORS = ['dependency-error', 'server-error'] as const;
+const LASTING_ERRORS = ['lasting-error', 'denied'] as const;
+const FAILED_SENDS = ['nack', ...LASTING_ERRORS] as const;
+const BAD_RECORDS = ['poison', 'tombstone'] as const;
+const OVERLAPS = ['slow-call', 'duplicate'] as const;
+
+const buffers = ({ loop, flushMs }: Stage): boolean => loop === 'pool' || flushMs > 0;
+/** On a queue, `each` acknowledges single messages. Any other commit covers the earlier messages too. */
+const commitsRanges: Fits = ({ commit }, { broker }) => broker === 'log' || commit !== 'each';
+
+const DEFINITIONS = {
+  // Commits
+  'commit-before-work': { fits: ({ commit }) => commit !== 'auto', faults: CRASHES },
+  'auto-commit-of-buffer': { fits: (stage, { broker }) => broker === 'log' && buffers(stage), faults: CRASHES },
+  'pool-commits-out-of-order': {
+    fits: (stage, design) => stage.loop === 'pool' && commitsRanges(stage, design),
+    faults: ['hold-then-kill', 'slow-call', 'hang'],
+  },
+  'commit-on-shutdown': {
+    fits: (stage) => stage.isGraceful && buffers(stage),
+    faults: ['sigterm', 'sigint', 'downtime'],
+  },
+  'commit-on-revocation': {
+    fits: (stage, { broker }) => broker === 'log' && buffers(stage),
+    faults: ['join', 'leave', 'evict'],
+  },
+  /** It commits a bad record on arrival, and then exits because a message before it fails. */
+  'bad-record-commits-past-failure': {
+    fits: ({ onError, commit }) => onError === 'exit' && commit === 'batch',
+    faults: [...BAD_RECORDS, 'dependency-error', ...LASTING_ERRORS],
+  },
+
+  // Errors
+  'swallowed-error': { fits: () => true, faults: ['dependency-error', ...FAILED_SENDS] },
+  'gives-up-retrying': { fits: ({ onError }) => onError === 'retry', faults: LASTING_ERRORS },
+  'drops-on-missing-table': { fits: writesRows, faults: ['server-error', 'lasting-error'] },
+  'drops-rest-after-error': {
+    fits: ({ loop, onError }) => loop === 'groups' && onError === 'dead-letter',
+    faults: LASTING_ERRORS,
+  },
+  'drops-rest-after-bad-record': { fits: ({ loop }) => loop !== 'pool', faults: BAD_RECORDS },
+  'ignores-http-status': { fits: ({ work }) => work === 'call', faults: ERRORS },
+  'unawaited-send': {
+    fits: ({ work }) => work === 'forward' || work === 'pending',
+    faults: ['hold-then-kill', ...FAILED_SENDS],
+  },
+  'sweeper-deletes-first': { fits: ({ onError }) => onError === 'retry-table', faults: ['outage', 'lasting-error'] },
+
+  // Deduplication
+  'no-deduplication': { fits: hasInbox, faults: ['duplicate', 'kill-after'] },
+  'inbox-before-work': { fits: hasInbox, faults: ['dependency-error', 'kill-before'] },
+  'inbox-after-work': { fits: hasInbox, faults: ['dependency-error', 'kill-after'] },
+  'check-then-insert': { fits: hasInbox, faults: ['duplicate', 'zombie'] },
+  'publishes-only-new-rows': { fits: ({ work }) => work === 'pending', faults: ['lost-response', 'kill-after'] },
+
+  // Outboxes
+  'relay-marks-before-send': { fits: hasOutbox, faults: ['hold-then-kill', 'nack'] },
+  'relay-ignores-failed-send': { fits: hasOutbox, faults: FAILED_SENDS },
+  'failed-row-never-retried': { fits: (stage) => hasOutbox(stage) && stage.onSent === 'mark', faults: FAILED_SENDS },
+
+  // Races that need no fault
+  'lost-update': { fits: ({ work, concurrency }) => work === 'optimistic' && concurrency > 1, faults: OVERLAPS },
+  'drops-conflict': { fits: ({ work, concurrency }) => work === 'optimistic' && concurrency > 1, faults: OVERLAPS },
+  /** The handlers share the variable that says which row to update. */
+  'column-left-unset': { fits: ({ work, concurrency }) => work === 'two-steps' && concurrency > 1, faults: OVERLAPS },
+  /** The next service may update the row before it exists. */
+  'publishes-before-row': { fits: ({ work }) => work === 'pending', faults: OVERLAPS },
+} satisfies Record<string, Definition>;
+
+export type Bug = keyof typeof DEFINITIONS;
+export const BUGS = Object.keys(DEFINITIONS) as Bug[];
+
+/** A service that may have a bug. */
+export interface Variant extends Stage {
+  readonly bug?: Bug;
+}
+
+/** One design for each service that the bug fits. None promises an order, which the oracle does not check. */
+export function withBug(design: Design, bug: Bug): Design<Variant>[] {
+  const { stages } = design;
+  const changes = { bug, ...(bug === 'auto-commit-of-buffer' && { commit: 'auto' as const }) };
+  return stages.flatMap((stage, at) =>
+    DEFINITIONS[bug].fits(stage, design)
+      ? { ...design, isOrdered: false, stages: stages.with(at, { ...stage, ...changes }) }
+      : [],
+  );
+}
+
+export function faultsFor(bug: Bug): readonly string[] {
+  return DEFINITIONS[bug].faults;
+}
+
+export function bugOf({ stages }: Design<Variant>): Bug | undefined {
+  return stages.find(({ bug }) => bug !== undefined)?.bug;
+}

@@ -1,0 +1,68 @@
+/** A case is a design, the speeds at which it runs, and the check that it gets. */
+import { deriveSeed } from '@mqlab/core/ports/sim/random.ts';
+import fc from 'fast-check';
+import { definitionOf, FAULTS } from '../../../faults/list.ts';
+import type { ServiceCheck } from '../../../options.ts';
+import type { Conditions } from '../../simulate.ts';
+import { BUGS, type Bug, faultsFor, type Variant, withBug } from './bugs.ts';
+import { type Design, designs } from './designs.ts';
+
+export interface Case {
+  readonly design: Design<Variant>;
+  readonly conditions: Required<Pick<Conditions, 'seed' | 'startMs' | 'latencyMs'>>;
+  /** The part of a default check that it gets. */
+  readonly check: Pick<ServiceCheck, 'shard' | 'jobs' | 'faults'>;
+}
+
+/**
+ * Each run judges the messages of all earlier runs again, so a whole check costs more than its shards together. A shard
+ * also begins with a fault that a whole check gives only after many others.
+ */
+const SHARDS = 16;
+
+const conditions = fc.record({
+  seed: fc.integer({ min: 1, max: 1_000_000 }),
+  startMs: fc.constantFrom(100, 20, 1000, 6000),
+  latencyMs: fc.constantFrom(0.5, 0.1, 2, 5),
+});
+const jobs = fc.oneof({ arbitrary: fc.constant(1), weight: 9 }, fc.constant(2));
+
+const correctCases: fc.Arbitrary<Case> = fc.record({
+  design: designs,
+  conditions,
+  check: fc.record({
+    shard: fc.option(
+      fc.integer({ min: 1, max: SHARDS }).map((at) => `${at}/${SHARDS}`),
+      { nil: undefined, freq: 100 },
+    ),
+    jobs,
+  }),
+});
+
+/** A case depends only on the seed and its index. */
+export function correctCase(seed: number, index: number): Case {
+  return draw(correctCases, seed, index);
+}
+
+/** The bugs take turns. A whole check would cost several times as much as the faults that suit the bug. */
+export function buggyCase(seed: number, index: number, bug: Bug = BUGS[index % BUGS.length]!): Case {
+  const design = designs
+    .map((each) => withBug(each, bug))
+    .filter((variants) => variants.length > 0)
+    .chain((variants) => fc.constantFrom(...variants));
+  const check = fc.record({ jobs, faults: fc.constant(allExcluded(faultsFor(bug))) });
+  return draw(fc.record({ design, conditions, check }), seed, index);
+}
+
+/** Naming a kind would turn its warnings into violations, which a default check does not do. */
+function allExcluded(except: readonly string[]): string {
+  const kept = except.flatMap((kind) => [kind, ...(definitionOf(kind)!.weakerForms ?? [])]);
+  return Object.keys(FAULTS)
+    .flatMap((kind) => (kept.includes(kind) ? [] : `-${kind}`))
+    .join();
+}
+
+/** In one long sample of fast-check, the first choice of each case is far from uniform. */
+function draw(cases: fc.Arbitrary<Case>, seed: number, index: number): Case {
+  return fc.sample(cases, { seed: deriveSeed(seed, String(index)), numRuns: 1, unbiased: true })[0]!;
+}
