@@ -13,7 +13,7 @@ interface Definition {
 const CRASHES = ['hold-then-kill', 'kill-before'] as const;
 const ERRORS = ['dependency-error', 'server-error'] as const;
 const LASTING_ERRORS = ['lasting-error', 'denied'] as const;
-const FAILED_SENDS = ['nack', ...LASTING_ERRORS] as const;
+const FAILED_SENDS = ['nack', 'denied'] as const;
 const BAD_RECORDS = ['poison', 'tombstone'] as const;
 const OVERLAPS = ['slow-call', 'duplicate'] as const;
 

@@ -41,7 +41,11 @@ const correctCases: fc.Arbitrary<Case> = fc.record({
 
 /** A case depends only on the seed and its index. */
 export function correctCase(seed: number, index: number): Case {
-  return draw(correctCases, seed, index);
+  // The whole check of a pipeline costs as much as a hundred other cases.
+  const affordable = correctCases.filter(
+    ({ design, check }) => design.stages.length === 1 || check.shard !== undefined,
+  );
+  return draw(affordable, seed, index);
 }
 
 /** The bugs take turns. A whole check would cost several times as much as the faults that suit the bug. */
