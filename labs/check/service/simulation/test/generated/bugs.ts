@@ -18,6 +18,8 @@ const BAD_RECORDS = ['poison', 'tombstone'] as const;
 const OVERLAPS = ['slow-call', 'duplicate'] as const;
 
 const buffers = ({ loop, flushMs }: Stage): boolean => loop === 'pool' || flushMs > 0;
+/** The first service of a pipeline passes none on. */
+const getsBadRecords = ({ name }: Stage): boolean => name === 'billing';
 /** On a queue, `each` acknowledges single messages. Any other commit covers the earlier messages too. */
 const commitsRanges: Fits = ({ commit }, { broker }) => broker === 'log' || commit !== 'each';
 
@@ -39,19 +41,22 @@ const DEFINITIONS = {
   },
   /** It commits a bad record on arrival, and then exits because a message before it fails. */
   'bad-record-commits-past-failure': {
-    fits: ({ onError, commit }) => onError === 'exit' && commit === 'batch',
-    faults: [...BAD_RECORDS, 'dependency-error', ...LASTING_ERRORS],
+    fits: (stage) => getsBadRecords(stage) && stage.onError === 'exit' && stage.commit === 'batch',
+    faults: [...BAD_RECORDS, 'lasting-error'],
   },
 
   // Errors
   'swallowed-error': { fits: () => true, faults: ['dependency-error', ...FAILED_SENDS] },
   'gives-up-retrying': { fits: ({ onError }) => onError === 'retry', faults: LASTING_ERRORS },
-  'drops-on-missing-table': { fits: writesRows, faults: ['server-error', 'lasting-error'] },
+  'drops-on-missing-table': { fits: writesRows, faults: ['lasting-error'] },
   'drops-rest-after-error': {
     fits: ({ loop, onError }) => loop === 'groups' && onError === 'dead-letter',
     faults: LASTING_ERRORS,
   },
-  'drops-rest-after-bad-record': { fits: ({ loop }) => loop !== 'pool', faults: BAD_RECORDS },
+  'drops-rest-after-bad-record': {
+    fits: (stage) => getsBadRecords(stage) && stage.loop !== 'pool',
+    faults: BAD_RECORDS,
+  },
   'ignores-http-status': { fits: ({ work }) => work === 'call', faults: ERRORS },
   'unawaited-send': {
     fits: ({ work }) => work === 'forward' || work === 'pending',
