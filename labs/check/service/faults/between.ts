@@ -63,7 +63,8 @@ function writeOf({ rig, profile, fault }: Scene, variant: string): ObservedPoint
     (each) =>
       each.service === (fault.service ?? '') && isWork(each) && mayWrite(each) && (failsBroker || !isToBroker(each)),
   );
-  return writes.length === 0 ? undefined : mainWriteOf(writes);
+  // A relay's write comes after the commit, whatever the consumer does with the other records.
+  return writes.length === 0 || rig.routine.isDeferred ? writes[0] : mainWriteOf(writes);
 }
 
 /** Call it when the service has finished with the unusual record alone. */

@@ -160,8 +160,12 @@ export async function startServices(rig: Rig, isReady = (): boolean => rig.isUp)
 /** Nothing tells yet which of several services consume, so each gets time to show it. */
 async function awaitConsumers(rig: Rig, instances: readonly Instance[]): Promise<void> {
   const { consumers, members } = rig.conversation.traits;
+  // Without `--send`, one of them must subscribe to a queue. Until it does, silence may only be a slow start.
+  const joinAtMs = (): number =>
+    rig.settings.send || rig.supports('groups') ? 0 : Math.min(...instances.map((each) => each.joinAtMs ?? Infinity));
   const isSettled = ({ service, signAtMs }: Instance): boolean =>
-    consumers.has(service) || (!members.has(service) && rig.now() - signAtMs > CONSUMER_SILENCE_MS);
+    consumers.has(service) ||
+    (!members.has(service) && rig.now() - Math.max(signAtMs, joinAtMs()) > CONSUMER_SILENCE_MS);
   await rig.until(() => instances.some(({ isAlive }) => !isAlive) || instances.every(isSettled), SILENCE_MS_MAX);
 }
 

@@ -6,7 +6,7 @@ import { trialOf } from './test/generated/trial.ts';
 // These are cheap cases of `npm run generated-services`, which replays one with `--from INDEX --cases 1`.
 const SEED = 1;
 
-test.for([19, 26, 27, 32, 42, 45])(
+test.for([3, 19, 26, 27, 32, 42, 45])(
   'correct service %i does no damage, and passes a shard of a default check',
   async (index) => {
     const trial = await trialOf(correctCase(SEED, index));
@@ -19,6 +19,7 @@ test.for([
   ['commit-before-work', 0, /^invoices: .* lost/],
   ['ignores-http-status', 11, /^\/charges: .* lost/],
   ['no-deduplication', 14, /^shipments: .* duplicated/],
+  ['column-left-unset', 24, /currency: .* lost/],
   ['pool-commits-out-of-order', 28, /^charges: .* lost/],
   ['failed-row-never-retried', 47, /^invoices: .* lost/],
   ['publishes-before-row', 103, /^purchases.status: .* lost/],
