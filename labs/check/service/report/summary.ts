@@ -132,7 +132,8 @@ function pasteLines(result: ServiceResult): string[] {
 }
 
 function tableLines(result: ServiceResult): string[] {
-  if (result.effects.length === 0 || result.faults.tried + result.violations.length === 0) return [];
+  if (result.effects.length === 0 || (result.faults.tried + result.violations.length === 0 && !result.overdue))
+    return [];
   return table([effectColumns(result), ...effectRows(result)]);
 }
 

@@ -165,9 +165,12 @@ function followUpsOf({ rig, feed, profile }: Search, batch: readonly Message[], 
 export async function awaitDeadlines(search: Search, wait: LateWait, onWaiting?: () => void): Promise<Readings> {
   const { rig, profile } = search;
   const messages = wait.ids.map((id) => rig.conversation.messages.get(id)!);
-  for (await rig.tick(); ; await rig.wait(READ_INTERVAL_MS_MAX)) {
-    const [atMs, readings] = [rig.now(), await readEffects(rig).catch(unreadable)];
-    record(search, relevantTo(search, messages), readings, wait, atMs);
+  await rig.tick();
+  for (let readAtMs = rig.now(); ; await rig.wait(READ_INTERVAL_MS_MAX)) {
+    const atMs = rig.now();
+    const readings = await readEffects(rig).catch((error) => (atMs - readAtMs > TIMER_MS ? unreadable(error) : null));
+    if (readings === null) continue;
+    record(search, relevantTo(search, messages), readings, wait, (readAtMs = atMs));
     if (profile.ledger.deadline === undefined) return readings;
     onWaiting?.();
     await rig.supervise();

@@ -141,6 +141,9 @@ export class Examiner {
         name,
         [...this.found.values()].some(({ run }) => faultName(run.fault) === name) ? 'fail' : 'untried',
       );
+    for (const [id, { fault }] of this.overdue.origins)
+      if (this.#search.profile.ledger.entries.has(id) && !this.outcomes.has(faultName(fault)))
+        this.outcomes.set(faultName(fault), 'untried');
     return dropped.flatMap(([, { run, sighting }]) => (sighting.kind === 'stuck' ? run.fault : []));
   }
 

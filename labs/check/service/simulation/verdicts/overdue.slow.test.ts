@@ -67,6 +67,7 @@ describe('a payout that stays open', () => {
     const { id, effects } = result.overdue![0]!;
     expect(effects.toSorted()).toEqual(['POST /pay', 'accounts.balance', 'debits', 'payouts.state']);
     expect(summaryLines(result, '').join()).not.toMatch(/No violation|so far/);
+    expect(result.runs.find(({ fault }) => fault === 'dependency-error@downstream#1')!.outcome).toBe('untried');
     for (const each of [result, judgeAgain(saved)]) {
       expect(each).toMatchObject({ verdict: 'inconclusive', reason: expect.stringContaining(`${id} is overdue`) });
       expect(each.effects.flatMap(({ name, observed }) => (observed === `overdue: ${id}` ? [] : name))).toEqual([
