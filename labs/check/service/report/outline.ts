@@ -51,7 +51,7 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
       columns: effectColumns(result),
       // Without a fault, the table would claim a guarantee that nothing has tested.
       items:
-        result.faults.tried + violations.length === 0
+        result.faults.tried + violations.length === 0 && !result.overdue
           ? []
           : effectRows(result).map((cells, at) => ({ cells, tone: toneOf(groupsOf(effects)[at]![0]!, result) })),
     },
