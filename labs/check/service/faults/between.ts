@@ -19,7 +19,6 @@ import { stageOf } from './conditions/stage.ts';
 import type { Scene } from './plugin.ts';
 import { isWork, type ObservedPoint } from './profile.ts';
 import { isAcceptedOnlyUnder, noteAtBroker } from './steps.ts';
-import { allowStoredDeadLetters } from './stored-dead-letters.ts';
 import { mainWriteOf, mayWrite } from './writes.ts';
 
 /** A check tries the first that `--faults` allows. */
@@ -93,7 +92,7 @@ export async function failBetween(scene: Scene, unusualAt: (side: 'before' | 'af
   const isSpent = (): boolean => failed.length >= (variant === 'lasting-error' ? ATTEMPTS_MAX : 1);
   const hits = (call: Call): boolean => {
     if (write === undefined || isSpent() || !isAttempt(call, target, write, failed[0])) return false;
-    if (failed.push(call) === 1) allowStoredDeadLetters(scene, call);
+    failed.push(call);
     return true;
   };
   const errors = failing(hits, variant === 'dependency-error' ? () => CLOSED : narrowestFailureOf);

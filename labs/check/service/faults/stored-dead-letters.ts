@@ -13,8 +13,9 @@ export function allowStoredDeadLetters({ rig, feed, batch }: Scene, failed: Call
   // The shape of a bulk request does not show its index.
   const stepOf = (write: Write): string =>
     shapeOf(`${write.channel} ${write.shape} ${write.channel === failed.channel ? namesOf(write) : ''}`);
+  // What the service also writes after other failures is a retry table, which must still lead to the effects.
   const usual = new Set(
-    feed.sent.flatMap((each) => (each.hasFailedCall || each.isPoison ? [] : each.writes.map(stepOf))),
+    feed.sent.flatMap((each) => (each.isStoredAside || each.isPoison ? [] : each.writes.map(stepOf))),
   );
   for (const message of batch) {
     message.onStored = (write) => {

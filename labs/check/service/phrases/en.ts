@@ -97,15 +97,15 @@ export const EN = {
     overtaken: (id: string, by: string): string =>
       `${by} took effect before ${id}, which was sent first with the same key.`,
     sumOfLast: (place: string, actual: string, expected: string, count: number, kind: ViolationKind): string =>
-      `${place} changed by ${actual}. Without faults, the last ${count} messages change it by ${expected}. A sum does not show which of them was ${kind}.`,
+      `${place} changed by ${actual}. The last ${count} messages should change it by ${expected}. A sum does not show which of them was ${kind}.`,
     sumOfThese: (place: string, actual: string, expected: string, count: number, kind: ViolationKind): string =>
-      `${place} changed by ${actual}. Without the fault, these ${count} messages change it by ${expected}. A sum does not show which of them was ${kind}.`,
+      `${place} changed by ${actual}. These ${count} messages should change it by ${expected}. A sum does not show which of them was ${kind}.`,
     sumOfOne: (place: string, actual: string, expected: string, id: string): string =>
-      `${place} changed by ${actual}. Without the fault, ${id} changes it by ${expected}.`,
+      `${place} changed by ${actual}, but ${id} should change it by ${expected}.`,
     value: (id: string, place: string, actual: string, expected: string): string =>
-      `For ${id}, ${place} ended as ${actual}. Without the fault, it is ${expected}.`,
+      `For ${id}, ${place} ended as ${actual}. It should be ${expected}.`,
     amount: (id: string, place: string, actual: string, expected: string): string =>
-      `For ${id}, ${place} has ${actual}. Without the fault, it gets ${expected}.`,
+      `For ${id}, ${place} has ${actual}. It should have ${expected}.`,
     repeated: (id: string, count: number, place: string | undefined): string =>
       `${id} took effect ${times(count)}${place === undefined ? '' : ` in ${place}`}.`,
     identical: (id: string, count: number, place: string): string => `${id} had ${count} identical writes to ${place}.`,

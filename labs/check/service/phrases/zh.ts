@@ -50,7 +50,7 @@ export const all = (ids: readonly string[]): string => ids.join(' 和 ');
 export const resultOf = (outcome: string | undefined): string =>
   outcome === undefined ? '（没有响应）' : outcome && `（结果：${amountOf(outcome)}）`;
 const sumOf = (place: string, actual: string, who: string, expected: string): string =>
-  t`${place}变化了${amountOf(actual)}。没有故障时，${who}应使它变化${amountOf(expected)}。`;
+  t`${place}变化了${amountOf(actual)}，而${who}应使它变化${amountOf(expected)}。`;
 const unknownIn = (kind: ViolationKind): string => `只看总数，无法判断是哪一条${kind === 'lost' ? '丢了' : '重复了'}。`;
 
 export const ZH: Phrases = {
@@ -105,9 +105,9 @@ export const ZH: Phrases = {
       sumOf(place, actual, `这 ${count} 条消息`, expected) + unknownIn(kind),
     sumOfOne: (place, actual, expected, id) => sumOf(place, actual, id, expected),
     value: (id, place, actual, expected) =>
-      t`${id}的${place}最终为${STATES.get(actual) ?? actual}。没有故障时应为${STATES.get(expected) ?? expected}。`,
+      t`${id}的${place}最终为${STATES.get(actual) ?? actual}，正确结果应为${STATES.get(expected) ?? expected}。`,
     amount: (id, place, actual, expected) =>
-      t`${id}在${place}中的结果是${amountOf(actual)}。没有故障时应为${amountOf(expected)}。`,
+      t`${id}在${place}中的结果是${amountOf(actual)}，正确结果应为${amountOf(expected)}。`,
     repeated: (id, count, place) =>
       place === undefined ? t`${id}生效了${count}次。` : t`${id}在${place}中出现了${count}次。`,
     identical: (id, count, place) => t`${id}向${place}写入了${count}次完全相同的内容。`,

@@ -14,7 +14,6 @@ import type { AcceptEntry } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
 import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
 import { expectedOf, judgedEffects, judgedNames } from '../run/accounting.ts';
-import { overdueText } from '../search/announcer.ts';
 import { byCopy } from '../search/extent.ts';
 import type { Job } from '../search/job.ts';
 import type { Confirmed } from '../search/repeat.ts';
@@ -27,7 +26,7 @@ import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './a
 import { clientOf } from './clients.ts';
 import { existingDataOf, firstOffsetLines } from './existing-data.ts';
 import { explained, warningOf } from './explain.ts';
-import { overdueOf, withOverdue } from './overdue.ts';
+import { overdueLines, overdueOf, withOverdue } from './overdue.ts';
 import { cutLogLine, storyOf } from './story.ts';
 import { unrepeatedWarningOf } from './unrepeated.ts';
 import { violationLine } from './wording.ts';
@@ -113,7 +112,6 @@ export function resultOf(
   const excludedKinds = kindsOn(settings.brokerDefinition).filter((kind) => !settings.faults.selected.includes(kind));
   const repeatedKeys = sum(({ rig }) => (rig.http?.repeatedKeys ?? 0) + rig.httpRoutes.repeatedKeys);
   const overdue = overdueOf(jobs);
-  const lateness = overdue.length > 0 ? ` ${overdueText(jobs.flatMap((job) => job.overdue))}, and may be lost.` : '';
   const result: ServiceResult = {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
@@ -171,7 +169,8 @@ export function resultOf(
     ...(settings.sequence === undefined ? {} : { sequenceLength: settings.sequence.length }),
     client: client?.title ?? null,
     ...(rig.broker.title && { broker: rig.broker.title }),
-    reason: violations.length > 0 || interruption === null ? null : interruption + lateness,
+    reason:
+      violations.length > 0 || interruption === null ? null : [interruption, ...jobs.flatMap(overdueLines)].join(' '),
     ...(overdue.length > 0 && { overdue }),
     ...(violations.length === 0 && reasonIdOf(search)),
     ...(search.endedBy === 'time-limit' && { hasTimedOut: true, output: search.output! }),

@@ -32,6 +32,8 @@ export function gapOf(rows: readonly UnjudgedWrite[]): string | null {
 export class Accounts {
   /** The tables, indices and key patterns that got the dead letters of a fault. */
   readonly deadLetters = new Set<string>();
+  /** The effects of single messages that batches have less often. */
+  readonly perBatch = new Set<string>();
   readonly #ignore: readonly string[];
   readonly #rows = new Map<string, Masked>();
 
@@ -78,6 +80,8 @@ export class Accounts {
         this.#rows.set(name, { name, reason: IGNORED, isUnaccounted: false });
       else if (row.reason === ONLY_UNDER_FAULTS && this.deadLetters.has(name))
         this.#rows.set(name, { name, reason: 'it holds dead letters', isUnaccounted: false });
+      else if (isUnaccounted && this.perBatch.has(name))
+        this.#rows.set(name, { ...row, reason: 'it seems to change with each batch, and not with each message' });
       else if (!this.has(name) || (isUnaccounted && !this.#rows.get(name)!.isUnaccounted)) this.#rows.set(name, row);
     }
   }

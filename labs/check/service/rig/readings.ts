@@ -140,6 +140,13 @@ export function hasEffect(message: Message, readings: Readings, rig: Rig): boole
   return tally.hasEffect(message, tallyOf(readings, rig));
 }
 
+/** Starts the totals from these readings. A dead letter in a store may still get the rest of its effects. */
+export function checkpoint(rig: Rig, readings: Readings): void {
+  rig.totals.checkpoint((each) =>
+    each.isStoredAside ? !lacksEffect(each, readings, rig) : hasEffect(each, readings, rig),
+  );
+}
+
 /** Whether an effect with its id is absent, whatever the guarantee and the dead letters. */
 export function lacksEffect(message: Message, readings: Readings, rig: Rig): boolean {
   return tally.lacksEffect(message, tallyOf(readings, rig));

@@ -8,6 +8,7 @@ import { isChangelog } from '../broker-terms.ts';
 import { COMMIT_WAIT_MS, FULL_SIZE, isWork, type Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import { routineOf, stepsIn } from '../judge/holding.ts';
+import { idsWith } from '../judge/ledger.ts';
 import { NO_FAULT } from '../plan/fault.ts';
 import type { Warning } from '../result.ts';
 import { CheckSetupError } from '../result.ts';
@@ -85,6 +86,9 @@ export async function baseline(search: Search): Promise<Run> {
     conversation.consumption.pipeline.size > 0 && (await rig.until(() => conversation.isAllCommitted, STEP_MS));
   conversation.interceptors.delete(record);
   learnHabits(search, batch, calls);
+  // Until the usual writes were known, any write seemed to hold its message.
+  if (profile.hasReference && idsWith('pending', profile.ledger).length > 0 && settled.stuck.length === 0)
+    settled = await settle(search, batch);
   rig.deadLetters.isBaseline = false;
   if (rig.broker.incompatibility !== undefined) throw new CheckSetupError(rig.broker.incompatibility);
 
@@ -112,7 +116,7 @@ export async function baseline(search: Search): Promise<Run> {
     result = runOf(search, batch, settled);
     if (result.sightings.length > 0) return result;
   }
-  if (profile.commitsPromptly) {
+  if (profile.commitsPromptly && !settled.readings.shortfall?.withHeld) {
     // A commit on a timer can follow one batch by chance, but not two.
     const round = feed.createRound();
     feed.give(round);
@@ -201,7 +205,7 @@ function learnHabits({ rig, feed, profile }: Search, batch: readonly Message[], 
     );
   }
   const complete = [...middlesOf(batch), ...batch].find((each) => !profile.ledger.entries.has(each.id));
-  const { id, writes, outputAtMs, declaredAtMs } = complete ?? batch[0]!;
+  const { id, writes, outputAtMs, declaredAtMs } = complete ?? middlesOf(batch)[0] ?? batch[0]!;
   const lastAtMs = Math.max(outputAtMs ?? 0, ...writes.map(({ atMs }) => atMs));
   // A later service or step always follows the commit of an earlier one.
   const isDeferred =

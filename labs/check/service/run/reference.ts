@@ -49,6 +49,7 @@ export async function takeSamples(search: Search, sampler: Sampler, first: Messa
   }
   if (isRace()) return { samples: reference, deviant: bursts };
   if (differences.length === 0) return { samples: samplesOf(round) };
+  for (const { name } of differences) rig.accounts.perBatch.add(name);
   return fromBatches(`${differences[0]!.name} depends on the batch`, [reference[0]!, ...bursts]);
 }
 

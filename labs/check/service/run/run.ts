@@ -19,7 +19,7 @@ import type { Suspicion } from '../judge/suspicions.ts';
 import { type Fault, faultName, isFaultless } from '../plan/fault.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
-import { hasEffect, isMissing, readEffects, unreadable } from '../rig/readings.ts';
+import { checkpoint, isMissing, readEffects, unreadable } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
 import { judged } from './case.ts';
@@ -130,8 +130,7 @@ export async function run(
     profile.isBlocked = settled.stuck.length > 0;
     // A total can be split only where nothing is outstanding.
     const isOutstanding = [...rig.totals.open].some((each) => isMissing(each, settled.readings, rig));
-    if (result.sightings.length === 0 && !isOutstanding)
-      rig.totals.checkpoint((each) => hasEffect(each, settled.readings, rig));
+    if (result.sightings.length === 0 && !isOutstanding) checkpoint(rig, settled.readings);
     return {
       fault: watch.played(fault),
       confirmed: watch.confirmed,
@@ -266,7 +265,5 @@ export async function recover(search: Search): Promise<void> {
 
 /** Forgets what is outstanding in the totals, after a violation has been examined. */
 export async function startOver({ rig }: Search): Promise<void> {
-  if (rig.totals.all.length === 0) return;
-  const readings = await readEffects(rig).catch(unreadable);
-  rig.totals.checkpoint((each) => hasEffect(each, readings, rig));
+  if (rig.totals.all.length > 0) checkpoint(rig, await readEffects(rig).catch(unreadable));
 }

@@ -35,19 +35,18 @@ export async function observeIdleStores({ rig }: Search): Promise<Snapshot> {
 export function guardedSnapshots(search: Search): () => Promise<Snapshot> {
   const { rig, feed } = search;
   const unexplained = new Map<string, number>();
-  let readAtMs = 0;
+  let latest = { atMs: 0, sinceMs: 0, changed: [] as string[] };
   return async () => {
-    // A table may have changed at any time since the previous read began.
-    const [earlier, sinceMs] = [rig.stores?.latest, readAtMs];
-    readAtMs = rig.now();
+    // A write shows in the store before its response passes the proxy, so each change is examined one read later.
+    const [{ sinceMs, changed }, earlier, atMs] = [latest, rig.stores?.latest, rig.now()];
     const snapshot = await snapshotOf(rig);
+    // The setup command writes to the database directly, not through a proxy.
+    const isSetUp = typeof rig.settings.setup === 'string' && !feed.isIdle;
+    latest = { atMs, sinceMs: latest.atMs, changed: earlier && !isSetUp ? changedBetween(earlier, snapshot) : [] };
     const { activeAtMs, writeAtMs, traits } = rig.conversation;
     const isVisible = traits.readableDependencies.size > 0 && rig.settings.sqlite.length === 0;
     const isSilent = rig.isUp && sinceMs - Math.max(activeAtMs, writeAtMs) > HANDLER_SILENCE_MS;
-    // The setup command writes to the database directly, not through a proxy.
-    if (!earlier || !isVisible || !isSilent || (typeof rig.settings.setup === 'string' && !feed.isIdle))
-      return snapshot;
-    for (const name of changedBetween(earlier, snapshot).filter((each) => !isIgnored(each, rig.settings))) {
+    for (const name of changed.filter((each) => isVisible && isSilent && !isIgnored(each, rig.settings))) {
       unexplained.set(name, (unexplained.get(name) ?? 0) + 1);
       if (unexplained.get(name)! > UNEXPLAINED_CHANGES_MAX && bypassesOf(search).length === 0)
         throw otherWriter([name], 'while the service sent no write');

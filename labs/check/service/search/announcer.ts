@@ -17,10 +17,15 @@ const SYMPTOMS: Readonly<Record<ViolationKind, string>> = {
   slow: 'seems to be processed too slowly',
 };
 
-/** Such as `order-1 is overdue in payments, topic invoices`. */
-export function overdueText(entries: readonly Pick<Entry, 'id' | 'effects'>[]): string {
+/** Such as `order-1 is overdue after a lost response, and lacks its effect on payments`. */
+export function overdueText(entries: readonly Entry[], fault?: Fault): string {
   const rows = withoutColumns([...new Set(entries.flatMap(({ effects }) => effects))]);
-  return `${firstOf(entries.map(({ id }) => id))} ${entries.length > 1 ? 'are' : 'is'} overdue in ${rows.join(', ')}`;
+  const [is, lacks] = entries.length > 1 ? ['are', 'lack their'] : ['is', 'lacks its'];
+  return `${firstOf(entries.map(({ id }) => id))} ${is} overdue${fault ? whenOf(faultName(fault)) : ''}, and ${lacks} effect on ${rows.join(', ')}`;
+}
+
+function whenOf(fault: string): string {
+  return fault === 'none' ? ' without any fault' : ` after ${faultTitle(fault)}`;
 }
 
 export class Announcer {
@@ -39,18 +44,14 @@ export class Announcer {
   announce(sightings: readonly Sighting[]): void {
     for (const sighting of sightings) {
       const { kind, id, history } = sighting;
-      this.#say(kind, `${isAmbiguous(sighting) ? 'A message' : id} ${SYMPTOMS[kind]}`, scenarioOf(history).fault.name);
+      const when = whenOf(scenarioOf(history).fault.name);
+      this.say(kind, `${isAmbiguous(sighting) ? 'A message' : id} ${SYMPTOMS[kind]}${when}`);
     }
   }
 
-  announceOverdue(entries: readonly Entry[], fault: Fault): void {
-    this.#say('lost', overdueText(entries), faultName(fault));
-  }
-
-  #say(kind: ViolationKind, what: string, fault: string): void {
-    const when = fault === 'none' ? 'without any fault' : `after ${faultTitle(fault)}`;
+  say(kind: ViolationKind, what: string): void {
     if (this.#announced.size < this.#announced.add(kind).size)
-      this.#tell({ kind, text: `${what} ${when}. This is not confirmed yet.`, isWithdrawn: false });
+      this.#tell({ kind, text: `${what}. This is not confirmed yet.`, isWithdrawn: false });
   }
 
   withdrawExcept(standing: readonly ViolationKind[]): void {

@@ -18,7 +18,7 @@ import { idsOf } from '../run/observe.ts';
 import { type Run, startOver } from '../run/run.ts';
 import type { Activity } from '../symptom.ts';
 import { QUICK_REPEATS_MS, REPEATS_MS } from '../timing.ts';
-import { Announcer } from './announcer.ts';
+import { Announcer, overdueText } from './announcer.ts';
 import { AvoidableDuplicates } from './avoidable.ts';
 import { doubtOf, isDoubtful, refute, withdraw } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
@@ -113,7 +113,7 @@ export class Examiner {
     const entries = [...profile.ledger.entries.values()].filter(isAwaited);
     const run = await this.overdue.resolve(entries, this.#previous, this.since, () => {
       const late = this.overdue.urgent.filter(({ sinceMs }) => rig.now() - sinceMs > profile.lossGraceMs);
-      if (late.length > 0) this.announcer.announceOverdue(late, this.overdue.origins.get(late[0]!.id)!.fault);
+      if (late.length > 0) this.announcer.say('lost', overdueText(late, this.overdue.origins.get(late[0]!.id)!.fault));
       this.#report({ type: 'waiting', seconds: rig.settings.lateTimeoutMs / 1000 });
     });
     const isOver = await this.#pursueAll(run, undefined);

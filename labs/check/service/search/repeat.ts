@@ -39,7 +39,8 @@ export async function repeat(
   const firstId = (fault.kind !== 'none' && first.run.batch[0]?.id) || first.sighting.id;
   let best = first;
   let isProven = doubtOf(search, first.sighting) === undefined;
-  let attemptMs = scenarioTimeOf(first.run.history);
+  // The history of the baseline also has the reference, which is not repeated.
+  let attemptMs = fault.kind === 'none' ? 0 : scenarioTimeOf(first.run.history);
   const { stuckMs, workMs, hasLateWork } = search.profile;
   // The first run has shown that the effect does not come late.
   const brief: Patience = isAbsence(first.sighting) ? { graceMs: STEP_MS + 2 * workMs, held: 'ignore' } : {};

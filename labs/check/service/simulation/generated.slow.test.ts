@@ -15,6 +15,14 @@ test.for([3, 19, 26, 27, 32, 42, 45])(
   },
 );
 
+test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
+  expect(outcomeWithoutBug(await trialOf(correctCase(11, 113)))).toBe('pass');
+});
+
+test('a retry table excuses no loss, although it first got the message while a table was missing', async () => {
+  expect(outcomeWithBug(await trialOf(buggyCase(11, 351)))).not.toBe('damaged, PASS');
+});
+
 test.for([
   ['commit-before-work', 0, /^invoices: .* lost/],
   ['ignores-http-status', 11, /^\/charges: .* lost/],

@@ -52,7 +52,7 @@ describe('a payout that stays open', () => {
     const { result, lines, news } = await watched(paying());
     expect(result.violations).toMatchObject([{ kind: 'lost', reproduced: 3 }]);
     expect(result.overdue).toBeUndefined();
-    expect(news[0]!.finding!.text).toMatch(/^order-\d+ is overdue in .*accounts\.balance.* after one failed call/);
+    expect(news[0]!.finding!.text).toMatch(/^order-\d+ is overdue after one failed call.*accounts\.balance/);
     const injected = lines.findLast(({ activity }) => activity?.type === 'injecting')!;
     expect(news[0]!.seconds - injected.seconds).toBeGreaterThan(0);
     expect(news[0]!.seconds - injected.seconds).toBeLessThan(5);

@@ -55,7 +55,7 @@ const RACES: Record<string, [string, (service: Service, order: Order, isBusy: bo
 describe.for(Object.entries(RACES))('a service that %s', ([, [effect, handle]]) => {
   test('loses messages without any fault, also in a replay', async () => {
     const script = batching((service, orders) => Promise.all(orders.map((each, at) => handle(service, each, at > 0))));
-    const { violations } = await check(script);
+    const { violations } = await check(script, { profile: 'quick' });
     const lost = { kind: 'lost', fault: 'none', effect, causeId: 'race', reproduced: 3, messages: 2 };
     expect(violations).toMatchObject([lost]);
     expect(violations[0]!.headline).toContain('without any fault');
@@ -71,9 +71,12 @@ describe.for(Object.entries(RACES))('a service that %s', ([, [effect, handle]]) 
 
 test('a sum that falls short in only one burst still fails the check', async () => {
   const script = batching(async ({ db }, orders) => {
-    for (const order of orders) await db.add('accounts', 'main', 'balance', order.id.endsWith('0009') ? 0 : 5);
+    for (const { id } of orders)
+      if (await db.claim('inbox', { id })) await db.add('accounts', 'main', 'balance', id.endsWith('0009') ? 0 : 5);
   });
-  expect((await check(script)).violations).toMatchObject([{ kind: 'lost', fault: 'none', reproduced: 0 }]);
+  expect((await check(script)).violations).toMatchObject([
+    { kind: 'lost', fault: 'none', reproduced: 0, ids: expect.arrayContaining([expect.stringMatching(/0009$/)]) },
+  ]);
 });
 
 test('the steps of a sequence that are applied in reverse within a batch are out of order', async () => {
@@ -110,7 +113,10 @@ describe('batching is no finding', () => {
     ['a row with its last id', 'inconclusive', andThen(({ db }, all) => db.insert('loads', { upto: all.at(-1)!.id }))],
     ['a counter', 'inconclusive', andThen(({ db }) => db.add('stats', 'main', 'loads', 1))],
   ])('with %s for a batch: %s', async ([, verdict, handle]) => {
-    expect(await check(batching(handle))).toMatchObject({ verdict, violations: [], warnings: [] });
+    const result = await check(batching(handle));
+    expect(result).toMatchObject({ verdict, violations: [], warnings: [] });
+    for (const { status, reason } of result.unjudged!)
+      if (status === 'unaccounted') expect(reason).toContain('each batch');
   });
 
   test.for([
