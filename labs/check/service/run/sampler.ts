@@ -89,6 +89,7 @@ export class Sampler {
       const footprint = isAlone && hasChanged ? traffic.reached - reached + stepsOf(subjects[0]!, rig).length : 0;
       if (isFirst) this.#footprint = footprint || Infinity;
       const isUsual = !isFirst && footprint >= this.#footprint;
+      const hasBegun = hasChanged || subjects.some(({ seenAtMs }) => seenAtMs > conversation.deliveryAtMs);
       const busyMs = this.#isRestless && open.length === 0 ? TIMER_MS : 2 * patienceMs + TIMER_MS;
       profile.ledger = afterLook({
         ...{ atMs, effectAtMs, progressAtMs, activeAtMs: conversation.activeAtMs },
@@ -96,7 +97,7 @@ export class Sampler {
         isCaughtUp: !feed.isBusy && rig.isUp && rig.isCaughtUp,
         actor: isUsual ? 'handler' : this.#actorOf(isFirst, hasChanged),
         gapMs: isUsual || isFirst ? 0 : this.#gapMs,
-        limits: { stuckMs: isAlone && !hasChanged ? TIMER_MS : patienceMs, lateMs: settings.lateTimeoutMs, busyMs },
+        limits: { stuckMs: isAlone && !hasBegun ? TIMER_MS : patienceMs, lateMs: settings.lateTimeoutMs, busyMs },
       });
       const isStalled = idsWith('stuck', profile.ledger).length > 0 && (hasChanged || !isAlone);
       const isBusy = open.length === 0 && rig.isCaughtUp && rig.now() - conversation.activeAtMs < TIMER_MS;

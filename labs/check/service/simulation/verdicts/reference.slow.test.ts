@@ -134,3 +134,15 @@ test('a value that also varies among single messages is set aside, although the 
   const script = consuming(({ db }, { id }) => db.claim('tickets', { id, prize: ++count % 8 === 0 ? 'mug' : 'none' }));
   expect(await check(script)).toMatchObject({ verdict: 'pass', unjudged: [{ name: 'tickets.prize' }] });
 });
+
+test('a first message that is slow, as on a cold start, does not cost the reference', async () => {
+  let coldMs = 10_000;
+  const script = consuming(async (service, order) => {
+    await service.db.select('charges', { where: { id: order.id } });
+    await service.sleep(coldMs).then(() => (coldMs = 0));
+    await charge(service, order);
+  });
+  const { verdict, outOfReach, seconds } = await check(script);
+  expect([verdict, outOfReach.join().includes('from batches')]).toEqual(['pass', false]);
+  expect(seconds).toBeLessThan(60);
+});
