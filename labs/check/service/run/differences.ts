@@ -3,6 +3,7 @@
  * for each message from what it does for each batch. The requests of a burst can.
  */
 
+import { isAnonymous, shapeOf } from '../judge/failed-calls.ts';
 import { eventsOf } from '../judge/history.ts';
 import { deviationOf } from '../judge/total.ts';
 import { nameOf } from '../rig/effect-source.ts';
@@ -10,8 +11,9 @@ import { isIgnored } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import { finalTextOf, readingOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
-import { collectionIn, entriesOf, usageIn } from '../stores/effect.ts';
+import { collectionIn, entriesOf, NOT_SET, usageIn } from '../stores/effect.ts';
 import { growthOf, isInDoubt, learn, measure, type StateEffect } from '../stores/learn.ts';
+import { isStatus } from '../stores/names.ts';
 import type { Sample } from './sampler.ts';
 import { candidatesOf } from './traffic.ts';
 
@@ -22,14 +24,11 @@ type Difference = { readonly name: string; readonly isBatching: boolean };
 type Compared = Difference & { readonly isSame: boolean; readonly absent?: readonly Message[] };
 
 export async function differencesOf(rig: Rig, reference: Sample[], bursts: readonly Sample[]): Promise<Difference[]> {
-  const { settings, conversation } = rig;
+  const { settings } = rig;
   const isValid = ({ deadLetter }: Message): boolean => deadLetter === undefined || settings.input === undefined;
   const valid = (sample: Sample): Sample => ({ ...sample, subjects: sample.subjects.filter(isValid) });
   const singles = reference.map(valid).filter(({ subjects }, at) => at === 0 || subjects.length > 0);
   const effects = rig.stores === undefined || singles.length < 2 ? [] : learn(singles, rig.stores.options).effects;
-  const sharesWork =
-    conversation.traits.batchingServices.size > 0 ||
-    eventsOf(conversation.history, 'request').some(({ ids, isFollowing }) => ids.length > 1 && !isFollowing);
   const found: Difference[] = [];
   for (const burst of bursts.map(valid)) {
     const stored = effects.map((each) => compareStored(rig, each, singles, burst));
@@ -41,14 +40,21 @@ export async function differencesOf(rig: Rig, reference: Sample[], bursts: reado
     const isOfBatch = ({ name, absent = [] }: Compared): boolean => {
       const hasSize = all.some((each) => each.name.startsWith(`${name}.`) && !each.isSame && each.isBatching);
       const isBeside = all.some((each) => each.isSame && !each.name.startsWith(name));
-      return absent.length > 0 && (sharesWork || hasSize || (isBeside && !absent.includes(last)));
+      return absent.length > 0 && (sharesWork(rig) || hasSize || (isBeside && !absent.includes(last)));
     };
     for (const each of all) if (!each.isSame) found.push({ ...each, isBatching: each.isBatching || isOfBatch(each) });
   }
   return found;
 }
 
-function compareStored({ settings }: Rig, effect: StateEffect, singles: readonly Sample[], burst: Sample): Compared {
+/** Whether one request or transaction has had several messages. */
+function sharesWork({ conversation: { traits, history } }: Rig): boolean {
+  return (
+    traits.batchingServices.size > 0 || eventsOf(history, 'request').some((each) => !isAnonymous(each) && each.ids[1])
+  );
+}
+
+function compareStored(rig: Rig, effect: StateEffect, singles: readonly Sample[], burst: Sample): Compared {
   const { name, kind, store, collection, isRunningAmount } = effect;
   const writesOf = ({ before, after, subjects }: Sample): number =>
     ((usageIn(after, store, collection)?.writes ?? 0) - (usageIn(before, store, collection)?.writes ?? 0)) /
@@ -67,11 +73,12 @@ function compareStored({ settings }: Rig, effect: StateEffect, singles: readonly
   const isExplained = (message: Message): boolean => {
     const { times, actual } = byId!.get(message.id)!;
     if (own(message).some(({ ids }) => ids.length > 1)) return true;
-    // Such as the name of a thread.
-    if (kind === 'value')
-      return /[a-z]/i.test(actual) && `= ${actual}`.replace(/\d/g, '') === effect.perMessage.replace(/\d/g, '');
+    // Such as the name of a thread, or the reason for a flush.
+    const isAlike = /[a-z]/i.test(actual) && shapeOf(`= ${actual}`) === shapeOf(effect.perMessage);
+    const isLabel = actual !== NOT_SET && !isStatus(name.slice(collection.length + 1)) && sharesWork(rig);
+    if (kind === 'value') return isAlike || isLabel;
     // Such as the size of the batch, or the steps of a sequence that became one write.
-    return times > 1 ? isColumn && writes <= usual : times > 0 && isCombined && settings.sequence !== undefined;
+    return times > 1 ? isColumn && writes <= usual : times > 0 && isCombined && rig.settings.sequence !== undefined;
   };
   const absent = wrong.filter((each) => own(each).length === 0);
   return { name, isSame: wrong.length === 0, isBatching: isVague || wrong.every(isExplained), absent };

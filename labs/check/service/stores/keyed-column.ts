@@ -12,6 +12,7 @@ import {
   isBlank,
   type Learned,
   MISSING,
+  NOT_SET,
   nameOf,
   type Reading,
   type Study,
@@ -141,7 +142,7 @@ function isCopied(column: string, samples: readonly Sample[]): boolean {
 
 function isSetCheck(column: string): Check {
   const read = (entries: readonly Entry[]): Reading =>
-    entries.some(({ cells }) => cells.has(column)) ? { times: 1, actual: 'set' } : { times: 0, actual: 'not set' };
+    entries.some(({ cells }) => cells.has(column)) ? { times: 1, actual: 'set' } : { times: 0, actual: NOT_SET };
   return { column, kind: 'value', perMessage: 'is set', isPartOfEntry: true, read };
 }
 
@@ -173,7 +174,7 @@ function valueCheck(column: string, samples: readonly Sample[], mayHoldAmount: b
       const expected = field === undefined ? constant : (fieldsOf(subject).texts.get(field) ?? actual);
       // A field that has the learned value in all messages so far may do so by coincidence.
       const isRight = entries.length > 0 && (actual === expected || (isConstant && actual === constant));
-      return { times: isRight ? 1 : 0, actual: entries.length === 0 ? MISSING : shown(actual) || 'not set' };
+      return { times: isRight ? 1 : 0, actual: entries.length === 0 ? MISSING : shown(actual) || NOT_SET };
     },
   };
 }

@@ -109,6 +109,15 @@ describe('batching is no finding', () => {
     ['one increment', 'pass', andThen(({ db }, { length }) => db.add('accounts', 'main', 'balance', 5 * length))],
     ['its size in each row', 'pass', each(({ length }) => ({ siblings: length }))],
     ['a handler for each row', 'pass', each((_, at) => ({ via: `pool-${at}` }))],
+    [
+      'one transaction, and why it came',
+      'pass',
+      ({ db }, orders) =>
+        db.transaction(async (sql) => {
+          for (const order of orders)
+            await sql.claim('charges', { ...order, flush: orders.length > 2 ? 'full' : 'timer' });
+        }),
+    ],
     ['a row without an id', 'inconclusive', andThen(({ db }) => db.insert('loads', { result: 'ok' }))],
     ['a row with its last id', 'inconclusive', andThen(({ db }, all) => db.insert('loads', { upto: all.at(-1)!.id }))],
     ['a counter', 'inconclusive', andThen(({ db }) => db.add('stats', 'main', 'loads', 1))],
