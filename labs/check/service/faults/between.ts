@@ -72,6 +72,8 @@ export function proposeBetween(scene: Scene): void {
   const kinds = Object.keys(BETWEEN_VARIANTS);
   if (fault.variant !== undefined || profile.isQuick || isAcceptedOnlyUnder(scene, [...kinds, 'hold-then-kill']))
     return;
+  // It would show the accepted loss again, and the result would advise accepting that under this kind too.
+  if (rig.accept.some(({ kind, faults }) => kind === 'lost' && faults === undefined)) return;
   const variant = kinds.find((kind) => rig.settings.faults.selected.includes(kind) && writeOf(scene, kind));
   // A service that retries from memory loses a committed message only in a crash.
   if (variant !== undefined) scene.propose({ ...fault, variant, needsPass: true, isLate: true, watches: '*' });

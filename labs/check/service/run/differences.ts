@@ -18,7 +18,7 @@ import type { Sample } from './sampler.ts';
 import { candidatesOf } from './traffic.ts';
 
 /** `isBatching`: a correct service can differ in this way. */
-type Difference = { readonly name: string; readonly isBatching: boolean };
+type Difference = { readonly name: string; readonly isBatching: boolean; readonly isColumn?: boolean };
 
 /** An effect in one burst. If it counts the entries or outputs of each message, `absent` are those that have none. */
 type Compared = Difference & { readonly isSame: boolean; readonly absent?: readonly Message[] };
@@ -81,7 +81,7 @@ function compareStored(rig: Rig, effect: StateEffect, singles: readonly Sample[]
     return times > 1 ? isColumn && writes <= usual : times > 0 && isCombined && rig.settings.sequence !== undefined;
   };
   const absent = wrong.filter((each) => own(each).length === 0);
-  return { name, isSame: wrong.length === 0, isBatching: isVague || wrong.every(isExplained), absent };
+  return { name, isSame: wrong.length === 0, isBatching: isVague || wrong.every(isExplained), absent, isColumn };
 }
 
 async function compareOutputs(rig: Rig, singles: readonly Sample[], { subjects }: Sample): Promise<Compared[]> {

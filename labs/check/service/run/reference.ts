@@ -50,7 +50,10 @@ export async function takeSamples(search: Search, sampler: Sampler, first: Messa
   if (isRace()) return { samples: reference, deviant: bursts };
   if (differences.length === 0) return { samples: samplesOf(round) };
   for (const { name } of differences) rig.accounts.perBatch.add(name);
-  return fromBatches(`${differences[0]!.name} depends on the batch`, [reference[0]!, ...bursts]);
+  // A column may be the same in every burst. Only the single messages then show that it varies.
+  const varies = differences.every(({ isColumn }) => isColumn) && rig.settings.sequence === undefined;
+  const samples = varies ? samplesOf(round) : [reference[0]!, ...bursts];
+  return fromBatches(`${differences[0]!.name} depends on the batch`, samples);
 }
 
 async function takeRound(search: Search, sampler: Sampler, first: Sample): Promise<Round> {

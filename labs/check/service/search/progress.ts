@@ -50,7 +50,8 @@ function detailOf(job: Job, activity: Activity): string | undefined {
   const { rig, profile } = job;
   if (activity.type === 'baseline' && (rig.settings.hasLateWork || profile.hasLateWork))
     return 'learning again, because the service works on a timer (a shorter interval speeds up the check)';
-  const why = profile.ledger.deadline ? ` (${REASONS[profile.ledger.deadline.name]})` : '';
+  // A grade has none of the options that the reasons name.
+  const why = profile.ledger.deadline && !rig.settings.isBrief ? ` (${REASONS[profile.ledger.deadline.name]})` : '';
   if (activity.type === 'waiting') return rig.mask(`waiting up to ${activity.seconds} s for ${awaitedBy(job)}${why}`);
   const silentMs = Math.min(rig.now() - rig.conversation.activeAtMs, rig.clock.real() - job.scenarioAtMs);
   if (activity.type !== 'injecting' || rig.isFaultActive || silentMs < TIMER_MS + profile.workMs) return undefined;
