@@ -1,9 +1,12 @@
 /** `mqlab check --init`: prints what mqlab finds, and writes it to a commented config file. */
+
 import { writeFileSync } from 'node:fs';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { type Capture, capture, withAnyMessage } from '../check/service/capture/capture.ts';
+import { CaptureError } from '../check/service/capture/producer.ts';
 import { SelectionError } from '../check/service/discovery/compose/selection.ts';
 import { configText } from '../check/service/discovery/config-file.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
@@ -29,7 +32,11 @@ const COMMENTS: Readonly<Record<string, string>> = {
   message: 'One message. {id} is different for each, and {uuid} is a new UUID. Edit it until the service accepts it.',
   task: 'The task, actor or pattern that gets each message. The message has only its arguments.',
   key: 'The record key.',
-  headers: 'The record headers.',
+  headers: 'The headers of each message.',
+  properties: 'The AMQP properties of each message.',
+  idFormat: 'The form of {id}.',
+  encode: 'Turns the message into the bytes that are sent.',
+  queue: 'The queue that gets the messages.',
   dependencies: 'The service gets the address of a proxy in each of these variables. Use test databases.',
   dependencyPorts: 'The proxies also listen on these ports of localhost, for hard-coded addresses.',
   topics: 'Topics that are created before the service starts.',
@@ -41,13 +48,14 @@ const COMMENTS: Readonly<Record<string, string>> = {
 const furtherOptions = (hasQueues: boolean): string => `
 # Further options:
 # seed: psql "$DATABASE_URL" -f seed.sql   # adds test data after the service's migrations
+# setup: psql "$DATABASE_URL" -c "insert into orders (id) values ('{id}')"   # runs before each message
 # expect: { payments: at-least-once }      # the guarantee of one effect
 ${hasQueues ? '# queue: orders                            # if the service consumes several queues' : '# topics: [invoices]                       # topics that the service expects to exist'}
 # idFormat: uuid                           # if the id must be a UUID, or number
 # ignore: [audit_log]                      # effects that are not judged
 `;
 
-interface Findings extends Discovery {
+interface Findings extends Discovery, Partial<Pick<Capture, 'edits' | 'problem'>> {
   readonly options: ServiceCheck;
   readonly composed: Composed | undefined;
 }
@@ -64,10 +72,16 @@ export async function writeConfig(
 ): Promise<void> {
   if (existingConfig()) throw new UsageError(`--init: ${existingConfig()} exists. Edit it, or move it away first.`);
   const { commandConfig, ...local } = given;
-  const { options, composed, added, found, settings, startsAtEnd } = await find(
-    given.bootstrapServer === undefined ? local : given,
-    flags,
-  );
+  const {
+    options,
+    composed,
+    added,
+    found,
+    settings,
+    startsAtEnd,
+    edits = [],
+    problem,
+  } = await find(given.bootstrapServer === undefined ? local : given, flags);
   const { notes, ...sample } =
     sampleServers === undefined ? { notes: [] } : await sampleOf(sampleServers, settings.topic, commandConfig);
   // The file is usually committed. Without dependencies in it, each check finds them again.
@@ -76,7 +90,7 @@ export async function writeConfig(
     ([name, text]) => parseDependency(name, text).secrets.length > 0,
   );
   const isLeftOut = hasPassword && options.dependencies === undefined && settings.isAutomatic;
-  const hasMessage = ['send', 'input', 'schema'].some((name) => name in options);
+  const hasMessage = flags.capture !== undefined || ['send', 'input', 'schema'].some((name) => name in options);
   const { command, topic, ...rest } = {
     ...(hasMessage ? {} : { message: settings.message ?? '{"id":"{id}"}' }),
     ...sample,
@@ -89,16 +103,18 @@ export async function writeConfig(
     ...(startsAtEnd && !options.existingGroup && { existingGroup: false }),
   };
   const origin = composed && { secretsFrom: composed.origin };
+  // The files that the producer's command names have secrets too.
+  const sources = { ...complete, ...origin, commandConfig, ...(flags.capture && { send: flags.capture, headers: {} }) };
+  const masker = maskerOf(sources);
   const fallbacks = fallbacksFor({ ...complete, ...origin }, process.env);
   const { options: content, variables } = extractSecrets(
     complete,
     { ...fallbacks, ...process.env },
-    { outsideValues: composed?.outsideValues ?? [] },
+    { outsideValues: composed?.outsideValues ?? [], captured: flags.capture ? masker : undefined },
   );
   const leftOut = isLeftOut
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
     : [];
-  const masker = maskerOf({ ...complete, ...origin, commandConfig });
   const lines = [...found, ...notes, ...leftOut].map((line) =>
     visibleName(line === composed?.startLine ? line : masker.text(line)),
   );
@@ -114,8 +130,11 @@ export async function writeConfig(
     "These variables keep secrets out of this file. They are read from the environment, or from the service's configuration.",
     ...needed.map((each) => `Set ${each}.`),
   ];
+  const toEdit = edits.map((line) => visibleName(masker.text(line)));
   const schema = provideSchema();
-  const head = [`yaml-language-server: $schema=./${schema.path}`, ...lines].map((line) => `# ${line}\n`).join('');
+  const head = [`yaml-language-server: $schema=./${schema.path}`, ...lines, ...toEdit]
+    .map((line) => `# ${line}\n`)
+    .join('');
   writeFileSync(
     DEFAULT_CONFIG,
     `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(!settings.brokerDefinition.capabilities.includes('groups'))}`,
@@ -123,11 +142,16 @@ export async function writeConfig(
   );
   for (const line of lines) say(`Found   ${line}`);
   for (const line of needed) say(`Set     ${line}.`);
+  for (const line of toEdit) say(`Edit    ${line}`);
   if (!hasMessage && options.message === undefined && sampleServers === undefined)
     say('Edit    "message" is only a placeholder. Replace it with a message that the service accepts.');
   if (settings.isAutomatic && settings.dependencies.length + settings.sqlite.length === 0)
     say('Edit    mqlab found no database. If the service writes to one, add it to "dependencies".');
   if (schema.isNew) say(`Wrote ${schema.path}, with which an editor completes the keys. The check does not need it.`);
+  if (problem !== undefined) {
+    say(`Wrote ${DEFAULT_CONFIG}. Fix what follows there, then run: ${commandName()} check --profile quick`);
+    throw new CheckSetupError(masker.text(problem));
+  }
   const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
   say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: ${commandName()} check --profile quick`);
 }
@@ -135,21 +159,22 @@ export async function writeConfig(
 /** A Compose file that no flag has selected cannot stop a setup that works, and has its dependencies, without it. */
 async function find(
   given: ServiceCheck,
-  { compose: files, composeService: service, ignoreCompose }: CheckFlags,
+  { compose: files, composeService: service, ignoreCompose, capture: producer }: CheckFlags,
 ): Promise<Findings> {
-  settingsOf(optionsOfJob(given, 1), false);
-  if (ignoreCompose) return findWith(given, undefined);
+  if (producer?.trim() === '') throw new UsageError('--capture: expected a shell command that publishes one message');
+  settingsOf(optionsOfJob(producer ? withAnyMessage(given) : given, 1), false);
+  if (ignoreCompose) return findWith(given, undefined, producer);
   let composed: Composed | undefined;
   try {
     composed = await fromCompose(given, { files, service });
-    if (composed !== undefined) return await findWith(composed.options, composed);
+    if (composed !== undefined) return await findWith(composed.options, composed, producer);
   } catch (error) {
-    if (error instanceof SelectionError) throw error;
+    if (error instanceof SelectionError || error instanceof CaptureError) throw error;
     if (!(error instanceof CheckSetupError) || files !== undefined || service !== undefined) throw error;
     const [problem] = error.message.split('\n');
     if (composed === undefined) for (const line of error.message.split('\n')) note(`mqlab: warning: ${line}`);
     note('check: trying without the Compose file');
-    const plain = await findWith(given, undefined).catch((other: unknown) => {
+    const plain = await findWith(given, undefined, producer).catch((other: unknown) => {
       if (!(other instanceof CheckSetupError)) throw other;
       // Of two failed starts, the one with Compose's environment says more.
       throw composed ? error : new CheckSetupError(`${other.message}\nThe Compose file was not used. ${problem}`);
@@ -162,18 +187,25 @@ async function find(
     const unused = `A Compose file, which was not used. ${problem} To use it, delete ${DEFAULT_CONFIG} and run --init again.`;
     return { ...plain, found: [...plain.found, unused] };
   }
-  return findWith(given, undefined);
+  return findWith(given, undefined, producer);
 }
 
-async function findWith(options: ServiceCheck, composed: Composed | undefined): Promise<Findings> {
+async function findWith(
+  options: ServiceCheck,
+  composed: Composed | undefined,
+  producer: string | undefined,
+): Promise<Findings> {
   const { found = [] } = composed ?? {};
   try {
-    const discovery = await discover({ ...options, onProgress: ({ text }) => note(`check: ${text}`) }, true);
+    const reporting: ServiceCheck = { ...options, onProgress: ({ text }) => note(`check: ${text}`) };
+    const discovery = await (producer === undefined ? discover(reporting, true) : capture(producer, reporting));
     return { ...discovery, options, composed, found: [...found, ...discovery.found] };
   } catch (error) {
     if (!(error instanceof CheckSetupError)) throw error;
     const masker = maskerOf({ ...options, secretsFrom: composed?.origin });
-    throw new CheckSetupError(masker.known([error.message, ...found.map((text) => `Found: ${text}`)].join('\n')));
+    throw new (error instanceof CaptureError ? CaptureError : CheckSetupError)(
+      masker.known([error.message, ...found.map((text) => `Found: ${text}`)].join('\n')),
+    );
   }
 }
 

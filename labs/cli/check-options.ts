@@ -22,6 +22,7 @@ export interface CheckFlags extends Output, Pick<ServiceCheck, 'lang' | 'replay'
   readonly example?: boolean;
   readonly judge?: string;
   readonly init?: boolean;
+  readonly capture?: string;
   readonly sampleFrom?: string;
   readonly compose?: readonly string[];
   readonly composeService?: string;
@@ -30,7 +31,7 @@ export interface CheckFlags extends Output, Pick<ServiceCheck, 'lang' | 'replay'
 }
 
 export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceCheck & Output {
-  const { config, example, judge, init, sampleFrom, compose, composeService, ignoreCompose, ...given } = flags;
+  const { config, example, judge, init, capture, sampleFrom, compose, composeService, ignoreCompose, ...given } = flags;
   const file = config ?? (init ? undefined : existingConfig());
   const isBareReplay = given.replay !== undefined && words.length === 0 && config === undefined;
   const saved = isBareReplay ? savedOptions(given.replay!) : undefined;

@@ -22,6 +22,22 @@ export function checkCommand(): Command {
       '--config',
     ),
     flag(
+      '--capture <command>',
+      "Take the message from its producer. This shell command gets the service's addresses, and runs twice",
+    )
+      .with('--init')
+      .not(
+        '--message',
+        '--task',
+        '--header',
+        '--key',
+        '--properties',
+        '--input',
+        '--encode',
+        '--send',
+        '--sample-from',
+      ),
+    flag(
       '--compose <file>',
       "Take the service's environment from this Compose file (default: the nearest in the repository). Repeatable",
     )
@@ -46,6 +62,7 @@ export function checkCommand(): Command {
     examples: [
       'mqlab check --example',
       'mqlab check --dependency DATABASE_URL=postgres://app@localhost/shop -- python ledger.py',
+      'mqlab check --init --capture "python send_order.py" -- python ledger.py',
       'mqlab check --broker rabbitmq --dependency DATABASE_URL=postgres://app@localhost/shop -- python ledger.py',
     ],
     flags: [

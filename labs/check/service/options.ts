@@ -199,6 +199,8 @@ export interface ServiceCheck {
   readonly exchange?: string;
   /** On RabbitMQ: their routing key. Default: that of the queue's binding. */
   readonly routingKey?: string;
+  /** On RabbitMQ: all of their properties, as JSON with the placeholders of `message`. */
+  readonly properties?: string;
   /** On RabbitMQ: each message that the service publishes to this queue is an effect. */
   readonly effectsQueue?: string;
   /** On RabbitMQ: dead-letter queues. The first also gets the dead letters for which the service declares no route. */

@@ -31,6 +31,8 @@ export type Symptom =
 /** A problem for the user, and what it is as data. */
 export interface Problem {
   readonly text: string;
+  /** It follows the service's own error. */
+  readonly advice?: string | undefined;
   readonly symptom?: Symptom | undefined;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The message formats of a check. This is the only module of `codecs/` that others import.
+ * The message formats of a check.
  *
  * Messages are JSON text until they are sent, and records become text again before ids are looked for. avsc and
  * protobufjs are loaded only with a schema or a registry.

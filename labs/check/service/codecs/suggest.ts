@@ -74,12 +74,8 @@ export function suggestTemplates(topic: string, records: readonly SampledRecord[
   };
 }
 
-function suggestKey(
-  key: Buffer | null,
-  isId: (text: string) => boolean,
-  notes: string[],
-): Pick<Sample, 'key' | 'keyFormat'> {
-  if (key === null) return { key: undefined, keyFormat: 'string' };
+/** A key as `--key` and `--key-format` take it. Undefined if it needs a schema. */
+export function keyIn(key: Buffer, notes: string[]): { text: string; keyFormat: Sample['keyFormat'] } | undefined {
   const keyFormat = isText(key) ? 'string' : KEY_FORMATS[key.length];
   const schemaId = splitFrame(key)?.schemaId;
   // A string of 10 characters with a schema id has the length of a UUID.
@@ -87,10 +83,21 @@ function suggestKey(
     notes.push(
       `The key is binary${schemaId === undefined ? '' : `, with schema id ${schemaId}`}. Add --key-format FILE.`,
     );
-    return { key: undefined, keyFormat: 'string' };
+    return undefined;
   }
   // The first reading of a binary key is the integer or the UUID.
   const text = keyFormat === 'string' ? key.toString() : /-?[\da-f-]+/.exec(schemalessText(key))![0];
+  return { text, keyFormat };
+}
+
+function suggestKey(
+  key: Buffer | null,
+  isId: (text: string) => boolean,
+  notes: string[],
+): Pick<Sample, 'key' | 'keyFormat'> {
+  const read = key && keyIn(key, notes);
+  if (!read) return { key: undefined, keyFormat: 'string' };
+  const { text, keyFormat } = read;
   if (isId(text)) return { key: '{id}', keyFormat };
   notes.push('The key is not the id, so each message gets a new key. Change it if the service relies on the key.');
   if (keyFormat === 'long' || keyFormat === 'int') return { key: '{n}', keyFormat };
@@ -123,7 +130,7 @@ function idFormatOf(id: string): string {
   return /\d$/.test(id) ? id.replace(/\d+$/, '{n}') : `${id}-{n}`;
 }
 
-function formatNote(value: Buffer): string {
+export function formatNote(value: Buffer): string {
   const frame = splitFrame(value);
   if (frame !== undefined) {
     const source = `Your Schema Registry serves the schema at /schemas/ids/${frame.schemaId}/schema.`;

@@ -29,6 +29,16 @@ export function wordsOf(command: string | readonly string[], cwd: string): strin
   });
 }
 
+/** The directories in which a shell command runs its programs. */
+export function directoriesOf({ command, cwd }: Omit<Program, 'env'>): string[] {
+  const words = wordsOf(command, cwd);
+  const directories = [cwd];
+  for (const [index, word] of words.entries())
+    if (/(^|[(;&])cd$/.test(words[index - 1] ?? ''))
+      directories.push(resolve(directories.at(-1)!, word.replace(/[;&].*/, '')));
+  return directories;
+}
+
 function split(text: string): string[] {
   const words = text.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? [];
   return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));

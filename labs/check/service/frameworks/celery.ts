@@ -30,6 +30,8 @@ export const celery: Framework = {
           correlationId: '{taskId}',
           contentEncoding: 'utf-8',
         },
+        ownHeaders:
+          /^(shadow|eta|expires|group(_index)?|retries|timelimit|parent_id|(kw)?argsrepr|origin|ignore_result|replaced_task_nesting|stamp(s|ed_headers))$/,
         naming: "the task's full name, as the worker lists it under [tasks] with --loglevel info",
         rejection: /Received unregistered task of type|Received and deleted unknown message/,
       },

@@ -49,6 +49,8 @@ export interface Transport {
 export interface Envelope {
   readonly body: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** Matches the further headers that its own producer adds, and that a worker does without. */
+  readonly ownHeaders?: RegExp;
   /** What the value of `--task` is, to complete "Give …". */
   readonly naming: string;
   /** Matches the line that the worker prints for a task that it does not have, or for a message without an envelope. */

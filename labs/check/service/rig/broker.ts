@@ -73,6 +73,8 @@ interface Remarks {
   readonly clues?: readonly string[];
   /** Those that need no fault. */
   readonly warnings?: readonly Warning[];
+  /** What a message has besides its body, to follow that in a sentence, and how to change it. */
+  describe?(message: Message): { readonly details: string; readonly advice: string };
   /** For a service that has connected, but has not become ready. */
   whyNotConsuming?(service: string, rig: RigView): Problem;
 }

@@ -16,10 +16,11 @@ import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { protocolNamed } from '../stores/list.ts';
 import type { Probes } from '../stores/login.ts';
 import { Wire } from '../stores/wire.ts';
-import { isErrorLine, shortLogLine, troubleIn } from '../text/log-line.ts';
+import { errorShapeOf, isErrorLine, shortLogLine, troubleIn } from '../text/log-line.ts';
 import type { Action } from './action.ts';
 import { Background } from './background.ts';
 import type { Consumption } from './consumption.ts';
+import { EarlyOutput } from './early-output.ts';
 import { Excuses } from './excuses.ts';
 import { FinishedSteps } from './finished-steps.ts';
 import { Guards } from './guards.ts';
@@ -29,6 +30,7 @@ import type { Message, Messages } from './messages.ts';
 import { OffsetShift } from './offset-shift.ts';
 import { Offsets } from './offsets.ts';
 import { Overwrites } from './overwrites.ts';
+import type { Publication } from './publication.ts';
 
 const FAILURES_MAX = 5000;
 const USUAL_CALLS_MAX = 1000;
@@ -148,6 +150,7 @@ export class Conversation {
   readonly clock: Clock;
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
+  readonly earlyOutput = new EarlyOutput();
   guards = new Guards();
   readonly probes: Probes = new Map();
   shift = new OffsetShift();
@@ -220,6 +223,8 @@ export class Conversation {
   /** Called for each message in a Produce request that goes to the broker. */
   onProduce: (instance: Pick<Instance, 'name' | 'service' | 'isSignaled'>, topic: string, message: Message) => void =
     () => {};
+  /** Gets every message that is published, whether or not it has an id. */
+  onPublished: ((publication: Publication, isOfCommand?: boolean) => void) | undefined;
   history: Event[] = [];
   /** What the current run had too much of, so that it cannot be judged. */
   overflow: string | null = null;
@@ -325,6 +330,7 @@ export class Conversation {
    * @param line Its level is read before it is masked, because a mask can break its JSON.
    */
   noteLog(process: string, line: string, masked = this.mask(line)): void {
+    this.earlyOutput.note(line, masked, this.now(), this.deliveryAtMs > 0);
     // A copy, because a slice would keep the whole chunk of output alive.
     const copy = (): string => Buffer.from(shortLogLine(masked, LOG_CHARACTERS_MAX)).toString();
     // Half of the lines are reserved for errors, which may follow any amount of other output.
@@ -337,11 +343,9 @@ export class Conversation {
     if (isBeforeFault && this.errorLines.length < LOG_LINES_MAX && isErrorLine(line)) this.errorLines.push(copy());
   }
 
-  /** Repeated attempts differ only in the words that have digits. */
   #isNewError(process: string, line: string): boolean {
     const { size } = this.#errorShapes;
-    const words = line.split(/[\s\p{P}]+/u).filter((word) => !/\d/.test(word));
-    return size < LOG_LINES_MAX && this.#errorShapes.add(`${process} ${words.join(' ')}`).size > size;
+    return size < LOG_LINES_MAX && this.#errorShapes.add(`${process} ${errorShapeOf(line)}`).size > size;
   }
 
   /** From now on, a dead letter excuses these messages. A call that names none may be for any unfinished one. */

@@ -99,12 +99,13 @@ export async function launch(
 }
 
 /**
- * The way to the broker for `--seed`, `--reset` and `--effects`. It translates and creates what an instance's proxy
+ * The way to the broker for `--seed`, `--capture` and the like. It translates and creates what an instance's proxy
  * does. Their traffic gets no faults and is not the service's, so it reports to a separate conversation.
  */
 export async function openCommandProxy(around: Surroundings): Promise<BrokerProxy> {
   const { settings, broker, processes } = around;
   const conversation = new Conversation(await Messages.open(settings), settings.partitions, []);
+  if (settings.producer) conversation.onPublished = (each) => around.conversation.onPublished?.(each, true);
   conversation.shift = around.conversation.shift;
   return broker.openProxy(new Instance('Command', broker, processes), conversation);
 }
@@ -213,14 +214,17 @@ function readLines(stream: NodeJS.ReadableStream, onLine: (line: string) => void
   stream.on('end', () => rest !== '' && onLine(rest));
 }
 
+export function isListening({ addresses }: Instance, { network }: Machine): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = network.connect({ host: 'localhost', port: Number(addresses.port) });
+    socket.on('error', () => resolve(false)).on('connect', () => resolve(Boolean(socket.destroy())));
+  });
+}
+
 /** Without `{port}`, only a successful `--send` command shows that the service is up. */
 async function awaitPort(instance: Instance, service: Service, { conversation, machine }: Surroundings): Promise<void> {
-  const isOpen = (): Promise<boolean> =>
-    new Promise((resolve) => {
-      const socket = machine.network.connect({ host: 'localhost', port: Number(instance.addresses.port) });
-      socket.on('error', () => resolve(false)).on('connect', () => resolve(Boolean(socket.destroy())));
-    });
-  while (instance.isAlive && usesPort(service) && !(await isOpen())) await instance.clock.sleep(READ_INTERVAL_MS_MIN);
+  while (instance.isAlive && usesPort(service) && !(await isListening(instance, machine)))
+    await instance.clock.sleep(READ_INTERVAL_MS_MIN);
   if (instance.isAlive) conversation.ready(instance);
 }
 

@@ -26,6 +26,8 @@ export interface PlainRecord {
   readonly isKeyless?: boolean;
   readonly value: string | Buffer | null;
   readonly headers: readonly { readonly key: string; readonly value: Buffer }[];
+  /** As JSON. */
+  readonly properties?: string;
 }
 
 export interface Message {
@@ -86,6 +88,8 @@ export class Messages implements Lens {
   readonly #random: Random;
   readonly #byId = new Map<string, Message>();
   readonly #pattern = new IdPattern();
+  /** The placeholders `{uuid2}`, `{uuid3}` and so on that are in use. */
+  readonly #furtherUuids: readonly string[];
   readonly #counts: number[] = [];
   /** The effects that existed before the check. */
   #earlierEffects = '';
@@ -102,6 +106,8 @@ export class Messages implements Lens {
     this.#settings = settings;
     this.#input = input;
     this.#number = settings.lastNumber;
+    const templates = input.length > 0 ? '' : JSON.stringify([settings.steps, settings.properties]);
+    this.#furtherUuids = [...new Set(templates.match(/(?<=\{)uuid\d+(?=\})/g))];
     const records = input.map(({ value }) => fieldsOf(value));
     const varying = Object.keys(records[0] ?? {}).filter((field) =>
       records.some((each) => each[field] !== records[0]![field]),
@@ -140,7 +146,7 @@ export class Messages implements Lens {
   }
 
   next(partition: number): Message {
-    const { steps, ordered, keys, partitions } = this.#settings;
+    const { steps, ordered, keys, partitions, properties } = this.#settings;
     const input = this.#input[this.#inputAt++ % this.#input.length];
     const id = input === undefined ? this.#newId() : this.#idFor(input.key);
     if (input !== undefined) this.#inputPlaces.set(id, this.#inputAt - 1);
@@ -164,6 +170,7 @@ export class Messages implements Lens {
         ...(record && { ...fieldsOf(record), record }),
         id,
         uuid,
+        ...Object.fromEntries(this.#furtherUuids.map((name) => [name, this.#newUuid()])),
         n,
         ...(record && { [this.#settings.id!]: id }),
       };
@@ -174,6 +181,7 @@ export class Messages implements Lens {
         key: fill(key, values),
         value: fill(template, values),
         headers: Object.entries(step.headers).map(([key, value]) => ({ key, value: Buffer.from(fill(value, values)) })),
+        ...(properties !== undefined && { properties: fill(properties, values) }),
       };
     });
     const { key, value, headers } = records.at(-1)!;

@@ -293,6 +293,16 @@ export class Rig implements Surroundings {
     return result.finally(() => this.commandsRunning--);
   }
 
+  /** Runs the command of `--capture`. Its stores are behind the service's proxies, and so behind their guards. */
+  runProducer(id: string): Promise<CommandResult> {
+    const { producer } = this.settings;
+    const addresses = { ...this.latest!.addresses, ...this.commandAddresses };
+    const filled = fillCommand(producer!.command as string, addresses, id);
+    const env = { ...environmentOf(this.settings, addresses, producer, this.machine.env), ...filled.env };
+    this.commandsRunning++;
+    return this.processes.run(filled.command, env, COMMAND_MS_MAX).finally(() => this.commandsRunning--);
+  }
+
   /** @throws CheckSetupError if the command fails. */
   async prepare(flag: string, step: string | (() => unknown) | undefined, id?: string): Promise<void> {
     if (typeof step !== 'string') return void (await step?.());
@@ -377,7 +387,11 @@ export class Rig implements Surroundings {
     // Registered after the cluster's resources, so the service stops before its topics are deleted.
     this.#cleanup = registerCleanup({ run: () => this.#close(), leftovers: () => null });
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
-    if ([settings.seed, settings.reset, settings.setup, settings.effects].some((each) => typeof each === 'string')) {
+    if (
+      [settings.seed, settings.reset, settings.setup, settings.effects, settings.producer?.command].some(
+        (each) => typeof each === 'string',
+      )
+    ) {
       const proxy = await openCommandProxy(this);
       this.commandAddresses = {
         ...proxy.addresses,

@@ -39,6 +39,10 @@ type Durations = 'timeLimit' | 'stuckTimeout' | 'outage';
 
 /** What a caller inside mqlab can set besides the options. */
 export interface Tuning {
+  /** The command of `--capture`. It passes the gate as a service does. */
+  readonly producer?: Service;
+  /** The message is a copy of the producer's. */
+  readonly isCaptured?: boolean;
   /** The search ends at the first violation, and repeats it only if one run does not prove it. */
   readonly isBrief?: boolean;
   /** Ends the search. The result then has what was tried. */
@@ -108,6 +112,7 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly elapsedMs?: number;
   readonly timeLimitMs: number;
   readonly stuckTimeoutMs: number;
+  readonly hasOwnStuckTimeout?: boolean;
   readonly outageMs: number;
   /** The user has chosen that length. */
   readonly hasOwnOutage: boolean;
@@ -128,10 +133,12 @@ export function optionsIn({
   command,
   effectsStdout,
   brokerDefinition,
+  producer,
   ...others
 }: Settings): ServiceCheck {
   return {
     ...others,
+    ...(producer && { send: producer.command as string }),
     services: Object.fromEntries(services.map(({ name, command, cwd, env }) => [name, { command, cwd, env }])),
     dependencies: Object.fromEntries(dependencies.map(({ name, text }) => [name, text])),
   };

@@ -18,6 +18,7 @@ import { appliedOf, awaitEffects, lacksEffect, readEffects } from '../rig/readin
 import { STEP_MS, TIMED_WORK_MS_MIN } from '../timing.ts';
 import { judged } from './case.ts';
 import { effectsError, latenessError } from './explain-setup.ts';
+import { FirstMessage } from './first-message.ts';
 import { listsCopies, noteIdentical } from './identical.ts';
 import { middlesOf } from './injection.ts';
 import { checkExpectations, learnEffects } from './learn.ts';
@@ -69,7 +70,8 @@ export async function baseline(search: Search): Promise<Run> {
     else if (profile.hasReference) profile.lossGraceMs = burstMs;
   }
   checkExpectations(search);
-  let settled = await settle(search, batch);
+  const watch = firstSizeOf(rig) === 1 ? undefined : new FirstMessage(search, batch[0]!);
+  let settled = await (watch?.during(() => settle(search, batch)) ?? settle(search, batch));
   const coldMs = burstMs ?? workMsOf(search, settled);
   if (coldMs > settings.stuckTimeoutMs && !feed.source.isLog) throw latenessError(search, batch, coldMs);
   const mayBeCold = coldMs > STEP_MS && !settings.isAutomatic && feed.source.isLog;
@@ -90,6 +92,7 @@ export async function baseline(search: Search): Promise<Run> {
   if (profile.hasReference && idsWith('pending', profile.ledger).length > 0 && settled.stuck.length === 0)
     settled = await settle(search, batch);
   rig.deadLetters.isBaseline = false;
+  conversation.earlyOutput.isClosed = true;
   if (rig.broker.incompatibility !== undefined) throw new CheckSetupError(rig.broker.incompatibility);
 
   const isStrict = settings.strict && !isAccepted({ kind: 'offset-reset' }, settings.accept);

@@ -1,8 +1,7 @@
-/** Says why the run without faults did not work, and what to change. Each message ends with the service's output. */
+/** Says why the run without faults did not work: what the service did, its first error, and what to change. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { titleOf } from '../broker-terms.ts';
-import { DATABASE_PORTS } from '../discovery/addresses.ts';
 import { type Search, START_MS_MAX } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import { endingOf, lastOutputOf } from '../rig/child.ts';
@@ -12,24 +11,24 @@ import type { Message } from '../rig/messages.ts';
 import { appliedOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Problem } from '../symptom.ts';
-import { shortLogLine } from '../text/log-line.ts';
+import { firstErrorIn, isStackFrame } from '../text/first-error.ts';
+import { errorShapeOf, shortLogLine } from '../text/log-line.ts';
 import { bypassesOf, hardCodedHint } from './bypasses.ts';
+import { hasSeenFailure, receptionText } from './reception.ts';
+import {
+  evidenceAdvice,
+  isAboutFormat,
+  LOGGED_ERRORS,
+  lookupAdvice,
+  messageAdvice,
+  startAdvice,
+} from './setup-advice.ts';
 import type { Settled } from './wait.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
-const ERROR_LINES_SHOWN = 4;
+/** After its first error, the end of the output matters less. */
+const FURTHER_LINES_SHOWN = 5;
 const LINE_CHARACTERS_SHOWN = 200;
-/** Enough to copy a message that mqlab has filled in from a schema, and correct it. */
-const MESSAGE_CHARACTERS_SHOWN = 2000;
-const ERROR = /error|exception|fatal|panic|traceback|failed/i;
-const STACK_FRAME = /^\s+(at |\.\.\. \d+)/;
-/** The error of Spring Kafka's JSON deserializer. */
-const NO_TYPE_HEADER = /No type information in headers/;
-/** In the output of a service that did not start. */
-const HARD_CODED_DATABASE = [
-  new RegExp(`^(?=.*refused).*\\b(${DATABASE_PORTS.join('|')})\\b`, 'i'),
-  'For a hard-coded database address, add --dependency-port NAME=PORT.',
-] as const;
 
 export function explainStart(rig: Rig): string {
   return startError(rig).message;
@@ -43,11 +42,11 @@ export function startError(rig: Rig): CheckSetupError {
   const remark = isStillStarting(instance, rig.now())
     ? ` It was still printing after ${START_MS_MAX / 1000} s, the limit for a start. If it is only slow, check it on a less busy machine.`
     : '';
-  const hints = [...(rig.settings.brokerDefinition.hints.start ?? []), HARD_CODED_DATABASE].flatMap(([sign, hint]) =>
-    instance.output.some((line) => sign.test(line)) ? hint : [],
-  );
-  const { text, symptom } = startProblem(rig, instance);
-  return setupError(rig, { text: [text.trim() + remark, ...hints].join(' '), symptom }, instance);
+  const { text, advice: ofBroker, symptom } = startProblem(rig, instance);
+  const error = firstErrorOf(rig, instance);
+  const hasClue = error.length > 0 || ofBroker !== undefined || instance.exit !== null;
+  const advice = hasClue ? startAdvice(rig.settings, error, instance.output, ofBroker) : undefined;
+  return setupError(rig, { text: text.trim() + remark, advice, symptom }, instance);
 }
 
 export function isStillStarting(
@@ -76,9 +75,10 @@ function startProblem(rig: Rig, instance: Instance): Problem {
     const hasConnected = apis.size > 0;
     const when = hasConnected
       ? 'before it was ready. It must keep running in the foreground.'
-      : `before it connected to ${conversation.broker}. ${addressing.exited}`;
+      : `before it connected to ${conversation.broker}.`;
     return {
       text: `${service} did not start: it ${exit} ${when}`,
+      advice: hasConnected ? undefined : addressing.exited,
       symptom: { type: 'exited', code: child.exitCode, signal: child.signalCode, hasConnected },
     };
   }
@@ -86,7 +86,8 @@ function startProblem(rig: Rig, instance: Instance): Problem {
     return { text: `${service} never listened on the port that it got as {port}.`, symptom: { type: 'not-listening' } };
   if (apis.size === 0) {
     return {
-      text: `${service} never connected to ${conversation.broker}. ${addressing.silent}`,
+      text: `${service} never connected to ${conversation.broker}.`,
+      advice: addressing.silent,
       symptom: { type: 'not-connected' },
     };
   }
@@ -110,35 +111,62 @@ export async function effectsError(
   return setupError(search.rig, await effectsProblem(search, batch, settled));
 }
 
+/** For first messages that keep failing. @param hasEffects Some of their work succeeds. */
+export function rejectionError(search: Search, batch: readonly Message[], hasEffects: boolean): CheckSetupError {
+  const { rig } = search;
+  const isRetried = !rig.conversation.isCommitted(batch[0]!) && !isAboutFormat(firstErrorOf(rig));
+  const otherwise = [
+    ...(isRetried ? ['If the service only needs time to warm up, add --stuck-timeout with that time.'] : []),
+    ...(firstErrorOf(rig).length > 0 && !hasSeenFailure(batch[0]!, rig)
+      ? [`If the error is harmless, add --ignore ${LOGGED_ERRORS}.`]
+      : []),
+  ];
+  const problem: Problem = {
+    text: `${receptionText(rig, batch[0]!)}. ${hasEffects ? 'Its handler keeps failing' : 'The message had no effect'}, without any fault.`,
+    advice: [adviceFor(search, batch), ...otherwise].join('\n'),
+    symptom: { type: 'incomplete' },
+  };
+  return setupError(rig, failureOf(search, batch) ?? problem);
+}
+
 /** @param found The effects that are not the service's work. */
 export function noEffectsError(search: Search, batch: readonly Message[], found: readonly string[]): CheckSetupError {
+  return setupError(search.rig, failureOf(search, batch) ?? noEffectsProblem(search, batch, found));
+}
+
+function noEffectsProblem(search: Search, batch: readonly Message[], found: readonly string[]): Problem {
   const { rig } = search;
-  const { service, dependencies, sqlite, stuckTimeoutMs } = rig.settings;
-  const problem = (): string => {
-    if (found.length > 0)
-      return `${service} wrote only to ${found.join(', ')}, which looks like a record of failures or attempts. If that is its work, add --expect ${shellQuoted(`${found[0]}=exactly-once`)}. ${formatHint(search, batch)}`;
-    const rows = rig.accounts.rows.filter(({ status, isGuess }) => status === 'unaccounted' || isGuess);
-    if (rows.length > 0) {
-      const written = rows.slice(0, 5).map(({ name, reason }) => `${name} (${reason})`);
-      const hint = rows[0]!.isGuess
-        ? `That is a guess from the name. If it is wrong, add --expect ${shellQuoted(`${rows[0]!.name}=exactly-once`)}.`
-        : 'If the service only needs longer, raise --stuck-timeout. Otherwise list its effects with --effects.';
-      return `mqlab cannot judge anything that ${service} writes: ${written.join(', ')}. ${hint}`;
-    }
-    const [bypass] = bypassesOf(search);
-    const unread = rig.stores?.unread ?? [];
-    const where =
-      bypass !== undefined
-        ? `It is connected to ${bypass}. If that is its database, add --dependency NAME=ADDRESS with the variable that it reads.${hardCodedHint(bypass)}`
-        : unread.length > 0
-          ? `mqlab cannot read ${unread.join(', ')}. List the effects there with --effects.`
-          : dependencies.length + sqlite.length === 0
-            ? 'Name its database with --dependency NAME=ADDRESS or --sqlite FILE, or list the effects with --effects.'
-            : 'If it needs existing rows, add them with --seed.';
-    const slow = `If it flushes on a timer or has a slow handler, raise --stuck-timeout (${stuckTimeoutMs / 1000} s) above that time.`;
-    return `${service} received ${rangeOf(batch)}, but mqlab found no effect in a database, a ${rig.settings.brokerDefinition.hints.destination} or an HTTP call. ${where} ${slow} ${formatHint(search, batch)}`;
+  const { service, stuckTimeoutMs, brokerDefinition } = rig.settings;
+  if (found.length > 0)
+    return {
+      text: `${service} wrote only to ${found.join(', ')}, which looks like a record of failures or attempts.`,
+      advice: `${adviceFor(search, batch)} If that is its work, add --expect ${shellQuoted(`${found[0]}=exactly-once`)}.`,
+    };
+  const rows = rig.accounts.rows.filter(({ status, isGuess }) => status === 'unaccounted' || isGuess);
+  if (rows.length > 0) {
+    const written = rows.slice(0, 5).map(({ name, reason }) => `${name} (${reason})`);
+    const hint = rows[0]!.isGuess
+      ? `That is a guess from the name. If it is wrong, add --expect ${shellQuoted(`${rows[0]!.name}=exactly-once`)}.`
+      : 'If the service only needs longer, raise --stuck-timeout. Otherwise list its effects with --effects.';
+    return { text: `mqlab cannot judge anything that ${service} writes: ${written.join(', ')}. ${hint}` };
+  }
+  const isSilent = firstErrorOf(rig).length === 0;
+  const slow = `If it flushes on a timer or has a slow handler, raise --stuck-timeout (${stuckTimeoutMs / 1000} s) above that time.`;
+  return {
+    text: `${receptionText(rig, batch[0]!)}, but mqlab found no effect in a database, a ${brokerDefinition.hints.destination} or an HTTP call.`,
+    advice: [blindSpotOf(search), adviceFor(search, batch), isSilent && slow].filter(Boolean).join('\n'),
   };
-  return setupError(rig, failureOf(search, batch) ?? { text: problem() });
+}
+
+/** Where the service may write without mqlab seeing it. */
+function blindSpotOf(search: Search): string | undefined {
+  const { stores, settings } = search.rig;
+  const [[bypass], unread] = [bypassesOf(search), stores?.unread ?? []];
+  if (bypass !== undefined)
+    return `It is connected to ${bypass}. If that is its database, add --dependency NAME=ADDRESS with the variable that it reads.${hardCodedHint(bypass)}`;
+  if (unread.length > 0) return `mqlab cannot read ${unread.join(', ')}. List the effects there with --effects.`;
+  if (settings.dependencies.length + settings.sqlite.length > 0) return undefined;
+  return 'Name its database with --dependency NAME=ADDRESS or --sqlite FILE, or list the effects with --effects.';
 }
 
 export function latenessError({ rig, feed }: Search, batch: readonly Message[], lateMs: number): CheckSetupError {
@@ -159,16 +187,10 @@ function rangeOf(batch: readonly Message[]): string {
   return batch.length === 1 ? batch[0]!.id : `${batch[0]!.id} to ${batch.at(-1)!.id}`;
 }
 
-function formatHint({ feed, rig }: Search, [example]: readonly Message[]): string {
-  const whole = rig.mask(example!.value);
-  const value = whole.length > MESSAGE_CHARACTERS_SHOWN ? `${whole.slice(0, MESSAGE_CHARACTERS_SHOWN)}…` : whole;
-  const lacksType = [rig.previous, rig.latest].some((each) => each?.output.some((line) => NO_TYPE_HEADER.test(line)));
-  const advice = lacksType
-    ? 'Its deserializer needs the class in a header. Add --header __TypeId__=CLASS, with the value that its producer sends.'
-    : rig.settings.task !== undefined
-      ? `Check that --message has what ${rig.settings.task} expects.`
-      : 'Use --message, --input or --schema for another format, and --header if it needs one.';
-  return feed.source.isLog ? `mqlab sent ${value}. ${advice}` : '';
+function adviceFor({ rig }: Search, [first]: readonly Message[]): string {
+  const error = firstErrorOf(rig);
+  const ofSetup = evidenceAdvice(rig, first!, error);
+  return ofSetup ?? [lookupAdvice(rig, first!), messageAdvice(rig, first!, error)].filter(Boolean).join('\n');
 }
 
 /** The reasons that do not depend on where the effects are. */
@@ -190,14 +212,16 @@ function failureOf(search: Search, batch: readonly Message[]): Problem | null {
   if (topics.size > 0) {
     const count = batch.every((each) => lettersOf(each).length > 0) ? 'all' : 'some';
     return {
-      text: `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter ${[...topics].map(titleOf).join(', ')}. It may need existing rows (--seed). If that is its output, add --expect '${titleOf([...topics][0]!)}=at-least-once'. ${formatHint(search, batch)}`,
+      text: `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter ${[...topics].map(titleOf).join(', ')}.`,
+      advice: `${adviceFor(search, batch)} If that is its output, add --expect '${titleOf([...topics][0]!)}=at-least-once'.`,
       symptom: { type: 'dead-letters', topics: [...topics] },
     };
   }
   const exits = rig.starts - services.length;
   if (exits > 0 && rig.previous?.exit)
     return {
-      text: `${service} exited ${exits} times while it handled messages, without any fault. ${formatHint(search, batch)}`,
+      text: `${service} exited ${exits} times while it handled messages, without any fault. The first was ${batch[0]!.id}.`,
+      advice: adviceFor(search, batch),
       symptom: { type: 'crashing', exits },
     };
   return rig.http?.problem ? { text: rig.http.problem } : null;
@@ -224,9 +248,8 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
       const topics = [...new Set(batch.flatMap(({ forwardedTo }) => [...forwardedTo]))];
       const went = topics.length === 0 ? '' : `It wrote them to ${topics.join(', ')}. `;
       return {
-        text:
-          `${service} received ${rangeOf(batch)}, but no effect contains an id: ${source.flag} shows ${shown}. ${went}` +
-          `Each effect must contain the id of its message. ${formatHint(search, batch)}`,
+        text: `${service} received ${rangeOf(batch)}, but no effect contains an id: ${source.flag} shows ${shown}. ${went}`,
+        advice: `Each effect must contain the id of its message. ${adviceFor(search, batch)}`,
         symptom: {
           type: 'no-effect',
           effect: nameOf(source),
@@ -250,34 +273,42 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
       text: `${service} does not read every partition, so it never processes the messages of the others. That is a bug unless the real topic has one partition, or other instances read the rest. To check the partition that it reads, add --partitions 1.`,
     };
   return {
-    text: `Without any fault, no message had all of its effects. ${formatHint(search, batch)}`,
+    text: 'Without any fault, no message had all of its effects.',
+    advice: adviceFor(search, batch),
     symptom: { type: 'incomplete' },
   };
 }
 
-/** Its message ends with the service's output. A stack trace can push the error out of that, so earlier errors are shown too. */
+/** Once the service has had a message, an error from its start says nothing about that. */
+export function firstErrorOf({ conversation, latest }: Rig, instance = latest): string[] {
+  return firstErrorIn(conversation.deliveryAtMs > 0 ? conversation.earlyOutput.lines : (instance?.output ?? []));
+}
+
 export function setupError(
   rig: Rig,
-  { text, symptom }: Problem,
+  { text, advice = '', symptom }: Problem,
   instance = rig.previous?.exit ? rig.previous : rig.latest,
 ): CheckSetupError {
-  const output = (instance?.output ?? []).filter((line) => line.trim() !== '' && !STACK_FRAME.test(line));
-  const last = output.slice(-OUTPUT_LINES_SHOWN);
-  const errors = [
-    ...new Set(output.slice(0, -OUTPUT_LINES_SHOWN).filter((line) => ERROR.test(line) && !last.includes(line))),
-  ];
   const short = (line: string): string => shortLogLine(line, 2 * LINE_CHARACTERS_SHOWN);
-  const [earlier, latest] = [errors.slice(-ERROR_LINES_SHOWN).map(short), last.map(short)];
-  const shown = (lines: readonly string[]): string[] => lines.map((line) => `  | ${line}`);
+  const error = firstErrorOf(rig, instance).map(short);
+  const output = (instance?.output ?? []).filter((line) => line.trim() !== '' && !isStackFrame(line));
+  const last = output.slice(-OUTPUT_LINES_SHOWN).map(short);
+  // A retry loop prints the same lines again and again.
+  const shapes = new Set(error.map(errorShapeOf));
+  const isNew = (line: string): boolean => shapes.size < shapes.add(errorShapeOf(line)).size;
+  const further = error.length === 0 ? last : last.slice(-FURTHER_LINES_SHOWN).filter(isNew);
+  const shown = (heading: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [heading, ...lines.map((line) => `  | ${line}`)];
   const { incompatibility, clues = [] } = rig.broker;
   const message = [
     incompatibility ?? text.trim(),
+    ...shown('Its first error was:', error),
     ...clues,
-    ...(earlier.length === 0 ? [] : ['Its output has these errors:', ...shown(earlier)]),
-    ...(latest.length === 0 ? ['The service printed nothing.'] : ['Its output ended with:', ...shown(latest)]),
+    ...(incompatibility || advice.trim() === '' ? [] : [advice.trim()]),
+    ...(error.length + last.length === 0 ? ['The service printed nothing.'] : shown('Its output ended with:', further)),
   ].join('\n');
   return new CheckSetupError(message, {
     symptom: incompatibility ? undefined : symptom,
-    output: [...earlier, ...latest],
+    output: [...error.filter((line) => !last.includes(line)), ...last],
   });
 }

@@ -17,17 +17,23 @@ import type { Message } from '../rig/messages.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
 import type { Problem } from '../symptom.ts';
 import { isErrorLine } from '../text/log-line.ts';
-import { effectsError, latenessError, setupError } from './explain-setup.ts';
+import { effectsError, firstErrorOf, latenessError, setupError } from './explain-setup.ts';
 import { idsOf } from './observe.ts';
+import { evidenceAdvice, LOGGED_ERRORS, rejectionAdvice } from './setup-advice.ts';
 
-/** The names by which `--ignore` accepts a service that commits nothing, or logs an error for each message. */
+/** The name by which `--ignore` accepts a service that commits nothing. */
 const NO_COMMIT = 'no-commit';
-const LOGGED_ERRORS = 'logged-errors';
 const UNKNOWN_TOPIC = /unknown.?topic|topic.{0,80}not (present|found|exist)/i;
 
 function topicHintOf({ rig }: Search): string {
   const { missingOutput } = rig.settings.brokerDefinition.hints;
   return missingOutput === undefined ? '' : ` ${missingOutput}`;
+}
+
+function causeHintOf(search: Search, [first]: readonly Message[]): string {
+  const { rig } = search;
+  const lacksTopic = rig.conversation.errorLines.some((line) => UNKNOWN_TOPIC.test(line));
+  return lacksTopic ? topicHintOf(search) : (evidenceAdvice(rig, first!, firstErrorOf(rig)) ?? '');
 }
 
 function isPublished({ forwardedTo, places }: Message): boolean {
@@ -67,10 +73,9 @@ export async function awaitRecords(search: Search): Promise<void> {
 function noRecord(search: Search): CheckSetupError {
   const { rig } = search;
   const { service, lateTimeoutMs } = rig.settings;
-  const problem =
-    `Without any fault, ${service} acknowledged messages, but none of them reached ${rig.conversation.broker} within ${lateTimeoutMs / 1000} s. ` +
-    `If a relay publishes them, run it too. Shorten its polling interval for the check, or raise --late-timeout.${topicHintOf(search)}`;
-  return setupError(rig, { text: problem, symptom: { type: 'unpublished', seconds: lateTimeoutMs / 1000 } });
+  const problem = `Without any fault, ${service} acknowledged messages, but none of them reached ${rig.conversation.broker} within ${lateTimeoutMs / 1000} s.`;
+  const advice = `If a relay publishes them, run it too. Shorten its polling interval for the check, or raise --late-timeout.${topicHintOf(search)}`;
+  return setupError(rig, { text: problem, advice, symptom: { type: 'unpublished', seconds: lateTimeoutMs / 1000 } });
 }
 
 /** Records without ids show that the service publishes, but not what. */
@@ -96,19 +101,17 @@ export async function checkMainPath(search: Search, batch: readonly Message[]): 
   if (problem !== undefined) throw setupError(rig, { ...problem, text: `Without any fault, ${problem.text}` });
 }
 
-function rejectedStep({ rig: { conversation, settings } }: Search, batch: readonly Message[]): Problem | undefined {
+function rejectedStep({ rig }: Search, batch: readonly Message[]): Problem | undefined {
+  const { conversation, settings } = rig;
   const call = alwaysRejected(conversation.history, idsOf(batch));
   if (call === undefined) return undefined;
   const name = `errors of ${destinationOf(call)}`;
   if (isIgnored(name, settings)) return undefined;
-  const { requests, hints } = settings.brokerDefinition;
-  const api = requests.publish;
-  const [what, hint] =
-    call.type === 'request'
-      ? [`"${call.label}"`, 'It may need a migration, existing rows (--seed) or another --message.']
-      : [`the ${api} request`, hints.rejectedOutput];
+  const api = settings.brokerDefinition.requests.publish;
+  const what = call.type === 'request' ? `"${call.label}"` : `the ${api} request`;
   return {
-    text: `one step of ${settings.service} fails for every message: ${what} to ${destinationOf(call)} got ${call.outcome}. ${hint} If that is intended, add --ignore ${shellWord(name)}.`,
+    text: `one step of ${settings.service} fails for every message: ${what} to ${destinationOf(call)} got ${call.outcome}.`,
+    advice: `${rejectionAdvice(rig, call)} If that is intended, add --ignore ${shellWord(name)}.`,
     symptom: {
       type: 'rejected',
       label: call.type === 'request' ? call.label : api,
@@ -130,7 +133,8 @@ function loggedErrors(search: Search, batch: readonly Message[]): Problem | unde
   const isEachNamed = batch.every(({ id }) => lines.some((line) => line.includes(id)));
   if (!(lacksTopic || isEachNamed) || isIgnored(LOGGED_ERRORS, settings)) return undefined;
   return {
-    text: `${settings.service} logs an error for every message, so it may never reach a part of its work.${topicHintOf(search)} If the errors are harmless, add --ignore ${LOGGED_ERRORS}.`,
+    text: `${settings.service} logs an error for every message, so it may never reach a part of its work.`,
+    advice: `${causeHintOf(search, batch)} If the errors are harmless, add --ignore ${LOGGED_ERRORS}.`,
     symptom: { type: 'logs-errors' },
   };
 }
@@ -148,9 +152,9 @@ async function failedCommit(search: Search, batch: readonly Message[]): Promise<
     return undefined;
   if (await rig.until(() => !owesCommit(search), COMMIT_WAIT_MS)) return undefined;
   return {
-    text:
-      `${rig.settings.service} committed nothing, and logged errors. Every message may fail before its commit.` +
-      `${topicHintOf(search)} If it commits rarely, lower the interval for the check. ` +
+    text: `${rig.settings.service} committed nothing, and logged errors. Every message may fail before its commit.`,
+    advice:
+      `${causeHintOf(search, batch)} If it commits rarely, lower the interval for the check. ` +
       `If it never commits on purpose, add --ignore ${NO_COMMIT}.`,
     symptom: { type: 'no-commit' },
   };

@@ -10,6 +10,7 @@ import type { Message } from '../rig/messages.ts';
 import { changedBetween } from '../stores/state.ts';
 import { STEP_MS, TIMER_MS } from '../timing.ts';
 import { differencesOf } from './differences.ts';
+import { FirstMessage } from './first-message.ts';
 import { awaitRecords } from './main-path.ts';
 import { stepsOf } from './relearn.ts';
 import type { Sample, Sampler } from './sampler.ts';
@@ -26,7 +27,8 @@ type Round = { readonly warmUp: Sample; readonly singles: readonly Sample[]; rea
 /** @param first It has been given. */
 export async function takeSamples(search: Search, sampler: Sampler, first: Message): Promise<Samples> {
   const { rig, profile } = search;
-  let round = await takeRound(search, sampler, await sampler.take([first], { isFirst: true, isAlone: true }));
+  const watch = new FirstMessage(search, first, () => sampler);
+  let round = await watch.during(async () => takeRound(search, sampler, await takeFirst(search, sampler, watch)));
   if (round.bursts.length === 0 || sampler.hasGivenUp) return { samples: samplesOf(round) };
   round = (await takeLateWork(search, sampler, round)) ?? round;
   const { singles, bursts } = round;
@@ -54,6 +56,15 @@ export async function takeSamples(search: Search, sampler: Sampler, first: Messa
   const varies = differences.every(({ isColumn }) => isColumn) && rig.settings.sequence === undefined;
   const samples = varies ? samplesOf(round) : [reference[0]!, ...bursts];
   return fromBatches(`${differences[0]!.name} depends on the batch`, samples);
+}
+
+async function takeFirst({ feed }: Search, sampler: Sampler, watch: FirstMessage): Promise<Sample> {
+  const sampling = { isFirst: true, isAlone: true };
+  const first = await sampler.take([watch.message], { ...sampling, isCutShort: () => watch.isInDoubt });
+  if (!watch.isInDoubt) return first;
+  const second = feed.createIn(feed.sent.length % feed.source.lanes);
+  feed.give([second]);
+  return joined([first, await sampler.take([watch.message, second], sampling)]);
 }
 
 async function takeRound(search: Search, sampler: Sampler, first: Sample): Promise<Round> {

@@ -22,6 +22,8 @@ interface Sampling {
   readonly isFirst?: boolean;
   /** The service may wait for a full batch, so it gets no longer than a usual timer to begin. */
   readonly isAlone?: boolean;
+  /** Ends the wait early. */
+  isCutShort?(): boolean;
 }
 
 export class Sampler {
@@ -29,6 +31,8 @@ export class Sampler {
   isBroken = false;
   /** The latest wait ended because the service made no progress. */
   hasGivenUp = false;
+  /** When the latest complete read began. */
+  lookedAtMs = 0;
   /** If the service continues its work on finished messages: the steps that each message must reach. */
   lateSteps: readonly string[] = [];
   readonly #search: Search;
@@ -38,6 +42,7 @@ export class Sampler {
   readonly #finishedAtMs = new Map<Message, number>();
   /** Each sample begins where the previous one ended, so that no change is in none. */
   #previous: Pick<Sample, 'after' | 'anonymous'>;
+  readonly #changedLater = new Set<string>();
   #gapMs = 0;
   /** The number of steps and places that a single message has reached. */
   #footprint = Infinity;
@@ -49,6 +54,11 @@ export class Sampler {
     this.#snapshot = guardedSnapshots(search);
     this.#previous = { after: origin, anonymous: new Map() };
     this.#traffic = new Traffic(search, search.rig.stores?.latest ?? origin);
+  }
+
+  /** The names of what the messages have changed. In the first sample, only an id tells that from a migration. */
+  get changed(): string[] {
+    return [...this.#traffic.withIds, ...this.#changedLater];
   }
 
   /** Waits until the work for the messages is over. Background traffic does not count as work. */
@@ -66,7 +76,10 @@ export class Sampler {
     return { ...this.#previous, before, anonymousBefore, subjects, workMs };
   }
 
-  async #wait(subjects: readonly Message[], { isFirst = false, isAlone }: Sampling): Promise<Sample['workMs']> {
+  async #wait(
+    subjects: readonly Message[],
+    { isFirst = false, isAlone, isCutShort }: Sampling,
+  ): Promise<Sample['workMs']> {
     const [{ rig, feed, profile }, traffic] = [this.#search, this.#traffic];
     const { conversation, settings, starts } = rig;
     const [{ reached }, beganMs] = [traffic, rig.now()];
@@ -106,7 +119,8 @@ export class Sampler {
       this.#isRestless ||= isStalled && isBusy;
       this.isBroken = rig.starts - starts > EXITS_MAX || (isStalled && isFailing);
       this.hasGivenUp = this.isBroken || (isStalled && !isBusy);
-      if (this.isBroken || profile.ledger.deadline === undefined) return hasChanged ? effectAtMs - beganMs : undefined;
+      if (this.isBroken || isCutShort?.() || profile.ledger.deadline === undefined)
+        return hasChanged ? effectAtMs - beganMs : undefined;
       await this.#pause(rig.now() - atMs);
     }
   }
@@ -162,6 +176,9 @@ export class Sampler {
       if (!rig.stores?.tables.includes(source)) rig.stores?.tables.push(source);
     const snapshot = await this.#snapshot();
     await rig.readDeadLetters();
-    return (await this.#traffic.look(snapshot, atMs, [...rig.sources, ...candidatesOf(rig)])).length > 0;
+    const names = await this.#traffic.look(snapshot, atMs, [...rig.sources, ...candidatesOf(rig)]);
+    if (this.#finishedAtMs.size > 0) for (const name of names) this.#changedLater.add(name);
+    this.lookedAtMs = atMs;
+    return names.length > 0;
   }
 }

@@ -41,14 +41,11 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
   const { rig, feed } = search;
   const { settings, conversation } = rig;
   const { offsets, traits } = conversation;
-  // A reset that needs the service's tables works only after its migrations.
-  const isReset = await rig.reset().then(
-    () => true,
-    (error: unknown) => (error instanceof TimeLimitError ? Promise.reject(error) : false),
-  );
-  await rig.existingData.chooseNumbers(await listedEffects(rig), rig.http !== undefined);
+  const isReset = await prepareStores(rig);
   if (!rig.supports('groups')) {
-    await startWithoutOffsets(rig);
+    // Without a start position, nothing can be given before the service has shown where its messages go.
+    await startAdapting(rig);
+    if ((await rig.broker.chooseInput?.(rig)) === false) throw startError(rig);
     return { batch: await giveFirst(search, isReset), skipped: null };
   }
   // A consumer must find messages that were written while it was down, unless they need something that it creates.
@@ -63,7 +60,8 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
   for (let attempt = 1; ; attempt++) {
     const batch = isEarly ? await giveBatch(search, firstSizeOf(rig), false) : [];
     const encrypted = traits.encryptedDependencies.size;
-    const isUp = await startServices(rig);
+    // A service that exits at its first message has started.
+    const isUp = (await startServices(rig)) || conversation.firstDeliveryAtMs !== null;
     const ahead = isUp ? await positionsAhead(rig, batch) : [];
     const isAtEnd =
       traits.startsAtEnd &&
@@ -88,25 +86,40 @@ export async function start(search: Search, onSkipped: (batch: readonly Message[
   }
 }
 
-/** Without a start position, nothing can be given before the service has shown where its messages go. */
-async function startWithoutOffsets(rig: Rig): Promise<void> {
+/** Call it before the first start. Returns whether `--reset` has worked. */
+export async function prepareStores(rig: Rig): Promise<boolean> {
+  // A reset that needs the service's tables works only after its migrations.
+  const isReset = await rig.reset().then(
+    () => true,
+    (error: unknown) => (error instanceof TimeLimitError ? Promise.reject(error) : false),
+  );
+  await rig.existingData.chooseNumbers(await listedEffects(rig), rig.http !== undefined);
+  return isReset;
+}
+
+/** @throws CheckSetupError */
+export async function startAdapting(rig: Rig, isReady?: () => boolean): Promise<void> {
   const { broker, conversation } = rig;
   const { encryptedDependencies } = conversation.traits;
   for (let attempt = 1; ; attempt++) {
     const encrypted = encryptedDependencies.size;
-    if (await startServices(rig)) break;
+    if (await startServices(rig, isReady)) break;
     const canAdapt = broker.adapt?.() || encryptedDependencies.size > encrypted;
     if (!canAdapt || attempt === ATTEMPTS_MAX) throw startError(rig);
     await restartBeyond(rig, []);
   }
-  if ((await broker.chooseInput?.(rig)) === false) throw startError(rig);
+}
+
+/** Call it when the service is up, and has run its migrations. */
+export async function seed(rig: Rig, isReset: boolean): Promise<void> {
+  rig.existingData.tasks.begin();
+  if (!isReset) await rig.reset().then(async () => rig.conversation.messages.avoid(await listedEffects(rig)));
+  await rig.prepare('--seed', rig.settings.seed);
 }
 
 async function giveFirst(search: Search, isReset: boolean): Promise<Message[]> {
   const { rig, feed } = search;
-  rig.existingData.tasks.begin();
-  if (!isReset) await rig.reset().then(async () => rig.conversation.messages.avoid(await listedEffects(rig)));
-  await rig.prepare('--seed', rig.settings.seed);
+  await seed(rig, isReset);
   if (!feed.source.isLog) await awaitFirstSend(search);
   rig.conversation.beginRun();
   return giveBatch(search, firstSizeOf(rig));

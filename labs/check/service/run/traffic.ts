@@ -97,6 +97,11 @@ export class Traffic {
     this.#lookedAtMs = search.rig.now();
   }
 
+  /** The names of the tables and outputs that have the id of a message. */
+  get withIds(): string[] {
+    return [...this.#ids].flatMap(([name, { size }]) => (size > 0 ? name : []));
+  }
+
   /**
    * Returns the names of what has changed since the last look, other than by background traffic.
    * @param atMs When the snapshot began.

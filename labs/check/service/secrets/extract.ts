@@ -3,15 +3,20 @@
  *
  * Invariant: with the variables set, `resolveSecrets` gives options that do the same as the original ones.
  */
+
 import querystring from 'node:querystring';
 import type { ServiceCheck } from '../options.ts';
 import { variableReference } from '../shell/fill-command.ts';
 import { parseScript, type Quoting, slotText } from '../shell/syntax.ts';
 import { classify, named, repetitionsOf } from './classify.ts';
 import { hasLongName } from './harmless.ts';
+import { secretsInMessage } from './in-message.ts';
+import type { Masker } from './masker.ts';
 import { mapTexts, type TextPlace } from './option-texts.ts';
 import { REFERENCE, VARIABLE_NAME } from './resolve.ts';
 import { joined, type Span } from './words.ts';
+
+const CAPTURED = ['message', 'key', 'headers', 'properties'];
 
 interface SecretVariable {
   readonly name: string;
@@ -36,15 +41,24 @@ interface Occurrence {
  * @param env A variable that already has a secret is used for it, and no other one is redefined.
  * @param shared The file leaves this machine, so the value of a variable or a header stays only if it is harmless.
  *   One of `outsideValues` has not been committed before, so it does not even stay as a name.
+ *   With `captured`, the message is a real one, and that masker knows the secrets that it may have.
  */
 export function extractSecrets(
   given: ServiceCheck,
   env: NodeJS.ProcessEnv = process.env,
-  shared?: { readonly outsideValues: readonly string[] },
+  shared?: { readonly outsideValues: readonly string[]; readonly captured?: Masker | undefined },
 ): Extraction {
+  const isCaptured = ({ path }: TextPlace): boolean => shared?.captured !== undefined && CAPTURED.includes(path[0]!);
+  const secretsOf = (text: string, place: TextPlace, repeated: readonly string[]): Occurrence[] =>
+    occurrencesIn(
+      text,
+      place,
+      repeated,
+      isCaptured(place) ? secretsInMessage(text, place, shared!.captured!) : undefined,
+    );
   const known: string[] = [];
   mapTexts(given, (text, place) => {
-    known.push(...occurrencesIn(text, place, []).flatMap(({ value }) => [value, querystring.unescape(value)]));
+    known.push(...secretsOf(text, place, []).flatMap(({ value }) => [value, querystring.unescape(value)]));
     return text;
   });
   const variables: SecretVariable[] = [];
@@ -69,9 +83,10 @@ export function extractSecrets(
   const options = mapTexts(given, (text, place) => {
     let result = '';
     let at = 0;
-    const found = occurrencesIn(text, place, known);
+    const found = secretsOf(text, place, known);
     const isHidden = place.kind === 'named' && shared?.outsideValues.includes(text) && hasLongName(text);
-    const isWhole = isHidden || (shared !== undefined && isReplacedWhole(text, place, found, env));
+    const isWhole =
+      isHidden || (shared !== undefined && !isCaptured(place) && isReplacedWhole(text, place, found, env));
     for (const { span, value, quoting } of isWhole ? [wholeOf(text)] : found) {
       const name = nameOf(value, place, value === text);
       result += text.slice(at, span[0]) + (quoting ? variableReference(name, quoting) : `\${${name}}`);
@@ -122,9 +137,14 @@ function suggestedName({ kind, path }: TextPlace, isWhole: boolean): string {
 }
 
 /** In order, and without overlaps. */
-function occurrencesIn(text: string, place: TextPlace, known: readonly string[]): Occurrence[] {
+function occurrencesIn(
+  text: string,
+  place: TextPlace,
+  known: readonly string[],
+  own = classify(text, place).secrets,
+): Occurrence[] {
   const repeated = place.path[0] === 'cwd' ? [] : known.flatMap((secret) => repetitionsOf(secret, text));
-  const spans = joined([...classify(text, place).secrets, ...repeated]);
+  const spans = joined([...own, ...repeated]);
   if (place.kind !== 'shell') return spans.map((span) => ({ span, value: text.slice(...span) }));
   const found = spans.flatMap((span) => inShell(text, span) ?? []);
   // Where a shell cannot expand a variable, the whole command becomes one.

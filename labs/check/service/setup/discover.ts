@@ -47,8 +47,11 @@ export interface Discovery {
   readonly startsAtEnd: boolean;
 }
 
-/** @param isComplete Looks for dependencies even if the effects or some dependencies are given. */
-export async function discover(ofAll: ServiceCheck, isComplete = false): Promise<Discovery> {
+/**
+ * @param isComplete Looks for dependencies even if the effects or some dependencies are given.
+ * @param needsTopic False if the caller finds the topic.
+ */
+export async function discover(ofAll: ServiceCheck, isComplete = false, needsTopic = true): Promise<Discovery> {
   const options = optionsOfJob(ofAll, 1);
   const given = settingsOf(options, false);
   const found: string[] = [];
@@ -67,12 +70,17 @@ export async function discover(ofAll: ServiceCheck, isComplete = false): Promise
   found.push(...previewGate(settingsOf(known, false)));
   // A check finds its queue when it starts the service.
   const isTopicKnown =
-    (given.topic ?? given.send) !== undefined || !given.brokerDefinition.capabilities.includes('groups');
+    !needsTopic || (given.topic ?? given.send) !== undefined || !given.brokerDefinition.capabilities.includes('groups');
   const { startsAtEnd, ...subscribed } = isTopicKnown
     ? { startsAtEnd: false }
     : await fromSubscription(known, { readerEnv, configured, changes }, found);
   const added = { ...subscribed, ...discovered };
-  const jobs = settingsOfJobs(ofAll, (own) => ({ ...settingsOf(merged(own, added)), readerEnv, unnamed, configured }));
+  const jobs = settingsOfJobs(ofAll, (own) => ({
+    ...settingsOf(merged(own, added), needsTopic),
+    readerEnv,
+    unnamed,
+    configured,
+  }));
   jobs[0] = { ...jobs[0]!, changes };
   return { settings: jobs[0]!, jobs, added, found, startsAtEnd };
 }
@@ -92,6 +100,7 @@ export function merged(options: ServiceCheck, added: ServiceCheck): ServiceCheck
   return {
     ...added,
     ...options,
+    ...(added.ignore && options.ignore && { ignore: [added.ignore, options.ignore].flat() }),
     ...(Object.keys(dependencies).length > 0 && { dependencies }),
     ...(added.dependencies || added.env ? { env } : {}),
     ...(options.services && { services: Object.fromEntries(services) }),
@@ -194,6 +203,15 @@ function isStore({ name, text }: { readonly name: string; readonly text: string 
   return !/^https?:/i.test(text) || SERVERS.some(({ mentions }) => mentions.test(name));
 }
 
+/** Set if the service has created its topic with several. */
+export async function partitionsOf(
+  { conversation, broker }: Rig,
+  topic: string,
+): Promise<{ partitions: number } | undefined> {
+  const count = conversation.traits.apis.has('CreateTopics') ? await broker.partitions!.count(topic) : 1;
+  return count > 1 ? { partitions: Math.min(count, PARTITIONS_MAX) } : undefined;
+}
+
 /** Starts the service once, without messages. */
 async function fromSubscription(
   options: ServiceCheck,
@@ -220,12 +238,12 @@ async function fromSubscription(
     if (topics.length > 1)
       fail(`${rig.settings.service} reads ${topics.join(', ')}. Choose the one to write to with --topic.`);
     const [topic] = topics as [string];
-    const count = traits.apis.has('CreateTopics') ? await rig.broker.partitions!.count(topic) : 1;
+    const created = await partitionsOf(rig, topic);
     found.push(
-      `The topic ${topic} in the service's subscription${count > 1 ? `, created with ${count} partitions` : ''}.`,
+      `The topic ${topic} in the service's subscription${created ? `, with ${created.partitions} partitions` : ''}.`,
     );
     const startsAtEnd = traits.startsAtEnd && !traits.startsAtBeginning;
-    return { topic, ...(count > 1 && { partitions: Math.min(count, PARTITIONS_MAX) }), startsAtEnd };
+    return { topic, ...created, startsAtEnd };
   } finally {
     await rig.close();
   }

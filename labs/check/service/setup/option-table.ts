@@ -151,7 +151,7 @@ export const GROUPS = {
   },
   Dependencies: {
     dependencies: flag(t.pairs(), '<name=address>', { flag: '--dependency' }).about(
-      "Databases and downstream services, as `HOST:PORT`, a URL or a connection string. The service gets a proxy's address in the variable with that name.",
+      "Databases and downstream services, as `HOST:PORT`, a URL or a connection string. The service gets a proxy's address in the variable with that name. For a separate host and port, put `{NAME.host}` and `{NAME.port}` in `env`.",
     ),
     dependencyPorts: flag(t.pairs(t.integer(PORT_MAX)), '<name=port>', { flag: '--dependency-port' }).about(
       'By dependency, a port of localhost on which its proxy also listens, for a hard-coded address.',
@@ -248,6 +248,9 @@ export const GROUPS = {
     ),
     routingKey: flag(text, '<key>', { only: RABBITMQ }).about(
       "The routing key of the messages. Default: that of the queue's binding.",
+    ),
+    properties: flag(t.json, '<json>', { ...NOT_SENT, only: RABBITMQ }).about(
+      'All AMQP properties of each message, in place of the default content_type and message_id.',
     ),
     effectsQueue: flag(text, '<name>', { only: RABBITMQ }).about(
       'Each message that the service publishes to this queue is an effect.',

@@ -99,6 +99,7 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
     timeLimitMs: millisecondsOf(options, 'timeLimit'),
     stuckTimeoutMs: millisecondsOf(options, 'stuckTimeout'),
     outageMs: millisecondsOf(options, 'outage'),
+    hasOwnStuckTimeout: options.stuckTimeout !== undefined,
     hasOwnOutage: options.outage !== undefined,
     soakMs: options.soak === undefined ? 0 : millisecondsOf(options, 'soak'),
     lateTimeoutMs: millisecondsOf(options, 'lateTimeout'),
@@ -229,7 +230,8 @@ function checkMessages(options: ServiceCheck, steps: readonly Step[]): void {
       step.message.includes(`{${id}}`) ||
       step.message.includes('{record}');
     // The key is the id, unless it is set.
-    if (!hasId && !ID.test(step.key ?? '') && !Object.values(step.headers).some((text) => text.includes('{id}'))) {
+    const others = [...Object.values(step.headers), options.properties ?? ''];
+    if (!hasId && !ID.test(step.key ?? '') && !others.some((text) => text.includes('{id}'))) {
       fail(`--message must contain {id} or {uuid}; got: ${step.message}. If only the key has the id, add --key {id}.`);
     }
   }

@@ -112,3 +112,11 @@ export function gistOf(line: string): string {
   const [level, messages] = [levelOf(fields), valuesOf(fields, MESSAGE)];
   return level === undefined || messages.length === 0 ? line : [level, ...messages, ...errorsOf(fields)].join(' ');
 }
+
+/** Repeated attempts differ only in the words that have digits. */
+export function errorShapeOf(line: string): string {
+  return line
+    .split(/[\s\p{P}]+/u)
+    .filter((word) => !/\d/.test(word))
+    .join(' ');
+}

@@ -14,7 +14,7 @@ import type { Place } from '../../rig/place.ts';
 import type { Settings } from '../../rig/setup.ts';
 import { Cluster } from './cluster.ts';
 import { topicEffects } from './effects.ts';
-import { whyNotConsuming } from './explain.ts';
+import { describe, whyNotConsuming } from './explain.ts';
 import { KafkaFaults } from './faults.ts';
 import { TopicInput } from './input.ts';
 import { OldRequests } from './old-requests.ts';
@@ -22,6 +22,7 @@ import { KafkaTap } from './tap.ts';
 
 export class KafkaBroker implements Broker {
   readonly cluster: Cluster;
+  readonly describe = describe;
   readonly whyNotConsuming = whyNotConsuming;
   readonly partitions: Partitions = {
     count: (topic) => this.cluster.partitionCount(topic),

@@ -1,5 +1,6 @@
-/** Says why a service that has connected to Kafka does not consume its topic. */
+/** Says why a service that has connected to Kafka does not consume its topic, or may not accept a record. */
 import type { RigView } from '../../rig/broker.ts';
+import type { Message } from '../../rig/messages.ts';
 import type { Problem } from '../../symptom.ts';
 
 /** Whether the service's first fetch left out the messages that were already there. */
@@ -34,5 +35,13 @@ export function whyNotConsuming(service: string, rig: RigView): Problem {
   return {
     text: `${service} joined group ${[...groups].join(', ')}, but never fetched from ${topic}. ${hint}`,
     symptom: { type: 'not-fetching', topic, others },
+  };
+}
+
+export function describe({ key, headers }: Message): { details: string; advice: string } {
+  const names = headers.map((each) => each.key).join(', ');
+  return {
+    details: `, with the key ${key} and ${names === '' ? 'no headers' : `the headers ${names}`}`,
+    advice: '--key, --key-format and --header change the rest of the record.',
   };
 }

@@ -36,6 +36,7 @@ import type { KafkaFaults } from './faults.ts';
 import { Floors } from './floors.ts';
 import type { JoinRequest } from './member-timers.ts';
 import { type OldRequests, upgradedCommit } from './old-requests.ts';
+import { publicationsIn } from './publications.ts';
 import type { KafkaSession } from './session.ts';
 import { forBroker, forService } from './shifted-offsets.ts';
 
@@ -380,6 +381,8 @@ export class KafkaTap implements Translator {
       Object.assign(request, { topicData: [] });
       return (response: Body) => Object.assign(response, { responses });
     }
+    for (const { topic, batches } of conversation.onPublished ? all : [])
+      for (const each of publicationsIn(topic, batches)) conversation.onPublished?.(each);
     for (const { topic } of all) conversation.traits.producedTopics.add(topic);
     for (const { topic, messages } of produced) {
       for (const message of messages) {

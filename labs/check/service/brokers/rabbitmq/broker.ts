@@ -13,6 +13,7 @@ import type { Conversation } from '../../rig/conversation.ts';
 import type { EffectSource } from '../../rig/effect-source.ts';
 import { placeholdersOf } from '../../rig/environment.ts';
 import type { Instance, Session } from '../../rig/instance.ts';
+import type { Message } from '../../rig/messages.ts';
 import type { Settings } from '../../rig/setup.ts';
 import type { Problem } from '../../symptom.ts';
 import { CONSUMER_SILENCE_MS, HANDLER_SILENCE_MS } from '../../timing.ts';
@@ -22,6 +23,7 @@ import { chooseInput } from './choose-input.ts';
 import { createDefinitions, type Definitions, readDefinitions } from './definitions.ts';
 import { QueueInput } from './input.ts';
 import { openNamespace } from './namespace/namespace.ts';
+import { describe } from './properties.ts';
 import { AmqpProxy } from './proxy.ts';
 import type { Copy } from './queues.ts';
 import { type OwnServer, startOwnServer } from './server.ts';
@@ -190,6 +192,10 @@ export class RabbitMq implements Broker {
       text: `${service} never consumed the queue ${queue}. It consumes ${others.slice(0, 5).join(', ')}. Is --queue right?`,
       symptom: { type: 'not-subscribed', topic: queue, others },
     };
+  }
+
+  describe(message: Message): { details: string; advice: string } {
+    return describe(message, this.#settings);
   }
 
   sessionOf(instance: Instance): Session {

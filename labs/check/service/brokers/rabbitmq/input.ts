@@ -7,12 +7,10 @@ import type { Input, RigView } from '../../rig/broker.ts';
 import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
 import { inEnvelope } from '../../rig/tasks.ts';
 import type { Outgoing } from './admin.ts';
+import { propertiesOf } from './properties.ts';
 import type { Envelope } from './queues.ts';
 import { REPLY } from './replies.ts';
 import type { VirtualHost } from './virtual-host.ts';
-
-/** A header with one of these names, in any spelling, sets that property of the message instead. */
-const PROPERTIES = ['contentType', 'contentEncoding', 'messageId', 'correlationId', 'replyTo', 'type', 'appId'];
 
 export class QueueInput implements Input {
   readonly #rig: RigView;
@@ -93,22 +91,7 @@ export class QueueInput implements Input {
     const record = inEnvelope(plain, message.id, queue, this.#rig.settings);
     const { value } = await this.#rig.encoding.encode(record, 0);
     const { routingKey, headers: matching } = this.#routeOf(record);
-    const headers: Record<string, unknown> = { ...matching };
-    const properties: Record<string, string> = {};
-    for (const header of record.headers) {
-      const property = PROPERTIES.find((each) => each.toLowerCase() === header.key.replace(/[-_]/g, '').toLowerCase());
-      if (property !== undefined) properties[property] = header.value.toString();
-      // A service may expect the type in either place.
-      if (property === undefined || property === 'type') headers[header.key] = header.value.toString();
-    }
-    const { steps, schema, encode } = this.#rig.settings;
-    const isEncoded = (record.step.schema ?? schema ?? encode) !== undefined;
-    const textType = /^\s*[[{]/.test(message.value) ? 'application/json' : 'text/plain';
-    const contentType = isEncoded ? 'application/octet-stream' : textType;
-    const messageId = steps.length > 1 ? `${message.id}/${steps.indexOf(record.step) + 1}` : message.id;
-    const options = { persistent: true, contentType, messageId, ...properties, headers };
-    // The proxy recognizes a message by its id, which an encoding can hide.
-    if (isEncoded && !JSON.stringify(options).includes(message.id)) headers['mqlab-id'] = message.id;
+    const options = propertiesOf({ message, record }, this.#rig.settings, matching);
     return { exchange, routingKey, body: Buffer.from(value ?? ''), options };
   }
 }

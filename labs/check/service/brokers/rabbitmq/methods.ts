@@ -87,6 +87,8 @@ export type Method = Known | { readonly name: 'other' };
 export type MethodOf<N extends Name> = Extract<Known, { readonly name: N }>;
 
 export interface Properties {
+  /** Those that only `--capture` needs. */
+  readonly others: Readonly<Record<string, string | number | undefined> & { replyTo: string }>;
   readonly headers: Table;
   readonly isPersistent: boolean;
   readonly correlationId: string;
@@ -167,13 +169,14 @@ export function decodeHeader(payload: Buffer): { readonly bodyBytes: number; rea
   let flag = 16;
   const next = <T>(read: () => T): T | undefined => ((flags >> --flag) & 1 ? read() : undefined);
   const text = (): string => next(() => reader.shortString()) ?? '';
-  const [_contentType, _contentEncoding] = [text(), text()];
+  const [contentType, contentEncoding] = [text(), text()];
   const headers = next(() => tableOf(reader.longBytes())) ?? {};
-  const [deliveryMode, _priority] = [next(() => reader.integer(1)), next(() => reader.integer(1))];
-  const [correlationId, _replyTo, expiration, messageId] = [text(), text(), text(), text()];
-  const [_timestamp, _type, userId] = [next(() => reader.take(8)), text(), next(() => reader.shortString())];
+  const [deliveryMode, priority] = [next(() => reader.integer(1)), next(() => reader.integer(1))];
+  const [correlationId, replyTo, expiration, messageId] = [text(), text(), text(), text()];
+  const [timestamp, type, userId] = [next(() => reader.integer(8)), text(), next(() => reader.shortString())];
+  const others = { contentType, contentEncoding, priority, replyTo, timestamp, type, appId: text() };
   const isPersistent = deliveryMode === 2;
-  return { bodyBytes, properties: { headers, isPersistent, correlationId, expiration, messageId, userId } };
+  return { bodyBytes, properties: { headers, isPersistent, correlationId, expiration, messageId, userId, others } };
 }
 
 /** The payload of a content header in which the properties that `edit` returns are replaced. Undefined removes one. */

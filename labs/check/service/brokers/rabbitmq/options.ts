@@ -3,6 +3,7 @@ import { namesRabbitmq, queueNamed } from '../../broker-terms.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { BrokerOptions } from '../listed.ts';
 import { serverOf } from './address.ts';
+import { checkProperties } from './properties.ts';
 
 const NAME_BYTES_MAX = 255;
 const NAMES = {
@@ -39,6 +40,7 @@ export const options: BrokerOptions = {
       if ([given[key] ?? []].flat().some(isInvalid))
         throw new CheckSetupError(`${NAMES[key]}: expected a name of up to ${NAME_BYTES_MAX} bytes`);
     }
+    if (given.properties !== undefined) checkProperties(given.properties);
     // An invalid URL is reported before anything starts.
     serverOf(broker);
     return {

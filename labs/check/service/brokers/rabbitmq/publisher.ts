@@ -11,6 +11,7 @@ import type { Call } from '../../rig/conversation.ts';
 import { type Channel, whenCommitted } from './channel.ts';
 import { type Command, methodFrame, withMethod } from './frames.ts';
 import type { MethodOf } from './methods.ts';
+import { publicationOf } from './publication.ts';
 import type { Copy, Envelope } from './queues.ts';
 import { REPLY } from './replies.ts';
 import { hideUserId, userIdError } from './user-id.ts';
@@ -57,9 +58,8 @@ export class Publisher {
     }
     const envelope = host.envelopeOf(method, command.content!);
     const messages = conversation.messages.in(envelope.text);
-    const destinations = (await host.destinationsOf(envelope)).map(
-      ([to, queue]) => [messages.length > 0 ? to : familyOf(to), queue] as const,
-    );
+    const routed = await host.destinationsOf(envelope);
+    const destinations = routed.map(([to, queue]) => [messages.length > 0 ? to : familyOf(to), queue] as const);
     host.habits.republishesDeaths ||=
       'x-death' in envelope.headers && destinations.some(([, queue]) => host.topology.deadLetterRoute(queue, envelope));
     const alternates = host.topology.alternateRoute(envelope);
@@ -101,6 +101,8 @@ export class Publisher {
       this.#sent.set(++this.#forwarded, sent);
       if (!isAnswered) this.#sent.delete(this.#forwarded - UNCONFIRMED_KEPT);
       whenCommitted(channel, () => {
+        if (routed.length > 0)
+          conversation.onPublished?.(publicationOf(method, command.content!, routed, host.topology));
         sent.copies = isDiverted
           ? host.queues.divert(messages, destinations, alternates, envelope, instance)
           : destinations.flatMap((each) => host.queues.store(messages, each, envelope, instance));

@@ -121,3 +121,9 @@ function givenIn({ broker = '', bootstrapServer }: BrokerOptions): Listener[] {
     return { host, port: Number(port), broker: KAFKA };
   });
 }
+
+/** Whether an error may be about any broker. The name of a listener's class or thread says nothing about its cause. */
+export function mentionsBroker(error: string): boolean {
+  const cause = error.slice(error.lastIndexOf('\n') + 1);
+  return /kafka|rabbit|amqp|broker|bootstrap.?server|\b(\d?909\d|567[12])\b/i.test(cause);
+}

@@ -26,7 +26,7 @@ import {
 import { argumentsOf, type Candidate, candidatesOf, settingsInFile } from '../../discovery/brokers/sources.ts';
 import { projectsAround } from '../../discovery/compose/surroundings.ts';
 import { readConfiguration } from '../../discovery/configuration.ts';
-import { wordsOf } from '../../discovery/variables.ts';
+import { directoriesOf, wordsOf } from '../../discovery/variables.ts';
 import { groupBy } from '../../group-by.ts';
 import { CheckSetupError } from '../../result.ts';
 import { uses } from '../environment.ts';
@@ -59,7 +59,7 @@ export async function passGate(
   inherited: NodeJS.ProcessEnv = process.env,
   isVacant: (port: number) => Promise<boolean> = canListenOn,
 ): Promise<Settings> {
-  const { services, commands, problems } = inspectAll(settings, inherited);
+  const { services, commands, producer, problems } = inspectAll(settings, inherited);
   const open: Problem[] = [];
   for (const problem of problems) {
     if (problem.unlessVacant === undefined) open.push(problem);
@@ -69,6 +69,7 @@ export async function passGate(
   return {
     ...settings,
     env: commands.env,
+    ...(producer && { producer: { ...settings.producer!, env: producer.env } }),
     services: settings.services.map((service, at) => ({ ...service, env: services[at]!.env })),
   };
 }
@@ -86,14 +87,16 @@ export function previewGate(settings: Settings, inherited: NodeJS.ProcessEnv = p
 function inspectAll(
   settings: Settings,
   inherited: NodeJS.ProcessEnv,
-): { services: Inspection[]; commands: Inspection; problems: Problem[] } {
+): { services: Inspection[]; commands: Inspection; producer: Inspection | undefined; problems: Problem[] } {
   const { cwd, env = {}, send, dependencies } = settings;
   const directories = new Set([cwd, ...settings.services.map((each) => each.cwd)]);
   const projects = [...directories].flatMap((each) => projectsAround(each, { ...inherited, ...env }));
   const known = new KnownBrokers(settings, projects);
-  const services = settings.services.map((service) => inspect(service, settings, inherited, known));
+  const services = settings.services.map((service) => inspectEverywhere(service, settings, inherited, known));
   // The user's other commands may name the test broker themselves, but `--send` may be the producer under test.
   const commands = inspect({ command: send ?? [], cwd, env }, settings, inherited, known);
+  const producer =
+    settings.producer && inspectEverywhere({ ...settings.producer, env: services[0]!.env }, settings, inherited, known);
   const sent = redirectsOf(
     argumentsOf(wordsOf(send ?? [], cwd), {
       ...inherited,
@@ -110,11 +113,28 @@ function inspectAll(
   const problems = [
     ...ofDependencies,
     ...services.flatMap((each) => each.problems),
+    ...(producer?.problems ?? []).map((each) => ({ ...each, text: `--capture: ${each.text}` })),
     ...sent.map((each) => ({
       text: fixedProblem({ ...each, setting: { ...each.setting, origin: '--send' } }, known.own),
     })),
   ];
-  return { services, commands, problems };
+  return { services, commands, producer, problems };
+}
+
+/** After `cd`, a program reads the files of that directory. */
+function inspectEverywhere(
+  program: Program,
+  settings: Settings,
+  inherited: NodeJS.ProcessEnv,
+  known: KnownBrokers,
+): Inspection {
+  return directoriesOf(program).reduce<Inspection>(
+    ({ env, found, problems }, cwd) => {
+      const next = inspect({ ...program, cwd, env }, settings, inherited, known);
+      return { env: next.env, found: [...found, ...next.found], problems: [...problems, ...next.problems] };
+    },
+    { env: program.env, found: [], problems: [] },
+  );
 }
 
 function inspect(program: Program, settings: Settings, inherited: NodeJS.ProcessEnv, known: KnownBrokers): Inspection {
