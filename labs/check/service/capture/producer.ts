@@ -15,7 +15,7 @@ import { shortLogLine } from '../text/log-line.ts';
 import { CONSUMER_SILENCE_MS, HANDLER_SILENCE_MS, PROBE_INTERVAL_MS, SILENCE_MS_MAX, TIMER_MS } from '../timing.ts';
 import type { Traces } from './traces.ts';
 
-export interface Captured {
+interface Captured {
   readonly publication: Publication;
   /** The topic or queue from which the service consumes it. */
   readonly destination: string;

@@ -13,7 +13,7 @@ import { isBookkeeping } from '../stores/names.ts';
 import type { Draft } from './draft.ts';
 import { type Field, fieldsIn, fieldsInBytes } from './fields.ts';
 
-export interface Evidence {
+interface Evidence {
   /** The name of the topic, the queue or the task. */
   readonly subject: string;
   /** The `{id}` of the command's first run. */

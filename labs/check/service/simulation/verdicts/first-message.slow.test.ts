@@ -88,7 +88,7 @@ describe('a service that fails at every message', () => {
 
   test('after a lookup of its id is told to use setup or --send', async () => {
     const script = consuming((service, { id }) =>
-      service.db.select('orders', 'id', id).then(() => service.log(`ERROR ${id} is unknown`)),
+      service.db.select('orders', { where: { id } }).then(() => service.log(`ERROR ${id} is unknown`)),
     );
     expect((await refusalOf(script)).lines[3]).toMatch(/result: 0 rows.*"setup".*--send/);
   });
