@@ -65,7 +65,8 @@ export class ExistingData {
 
   /** The stores whose changes are all counted, unless every store was empty. */
   get watched(): string[] {
-    return this.census.isEmpty ? [] : [...this.#watched].filter((name) => !this.#gaps.has(name));
+    const wasEmpty = this.census.isEmpty || this.changes.wasEmpty;
+    return wasEmpty ? [] : [...this.#watched].filter((name) => !this.#gaps.has(name));
   }
 
   /** @param shared The reader of the effects, if mqlab finds them itself. */
@@ -84,6 +85,8 @@ export class ExistingData {
       else if (product === '' || !(await this.#openReader(target))) this.#unidentified.set(target.name, target);
     }
     if (this.#unidentified.size > 0) this.census.isComplete = false;
+    const copied = [...this.#before.keys()].flatMap((state) => state.copied);
+    this.changes.wasEmpty ??= [...this.#watched].every((name) => copied.includes(name)) && !this.#mayHaveData([]);
     this.#conversation.guards.onProtocol = (name, protocol) => this.#onProtocol(name, protocol);
     await this.tasks.open();
     this.#conversation.guards.otherwise = (name, request, protocol) => {

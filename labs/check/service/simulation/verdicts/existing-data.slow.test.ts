@@ -1,14 +1,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { checkOnRigs } from '../../check-on-rigs.ts';
 import { dataLines } from '../../report/existing-data.ts';
+import { settingsOf } from '../../setup/settings.ts';
+import { Changes } from '../../stores/existing/changes.ts';
 import { cases, existingNames, optionsOf } from '../../stores/existing/test/cases.ts';
 import { NAMINGS } from '../../stores/existing/test/namings.ts';
 import { directoryFor } from '../../test/checks.ts';
 import type { ConsumerRecord } from '../kafka/consumer.ts';
 import type { Script, Service } from '../script.ts';
-import { simulate } from '../simulate.ts';
+import { openSimulatedRig, optionsFor, simulate } from '../simulate.ts';
 import { Database, type Row } from '../store/database.ts';
 import { charge, consuming, type Order, ordersIn } from '../test/parts.ts';
+import { VirtualClock } from '../virtual-clock.ts';
 
 const KILL = { faults: ['kill-after'] };
 
@@ -65,6 +69,14 @@ test('offsets start at 0 on an empty store, and the result says nothing about ex
   const store = databaseWith({});
   expect(await simulate(byOffset, KILL, store)).not.toHaveProperty('existingData');
   expect(store.rowsOf('sink')[0]!.id).toBe('orders+0+0');
+});
+
+test('what an earlier start in the same check wrote to an empty store is not called existing data', async () => {
+  const [store, clock] = [databaseWith({}), new VirtualClock()];
+  const settings = { ...settingsOf(optionsFor(byOffset, KILL)), changes: new Changes() };
+  const round = () =>
+    checkOnRigs([settings], (its) => openSimulatedRig(its, byOffset, clock, store), { tokenFor: () => '' });
+  expect(await clock.run(() => round().then(round), {})).not.toHaveProperty('existingData');
 });
 
 test('--first-offset 0 lets a sink replace rows, and the result counts them', async () => {

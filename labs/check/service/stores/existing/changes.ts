@@ -24,6 +24,8 @@ interface Tally extends Place {
 }
 
 export class Changes {
+  /** No store had an entry before the first start of the service. A later rig may find what that start has written. */
+  wasEmpty: boolean | undefined;
   readonly #tallies = new Map<string, Tally>();
 
   get rows(): ChangedEntries[] {
