@@ -235,6 +235,8 @@ export interface EarlyFinding {
 export interface CheckProgress {
   /** Present in the one call that reports it. */
   readonly finding?: EarlyFinding;
+  /** Says that the check cannot pass, and why, or takes that back. Present in the one call that reports it. */
+  readonly notice?: string;
   readonly tried: number;
   /** 0 until the faults are known. */
   readonly total: number;

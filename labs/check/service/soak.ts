@@ -22,11 +22,12 @@ export async function soak(
     const ms = leftMs / Math.ceil(leftMs / SOAK_ROUND_MS);
     const endMs = CLOCK.now() + leftMs;
     const { faults } = result;
-    const onProgress = ({ tried, total, text, finding }: CheckProgress): void =>
+    const onProgress = ({ tried, total, text, finding, notice }: CheckProgress): void =>
       settings.onProgress?.({
         tried: faults.tried + tried,
         total: faults.total + total,
         ...(finding && { finding }),
+        ...(notice && { notice }),
         text: `soak: ${text}`,
         secondsLeft: Math.max(0, Math.round((endMs - CLOCK.now()) / 1000)),
       });

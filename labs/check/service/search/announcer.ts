@@ -51,7 +51,11 @@ export class Announcer {
 
   say(kind: ViolationKind, what: string): void {
     if (this.#announced.size < this.#announced.add(kind).size)
-      this.#tell({ kind, text: `${what}. This is not confirmed yet.`, isWithdrawn: false });
+      this.#tell({
+        kind,
+        text: `${what}. This is not confirmed yet. Repeats use new message ids.`,
+        isWithdrawn: false,
+      });
   }
 
   withdrawExcept(standing: readonly ViolationKind[]): void {

@@ -47,6 +47,7 @@ import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
 import type { Confirmed } from './repeat.ts';
 import { whereabouts } from './time-limit.ts';
+import { UnaccountedNews } from './unaccounted.ts';
 
 export type { Attempted };
 
@@ -62,6 +63,7 @@ export class FaultSearch implements Search {
   endedBy: 'time-limit' | 'interrupt' | undefined;
   /** The last lines of the service when the time limit ended the search. */
   output: readonly string[] | undefined;
+  readonly #news = new UnaccountedNews();
   #plan: CheckPlan;
   #unlisted: ReadonlyMap<string, string> = new Map();
   #more: Iterator<Fault> | undefined;
@@ -306,7 +308,13 @@ export class FaultSearch implements Search {
   }
 
   #report(job = this.jobs[0]!, finding?: EarlyFinding): void {
-    this.rig.settings.onProgress?.(progressOf(this.#plan, this.jobs, job, finding));
+    const { onProgress } = this.rig.settings;
+    if (onProgress === undefined) return;
+    // The accounts are incomplete until the faults begin, and do not matter after a violation.
+    const isDue = job.activity.type === 'injecting' && this.found.size === 0;
+    const active = this.jobs.filter(({ activity }) => activity.type !== 'baseline');
+    const notice = isDue && this.#news.next(active.flatMap(({ rig }) => rig.masked(rig.accounts.rows)));
+    onProgress({ ...progressOf(this.#plan, this.jobs, job, finding), ...(notice && { notice }) });
   }
 }
 
