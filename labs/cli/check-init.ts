@@ -61,7 +61,7 @@ interface Findings extends Discovery, Partial<Pick<Capture, 'edits' | 'problem'>
 }
 
 export function runInit(words: readonly string[], flags: CheckFlags): Promise<void> {
-  const { out, junit, json, ...options } = optionsOf(words, flags);
+  const { out, junit, json, verbose, ...options } = optionsOf(words, flags);
   return withCleanup(() => withMaskedErrors(options, () => writeConfig(options, flags.sampleFrom, flags)));
 }
 

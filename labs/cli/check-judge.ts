@@ -16,8 +16,10 @@ import {
   unjudgedBlock,
   warningLines,
 } from '../check/service/report/summary.ts';
+import { inUserWords } from '../check/service/report/user-words.ts';
 import { effectColumns, rowsOf } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
+import type { StubNames } from '../check/service/rig/stub-names.ts';
 import type { Choices } from '../check/service/saved/choices.ts';
 import { parseHistory } from '../check/service/saved/format.ts';
 import { type Judgment, judgeAgain } from '../check/service/saved/judge-again.ts';
@@ -28,23 +30,32 @@ const JUDGE_MS_MAX = 60_000;
 const NOT_REPEATED =
   'This violation was not repeated, because the check had other guarantees. A live check repeats it, and gives a replay token.';
 
+type Named = Judgment & { readonly stubNames: StubNames | undefined };
+
 export type JudgeFlags = Choices & { readonly json?: boolean | undefined; readonly lang?: string | undefined };
 
 export function judgeFile(file: string, { json, lang, ...choices }: JudgeFlags): Judgment['verdict'] {
-  const judgment = judgmentOf(file, lang === undefined ? undefined : oneOf('--lang', lang, languages), choices);
+  const { stubNames, ...judgment } = judgmentOf(
+    file,
+    lang === undefined ? undefined : oneOf('--lang', lang, languages),
+    choices,
+  );
   if (json) sayJson(judgment);
-  else for (const line of linesOf(judgment)) say(line);
+  else for (const line of linesOf(inUserWords(judgment, stubNames))) say(line);
   return judgment.verdict;
 }
 
 /** @throws UsageError or CheckSetupError for any file that has no verdict, because exit code 1 would mean FAIL. */
-export function judgmentOf(file: string, lang?: Language, choices: Choices = {}, msMax = JUDGE_MS_MAX): Judgment {
+export function judgmentOf(file: string, lang?: Language, choices: Choices = {}, msMax = JUDGE_MS_MAX): Named {
   if (!attempt(() => statSync(file).isFile()))
     throw new UsageError(`--judge: ${file} is not a file. Name the check-history.json beside a report.`);
   const text = readText('--judge', file, 'history');
   try {
     // Only a script can be given a timeout that interrupts synchronous code.
-    const judge = (): Judgment => judgeAgain(parseHistory(text, file), lang, choices);
+    const judge = (): Named => {
+      const saved = parseHistory(text, file);
+      return { ...judgeAgain(saved, lang, choices), stubNames: saved.summary?.stubNames };
+    };
     return runInNewContext('judge()', { judge }, { timeout: msMax });
   } catch (error) {
     if (error instanceof CheckSetupError) throw error;

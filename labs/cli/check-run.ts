@@ -12,7 +12,8 @@ import { checkAndCollect } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { junitOf } from '../check/service/report/junit.ts';
 import { reportFiles, reportPaths } from '../check/service/report/report.ts';
-import { summaryLines } from '../check/service/report/summary.ts';
+import { hanging, summaryLines } from '../check/service/report/summary.ts';
+import { inUserWords } from '../check/service/report/user-words.ts';
 import { commandName } from '../check/service/report/wording.ts';
 import type { ServiceResult } from '../check/service/result.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
@@ -39,8 +40,8 @@ export async function runCheck(words: readonly string[], flags: CheckFlags): Pro
   }
   if (flags.example && words.length > 0) throw new UsageError('--example cannot be used with a command');
   if (flags.example) return withCleanup(() => runExample(flags));
-  const { out, junit, json, ...options } = optionsOf(words, flags);
-  const { verdict } = await withCleanup(() => check(options, { out, junit, json }, 'check'));
+  const { out, junit, json, verbose, ...options } = optionsOf(words, flags);
+  const { verdict } = await withCleanup(() => check(options, { out, junit, json, verbose }, 'check'));
   process.exitCode = EXIT_CODES[verdict];
 }
 
@@ -81,23 +82,26 @@ function check(options: ServiceCheck, output: Output, name: string): Promise<Ser
 }
 
 async function checkAndReport(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
-  const { junit, json } = output;
+  const { junit, json, verbose } = output;
   const out = givenOrDefault(output, 'out');
   const historyPath = `${name}-history.json`;
   checkReportPaths(out, [...reportPaths(name), historyPath]);
   const writeJunit = junit === undefined ? undefined : outputFile(junit, 'junit');
   const progress = new Progress();
   let nextLineAtMs = 0;
-  const onProgress: ServiceCheck['onProgress'] = ({ tried, total, text, secondsLeft, finding }) => {
-    if (finding !== undefined) {
+  const onProgress: ServiceCheck['onProgress'] = ({ tried, total, text, secondsLeft, finding, notice }) => {
+    const news = finding?.text ?? notice;
+    if (news !== undefined) {
+      const start = `check after ${Math.round(process.uptime())} s: `;
       progress.clear();
-      return note(`check after ${Math.round(process.uptime())} s: ${visibleName(finding.text)}`);
+      return note(process.stderr.isTTY ? `${hanging(start, news)}\n` : start + visibleName(news));
     }
     if (!process.stderr.isTTY && performance.now() < nextLineAtMs) return;
     nextLineAtMs = performance.now() + PIPE_INTERVAL_MS;
-    const left = secondsLeft === undefined ? '' : `, about ${durationText(secondsLeft)} left`;
-    const elapsed = process.stderr.isTTY ? '' : ` after ${Math.round(process.uptime())} s`;
-    progress.show(`check${elapsed}`, tried, total, `${text}${left}`);
+    const left = secondsLeft === undefined ? [] : [`about ${durationText(secondsLeft)} left`];
+    // A narrow terminal cuts off the end of the line.
+    if (process.stderr.isTTY) progress.show(left[0] ?? 'check', tried, total, text);
+    else progress.show(`check after ${Math.round(process.uptime())} s`, tried, total, [text, ...left].join(', '));
   };
   const collector = new HistoryCollector();
   const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED }).finally(() =>
@@ -106,17 +110,12 @@ async function checkAndReport(options: ServiceCheck, output: Output, name: strin
   const result = withSavedOptions(found, options);
   const report = join(out, `${name}.html`);
   const nearby = relative('.', report);
+  const saved = collector.saved(result.reason, result.accepted);
+  const shown = inUserWords(result, saved.summary?.stubNames);
   if (json) sayJson(result);
-  else {
-    const shown = nearby.startsWith('..') ? report : nearby;
-    for (const line of summaryLines(result, shown)) say(line);
-    say(`History ${shown.replace(/\.html$/, '-history.json')} (--judge gives the verdict again, without the service)`);
-  }
+  else for (const line of summaryLines(shown, nearby.startsWith('..') ? report : nearby, verbose)) say(line);
   writeJunit?.(junitOf(result));
-  writeReportFiles(
-    out,
-    reportFiles(result, name).set(historyPath, sealedText(collector.saved(result.reason, result.accepted))),
-  );
+  writeReportFiles(out, reportFiles(shown, name).set(historyPath, sealedText(saved)));
   return result;
 }
 

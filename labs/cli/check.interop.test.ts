@@ -112,7 +112,7 @@ describe.concurrent('mqlab check', () => {
     child.kill('SIGINT');
     const { code, stdout } = await done;
     context.expect([code, stdout]).toEqual([130, context.expect.stringMatching(/^INCONCLUSIVE[\s\S]*was interrupted/)]);
-    context.expect(readFileSync(join(cwd, 'out/check.md'), 'utf8')).toMatch(/outage@downstream.*ended before it/);
+    context.expect(readFileSync(join(cwd, 'out/check.md'), 'utf8')).toMatch(/`outage`.* to \w.*ended before it/);
     context.expect((await start(cwd, '--judge', 'out/check-history.json').done).code).toBe(3);
     const pids = readFileSync(join(cwd, 'pids'), 'utf8').trim().split('\n');
     await vi.waitFor(() => context.expect(pids.filter(isRunning)).toEqual([]), { timeout: 5000 });

@@ -33,7 +33,7 @@ export const concurrent: FaultDefinition = {
   cost: 1.1,
   isFaultless: true,
   picks: { rank: 40, count: 2 },
-  whyNoPoint: 'It needs callers, which only a check with --send has.',
+  whyNoPoint: 'It applies only to a service that takes requests, which --send gives it.',
   points({ isFirst, calls, search }) {
     const commit = calls.find((each) => each.role === 'commit' && takesEffect(each));
     return isFirst && !search.feed.source.isLog ? [{ point: 'callers' }, ...(commit ? [commit] : [])] : [];

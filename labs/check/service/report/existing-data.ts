@@ -5,6 +5,7 @@ import type { Rig } from '../rig/rig.ts';
 
 const COLLECTIONS_SHOWN_MAX = 5;
 const COLUMNS_SHOWN_MAX = 4;
+const PRECAUTION = 'as a precaution. With a lower --first-offset, a write that is keyed by offset can replace data.';
 
 type Reported = Pick<ServiceResult, 'existingData'>;
 
@@ -22,9 +23,12 @@ export function firstOffsetLines({ conversation: { shift }, settings }: Rig): st
   if (shift.first === (settings.firstOffset ?? 0)) return [];
   if (settings.firstOffset !== undefined)
     return [`Offsets start at ${shift.first}, after those that the service has stored.`];
-  return [
-    `The stores may have data, so offsets start at ${shift.first}. A lower --first-offset can replace that data.`,
-  ];
+  return [`Offsets start at ${shift.first}, ${PRECAUTION}`];
+}
+
+/** Whether a sentence of `discovered` tells only of a precaution, which has no bearing on the verdict. */
+export function isPrecaution(text: string): boolean {
+  return text.endsWith(PRECAUTION);
 }
 
 export function isUntouched({ existingData }: Reported): boolean {

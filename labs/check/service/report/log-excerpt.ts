@@ -28,7 +28,7 @@ export function excerptOf(log: readonly Logged[], id: string, sufferer?: string)
   // Repeated attempts differ only in their numbers.
   const groups = groupBy(own, (line) => `${line.includes(id)} ${gistOf(line).replace(/\d+/g, '')}`);
   const lines = [...groups.values()].map(([first]) => first!);
-  const errors = lines.filter((line) => isErrorLine(line) || ERROR.test(line));
+  const errors = lines.filter(isError);
   const preferred = new Set([
     ...lines.filter((line) => line.includes(id)).slice(-LINES_PER_KIND),
     ...errors.slice(0, LINES_PER_KIND - 1),
@@ -38,4 +38,15 @@ export function excerptOf(log: readonly Logged[], id: string, sufferer?: string)
   ]);
   const chosen = [...preferred].slice(0, LINES_MAX);
   return lines.filter((line) => chosen.includes(line));
+}
+
+/** The few lines of an excerpt for which the terminal has room: the first and last error, and the last about the message. */
+export function essenceOf(excerpt: readonly string[], id = ''): string[] {
+  const preferred = [excerpt.find(isError), excerpt.findLast(isError), excerpt.findLast((line) => line.includes(id))];
+  const chosen = preferred.some(Boolean) ? preferred : [excerpt.find((line) => NOTABLE.test(line)), excerpt.at(-1)];
+  return [...new Set(excerpt)].filter((line) => chosen.includes(line));
+}
+
+function isError(line: string): boolean {
+  return isErrorLine(line) || ERROR.test(line);
 }

@@ -14,6 +14,7 @@ test('the job summary has the verdict, what to do, the gaps, the guarantees and 
     '# FAIL: balance duplicated',
     '**Likely cause:**',
     '**Fix:**',
+    '**Other faults:** It also failed',
     '**Next step:** Fix',
     '**Gap:** This is shard 1/4',
     '| Effect',

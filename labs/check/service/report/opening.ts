@@ -2,9 +2,10 @@
 import type { ServiceResult, TriedFault } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 import { nextStep } from './acceptance.ts';
+import { kindOf, kindsText } from './fault-words.ts';
 import { scopeLine } from './wording.ts';
 
-const KINDS_SHOWN_MAX = 12;
+const ALSO = { lost: 'It also lost messages', stuck: 'It also got stuck' };
 
 /** Besides the fixes of violations and warnings, and the reason of an inconclusive verdict. */
 export function whatToDo(result: ServiceResult): string | undefined {
@@ -37,15 +38,37 @@ export function gapLines(result: ServiceResult): string[] {
     left.length > 0 && `The search ended before ${counted(left.length, 'fault')}: ${kindsOf(left)}.`,
     ...gaps,
     unreached.length > 0 &&
-      `${counted(unreached.length, 'fault')} could not be tried: ${kindsOf(unreached)}. "Not tried" has the reasons.`,
-    excludedKinds.length > 0 && `--faults left out ${counted(excludedKinds.length, 'kind')} of fault.`,
+      `${counted(unreached.length, 'fault')} could not be tried: ${kindsOf(unreached)}. The report has the reasons.`,
+    excludedKinds.length > 0 && selectionLine(result),
     scopeLine(result),
   ];
   return lines.filter((line) => typeof line === 'string');
 }
 
+/** It names the shorter of the two lists. */
+function selectionLine({ runs, excludedKinds = [] }: ServiceResult): string {
+  const selected = new Set(runs.map(({ kind }) => kind)).size;
+  return selected > 0 && selected < excludedKinds.length
+    ? `--faults left out everything but ${kindsOf(runs)}.`
+    : `--faults left out ${kindsText(excludedKinds)}.`;
+}
+
 function kindsOf(runs: readonly TriedFault[]): string {
-  const kinds = [...new Set(runs.map(({ kind }) => kind))];
-  const more = kinds.length - KINDS_SHOWN_MAX;
-  return kinds.slice(0, KINDS_SHOWN_MAX).join(', ') + (more > 0 ? ` and ${counted(more, 'other kind')}` : '');
+  return kindsText(runs.map(({ kind }) => kind));
+}
+
+/** The other kinds of fault that broke a guarantee. The stories do not cover them, and they may need another fix. */
+export function alsoLines({ violations, runs }: ServiceResult): string[] {
+  if (violations.length === 0) return [];
+  const named = new Set(violations.map(({ fault }) => kindOf(fault)));
+  const lines = Object.entries(ALSO).flatMap(([kind, start]) => {
+    const own = violations.filter((each) => each.kind === kind);
+    const others = own
+      .flatMap(({ seenUnder = [] }) => seenUnder.flatMap(({ faults }) => faults))
+      .filter((under) => under !== 'none' && own.every(({ fault }) => kindOf(fault) !== under));
+    for (const under of others) named.add(under);
+    return others.length === 0 ? [] : `${start} under ${kindsText(others)}.`;
+  });
+  const failed = runs.filter(({ outcome, kind }) => outcome === 'fail' && !named.has(kind));
+  return failed.length === 0 ? lines : [...lines, `It also failed under ${kindsOf(failed)}.`];
 }

@@ -1,13 +1,15 @@
 /** What the report of a check says, and in which order: the verdict, what to do, the gaps, the guarantees and the evidence. */
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { PHRASES } from '../phrases/phrases.ts';
+import { channelOf } from '../plan/fault.ts';
 import type { EffectResult, ServiceResult, TriedFault, Violation, Warning } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 import { acceptanceLines, entriesToPaste } from './acceptance.ts';
 import { backgroundOf } from './background.ts';
 import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';
 import { dataLines, isUntouched } from './existing-data.ts';
-import { gapLines, whatToDo } from './opening.ts';
+import { kindOf, kindsText, leftOutHeading, outOfReachOf, placeOf } from './fault-words.ts';
+import { alsoLines, gapLines, whatToDo } from './opening.ts';
 import {
   duplicateLines,
   effectColumns,
@@ -43,6 +45,7 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
   return withoutEmpty([
     { type: 'verdict', word: verdict.toUpperCase(), text: headline(result), tone: TONES[verdict]! },
     first === undefined ? fields('bad') : fields('bad', [headings.cause, first.cause], [headings.fix, first.fix]),
+    fields('bad', ...alsoLines(result).map((text): Field => ['Other faults', text])),
     { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
     fields('warn', ...gapLines(result).map((text): Field => ['Gap', text])),
     fields(isUntouched(result) ? 'good' : 'warn', ...dataLines(result).map((text): Field => ['Data', text])),
@@ -116,44 +119,45 @@ function replayBlocks(token: string | undefined, lang: Language = 'en'): Block[]
   return captioned(PHRASES[lang].headings.replayCaption, `mqlab check --replay ${token}`, 'sh');
 }
 
-function faultBlocks({ runs, outOfReach, points, leftOut = [], shard }: ServiceResult): Block[] {
+function faultBlocks(result: ServiceResult): Block[] {
+  const { runs, points, leftOut = [] } = result;
   const having = (wanted: string): TriedFault[] => runs.filter(({ outcome }) => outcome === wanted);
   const [passed, untried] = [having('pass'), having('untried')];
+  const { faults, blindSpots } = outOfReachOf(result);
+  const named = (fault: string) => [{ code: kindOf(fault) }, placeOf(fault, points)];
+  const triedTable = (tried: readonly TriedFault[]): Block => ({
+    type: 'table',
+    columns: ['Fault', 'At', 'What happens', 'Seconds', 'Result'],
+    items: tried.map(({ fault, description, seconds, outcome }) => ({
+      cells: [...named(fault), description, String(seconds), outcome],
+      tone: TONES[outcome],
+    })),
+  });
   return [
     triedTable(['fail', 'warning', 'accepted'].flatMap(having)),
     folded(`Passed: ${counted(passed.length, 'fault')}`, triedTable(passed)),
     folded(
       untried.length === 0 ? 'Not tried' : `Not tried: ${counted(untried.length, 'fault')}`,
-      { type: 'list', items: outOfReach },
+      { type: 'list', items: [...blindSpots, ...faults] },
       {
         type: 'table',
-        columns: ['Fault', 'What happens', 'Reason'],
+        columns: ['Fault', 'At', 'What happens', 'Reason'],
         items: untried.map(({ fault, description, reason = 'The search ended before it.' }) => ({
-          cells: [{ code: fault }, description, reason],
+          cells: [...named(fault), description, reason],
         })),
       },
     ),
-    folded(
-      `${shard === undefined ? 'Left out by the quick profile' : 'Left to the other shards'}: ${counted(leftOut.length, 'fault')}`,
-      { type: 'list', items: leftOut },
-    ),
-    folded('The request at each point', {
+    folded(leftOutHeading(result), {
       type: 'table',
-      columns: ['Point', 'Request'],
-      items: Object.entries(points).map((cells) => ({ cells: cells.map((code) => ({ code })) })),
+      columns: ['Fault', 'At', 'What happens'],
+      items: leftOut.map((fault) => ({ cells: [...named(fault), kindsText([fault])] })),
+    }),
+    folded('The requests for one message', {
+      type: 'table',
+      columns: ['To', 'Request'],
+      items: Object.entries(points).map(([point, code]) => ({ cells: [{ code: channelOf(point) }, { code }] })),
     }),
   ];
-}
-
-function triedTable(runs: readonly TriedFault[]): Block {
-  return {
-    type: 'table',
-    columns: ['Fault', 'What happens', 'Seconds', 'Result'],
-    items: runs.map(({ fault, description, seconds, outcome }) => ({
-      cells: [{ code: fault }, description, String(seconds), outcome],
-      tone: TONES[outcome],
-    })),
-  };
 }
 
 function factsOf(result: ServiceResult): Field[] {

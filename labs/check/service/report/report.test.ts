@@ -114,24 +114,31 @@ test('a pass calls dead letters an exception only if a valid message is among th
 test('a result opens with the verdict, what to do, and the gaps in its coverage', () => {
   const failed = resultWith('fail', 'payments');
   const run = { description: '', outcome: 'untried', seconds: 0 } as const;
-  const base = { ...failed, shard: undefined, warnings: [], accepted: [], gaps: ['The backlog was cut short.'] };
+  const base = {
+    ...failed,
+    outOfReach: [],
+    shard: undefined,
+    warnings: [],
+    accepted: [],
+    gaps: ['The backlog was cut short.'],
+  };
   const opening = (result: Partial<ServiceResult>): string[] =>
     summaryLines({ ...base, ...result } as ServiceResult, 'report').filter((line) => /^\S/.test(line));
   expect(
     opening({})
-      .slice(0, 6)
+      .slice(0, 7)
       .map((line) => line.split('  ')[0]),
-  ).toEqual(['FAIL', 'Likely cause', 'Fix', 'Next', 'Gap', 'What happened']);
+  ).toEqual(['FAIL', 'Likely cause', 'Fix', 'Other faults', 'Next', 'Gap', 'What happened']);
   expect(opening({ verdict: 'pass', violations: [], isReplay: true })[1]).toContain('again without --replay');
   const unreached = { ...run, fault: 'join@start', kind: 'join', reason: 'One instance only.' };
   expect(opening({ verdict: 'pass', violations: [], profile: 'default', runs: [unreached] }).slice(1, 4)).toEqual([
     'Next    The check found nothing to fix.',
     'Gap     The backlog was cut short.',
-    'Gap     1 fault could not be tried: join. "Not tried" has the reasons.',
+    'Gap     1 fault could not be tried: a second instance that joins. The report has the reasons.',
   ]);
   const runs = [{ ...run, fault: 'hang@DB#1', kind: 'hang' }];
   expect(opening({ verdict: 'inconclusive', violations: [], reasonId: 'interrupt', runs }).slice(1, 3)).toEqual([
     expect.stringMatching(/^Next {4}For a verdict, run the check to its end/),
-    'Gap     The search ended before 1 fault: hang.',
+    'Gap     The search ended before 1 fault: a call that hangs.',
   ]);
 });

@@ -10,10 +10,12 @@ import { isFaultless as onlyLoads } from '../plan/fault.ts';
 import type { EffectResult, RetryPolicy, ServiceResult, TriedFault, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
+import { kindOf, kindsText } from './fault-words.ts';
 import { mentions } from './story-line.ts';
 
 const IDS_SHOWN_MAX = 3;
 const NAMES_SHOWN_MAX = 20;
+const EXAMPLES_MAX = 2;
 const BUSY_ATTEMPTS_MIN = 20;
 /** Twice the rate of Kafka's default `retry.backoff.ms`. */
 const BUSY_PER_SECOND = 20;
@@ -107,9 +109,10 @@ export function scopeLine({ profile, shard, leftOut = [], runs, verdict }: Servi
   if (leftOut.length === 0) return 'The quick profile shortens the lasting faults.';
   if (verdict === 'fail') return `The quick profile left out ${counted(leftOut.length, 'fault')}.`;
   const tried = new Set(runs.flatMap(({ kind, outcome }) => (outcome === 'untried' ? [] : kind)));
-  const kinds = [...new Set(leftOut.map((name) => name.split('@')[0]!))].filter((kind) => !tried.has(kind));
-  const whole = kinds.length === 0 ? '' : ` These kinds had no run of their own: ${kinds.join(', ')}.`;
-  return `The quick profile shortened the lasting faults, and left out ${counted(leftOut.length, 'fault')}.${whole}`;
+  // A kind that can be a step of overlapping faults may have been tried there.
+  const never = leftOut.filter((name) => !tried.has(kindOf(name)) && definitionOf(kindOf(name))?.step === undefined);
+  const examples = [...new Set(never.map(kindOf))].slice(-EXAMPLES_MAX);
+  return `The quick profile shortened the lasting faults, and left out ${counted(leftOut.length, 'fault')}${examples.length === 0 ? '' : `, such as ${kindsText(examples)}`}.`;
 }
 
 /** What a verdict rests on, in one line. */
@@ -120,7 +123,11 @@ export function limitsLine({ limits, deadLetters, runs }: ServiceResult): string
     .filter(({ outlasts }) => outlasts === '--outage');
   const isOfBroker = outages.length > 0 && outages.every(({ step }) => step?.family === 'broker');
   const shorter = brokerOutageSeconds < outageSeconds ? ` (${brokerOutageSeconds} s for the broker)` : '';
-  const scope = isOfBroker ? ' (of the broker only)' : shorter;
+  const scope = isOfBroker
+    ? ' (of the broker only)'
+    : outages.length === 0
+      ? `${shorter} among overlapping faults`
+      : shorter;
   return [
     outageSeconds === 0 ? 'No outage was tried' : `Longest outage ${outageSeconds} s${scope}`,
     backlogMessages === 0 ? 'no backlog was tried' : `largest backlog ${backlogMessages} messages`,
@@ -236,7 +243,7 @@ export function unjudgedLines({ unjudged = [] }: Pick<ServiceResult, 'unjudged'>
   );
 }
 
-export function triedByKind({ runs }: ServiceResult): Map<string, TriedFault[]> {
+function triedByKind({ runs }: ServiceResult): Map<string, TriedFault[]> {
   const tried = runs.filter(({ outcome }) => outcome !== 'untried');
   return groupBy(tried, ({ kind }) => kind);
 }

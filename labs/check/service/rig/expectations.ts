@@ -29,7 +29,10 @@ export function expectTexts(given: NonNullable<ServiceCheck['expect']>): string[
 }
 
 /** @throws CheckSetupError */
-export function expectationsOf(given: NonNullable<ServiceCheck['expect']>): Expectations {
+export function expectationsOf(
+  given: NonNullable<ServiceCheck['expect']>,
+  effectOf = (name: string) => name,
+): Expectations {
   return new Map(
     expectTexts(given).map((text) => {
       const [, name = '*', guarantee] = /^(?:(.+)=)?(.*)$/s.exec(text)!;
@@ -37,7 +40,7 @@ export function expectationsOf(given: NonNullable<ServiceCheck['expect']>): Expe
         throw new CheckSetupError(
           `--expect ${text}: expected ${GUARANTEES.join(', ')}, or NAME=GUARANTEE for one effect`,
         );
-      return [name.trim(), guarantee as Guarantee];
+      return [effectOf(name.trim()), guarantee as Guarantee];
     }),
   );
 }

@@ -40,6 +40,7 @@ import { REAL_MACHINE } from './real/machine.ts';
 import { openRelay } from './relay.ts';
 import { optionsIn, type Settings } from './setup.ts';
 import type { Stores } from './stores.ts';
+import { fixedName } from './stub-names.ts';
 import { rejectionIn } from './tasks.ts';
 import { Totals } from './totals.ts';
 import { noteUnseenWrites } from './unseen-writes.ts';
@@ -348,7 +349,7 @@ export class Rig implements Surroundings {
     const names = [...this.sources, ...this.totals.effects].map(nameOf);
     const unmasked = (shown: string): string => {
       const [name, other] = names.filter((each) => each === shown || this.masks.name(each) === shown);
-      return name === undefined || other !== undefined ? shown : name;
+      return name === undefined || other !== undefined ? fixedName(shown, this.settings.stubNames) : name;
     };
     return (this.settings.accept ?? []).map((entry) => ({
       ...entry,

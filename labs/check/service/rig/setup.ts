@@ -89,6 +89,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly expect: Guarantee;
   /** By name of an effect. `*` is the guarantee that was given for all. */
   readonly expectations: ReadonlyMap<string, Guarantee>;
+  /** What people call each stub, by its fixed name. */
+  readonly stubNames: Readonly<Record<string, string>>;
   readonly sqlite: readonly string[];
   readonly ignore: readonly string[];
   readonly deadLetterTopics: readonly string[];

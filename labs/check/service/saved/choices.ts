@@ -7,6 +7,7 @@ import type { Guarantee } from '../options.ts';
 import { CheckSetupError, type UnjudgedWrite } from '../result.ts';
 import { Accounts, IGNORED } from '../rig/accounts.ts';
 import { checkNamed, expectationsOf, guaranteeOf, isIgnored, names } from '../rig/expectations.ts';
+import { fixedName } from '../rig/stub-names.ts';
 import type { Expected, SavedSetAside, Summary } from './saved-history.ts';
 
 export interface Choices {
@@ -27,10 +28,12 @@ export class Chosen {
    * @param hint Follows the error for a name that matches nothing.
    * @throws CheckSetupError if a name matches nothing, or something that cannot be judged.
    */
-  constructor(summary: Summary, { expect = [], ignore = [] }: Choices, hint: string) {
+  constructor(summary: Summary, { expect = [], ignore: ignored = [] }: Choices, hint: string) {
+    const effectOf = (name: string): string => fixedName(name, summary.stubNames);
+    const ignore = ignored.map(effectOf);
     this.#summary = summary;
     const earlier = new Map(summary.expectations.map(({ name, guarantee }) => [name, guarantee]));
-    const given = expectationsOf(expect);
+    const given = expectationsOf(expect, effectOf);
     const expectations = new Map([...earlier, ...given]);
     const patterns = [...given.keys()].filter((each) => each !== '*');
     const isNamed = (name: string): boolean => patterns.some((each) => each.toLowerCase() === name.toLowerCase());

@@ -73,10 +73,11 @@ export class HistoryCollector {
 
 function summaryOf(job: Job): Summary {
   const { rig, examiner } = job;
-  const { expectations, ignore, faults, sequence } = rig.settings;
+  const { expectations, ignore, faults, sequence, stubNames } = rig.settings;
   return {
     expectations: [...expectations].map(([name, guarantee]) => ({ name, guarantee })),
     ignore,
+    stubNames,
     faults: faults.named,
     ...(sequence && { sequenceLength: sequence.length }),
     effects: judgedEffects(rig).map((each) => expectedOf(each, rig)),

@@ -3,6 +3,7 @@ import type { Deviation, KeptRun } from '../judge/evidence.ts';
 import type { EffectReading } from '../judge/history.ts';
 import type { AcceptResult, OverdueMessage, UnjudgedWrite, Violation, Warning } from '../result.ts';
 import type { SetAside } from '../rig/accounts.ts';
+import type { StubNames } from '../rig/stub-names.ts';
 
 export const FAMILY = 'mqlab.check-history/';
 export const SCHEMA = `${FAMILY}1`;
@@ -22,6 +23,8 @@ export interface Summary {
   readonly ignore: readonly string[];
   readonly faults: readonly string[];
   readonly sequenceLength?: number;
+  /** Absent in a history of an earlier release. */
+  readonly stubNames?: StubNames;
   readonly effects: readonly Expected[];
   /** The effects that every run read, and did not judge. */
   readonly setAside: readonly SavedSetAside[];

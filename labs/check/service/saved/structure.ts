@@ -91,6 +91,7 @@ const SUMMARY = object({
   setAside: v.array(
     object({ ...named, judgedIf: v.optional(v.picklist(['named', 'matched'])), group: v.optional(text) }),
   ),
+  stubNames: v.optional(byId(name)),
   overdue: v.optional(v.array(object({ id: name, effects: texts }))),
   unjudged: v.array(
     object({ name: text, status: v.picklist(['set-aside', 'unaccounted']), reason: name, isGuess: maybe }),

@@ -6,6 +6,7 @@ import type { CheckProgress, EarlyFinding } from '../options.ts';
 import { estimateMsOf, paceOf } from '../plan/estimate.ts';
 import { faultTitle } from '../plan/fault.ts';
 import { type CheckPlan, currentOf, entriesOf, isDue } from '../plan/plan.ts';
+import { withStubNames } from '../rig/stub-names.ts';
 import type { Activity } from '../symptom.ts';
 import { TIMER_MS } from '../timing.ts';
 import type { Job } from './job.ts';
@@ -20,13 +21,14 @@ export function progressOf(plan: CheckPlan, jobs: readonly Job[], job: Job, find
   const shown: Activity = activity.type === 'baseline' && !rig.isUp ? { type: 'starting' } : activity;
   // The first job that sees a finding announces it, and the last one withdraws it.
   const isNews = finding && !jobs.some((each) => each !== job && each.examiner.announcer.has(finding.kind));
+  const named = (text: string): string => withStubNames(text, rig.settings.stubNames);
   return {
     tried: coverageOf(entries).tried,
     total: entries.length,
-    text: detailOf(subject, shown) ?? textOf(shown),
+    text: named(detailOf(subject, shown) ?? textOf(shown)),
     activity: shown,
     ...(isSearching && { secondsLeft: secondsLeftOf(plan, jobs) }),
-    ...(isNews && { finding: job.rig.masked(finding) }),
+    ...(isNews && { finding: job.rig.masked({ ...finding, text: named(finding.text) }) }),
   };
 }
 

@@ -110,7 +110,7 @@ describe.concurrent('checkService', { timeout: 300_000 }, () => {
       .expect(result.runs)
       .toContainEqual(context.expect.objectContaining({ fault: 'random@quick', outcome: 'pass' }));
     context.expect(result.runs.filter(({ kind }) => /kill|sig|zombie|join/.test(kind))).toHaveLength(4);
-    context.expect(scopeLine(result)).toMatch(/left out \d+ faults.*join, leave.*poison/);
+    context.expect(scopeLine(result)).toMatch(/left out \d+ faults, such as .*a malformed message/);
   });
 
   test('four shards together try what one check tries, each fault once', async (context) => {

@@ -19,6 +19,7 @@ export interface Output {
   readonly out?: string | undefined;
   readonly junit?: string | undefined;
   readonly json?: boolean | undefined;
+  readonly verbose?: boolean | undefined;
 }
 
 type Values = Omit<Api.ServiceCheck, 'onProgress'> & Output;
@@ -274,6 +275,9 @@ export const GROUPS = {
     ),
     junit: flag(text, '<file>', { path: 'process' }).about('A file to which the result is also written as JUnit XML.'),
     json: flag(t.on, '', { alsoWith: ['--example', '--judge'] }).about('Prints the result as one line of JSON.'),
+    verbose: flag(t.on, '', { alsoWith: ['--example', '--judge'] }).about(
+      'Also prints the details of the report: every fault, request and story, and the entries that accept a finding.',
+    ),
   },
 } satisfies Record<string, Partial<Record<keyof Values, Option>>>;
 

@@ -21,7 +21,7 @@ export function fail(message: string): never {
   throw new CheckSetupError(message);
 }
 
-/** @param hasOutput Also allows `out`, `junit` and `json`. */
+/** @param hasOutput Also allows the options of the command line, such as `out`. */
 export function checkTypes(options: ServiceCheck, hasOutput = false): void {
   const fields = Object.fromEntries(OPTIONS.filter(([name]) => hasOutput || !(name in GROUPS.Output)));
   const type = object(hasOutput ? fields : { ...fields, onProgress: key({ kind: 'function' }, '') });

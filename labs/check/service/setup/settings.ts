@@ -12,6 +12,7 @@ import type { BrokerDefinition } from '../rig/broker.ts';
 import { uses } from '../rig/environment.ts';
 import { expectationsOf, GUARANTEES } from '../rig/expectations.ts';
 import type { Service, Settings, Step } from '../rig/setup.ts';
+import { fixedName, stubNamesOf } from '../rig/stub-names.ts';
 import { parseDependency } from '../stores/address.ts';
 import { checkAccept } from './accept.ts';
 import { brokerFor } from './broker-options.ts';
@@ -80,7 +81,9 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
   checkDependencyPorts(options, needsTopic);
   const sqlite = [options.sqlite ?? []].flat();
   const isOutputGiven = !hasEffects(options) && send !== undefined && topic !== undefined;
-  const expectations = expectationsOf(options.expect ?? []);
+  const stubNames = stubNamesOf(services, options.effectsHttp);
+  const effectOf = (name: string): string => fixedName(name, stubNames);
+  const expectations = expectationsOf(options.expect ?? [], effectOf);
   return {
     ...options,
     ...depthOf(options),
@@ -88,11 +91,11 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
     ...(isOutputGiven && { effectsTopic: topic }),
     service: services.map(({ title }) => title).join(' + '),
     command: services[0]!.command,
-    ...{ services, cwd, partitions, topics, steps, expectations, sqlite, deadLetterTopics },
+    ...{ services, cwd, partitions, topics, steps, expectations, sqlite, deadLetterTopics, stubNames },
     isAutomatic: sqlite.length > 0 || !(hasEffects(options) || isOutputGiven),
     expect: expectations.get('*') ?? 'exactly-once',
     keys: givenOrDefault(options, 'keys'),
-    ignore: [...listOf(options.ignore), ...stateOf(options.framework, steps, [...expectations.keys()])],
+    ignore: [...listOf(options.ignore).map(effectOf), ...stateOf(options.framework, steps, [...expectations.keys()])],
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
     faults: selectionOf(options.faults ?? [], brokerDefinition),
