@@ -43,8 +43,8 @@ describe.skipIf(chromiumPath === undefined)('check.html in Chromium', () => {
     expect(y + height).toBeLessThan(844);
     expect((await page.getByText('Fix', { exact: true }).first().boundingBox())!.y).toBeLessThan(y);
     const visible = () => page.locator('td code:visible').allTextContents();
-    expect(await visible()).toEqual(['fail@DB#1', 'warning@DB#1', 'accepted@DB#1']);
+    expect(await visible()).toEqual(['fail', 'warning', 'accepted']);
     await page.getByText('Not tried: 1 fault').click();
-    expect((await visible()).at(-1)).toBe('untried@DB#1');
+    expect((await visible()).at(-1)).toBe('untried');
   });
 });
