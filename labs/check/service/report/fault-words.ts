@@ -55,9 +55,14 @@ export function withPlainFaults(text: string, points: Points): string {
   });
 }
 
+/** Whether `--faults` has left out most kinds. */
+export function isNarrowed({ runs, excludedKinds = [] }: ServiceResult): boolean {
+  return new Set(runs.map(({ kind }) => kind)).size < excludedKinds.length;
+}
+
 /** Splits what is out of reach and no gap: the faults that were not tried, and what no fault could show. */
 export function outOfReachOf(result: ServiceResult): Record<'faults' | 'blindSpots', string[]> {
-  const { outOfReach, gaps = [], leftOut = [], runs, points } = result;
+  const { outOfReach, gaps = [], leftOut = [], excludedKinds = [], runs, points } = result;
   const listed = new Set(leftOut.map(kindOf));
   for (const { kind } of runs) listed.delete(kind);
   const [faults, blindSpots]: [string[], string[]] = [[], []];
@@ -68,7 +73,11 @@ export function outOfReachOf(result: ServiceResult): Record<'faults' | 'blindSpo
     // The faults that were left out have a list of their own.
     else if (!names.every((name) => listed.has(name))) {
       const titles = names.map((name) => (name.includes('@') ? name : `${titleOf(name)} (${name})`));
-      faults.push(withPlainFaults(titles.join(', '), points) + line.slice(head.length));
+      // The user has asked for this kind, and must learn that it did not apply.
+      const isAsked =
+        isNarrowed(result) &&
+        names.some((name) => !excludedKinds.includes(name) && runs.every(({ kind }) => kind !== kindOf(name)));
+      (isAsked ? blindSpots : faults).push(withPlainFaults(titles.join(', '), points) + line.slice(head.length));
     }
   }
   return { faults, blindSpots };

@@ -2,7 +2,7 @@
 import type { ServiceResult, TriedFault } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 import { nextStep } from './acceptance.ts';
-import { kindOf, kindsText } from './fault-words.ts';
+import { isNarrowed, kindOf, kindsText } from './fault-words.ts';
 import { scopeLine } from './wording.ts';
 
 const ALSO = { lost: 'It also lost messages', stuck: 'It also got stuck' };
@@ -46,10 +46,10 @@ export function gapLines(result: ServiceResult): string[] {
 }
 
 /** It names the shorter of the two lists. */
-function selectionLine({ runs, excludedKinds = [] }: ServiceResult): string {
-  const selected = new Set(runs.map(({ kind }) => kind)).size;
-  return selected > 0 && selected < excludedKinds.length
-    ? `--faults left out everything but ${kindsOf(runs)}.`
+function selectionLine(result: ServiceResult): string {
+  const { runs, excludedKinds = [] } = result;
+  return runs.length > 0 && isNarrowed(result)
+    ? `--faults left out most kinds. The check had only ${kindsOf(runs)}.`
     : `--faults left out ${kindsText(excludedKinds)}.`;
 }
 

@@ -96,3 +96,9 @@ test.for(['http', 'DOWNSTREAM_URL'])('expect, accept and ignore take the name %s
     expect((await check(pay, { ...STUB, ...more })).result.verdict).toBe('pass');
   await expect(check(pay, { ...STUB, ignore: [effect] })).rejects.toThrow('leaves no effect');
 });
+
+test('a short pass says which kind in --faults did not apply', async () => {
+  const { print } = await check(charge, { faults: ['duplicate', 'concurrent'] });
+  expect(print()).toMatch(/had only a producer's duplicate.*\nNot tried +concurrent callers/s);
+  expect(print()).not.toContain('zombie');
+});

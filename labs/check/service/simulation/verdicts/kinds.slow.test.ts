@@ -55,7 +55,7 @@ describe.for(SERVICES)('%s on %s', ([, broker, script, options]) => {
 test('a kind that --faults names and that does not apply has its reason', async () => {
   const { verdict, outOfReach } = await simulate(consuming(charge), { faults: ['concurrent', 'lost-response'] });
   expect(verdict).toBe('pass');
-  expect(outOfReach).toContain('concurrent: It needs callers, which only a check with --send has.');
+  expect(outOfReach).toContain('concurrent: It applies only to a service that takes requests, which --send gives it.');
 });
 
 test('a check that fails early lists the kinds that it did not get to, or that its profile leaves out', async () => {
