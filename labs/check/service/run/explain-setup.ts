@@ -10,6 +10,7 @@ import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { appliedOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
+import { withStubNames } from '../rig/stub-names.ts';
 import type { Problem } from '../symptom.ts';
 import { firstErrorIn, isStackFrame } from '../text/first-error.ts';
 import { errorShapeOf, shortLogLine } from '../text/log-line.ts';
@@ -299,12 +300,15 @@ export function setupError(
   const further = error.length === 0 ? last : last.slice(-FURTHER_LINES_SHOWN).filter(isNew);
   const shown = (heading: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [heading, ...lines.map((line) => `  | ${line}`)];
+  // The name in an `--ignore` stays as it is.
+  const named = (sentences: string): string =>
+    sentences.trim().replace(/(?<= to )\w+/g, (name) => withStubNames(name, rig.settings.stubNames));
   const { incompatibility, clues = [] } = rig.broker;
   const message = [
-    incompatibility ?? text.trim(),
+    incompatibility ?? named(text),
     ...shown('Its first error was:', error),
     ...clues,
-    ...(incompatibility || advice.trim() === '' ? [] : [advice.trim()]),
+    ...(incompatibility || advice.trim() === '' ? [] : [named(advice)]),
     ...(error.length + last.length === 0 ? ['The service printed nothing.'] : shown('Its output ended with:', further)),
   ].join('\n');
   return new CheckSetupError(message, {

@@ -105,7 +105,7 @@ export function rejectionAdvice({ settings }: Rig, call: CallEvent): string {
   if (call.type === 'published') return settings.brokerDefinition.hints.rejectedOutput;
   if (MISSING_TABLE.test(outcome)) return MIGRATE;
   if (/foreign key/i.test(outcome)) return `${SHARED_ROWS} For rows with its id, use "setup" in mqlab.yaml.`;
-  if (/denied|^40[13]\b/i.test(outcome)) return `Check the service's credentials and privileges for ${call.to}.`;
+  if (/denied|^40[13]\b/i.test(outcome)) return `Check the service's credentials and privileges there.`;
   if (/duplicate/i.test(outcome)) return 'That value must be new in each message. Put {id} or {uuid} there.';
   return 'Check the values in --message. For another form of id, add --id-format uuid or number.';
 }
@@ -135,7 +135,7 @@ export function messageAdvice(rig: Rig, message: Message, error: readonly string
 
 function callText(call: CallEvent): string {
   const what = call.type === 'request' ? `"${call.label}"` : 'a message';
-  return `It sent ${what} to ${call.to === HTTP_CHANNEL ? '{http}' : destinationOf(call)} (result: ${call.outcome}).`;
+  return `It sent ${what} to ${destinationOf(call)} (result: ${call.outcome}).`;
 }
 
 /** For an error that has nothing to do with the broker or the message. */

@@ -130,8 +130,10 @@ test('split and interleaved frames give the commands of each channel in order, w
           correlationId = '',
           expiration = '',
           messageId = '',
+          ...rest
         } = content?.properties ?? {};
-        const read = { headers, isPersistent: deliveryMode === 2, correlationId, expiration, messageId };
+        const others = { contentType: '', contentEncoding: '', replyTo: '', type: '', appId: '', ...rest };
+        const read = { others, headers, isPersistent: deliveryMode === 2, correlationId, expiration, messageId };
         expect(own.content).toEqual(content && { body: content.body, properties: read });
       });
     }),
