@@ -15,7 +15,7 @@ import { shortLogLine } from '../text/log-line.ts';
 import { CONSUMER_SILENCE_MS, HANDLER_SILENCE_MS, PROBE_INTERVAL_MS, SILENCE_MS_MAX, TIMER_MS } from '../timing.ts';
 import type { Traces } from './traces.ts';
 
-interface Captured {
+export interface Captured {
   readonly publication: Publication;
   /** The topic or queue from which the service consumes it. */
   readonly destination: string;
@@ -82,7 +82,9 @@ export class Producer {
       throw this.#errorOf(`${subject} ${endingOf(result)}.`, result, advice);
     }
     // The service may publish the message from an outbox.
-    const mayRelay = usesPort({ command: rig.settings.producer!.command }) || rig.settings.hasOwnStuckTimeout;
+    const mayRelay =
+      (usesPort({ command: rig.settings.producer!.command }) && this.#wanted.length > 0) ||
+      rig.settings.hasOwnStuckTimeout;
     await rig.until(() => this.#choose(earlier) !== undefined, mayRelay ? rig.settings.stuckTimeoutMs : TIMER_MS);
     const chosen = this.#choose(earlier);
     if (chosen !== undefined) {

@@ -18,6 +18,8 @@ interface Evidence {
   readonly subject: string;
   /** The `{id}` of the command's first run. */
   readonly givenId?: string | undefined;
+  /** The field that must be the id. */
+  readonly idPath?: readonly string[] | undefined;
   /** The tables and outputs that got this value. */
   effectsWith(value: string): readonly string[];
   /** Whether a store had it before the command ran, as it has the id of a customer. */
@@ -64,6 +66,7 @@ export function templateOf(first: Draft, second: Draft, evidence: Evidence): Tem
   const values = valuesOf(first, second, evidence);
   const tierOf = (each: Value): number => {
     const { text, varies, effects, fields, score } = each;
+    if (fields.some(({ part, path }) => part === 'message' && `${path}` === evidence.idPath?.join())) return 7;
     if (text === evidence.givenId) return 6;
     if (isSecret(each) || (varies && evidence.existed(text) && isDistinct(text))) return 0;
     const isInBody = fields.some(({ part }) => part === 'message');

@@ -97,6 +97,6 @@ function wordsIn(texts: readonly string[]): Set<string> {
 }
 
 /** A store may keep a UUID in upper case, or without its dashes. */
-function normalized(word: string): string {
+export function normalized(word: string): string {
   return word.replaceAll('-', '').toLowerCase();
 }

@@ -11,7 +11,7 @@ import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import type { BrokerCast } from '../phrases/parts.ts';
 import { recordOf } from '../phrases/phrases.ts';
 import type { Deed } from '../phrases/sentence.ts';
-import type { ProtocolName, Role, TransientError } from '../protocols/protocol.ts';
+import type { ProtocolName, Response, Role, TransientError } from '../protocols/protocol.ts';
 import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { protocolNamed } from '../stores/list.ts';
 import type { Probes } from '../stores/login.ts';
@@ -225,6 +225,8 @@ export class Conversation {
     () => {};
   /** Gets every message that is published, whether or not it has an id. */
   onPublished: ((publication: Publication, isOfCommand?: boolean) => void) | undefined;
+  /** Gets every response of a dependency. */
+  onResponse: ((response: Response) => void) | undefined;
   history: Event[] = [];
   /** What the current run had too much of, so that it cannot be judged. */
   overflow: string | null = null;

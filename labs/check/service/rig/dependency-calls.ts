@@ -178,6 +178,7 @@ export class DependencyCalls {
   onResponseBytes(chunk: Buffer, toClient?: (bytes: Buffer) => void): void {
     for (const response of this.#decoder.fromServer(chunk, toClient)) {
       if (toClient !== undefined) this.#onDelivered(response);
+      this.#channel.conversation.onResponse?.(response);
       this.#onResponse(response);
       if (response.endsTransaction) this.#onTransactionEnd(response);
     }
