@@ -51,3 +51,39 @@ test.runIf(process.platform === 'linux')('a complete look finds the connection o
 test('bypassing() returns nothing for a process that does not exist', () => {
   expect(new Connections(2 ** 30).bypassing(new Set())).toEqual([]);
 });
+
+/** By inode: the local port, the remote port and the state. */
+const SOCKETS = { listener: ['1388', '0000', '0A'], client: ['9C40', '1388', '01'], accepted: ['1388', '9C40', '01'] };
+
+// Each row has the service's sockets, the kernel's table, and the service's sockets after the table was read.
+test.for([
+  ['a socket pair whose listener was never seen', 'client accepted', 'client accepted', 'client accepted', 0],
+  [
+    'a socket pair that is accepted during the look',
+    'listener client',
+    'listener client accepted',
+    'client accepted',
+    0,
+  ],
+  ['a socket pair whose listener closes during the look', 'listener client', 'client accepted', 'client accepted', 0],
+  ['a socket pair that closes after the table is read', 'client', 'client accepted', '', 0],
+  ['a socket pair that closes while the table is read', 'client', 'client', '', 0],
+  ['a connection to a new child process', 'client', 'listener client', 'client listener', 0],
+  ['an incoming connection whose listener has closed', 'accepted', 'client accepted', 'accepted', 0],
+  ['a brief connection to another server', 'client', 'listener client accepted', '', 1],
+  ['a connection to a forwarded port', 'client', 'client', 'client', 1],
+] as const)('only a connection that leaves the service is a bypass: %s', ([, before, table, after, count]) => {
+  const rows = Object.entries(SOCKETS)
+    .filter(([inode]) => table.includes(inode))
+    .map(([inode, [local, remote, state]]) => `0: 0100007F:${local} 0100007F:${remote} ${state} 0 0 0 0 0 ${inode}`);
+  let open: string = before;
+  const connections = new Connections(1, {
+    familyOf: () => [1],
+    socketsOf: () => open.match(/\w+/g) ?? [],
+    text(path) {
+      open = after;
+      return path.endsWith('tcp') ? rows.join('\n') : '';
+    },
+  });
+  expect(connections.bypassing(new Set())).toHaveLength(count);
+});

@@ -18,6 +18,9 @@ interface TcpSocket {
   readonly inode: string;
 }
 
+/** What /proc shows. The service keeps running between any two reads. */
+const PROC = { familyOf, socketsOf, text: procText };
+
 export function portOf(address: string): number {
   return Number(address.slice(address.lastIndexOf(':') + 1));
 }
@@ -28,15 +31,19 @@ export class Connections {
   readonly remotes = new Set<string>();
   readonly listening = new Set<number>();
   readonly #pid: number;
+  readonly #proc: typeof PROC;
+  /** The `HOST:PORT` of its own end of each connection. */
+  readonly #locals = new Set<string>();
   #family: number[];
   readonly #parents = new Map<number, number>();
   #known = new Set<string>();
   /** The sockets about which a further look shows nothing new: they are connected, listening or Unix sockets. */
   #settled = new Set<string>();
 
-  constructor(pid: number) {
+  constructor(pid: number, proc = PROC) {
     this.#pid = pid;
-    this.#family = familyOf(pid, this.#parents);
+    this.#proc = proc;
+    this.#family = proc.familyOf(pid, this.#parents);
   }
 
   /** Takes a look, and returns the remotes that have none of these ports. */
@@ -47,42 +54,74 @@ export class Connections {
 
   /** @param isComplete Also finds new child processes, and sockets that were not yet connected at an earlier look. */
   look(isComplete: boolean): void {
-    if (isComplete) this.#family = familyOf(this.#pid, this.#parents);
-    const inodes = new Set(this.#family.flatMap(socketsOf));
+    const inodes = this.#inodes(isComplete);
     if (!isComplete && [...inodes].every((each) => this.#known.has(each))) return;
     this.#settled = new Set([...this.#settled].filter((each) => inodes.has(each)));
-    const sockets = this.#tcpSockets(new Set([...inodes].filter((each) => !this.#settled.has(each))));
+    const tables = new Map<string, string[][]>();
+    const rowsOf = (table: string): string[][] => {
+      if (!tables.has(table)) tables.set(table, rowsIn(this.#proc.text(`${this.#pid}/net/${table}`)));
+      return tables.get(table)!;
+    };
+    const sockets = this.#tcpSockets(new Set([...inodes].filter((each) => !this.#settled.has(each))), rowsOf);
     this.#known = inodes;
-    for (const { state, local } of sockets) if (state === STATE.listening) this.listening.add(local.port);
-    for (const { local, remote, state, inode } of sockets) {
+    for (const { state, inode } of sockets) {
       if (state === STATE.connecting) this.#known.delete(inode);
       if (state === STATE.established || state === STATE.listening) this.#settled.add(inode);
-      // Such a connection is incoming, or between the service's own processes.
-      const isInternal =
-        this.listening.has(local.port) || (this.listening.has(remote.port) && remote.host === local.host);
-      if (state === STATE.established && !isInternal) this.remotes.add(`${remote.host}:${remote.port}`);
+    }
+    this.#noteOwn(sockets);
+    const fresh = sockets.filter((each) => this.#mayLeave(each) && !this.remotes.has(textOf(each.remote)));
+    if (fresh.length > 0) this.#addRemotes(fresh, [...rowsOf('tcp'), ...rowsOf('tcp6')]);
+  }
+
+  #inodes(findsChildren: boolean): Set<string> {
+    if (findsChildren) this.#family = this.#proc.familyOf(this.#pid, this.#parents);
+    return new Set(this.#family.flatMap(this.#proc.socketsOf));
+  }
+
+  #noteOwn(sockets: readonly TcpSocket[]): void {
+    for (const { state, local } of sockets) {
+      if (state === STATE.listening) this.listening.add(local.port);
+      else this.#locals.add(textOf(local));
+      this.remotes.delete(textOf(local));
+    }
+  }
+
+  /** False if the connection is known to be incoming, or to have both ends in the service. */
+  #mayLeave({ state, local, remote }: TcpSocket): boolean {
+    if (state !== STATE.established || this.listening.has(local.port) || this.#locals.has(textOf(remote))) return false;
+    return !(this.listening.has(remote.port) && remote.host === local.host);
+  }
+
+  /**
+   * An event loop may wake itself through a TCP socket pair, whose listener exists only for a moment. The other end can
+   * also be newer than the list of sockets, or belong to a new child process. So the list is read again.
+   */
+  #addRemotes(sockets: readonly TcpSocket[], rows: readonly string[][]): void {
+    const ports = new Set(sockets.map(({ remote }) => remote.port));
+    const others = rows.filter(([, local = '']) => ports.has(Number.parseInt(local.slice(-4), 16))).map(socketOf);
+    const inodes = this.#inodes(true);
+    this.#noteOwn(others.filter(({ inode }) => inodes.has(inode)));
+    for (const { local, remote, inode } of sockets.filter((each) => this.#mayLeave(each))) {
+      const peers = others.filter((each) => each.local.port === remote.port);
+      const hasServer = remote.host !== local.host || peers.some(({ state }) => state === STATE.listening);
+      // A port that the kernel forwards to a container has no socket here.
+      const isForwarded = inodes.has(inode) && peers.every((each) => each.remote.port !== local.port);
+      if (hasServer || isForwarded) this.remotes.add(textOf(remote));
     }
   }
 
   /** Reads only until all are found, because the kernel takes milliseconds to list even an empty TCP table. */
-  #tcpSockets(wanted: Set<string>): TcpSocket[] {
+  #tcpSockets(wanted: Set<string>, rowsOf: (table: string) => string[][]): TcpSocket[] {
     const take = (table: string, inodeAt: number): string[][] =>
-      (wanted.size === 0 ? [] : procText(`${this.#pid}/net/${table}`).split('\n'))
-        .map((line) => line.trim().split(/\s+/))
-        .filter((fields) => wanted.delete(fields[inodeAt] ?? ''));
+      wanted.size === 0 ? [] : rowsOf(table).filter((fields) => wanted.delete(fields[inodeAt] ?? ''));
     const rows = [...take('tcp', 9), ...take('tcp6', 9)];
     for (const fields of take('unix', 6)) this.#settled.add(fields[6]!);
-    return rows.map((row) => ({
-      local: addressOf(row[1]!),
-      remote: addressOf(row[2]!),
-      state: row[3]!,
-      inode: row[9]!,
-    }));
+    return rows.map(socketOf);
   }
 
   /** The paths of the databases that it reaches by a Unix socket. /proc does not show a peer, so this needs `ss`. */
   databaseSockets(): string[] {
-    const inodes = new Set(this.#family.flatMap(socketsOf));
+    const inodes = this.#inodes(false);
     if (inodes.size === 0) return [];
     const options = { encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_MS_MAX } as const;
     const table = attempt(() => execFileSync('ss', ['-xnH'], options)) ?? '';
@@ -126,6 +165,18 @@ function socketsOf(pid: number): string[] {
   const descriptors = attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
   const links = descriptors.map((fd) => attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? '');
   return links.flatMap((link) => /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? []);
+}
+
+function rowsIn(table: string): string[][] {
+  return table.split('\n').map((line) => line.trim().split(/\s+/));
+}
+
+function socketOf(row: readonly string[]): TcpSocket {
+  return { local: addressOf(row[1]!), remote: addressOf(row[2]!), state: row[3]!, inode: row[9]! };
+}
+
+function textOf({ host, port }: Address): string {
+  return `${host}:${port}`;
 }
 
 /** The kernel prints an address as 32-bit words in the machine's byte order. */

@@ -9,6 +9,7 @@ import { addressText } from '@mqlab/core/ports/address.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { type Connections, portOf } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
+import { groupBy } from '../group-by.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Dependency } from '../stores/address.ts';
@@ -75,15 +76,24 @@ export class Bypasses {
     const { service, dependencies, faults } = settings;
     const open: string[] = [];
     const shown: string[] = [];
-    for (const address of this.#addresses()) {
-      const name = dependencies.find((each) => hasPort(each, portOf(address)))?.name;
-      const what = name === undefined ? `${address} without a proxy` : `${name} without its proxy`;
-      if (isIgnored(address, settings) || (name !== undefined && isIgnored(name, settings))) {
+    const nameOf = (address: string): string | undefined =>
+      dependencies.find((each) => hasPort(each, portOf(address)))?.name;
+    // One server can have several addresses, as for IPv4 and IPv6.
+    for (const all of groupBy(
+      this.#addresses().sort(),
+      (each) => nameOf(each) ?? String(portOf(each) || each),
+    ).values()) {
+      const name = nameOf(all[0]!);
+      const addresses = all.filter((each) => !isIgnored(each, settings) && !isIgnored(name ?? each, settings));
+      const [address] = addresses;
+      if (address === undefined) {
         profile.notes.push(
-          `Faults at ${name ?? address}: the service reaches it without a proxy, which --ignore accepts.`,
+          `Faults at ${name ?? all.join(', ')}: the service reaches it without a proxy, which --ignore accepts.`,
         );
         continue;
       }
+      const what = name === undefined ? `${addresses.join(', ')} without a proxy` : `${name} without its proxy`;
+      const flags = addresses.map((each) => `--ignore ${shellWord(each)}`).join(' ');
       const fix =
         name === undefined
           ? `Add --dependency NAME=${address.startsWith('/') ? 'HOST:PORT' : address}, where NAME is the variable from which the service reads that address.`
@@ -91,12 +101,12 @@ export class Bypasses {
       profile.warnings.push({
         kind: 'bypass',
         text: `${service} reaches ${what}, so no fault was injected there.`,
-        fix: `${fix}${hardCodedHint(address, name)} To accept it, add --ignore ${shellWord(address)}`,
+        fix: `${fix}${hardCodedHint(address, name)} To accept it, add ${flags}`,
       });
       // `--faults=-dependency-error` also accepts the bypass of a declared dependency.
       const isWaived = faults.named.length === 0 && !faults.concerns.includes('failing dependencies');
       if (name === undefined ? NOT_DATABASES.includes(portOf(address)) : isWaived) continue;
-      open.push(`--ignore ${shellWord(address)}`);
+      open.push(flags);
       shown.push(what);
     }
     if (open.length === 0) return undefined;
