@@ -55,6 +55,8 @@ export interface Envelope {
   readonly naming: string;
   /** Matches the line that the worker prints for a task that it does not have, or for a message without an envelope. */
   readonly rejection: RegExp;
+  /** Matches the line that it prints for a message whose routing key belongs to another task. */
+  readonly misrouting?: RegExp;
 }
 
 export interface FrameworkAdvice {

@@ -42,6 +42,7 @@ export const nestjs: Framework = {
         body: '{"pattern":"{task}","data":{data}}',
         naming: "the pattern in the handler's @EventPattern() or @MessagePattern()",
         rejection: /There is no matching event handler|An unsupported event was received/,
+        misrouting: /does not name the handler of its routing key/,
       },
       advice: [
         {

@@ -31,8 +31,11 @@ export function inEnvelope(record: PlainRecord, id: string, queue: string, setti
 export function rejectionIn(line: string, framework: Framework | undefined, settings: Settings): string | undefined {
   const { steps, service, send, input } = settings;
   const envelope = envelopeOf(framework, settings);
-  if (send !== undefined || !envelope?.rejection.test(line)) return undefined;
+  if (send !== undefined || envelope === undefined) return undefined;
   const tasks = steps.flatMap(({ task }) => task ?? []);
+  if (envelope.misrouting?.test(line) && (tasks.length > 0 || input === undefined))
+    return `${service} dropped the message, because its routing key belongs to another handler. Give --task ${envelope.naming}, without --routing-key.`;
+  if (!envelope.rejection.test(line)) return undefined;
   // An input file may have some bad records.
   if (tasks.length === 0)
     return input === undefined

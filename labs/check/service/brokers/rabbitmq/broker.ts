@@ -266,7 +266,8 @@ export class RabbitMq implements Broker {
       ...new Set(some.flatMap((each) => this.#proxyOf(each).queues)),
     ];
     const first = consumedBy(instances.filter((each) => each.service === services[0]!.name));
-    const given = { ...this.#settings, routingKey: this.#settings.routingKey ?? steps[0]!.routingKey };
+    const { task, routingKey } = steps[0]!;
+    const given = { ...this.#settings, task, routingKey: this.#settings.routingKey ?? routingKey };
     const consumed = first.length > 0 ? first : consumedBy(instances);
     const { route, queues, text } = chooseInput(host.topology, consumed, given, service);
     host.input = route;

@@ -10,6 +10,7 @@ interface InputOptions {
   readonly queue?: string | undefined;
   readonly exchange?: string | undefined;
   readonly routingKey?: string | undefined;
+  readonly task?: string | undefined;
 }
 
 export interface Input {
@@ -30,10 +31,12 @@ const WORD = 'mqlab';
 export function chooseInput(
   topology: Topology,
   consumed: readonly string[],
-  given: InputOptions,
+  options: InputOptions,
   service: string,
 ): Input {
-  const inputs = (given.queue === undefined ? candidatesOf(topology, consumed) : [given.queue]).map((queue) => {
+  const candidates = options.queue === undefined ? candidatesOf(topology, consumed) : [options.queue];
+  const given = { ...options, ...routeOfTask(topology, candidates, options) };
+  const inputs = candidates.map((queue) => {
     const route = routeTo(queue, topology, given);
     const reached = topology.route(route).filter((each) => consumed.includes(each));
     return { queue, route, reached };
@@ -60,6 +63,33 @@ export function chooseInput(
   return { route, queues, text: isGuess ? `${text} For another key, add --routing-key.` : text };
 }
 
+/** The name of a task is its routing key if a binding selects that name, unless the user has given a key. */
+export function routeOfTask(
+  topology: Topology,
+  queues: readonly string[],
+  { task, exchange, routingKey }: InputOptions,
+): Pick<Route, 'exchange' | 'routingKey'> | undefined {
+  if (task === undefined || routingKey !== undefined) return undefined;
+  const bindings = queues.flatMap((queue) => {
+    const hasOtherWay = topology.bindingsOf(queue).some((each) => !isForRetries(each, topology));
+    return topology
+      .bindingsFor(queue, task)
+      .filter((each) =>
+        exchange === undefined ? !(hasOtherWay && isForRetries(each, topology)) : each.exchange === exchange,
+      );
+  });
+  // A queue that takes every key, as for an audit log, is not where the task's handler is.
+  const binding =
+    bindings.find((each) => each.routingKey === task) ??
+    bindings.find((each) => queues.length === 1 || /[^#*.]/.test(each.routingKey));
+  return binding && { exchange: binding.exchange, routingKey: task };
+}
+
+/** The exchange through which retries return is not the way in. */
+function isForRetries({ exchange }: Binding, { queues }: Topology): boolean {
+  return [...queues.values()].some(({ table }) => table['x-dead-letter-exchange'] === exchange);
+}
+
 /** Leaves out the queues for replies, dead letters and retries, unless there are no others. */
 function candidatesOf(topology: Topology, consumed: readonly string[]): readonly string[] {
   const isReply = (queue: string): boolean =>
@@ -77,7 +107,6 @@ function candidatesOf(topology: Topology, consumed: readonly string[]): readonly
 }
 
 function routeTo(queue: string, topology: Topology, { exchange, routingKey }: InputOptions): Route {
-  const returns = [...topology.queues.values()].map(({ table }) => table['x-dead-letter-exchange']);
   const routeOf = (binding: Binding): Route => ({
     exchange: binding.exchange,
     routingKey: routingKey ?? keyFor(binding, topology),
@@ -86,8 +115,7 @@ function routeTo(queue: string, topology: Topology, { exchange, routingKey }: In
   const routes = topology
     .bindingsOf(queue)
     .filter((each) => each.exchange === (exchange ?? each.exchange))
-    // The exchange through which retries return is not the way in.
-    .toSorted((a, b) => Number(returns.includes(a.exchange)) - Number(returns.includes(b.exchange)))
+    .toSorted((a, b) => Number(isForRetries(a, topology)) - Number(isForRetries(b, topology)))
     .map(routeOf);
   const direct = { exchange: exchange ?? '', routingKey: routingKey ?? queue, headers: {} };
   return routes.find((each) => topology.route(each).includes(queue)) ?? routes[0] ?? direct;

@@ -7,6 +7,7 @@ import type { Input, RigView } from '../../rig/broker.ts';
 import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
 import { inEnvelope } from '../../rig/tasks.ts';
 import type { Outgoing } from './admin.ts';
+import { routeOfTask } from './choose-input.ts';
 import { propertiesOf } from './properties.ts';
 import type { Envelope } from './queues.ts';
 import { REPLY } from './replies.ts';
@@ -37,7 +38,10 @@ export class QueueInput implements Input {
 
   #routeOf({ step }: PlainRecord): Pick<Envelope, 'exchange' | 'routingKey' | 'headers'> {
     const input = this.#host.input!;
-    return { ...input, routingKey: step.routingKey ?? input.routingKey };
+    const { topology, queues } = this.#host;
+    const given = { task: step.task, exchange: input.exchange, routingKey: this.#rig.settings.routingKey };
+    const own = routeOfTask(topology, [...queues.consumed], given);
+    return { ...input, routingKey: step.routingKey ?? (own ?? input).routingKey };
   }
 
   async #publish(queues: readonly string[], items: readonly OwnedRecord[]): Promise<void> {

@@ -113,3 +113,18 @@ test('an unclear input and a routing key without a binding are rejected, with th
     /--routing-key z: .* queue a, which is bound with "x"/,
   );
 });
+
+test.for([
+  [['topic order.created a', 'topic order.paid a'], {}, 'topic order.paid a'],
+  [['topic user.* a', 'topic order.* a'], {}, 'topic order.paid a'],
+  [['topic # a', 'direct order.paid a'], {}, 'direct order.paid a'],
+  [['direct order.created a', 'direct order.paid b'], {}, 'direct order.paid b'],
+  [['topic # a', 'topic2 order.# b'], {}, 'topic2 order.paid b'],
+  [['direct tasks a', 'fanout - a'], {}, 'direct tasks a'],
+  [['direct tasks a', 'direct order.paid b'], { queue: 'a' }, 'direct tasks a'],
+  [['topic order.* a'], { routingKey: 'order.eu' }, 'topic order.eu a'],
+] as const)('with the bindings %j and %j, the task order.paid takes the route %s', ([bindings, given, expected]) => {
+  const topology = topologyOf(Object.fromEntries(bindings.map((each) => [each.at(-1), {}])), ...bindings);
+  const { route, queues } = chooseInput(topology, [...topology.queues.keys()], { ...given, task: 'order.paid' }, 'app');
+  expect(`${route.exchange} ${route.routingKey} ${queues}`).toBe(expected);
+});

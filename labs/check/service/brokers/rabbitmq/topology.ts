@@ -67,6 +67,14 @@ export class Topology {
     return (table?.['x-delayed-type'] as string | undefined) ?? type;
   }
 
+  /** The bindings of a queue that select this key. A fanout or a headers exchange does not look at it. */
+  bindingsFor(queue: string, routingKey: string): Binding[] {
+    return this.bindingsOf(queue).filter((each) => {
+      const type = this.typeOf(each.exchange);
+      return type !== 'fanout' && type !== 'headers' && matches(type, each, { ...each, routingKey, headers: {} });
+    });
+  }
+
   /** The queues that get a message. */
   route(route: Route): string[] {
     return this.#follow(route, true, new Set());
