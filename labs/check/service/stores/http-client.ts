@@ -15,6 +15,9 @@ interface Options {
   readonly timeoutMs?: number;
 }
 
+/** A request for fewer entries may succeed. */
+export class TooLargeError extends Error {}
+
 export class HttpClient {
   readonly #server: Server;
   readonly #agent: http.Agent;
@@ -56,7 +59,7 @@ async function whole(response: http.IncomingMessage): Promise<HttpResponse> {
   let bytes = 0;
   for await (const chunk of response) {
     bytes += chunk.length;
-    if (bytes > BODY_BYTES_MAX) throw new Error('The response is larger than 256 MiB');
+    if (bytes > BODY_BYTES_MAX) throw new TooLargeError('The response is larger than 256 MiB');
     chunks.push(chunk);
   }
   const headers = new Map(Object.entries(response.headers).map(([name, value]) => [name, String(value)]));

@@ -1,4 +1,5 @@
 /** The writes to single documents, alone or in a bulk request, and how the reader is told about them. */
+import { randomUUID } from 'node:crypto';
 import type { Access } from '../../protocols/protocol.ts';
 import { withoutNumber } from '../numbered.ts';
 
@@ -35,8 +36,10 @@ export interface Written {
   readonly index: string;
   readonly id?: string;
   readonly routing?: string | undefined;
-  /** Makes each write to a document a new key. */
-  readonly seqNo?: number | undefined;
+  /** The name in the request, if it may be an alias that supplies the routing. */
+  readonly alias?: string | undefined;
+  /** Makes each write to a document a new key. It is random if the index keeps no sequence numbers. */
+  readonly seqNo?: number | string;
 }
 
 /** The server writes these itself. */
@@ -73,7 +76,10 @@ export function bulkActionsOf(body: string, index: string, routing: string | und
 export function accessOf(action: Action, { _index, _id, _seq_no }: Result = {}): Access {
   const { type, index, routing, source } = action;
   const isKnown = _index !== undefined && _id !== undefined && _seq_no !== undefined;
-  const written: Written = isKnown ? { index: _index, id: _id, routing, seqNo: _seq_no } : { index: _index ?? index };
+  const alias = routing === undefined && index !== _index ? index : undefined;
+  const written: Written = isKnown
+    ? { index: _index, id: _id, routing, alias, seqNo: _seq_no < 0 ? randomUUID() : _seq_no }
+    : { index: _index ?? index };
   const common = { name: collectionNameOf(index), key: JSON.stringify(written) };
   const script = type === 'update' ? JSON.parse(source).script : undefined;
   if (script !== undefined) {

@@ -4,10 +4,13 @@ import { isSafeNumber, parse } from 'lossless-json';
 import { attempt } from '../../attempt.ts';
 import type { HttpResponse } from '../../protocols/http-api.ts';
 import type { Row } from '../collection.ts';
-import { basicAuthorization, HttpClient } from '../http-client.ts';
+import { basicAuthorization, HttpClient, TooLargeError } from '../http-client.ts';
 import { type Login, NoLoginError } from '../store.ts';
+import { Pager } from './pager.ts';
 
-const PAGE_SIZE = 5000;
+const TOO_LARGE = /result.window|Data too large/i;
+/** A number in JSON that a double may not hold. */
+const LONG_NUMBER = /[:,[]\s*-?([\d.]{16}|[\d.]+e[+-]?\d{3})/i;
 const KEEP_ALIVE = '10m';
 const [LOOKUPS_MAX, LOOKUP_PAUSE_MS] = [50, 100];
 
@@ -18,7 +21,8 @@ export interface Reference {
 
 export interface Document extends Reference {
   readonly _index: string;
-  readonly _seq_no: number;
+  /** Missing or negative if the index keeps no sequence numbers. */
+  readonly _seq_no?: number;
   readonly _source?: Row;
   /** In the response to a get. */
   readonly found?: boolean;
@@ -46,6 +50,17 @@ export interface Located {
   readonly routing?: string | undefined;
 }
 
+interface Alias {
+  readonly is_write_index?: boolean;
+  readonly index_routing?: string;
+}
+
+interface Hits {
+  readonly hits: { readonly hits: Document[] };
+  readonly _shards?: { readonly failures?: unknown };
+  readonly _scroll_id?: string;
+}
+
 /** @throws NoLoginError */
 export async function connect(login: Login): Promise<Client> {
   const client = new Client(login);
@@ -63,6 +78,8 @@ export class Client {
   readonly #authorization: object;
   /** The names that are not an alias. */
   readonly #plainNames = new Set<string>();
+  /** By the path or the view that they read. */
+  readonly #pagers = new Map<string, Pager>();
   #isOpenSearch = false;
 
   constructor(login: Login) {
@@ -97,34 +114,40 @@ export class Client {
 
   /** One page of the ids in all indices. */
   async someIds(): Promise<string[]> {
-    return (await this.#hits('/_search', { _source: false })).map(({ _id }) => _id);
+    const { hits } = await new Pager().fit((size) => this.#search('/_search', { size, _source: false }));
+    return hits.hits.map(({ _id }) => _id);
   }
 
   /** The documents that writes to these names would replace, in order. */
   locate(wanted: readonly Located[]): Promise<Document[]> {
-    return inPages(wanted, async (page) => {
-      const targets = new Map<string, string>();
+    return this.#pagerOf('/_mget').map(wanted, async (page) => {
+      const targets = new Map<string, Omit<Located, '_id'>>();
       for (const name of new Set(page.map(({ _index }) => _index))) targets.set(name, await this.#writeIndexOf(name));
-      const body = { docs: page.map(({ _index, _id, routing }) => ({ _index: targets.get(_index), _id, routing })) };
+      const body = { docs: page.map(({ _index, _id, routing }) => ({ _id, routing, ...targets.get(_index) })) };
       for (let attempt = 1; ; attempt++) {
         const { docs } = (await this.#send<{ docs: Document[] }>('POST', '/_mget', body))!;
         const error = docs.find((each) => each.error && each.error.type !== 'index_not_found_exception')?.error;
         if (error === undefined) return docs;
         // The shards of a new index take a moment to start.
-        if (attempt === LOOKUPS_MAX || !/shard/.test(error.type ?? '')) throw new Error(error.reason);
+        if (attempt === LOOKUPS_MAX || !/shard/.test(error.type ?? '')) throw errorWith(error.reason);
         await sleep(LOOKUP_PAUSE_MS);
       }
     });
   }
 
-  /** A get fails for an alias with several indices. */
-  async #writeIndexOf(name: string): Promise<string> {
-    type Aliases = Record<string, { aliases: Record<string, { is_write_index?: boolean }> }>;
-    if (this.#plainNames.has(name)) return name;
+  /** By index. Empty if the name is not an alias, or if the user may not see aliases. */
+  async alias(name: string): Promise<Map<string, Alias | undefined>> {
+    type Aliases = Record<string, { aliases: Record<string, Alias> }>;
     const found = await this.#send<Aliases>('GET', `/_alias/${encodeURIComponent(name)}`).catch(() => undefined);
-    if (found === undefined) this.#plainNames.add(name);
-    const indices = Object.entries(found ?? {});
-    return (indices.length > 1 && indices.find(([, { aliases }]) => aliases[name]?.is_write_index)?.[0]) || name;
+    return new Map(Object.entries(found ?? {}).map(([index, { aliases }]) => [index, aliases[name]]));
+  }
+
+  /** A get fails for an alias with several indices. */
+  async #writeIndexOf(name: string): Promise<Omit<Located, '_id'>> {
+    const indices = this.#plainNames.has(name) ? [] : [...(await this.alias(name))];
+    if (indices.length === 0) this.#plainNames.add(name);
+    const [_index = name, alias] = indices.find(([, each]) => indices.length > 1 && each?.is_write_index) ?? [];
+    return { _index, ...(alias?.index_routing !== undefined && { routing: alias.index_routing }) };
   }
 
   /** Infinite if it is turned off, or given in minutes or more. */
@@ -134,25 +157,55 @@ export class Client {
     return /\dm?s$/.test(text) ? Number.parseInt(text, 10) * (text.endsWith('ms') ? 1 : 1000) : Infinity;
   }
 
-  /** The searchable documents of a shard that were written after a sequence number, without their sources. */
-  async search(index: string, shard: string, after: number): Promise<Document[]> {
-    const path = `/${encodeURIComponent(index)}/_search?preference=_shards:${shard}&allow_partial_search_results=false`;
+  /**
+   * The searchable documents of a shard that were written after a sequence number, without their sources.
+   * Undefined if the index keeps no sequence numbers, as a time series does since Elasticsearch 9.4.
+   */
+  async search(index: string, shard: string, after: number): Promise<Document[] | undefined> {
+    const path = searchPathOf(index, shard);
     const all: Document[] = [];
-    for (;;) {
+    const readNext = async (size: number): Promise<boolean> => {
       const query = { range: { _seq_no: { gt: all.at(-1)?._seq_no ?? after } } };
-      const page = await this.#hits(path, { query, sort: ['_seq_no'], _source: false });
-      all.push(...page);
-      if (page.length < PAGE_SIZE) return all;
+      const fields = { _source: false, seq_no_primary_term: true, track_total_hits: false };
+      const { hits } = await this.#search(path, { query, size, sort: ['_seq_no'], ...fields });
+      all.push(...hits.hits);
+      return hits.hits.length === size;
+    };
+    try {
+      for (let isFull = true; isFull; ) isFull = await this.#pagerOf(path).fit(readNext);
+      return all;
+    } catch (error) {
+      if (/seq_no|sequence.numbers/i.test((error as Error).message)) return undefined;
+      throw error;
     }
   }
 
-  /** A get shows a write at once, unlike a search. */
+  /** All searchable documents of a shard, with their versions and without their sources. */
+  async list(index: string, shard: string): Promise<Document[]> {
+    const path = `${searchPathOf(index, shard)}&scroll=${KEEP_ALIVE}`;
+    const all: Document[] = [];
+    let page = await this.#pagerOf(path).fit((size) =>
+      this.#search(path, { size, sort: ['_doc'], _source: false, version: true }),
+    );
+    try {
+      while (page.hits.hits.length > 0) {
+        all.push(...page.hits.hits);
+        page = await this.#search('/_search/scroll', { scroll: KEEP_ALIVE, scroll_id: page._scroll_id });
+      }
+      return all;
+    } finally {
+      await this.#send('DELETE', '/_search/scroll', { scroll_id: page._scroll_id }).catch(() => {});
+    }
+  }
+
+  /** A get shows a write at once, unlike a search. A document has an `error` if it lacks a required routing. */
   get(index: string, references: readonly Reference[]): Promise<Document[]> {
-    return inPages(references, async (page) => {
+    const path = `/${encodeURIComponent(index)}/_mget`;
+    return this.#pagerOf(path).map(references, async (page) => {
       const body = { docs: page.map(({ _id, _routing }) => ({ _id, routing: _routing })) };
-      const { docs = [] } =
-        (await this.#send<{ docs: Document[] }>('POST', `/${encodeURIComponent(index)}/_mget`, body)) ?? {};
-      for (const { error } of docs) if (error !== undefined) throw new Error(error.reason);
+      const { docs = [] } = (await this.#send<{ docs: Document[] }>('POST', path, body)) ?? {};
+      for (const { error } of docs)
+        if (error && error.type !== 'routing_missing_exception') throw errorWith(error.reason);
       // The document that is found may have been stored with another routing.
       return docs.flatMap((each, at) =>
         each._routing === page[at]!._routing
@@ -172,9 +225,15 @@ export class Client {
   /** Also extends the life of the view. */
   getInView(id: string, references: readonly Reference[]): Promise<Document[]> {
     const pit = { id, keep_alive: KEEP_ALIVE };
-    return inPages(references, (page) =>
-      this.#hits('/_search', { pit, query: { ids: { values: page.map(({ _id }) => _id) } } }),
-    );
+    const pager = this.#pagerOf(id);
+    return pager.map(references, async (page) => {
+      const query = { ids: { values: page.map(({ _id }) => _id) } };
+      // With several routings, an id has several documents.
+      return pager.fit(async (size) => {
+        if (size < page.length) throw new TooLargeError('max_result_window is too low');
+        return (await this.#search('/_search', { pit, query, size })).hits.hits;
+      });
+    });
   }
 
   async closeView(id: string): Promise<void> {
@@ -189,11 +248,17 @@ export class Client {
     return this.#isOpenSearch ? '_search/point_in_time' : '_pit';
   }
 
-  async #hits(path: string, search: object): Promise<Document[]> {
-    const body = { ...search, size: PAGE_SIZE, seq_no_primary_term: true, track_total_hits: false };
-    const found = await this.#send<{ hits: { hits: Document[] } }>('POST', path, body);
+  #pagerOf(key: string): Pager {
+    if (!this.#pagers.has(key)) this.#pagers.set(key, new Pager());
+    return this.#pagers.get(key)!;
+  }
+
+  async #search(path: string, body: object): Promise<Hits> {
+    const found = await this.#send<Hits>('POST', path, body);
     if (found === undefined) throw new Error('it was removed during a search');
-    return found.hits.hits;
+    // A search of several indices succeeds without those that reject its size.
+    if (TOO_LARGE.test(JSON.stringify(found._shards?.failures ?? []))) throw new TooLargeError('a shard has failed');
+    return found;
   }
 
   async #request(method: string, path: string, json?: object): Promise<HttpResponse> {
@@ -208,16 +273,25 @@ export class Client {
     const { status, body } = await this.#request(method, path, json);
     const text = String(body);
     if (status === 404) return undefined;
-    if (status < 300) return parse(text, null, (number) => (isSafeNumber(number) ? Number(number) : number)) as T;
-    const reason = attempt(() => JSON.parse(text).error.reason) ?? text.slice(0, 200);
-    throw new Error(
+    if (status < 300) return parsed(text) as T;
+    const error = attempt(() => JSON.parse(text).error);
+    const reason = error?.root_cause?.[0]?.reason ?? error?.reason ?? text.slice(0, 200);
+    throw errorWith(
       status === 403 ? `not authorized for "read" or "monitor" (${reason})` : `HTTP ${status} (${reason})`,
     );
   }
 }
 
-async function inPages<T>(items: readonly T[], read: (page: readonly T[]) => Promise<Document[]>): Promise<Document[]> {
-  const all: Document[] = [];
-  for (let at = 0; at < items.length; at += PAGE_SIZE) all.push(...(await read(items.slice(at, at + PAGE_SIZE))));
-  return all;
+function searchPathOf(index: string, shard: string): string {
+  return `/${encodeURIComponent(index)}/_search?preference=_shards:${shard}&allow_partial_search_results=false`;
+}
+
+function errorWith(message: string): Error {
+  return TOO_LARGE.test(message) ? new TooLargeError(message) : new Error(message);
+}
+
+/** The lossless parser needs far more time and memory for long strings. */
+function parsed(text: string): unknown {
+  if (!LONG_NUMBER.test(text)) return JSON.parse(text);
+  return parse(text, null, (number) => (isSafeNumber(number) ? Number(number) : number));
 }

@@ -5,6 +5,7 @@
  * searches for its own writes. So the responses to the service and a search only say which documents to get.
  *
  * Of a large index, only the newest writes are listed. A point in time has the original of an older document.
+ * An index without sequence numbers is listed whole, or not at all if it is large.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Entry, entryOf, type Lens, type Schema } from '../collection.ts';
@@ -37,12 +38,15 @@ export class FollowedIndex {
   readonly #client: Client;
   readonly #shards = new Map<string, Shard>();
   /** A deleted document has no entry. */
-  readonly #documents = new Map<string, Reference & { readonly seqNo: number; readonly entry?: Entry }>();
+  readonly #documents = new Map<string, Reference & { readonly revision: number; readonly entry?: Entry }>();
   /** Kept until a read succeeds. */
   readonly #outdated = new Map<string, Reference>();
   readonly #isLarge: boolean;
   #view: { readonly id: string; usedAtMs: number } | undefined;
   #isNew = true;
+  #hasSequenceNumbers = true;
+  /** The server adds a routing that mqlab does not see, as in an ingest pipeline. Only a search shows it. */
+  #hidesRouting = false;
 
   constructor(client: Client, name: string, stats: IndexStats) {
     this.#client = client;
@@ -71,7 +75,7 @@ export class FollowedIndex {
       const last = shard.stats;
       const hasDeletes = current.indexing.delete_total !== (last?.indexing.delete_total ?? 0);
       if (hasDeletes) for (const each of this.#documents.values()) if (each.entry) this.noteWrite(each);
-      if (isBlind && current.seq_no.max_seq_no !== last?.seq_no.max_seq_no)
+      if ((isBlind || this.#hidesRouting) && current.seq_no.max_seq_no !== last?.seq_no.max_seq_no)
         await this.#awaitWrites(number, shard, current, hasDeletes || last === undefined);
       else if (current.refresh.external_total !== last?.refresh.external_total) await this.#search(number, shard);
       shard.stats = current;
@@ -79,11 +83,22 @@ export class FollowedIndex {
     // A write with another routing replaces a document if it leads to the same shard.
     const ids = new Set([...this.#outdated.values()].map(({ _id }) => _id));
     if (ids.size > 0) for (const each of this.#documents.values()) if (ids.has(each._id)) this.noteWrite(each);
-    const documents = await this.#client.get(this.name, [...this.#outdated.values()]);
+    const all = await this.#client.get(this.name, [...this.#outdated.values()]);
+    const documents = all.filter(({ error }) => error === undefined);
+    if (documents.length < all.length && !this.#hidesRouting) {
+      this.#hidesRouting = true;
+      for (const shard of this.#shards.values()) shard.stats = undefined;
+      return this.update(stats, lens, isBlind);
+    }
     if (this.#isLarge) await this.#keepOriginals(documents, lens);
     for (const each of documents) {
-      const { _id, _routing, _seq_no: seqNo, found } = each;
-      this.#documents.set(keyOf(each), { _id, _routing, seqNo, ...(found && { entry: entryFor(each, lens) }) });
+      const { _id, _routing, found } = each;
+      this.#documents.set(keyOf(each), {
+        _id,
+        _routing,
+        revision: this.#revisionOf(each),
+        ...(found && { entry: entryFor(each, lens) }),
+      });
     }
     this.#outdated.clear();
     this.#isNew = false;
@@ -94,22 +109,32 @@ export class FollowedIndex {
   }
 
   async #search(number: string, shard: Shard): Promise<void> {
-    for (const hit of await this.#client.search(
-      this.name,
-      number,
-      Math.max(shard.boundary, shard.searched - OVERLAP),
-    )) {
-      if (hit._seq_no > (this.#documents.get(keyOf(hit))?.seqNo ?? -1)) this.noteWrite(hit);
-      shard.searched = Math.max(shard.searched, hit._seq_no);
+    const after = Math.max(shard.boundary, shard.searched - OVERLAP);
+    const newer = this.#hasSequenceNumbers ? await this.#client.search(this.name, number, after) : undefined;
+    this.#hasSequenceNumbers = newer !== undefined;
+    const hits = newer ?? (this.#isLarge ? [] : await this.#client.list(this.name, number));
+    for (const hit of hits) {
+      if (this.#revisionOf(hit) > (this.#documents.get(keyOf(hit))?.revision ?? -1)) this.noteWrite(hit);
+      // The shard still counts its writes, and each document took at least one.
+      shard.searched = Math.max(shard.searched, hit._seq_no ?? hits.length - 1);
     }
   }
 
+  #revisionOf({ _seq_no, _version }: Document): number {
+    return (this.#hasSequenceNumbers ? _seq_no : _version) ?? -1;
+  }
+
   async #awaitWrites(number: string, shard: Shard, { seq_no }: ShardStats, mayEndWithDelete: boolean): Promise<void> {
-    const intervalMs = mayEndWithDelete ? await this.#client.refreshIntervalMs(this.name) : Infinity;
+    const intervalMs =
+      mayEndWithDelete || !this.#hasSequenceNumbers ? await this.#client.refreshIntervalMs(this.name) : Infinity;
     for (const beganMs = performance.now(); performance.now() < beganMs + READ_TIMEOUT_MS; await sleep(POLL_MS)) {
       // No search shows the sequence number of a delete.
       const isRefreshed = performance.now() > beganMs + intervalMs + REFRESH_MS_MAX;
       await this.#search(number, shard);
+      if (this.#isLarge && !this.#hasSequenceNumbers)
+        throw new Error(
+          'it is large and keeps no sequence numbers, so mqlab cannot find the new documents. Give the check an empty index',
+        );
       if (shard.searched >= seq_no.max_seq_no || isRefreshed) return;
     }
     throw new Error(

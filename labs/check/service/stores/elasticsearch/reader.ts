@@ -45,7 +45,10 @@ class Indices implements Store {
         if (text === ALL && INTERNAL_INDEX.test(concrete)) continue;
         const index = this.#followed.get(stats.uuid) ?? new FollowedIndex(this.#client, concrete, stats);
         this.#followed.set(stats.uuid, index);
-        for (const { id, routing } of name.unread.splice(0)) index.noteWrite({ _id: id!, _routing: routing });
+        for (const [alias, writes] of groupBy(name.unread.splice(0), (each) => each.alias)) {
+          const implied = alias && (await this.#client.alias(alias)).get(concrete)?.index_routing;
+          for (const { id, routing = implied } of writes) index.noteWrite({ _id: id!, _routing: routing });
+        }
         found.push({ index, stats, name });
       }
     }

@@ -1,5 +1,9 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { bulkBody, searchRequest, startOpenSearch, whyNoOpenSearch } from '../../../../kit/test/opensearch-server.ts';
 import { followed } from '../test/followed.ts';
 import { guarded } from '../test/guarded.ts';
@@ -74,6 +78,7 @@ test.for([
   'of %i documents, %i are listed, and an update changes a sum by its difference',
   async ([size, listed, replaced]) => {
     const index = `/accounts${size}`;
+    await admin('PUT', index, { settings: { max_result_window: 400 } });
     await admin('POST', `${index}/_bulk?refresh=true`, seed(size!));
     const { url, state } = await followed(server.url);
     await searchRequest(url, 'POST', `${index}/_bulk`, orders(1));
@@ -160,4 +165,63 @@ test('a service may update an existing document, or replace one that it has read
   await searchRequest(url, 'PUT', '/wallets/_create/c3', { balance: 0 });
   expect(guards.refusal).toBeUndefined();
   expect(await finish()).toMatchObject([{ name: 'wallets', unit: 'document', changed: 2, deleted: 1 }]);
+});
+
+test.for([true, false])('a document is read with the routing of its alias (required: %s)', async (required) => {
+  await admin('PUT', `/routed-${required}`, {
+    settings: { number_of_shards: 4, refresh_interval: -1 },
+    mappings: { _routing: { required } },
+    aliases: { [`tenant-${required}`]: { routing: 'acme' } },
+  });
+  const { url, ids } = await followed(server.url);
+  for (const n of [1, 2, 3]) await searchRequest(url, 'PUT', `/tenant-${required}/_doc/order-${n}`, {});
+  expect(await ids()).toEqual({ [`routed-${required}`]: ['order-1', 'order-2', 'order-3'] });
+});
+
+test('a required routing that an ingest pipeline sets is found by a search', async () => {
+  await admin('PUT', '/_ingest/pipeline/route', { processors: [{ set: { field: '_routing', value: 'acme' } }] });
+  await admin('PUT', '/piped', { settings: { default_pipeline: 'route' }, mappings: { _routing: { required: true } } });
+  const { url, ids } = await followed(server.url);
+  for (const n of [1, 2]) {
+    await searchRequest(url, 'POST', '/piped/_bulk', orders(n));
+    expect((await ids()).piped).toHaveLength(n);
+  }
+});
+
+test('the guard looks for a document with the routing of a write alias', async () => {
+  await admin('PUT', '/shared-1', { aliases: { shared: {} } });
+  const aliases = { shared: { is_write_index: true, routing: 'acme' } };
+  await admin('PUT', '/shared-2', { settings: { number_of_shards: 4 }, aliases });
+  await admin('POST', '/shared/_bulk', seed(3));
+  for (const id of ['c0', 'c1', 'c2']) {
+    const { url, guards } = await guarded(server.url);
+    await expect(searchRequest(url, 'PUT', `/shared/_doc/${id}`, {})).rejects.toThrow();
+    expect(guards.refusal).toMatch(/existed before the check/);
+  }
+});
+
+/** Imitates `index.disable_sequence_numbers` of Elasticsearch, which OpenSearch does not have. */
+async function withoutSequenceNumbers(): Promise<string> {
+  const headers = { 'content-type': 'application/json' };
+  const front = createServer(async (request, response) => {
+    const body = (await text(request)) || undefined;
+    const real = body?.includes('seq_no')
+      ? Response.json({ error: { root_cause: [{ reason: 'Cannot query field [_seq_no]' }] } }, { status: 400 })
+      : await fetch(new URL(request.url!, server.url), { method: request.method, headers, body });
+    response.writeHead(real.status, headers).end((await real.text()).replace(/"_seq_no":\d+/g, '"_seq_no":-2'));
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => front.close().closeAllConnections());
+  await once(front, 'listening');
+  return `http://127.0.0.1:${(front.address() as AddressInfo).port}`;
+}
+
+test('an index without sequence numbers is followed, also if a response hides the ids', async () => {
+  await admin('PUT', '/series', { settings: { max_result_window: 2 } });
+  const { url, ids } = await followed(await withoutSequenceNumbers());
+  for (const id of ['order-1', 'order-2']) {
+    await searchRequest(url, 'PUT', '/series/_doc/a', { id });
+    expect(await ids()).toEqual({ series: [id] });
+  }
+  await searchRequest(url, 'POST', '/series/_bulk?filter_path=errors', orders(3, 4));
+  expect(await ids()).toEqual({ series: ['order-2', 'order-3', 'order-4'] });
 });
