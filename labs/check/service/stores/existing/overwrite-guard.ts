@@ -113,10 +113,15 @@ export class OverwriteGuard<Named extends Intent> implements Guard {
       }
     } catch (error) {
       const { message } = error as Error;
-      const risky = unknown.find(({ kind, name }) => kind === 'replace' && !this.#context.hasNewOffset(name));
+      const doubtful = unknown.filter(({ name }) => !this.#context.hasNewOffset(name));
+      const risky = doubtful.find(({ kind }) => kind === 'replace');
       if (risky !== undefined)
         return `Cannot tell whether ${risky.name} exists in ${this.#store}, so mqlab did not let the service write it: ${message}. Add --reader ${this.#store}=URL with a login that may read it.`;
-      this.#context.onGap(`mqlab could not look up some ${unit}s: ${message}`);
+      if (doubtful.length > 0) this.#context.onGap(`mqlab could not look up some ${unit}s: ${message}`);
+      // A later lookup would find what the service writes now.
+      else
+        for (const intent of unknown)
+          if (!this.#known.has(intent.name)) this.#known.set(intent.name, { intent, original: undefined });
     }
     const refused = writes.find((each) => this.#known.has(each.name) && !this.#allows(each));
     return (

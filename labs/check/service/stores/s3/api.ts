@@ -10,7 +10,7 @@ import { patternOf, textOf } from './objects.ts';
 import { textsIn } from './xml.ts';
 
 /** The `key` of an access, as JSON. The second element makes each write a new key. */
-export type Written = [path: string, write: string];
+export type Written = [path: string, write: string, kind: Access['kind']];
 
 interface Action {
   readonly role: Role;
@@ -106,5 +106,5 @@ function nameOf({ method, query, headers }: HttpRequest, hasKey: boolean): keyof
 }
 
 function accessOf(kind: Access['kind'], path: string): Access {
-  return { kind, name: patternOf(path), key: JSON.stringify([path, randomUUID()] satisfies Written) };
+  return { kind, name: patternOf(path), key: JSON.stringify([path, randomUUID(), kind] satisfies Written) };
 }

@@ -1,4 +1,5 @@
 /** The requests of the reader. They are in path style, and signed if there is an access key. */
+import { randomUUID } from 'node:crypto';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import aws4 from 'aws4';
 import type { HttpResponse } from '../../protocols/http-api.ts';
@@ -15,6 +16,9 @@ interface Listed {
   readonly bytes: number;
   readonly modifiedAtMs: number;
 }
+
+/** The login lacks a permission. Without `s3:ListBucket`, that is also the response for a missing object. */
+export class DeniedError extends Error {}
 
 /** @throws NoLoginError */
 export async function connect(login: Login): Promise<Client> {
@@ -52,9 +56,18 @@ export class Client {
     const response = await this.#send(path, {}, 'HEAD');
     const { status, headers } = response;
     if (status === 404) return undefined;
+    if (status === 403)
+      throw new DeniedError(
+        'not authorized for s3:GetObject, or for s3:ListBucket, without which a missing object also gives HTTP 403',
+      );
     if (status !== 200) throw errorOf(response);
     const modifiedAtMs = Date.parse(headers.get('last-modified') ?? '');
     return { etag: headers.get('etag') || String(modifiedAtMs), modifiedAtMs };
+  }
+
+  /** Whether a missing object beside this one gives the status 403. */
+  async hidesMissing(path: string): Promise<boolean> {
+    return (await this.#send(`${path}.${randomUUID()}`, {}, 'HEAD')).status === 403;
   }
 
   async buckets(): Promise<string[]> {
@@ -109,5 +122,7 @@ function errorOf({ status, body }: HttpResponse): Error {
   const [region] = textsIn(body, 'Region');
   if (region !== undefined && status === 400) return new Error(`the server is in ${region}. Set AWS_REGION to that`);
   if (WRONG_LOGIN.test(code)) return new Error(`access denied for this access key and secret key (${code})`);
-  return new Error(status === 403 ? `not authorized for s3:GetObject or s3:ListBucket (${code})` : code);
+  return status === 403
+    ? new DeniedError(`not authorized for s3:GetObject or s3:ListBucket (${code})`)
+    : new Error(code);
 }

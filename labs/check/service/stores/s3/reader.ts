@@ -5,7 +5,7 @@
 import { assemble, type Collection, type Entry, type Lens } from '../collection.ts';
 import { type Login, type Scope, type Store, TableError } from '../store.ts';
 import type { Written } from './api.ts';
-import { type Client, connect } from './client.ts';
+import { type Client, connect, DeniedError } from './client.ts';
 import { entriesOf, hasIds, patternOf, RECORDS, STATE } from './objects.ts';
 
 const OTHER_FORMAT = 'mqlab reads only objects of text or JSON, plain or with gzip. List their ids with --effects';
@@ -19,7 +19,8 @@ interface Group {
   readonly objects: Map<string, readonly Entry[] | undefined>;
   /** Its names in requests. */
   readonly aliases: Set<string>;
-  older: 'unread' | 'read' | 'too many';
+  /** They are `unlisted` if there are too many, or if the login may not list them. */
+  older: 'unread' | 'read' | 'unlisted';
   coverage: number;
   /** A key has the value of a field of the input, such as a customer. */
   namesEntities?: boolean;
@@ -36,6 +37,8 @@ class Buckets implements Store {
   readonly #noted = new Set<string>();
   /** The paths to read. Each is kept until that succeeds. */
   readonly #outdated = new Set<string>();
+  /** The paths whose latest write was a delete. */
+  readonly #deleted = new Set<string>();
   /** By path, as of the last listing. */
   #etags = new Map<string, string>();
 
@@ -46,15 +49,23 @@ class Buckets implements Store {
 
   async read({ targets, isBlind, lens }: Scope): Promise<Collection[]> {
     for (const key of targets.flatMap(({ keys }) => [...keys])) {
-      if (!this.#noted.has(key)) this.#outdated.add((JSON.parse(key) as Written)[0]);
+      if (this.#noted.has(key)) continue;
       this.#noted.add(key);
+      const [path, , kind]: Written = JSON.parse(key);
+      this.#outdated.add(path);
+      if (kind === 'delete') this.#deleted.add(path);
+      else this.#deleted.delete(path);
     }
     if (isBlind) await this.#listChanges();
     await this.#readOutdated(lens);
     for (const [name, group] of this.#groups) {
       const isReadBack = targets.some((each) => group.aliases.has(each.name) && each.kinds.has('read'));
       const lacksIds = (): boolean => [...group.objects.values()].some((each) => each?.length && !each.some(hasIds));
-      if (group.older === 'unread' && (isReadBack || (isBlind && lacksIds()))) await this.#listOlder(name, group, lens);
+      if (group.older !== 'unread' || !(isReadBack || (isBlind && lacksIds()))) continue;
+      await this.#listOlder(name, group, lens).catch((error) => {
+        if (!(error instanceof DeniedError)) throw error;
+        group.older = 'unlisted';
+      });
     }
     await this.#readOutdated(lens);
     return [...this.#groups].map(([name, group]) => this.#collectionOf(name, group));
@@ -75,9 +86,14 @@ class Buckets implements Store {
 
   async #readOutdated(lens: Lens): Promise<void> {
     const read = async (path: string): Promise<void> => {
-      const body = await this.#client.get(path).catch((error) => Promise.reject(new TableError(path, error)));
       const group = this.#groupOf(path, lens);
-      if (group.older === 'too many' && !group.objects.has(path) && lens.find(path).length === 0) group.coverage++;
+      const body = await this.#client.get(path).catch(async (error) => {
+        // An object that is only unreadable must not count as lost. Its neighbors show that the login may read it.
+        const mayBeMissing = error instanceof DeniedError && (this.#deleted.has(path) || group.objects.size > 0);
+        if (mayBeMissing && (await this.#client.hidesMissing(path))) return undefined;
+        throw new TableError(path, error);
+      });
+      if (group.older === 'unlisted' && !group.objects.has(path) && lens.find(path).length === 0) group.coverage++;
       if (body === undefined) group.objects.delete(path);
       else group.objects.set(path, entriesOf(path, body, lens));
       this.#outdated.delete(path);
@@ -122,7 +138,7 @@ class Buckets implements Store {
           paths.push(path);
           total += bytes;
         }
-        if (++count > OLDER_MAX || total > OLDER_BYTES_MAX) return void (group.older = 'too many');
+        if (++count > OLDER_MAX || total > OLDER_BYTES_MAX) return void (group.older = 'unlisted');
       }
     }
     const older = paths.filter((path) => !group.objects.has(path));
