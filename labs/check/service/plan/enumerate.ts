@@ -33,7 +33,8 @@ export interface Enumeration {
 
 export function enumerate(search: Search): Enumeration {
   const { services, faults: chosen } = search.rig.settings;
-  const byService = services.map(({ name }) => ({ service: name, points: pointsOf(search, name) }));
+  const active = activeServicesOf(search);
+  const byService = active.map((name) => ({ service: name, points: pointsOf(search, name) }));
   const added = [...ADDED_FAULTS].filter(([kind]) => chosen.named.includes(kind));
   const own = kindsOn(search.rig.settings.brokerDefinition).map((kind) => [kind, FAULTS[kind]] as const);
   const all: (Listed & { rank: number })[] = byService.flatMap(({ service, points }) =>
@@ -81,6 +82,9 @@ export function enumerate(search: Search): Enumeration {
   return {
     unlisted: new Map(unlisted.map((kind) => [kind, leftOut.get(kind) ?? pluginOf(kind).whyNoPoint ?? NO_POINT])),
     gaps: [
+      ...services.flatMap(({ name }) =>
+        active.includes(name) ? [] : `${name} got no message in the run without faults, so it was not checked.`,
+      ),
       ...(failsRequests && search.rig.settings.sqlite.length > 0 ? [NO_FILE_ERRORS] : []),
       ...judgedByRequests(search),
       ...tlsGaps(search),
@@ -107,7 +111,7 @@ export function* soakFaults(search: Search, untilMs: number): Generator<Fault> {
   for (let isFirst = true; ; ) {
     for (const stretch of SOAK_STRETCHES) {
       const seed = DEFAULT_SEED + 1 + rig.machine.random.integer(SEED_MAX - DEFAULT_SEED - 1);
-      const plans = rig.settings.services.flatMap(({ name }) =>
+      const plans = activeServicesOf(search).flatMap((name) =>
         randomFaults(pointsOf(search, name), name, seed, stretch),
       );
       if (plans.length === 0 || (rig.now() > untilMs && !isFirst)) return;
@@ -118,10 +122,22 @@ export function* soakFaults(search: Search, untilMs: number): Generator<Fault> {
   }
 }
 
+/** The services that take part in the work for a message. A fault in another one would show nothing. */
+function activeServicesOf({ rig, feed, profile }: Search): string[] {
+  const all = rig.settings.services.map(({ name }) => name);
+  const active = all.filter(
+    (name, at) =>
+      (at === 0 && !feed.source.isLog) ||
+      rig.conversation.traits.recipients.has(name) ||
+      [...profile.points, ...profile.written].some(({ service }) => service === name),
+  );
+  return active.length > 0 ? active : all;
+}
+
 function pointsOf(search: Search, service: string): Points {
   const { rig, feed, profile } = search;
   const { traits } = rig.conversation;
-  const isFirst = service === rig.settings.services[0]!.name;
+  const isFirst = service === activeServicesOf(search)[0];
   const own = profile.points.filter((each) => each.service === service);
   const isConsumer = traits.consumers.has(service);
   const { acknowledgements } = rig.broker;

@@ -109,6 +109,8 @@ export interface Traits {
   /** The services that have joined a group, and those that have fetched. */
   readonly members: Set<string>;
   readonly consumers: Set<string>;
+  /** The services to which the broker has delivered anything, with or without an id. */
+  readonly recipients: Set<string>;
   /** Of its last Produce request. */
   producer: { readonly acks: number; readonly isIdempotent: boolean; readonly isTransactional: boolean } | null;
   /** It asked for the end of the topic in order to start there. */
@@ -166,6 +168,7 @@ export class Conversation {
     apis: new Set(),
     members: new Set(),
     consumers: new Set(),
+    recipients: new Set(),
     batchingServices: new Set(),
     readableDependencies: new Set(),
     positionalDependencies: new Set(),

@@ -339,6 +339,7 @@ export class KafkaTap implements Translator {
       .flatMap((batch) => [...recordsOf(batch)])
       .filter(({ offset }) => offset >= from)
       .flatMap((record) => {
+        conversation.traits.recipients.add(this.#instance.service);
         const messages = conversation.messages.in(recordText(record, conversation.decode));
         // mqlab knows its own records, whatever their encoding.
         const known = messages.length > 0 ? messages : (log[record.offset] ?? []);

@@ -90,6 +90,7 @@ export class Consumer {
     const forward = (): void => channel.toClient(withMethod(command, { ...method, exchange }));
     if (subscription === undefined) return forward();
     const { queue, noAck } = subscription;
+    if (!host.isControl(queue)) conversation.traits.recipients.add(instance.service);
     const envelope = host.envelopeOf(method, command.content!);
     // RabbitMQ requeues it with the others.
     if (!(channel.isOpen && instance.isAlive) && !noAck) return forward();
