@@ -9,6 +9,7 @@ import { names } from './expectations.ts';
 import type { Total } from './totals.ts';
 
 export const IGNORED = 'left out by --ignore';
+const TASK_STATE = 'the framework records the state of its tasks there';
 const NAMES_SHOWN_MAX = 12;
 
 /** An effect that is read with the others, so that the history has it. */
@@ -35,10 +36,13 @@ export class Accounts {
   /** The effects of single messages that batches have less often. */
   readonly perBatch = new Set<string>();
   readonly #ignore: readonly string[];
+  readonly #taskState: readonly string[];
   readonly #rows = new Map<string, Masked>();
 
-  constructor(ignore: readonly string[]) {
+  /** @param taskState The patterns of `ignore` that are a framework's, and not the user's. */
+  constructor(ignore: readonly string[], taskState: readonly string[] = []) {
     this.#ignore = ignore;
+    this.#taskState = taskState;
   }
 
   /** Those that are unaccounted for come first. */
@@ -69,15 +73,21 @@ export class Accounts {
   /** Sets some rows aside, whatever their reason was. */
   excuse(isExcused: (name: string) => boolean, reason: string): void {
     for (const { name, reason: former } of this.#rows.values())
-      if (former !== IGNORED && isExcused(name)) this.#rows.set(name, { name, reason, isUnaccounted: false });
+      if (former !== IGNORED && former !== TASK_STATE && isExcused(name))
+        this.#rows.set(name, { name, reason, isUnaccounted: false });
   }
 
   /** The first reason for a name stays, unless a later one makes it unaccounted for. */
   add(rows: readonly Masked[]): void {
     for (const row of rows) {
       const { name, isUnaccounted } = row;
-      if (this.#ignore.some((pattern) => names(pattern, name)))
-        this.#rows.set(name, { name, reason: IGNORED, isUnaccounted: false });
+      const pattern = this.#ignore.find((each) => names(each, name));
+      if (pattern !== undefined)
+        this.#rows.set(name, {
+          name,
+          reason: this.#taskState.includes(pattern) ? TASK_STATE : IGNORED,
+          isUnaccounted: false,
+        });
       else if (row.reason === ONLY_UNDER_FAULTS && this.deadLetters.has(name))
         this.#rows.set(name, { name, reason: 'it holds dead letters', isUnaccounted: false });
       else if (isUnaccounted && this.perBatch.has(name))

@@ -130,7 +130,7 @@ export class Rig implements Surroundings {
       this.conversation.background.withMessages.add(topic);
       this.deadLetters.onProduce(instance, topic, message);
     };
-    this.accounts = new Accounts(settings.ignore);
+    this.accounts = new Accounts(settings.ignore, settings.taskState);
     this.httpRoutes = new HttpRoutes(messages);
     this.processes = machine.openProcesses(settings.cwd);
     this.conversation.masker = maskerOf(optionsIn(settings), machine.env, settings.configured);

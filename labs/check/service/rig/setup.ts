@@ -93,6 +93,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly stubNames: Readonly<Record<string, string>>;
   readonly sqlite: readonly string[];
   readonly ignore: readonly string[];
+  /** The patterns that the framework has added to `ignore`. */
+  readonly taskState: readonly string[];
   readonly deadLetterTopics: readonly string[];
   /** `combined` are the kinds that random plans and the rules may use. `concerns` is what those stand for. */
   readonly faults: Readonly<Record<'named' | 'selected' | 'combined', readonly string[]> & { concerns: Concern[] }>;

@@ -39,7 +39,9 @@ export function whyNoOutput(topic: string, rig: Rig): string | undefined {
   const noun = titleOf(topic).split(' ')[0];
   if (rig.deadLetters.has(topic)) return `a dead-letter ${noun}`;
   if (!background.withMessages.has(topic) && [...traits.fetchedTopics].some((each) => familyOf(each) === topic))
-    return 'control traffic without ids, which the service reads itself';
+    return 'the service reads it back, and its messages have no id of the check';
+  if (consumption.pipeline.has(topic) && !consumption.inputs.has(topic))
+    return 'the service reads it back for its next step';
   if (consumption.inputs.has(topic) || traits.fetchedTopics.has(topic))
     return `the service reads it back, as it would a retry ${noun}`;
   if (rig.settings.expectations.has(titleOf(topic))) return 'only some messages reach it, and it excuses no loss';

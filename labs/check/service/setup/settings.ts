@@ -84,6 +84,7 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
   const stubNames = stubNamesOf(services, options.effectsHttp);
   const effectOf = (name: string): string => fixedName(name, stubNames);
   const expectations = expectationsOf(options.expect ?? [], effectOf);
+  const taskState = stateOf(options.framework, steps, [...expectations.keys()]);
   return {
     ...options,
     ...depthOf(options),
@@ -95,7 +96,8 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
     isAutomatic: sqlite.length > 0 || !(hasEffects(options) || isOutputGiven),
     expect: expectations.get('*') ?? 'exactly-once',
     keys: givenOrDefault(options, 'keys'),
-    ignore: [...listOf(options.ignore).map(effectOf), ...stateOf(options.framework, steps, [...expectations.keys()])],
+    ignore: [...listOf(options.ignore).map(effectOf), ...taskState],
+    taskState,
     dependencies: Object.entries(options.dependencies ?? {}).map(([name, text]) => parseDependency(name, text)),
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
     faults: selectionOf(options.faults ?? [], brokerDefinition),

@@ -158,6 +158,16 @@ test('the pattern of a Redis key leaves out ids, numbers and the names of entiti
   ]);
 });
 
+test("a framework's records of its tasks are not attributed to --ignore", () => {
+  const accounts = new Accounts(['audit', 'task_*'], ['task_*']);
+  accounts.add(['audit', 'task_meta'].map((name) => ({ name, reason: 'it varies', isUnaccounted: true })));
+  expect([accounts.gap, ...accounts.rows.map(({ reason }) => reason.includes('--ignore'))]).toEqual([
+    null,
+    true,
+    false,
+  ]);
+});
+
 test('an unaccounted write gives the --ignore flag that accepts it', () => {
   const row = { name: "o'brien.n (sum)", reason: 'it varies', isUnaccounted: true };
   const [strict, lenient] = [new Accounts([]), new Accounts([row.name])];
