@@ -9,6 +9,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
 import { readManifest } from '@mqlab/bench/release.ts';
 import { type OutputOptions, type RolldownOptions, rolldown } from 'rolldown';
+import { phrasesInSources, SHIPPED_PHRASES } from '../check/service/secrets/phrasebook.ts';
 import { bundlePage } from '../console/bundle-page.ts';
 import { SHIPPED_SCRIPT } from '../console/page-files.ts';
 import { labNames } from '../kit/registry.ts';
@@ -113,6 +114,10 @@ for (const path of DATA) {
 }
 writeFileSync(join(folder(join(made, dirname(SHIPPED))), basename(SHIPPED)), await bundleEngine(modules));
 writeFileSync(join(folder(join(made, dirname(SHIPPED_SCRIPT))), basename(SHIPPED_SCRIPT)), await bundlePage(modules));
+writeFileSync(
+  join(folder(join(made, dirname(SHIPPED_PHRASES))), basename(SHIPPED_PHRASES)),
+  phrasesInSources().join('\n'),
+);
 writeFileSync(join(made, 'LICENCES.txt'), licencesOf(modules));
 writeTypes(FACE, TOP, made);
 

@@ -18,7 +18,7 @@ const PARAMETER = String.raw`[\w-]{1,40}=(?:\\?"[^"\\\n]{0,2048}\\?"|[^\s,"'\\=\
 /** The first group of each pattern stays. Repetitions are bounded, because a service can log lines of any length. */
 export const PATTERNS: readonly RegExp[] = [
   // scheme://user:password@host
-  /(:\/\/[^\s:/@;]{0,128}:)(?!\d{1,5}(?:[/;?,]|\s))\S{1,256}(?=@[\w[.-])/g,
+  /(:\/\/[^\s:/@;]{0,128}:)(?!\d{1,5}(?:[/;?,]|\s)|PASSWORD@HOST\b)\S{1,256}(?=@[\w[.-])/g,
   // user:password@tcp(host)
   /((?:^|[\s="'])[\w.-]{1,64}:)(?!\/\/)\S{1,256}(?=@(?:tcp[46]?|unix)?\()/g,
   /(jdbc:oracle:\w+:[^\s/@]{1,128}\/)\S{1,256}(?=@)/gi,

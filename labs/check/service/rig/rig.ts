@@ -341,7 +341,8 @@ export class Rig implements Surroundings {
   }
 
   get masks(): Masks {
-    return { text: this.conversation.mask, name: (name) => this.conversation.masker.name(name) };
+    const { masker, vocabulary } = this.conversation;
+    return { text: (text) => masker.prose(text, vocabulary), name: (name) => masker.name(name) };
   }
 
   /** The entries of `accept`. One may name an effect as the report shows it, with a secret masked. */

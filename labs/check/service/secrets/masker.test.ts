@@ -88,3 +88,17 @@ test('the name of an effect changes only if it has a random secret, and differen
     effects: ['payments.amount', 'orders-total', 'POST /in/***', 'POST /in/***~2'],
   });
 });
+
+test.for([
+  ['consumer', 'new-group: It needs a consumer group whose handler calls a dependency.'],
+  ['group', 'new-group: It needs a consumer group whose handler calls a dependency.'],
+  ['consumer group', 'It needs a consumer group whose handler calls a dependency.'],
+  ['queue', 'app consumes the queues a, b. Choose the one to publish to with --queue.'],
+  ['service', 'The service tried to replace or delete a/1 in DB'],
+  ['login', 'To read it, mqlab needs a login: --reader DB=http://USER:PASSWORD@HOST:PORT.'],
+] as const)("the password %j stays in mqlab's own words, and is masked in what they quote", ([password, sentence]) => {
+  const masker = maskerWith({ DB_PASSWORD: password });
+  const quote = (secret: string): string => `${sentence} "${secret}" was rejected: using ${secret} for app:${secret}`;
+  expect(masker.prose(quote(password))).toBe(quote('***'));
+  expect(masker.text(sentence)).toContain('***');
+});

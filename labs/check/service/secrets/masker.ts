@@ -20,6 +20,7 @@ import { FRAGMENT_CHARACTERS, Fragments, type Match, WEIGHT } from './fragments.
 import { isLocalPath } from './harmless.ts';
 import { opaqueInValue } from './opaque.ts';
 import type { TextPlace } from './option-texts.ts';
+import { isOwnWording } from './phrasebook.ts';
 import { isToken, spansOf, WORD_LETTERS_MAX, wordsIn } from './words.ts';
 
 /** One value of the configuration. */
@@ -99,11 +100,20 @@ export class Masker {
 
   /** For a log line, a request or an error. It also hides what stands as a password, even if no source has it. */
   text(text: string, vocabulary = NO_VOCABULARY): string {
+    return maskSecrets(this.#hide(text, vocabulary));
+  }
+
+  /** For a sentence of mqlab that may quote such a text. Its own words stay, even if one is also a password. */
+  prose(text: string, vocabulary = NO_VOCABULARY): string {
     return maskSecrets(this.known(text, vocabulary));
   }
 
   /** For mqlab's own errors, in which `DB_PASSWORD: expected …` is not a password. */
   known(text: string, vocabulary = NO_VOCABULARY): string {
+    return this.#hide(text, vocabulary, ({ start, end }) => isOwnWording(text, [start, end]));
+  }
+
+  #hide(text: string, vocabulary: Vocabulary, isOwn = (_: Match) => false): string {
     const words = this.#wordPattern && text.search(this.#wordPattern) >= 0 ? spansOf(text, this.#wordPattern) : [];
     const matches = [
       ...this.#fragments.find(text).filter((each) => each.weight > WEIGHT.word || this.#hasStart(text, each)),
@@ -112,7 +122,7 @@ export class Masker {
     if (matches.length === 0) return text;
     const [ids, names] = [vocabulary.idsIn(text), [...vocabulary.names()]];
     const isSpared = (match: Match): boolean =>
-      isWithin(ids, text, match) || (match.weight < WEIGHT.random && isWithin(names, text, match));
+      isWithin(ids, text, match) || (match.weight < WEIGHT.random && (isWithin(names, text, match) || isOwn(match)));
     return replaced(
       text,
       matches.filter((match) => !isSpared(match)),
