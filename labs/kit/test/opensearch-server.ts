@@ -10,8 +10,8 @@ import { isOnPath, pathOf, startServerProcess } from './server-process.ts';
 /** OpenSearch does not run as root. */
 const NOBODY = 65_534;
 const JVM_OPTIONS = ['-Xms256m', '-Xmx1g', ...QUICK_JVM, '-Xlog:disable'];
-/** HTTP, scripted updates and `_delete_by_query`. Each further module adds to the start. */
-const MODULES = ['transport-netty4', 'lang-painless', 'reindex'];
+/** HTTP, scripted updates, ingest pipelines and `_delete_by_query`. Each further module adds to the start. */
+const MODULES = ['transport-netty4', 'lang-painless', 'reindex', 'ingest-common'];
 
 /** The reason why no server can be started, or null. */
 export function whyNoOpenSearch(): string | null {
