@@ -1,10 +1,10 @@
 import type { Cause, RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
-import { CLOSED, failing } from './conditions/calls.ts';
+import { CLOSED, failing, transientFailureOf } from './conditions/calls.ts';
 import { NO_CALLS } from './obstacles.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { followRecovery, isFirstWrite, RECOVERY_FAILED, RECOVERY_VARIANT } from './recovery.ts';
-import { noteFailure, requestName } from './steps.ts';
+import { failWith, noteFailure, requestName } from './steps.ts';
 import { mayWrite } from './writes.ts';
 
 const REJECTED = sentence('rejected', {
@@ -14,7 +14,7 @@ const REJECTED = sentence('rejected', {
 });
 
 export const dependencyError: FaultDefinition = {
-  description: 'A request to a dependency fails once: a closed connection, or HTTP 503.',
+  description: 'A request to a dependency fails once: a closed connection, HTTP 503 or SMTP 421.',
   title: 'one failed call',
   titleZh: '调用失败一次',
   sentences: [REJECTED, RECOVERY_FAILED],
@@ -29,9 +29,11 @@ export const dependencyError: FaultDefinition = {
   points: ({ calls }) => [
     ...calls,
     ...calls.filter(({ protocol }) => protocol === 'http').map((each) => ({ ...each, variant: 'http-503' })),
+    ...calls.filter(({ protocol }) => protocol === 'smtp').map((each) => ({ ...each, variant: 'smtp-421' })),
   ],
 
   inject(moment) {
+    if (moment.fault.variant === 'smtp-421') return failWith(moment, transientFailureOf(moment.call));
     const is503 = moment.fault.variant === 'http-503';
     if (!is503 && isFirstWrite(moment)) followRecovery(moment, moment.call.instance);
     const cause: Cause = is503 ? { type: 'status', status: 503 } : { type: 'closed' };

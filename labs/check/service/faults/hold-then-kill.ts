@@ -51,7 +51,8 @@ export const holdThenKill: FaultDefinition = {
 /** The first request finds most bugs. If no commit passes the last request to a dependency, none passes an earlier one. */
 function spotsOf(work: readonly ObservedPoint[]): ObservedPoint[] {
   const isLastOutput = (each: ObservedPoint): boolean =>
-    (isToBroker(each) || each.protocol === 'http') && each === work.findLast(({ channel }) => channel === each.channel);
+    (isToBroker(each) || ['http', 'smtp'].includes(each.protocol)) &&
+    each === work.findLast(({ channel }) => channel === each.channel);
   return work.filter((each, at) => at === 0 || at === work.length - 1 || isLastOutput(each));
 }
 

@@ -93,7 +93,7 @@ export const zombie: FaultDefinition = {
 function pause(scene: Scene, instance: Instance, stage: Stage): Heal {
   instance.signal('SIGSTOP');
   // Calls that wait for a lock in a database can use up a connection pool, which fails further calls unseen.
-  const hasDatabase = [...scene.rig.conversation.traits.protocols.values()].some((each) => !/^http/.test(each));
+  const hasDatabase = [...scene.rig.conversation.traits.protocols.values()].some((each) => !/^(http|smtp)/.test(each));
   const mayHoldLock = hasDatabase || hasUnknownStore(scene, instance) || holdsFileLock(scene, instance);
   const unblock = mayHoldLock ? excuseBlockedBy(scene, instance) : undefined;
   stage.note(instance, 'paused', PAUSED({}));

@@ -12,6 +12,7 @@ const UNITS = new Map<string, string>(
       ['record', 'records', '条消息'],
       ['message', 'messages', '条消息'],
       ['request', 'requests', '次请求'],
+      ['mail', 'mails', '封邮件'],
       ['row', 'rows', '行'],
       ['line', 'lines', '行'],
       ['document', 'documents', '个文档'],

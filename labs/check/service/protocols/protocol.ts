@@ -2,7 +2,7 @@
 
 import type { Mask } from './text.ts';
 
-/** `http`, `http2`, `tls`, `tcp`, or the name of a store. */
+/** `http`, `http2`, `smtp`, `tls`, `tcp`, or the name of a store. */
 export type ProtocolName = string;
 
 /**
@@ -65,6 +65,8 @@ export interface Request {
   readonly isLease?: true;
   /** For HTTP: the `Idempotency-Key` header. */
   readonly idempotencyKey?: string | undefined;
+  /** For a mail: its recipients and its subject. Never show it. */
+  readonly mail?: string;
   /** For a request to a store. */
   readonly accesses?: readonly Access[];
   /** The object whose whole content it replaces. */
@@ -103,6 +105,8 @@ export interface TransientError {
   readonly isSilent?: true;
   /** The table, index or bucket does not exist. Only `missingErrorOf` returns such an error. */
   readonly isMissing?: true;
+  /** The client gets this from the proxy, and the connection closes. The server does not get the request. */
+  readonly lastResponse?: string;
 }
 
 export interface ListedError extends TransientError {
@@ -160,6 +164,8 @@ export interface Session {
   readonly mayNeedEncryption?: boolean;
   /** Decodes the request at the start of `bytes`. Returns null, and changes no state, if it is incomplete. */
   readRequest(bytes: Buffer): Request | null;
+  /** Completes the texts of requests whose parser is asynchronous. Call it until it returns undefined. It never rejects. */
+  describe?(requests: readonly Request[]): Promise<unknown> | undefined;
   /** What the client waits for before it sends the rest of its incomplete request. It is returned once. */
   takeInterim?(): Buffer | undefined;
   /** Consumes one frame and reports the responses that it completes. Returns its size, or 0 if it is incomplete. */
@@ -192,6 +198,8 @@ export interface Protocol {
   readonly errors?: readonly ListedError[];
   /** A connection serves one caller, which waits for each response. Its failure concerns no other caller. */
   readonly servesOneCaller?: true;
+  /** Its servers discard an incomplete request, so the proxy never passes one on. */
+  readonly dropsIncomplete?: true;
   /** Its targets are keys, which may contain values. mqlab groups them into patterns. */
   readonly hasKeys?: true;
   /** A request for optional encryption, and the response after which the client continues without it. */

@@ -17,6 +17,7 @@ import { scenarioFor } from '../run/case.ts';
 import type { Run } from '../run/run.ts';
 import { fixOf, forStore, ruleOf } from './advice.ts';
 import type { Client } from './clients.ts';
+import { mailFixOf } from './mail-advice.ts';
 
 export { QUESTIONS } from './advice.ts';
 
@@ -52,7 +53,8 @@ export function diagnosisOf(sighting: Sighting, client: string | undefined, lang
   // With several services, the client that was seen may be that of another one.
   const attempts = attemptsOf(sighting.history, sighting.id);
   const general = fixOf(causeId, setup.services === 1 ? client : undefined, attempts, broker, lang);
-  const fix = BY_ID.includes(causeId) ? forStore(general, setup.stores?.[effect ?? ''], lang) : general;
+  const usual = BY_ID.includes(causeId) ? forStore(general, setup.stores?.[effect ?? ''], lang) : general;
+  const fix = mailFixOf(sighting, causeId, usual, lang) ?? usual;
   const remarks = [
     BY_ID.includes(causeId) &&
       HTTP_EFFECT.test(effect ?? '') &&

@@ -222,6 +222,8 @@ export class Conversation {
   };
   /** Called for each HTTP request that a dependency has accepted. */
   onHttpCall: (channel: string, shape: string, text: string, key?: string) => void = () => {};
+  /** Called for each mail that a server has accepted. */
+  onMail: (channel: string, heading: string, text: string) => void = () => {};
   onOverwrite: (url: string, replaced: readonly Message[]) => void = () => {};
   /** Called for each message in a Produce request that goes to the broker. */
   onProduce: (instance: Pick<Instance, 'name' | 'service' | 'isSignaled'>, topic: string, message: Message) => void =

@@ -278,6 +278,10 @@ export class DependencyCalls {
       conversation.finishedSteps.add(messages, this.#stepOf(request));
     conversation.wire.noteResponse(name, this.#decoder, response);
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
+    if (request.mail !== undefined) {
+      for (const message of messages) message.outputAtMs = conversation.now();
+      return conversation.onMail(name, request.mail, effectTextOf(request, conversation.messages));
+    }
     if (this.#decoder.protocol.startsWith('http') && request.accesses === undefined) {
       const effect = effectTextOf(request, conversation.messages);
       // HTTP defines PUT and DELETE as idempotent.

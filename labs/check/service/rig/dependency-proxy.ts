@@ -119,7 +119,7 @@ class ProxiedConnection {
   #wasDeclined = false;
   #filter: CompressionFilter | undefined;
   #cancelFlush: (() => void) | undefined;
-  /** Set while a guard decides. */
+  /** Set while a guard decides, or a request is being parsed. */
   #guarding: Promise<void> | undefined;
   #awaitsResponse = false;
   /** The forwarded requests whose responses may be incomplete. */
@@ -259,7 +259,9 @@ class ProxiedConnection {
     if (this.#queued.length === 0) return;
     const { name, instance, conversation } = this.#route;
     const requests = this.#queued;
-    const guarded = conversation.guards.check(name, requests, this.#decoder.protocol);
+    const guarded =
+      this.#decoder.describe(requests)?.then(() => true) ??
+      conversation.guards.check(name, requests, this.#decoder.protocol);
     if (guarded !== undefined) {
       this.#state = 'gathering';
       this.#guarding = guarded.then((isAllowed) => {
@@ -302,6 +304,11 @@ class ProxiedConnection {
   #inject(requests: readonly Request[], error: TransientError): void {
     this.#calls.onFailure(requests);
     if (this.#decoder.fail(requests, error)) return this.#forward(requests);
+    if (error.lastResponse !== undefined) {
+      this.#onResponseBytes(Buffer.from(error.lastResponse));
+      this.#client.resume();
+      return this.#closeServer();
+    }
     const response = this.#decoder.rejectionOf(requests.at(-1)!, error);
     if (response === undefined || !this.#canRespond) {
       const { name, instance, conversation } = this.#route;

@@ -2,7 +2,7 @@
 import type { Dependency } from '../stores/address.ts';
 import type { Service, Settings } from './setup.ts';
 
-/** By placeholder: the broker's, `port`, `dir`, `closed`, `http`, `registry`, and the name of each dependency. */
+/** By placeholder: the broker's, `port`, `dir`, `closed`, `http`, `smtp`, `registry`, and the name of each dependency. */
 export type Addresses = Readonly<Record<string, string>>;
 
 /** As in `spring-boot:run`. It halves the CPU time of a start, and an instance rarely lives long enough to need C2. */

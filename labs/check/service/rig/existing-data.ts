@@ -9,8 +9,10 @@
  * - No option about effects turns a step off. A step that is impossible for a store is listed in `gaps`.
  * - What mqlab cannot read is taken to have data.
  */
+
 import { resolve } from 'node:path';
 import type { ProtocolName } from '../protocols/protocol.ts';
+import { smtp } from '../protocols/smtp.ts';
 import type { Collection, Snapshot } from '../stores/collection.ts';
 import { Census, numbersIn, OFFSETS_PER_CHECK } from '../stores/existing/census.ts';
 import { Changes } from '../stores/existing/changes.ts';
@@ -101,7 +103,7 @@ export class ExistingData {
   /**
    * Chooses the ids and the first offset. Call it before the first message, and after a reset.
    * @param listed The effects that the user's command lists.
-   * @param hasStub The service has mqlab's HTTP stub to write to.
+   * @param hasStub The service has one of mqlab's stubs to write to.
    */
   async chooseNumbers(listed: readonly string[], hasStub: boolean): Promise<void> {
     const { census } = this;
@@ -168,6 +170,8 @@ export class ExistingData {
     const target = this.#unidentified.get(name);
     if (target === undefined) return this.#opening.get(name);
     this.#unidentified.delete(name);
+    // A mail changes no existing data.
+    if (protocol === smtp.name) return undefined;
     if (!isDecoded) return void this.#noteGap(name, 'mqlab cannot read its protocol');
     const opening = this.#openReader({ ...target, product: protocol }).then(() => void this.#opening.delete(name));
     return this.#opening.set(name, opening).get(name);

@@ -7,6 +7,8 @@ export class Guards {
   readonly all = new Map<string, Guard>();
   /** Why the check must stop. */
   refusal: string | undefined;
+  /** Why a dependency that speaks this protocol must get no request at all. */
+  refusalOf: (dependency: string, protocol: ProtocolName) => string | undefined = () => undefined;
   /** Sees what the service speaks. The requests wait for the promise, which may add a guard, and must not reject. */
   onProtocol: (dependency: string, protocol: ProtocolName) => Promise<void> | undefined = () => undefined;
   /** Decides on each request that no guard in `all` has held. */
@@ -16,6 +18,8 @@ export class Guards {
 
   /** Undefined if the requests may be forwarded now. Otherwise it resolves with whether to call it again. */
   check(dependency: string, requests: readonly Request[], protocol: ProtocolName): Promise<boolean> | undefined {
+    const refusal = this.refusalOf(dependency, protocol);
+    if (refusal !== undefined) return this.#await(Promise.resolve(refusal), requests[0]!, dependency);
     const opening = this.onProtocol(dependency, protocol);
     if (opening !== undefined) return opening.then(() => true);
     const guard = this.all.get(dependency);

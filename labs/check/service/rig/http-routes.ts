@@ -33,6 +33,12 @@ export class HttpRoutes {
     return this.#routes.get(message) ?? new Set();
   }
 
+  /** Notes that messages have reached a route. A mail server counts as one. */
+  include(source: RouteEffects, messages: readonly Message[]): void {
+    this.sources.set(source.name, source);
+    for (const each of messages) this.#routes.set(each, new Set(this.routesOf(each)).add(source.name));
+  }
+
   /** @param key The requests of a message with the same key count once. */
   add(path: string, text: string, key?: string): void {
     const general = this.#messages
@@ -40,7 +46,8 @@ export class HttpRoutes {
       .replace(/(?<=\/)[^/]+/g, (part) => (IDENTIFIER.test(part) || this.#messages.entities.has(part) ? '*' : part));
     const route = this.sources.has(general) || this.sources.size < ROUTES_MAX ? general : FURTHER;
     const messages = this.#messages.in(text);
-    for (const each of messages) this.#routes.set(each, new Set(this.routesOf(each)).add(route));
+    const source = this.sources.get(route) ?? new RouteEffects(route, route, 'request');
+    this.include(source, messages);
     const scoped = `${route} ${key} ${messages.map(({ id }) => id)}`;
     if (key !== undefined) {
       if (this.#keys.has(scoped)) {
@@ -49,8 +56,6 @@ export class HttpRoutes {
       }
       if (this.#keys.size < KEYS_MAX) this.#keys.add(scoped);
     }
-    const source = this.sources.get(route) ?? new RouteEffects(route, route, 'request');
-    this.sources.set(route, source);
     const [effect, url] = [{ text }, putUrlIn(text)];
     source.add(effect);
     const remove = (): void => {

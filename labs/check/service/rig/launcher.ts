@@ -8,6 +8,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { MAIL_STUB } from '../discovery/mail/servers.ts';
 import { REGISTRY } from '../judge/history.ts';
 import { fillCommand } from '../shell/fill-command.ts';
 import { DRAIN_MS, PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN } from '../timing.ts';
@@ -27,6 +28,7 @@ import {
 } from './environment.ts';
 import { Instance } from './instance.ts';
 import type { Machine } from './machine.ts';
+import type { MailStub } from './mail.ts';
 import { Messages } from './messages.ts';
 import { openRelay, type Relay } from './relay.ts';
 import type { Service, Settings } from './setup.ts';
@@ -45,6 +47,7 @@ export interface Surroundings {
   readonly processes: Processes;
   readonly existingData?: { readonly tasks: TaskQueues };
   readonly httpPort: number | undefined;
+  readonly mail?: MailStub | undefined;
   /** A port that resets every connection, in place of a broker that the check does not use. */
   readonly closedPort?: number | undefined;
   readonly registryUrl?: string | undefined;
@@ -112,7 +115,7 @@ export async function openCommandProxy(around: Surroundings): Promise<BrokerProx
 
 /** Sets the addresses of the instance. */
 async function openProxies(instance: Instance, service: Service, around: Surroundings): Promise<Proxies> {
-  const { settings, conversation, machine, httpPort, closedPort, registryUrl } = around;
+  const { settings, conversation, machine, httpPort, mail, closedPort, registryUrl } = around;
   const { network } = machine;
   const broker = await around.broker.openProxy(instance, conversation);
   const proxies: (Relay & { readonly name: string })[] = [];
@@ -128,6 +131,11 @@ async function openProxies(instance: Instance, service: Service, around: Surroun
   }
   if (httpPort !== undefined) {
     addresses.http = `http://127.0.0.1:${await portFor(HTTP_CHANNEL, { host: '127.0.0.1', port: httpPort })}`;
+  }
+  if (mail !== undefined) {
+    const own = await mail.portsFor(await portFor(MAIL_STUB, { host: '127.0.0.1', port: mail.port }), instance);
+    proxies.push(...own.listeners.map((each) => ({ ...each, name: MAIL_STUB, disconnect: () => {} })));
+    Object.assign(addresses, own.addresses);
   }
   if (registryUrl !== undefined) {
     // Clients cache its responses, so its requests are neither fault points nor effects.

@@ -35,6 +35,7 @@ import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
 import { HTTP_CHANNEL, launch, openCommandProxy, type Surroundings } from './launcher.ts';
 import type { Machine } from './machine.ts';
+import { type MailStub, openMail } from './mail.ts';
 import { Messages } from './messages.ts';
 import { REAL_MACHINE } from './real/machine.ts';
 import { openRelay } from './relay.ts';
@@ -77,6 +78,7 @@ export class Rig implements Surroundings {
   /** Set if mqlab finds the effects by itself. */
   stores: Stores | undefined;
   http: HttpStub | undefined;
+  mail: MailStub | undefined;
   closedPort: number | undefined;
   routine: Routine = NO_ROUTINE;
   /** The instance that was started last, even if it has ended. */
@@ -382,6 +384,7 @@ export class Rig implements Surroundings {
     const closed = await openRelay(machine.network, () => undefined);
     this.closedPort = closed.port;
     this.#closers.push(closed.close);
+    this.mail = await openMail(this, (close) => this.#closers.push(close));
     this.encoding = await openEncoding(settings, conversation);
     this.#closers.push(() => this.encoding.close());
     this.broker = await (settings.brokerDefinition as BrokerDefinition).open(settings, conversation);
@@ -397,6 +400,7 @@ export class Rig implements Surroundings {
       const proxy = await openCommandProxy(this);
       this.commandAddresses = {
         ...proxy.addresses,
+        ...this.mail?.addresses,
         ...placeholdersOf('closed', `127.0.0.1:${closed.port}`),
         ...(this.registryUrl && placeholdersOf('registry', this.registryUrl)),
       };

@@ -15,8 +15,14 @@ import type { Socket } from '../network.ts';
  */
 type Termination = { readonly client: Socket; readonly server: Socket } | 'refused' | 'closed';
 
+interface Certificate {
+  readonly secureContext: SecureContext;
+  /** The certificate of its issuer, as PEM. */
+  readonly authority: string;
+}
+
 const DAY_MS = 86_400_000;
-let context: Promise<SecureContext> | undefined;
+let certificate: Promise<Certificate> | undefined;
 
 /**
  * Resolves when the client has sent its first encrypted bytes, which are left unread. Closing a socket closes its
@@ -31,7 +37,7 @@ export async function terminateTls(
 ): Promise<Termination> {
   plain.client.removeAllListeners('data').pause().unshift(received.subarray(requestBytes));
   plain.server.removeAllListeners('data').write(received.subarray(0, requestBytes));
-  const secureContext = await (context ??= newContext());
+  const { secureContext } = await ownCertificate();
   if (plain.client.destroyed || plain.server.destroyed) return 'closed';
   const client = new TLSSocket(plain.client, {
     isServer: true,
@@ -57,10 +63,14 @@ export async function terminateTls(
 }
 
 /** The key exists only in this process. */
-async function newContext(): Promise<SecureContext> {
+export function ownCertificate(): Promise<Certificate> {
+  return (certificate ??= newCertificate());
+}
+
+async function newCertificate(): Promise<Certificate> {
   const { CertificateAuthority } = await import('@mqlab/core/ports/real/tls/certificates.ts');
   const validity = { validFrom: new Date(CLOCK.wall() - DAY_MS), days: 365 };
   const authority = CertificateAuthority.create({ name: 'mqlab check CA', ...validity });
   const { key, chain } = authority.issue({ name: 'mqlab check', hosts: ['127.0.0.1', 'localhost'], ...validity });
-  return createSecureContext({ key, cert: chain });
+  return { secureContext: createSecureContext({ key, cert: chain }), authority: authority.certificate };
 }

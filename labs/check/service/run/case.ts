@@ -68,7 +68,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
   const work = profile.points.filter(isWork);
   const produces = work.filter(({ channel }) => isPublish(channel));
   const hasDatabase = work.some(
-    (each) => !isToBroker(each) && (!each.protocol.startsWith('http') || wire.apis.has(each.channel)),
+    (each) => !isToBroker(each) && (!/^(http|smtp)/.test(each.protocol) || wire.apis.has(each.channel)),
   );
   return {
     type: 'scenario',

@@ -93,7 +93,7 @@ export async function prepareStores(rig: Rig): Promise<boolean> {
     () => true,
     (error: unknown) => (error instanceof TimeLimitError ? Promise.reject(error) : false),
   );
-  await rig.existingData.chooseNumbers(await listedEffects(rig), rig.http !== undefined);
+  await rig.existingData.chooseNumbers(await listedEffects(rig), (rig.http ?? rig.mail) !== undefined);
   return isReset;
 }
 

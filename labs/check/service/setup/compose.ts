@@ -16,6 +16,8 @@ import { requireKnownSettings, selectProject } from '../discovery/compose/select
 import type { ComposeService } from '../discovery/compose/service.ts';
 import { Translation } from '../discovery/compose/translation.ts';
 import { type Discovered, discoverDependencies, requireLoopback } from '../discovery/discover.ts';
+import { mailMentionsIn } from '../discovery/mail/mentions.ts';
+import { replacedLine } from '../discovery/mail/servers.ts';
 import { ENVIRONMENT, wordsOf } from '../discovery/variables.ts';
 import type { SecretsOrigin, ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
@@ -99,7 +101,7 @@ export async function fromCompose(
       `${other.name} is the only broker of the service. The check starts its own, and does not use the container.`,
     );
   const { brokers } = other ? await discoverWith(chosen) : asGiven;
-  notes.push(...pointAtProxy(own, brokers, chosen, given));
+  notes.push(...pointAtProxy(own, brokers, chosen, given), ...pointAtMailStub(own, title));
   const discovered = await discoverWith(chosen);
   const network = new Network(project, service);
   const translation = new Translation(network, own);
@@ -202,6 +204,13 @@ function variablesOf(
     }
   }
   return { env, notes, problems };
+}
+
+/** Returns a note for each mail server. */
+function pointAtMailStub(own: Record<string, string>, origin: string): string[] {
+  const mentions = mailMentionsIn(Object.entries(own).map(([name, value]) => ({ name, value, origin })));
+  Object.assign(own, ...mentions.map(({ env }) => env));
+  return mentions.map(({ setting }) => replacedLine(`${setting.name} in ${origin}`));
 }
 
 /** Two instances run at once, and unlike containers they share their ports. Returns notes on the ports that stay fixed. */

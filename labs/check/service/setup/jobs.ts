@@ -63,10 +63,11 @@ function sharingOf(first: Settings, second: Settings): string | undefined {
     JSON.stringify(of(first)) === JSON.stringify(of(second));
   if (first.port !== undefined || Object.keys(first.dependencyPorts ?? {}).length > 0)
     return `only one job can have the port of ${first.port === undefined ? '--dependency-port' : '--port'}. Pass the address to the service.`;
-  // Each job has its own proxy for an HTTP service. In a store, a request names its index or bucket.
+  // Each job has its own proxy for an HTTP or mail server. In a store, a request names its index or bucket.
   const shared = first.dependencies.find(
     ({ product }, at) =>
-      product !== 'http' && isSame(({ dependencies }) => [dependencies[at]!.addresses, dependencies[at]!.database]),
+      !['http', 'smtp'].includes(product) &&
+      isSame(({ dependencies }) => [dependencies[at]!.addresses, dependencies[at]!.database]),
   );
   if (shared !== undefined)
     return `every job would use the same ${shared.name}, but each needs its own database. Create one for each job, and put {job} in the database name or the port of --dependency ${shared.name}=ADDRESS, such as shop_{job}. The jobs are numbered from 1.`;

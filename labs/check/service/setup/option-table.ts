@@ -80,7 +80,7 @@ export const GROUPS = {
       `The framework, if a script hides it: ${FRAMEWORKS.map(({ id }) => `\`${id}\``).join(', ')}.`,
     ),
     env: flag(t.pairs(), '<name=value>').about(
-      'Variables for the service. `{bootstrap}`, `{amqp}`, `{port}`, `{dir}`, `{http}` and `{registry}` are replaced.',
+      'Variables for the service. `{bootstrap}`, `{amqp}`, `{port}`, `{dir}`, `{http}`, `{smtp}` and `{registry}` are replaced.',
     ),
     secrets: key(
       t.list(text),

@@ -58,6 +58,8 @@ export const PRODUCTS: readonly Product[] = [
   { name: 'oracle', port: 1521, schemes: /oracle/, tlsSchemes: ['tcps'] },
   { name: 'amqp', port: 5671, schemes: /^amqps/, tlsSchemes: ['amqps'] },
   { name: 'amqp', port: 5672, schemes: /^amqp/ },
+  { name: 'smtp', port: 465, schemes: /^smtps/, tlsSchemes: ['smtps'] },
+  { name: 'smtp', port: 25, schemes: /^smtp/ },
   { name: 'nats', port: 4222, schemes: /^nats/ },
   { name: 'http', port: 443, schemes: /^(https|wss)/, tlsSchemes: ['https', 'wss'] },
   { name: 'http', port: 80, schemes: /^(http|ws)/ },

@@ -99,9 +99,14 @@ export class Decoder {
     return this.#session?.takeInterim?.();
   }
 
+  /** See `Session`. */
+  describe(requests: readonly Request[]): Promise<unknown> | undefined {
+    return this.#session?.describe?.(requests);
+  }
+
   /** Gives up on the rest: returns it as an opaque request. The connection is opaque from then on. */
   flush(): Request[] {
-    if (this.pendingBytes === 0) return [];
+    if (this.pendingBytes === 0 || protocolNamed(this.protocol)?.dropsIncomplete) return [];
     this.#becomeOpaque('tcp');
     return this.fromClient(Buffer.alloc(0));
   }

@@ -1,8 +1,10 @@
 /** The stores that mqlab reads. To add one, write its directory and list its definition here. */
+
 import { http } from '../protocols/http.ts';
 import { http2 } from '../protocols/http2.ts';
 import { tls } from '../protocols/opaque.ts';
 import type { Protocol } from '../protocols/protocol.ts';
+import { smtp } from '../protocols/smtp.ts';
 import { clickhouse } from './clickhouse/definition.ts';
 import type { Client, FileStore, ServerStore } from './definition.ts';
 import { elasticsearch } from './elasticsearch/definition.ts';
@@ -19,7 +21,9 @@ export const FILE_STORE: FileStore = sqlite;
 
 export const CLIENTS: readonly Client[] = [...SERVERS, FILE_STORE].flatMap(({ client }) => client ?? []);
 /** The first that recognizes the first bytes of a connection gets it. */
-export const PROTOCOLS: readonly Protocol[] = [...new Set([...SERVERS.map((each) => each.protocol), http, http2, tls])];
+export const PROTOCOLS: readonly Protocol[] = [
+  ...new Set([...SERVERS.map((each) => each.protocol), http, http2, smtp, tls]),
+];
 
 export function protocolNamed(name: string | undefined): Protocol | undefined {
   return PROTOCOLS.find((each) => each.name === name);

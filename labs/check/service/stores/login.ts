@@ -3,6 +3,7 @@
 import { connect } from 'node:net';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { smtp } from '../protocols/smtp.ts';
 import type { Dependency } from './address.ts';
 import type { ServerStore } from './definition.ts';
 import { HttpClient } from './http-client.ts';
@@ -74,6 +75,7 @@ export async function serverOf(
   const probed = SERVERS.filter(({ probe }) => probe !== undefined);
   for (const server of new Set([...probed.filter(({ port }) => port === address.port), ...probed])) {
     const response = await exchange(address, server.probe!.request);
+    if (smtp.matches(response) === 'yes') return undefined;
     // A server that speaks first greets any request.
     const found = [...probed.filter(({ protocol }) => protocol.speaksFirst === 'server'), server].find(({ probe }) =>
       probe!.matches(response),

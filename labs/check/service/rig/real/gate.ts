@@ -3,7 +3,9 @@
  *
  * It overrides each variable with such an address, and then reads the configuration again. Whatever still leads to a
  * broker stops the check. Invariants: no connection is opened, and no message contains a value.
+ * `mail-gate.ts` does the same for mail servers.
  */
+
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { DEFAULT_PORTS, isLocalHost, KnownBrokers } from '../../discovery/brokers/known.ts';
@@ -26,17 +28,21 @@ import {
 import { argumentsOf, type Candidate, candidatesOf, settingsInFile } from '../../discovery/brokers/sources.ts';
 import { projectsAround } from '../../discovery/compose/surroundings.ts';
 import { readConfiguration } from '../../discovery/configuration.ts';
+import { mailSettingsInCode } from '../../discovery/mail/code.ts';
+import { declaredProblem, isMailDependency } from '../../discovery/mail/servers.ts';
 import { directoriesOf, wordsOf } from '../../discovery/variables.ts';
 import { groupBy } from '../../group-by.ts';
 import { CheckSetupError } from '../../result.ts';
 import { uses } from '../environment.ts';
 import type { Service, Settings } from '../setup.ts';
+import { inspectMail } from './mail-gate.ts';
 
 type Variables = Readonly<Record<string, string>>;
 type Program = Pick<Service, 'command' | 'cwd' | 'env' | 'templates'>;
 
 interface Problem {
   readonly text: string;
+  readonly isMail?: boolean;
   /** It is harmless while no server has these ports of this machine. */
   readonly unlessVacant?: readonly number[] | undefined;
 }
@@ -112,6 +118,10 @@ function inspectAll(
   });
   const problems = [
     ...ofDependencies,
+    ...dependencies
+      .filter(isMailDependency)
+      .flatMap((each) => declaredProblem(each, settings.ignore) ?? [])
+      .map(mailProblem),
     ...services.flatMap((each) => each.problems),
     ...(producer?.problems ?? []).map((each) => ({ ...each, text: `--capture: ${each.text}` })),
     ...sent.map((each) => ({
@@ -163,16 +173,26 @@ function inspect(program: Program, settings: Settings, inherited: NodeJS.Process
   // The user has asked for that address, so a closed port would only hide the mistake.
   const contradicted = overrides.filter((each) => isGiven(each) && each.value.includes(`{${CLOSED}`));
   const lone = loneHosts(program, after.candidates, known);
+  const configured = before.candidates.filter(({ value }) => value !== '');
+  const inCode = mailSettingsInCode(wordsOf(command, cwd), { command, cwd, env: { ...inherited, ...given } }).filter(
+    ({ name, isFixed }) => isFixed || !configured.some((each) => each.name === name),
+  );
+  const mail = inspectMail(
+    [...configured, ...inCode, ...before.candidates.filter(({ value }) => value === '')],
+    given,
+    settings,
+  );
   const lines = groupBy(
     overrides.filter(({ setting }) => setting.value !== ''),
     (each) => `${each.broker} ${isGiven(each)} ${each.setting.origin} ${each.value.includes(`{${CLOSED}`)}`,
   );
   return {
-    env: { ...Object.fromEntries(lone.map(({ port }) => [port, `{${PROXIES[known.own]}.port}`])), ...env },
+    env: { ...Object.fromEntries(lone.map(({ port }) => [port, `{${PROXIES[known.own]}.port}`])), ...env, ...mail.env },
     found: [...lines.values()]
       .map((group) => redirectedLine(group, isGiven(group[0]!), known.own))
-      .concat(before.notes),
+      .concat(before.notes, mail.found),
     problems: [
+      ...mail.problems.map(mailProblem),
       ...contradicted.map((each) => ({ text: givenProblem(each, known.own) })),
       ...after.redirects
         .filter(({ setting }) => setting.value !== '')
@@ -183,6 +203,10 @@ function inspect(program: Program, settings: Settings, inherited: NodeJS.Process
       })),
     ],
   };
+}
+
+function mailProblem(text: string): Problem {
+  return { text, isMail: true };
 }
 
 /** With only the proxy's host, a service that does not read the port reaches the broker's default port on loopback. */
@@ -229,8 +253,7 @@ async function canListenOn(port: number): Promise<boolean> {
 
 function refuse(problems: readonly Problem[]): void {
   const lines = [...new Set(problems.map(({ text }) => text))].slice(0, PROBLEMS_SHOWN);
+  const risk = problems.every(({ isMail }) => isMail) ? 'send real mail' : 'reach a real broker';
   if (lines.length > 0)
-    throw new CheckSetupError(
-      [...lines, 'The service was not started, because it could reach a real broker.'].join('\n'),
-    );
+    throw new CheckSetupError([...lines, `The service was not started, because it could ${risk}.`].join('\n'));
 }

@@ -200,6 +200,18 @@ export const INCIDENTS: readonly Service[] = [
     quick: 'kill-before,sigint',
     cause: 'marked-early',
   }),
+  row('python-mail-then-record', 'mail_then_record.py', 'duplicated', {
+    store: 'redis-url',
+    flags: [...CONSUMER, '--env', 'MAIL={smtp}', '--expect', 'exactly-once'],
+    quick: 'lost-response',
+    cause: 'repeated-call',
+    output: /smtp=at-most-once/,
+  }),
+  row('python-mail-then-record-fixed', 'mail_then_record.py', 'pass', {
+    store: 'redis-url',
+    flags: [...CONSUMER, '--env', 'MAIL={smtp}', '--expect', 'smtp=at-most-once', '--env', 'SAFE=1'],
+    quick: 'lost-response,dependency-error',
+  }),
   ...pair('node-two-groups', 'two-groups.mjs', 'lost', {
     flags: CONSUMER,
     quick: 'hold-then-kill',

@@ -1,0 +1,91 @@
+/**
+ * The gate's part for mail: it puts the stub in place of each mail server in a program's configuration.
+ *
+ * Invariants: no connection is opened, and no sentence contains a credential.
+ */
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { isLocalHost } from '../../discovery/brokers/known.ts';
+import type { Candidate } from '../../discovery/brokers/sources.ts';
+import { type MailMention, mailMentionsIn } from '../../discovery/mail/mentions.ts';
+import { CATCHER_PORTS, DELIVERY_PORTS, isNearby, MAIL_STUB, replacedLine } from '../../discovery/mail/servers.ts';
+import { names } from '../expectations.ts';
+import type { Settings } from '../setup.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+const NAMES_SHOWN = 2;
+
+interface MailInspection {
+  /** Only the overrides. */
+  readonly env: Record<string, string>;
+  readonly found: string[];
+  readonly problems: string[];
+}
+
+/** @param given The variables of `--env`. */
+export function inspectMail(candidates: readonly Candidate[], given: Variables, settings: Settings): MailInspection {
+  const result: MailInspection = { env: {}, found: [], problems: [] };
+  if (settings.dependencies.some(({ name }) => name === MAIL_STUB)) return result;
+  for (const [name, value] of Object.entries(given))
+    if (/(UR[LI]|DSN)$/i.test(name) && /^\{smtps?\}$/.test(value))
+      result.env[name] = `${value.slice(1, -1)}://${value}`;
+  for (const mention of mailMentionsIn(candidates)) {
+    const { setting, host, port } = mention;
+    const address = port === undefined ? host : `${host}:${port}`;
+    const where = `${setting.name} in ${Object.hasOwn(given, setting.name) && !setting.isFixed ? '--env' : setting.origin}`;
+    const isStub = host.startsWith('{');
+    const parts = candidates.filter(({ name }) => Object.hasOwn(mention.env, name));
+    const isGiven = parts.flatMap(({ name, references = [] }) => [name, ...references]).some((each) => each in given);
+    const chosen = parts.flatMap(({ value }) => value.match(/\{([\w.]+)\.port\}/)?.[1] ?? []);
+    if (chosen.some((each) => each !== MAIL_STUB)) {
+      // The user has given it the port of a dependency's proxy, or of the stub with TLS.
+      if (isStub || isLocalHost(host)) continue;
+      if (!setting.isFixed) {
+        result.env[setting.name] = `{${chosen[0]}.host}`;
+        continue;
+      }
+    }
+    if (!isStub && isOwnCatcher(mention, isGiven, settings)) continue;
+    const isServed = /[{$]/.test(host) || (chosen.length > 0 && isLocalHost(host));
+    if (!setting.isFixed) {
+      const env = Object.entries(mention.env).filter(([name]) => !isStub || !Object.hasOwn(given, name));
+      Object.assign(result.env, Object.fromEntries(env));
+      if (!isStub) result.found.push(replacedLine(where) + detailsOf(mention, address, settings));
+    } else if (!isServed && mayDeliver(mention, settings) && !settings.ignore.includes(address))
+      result.problems.push(
+        `${where} names a mail server, and no variable overrides it. Let the service read that address from a variable, ` +
+          `or pass it {smtp.host} and {smtp.port}. If no mail is delivered there, add --ignore ${shellWord(address)}.`,
+      );
+  }
+  return result;
+}
+
+/** A file with unknown precedence often has a default for development, which the environment overrides. */
+function mayDeliver(mention: MailMention, { effects }: Settings): boolean {
+  const { setting, host, port } = mention;
+  if (!isNearby(mention)) return true;
+  const isCatcher = CATCHER_PORTS.includes(port) || (effects !== undefined && !DELIVERY_PORTS.includes(port));
+  return isLocalHost(host) && !isCatcher && !(setting as Candidate).isUncertain;
+}
+
+/** Whether the options show that the user wants the mail to arrive there. */
+function isOwnCatcher(mention: MailMention, isGiven: boolean, settings: Settings): boolean {
+  const { host, port } = mention;
+  const { dependencies, dependencyPorts = {}, ignore, effects } = settings;
+  if (!isNearby(mention)) return false;
+  const ports = [...dependencies.map(({ address }) => address.port), ...Object.values(dependencyPorts)];
+  // Without a port in the configuration, the service has one in its code.
+  const isAt = (each: number): boolean => (port === undefined ? CATCHER_PORTS.includes(each) : each === port);
+  const isIgnored = ignore.some((each) => names(each, host) || isAt(Number(/:(\d+)$/.exec(each)?.[1])));
+  const isChosen = isGiven || CATCHER_PORTS.includes(port);
+  return ports.some(isAt) || isIgnored || (effects !== undefined && isChosen && !DELIVERY_PORTS.includes(port));
+}
+
+function detailsOf(mention: MailMention, address: string, { effects }: Settings): string {
+  const others = Object.keys(mention.env).slice(1);
+  const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
+  const also = others.length === 0 ? '' : ` That also sets ${others.slice(0, NAMES_SHOWN).join(', ')}${more}.`;
+  const mayBeRead = effects !== undefined && isNearby(mention);
+  const hint = mayBeRead ? ` If --effects reads that server, keep it with --ignore ${shellWord(address)}.` : '';
+  return also + hint;
+}
