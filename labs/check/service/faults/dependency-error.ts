@@ -14,7 +14,8 @@ const REJECTED = sentence('rejected', {
 });
 
 export const dependencyError: FaultDefinition = {
-  description: 'A request to a dependency fails once: a closed connection, HTTP 503 or SMTP 421.',
+  description: 'A request to a dependency fails once: a closed connection, or HTTP 503.',
+  details: 'A mail also gets SMTP 421.',
   title: 'one failed call',
   titleZh: '调用失败一次',
   sentences: [REJECTED, RECOVERY_FAILED],

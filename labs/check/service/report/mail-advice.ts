@@ -2,9 +2,10 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
+import { MAIL_STUB } from '../discovery/mail/servers.ts';
 import type { Cause } from '../judge/cause.ts';
-import { finalReadOf } from '../judge/history.ts';
-import { isMail } from '../judge/mail.ts';
+import { eventsOf, finalReadOf } from '../judge/history.ts';
+import { isMail, isMailRequest } from '../judge/mail.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 
@@ -33,13 +34,18 @@ const CHOICE: Readonly<Record<Language, (atLeastOnce: string, atMostOnce: string
  * Undefined if no mail is affected, or if `fix` does not promise exactly once. It stays for the other effects.
  */
 export function mailFixOf(
-  { history, findings }: Pick<Sighting, 'history' | 'findings'>,
+  { history, findings, id }: Pick<Sighting, 'history' | 'findings' | 'id'>,
   cause: Cause,
   fix: string,
   lang: Language,
 ): string | undefined {
   const affected = finalReadOf(history).effects.filter(({ name }) => findings.some(({ effect }) => effect === name));
-  const [mails, others] = [affected.filter(isMail), affected.filter((each) => !isMail(each))];
+  const requests = eventsOf(history, 'request').filter(({ ids }) => ids.includes(id));
+  // `--effects` may list what the user's own server has received. That is likely if the service calls nothing else.
+  const sent = requests.filter((each) => isMailRequest(each) && each.to !== MAIL_STUB && !each.isError);
+  const isRepeated = new Set(sent.map(({ label }) => label)).size < sent.length;
+  const mails = affected.filter((each) => isMail(each) || (each.name === 'effects' && isRepeated));
+  const others = affected.filter((each) => !isMail(each) && !(mails.includes(each) && requests.every(isMailRequest)));
   if (mails.length === 0 || !CAUSES.includes(cause)) return undefined;
   const flagsFor = (guarantee: string): string =>
     mails.map(({ name }) => `--expect ${shellWord(`${name}=${guarantee}`)}`).join(' ');
