@@ -41,7 +41,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   dependencyPorts: 'The proxies also listen on these ports of localhost, for hard-coded addresses.',
   topics: 'Topics that are created before the service starts.',
   sqlite: 'The SQLite databases that the service writes to.',
-  env: 'Further variables. {bootstrap} or {amqp} is the broker, {port} a free port, and {http} a stub for an HTTP API.',
+  env: 'Further variables. {bootstrap} or {amqp} is the broker, {port} a free port, {http} a stub for an HTTP API, and {smtp} one for mail.',
   secretsFrom: 'The Compose service whose environment has the secrets that are not exported.',
   existingGroup: 'The service has auto.offset.reset=latest. Set this to true if that is intended.',
 };
@@ -145,7 +145,7 @@ export async function writeConfig(
   for (const line of toEdit) say(`Edit    ${line}`);
   if (!hasMessage && options.message === undefined && sampleServers === undefined)
     say('Edit    "message" is only a placeholder. Replace it with a message that the service accepts.');
-  if (settings.isAutomatic && settings.dependencies.length + settings.sqlite.length === 0)
+  if (settings.isAutomatic && settings.dependencies.length + settings.sqlite.length === 0 && !flags.capture)
     say('Edit    mqlab found no database. If the service writes to one, add it to "dependencies".');
   if (schema.isNew) say(`Wrote ${schema.path}, with which an editor completes the keys. The check does not need it.`);
   if (problem !== undefined) {

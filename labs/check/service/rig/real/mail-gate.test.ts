@@ -54,7 +54,7 @@ test('the gate replaces a default in the script', async () => {
 });
 
 test('the gate replaces a mail server beside declared dependencies and effects', async () => {
-  const env = await envOf(LOCAL, { dependencies: { DB: '127.0.0.1:1' }, effects: 'cat rows' });
+  const env = await envOf(LOCAL, { dependencies: { DB: '127.0.0.1:1' }, effectsTopic: 'rows' });
   expect(env).toEqual({ SMTP_HOST: HOST, SMTP_PORT: PORT });
 });
 
@@ -64,6 +64,7 @@ test('{smtp} is a URL in a variable that is named as one', async () => {
 
 test.for<ServiceCheck>([
   { ignore: '127.0.0.1:4025' },
+  { effects: 'cat mails' },
   { effects: 'cat mails', env: { SMTP_PORT: '4025' } },
   { dependencies: { MAIL: '127.0.0.1:1' }, env: { SMTP_PORT: '{MAIL.port}' } },
   { dependencies: { MAIL: '127.0.0.1:1' }, dependencyPorts: { MAIL: 4025 } },

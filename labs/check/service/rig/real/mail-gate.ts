@@ -35,7 +35,6 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
     const where = `${setting.name} in ${Object.hasOwn(given, setting.name) && !setting.isFixed ? '--env' : setting.origin}`;
     const isStub = host.startsWith('{');
     const parts = candidates.filter(({ name }) => Object.hasOwn(mention.env, name));
-    const isGiven = parts.flatMap(({ name, references = [] }) => [name, ...references]).some((each) => each in given);
     const chosen = parts.flatMap(({ value }) => value.match(/\{([\w.]+)\.port\}/)?.[1] ?? []);
     if (chosen.some((each) => each !== MAIL_STUB)) {
       // The user has given it the port of a dependency's proxy, or of the stub with TLS.
@@ -45,12 +44,18 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
         continue;
       }
     }
-    if (!isStub && isOwnCatcher(mention, isGiven, settings)) continue;
+    if (!isStub && isOwnCatcher(mention, settings)) {
+      if (settings.effects !== undefined)
+        result.found.push(
+          `${where} is a local mail server. It gets the mail, because --effects may read it. For a stub, pass {smtp.host} and {smtp.port}.`,
+        );
+      continue;
+    }
     const isServed = /[{$]/.test(host) || (chosen.length > 0 && isLocalHost(host));
     if (!setting.isFixed) {
       const env = Object.entries(mention.env).filter(([name]) => !isStub || !Object.hasOwn(given, name));
       Object.assign(result.env, Object.fromEntries(env));
-      if (!isStub) result.found.push(replacedLine(where) + detailsOf(mention, address, settings));
+      if (!isStub) result.found.push(replacedLine(where) + detailsOf(mention));
     } else if (!isServed && mayDeliver(mention, settings) && !settings.ignore.includes(address))
       result.problems.push(
         `${where} names a mail server, and no variable overrides it. Let the service read that address from a variable, ` +
@@ -69,7 +74,7 @@ function mayDeliver(mention: MailMention, { effects }: Settings): boolean {
 }
 
 /** Whether the options show that the user wants the mail to arrive there. */
-function isOwnCatcher(mention: MailMention, isGiven: boolean, settings: Settings): boolean {
+function isOwnCatcher(mention: MailMention, settings: Settings): boolean {
   const { host, port } = mention;
   const { dependencies, dependencyPorts = {}, ignore, effects } = settings;
   if (!isNearby(mention)) return false;
@@ -77,15 +82,11 @@ function isOwnCatcher(mention: MailMention, isGiven: boolean, settings: Settings
   // Without a port in the configuration, the service has one in its code.
   const isAt = (each: number): boolean => (port === undefined ? CATCHER_PORTS.includes(each) : each === port);
   const isIgnored = ignore.some((each) => names(each, host) || isAt(Number(/:(\d+)$/.exec(each)?.[1])));
-  const isChosen = isGiven || CATCHER_PORTS.includes(port);
-  return ports.some(isAt) || isIgnored || (effects !== undefined && isChosen && !DELIVERY_PORTS.includes(port));
+  return ports.some(isAt) || isIgnored || (effects !== undefined && !DELIVERY_PORTS.includes(port));
 }
 
-function detailsOf(mention: MailMention, address: string, { effects }: Settings): string {
+function detailsOf(mention: MailMention): string {
   const others = Object.keys(mention.env).slice(1);
   const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
-  const also = others.length === 0 ? '' : ` That also sets ${others.slice(0, NAMES_SHOWN).join(', ')}${more}.`;
-  const mayBeRead = effects !== undefined && isNearby(mention);
-  const hint = mayBeRead ? ` If --effects reads that server, keep it with --ignore ${shellWord(address)}.` : '';
-  return also + hint;
+  return others.length === 0 ? '' : ` That also sets ${others.slice(0, NAMES_SHOWN).join(', ')}${more}.`;
 }

@@ -25,6 +25,8 @@ export interface Intent {
   readonly collection: string;
   /** Unique on the server, such as `BUCKET/KEY`. */
   readonly name: string;
+  /** Entries of one name differ if this does. */
+  readonly routing?: string | undefined;
 }
 
 export interface Found {
@@ -51,7 +53,7 @@ export class OverwriteGuard<Named extends Intent> implements Guard {
   readonly #context: GuardContext;
   readonly #own: OwnEntries;
   readonly #read = new Set<string>();
-  /** By name: the entries that the service was about to write, each with its version before the check. */
+  /** The entries that the service was about to write, each with its version before the check. */
   readonly #known = new Map<string, { readonly intent: Named; readonly original: string | undefined }>();
 
   constructor(catalog: Catalog<Named>, login: Login, context: GuardContext) {
@@ -93,23 +95,24 @@ export class OverwriteGuard<Named extends Intent> implements Guard {
     this.#catalog.close();
   }
 
-  #allows({ kind, name }: Intent): boolean {
-    const known = this.#known.get(name);
+  #allows(intent: Intent): boolean {
+    const { kind, name } = intent;
+    const known = this.#known.get(keyOf(intent));
     if (known?.original === undefined) return known !== undefined;
     return kind === 'update' || this.#read.has(name) || this.#own.has(name, known.original);
   }
 
   async #decide(writes: readonly Named[]): Promise<string | undefined> {
     const { unit, container } = this.#catalog;
-    const unknown = writes.filter(({ name }) => !this.#known.has(name));
+    const unknown = writes.filter((each) => !this.#known.has(keyOf(each)));
     if (this.#known.size > ENTRIES_MAX)
       return `The service wrote over ${ENTRIES_MAX} ${unit}s in ${this.#store}, which is more than mqlab can guard.`;
     try {
       const found = await this.#catalog.lookUp(unknown);
       for (const [at, intent] of unknown.entries()) {
         // Another connection may have written it during the lookup.
-        if (this.#known.has(intent.name)) continue;
-        this.#known.set(intent.name, { intent, original: found[at]?.isNew ? undefined : found[at]?.version });
+        if (this.#known.has(keyOf(intent))) continue;
+        this.#known.set(keyOf(intent), { intent, original: found[at]?.isNew ? undefined : found[at]?.version });
       }
     } catch (error) {
       const { message } = error as Error;
@@ -121,9 +124,9 @@ export class OverwriteGuard<Named extends Intent> implements Guard {
       // A later lookup would find what the service writes now.
       else
         for (const intent of unknown)
-          if (!this.#known.has(intent.name)) this.#known.set(intent.name, { intent, original: undefined });
+          if (!this.#known.has(keyOf(intent))) this.#known.set(keyOf(intent), { intent, original: undefined });
     }
-    const refused = writes.find((each) => this.#known.has(each.name) && !this.#allows(each));
+    const refused = writes.find((each) => this.#known.has(keyOf(each)) && !this.#allows(each));
     return (
       refused &&
       `The service tried to replace or delete ${refused.name} in ${this.#store}, which existed before the check. ` +
@@ -131,4 +134,8 @@ export class OverwriteGuard<Named extends Intent> implements Guard {
         'A service that reuses names after a restart also replaces data in production.'
     );
   }
+}
+
+function keyOf({ name, routing }: Intent): string {
+  return JSON.stringify([name, routing]);
 }
