@@ -8,6 +8,7 @@ import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
 import { attempt } from '../check/service/attempt.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
+import { stepAfterRepeats } from '../check/service/report/remedies.ts';
 import {
   findingLines,
   hanging,
@@ -69,7 +70,9 @@ export function judgmentOf(file: string, lang?: Language, choices: Choices = {},
 function linesOf(judgment: Judgment): string[] {
   const { verdict, service, violations, reason } = judgment;
   const accepted = acceptanceLines(judgment).map(([label, text]) => hanging(`${label}  `, text));
-  const remark = reason ?? (verdict === 'fail' ? '--strict does not allow its warnings.' : '');
+  const remark =
+    reason ??
+    (verdict === 'fail' ? '--strict does not allow its warnings.' : (stepAfterRepeats(judgment.effects) ?? ''));
   const headline = hanging(
     `${verdict.toUpperCase()}  `,
     `The saved runs of ${service} show no ${accepted.length > 0 ? 'new ' : ''}violation. ${remark}`.trim(),

@@ -31,7 +31,7 @@ export const WORKERS = {
     command: 'celery -A with_celery worker --concurrency 2',
     task: 'with_celery.charge',
     change:
-      'Set `task_acks_late`, `task_reject_on_worker_lost` and `confirm_publish`. Retry without a limit with `autoretry_for`, and requeue a task whose retry cannot be published.',
+      'Set `task_acks_late`, `task_reject_on_worker_lost` and `confirm_publish`. Retry transient errors with `autoretry_for`, and requeue a task whose retry cannot be published.',
   },
   dramatiq: {
     name: 'Dramatiq',

@@ -1,3 +1,4 @@
+import psycopg
 from celery import Celery, Task
 from celery.exceptions import Reject
 
@@ -18,7 +19,8 @@ options = {}
 if follows("celery-acks-late"):
     app.conf.update(task_acks_late=True, task_reject_on_worker_lost=True)
 if follows("celery-retry"):
-    options.update(autoretry_for=(Exception,), max_retries=None, retry_backoff=True)
+    options.update(autoretry_for=(psycopg.Error,), retry_backoff=True, max_retries=None)
+    options.update(dont_autoretry_for=(psycopg.DataError, psycopg.IntegrityError))
 if follows("celery-confirms"):
     app.conf.broker_transport_options = {"confirm_publish": True}
 if follows("celery-requeue"):

@@ -1,7 +1,9 @@
 /** What a broker in `list.ts` has besides its definition: its options, and its part in explaining a violation. */
+
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { Case, Cause } from '../judge/cause.ts';
 import type { BrokerEvent, PublishedEvent } from '../judge/history.ts';
+import type { Remainder, Safeguard } from '../judge/safeguards.ts';
 import type { ServiceCheck, StepOptions } from '../options.ts';
 import type { Phrase } from '../phrases/parts.ts';
 import type { BrokerDefinition } from '../rig/broker.ts';
@@ -17,6 +19,7 @@ export interface ListedBroker extends BrokerDefinition {
   causeOf?(general: Cause, given: Case): Cause;
   /** They take the place of those in `rules.ts`. */
   readonly rules: Readonly<Partial<Record<Cause, Rule>>>;
+  readonly remainders?: Readonly<Partial<Record<Cause, Remainder>>>;
   /** Invariant: for each entry, the corpus has a service that fails with it, and the same service after following it. */
   readonly advice: readonly Advice[];
   /** The same rules in Chinese, and the fix of each piece of advice by its id. */
@@ -59,7 +62,7 @@ interface Teller {
 }
 
 /** A fix that names a client's API. The corpus refers to it by its id. `client` is an owner or a library. */
-export type Advice = readonly [id: string, client: string, causes: readonly Cause[], fix: string];
+export type Advice = readonly [id: string, client: string, causes: readonly Cause[], fix: string, unless?: Safeguard];
 
 interface KnownClient {
   readonly library: string;

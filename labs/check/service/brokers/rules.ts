@@ -6,7 +6,7 @@ export type Rule = readonly [question: string, cause: string, fix: string];
 
 export const ATOMIC =
   'Record the id and do the work in one atomic step, such as a transaction with a unique key on the id, or a Redis script.';
-export const IDEMPOTENT = `${ATOMIC} For an HTTP call, send the id as an Idempotency-Key. If duplicates are acceptable, use --expect NAME=at-least-once.`;
+export const IDEMPOTENT = `${ATOMIC} If duplicates are acceptable, use --expect NAME=at-least-once.`;
 export const LONGER = 'If it only needs longer, raise --stuck-timeout.';
 
 export const GENERAL_RULES = {
@@ -38,7 +38,7 @@ export const GENERAL_RULES = {
   'unread-error': [
     'keeps-failing',
     'The response had the status 200, and reported a failure in its body. The service did not send that write again.',
-    'Check the body of each response, and every item of a bulk response. Retry what was rejected until it is stored, or fail before the message is committed or acknowledged.',
+    'Check the body of each response, and every item of a bulk response. Retry the items with a transient error, and dead-letter the other failed ones, before you commit or acknowledge.',
   ],
   'missing-destination': [
     'keeps-failing',
@@ -134,6 +134,11 @@ export const GENERAL_RULES = {
     'keeps-failing',
     'The new instance started while the broker still had the session of the old one. It kept running, but did not consume even after that session had ended.',
     `Retry joining or subscribing until it succeeds, or exit so that the service is restarted. After a crash, the old session lasts until its timeout. ${LONGER}`,
+  ],
+  'failed-bookkeeping': [
+    'keeps-failing',
+    'The framework could not write its own record of the task, and dropped the task before its handler ran.',
+    'Turn off the record that the framework writes before a task starts.',
   ],
   'late-relay': [
     'dual-write',

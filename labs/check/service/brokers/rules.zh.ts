@@ -5,7 +5,7 @@ export type RuleZh = readonly [cause: string, fix: string];
 
 export const ATOMIC =
   '把“记录 id”和“处理业务”放进同一个原子操作，例如在同一个事务里写入带唯一键的 id，或者使用 Redis 脚本。';
-export const IDEMPOTENT = `${ATOMIC}调用 HTTP 接口时，把 id 放进 Idempotency-Key。如果业务允许重复，请加上 --expect NAME=at-least-once。`;
+export const IDEMPOTENT = `${ATOMIC}如果业务允许重复，请加上 --expect NAME=at-least-once。`;
 export const LONGER = '如果服务只是恢复得慢，请调大 --stuck-timeout。';
 
 export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZh>> = {
@@ -31,7 +31,7 @@ export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZ
   ],
   'unread-error': [
     '响应的状态码是 200，但响应体里报告了失败，服务没有重试这次写入。',
-    '检查每个响应的响应体，批量请求要逐条检查。被拒绝的条目要重试到写入成功，否则应在提交或确认消息之前报错。',
+    '检查每个响应的响应体，批量请求要逐条检查。遇到临时错误的条目要重试，其余失败的条目转入死信，之后再提交或确认消息。',
   ],
   'missing-destination': [
     '表、索引、别名或 bucket 短暂不存在（迁移或 rollover 期间就会这样），服务收到这个错误后丢弃了正常的消息。',
@@ -99,6 +99,10 @@ export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZ
   'failed-start': [
     '新实例启动时，broker 仍保留着旧实例的会话。旧会话结束后，新实例虽然还在运行，却始终没有开始消费。',
     `加入或订阅失败后要一直重试到成功，或者直接退出，让服务重启。进程崩溃后，旧会话要等到超时才会结束。${LONGER}`,
+  ],
+  'failed-bookkeeping': [
+    '框架写入自己的任务状态时失败，还没执行处理函数就丢弃了任务。',
+    '关闭框架在任务开始前写入状态的功能。',
   ],
   'late-relay': [
     '没有注入任何故障，服务已向调用方返回成功，却没有及时发出消息。',

@@ -79,6 +79,8 @@ export interface Profile {
   readonly warnings: Warning[];
   /** By id: how often the duplicated messages had taken effect at the latest verdict, and when the current run began. */
   duplicated: { latest: Readonly<Record<string, number>>; before: Readonly<Record<string, number>> };
+  /** See `withstoodAfter`. */
+  withstood: ReadonlyMap<string, boolean>;
   /** The run in which it stopped cleanly without any commit, and then read its messages again. */
   uncommittedRestart?: History;
   /** Those that the search has yet to confirm. */
@@ -140,6 +142,7 @@ export function initialProfile(stuckMs: number): Profile {
     gaps: [],
     suspicions: [],
     duplicated: { latest: {}, before: {} },
+    withstood: new Map(),
     deferred: new Set(),
     relay: { awaited: 0, delayMs: 0, isAnonymous: false },
     limits: { outageMs: 0, brokerOutageMs: 0, backlog: 0 },

@@ -9,6 +9,7 @@ export const celery: Framework = {
   dependency: /\bcelery\b/i,
   // Keys that end in a UUID are grouped as `celery-*`. Each result is also published under its key.
   state: ['celery-\\*', 'channel celery-*', 'celery-task*-meta-*', 'celery_task*meta*', 'django_celery_results_*'],
+  stateRequest: /celery[-_]task(set)?-?meta|django_celery_results_/,
   brokerSetting: /(broker(_url)?|\s-b)\b\W{1,4}[^,\s]{1,40}/gi,
   transports: [
     {
@@ -39,16 +40,35 @@ export const celery: Framework = {
         {
           id: 'celery-acks-late',
           causes: ['early-ack', 'skipped', 'skipped-redelivery'],
-          fix: 'By default, Celery acknowledges a task before it runs, and also when its process dies. Set both task_acks_late=True and task_reject_on_worker_lost=True, and finish the work before the task returns. A task can then run twice, so make it idempotent.',
+          fix: 'By default, Celery acknowledges a task before it runs, and also when its process dies. Set both task_acks_late=True and task_reject_on_worker_lost=True, and finish the work before the task returns.',
           fixZh:
-            'Celery 默认在执行任务之前就确认消息，执行任务的进程异常退出时也会确认。请同时设置 task_acks_late=True 和 task_reject_on_worker_lost=True，并在任务返回前处理完业务。这样任务可能重复执行，所以要保证幂等。',
+            'Celery 默认在执行任务之前就确认消息，执行任务的进程异常退出时也会确认。请同时设置 task_acks_late=True 和 task_reject_on_worker_lost=True，并在任务返回前处理完业务。',
+          remainder: {
+            given: 'late-acks',
+            fix: 'The worker already acknowledges late. Look for a path on which the task returns or raises before its work is done. If its log has a WorkerLostError, set task_reject_on_worker_lost=True.',
+            fixZh:
+              'worker 已经是执行完再确认了。请检查任务是否会在业务完成前就返回或抛出异常。如果日志里有 WorkerLostError，请设置 task_reject_on_worker_lost=True。',
+          },
         },
         {
           id: 'celery-retry',
-          causes: ['unawaited-failure', 'gave-up'],
-          fix: 'Celery acknowledges a task that raises, even with task_acks_late=True. Let the error escape, and give the task autoretry_for=(Exception,), max_retries=None and retry_backoff=True. List the errors that no retry can fix in dont_autoretry_for.',
+          causes: ['unawaited-failure', 'gave-up', 'missing-destination'],
+          fix: 'Celery acknowledges a task that raises. Let the errors of its database and HTTP clients escape, and list them in autoretry_for, with retry_backoff=True and max_retries=None. Exclude those that no retry can fix, such as invalid data, with dont_autoretry_for.',
           fixZh:
-            '即使设置了 task_acks_late=True，Celery 也会确认抛出异常的任务。请不要吞掉异常，并给任务加上 autoretry_for=(Exception,)、max_retries=None 和 retry_backoff=True。重试也无济于事的异常，列在 dont_autoretry_for 里。',
+            'Celery 会确认抛出异常的任务。不要吞掉数据库和 HTTP 客户端的异常，把它们列入 autoretry_for，并设置 retry_backoff=True 和 max_retries=None。数据不合法这类重试也没用的异常，用 dont_autoretry_for 排除。',
+          remainder: {
+            given: 'retries',
+            fix: 'The task retries, but Celery acknowledges it after its last attempt. Make sure that autoretry_for has this error, and set max_retries=None only for such transient errors.',
+            fixZh:
+              '任务虽然会重试，但最后一次失败后 Celery 仍会确认它。请确认 autoretry_for 包含这个异常，并且只对这类临时错误设置 max_retries=None。',
+          },
+        },
+        {
+          id: 'celery-track-started',
+          causes: ['failed-bookkeeping'],
+          fix: "Set task_track_started=False, and remove track_started from the task. Celery stores the state STARTED before it calls the task, so the task's own error handling does not cover that write.",
+          fixZh:
+            '设置 task_track_started=False，并去掉任务上的 track_started。Celery 在调用任务之前写入 STARTED 状态，任务自己的异常处理管不到这次写入。',
         },
         {
           id: 'celery-confirms',
@@ -56,6 +76,7 @@ export const celery: Framework = {
           fix: "Set broker_transport_options={'confirm_publish': True}. Without it, delay() and retry() return before RabbitMQ has the task.",
           fixZh:
             "设置 broker_transport_options={'confirm_publish': True}。否则 delay() 和 retry() 不等 RabbitMQ 收到任务就会返回。",
+          unless: 'confirms',
         },
         {
           id: 'celery-requeue',

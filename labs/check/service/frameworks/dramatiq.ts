@@ -30,6 +30,7 @@ export const dramatiq: Framework = {
           causes: ['no-confirms', 'not-mandatory', 'early-acknowledgement'],
           fix: 'Create the RabbitmqBroker with confirm_delivery=True. Without it, send() and retries do not wait until RabbitMQ has the message.',
           fixZh: '创建 RabbitmqBroker 时设置 confirm_delivery=True。否则 send() 和重试都不会等 RabbitMQ 收到消息。',
+          unless: 'confirms',
         },
         {
           id: 'dramatiq-failed-retry',

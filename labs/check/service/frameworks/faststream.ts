@@ -19,9 +19,14 @@ export const faststream: Framework = {
         {
           id: 'faststream-nack',
           causes: ['rejected', 'automatic-ack', 'early-ack', 'never-settled', 'unawaited-failure', 'gave-up'],
-          fix: 'Give the subscriber ack_policy=AckPolicy.NACK_ON_ERROR, finish the work before it returns, and let its errors escape. The default policy rejects a message after any error, without requeue.',
+          fix: 'Give the subscriber ack_policy=AckPolicy.NACK_ON_ERROR, finish the work before it returns, and let transient errors escape. Raise RejectMessage for the others. The default policy rejects a message after any error, without requeue.',
           fixZh:
-            '给 subscriber 设置 ack_policy=AckPolicy.NACK_ON_ERROR，在它返回前处理完业务，并且不要吞掉异常。默认策略遇到任何异常都会拒绝消息，且不重新入队。',
+            '给 subscriber 设置 ack_policy=AckPolicy.NACK_ON_ERROR，在它返回前处理完业务，临时错误直接抛出，其他错误改抛 RejectMessage。默认策略遇到任何异常都会拒绝消息，且不重新入队。',
+          remainder: {
+            given: 'requeues',
+            fix: 'Finish the work before the subscriber returns, and let transient errors escape. Raise RejectMessage only for a message that cannot succeed.',
+            fixZh: '在 subscriber 返回前处理完业务，临时错误直接抛出。只对无法处理的消息抛出 RejectMessage。',
+          },
         },
         {
           id: 'faststream-reject',
@@ -45,6 +50,11 @@ export const faststream: Framework = {
           fix: 'Give the subscriber a group_id and auto_offset_reset="earliest". Without a group, FastStream commits no offsets.',
           fixZh:
             '给 subscriber 设置 group_id 和 auto_offset_reset="earliest"。没有消费者组时，FastStream 不会提交 offset。',
+          remainder: {
+            given: 'acks',
+            fix: 'Give the subscriber auto_offset_reset="earliest", and keep its group the same across restarts.',
+            fixZh: '给 subscriber 设置 auto_offset_reset="earliest"，并且重启前后要使用同一个消费者组。',
+          },
         },
         {
           id: 'faststream-commit',
@@ -58,9 +68,15 @@ export const faststream: Framework = {
             'unawaited-failure',
             'gave-up',
           ],
-          fix: 'Give the subscriber a group_id and ack_policy=AckPolicy.NACK_ON_ERROR, finish the work before it returns, and let its errors escape. The default policy commits on a timer, whether or not the work has succeeded.',
+          fix: 'Give the subscriber a group_id and ack_policy=AckPolicy.NACK_ON_ERROR, finish the work before it returns, and let transient errors escape. Dead-letter a record that cannot succeed. The default policy commits on a timer, whether or not the work has succeeded.',
           fixZh:
-            '给 subscriber 设置 group_id 和 ack_policy=AckPolicy.NACK_ON_ERROR，在它返回前处理完业务，并且不要吞掉异常。默认策略是定时提交，不管业务是否成功。',
+            '给 subscriber 设置 group_id 和 ack_policy=AckPolicy.NACK_ON_ERROR，在它返回前处理完业务，临时错误直接抛出，无法处理的消息转入死信。默认策略是定时提交，不管业务是否成功。',
+          remainder: {
+            given: 'acks',
+            fix: 'Finish the work before the subscriber returns, and let transient errors escape. Only ack_policy=AckPolicy.NACK_ON_ERROR then retries the record. Dead-letter one that cannot succeed.',
+            fixZh:
+              '在 subscriber 返回前处理完业务，临时错误直接抛出。只有 ack_policy=AckPolicy.NACK_ON_ERROR 才会重试这条消息。无法处理的消息转入死信。',
+          },
         },
         {
           id: 'faststream-skip',

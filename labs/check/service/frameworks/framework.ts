@@ -1,6 +1,8 @@
 /** What mqlab knows about a framework, which owns the consumer loop so that its users never call the client. */
+
 import type { BrokerName } from '../broker-terms.ts';
 import type { Cause } from '../judge/cause.ts';
+import type { Remainder, Safeguard } from '../judge/safeguards.ts';
 
 export interface Framework {
   /** The value of `--framework`. */
@@ -12,6 +14,8 @@ export interface Framework {
   readonly dependency?: RegExp;
   /** The tables and keys in which it records tasks, as patterns of `--ignore`. A failed task writes them too. */
   readonly state?: readonly string[];
+  /** Matches a request for those records, if its failure can keep a task from running. */
+  readonly stateRequest?: RegExp;
   /** Matches each place that selects its broker, in a command, a module or an env file. */
   readonly brokerSetting?: RegExp;
   readonly transports: readonly Transport[];
@@ -65,6 +69,9 @@ export interface FrameworkAdvice {
   readonly causes: readonly Cause[];
   readonly fix: string;
   readonly fixZh: string;
+  /** It asks only for this. If the service has it, the general rule applies. */
+  readonly unless?: Safeguard | undefined;
+  readonly remainder?: Remainder;
   /** The number of attempts that it claims. If the service made another number, the general rule applies. */
   readonly attempts?: number;
   /** It states a flaw that no setting removes, so the corpus needs no rows for it. */

@@ -19,9 +19,9 @@ export const nestjs: Framework = {
         {
           id: 'nest-handlers',
           causes: ['unawaited-failure', 'early-commit'],
-          fix: 'Await the call in the handler, and let its error escape as a KafkaRetriableException. If several handlers share a pattern, merge them or upgrade NestJS: old versions wait only for the first.',
+          fix: 'Await the call in the handler, and let a transient error escape as a KafkaRetriableException. If several handlers share a pattern, merge them or upgrade NestJS: old versions wait only for the first.',
           fixZh:
-            '在处理函数里 await 这个调用，出错时抛出 KafkaRetriableException。如果多个处理函数共用一个 pattern，请合并它们或升级 NestJS，旧版本只等待第一个。',
+            '在处理函数里 await 这个调用，遇到临时错误时抛出 KafkaRetriableException。如果多个处理函数共用一个 pattern，请合并它们或升级 NestJS，旧版本只等待第一个。',
         },
         {
           id: 'nest-from-beginning',
@@ -48,9 +48,14 @@ export const nestjs: Framework = {
         {
           id: 'nest-ack',
           causes: ['automatic-ack', 'early-ack', 'never-settled', 'unawaited-failure', 'gave-up'],
-          fix: "Set noAck: false and a prefetchCount in the transport's options. Await the work, and then call context.getChannelRef().ack(context.getMessage()). If the work fails, call nack() with the same message. NestJS does neither for you.",
+          fix: "Set noAck: false and a prefetchCount in the transport's options. Await the work, and then call context.getChannelRef().ack(context.getMessage()). If the work fails, call nack() with the same message, and requeue it only after a transient error. NestJS does neither for you.",
           fixZh:
-            '在 transport 的 options 里设置 noAck: false 和 prefetchCount。先 await 业务处理，再调用 context.getChannelRef().ack(context.getMessage())。处理失败时，对同一条消息调用 nack()。这两步 NestJS 都不会替你做。',
+            '在 transport 的 options 里设置 noAck: false 和 prefetchCount。先 await 业务处理，再调用 context.getChannelRef().ack(context.getMessage())。处理失败时，对同一条消息调用 nack()，只有临时错误才重新入队。这两步 NestJS 都不会替你做。',
+          remainder: {
+            given: 'acks',
+            fix: 'Call ack() only after you have awaited the work. On every path on which it fails, call nack(), and requeue only after a transient error.',
+            fixZh: '先 await 业务处理，再调用 ack()。每个失败分支都要调用 nack()，只有临时错误才重新入队。',
+          },
         },
         {
           id: 'nest-durable',

@@ -32,9 +32,9 @@ export const spring: Framework = {
           id: 'spring-error-handler',
           causes: ['gave-up'],
           attempts: 10,
-          fix: 'The default error handler skips a record after ten attempts. Define a DefaultErrorHandler bean with new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS).',
+          fix: 'The default error handler skips a record after ten attempts. Define a DefaultErrorHandler bean with a DeadLetterPublishingRecoverer and new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS). Limit it to transient errors with defaultFalse() and addRetryableExceptions().',
           fixZh:
-            '默认的错误处理器尝试十次后就会跳过消息。请定义一个 DefaultErrorHandler bean，并传入 new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)。',
+            '默认的错误处理器尝试十次后就会跳过消息。请定义一个 DefaultErrorHandler bean，传入 DeadLetterPublishingRecoverer 和 new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)，再用 defaultFalse() 和 addRetryableExceptions() 限定只重试临时错误。',
         },
       ],
     },

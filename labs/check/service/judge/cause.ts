@@ -10,6 +10,7 @@ import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { ledgerOf } from './ledger.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
+import { failedBeforeHandler } from './task-records.ts';
 import type { Finding } from './verdict.ts';
 
 export type { Habits };
@@ -58,6 +59,7 @@ export type Cause =
   | 'failed-fallback'
   | 'failed-recovery'
   | 'failed-start'
+  | 'failed-bookkeeping'
   | 'failed-schema-lookup'
   | 'unread-topic'
   | 'marked-early'
@@ -125,6 +127,13 @@ export type Cause =
   | 'mishandled-abort'
   | 'read-uncommitted';
 
+/** The cause of a violation in one effect, from a run that has no story. */
+export interface EffectCause {
+  readonly kind: Finding['kind'];
+  readonly effect: string;
+  readonly cause: Cause;
+}
+
 export interface Case {
   readonly finding: Finding;
   /** The message that the story is about. */
@@ -162,6 +171,16 @@ const FAILURES = [
 const CLOSED_CONNECTIONS = ['dependency-error', 'lost-response', 'outage', 'new-group'];
 const REBALANCES = ['zombie', 'join', 'leave', 'evict'];
 const SHUTDOWNS = ['sigterm', 'sigint'];
+/** What a message looks like whose handler never ran. */
+const UNSTARTED: readonly Cause[] = [
+  'skipped',
+  'skipped-redelivery',
+  'unawaited-failure',
+  'gave-up',
+  'marked-early',
+  'rejected',
+  'unknown',
+];
 const CRASH_LOOP_EXITS = 3;
 const POLLS_MIN = 3;
 
@@ -173,6 +192,8 @@ export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Ca
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;
+  if (kind === 'lost' && UNSTARTED.includes(cause) && failedBeforeHandler(own.history, given.id))
+    return 'failed-bookkeeping';
   return isFailure(cause) && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
 }
 

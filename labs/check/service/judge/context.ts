@@ -16,6 +16,10 @@ export interface ScenarioEvent {
     readonly hasEffectsCommand: boolean;
     /** By effect: the name of its kind of store. */
     readonly stores?: Readonly<Record<string, string | undefined>> | undefined;
+    /** The HTTP routes that it writes to, whether or not they are judged. */
+    readonly routes?: readonly string[];
+    /** The effects that a second copy of a message left unchanged in an earlier run, and that no run has duplicated. */
+    readonly deduplicated?: readonly string[];
     /** The effects that may only record attempts. */
     readonly bookkeeping: readonly string[];
     /** The messages are the user's records, so one may have more effects than another. */

@@ -177,7 +177,7 @@ function keyOf({ kind, effect, excuse }: Deviation): string {
   return `${kind} ${excuse} ${effect}`;
 }
 
-export function distinct(deviations: readonly Deviation[]): Deviation[] {
+export function distinct<T extends Deviation>(deviations: readonly T[]): T[] {
   return [...new Map(deviations.map((each) => [keyOf(each), each])).values()];
 }
 

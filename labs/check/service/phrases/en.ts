@@ -140,7 +140,7 @@ export const EN = {
     bookkeeping: (effect: string, flag: string): string => `If ${effect} only records attempts, add ${flag}.`,
     outbox: (broker: string): string =>
       `A send to ${broker} cannot be part of that step, so use an outbox, or publish also when the id is already recorded. Delete or mark an outbox row only after ${broker} acknowledges it.`,
-    idempotencyKey: 'An HTTP call cannot be part of that step, so send the id as an Idempotency-Key.',
+    callFirst: 'A call to another service cannot be rolled back, so commit the id only after it has succeeded.',
     sequence: "The messages of a sequence share their entity's id, so deduplicate on an event id or a version.",
     oldestFirst: 'Also check that --effects lists the oldest effect first.',
   },

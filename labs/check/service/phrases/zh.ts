@@ -138,7 +138,7 @@ export const ZH: Phrases = {
     bookkeeping: (effect, flag) => t`如果${effect}只是记录尝试次数，请加上${flag}。`,
     outbox: (broker) =>
       t`向${broker}发送消息无法放进这个原子操作，所以要使用本地消息表（outbox），或者在 id 已存在时也照常发送。等${broker}确认之后，才能删除或标记表里的记录。`,
-    idempotencyKey: 'HTTP 调用无法放进这个原子操作，所以要把 id 作为 Idempotency-Key 发送，由对方去重。',
+    callFirst: '对外部服务的调用无法回滚，所以要等调用成功之后再提交 id。',
     sequence: '同一序列的消息共用实体的 id，所以要按事件 id 或版本号去重。',
     oldestFirst: '另请确认 --effects 是按从旧到新的顺序输出的。',
   },

@@ -1,11 +1,13 @@
 /** Chooses the words for a cause and its fix from those of the brokers and the frameworks. */
+
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { BROKERS, brokerNamed } from '../brokers/list.ts';
-import { ATOMIC, GENERAL_RULES, type Rule } from '../brokers/rules.ts';
-import { ATOMIC as ATOMIC_ZH, GENERAL_RULES_ZH, type RuleZh } from '../brokers/rules.zh.ts';
+import { GENERAL_RULES, type Rule } from '../brokers/rules.ts';
+import { GENERAL_RULES_ZH, type RuleZh } from '../brokers/rules.zh.ts';
 import type { FrameworkAdvice } from '../frameworks/framework.ts';
 import { FRAMEWORKS } from '../frameworks/list.ts';
 import type { Cause } from '../judge/cause.ts';
+import type { Safeguard } from '../judge/safeguards.ts';
 import { SERVERS } from '../stores/list.ts';
 
 /** For each cause, the words of the first broker that has any. */
@@ -32,7 +34,7 @@ export const QUESTIONS: readonly string[] = [
 
 export const ADVICE: readonly (FrameworkAdvice & { readonly client: string })[] = [
   ...BROKERS.flatMap(({ advice, zh }) =>
-    advice.map(([id, client, causes, fix]) => ({ id, client, causes, fix, fixZh: zh.advice[id]! })),
+    advice.map(([id, client, causes, fix, unless]) => ({ id, client, causes, fix, unless, fixZh: zh.advice[id]! })),
   ),
   ...FRAMEWORKS.flatMap(({ transports }) => transports).flatMap(({ client, advice }) =>
     advice.map((each) => ({ ...each, client })),
@@ -49,25 +51,33 @@ export function adviceFor(cause: Cause, client: string | undefined): FrameworkAd
   return ADVICE.find((each) => each.client === client && each.causes.includes(cause));
 }
 
-/** @param attempts How often the service tried the message. If that contradicts the advice, the general rule applies. */
+/** The id of the advice with which a fix in English begins. */
+export function adviceIn(fix: string): string | undefined {
+  return ADVICE.find((each) => fix.startsWith(each.fix) || (each.remainder && fix.startsWith(each.remainder.fix)))?.id;
+}
+
+/**
+ * @param attempts How often the service tried the message. If that contradicts the advice, the general rule applies.
+ * @param inPlace What the service does already.
+ */
 export function fixOf(
   cause: Cause,
   client: string | undefined,
   attempts?: number,
   broker?: string,
   lang: Language = 'en',
+  inPlace: readonly Safeguard[] = [],
 ): string {
-  const advice = adviceFor(cause, client);
-  const claimed = advice?.attempts;
-  const isContradicted = claimed !== undefined && attempts !== undefined && attempts !== claimed;
-  if (advice === undefined || isContradicted) return ruleOf(cause, broker, lang)[2];
-  return lang === 'en' ? advice.fix : advice.fixZh;
+  const own = adviceFor(cause, client);
+  const isContradicted = own?.attempts !== undefined && attempts !== undefined && attempts !== own.attempts;
+  const advice = isContradicted || (own?.unless && inPlace.includes(own.unless)) ? undefined : own;
+  const remainder = advice === undefined ? brokerNamed(broker).remainders?.[cause] : advice.remainder;
+  const chosen = remainder && inPlace.includes(remainder.given) ? remainder : advice;
+  if (chosen === undefined) return ruleOf(cause, broker, lang)[2];
+  return lang === 'en' ? chosen.fix : chosen.fixZh;
 }
 
 /** A store without transactions has another way to deduplicate. */
-export function forStore(fix: string, store: string | undefined, lang: Language): string {
-  const own = SERVERS.find(({ name }) => name === store)?.idempotence?.[lang];
-  const atomic = lang === 'en' ? ATOMIC : ATOMIC_ZH;
-  if (own === undefined) return fix;
-  return fix.includes(atomic) ? fix.replace(atomic, own) : `${fix} ${own}`;
+export function idempotenceOf(store: string | undefined, lang: Language): string | undefined {
+  return SERVERS.find(({ name }) => name === store)?.idempotence?.[lang];
 }

@@ -24,6 +24,7 @@ import { REACTION_MS } from '../timing.ts';
 import { adviceFor } from './advice.ts';
 import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './avoidable.ts';
 import { clientOf } from './clients.ts';
+import { untoldBeside } from './diagnosis.ts';
 import { existingDataOf, firstOffsetLines } from './existing-data.ts';
 import { explained, warningOf } from './explain.ts';
 import { overdueLines, overdueOf, withOverdue } from './overdue.ts';
@@ -46,6 +47,7 @@ export function resultOf(
   const { settings } = rig;
   const client = clientOf(rig.conversation.traits.clientNames, rig.framework);
   const excused = all(({ examiner }) => examiner.excused.values());
+  const causes = all(({ examiner }) => examiner.causes);
   const isNew = (subject: Subject): boolean => !isAccepted(subject, rig.accept);
   const replayOf = (fault: Fault): string =>
     tokenFor({
@@ -53,7 +55,7 @@ export function resultOf(
       ...(retiresGracefully(search) && { isGraceful: true }),
       ...(profile.hasLateWork && { hasLateWork: true }),
     });
-  const violationOf = (confirmed: Confirmed): Violation => {
+  const violationOf = (confirmed: Confirmed, told: readonly Confirmed[] = []): Violation => {
     const { run, sighting, reproduced, attempts } = confirmed;
     const job =
       jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].some((each) => each === confirmed));
@@ -67,7 +69,7 @@ export function resultOf(
       faults: [...new Set(own.map(({ under }) => under))],
     }));
     return {
-      ...explained(sighting, client?.name, settings),
+      ...explained(sighting, client?.name, settings, untoldBeside(sighting, told, causes)),
       effects: [...new Set(findings.flatMap(({ effect }) => effect ?? []))],
       ...(hasFaults(sighting.kind) && { seenUnder }),
       ...(job && { job: job.number }),
@@ -81,7 +83,9 @@ export function resultOf(
   const confirmed = [...search.found.values()].sort(
     (a, b) => bySeverity(a.sighting, b.sighting) || byCopy(a.sighting, b.sighting) || b.reproduced - a.reproduced,
   );
-  const violations = confirmed.map(violationOf).map((each) => ({ ...each, headline: violationLine(settings, each) }));
+  const violations = confirmed
+    .map((each) => violationOf(each, confirmed))
+    .map((each) => ({ ...each, headline: violationLine(settings, each) }));
   const warned = all(({ examiner }) => examiner.warned).map(
     (each): Warning => ({ ...warningOf(each.sighting, client?.name), replay: violationOf(each).replay }),
   );

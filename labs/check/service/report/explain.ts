@@ -1,6 +1,7 @@
 /** The part of a violation or a warning that follows from its history alone. */
 
 import { pluginOf } from '../faults/list.ts';
+import type { EffectCause } from '../judge/cause.ts';
 import { scenarioOf } from '../judge/history.ts';
 import { isAmbiguous, isDeniedFallback, type Sighting, toleratedAs, warningKindOf } from '../judge/sightings.ts';
 import type { Violation, Warning } from '../result.ts';
@@ -14,8 +15,13 @@ const DENIED_FALLBACK =
 
 export type Explained = Omit<Violation, 'reproduced' | 'attempts' | 'replay' | 'messages'>;
 
-export function explained(sighting: Sighting, client: string | undefined, telling: Telling = {}): Explained {
-  const diagnosis = diagnosisOf(sighting, client, telling.lang);
+export function explained(
+  sighting: Sighting,
+  client: string | undefined,
+  telling: Telling = {},
+  untold: readonly EffectCause[] = [],
+): Explained {
+  const diagnosis = diagnosisOf(sighting, client, telling.lang, untold);
   const fault = scenarioOf(sighting.history).fault.name;
   const warning = fault === 'none' && diagnosis.causeId === 'offset-reset' ? 'offset-reset' : toleratedAs(sighting);
   const ids = [...new Set([...idsOf(sighting), ...sighting.ids])];

@@ -1,8 +1,10 @@
 /** What follows the verdict at the top of every result: what to do, and where the coverage has gaps. */
+
 import type { ServiceResult, TriedFault } from '../result.ts';
 import { counted } from '../rig/effect-source.ts';
 import { nextStep } from './acceptance.ts';
 import { isNarrowed, kindOf, kindsText } from './fault-words.ts';
+import { stepAfterRepeats } from './remedies.ts';
 import { scopeLine } from './wording.ts';
 
 const ALSO = { lost: 'It also lost messages', stuck: 'It also got stuck' };
@@ -15,12 +17,10 @@ export function whatToDo(result: ServiceResult): string | undefined {
     return 'For a verdict, run the check to its end. --profile quick and --jobs shorten it.';
   if (verdict === 'inconclusive') return undefined;
   const warned = result.runs.filter(({ outcome }) => outcome === 'warning');
-  const repeated = result.effects.filter(({ observed }) => observed === 'at least once');
   const steps = [
     warned.length > 0 && `The guarantee did not hold under ${kindsOf(warned)}, which is only a warning.`,
     warnings.length > 0 && `Fix or accept the ${warnings.length === 1 ? 'warning' : 'warnings'}.`,
-    repeated.length > 0 &&
-      `Make sure that duplicates in ${repeated[0]!.name}${repeated.length > 1 ? ` and ${repeated.length - 1} more` : ''} do no harm.`,
+    stepAfterRepeats(result.effects),
     result.isReplay && 'A replay tries one fault. Run the check again without --replay.',
     verdict === 'pass' && profile === 'quick' && 'Run the default profile before a merge.',
   ];

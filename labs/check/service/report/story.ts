@@ -1,7 +1,7 @@
 /** Tells the steps of a history that concern one message. Every sentence stands for an observed event. */
 
 import { blockerOf } from '../judge/blocker.ts';
-import { isAnonymous, isRejected } from '../judge/failed-calls.ts';
+import { isAnonymous, isCall, isRejected } from '../judge/failed-calls.ts';
 import { focused } from '../judge/focus.ts';
 import {
   brokerIn,
@@ -110,6 +110,7 @@ function eventsAbout(sighting: Sighting): Event[] {
   const isWork = (event: Event): boolean =>
     (event.type === 'request' || event.type === 'published') && isAbout(event.ids);
   const lastWorkAt = history.findLastIndex(isWork);
+  const foreign = preludesOfOthers(sighting, ids);
   const state = {
     hasFault: false,
     anonymous: 0,
@@ -150,6 +151,7 @@ function eventsAbout(sighting: Sighting): Event[] {
           return true;
         return (
           state.handler === event.process &&
+          !foreign.has(event) &&
           event.label !== '' &&
           (++state.anonymous <= ANONYMOUS_MAX || DECISIVE.test(event.label) || isRejected(event))
         );
@@ -182,6 +184,30 @@ function eventsAbout(sighting: Sighting): Event[] {
         return false;
     }
   });
+}
+
+/** The requests without an id that lead to the work for an earlier message, while the story's messages still wait. */
+function preludesOfOthers({ history, finding }: Sighting, ids: readonly string[]): Set<Event> {
+  const foreign = new Set<Event>();
+  const delivered = eventsOf(history, 'delivered').flatMap(({ records }) => records.map(({ id }) => id));
+  const earlier = new Set(
+    delivered.slice(
+      0,
+      delivered.findIndex((id) => ids.includes(id)),
+    ),
+  );
+  let prelude: Event[] = [];
+  for (const call of finding.isAnonymous ? [] : history.filter(isCall)) {
+    if (isAnonymous(call)) {
+      if (!isRejected(call)) prelude.push(call);
+      continue;
+    }
+    if (call.ids.some((id) => ids.includes(id))) break;
+    if (call.ids.some((id) => earlier.has(id)))
+      for (const each of prelude) if (each.process === call.process) foreign.add(each);
+    prelude = prelude.filter(({ process }) => process !== call.process);
+  }
+  return foreign;
 }
 
 /** A result gets its own step if another instance sent a request while the request was pending, because it may depend on that. */

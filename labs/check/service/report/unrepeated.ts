@@ -1,8 +1,10 @@
 /** Words the warning about a finding that needed a repeat, and got none. */
+import { exposedIn } from '../judge/idempotence.ts';
 import { mayBeUnreadOutput } from '../judge/sightings.ts';
 import { faultName } from '../plan/fault.ts';
 import type { Warning } from '../result.ts';
 import type { Confirmed } from '../search/repeat.ts';
+import { cautionFor } from './remedies.ts';
 
 export function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
   const after = `after ${faultName(run.fault)}`;
@@ -21,6 +23,9 @@ export function unrepeatedWarningOf({ run, sighting }: Confirmed): Warning {
     : {
         kind: 'dead-letter',
         text: `${sighting.id} was dead-lettered ${after}, although no call for it was seen to fail. This did not repeat.`,
-        fix: 'Validate pooled connections, and retry a call before you give up on its message.',
+        fix: [
+          'Validate pooled connections, and retry a call before you give up on its message.',
+          ...cautionFor(exposedIn(sighting.history), sighting.history, 'en'),
+        ].join(' '),
       };
 }

@@ -4,13 +4,14 @@ import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { definitionOf } from '../faults/list.ts';
 import { groupBy } from '../group-by.ts';
-import { isColumnOf, rowOf } from '../judge/columns.ts';
+import { isColumnOf, rowOf, withoutColumns } from '../judge/columns.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { isFaultless as onlyLoads } from '../plan/fault.ts';
 import type { EffectResult, RetryPolicy, ServiceResult, TriedFault, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
 import { kindOf, kindsText } from './fault-words.ts';
+import { listOf, repeatedIn } from './remedies.ts';
 import { mentions } from './story-line.ts';
 
 const IDS_SHOWN_MAX = 3;
@@ -73,6 +74,7 @@ function passLine(result: ServiceResult): string {
   // The identical duplicates of the run without faults are part of what each effect was compared with.
   const hasDuplicates = warnings.some(({ effects }) => effects !== undefined);
   const claim = hasDuplicates ? 'had no further duplicate or loss' : kept + orderText(result);
+  const repeated = withoutColumns(repeatedIn(result.effects));
   return [
     `${service} ${accepted > 0 ? 'had no new violation' : claim}`,
     ` under ${passed < faults.total ? `${passed} of ` : ''}${counted(faults.total, 'fault')}`,
@@ -80,6 +82,7 @@ function passLine(result: ServiceResult): string {
     profile === 'quick' ? ' in the quick profile' : '',
     deadLettersText(result),
     besides.length === 0 ? '' : `, with ${besides.join(' and ')}`,
+    repeated.length === 0 ? '' : `, but repeated ${listOf(repeated)}`,
   ].join('');
 }
 

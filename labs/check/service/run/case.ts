@@ -6,6 +6,7 @@ import { isWork, type Search } from '../faults/profile.ts';
 import { duplicateCountsIn } from '../judge/avoidable.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
 import type { Event, History } from '../judge/history.ts';
+import { withstoodAfter } from '../judge/idempotence.ts';
 import { type Sighting, sightingsIn, toleratesStall, warningKindOf } from '../judge/sightings.ts';
 import { channelOf, type Fault, faultName } from '../plan/fault.ts';
 import { nameOf } from '../rig/effect-source.ts';
@@ -27,6 +28,7 @@ export function judged(
   const history = [...historyOf(search.rig, messages, settled), { ...scenarioFor(search, fault), target }];
   const counts = [...duplicateCountsIn(history)].map(([id, { times }]) => [id, times]);
   search.profile.duplicated.latest = Object.fromEntries(counts);
+  search.profile.withstood = withstoodAfter(history, search.profile.withstood);
   return { history, sightings: sightingsIn(history) };
 }
 
@@ -80,6 +82,8 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
       services: rig.settings.services.length,
       hasEffectsCommand: rig.settings.effects !== undefined,
       stores: rig.stores?.products,
+      routes: [...rig.httpRoutes.sources.keys()],
+      deduplicated: [...profile.withstood].flatMap(([name, hasWithstood]) => (hasWithstood ? name : [])),
       bookkeeping: judgedEffects(rig).flatMap((each) => (each.isBookkeeping ? nameOf(each) : [])),
       ...(rig.settings.input !== undefined && { hasVariedInput: true }),
     },

@@ -84,6 +84,7 @@ function summaryOf(job: Job): Summary {
     setAside: rig.setAside.map(({ effect, ...choice }) => ({ ...expectedOf(effect, rig), ...choice })),
     unjudged: rig.accounts.rows,
     deviations: examiner.evidence.deviations,
+    ...(examiner.causes.length > 0 && { causes: examiner.causes }),
     overdue: overdueOf([job]),
   };
 }
@@ -100,6 +101,7 @@ function merged(a: Summary, b: Summary): Summary {
     }),
     unjudged: uniqueBy('name', [...unjudged.filter(({ status }) => status === 'unaccounted'), ...unjudged]),
     deviations: distinct([...a.deviations, ...b.deviations]),
+    ...(b.causes && { causes: distinct([...b.causes, ...(a.causes ?? [])]) }),
     overdue: uniqueBy('id', [...(a.overdue ?? []), ...(b.overdue ?? [])]),
   };
 }

@@ -15,6 +15,7 @@ import { type Event, eventsOf, finalReadOf, scenarioOf } from '../judge/history.
 import { mustRepeat, type Sighting, sightingsFrom, sightingsIn, weigh } from '../judge/sightings.ts';
 import { bySeverity, violationsOf } from '../judge/verdict.ts';
 import { distinctWarnings, withRoutineDuplicates } from '../report/avoidable.ts';
+import { untoldBeside } from '../report/diagnosis.ts';
 import { type Explained, explained, warningOf } from '../report/explain.ts';
 import { withOverdue } from '../report/overdue.ts';
 import { violationLine } from '../report/wording.ts';
@@ -71,9 +72,10 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
         byCopy(a.sighting, b.sighting) ||
         (b.repeats?.reproduced ?? 0) - (a.repeats?.reproduced ?? 0),
     )
-    .map(({ sighting, repeats }) => {
+    .map(({ sighting, repeats }, _, all) => {
+      const untold = untoldBeside(sighting, all, flags === '' ? summary.causes : []);
       const { reproduced = 0, attempts = 0, isLasting = false } = repeats ?? {};
-      const found = explained({ ...sighting, isLasting }, client ?? undefined, { lang });
+      const found = explained({ ...sighting, isLasting }, client ?? undefined, { lang }, untold);
       const violation = { ...found, reproduced, attempts, ...(flags && !repeats && { isRepeated: false as const }) };
       return { ...violation, headline: violationLine({ service, lang }, violation) };
     });

@@ -1,4 +1,5 @@
 /** The content of the history file that is saved beside a report. README.md describes it. */
+import type { EffectCause } from '../judge/cause.ts';
 import type { Deviation, KeptRun } from '../judge/evidence.ts';
 import type { EffectReading } from '../judge/history.ts';
 import type { AcceptResult, OverdueMessage, UnjudgedWrite, Violation, Warning } from '../result.ts';
@@ -32,6 +33,8 @@ export interface Summary {
   readonly deviations: readonly Deviation[];
   /** Absent in a history of an earlier release. */
   readonly overdue?: readonly OverdueMessage[];
+  /** For the violations whose runs the report does not show. */
+  readonly causes?: readonly EffectCause[];
 }
 
 export interface SavedHistory {

@@ -92,6 +92,7 @@ const SUMMARY = object({
     object({ ...named, judgedIf: v.optional(v.picklist(['named', 'matched'])), group: v.optional(text) }),
   ),
   stubNames: v.optional(byId(name)),
+  causes: v.optional(v.array(object({ ...deviation, cause: name }))),
   overdue: v.optional(v.array(object({ id: name, effects: texts }))),
   unjudged: v.array(
     object({ name: text, status: v.picklist(['set-aside', 'unaccounted']), reason: name, isGuess: maybe }),
@@ -163,6 +164,7 @@ function scenarioOf(flag: v.GenericSchema) {
       services: count,
       hasEffectsCommand: flag,
       stores: v.optional(v.record(text, v.optional(text))),
+      ...all(v.optional(texts), 'routes deduplicated'),
       bookkeeping: texts,
       hasVariedInput: maybe,
     }),

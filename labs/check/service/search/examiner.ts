@@ -3,11 +3,12 @@
 import { causeIn } from '../brokers/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
+import type { EffectCause } from '../judge/cause.ts';
 import { after, type Confirmation } from '../judge/confirmation.ts';
 import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
 import { type Entry, idsWith } from '../judge/ledger.ts';
-import { isAbsence, isMinor, type Sighting, toleratedAs, weigh } from '../judge/sightings.ts';
+import { isAbsence, isMinor, type Sighting, sightingsFrom, toleratedAs, weigh } from '../judge/sightings.ts';
 import { acceptedFindingsOf, type Finding } from '../judge/verdict.ts';
 import type { EarlyFinding } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
@@ -43,6 +44,8 @@ export class Examiner {
   readonly outcomes = new Map<string, TriedFault['outcome']>();
   /** One example of each kind, effect and kind of fault that was accepted, or overlooked after its kind had been found. */
   readonly excused = new Map<string, Finding & { readonly under: string }>();
+  /** For each kind and effect that was overlooked. */
+  readonly causes: EffectCause[] = [];
   /** Messages before this position in `feed.sent` have been examined. */
   since = 0;
   readonly overdue: Overdue;
@@ -151,7 +154,7 @@ export class Examiner {
   giveUp(key: string): void {
     const { run, sighting } = this.found.get(key)!;
     this.found.delete(key);
-    this.#overlook(sighting.findings, run.fault);
+    this.#overlook(sighting, run.fault);
   }
 
   /** Returns true if the search is over. */
@@ -215,7 +218,7 @@ export class Examiner {
     const name = faultName(run.fault);
     const findings = excusedIn(run);
     const own = new Set(idsOf(run.batch));
-    this.#overlook(findings, run.fault);
+    this.#overlook({ findings, history: run.history }, run.fault);
     for (const finding of findings) {
       const { kind, ids } = finding;
       if (ids.some((id) => own.has(id)) && this.outcomes.get(name) !== 'fail')
@@ -229,10 +232,18 @@ export class Examiner {
     return findings.some(({ kind }) => kind !== 'duplicated');
   }
 
-  #overlook(findings: readonly Finding[], { kind: under }: Fault): void {
+  #overlook({ findings, history }: Pick<Sighting, 'findings' | 'history'>, { kind: under }: Fault): void {
     for (const each of findings) {
       const key = `${each.kind} ${each.effect} ${under}`;
       if (!this.excused.has(key)) this.excused.set(key, { ...each, under });
+      const { kind, effect } = each;
+      if (effect === null || isAccepted({ ...each, under }, this.#search.rig.accept)) continue;
+      if (this.causes.some((known) => known.kind === kind && known.effect === effect)) continue;
+      this.causes.push({
+        kind,
+        effect,
+        cause: causeIn(sightingsFrom([each], history, scenarioOf(history).target)[0]!),
+      });
     }
   }
 
@@ -257,7 +268,7 @@ export class Examiner {
     const [earlier, copy] = [this.found.get(key), `${sighting.kind} copy`];
     if ((isRepeated(copy) && isSameBug(this.found.get(copy)!.sighting, sighting)) || (all && isRepeated(key))) {
       this.outcomes.set(faultName(run.fault), 'fail');
-      this.#overlook(sighting.findings, run.fault);
+      this.#overlook(sighting, run.fault);
       return !all;
     }
     const found = await this.#reread(first, await this.#repeat(first, previous), later);
@@ -273,7 +284,7 @@ export class Examiner {
     this.outcomes.set(faultName(found.run.fault), 'fail');
     // An entry of `accept` must also list the kinds of the runs that do not become the example.
     if (isAbsence(sighting) && (isKnown || found.run.fault.kind !== run.fault.kind))
-      this.#overlook(sighting.findings, run.fault);
+      this.#overlook(sighting, run.fault);
     // After repeats that failed, another fault may give a token that reproduces the violation.
     return (found.reproduced > 0 || found.attempts === 0) && !all;
   }

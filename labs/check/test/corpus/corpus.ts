@@ -6,7 +6,7 @@ import type { Missing } from '@mqlab/bench/toolchains/build.ts';
 import { buildPrograms, type Launcher } from '../../harness/programs.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../harness/rabbitmq.ts';
 import { type CheckOutcome, runCheck } from '../../harness/run-check.ts';
-import { ADVICE } from '../../service/report/advice.ts';
+import { adviceIn } from '../../service/report/advice.ts';
 import { historyText, parseHistory } from '../../service/saved/format.ts';
 import { judgeAgain } from '../../service/saved/judge-again.ts';
 import type { Service } from './rows/row.ts';
@@ -158,6 +158,6 @@ function mismatchOf(outcome: CheckOutcome, service: Service, { quick, allowsRace
   if (!allowsRaces && violation!.attempts > 0 && violation!.reproduced === 0) return 'a violation that is reproduced';
   if (!quick) return null;
   if (cause !== undefined && violation!.causeId !== cause) return `the cause ${cause}`;
-  const isAdvised = advice === undefined || violation!.fix === ADVICE.find(({ id }) => id === advice)?.fix;
+  const isAdvised = advice === undefined || adviceIn(violation!.fix) === advice;
   return isAdvised ? null : `the advice ${advice}`;
 }

@@ -96,5 +96,6 @@ export const ADVICE: readonly Advice[] = [
     'Kafka Streams',
     ['no-transaction', 'transaction-offsets', 'redelivered', 'two-instances', 'kept-buffer'],
     'Set processing.guarantee=exactly_once_v2.',
+    'transactions',
   ],
 ];

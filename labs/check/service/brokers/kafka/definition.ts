@@ -6,6 +6,7 @@ import { ADVICE } from './advice.ts';
 import { ADVICE_ZH } from './advice.zh.ts';
 import { clientOf } from './clients.ts';
 import { options } from './options.ts';
+import { REMAINDERS } from './remainders.ts';
 import { RULES } from './rules.ts';
 import { RULES_ZH } from './rules.zh.ts';
 import { stepOf } from './story.ts';
@@ -43,6 +44,7 @@ export const kafka: ListedBroker = {
   options,
   stepOf,
   rules: RULES,
+  remainders: REMAINDERS,
   advice: ADVICE,
   zh: { rules: RULES_ZH, advice: ADVICE_ZH },
   clientOf,

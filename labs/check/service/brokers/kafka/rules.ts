@@ -3,7 +3,7 @@ import type { Cause, QueueCause } from '../../judge/cause.ts';
 import { ATOMIC, type GENERAL_RULES, IDEMPOTENT, LONGER, type Rule } from '../rules.ts';
 
 const RETRY =
-  'Retry the failed call until it succeeds, seek back to its message, or exit without committing. Skipping one commit is not enough, because the next one covers it. Send a message that cannot succeed to a dead-letter topic.';
+  'After a transient error, retry the call with a backoff, seek back to its message, or exit without committing. Skipping one commit is not enough, because the next one covers it. Send a message that cannot succeed to a dead-letter topic.';
 const PREFIX =
   'An offset covers all earlier ones, so commit only up to the oldest unfinished message of each partition.';
 const IN_TURN = 'Process the messages of one key in turn, for example with one worker per partition or per key hash.';
@@ -180,7 +180,7 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
   'own-retry': [
     'stored-twice',
     'The record was sent again with a new sequence number, which idempotence does not cover.',
-    'Leave retries to the client, and let it retry without a limit. Otherwise deduplicate by id in the consumers of that topic.',
+    'Leave retries to the client, which repeats only retriable errors, and raise its limit. Otherwise deduplicate by id in the consumers of that topic.',
   ],
   republished: [
     'stored-twice',
@@ -255,7 +255,7 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
   'late-retry': [
     'order',
     'A failed message was retried after later messages of its key.',
-    'Retry in place, or park the whole key until the retry succeeds.',
+    'Retry a transient error in place, or park the whole key until the retry succeeds.',
   ],
   'concurrent-instances': [
     'order',

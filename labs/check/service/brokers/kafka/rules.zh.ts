@@ -3,7 +3,7 @@ import { ATOMIC, IDEMPOTENT, LONGER, type RuleZh } from '../rules.zh.ts';
 import type { RULES } from './rules.ts';
 
 const RETRY =
-  '重试失败的调用直到成功，或者 seek 回这条消息，或者不提交 offset 直接退出。只跳过一次提交没有用，因为下一次提交同样会覆盖它。确实无法处理的消息应发往死信 topic。';
+  '遇到临时错误时，退避后重试这个调用，或者 seek 回这条消息，或者不提交 offset 直接退出。只跳过一次提交没有用，因为下一次提交同样会覆盖它。确实无法处理的消息应发往死信 topic。';
 const PREFIX = '提交一个 offset 等于确认它之前的所有消息，所以每个分区最多只能提交到最早一条未完成的消息。';
 const BAD_RECORD = '只针对这一条消息捕获异常，把它发往死信 topic，再提交 offset。反序列化要放在能捕获异常的地方。';
 
@@ -128,7 +128,7 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
   ],
   'own-retry': [
     '消息被重新发送时带了新的序列号，幂等生产者识别不了这种重复。',
-    '把重试交给客户端，并且不限制重试次数。否则就在该 topic 的消费端按 id 去重。',
+    '把重试交给客户端，它只重试可恢复的错误，再调大它的重试上限。否则就在该 topic 的消费端按 id 去重。',
   ],
   republished: [
     '服务没有记下第一次发送，于是又发送了一次。',
@@ -180,7 +180,10 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     'Kafka 只保证分区内有序。输出的消息没有 key，或者换了 key，或者分区器没有使用 key。',
     '发送时带上实体的 key，并使用按 key 哈希的分区器。如果你的 topic 只有一个分区，请加上 --partitions 1。',
   ],
-  'late-retry': ['失败的消息排到了同一个 key 的后续消息之后才重试。', '原地重试，或者暂停整个 key，直到重试成功。'],
+  'late-retry': [
+    '失败的消息排到了同一个 key 的后续消息之后才重试。',
+    '临时错误要原地重试，或者暂停整个 key，直到重试成功。',
+  ],
   'concurrent-instances': ['两个实例同时处理了同一个 key 的消息。', '为每个 key 保存版本号或 offset，拒绝较旧的写入。'],
   'concurrent-handler': [
     '同一个 key 的消息被并发处理。',

@@ -7,6 +7,7 @@ import { ADVICE_ZH } from './advice.zh.ts';
 import { causeOf } from './cause.ts';
 import { clientOf } from './clients.ts';
 import { options } from './options.ts';
+import { REMAINDERS } from './remainders.ts';
 import { RULES } from './rules.ts';
 import { RULES_ZH } from './rules.zh.ts';
 import { stepOf } from './story.ts';
@@ -35,6 +36,7 @@ export const rabbitmq: ListedBroker = {
   stepOf,
   causeOf,
   rules: RULES,
+  remainders: REMAINDERS,
   advice: ADVICE,
   zh: { rules: RULES_ZH, advice: ADVICE_ZH },
   clientOf,

@@ -7,7 +7,7 @@ const CONFIRMS =
 const DEAD_LETTERS =
   'Declare the queue with x-dead-letter-exchange, and bind a durable queue to that exchange. If the queue already exists, use a policy, because a declaration with new arguments fails with PRECONDITION_FAILED. mqlab cannot see a policy, so then add --dead-letter-queue NAME.';
 const SETTLE =
-  'Requeue the message with basic.nack, reject it to a dead-letter queue, or exit without acknowledging it.';
+  'After a transient error, requeue the message with basic.nack, or exit without acknowledging it. Reject one that cannot succeed to a dead-letter queue.';
 const RETURNS =
   'Publish with mandatory=true, and treat a basic.return as a failure. It arrives before the confirm of its message.';
 const BAD_MESSAGE = 'Catch the error for that one message, and reject it without requeue, to a dead-letter exchange.';
@@ -91,7 +91,7 @@ const QUEUE_RULES: Readonly<Record<QueueCause, Rule>> = {
   'ignored-return': [
     'rabbitmq',
     'RabbitMQ returned the message, and the service took it as delivered. A returned message is confirmed too.',
-    RETURNS,
+    'Treat a basic.return as a failure. It arrives before the confirm of its message.',
   ],
   'no-recovery': [
     'rabbitmq',
@@ -161,7 +161,7 @@ const SHARED_RULES = {
   'unawaited-failure': [
     'keeps-failing',
     'A call failed, and the service acknowledged the message without completing it. The error was caught, or nothing waited for the call.',
-    `Wait for the call, and acknowledge only if it has succeeded. Otherwise: ${SETTLE}`,
+    `Wait for the call, and acknowledge only if it has succeeded. ${SETTLE}`,
   ],
   'failed-fallback': [
     'rabbitmq',

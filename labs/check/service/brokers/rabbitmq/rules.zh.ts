@@ -7,7 +7,7 @@ const AWAIT_CONFIRM =
 const CONFIRMS = `开启发布确认（publisher confirms）。${AWAIT_CONFIRM}`;
 const DEAD_LETTERS =
   '声明队列时加上 x-dead-letter-exchange，并给该交换机绑定一个持久化队列。队列已存在时请改用 policy，因为用不同的参数重新声明会报 PRECONDITION_FAILED。mqlab 看不到 policy，这种情况下请加上 --dead-letter-queue NAME。';
-const SETTLE = '用 basic.nack 让消息重新入队，或者拒绝它并转入死信队列，或者不确认直接退出。';
+const SETTLE = '遇到临时错误时，用 basic.nack 让消息重新入队，或者不确认直接退出。无法处理的消息应拒绝并转入死信队列。';
 const RETURNS = '发送时设置 mandatory=true，并把 basic.return 视为失败。它会先于这条消息的 confirm 到达。';
 const BAD_MESSAGE = '只针对这一条消息捕获异常，拒绝它且不重新入队，让它进入死信交换机。';
 
@@ -60,7 +60,10 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     '消息无法路由到任何队列时，RabbitMQ 会丢弃它，但仍然返回 confirm。不设置 mandatory，发送方就不会知道。',
     `${RETURNS}如果有备份交换机保存这类消息，或者它们本来就不需要消费者，请加上 --faults=-unroutable。`,
   ],
-  'ignored-return': ['RabbitMQ 退回了消息，服务却当作发送成功。被退回的消息同样会收到 confirm。', RETURNS],
+  'ignored-return': [
+    'RabbitMQ 退回了消息，服务却当作发送成功。被退回的消息同样会收到 confirm。',
+    '把 basic.return 视为失败。它会先于这条消息的 confirm 到达。',
+  ],
   'no-recovery': [
     '连接或信道已经关闭，服务却在没有可用连接的情况下继续运行。',
     `连接或信道关闭后，要重新建立并恢复消费，或者直接退出，让服务被重新拉起。${LONGER}`,
@@ -107,7 +110,7 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
   ],
   'unawaited-failure': [
     '有一次调用失败了，服务没有处理完这条消息就确认了它。要么异常被吞掉了，要么没有等待调用结果。',
-    `等待调用结果，成功后才确认。失败时，${SETTLE}`,
+    `等待调用结果，成功后才确认。${SETTLE}`,
   ],
   'failed-fallback': [
     '处理失败后，服务尝试把消息转存到别处，例如重试队列。这次写入没有成功，服务却确认了原消息。',

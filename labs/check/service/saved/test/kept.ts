@@ -1,7 +1,7 @@
 /** Histories of real checks, each with the result that it must give. `keep.ts` adds one. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ADVICE } from '../../report/advice.ts';
+import { adviceIn } from '../../report/advice.ts';
 import { parseHistory, type SavedHistory } from '../format.ts';
 import { judgeAgain } from '../judge-again.ts';
 
@@ -16,10 +16,9 @@ export function kept(name: string): Kept {
 /** The verdict, then the kind, cause and advice of each violation, then the warnings. */
 export function resultOf(saved: SavedHistory): string {
   const { verdict, violations, warnings } = judgeAgain(saved);
-  const adviceIn = (fix: string): string => ADVICE.find((each) => fix.startsWith(each.fix))?.id ?? 'general';
   return [
     verdict,
-    ...violations.map(({ kind, causeId, fix }) => `${kind} by ${causeId} with ${adviceIn(fix)} advice`),
+    ...violations.map(({ kind, causeId, fix }) => `${kind} by ${causeId} with ${adviceIn(fix) ?? 'general'} advice`),
     ...warnings.map(({ kind }) => `warning ${kind}`),
   ].join(', ');
 }

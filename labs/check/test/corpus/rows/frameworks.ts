@@ -43,6 +43,11 @@ function stepsOf(worker: Worker, steps: readonly Step[], fixed: Partial<Service>
   });
 }
 
+const CELERY_WITH_RESULTS = {
+  ...WORKERS.celery,
+  command: 'celery -A with_celery_results worker --concurrency 1',
+  task: 'with_celery_results.charge',
+};
 const STUCK_SOON = ['--stuck-timeout', '8'];
 
 export const FRAMEWORKS: readonly Service[] = [
@@ -52,6 +57,9 @@ export const FRAMEWORKS: readonly Service[] = [
     ['celery-confirms', 'lost', 'lasting-error', 'no-confirms'],
     ['celery-requeue', 'lost', 'lasting-error', 'rejected'],
   ]),
+  ...stepsOf(CELERY_WITH_RESULTS, [['celery-track-started', 'lost', 'lost-response', 'failed-bookkeeping']], {
+    faults: 'lost-response',
+  }).map((row): Service => ({ ...row, store: 'redis-url' })),
   ...stepsOf(
     WORKERS.dramatiq,
     [

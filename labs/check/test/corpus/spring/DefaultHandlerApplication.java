@@ -9,13 +9,15 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.listener.DeadLetterPublishingRecoverer;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.util.backoff.FixedBackOff;
 
 /**
  * Bug: loses messages in an outage. The default error handler skips a record after ten attempts.
  *
- * <p>Fix: an error handler that retries without a limit.
+ * <p>Fix: an error handler that retries transient errors without a limit, and dead-letters the others.
  */
 @SpringBootApplication(excludeName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
 public class DefaultHandlerApplication {
@@ -27,8 +29,12 @@ public class DefaultHandlerApplication {
 
   @Bean
   @ConditionalOnProperty(name = "SAFE", havingValue = "1")
-  DefaultErrorHandler errorHandler() {
-    return new DefaultErrorHandler(new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS));
+  DefaultErrorHandler errorHandler(KafkaTemplate<?, ?> template) {
+    var backOff = new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS);
+    var handler = new DefaultErrorHandler(new DeadLetterPublishingRecoverer(template), backOff);
+    handler.defaultFalse();
+    handler.addRetryableExceptions(IOException.class);
+    return handler;
   }
 
   @KafkaListener(topics = "orders", groupId = "billing")
