@@ -79,6 +79,14 @@ export const celery: Framework = {
           unless: 'confirms',
         },
         {
+          id: 'celery-closed-channel',
+          causes: ['stale-ack'],
+          isFlaw: true,
+          fix: 'Celery shuts down when RabbitMQ closes its channel, and can be slow to exit. Run it under a supervisor, and check with --stuck-timeout 60s.',
+          fixZh:
+            'RabbitMQ 关闭信道后 Celery 会停机，但退出可能很慢。请用进程管理器自动拉起 worker，检查时加上 --stuck-timeout 60s。',
+        },
+        {
           id: 'celery-requeue',
           causes: ['rejected'],
           fix: 'If Celery cannot publish a retry, it rejects the task without requeue, and no setting changes that. Give the task a base class whose retry() catches celery.exceptions.Reject, and raises Reject(error.reason, requeue=True). Or give the queue a dead-letter exchange by a policy, and add --dead-letter-queue NAME.',

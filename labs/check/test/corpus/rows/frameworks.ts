@@ -22,15 +22,20 @@ function rowOf(name: string, worker: Worker, expected: Service['expected'], deta
     quickTimeouts: ['--outage', '3'],
     ...(worker.broker === 'RabbitMQ' && { rabbitmq: details.quick === 'broker-restart' ? 'own' : 'shared' }),
     ...details,
-    flags: [...flagsOf(worker), ...(details.flags ?? [])],
+    flags: [...(details.store === undefined ? flagsOf(worker) : ['--task', worker.task!]), ...(details.flags ?? [])],
   };
 }
 
 /** The buggy worker of each step has followed the earlier advice. The fixed one has followed all of it. */
-function stepsOf(worker: Worker, steps: readonly Step[], fixed: Partial<Service> = {}): Service[] {
+function stepsOf(
+  worker: Worker,
+  steps: readonly Step[],
+  fixed: Partial<Service> = {},
+  both: Partial<Service> = {},
+): Service[] {
   return steps.flatMap(([advice, kind, quick, cause, flags = []], at) => {
     const earlier = `FIXES=${steps.slice(0, at).map(([id]) => id)}`;
-    const shared = { advice, quick, cause };
+    const shared = { advice, quick, cause, ...both };
     return [
       rowOf(advice, worker, kind, { ...shared, faults: quick, flags: [...flags, '--env', earlier] }),
       rowOf(`${advice}-fixed`, worker, 'pass', {
@@ -57,9 +62,14 @@ export const FRAMEWORKS: readonly Service[] = [
     ['celery-confirms', 'lost', 'lasting-error', 'no-confirms'],
     ['celery-requeue', 'lost', 'lasting-error', 'rejected'],
   ]),
-  ...stepsOf(CELERY_WITH_RESULTS, [['celery-track-started', 'lost', 'lost-response', 'failed-bookkeeping']], {
-    faults: 'lost-response',
-  }).map((row): Service => ({ ...row, store: 'redis-url' })),
+  ...stepsOf(
+    CELERY_WITH_RESULTS,
+    [['celery-track-started', 'lost', 'server-error', 'failed-bookkeeping']],
+    {
+      faults: 'server-error',
+    },
+    { store: 'redis-url' },
+  ),
   ...stepsOf(
     WORKERS.dramatiq,
     [
