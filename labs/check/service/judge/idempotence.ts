@@ -1,14 +1,16 @@
 /** Reads from a history which effects would happen twice if a message were processed again. */
+
 import { destinationIn } from '../broker-terms.ts';
 import { groupBy } from '../group-by.ts';
 import { literal } from '../text/words.ts';
 import { rowOf, withoutColumns } from './columns.ts';
 import { isAnonymous } from './failed-calls.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type RequestEvent, scenarioOf } from './history.ts';
+import { isMail } from './mail.ts';
 import { deviationsOf } from './verdict.ts';
 
 /** Effects of one kind are made safe in the same way. A `keyed-call` has an idempotency key that may change. */
-export type EffectKind = 'write' | 'call' | 'keyed-call' | 'put' | 'publish' | 'unknown';
+export type EffectKind = 'write' | 'call' | 'keyed-call' | 'put' | 'publish' | 'mail' | 'unknown';
 
 export interface Exposed {
   readonly name: string;
@@ -27,6 +29,7 @@ export function isHttp(effect: string): boolean {
 
 export function kindOf(effect: string, history: History): EffectKind {
   if (destinationIn(effect) !== undefined) return 'publish';
+  if (finalReadOf(history).effects.some((each) => each.name === effect && isMail(each))) return 'mail';
   if (!isHttp(effect)) return LISTS.includes(effect) ? 'unknown' : 'write';
   const calls = callsOf(effect, history);
   if (calls.length > 0 && calls.every(({ idempotencyKey }) => idempotencyKey !== undefined)) return 'keyed-call';

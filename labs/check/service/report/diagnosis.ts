@@ -23,6 +23,7 @@ import { scenarioFor } from '../run/case.ts';
 import type { Run } from '../run/run.ts';
 import { fixOf, idempotenceOf, RULES, ruleOf } from './advice.ts';
 import type { Client } from './clients.ts';
+import { mailFixOf } from './mail-advice.ts';
 import { about, cautionFor, remediesFor } from './remedies.ts';
 
 export { QUESTIONS } from './advice.ts';
@@ -107,7 +108,12 @@ export function diagnosisOf(
   ];
   const joined = (parts: readonly unknown[]): string =>
     grammar.joined(parts.filter((each) => typeof each === 'string'));
-  return { cause: joined(causes), causeId, fix: joined(fixes), question };
+  return {
+    cause: joined(causes),
+    causeId,
+    fix: mailFixOf(sighting, causeId, joined(fixes), lang) ?? joined(fixes),
+    question,
+  };
 }
 
 /** Whether the remedies for the effects are the whole fix. */
@@ -135,13 +141,17 @@ function otherCausesOf(sighting: Sighting, main: Cause, untold: readonly EffectC
 function madeSafe(
   fix: string,
   causes: readonly Cause[],
-  { kind, finding, history }: Sighting,
+  sighting: Sighting,
   untold: readonly EffectCause[],
   lang: Language,
 ): string[] {
+  const { kind, finding, history } = sighting;
   const { setup, habits } = scenarioOf(history);
+  const hasMailFix = mailFixOf(sighting, causes[0]!, fix, lang) !== undefined;
   const [effect, atomic] = [finding.effect ?? '', lang === 'en' ? ATOMIC : ATOMIC_ZH];
-  const exposed = exposedIn(history, kind === 'duplicated' ? untold.map((each) => each.effect) : []);
+  const exposed = exposedIn(history, kind === 'duplicated' ? untold.map((each) => each.effect) : []).filter(
+    (each) => each.kind !== 'mail' || !hasMailFix,
+  );
   const ownOf = (name: string): string | undefined => idempotenceOf(setup.stores?.[name], lang);
   if (kind === 'duplicated' && fix.includes(atomic) && !ATOMIC_KINDS.includes(kindOf(effect, history)))
     return [fix.replace(atomic, () => PHRASES[lang].grammar.joined(remediesFor(exposed, history, lang)))];

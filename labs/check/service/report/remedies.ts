@@ -1,9 +1,11 @@
 /** Words what makes each effect safe to repeat. To add a kind of effect, add a row here and a rule to `kindOf`. */
+
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { groupBy } from '../group-by.ts';
 import { type History, scenarioOf } from '../judge/history.ts';
 import { type EffectKind, type Exposed, hasSeveralCalls, kindOf } from '../judge/idempotence.ts';
+import { isMail } from '../judge/mail.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import type { EffectResult } from '../result.ts';
@@ -27,6 +29,10 @@ const REMEDIES: Readonly<Record<EffectKind, Readonly<Record<Language, string>>>>
   write: {
     en: 'Record the id under a unique key in the same atomic step, and skip the write for a known id.',
     zh: '在同一个原子操作里用唯一键记录消息 id，id 已存在就跳过这次写入。',
+  },
+  mail: {
+    en: 'A mail cannot be sent exactly once. Record the id after sending, and accept a rare duplicate, or before, and accept a rare loss.',
+    zh: '邮件无法保证精确一次。发送后再记录 id，邮件偶尔会重复；发送前记录，邮件偶尔会丢失。',
   },
   publish: { en: 'Its consumers must deduplicate by id.', zh: '消费端要按 id 去重。' },
   unknown: { en: 'Deduplicate by id.', zh: '要按消息 id 去重。' },
@@ -99,11 +105,14 @@ export function repeatedIn(effects: readonly EffectResult[]): string[] {
 export function stepAfterRepeats(effects: readonly EffectResult[]): string | undefined {
   const repeated = repeatedIn(effects);
   const calls = repeated.filter((name) => kindOf(name, []) === 'call');
-  const others = repeated.filter((name) => !calls.includes(name));
+  const mails = repeatedIn(effects.filter(isMail));
+  const others = repeated.filter((name) => !calls.includes(name) && !mails.includes(name));
   const flags = calls.slice(0, NAMES_SHOWN_MAX).map((name) => `--expect ${shellQuoted(`${name}=exactly-once`)}`);
   const steps = [
     calls.length > 0 &&
       `If duplicates in ${listOf(calls)} do harm, give each call an Idempotency-Key that is derived from the message's id, and check with ${flags.join(' ')}.`,
+    mails.length > 0 &&
+      `A mail cannot be sent exactly once. If a rare loss is better than a duplicate, record the id before sending, and check with --expect ${shellQuoted(`${mails[0]}=at-most-once`)}.`,
     others.length > 0 && `Make sure that duplicates in ${listOf(others)} do no harm.`,
   ];
   return steps.filter(Boolean).join(' ') || undefined;

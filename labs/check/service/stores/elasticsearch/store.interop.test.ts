@@ -200,6 +200,15 @@ test('the guard looks for a document with the routing of a write alias', async (
   }
 });
 
+test('the guard looks again for an id that comes with another routing', async () => {
+  await admin('PUT', '/routed', { settings: { number_of_shards: 8 } });
+  await admin('PUT', '/routed/_doc/c1?routing=acme', { kept: true });
+  const { url, guards } = await guarded(server.url);
+  await searchRequest(url, 'PUT', '/routed/_doc/c1?routing=other', {});
+  await expect(searchRequest(url, 'PUT', '/routed/_doc/c1?routing=acme', {})).rejects.toThrow();
+  expect(guards.refusal).toMatch(/existed before the check/);
+});
+
 /** Imitates `index.disable_sequence_numbers` of Elasticsearch, which OpenSearch does not have. */
 async function withoutSequenceNumbers(): Promise<string> {
   const headers = { 'content-type': 'application/json' };
