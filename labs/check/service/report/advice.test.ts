@@ -62,6 +62,12 @@ function diagnosed(
   return diagnosisOf(sighting!, client, 'en', untold);
 }
 
+test('advice to retry says that a mail cannot be made safe', () => {
+  const mail = keyed({ m1: 1 }, { name: 'smtp', perMessage: '+1 mail' });
+  const { fix } = diagnosed([got(), call('POST /pay/m1', FAILED), ack()], [pay(0), mail]);
+  expect(fix).toMatch(/For smtp: a mail cannot be sent exactly once.*rare duplicate.*rare loss/);
+});
+
 test('advice to retry names each effect that would repeat, and none that is idempotent', () => {
   const events = [
     got(),
