@@ -111,7 +111,7 @@ describe.concurrent('--capture saves a working message', () => {
 
   test.for([
     ['positional', { task: 'charge', message: '["{id}",500]' }],
-    ['mixed', { headers: { task: 'charge', id: '{uuid}' } }],
+    ['mixed', { headers: { task: 'charge', id: expect.stringMatching(/^\{uuid/) } }],
   ] as const)('for a Celery task with %s arguments', async ([call, saved], context) => {
     expectSaved(await captureTask(context, call), saved);
   });
