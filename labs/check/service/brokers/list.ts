@@ -1,5 +1,7 @@
 /** Every broker, and how the options and a history name one. */
+
 import { variantCauseOf } from '../faults/variant-causes.ts';
+import { withTaskRecords } from '../frameworks/cause.ts';
 import { type Cause, causeOf } from '../judge/cause.ts';
 import { scenarioOf } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
@@ -24,5 +26,7 @@ export function brokerNamed(name: string | undefined): ListedBroker {
 
 export function causeIn(sighting: Sighting): Cause {
   const { fault, habits } = scenarioOf(sighting.history);
-  return variantCauseOf({ ...sighting, fault, habits }, (given) => causeOf(given, brokerNamed(habits.broker).causeOf));
+  return variantCauseOf({ ...sighting, fault, habits }, (given) =>
+    withTaskRecords(causeOf(given, brokerNamed(habits.broker).causeOf), given),
+  );
 }

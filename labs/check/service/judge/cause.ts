@@ -10,7 +10,6 @@ import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { ledgerOf } from './ledger.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
-import { failedBeforeHandler } from './task-records.ts';
 import type { Finding } from './verdict.ts';
 
 export type { Habits };
@@ -171,16 +170,6 @@ const FAILURES = [
 const CLOSED_CONNECTIONS = ['dependency-error', 'lost-response', 'outage', 'new-group'];
 const REBALANCES = ['zombie', 'join', 'leave', 'evict'];
 const SHUTDOWNS = ['sigterm', 'sigint'];
-/** What a message looks like whose handler never ran. */
-const UNSTARTED: readonly Cause[] = [
-  'skipped',
-  'skipped-redelivery',
-  'unawaited-failure',
-  'gave-up',
-  'marked-early',
-  'rejected',
-  'unknown',
-];
 const CRASH_LOOP_EXITS = 3;
 const POLLS_MIN = 3;
 
@@ -192,8 +181,6 @@ export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Ca
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;
-  if (kind === 'lost' && UNSTARTED.includes(cause) && failedBeforeHandler(own.history, given.id))
-    return 'failed-bookkeeping';
   return isFailure(cause) && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
 }
 

@@ -23,7 +23,7 @@ const STUB = { effect: 'http', to: 'downstream' };
 const LISTS = ['effects', 'stdout'];
 const IGNORES_COPY = /\bON CONFLICT\b.*\bDO NOTHING\b|\bINSERT (OR )?IGNORE\b/i;
 
-export function isHttp(effect: string): boolean {
+function isHttp(effect: string): boolean {
   return effect === STUB.effect || ROUTE.test(effect);
 }
 

@@ -80,7 +80,7 @@ function concerns(event: Event, id: string): boolean {
   return 'records' in event && event.records.some((each) => each.id === id);
 }
 
-function lost(history: History, id: string, { isAnonymous: isInSum }: Finding): QueueCause | undefined {
+function lost(history: History, id: string, { effect, isAnonymous: isInSum }: Finding): QueueCause | undefined {
   const own = history.filter((event) => concerns(event, id));
   const { deadLetter } = finalReadOf(history).messages.find((each) => each.id === id) ?? {};
   if (deadLetter !== undefined) return undefined;
@@ -97,7 +97,14 @@ function lost(history: History, id: string, { isAnonymous: isInSum }: Finding): 
   if (departure !== undefined) return DEPARTURES[departure.reason];
   if (acknowledgement?.by === 'auto') return 'automatic-ack';
   if (acknowledgement?.by === 'ack' && hasWorked && isTagReused(history, id, acknowledgement)) return 'reused-tag';
-  return unstored(history, sinceDelivery) ?? (acknowledgement?.by === 'multiple' ? 'multiple-ack' : undefined);
+  // A publish that has arrived does not explain the loss of another effect.
+  const arrived = finalReadOf(history).effects.filter(
+    (each) => each.name !== effect && each.kind === 'keyed' && (each.byId[id]?.times ?? 0) >= 1,
+  );
+  const suspects = sinceDelivery.filter(
+    (each) => each.type !== 'published' || !arrived.some(({ name }) => name === each.to),
+  );
+  return unstored(history, suspects) ?? (acknowledgement?.by === 'multiple' ? 'multiple-ack' : undefined);
 }
 
 /** Whether an instance lost a channel with deliveries, and then acknowledged before the work, which it rarely does. */

@@ -4,7 +4,7 @@ import { whatToDo } from '../../report/opening.ts';
 import { headline } from '../../report/wording.ts';
 import { simulate } from '../simulate.ts';
 import { SHORT_WAITS } from '../test/pairs.ts';
-import { consuming, type Handler, retry, subscribing } from '../test/parts.ts';
+import { consuming, type Handler, invoice, retry, subscribing } from '../test/parts.ts';
 
 function paying(advice: string): Handler {
   return (service, order) => {
@@ -38,4 +38,22 @@ test('a pass that paid twice says so in its headline, and its next step ends the
   const options = { ...SHORT_WAITS, faults: FAULTS, expect: [/--expect '(.*?)'/.exec(step)![1]!] };
   const second = await simulate(consuming(paying(`retry, unique key. ${step}`)), options);
   expect(headline(second)).toContain('exactly once');
+});
+
+test('two bugs that lose different effects each get a cause and a fix', async () => {
+  const script = subscribing(
+    async (service, order, channel) => {
+      await service.db.claim('ledger', order).catch(() => {});
+      await invoice()(service, order, channel);
+    },
+    { confirms: false },
+  );
+
+  const { violations } = await simulate(script, { ...SHORT_WAITS, broker: 'rabbitmq' });
+  expect(violations).toMatchObject([
+    {
+      cause: expect.stringMatching(/without confirms.*For ledger: a call failed/),
+      fix: expect.stringContaining('For ledger: wait for the call'),
+    },
+  ]);
 });

@@ -1,13 +1,31 @@
 /** Recognizes a task that was dropped because its framework could not record it. */
-import { FRAMEWORKS } from '../frameworks/list.ts';
-import { isAnonymous, isCall, isRejected } from './failed-calls.ts';
-import { type Event, eventsOf, type History } from './history.ts';
+import type { Case, Cause } from '../judge/cause.ts';
+import { isAnonymous, isCall, isRejected } from '../judge/failed-calls.ts';
+import { focused } from '../judge/focus.ts';
+import { type Event, eventsOf, type History } from '../judge/history.ts';
+import { FRAMEWORKS } from './list.ts';
 
 /** A statement without a target, such as `COMMIT`. */
 const BARE = /^\w*;?$/;
+/** What a message looks like whose handler never ran. */
+const UNSTARTED: readonly Cause[] = [
+  'skipped',
+  'skipped-redelivery',
+  'unawaited-failure',
+  'gave-up',
+  'marked-early',
+  'rejected',
+  'unknown',
+];
+
+/** Corrects the cause that was inferred without knowledge of the framework. */
+export function withTaskRecords(cause: Cause, { finding, history, id }: Case): Cause {
+  const mayApply = finding.kind === 'lost' && UNSTARTED.includes(cause);
+  return mayApply && failedBeforeHandler(focused(history, id), id) ? 'failed-bookkeeping' : cause;
+}
 
 /** Whether only requests for the framework's own records failed, and the handler made no call for the message. */
-export function failedBeforeHandler(history: History, id: string): boolean {
+function failedBeforeHandler(history: History, id: string): boolean {
   const records = recordRequestsIn(history);
   if (records.size === 0) return false;
   const has = (type: Event['type']) => (event: Event) =>
