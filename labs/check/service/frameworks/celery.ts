@@ -82,9 +82,9 @@ export const celery: Framework = {
           id: 'celery-closed-channel',
           causes: ['stale-ack'],
           isFlaw: true,
-          fix: 'Celery shuts down when RabbitMQ closes its channel, and can be slow to exit. Run it under a supervisor, and check with --stuck-timeout 60s.',
+          fix: 'Celery shuts down when RabbitMQ closes its channel, and can hang while it does. Run it under a supervisor that also restarts a worker which has stopped consuming.',
           fixZh:
-            'RabbitMQ 关闭信道后 Celery 会停机，但退出可能很慢。请用进程管理器自动拉起 worker，检查时加上 --stuck-timeout 60s。',
+            'RabbitMQ 关闭信道后 Celery 会停机，停机过程可能卡住。请用进程管理器托管 worker，并在它停止消费时重启它。',
         },
         {
           id: 'celery-requeue',

@@ -113,7 +113,8 @@ export function stepAfterRepeats(effects: readonly EffectResult[]): string | und
       `If duplicates in ${listOf(calls)} do harm, give each call an Idempotency-Key that is derived from the message's id, and check with ${flags.join(' ')}.`,
     mails.length > 0 &&
       `A mail cannot be sent exactly once. If a rare loss is better than a duplicate, record the id before sending, and check with --expect ${shellQuoted(`${mails[0]}=at-most-once`)}.`,
-    others.length > 0 && `Make sure that duplicates in ${listOf(others)} do no harm.`,
+    others.length > 0 &&
+      `Make sure that duplicates in ${listOf(others)} do no harm, or add --expect ${shellQuoted(`${others[0]}=exactly-once`)}.`,
   ];
   return steps.filter(Boolean).join(' ') || undefined;
 }

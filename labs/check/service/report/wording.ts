@@ -181,16 +181,11 @@ export function exitLines({ exits = 0, violations }: ServiceResult): string[] {
 }
 
 /** The duplicates that a pass has seen and allowed. */
-export function duplicateLines({ verdict, effects, repeatedKeys = 0 }: ServiceResult): string[] {
-  if (verdict !== 'pass') return [];
-  const [first, ...others] = effects.flatMap(({ name, observed }) => (observed === 'at least once' ? name : []));
-  const lines = [
-    first !== undefined &&
-      `Faults caused duplicates in ${first}${others.length > 0 ? ` and ${counted(others.length, 'other effect')}` : ''}, which at least once allows. If they do harm, add --expect ${shellQuoted(`${first}=exactly-once`)}.`,
-    repeatedKeys > 0 &&
-      `mqlab did not count ${counted(repeatedKeys, 'request')} that repeated an Idempotency-Key. In production, the API must honor that header.`,
+export function duplicateLines({ verdict, repeatedKeys = 0 }: ServiceResult): string[] {
+  if (verdict !== 'pass' || repeatedKeys === 0) return [];
+  return [
+    `mqlab did not count ${counted(repeatedKeys, 'request')} that repeated an Idempotency-Key. In production, the API must honor that header.`,
   ];
-  return lines.filter((line) => typeof line === 'string');
 }
 
 export function effectColumns({ sequenceLength }: Pick<ServiceResult, 'sequenceLength'>): string[] {
