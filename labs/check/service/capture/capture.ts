@@ -1,4 +1,5 @@
 /** `--init --capture`: learns the message of a check from its producer. README.md has the steps. */
+
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { frameworkNamed, transportOf } from '../frameworks/list.ts';
 import type { ServiceCheck } from '../options.ts';
@@ -14,6 +15,7 @@ import { optionsOfJob } from '../setup/jobs.ts';
 import { settingsOf } from '../setup/settings.ts';
 import { learn, type Observed } from './learn.ts';
 import { Producer } from './producer.ts';
+import { setupStatementOf } from './setup-statement.ts';
 import { Traces } from './traces.ts';
 import { type Trial, tryCopies } from './trial.ts';
 
@@ -64,8 +66,9 @@ export async function capture(command: string, given: ServiceCheck): Promise<Cap
   report('giving the service copies of the message');
   const [trial, rig] = await withRig({ ...settings, isCaptured: true }, (each) => tryCopies(each, guess.written));
   // A `setup` command gets only the id, so that must be the field by which the service looks for the row.
-  const { options, found, edits } = trial.path === undefined ? guess : learn(observed, trial.path);
-  const problem = problemOf(trial, command, settings.service);
+  const { options, found, edits, id } = trial.path === undefined ? guess : learn(observed, trial.path);
+  const table = rig.stores?.latest.collections.find(({ name }) => name === trial.needed[0]);
+  const problem = problemOf(trial, command, settings.service, table && id && setupStatementOf(table, id));
   const works = problem === undefined ? [`A copy of the message works, and changes ${trial.effects.join(', ')}.`] : [];
   const needs = `Each message needs a row in ${trial.needed.join(' or ')}. Without "setup", a check misses that part of the work.`;
   const { startsAtEnd, startsAtBeginning } = observed.rig.conversation.traits;
@@ -93,7 +96,7 @@ async function observe(rig: Rig, nextId: () => string): Promise<Observed> {
   return { rig, first, second, givenId, traces, partitions };
 }
 
-function problemOf({ needed, error }: Trial, command: string, service: string): string | undefined {
+function problemOf({ needed, error }: Trial, command: string, service: string, statement?: string): string | undefined {
   if (needed.length === 0) return error && `The message was saved, but it does not work yet.\n${error}`;
   const send = /\{(id|uuid)\}/.test(command)
     ? shellQuoted(command)
@@ -101,6 +104,12 @@ function problemOf({ needed, error }: Trial, command: string, service: string): 
   return [
     `The message was saved, but ${service} also needs the row that the producer wrote for it in ${needed.join(' or ')}. A copy with a new id has none. Do one of these:`,
     '  - In mqlab.yaml, add a "setup" command that inserts such a row for {id}, as the producer does.',
+    ...(statement
+      ? [
+          '    This copies the captured row. Put in the first value of any column that the service has changed:',
+          `    ${statement}`,
+        ]
+      : []),
     `  - Run the producer for each message. Delete mqlab.yaml, and in place of --capture use --send ${send}.`,
     // What the service did and printed, without the advice that knows nothing of the producer.
     ...(error?.split('\n').filter((line, at) => at === 0 || /^ {2}\||:$/.test(line)) ?? []),

@@ -4,7 +4,7 @@ import { frameworkNamed } from '../frameworks/list.ts';
 import type { ServiceCheck } from '../options.ts';
 import type { Rig } from '../rig/rig.ts';
 import { type Draft, draftOf } from './draft.ts';
-import { type Captured, CaptureError } from './producer.ts';
+import type { Captured } from './producer.ts';
 import { type Candidate, type Template, templateOf } from './template.ts';
 import type { Traces } from './traces.ts';
 import { trimmed, unwrapped } from './unwrap.ts';
@@ -23,6 +23,8 @@ interface Learned {
   readonly options: ServiceCheck;
   readonly found: readonly string[];
   readonly edits: readonly string[];
+  /** That of the producer's first message. */
+  readonly id: string | undefined;
   /** The tables that got the ids of the producer's messages. */
   readonly written: readonly string[];
 }
@@ -52,18 +54,10 @@ export function learn(
       effectsWith: traces.effectsWith,
       existed: traces.existed,
     });
-  const template =
-    templateFor(drafts.map((each) => unwrapped(each, conversation.broker))) ??
-    templateFor(drafts.map((each) => trimmed(each, rig.framework, conversation.broker)));
-  if (template === undefined)
-    throw new CaptureError(
-      `--capture: both runs published the same message, and no value in it looks like an id. Put {id} into the command, where the message gets it. The message was:\n  | ${rig.mask(drafts[0]!.message).slice(0, 500)}`,
-    );
-  const {
-    options: { headers, ...options },
-    candidates,
-    replaced,
-  } = template;
+  const tasks = drafts.map((each) => unwrapped(each, conversation.broker));
+  const plain = drafts.map((each) => trimmed(each, rig.framework, conversation.broker));
+  const { options: template, candidates, replaced } = templateFor(tasks) ?? templateFor(plain) ?? withoutId(plain[0]!);
+  const { headers, ...options } = template;
   const hasOneKey = options.key !== undefined && !/\{(id|n|uuid\d*)\}/.test(options.key);
   if (hasOneKey)
     notes.push('The key is the same for every copy, so the check uses one partition, as the producer would.');
@@ -86,15 +80,23 @@ export function learn(
       `The producer's ${options.task ? `task ${options.task}` : 'message'} in the ${titleOf(destination)}. ${idText(candidates[0])}`,
       ...new Set(notes),
     ],
+    id: replaced[0],
     written: replaced.flatMap((value) => traces.tablesWith(value)),
   };
 }
 
-function idText({ name, varies, effects }: Candidate): string {
+function withoutId(draft: Draft): Template {
+  return { options: { ...draft, headers: { ...draft.headers, 'mqlab-id': '{id}' } }, candidates: [], replaced: [] };
+}
+
+function idText(candidate: Candidate | undefined): string {
+  if (candidate === undefined)
+    return 'It has no id, so mqlab adds a header and judges only counts and sums. To skip duplicates, the service would need an id from the producer.';
+  const { name, varies, effects } = candidate;
   const reached = effects.length === 0 ? 'mqlab found it in no effect' : `it reached ${effects.join(', ')}`;
   return varies
     ? `Its id is ${name}: it differed between the two runs, ${effects.length === 0 ? 'but' : 'and'} ${reached}.`
-    : `Its id is probably ${name}. It was the same in both runs, and ${reached}.`;
+    : `Its id is probably ${name}. It was the same in both runs, and ${reached}. mqlab gives it new values. If real messages share it, the service must not deduplicate by it.`;
 }
 
 function choiceText(candidates: readonly Candidate[]): string {

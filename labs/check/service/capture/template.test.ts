@@ -91,6 +91,14 @@ describe('the id of a captured message', () => {
     expect(options.message).toBe(`{"id":"${uuid('c', 1)}","x":"{id}"}`);
   });
 
+  test('is not an account that both messages name, even if only that reaches an effect', () => {
+    const inBalances = () => ({ balances: [1, 2] });
+    expect(templateFor(() => '{"id":0,"from_id":"1","to_id":"2"}', inBalances)!.options.message).toBe(
+      '{"id":{id},"from_id":"1","to_id":"2"}',
+    );
+    expect(templateFor(() => '{"from_id":"1","to_id":"2"}', inBalances, ['1', '2'])).toBeUndefined();
+  });
+
   test('also replaces a short key that equals it', () => {
     expect(templateFor(() => ({ message: '{"id":7,"size":7}', key: '7' }))!.options).toMatchObject({
       message: '{"id":{id},"size":7}',

@@ -29,8 +29,8 @@ interface Evidence {
 export interface Template {
   readonly options: Draft;
   /** The likeliest id comes first, and is `{id}`. The others are just as possible. */
-  readonly candidates: readonly [Candidate, ...Candidate[]];
-  /** The values of the first message that each of mqlab's replaces. */
+  readonly candidates: readonly Candidate[];
+  /** The values of the first message that each of mqlab's replaces, beginning with the id. */
   readonly replaced: readonly string[];
 }
 
@@ -64,11 +64,14 @@ const TIME_NAME = /time|date|(^|_)(ts|at)$|[a-z]At$/;
 /** Undefined if nothing in the message can be its id. */
 export function templateOf(first: Draft, second: Draft, evidence: Evidence): Template | undefined {
   const values = valuesOf(first, second, evidence);
+  const hasOwnId = values.some(({ score }) => score >= OWN_ID);
   const tierOf = (each: Value): number => {
     const { text, varies, effects, fields, score } = each;
     if (fields.some(({ part, path }) => part === 'message' && `${path}` === evidence.idPath?.join())) return 7;
     if (text === evidence.givenId) return 6;
     if (isSecret(each) || (varies && evidence.existed(text) && isDistinct(text))) return 0;
+    // Such as the account of a transfer. Real messages share it.
+    if (!varies && score < OWN_ID && (hasOwnId || evidence.existed(text))) return 0;
     const isInBody = fields.some(({ part }) => part === 'message');
     const isNew = varies && (isDistinct(text) || score > 0);
     if (effects.length > 0) return isNew ? 5 : score > 0 || isDistinct(text) || varies ? 4 : 0;

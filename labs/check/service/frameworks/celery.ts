@@ -53,9 +53,9 @@ export const celery: Framework = {
         {
           id: 'celery-retry',
           causes: ['unawaited-failure', 'gave-up', 'missing-destination'],
-          fix: 'Celery acknowledges a task that raises. Let the errors of its database and HTTP clients escape, and list them in autoretry_for, with retry_backoff=True and max_retries=None. Exclude those that no retry can fix, such as invalid data, with dont_autoretry_for.',
+          fix: 'Celery acknowledges a task that raises. Let the errors of its clients escape, and list them in autoretry_for, with retry_backoff=True and max_retries=None. Leave out those that no retry can fix, such as invalid data or a rejected recipient.',
           fixZh:
-            'Celery 会确认抛出异常的任务。不要吞掉数据库和 HTTP 客户端的异常，把它们列入 autoretry_for，并设置 retry_backoff=True 和 max_retries=None。数据不合法这类重试也没用的异常，用 dont_autoretry_for 排除。',
+            'Celery 会确认抛出异常的任务。不要吞掉各个客户端的异常，把它们列入 autoretry_for，并设置 retry_backoff=True 和 max_retries=None。数据不合法、收件人被拒这类重试也没用的异常不要列入。',
           remainder: {
             given: 'retries',
             fix: 'The task retries, but Celery acknowledges it after its last attempt. Make sure that autoretry_for has this error, and set max_retries=None only for such transient errors.',

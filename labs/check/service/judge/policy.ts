@@ -38,6 +38,9 @@ export function policyOf(history: History): RetryPolicy | undefined {
     ['acknowledged', isAcknowledged && !isResent],
   ];
   const outcome = outcomes.find(([, holds]) => holds)?.[0] ?? 'retrying';
+  // Without ids, the calls for the next messages look like further attempts.
+  if (outcome === 'retrying' && deviationsOf(history).some((each) => each.kind === 'lost' && each.isAnonymous))
+    return undefined;
   // Each instance has its own budget.
   const attempts = outcome === 'exits' ? failures.filter(({ process }) => process === first.process) : failures;
   const endMs = outcome === 'retrying' ? healedAtMs : attempts.at(-1)!.atMs;

@@ -68,8 +68,8 @@ export class Stores {
     return Object.fromEntries(this.effects.map(({ name, store }) => [name, this.state.serverOf(store)?.name]));
   }
 
-  learn(batches: readonly Batch[]): Learned {
-    const { options } = this;
+  learn(batches: readonly Batch[], control?: LearnOptions['control']): Learned {
+    const options = { ...this.options, control };
     this.#learned = { ...learn(batches, options), batches };
     const { effects, masked } = this.#learned;
     const isListed = ({ name, collection }: StateEffect): boolean =>

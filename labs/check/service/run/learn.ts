@@ -31,6 +31,8 @@ import { markBadRecords } from './run.ts';
 import { type Sample, Sampler } from './sampler.ts';
 import { addedTextsIn, candidatesOf } from './traffic.ts';
 
+type Control = Sample & { readonly id: string; readonly message: Message };
+
 /**
  * Adds the effects to the rig. Returns the messages that it gave if some of them deviate, and how long a burst took.
  * @throws CheckSetupError if there is no effect.
@@ -83,15 +85,15 @@ function checkReadable(snapshot: Snapshot, { settings }: Rig): void {
 async function learnStores(search: Search, sampler: Sampler, batches: readonly Sample[]): Promise<void> {
   const { rig } = search;
   const [{ accounts }, stores] = [rig, rig.stores!];
-  const { effects, masked } = stores.learn(typicalOf(batches, rig));
+  const control = await takeControl(search, sampler);
+  const { effects, masked } = stores.learn(typicalOf(batches, rig), control);
   accounts.add(masked);
-  const isOwn = await ownEffectFilter(search, sampler);
   const { background } = rig.conversation;
   const isUnprompted = ({ name, collection }: StateEffect): boolean => background.changes(collection, name);
   sampleTables(rig, batches);
   const problemOf = (effect: StateEffect): Learned | undefined => {
     const { name, kind, isRunningAmount } = effect;
-    if (!isOwn(effect)) return setAside(name, 'written by the setup');
+    if (control && isOfSetup(effect, control)) return setAside(name, 'written by the setup');
     if (kind !== 'total' || isRunningAmount || !isUnprompted(effect)) return undefined;
     return unaccounted(name, 'it also changes while there is no message');
   };
@@ -163,16 +165,17 @@ function dropIgnored({ rig }: Search): void {
     rig.accounts.add(setAside(name, IGNORED).masked);
 }
 
-/** An entity that is only set up shows which effects are those of the setup. */
-async function ownEffectFilter(search: Search, sampler: Sampler): Promise<(effect: StateEffect) => boolean> {
-  const { rig, feed } = search;
-  if (rig.settings.setup === undefined || rig.stores === undefined || sampler.isBroken) return () => true;
-  const control = feed.createIn(0);
-  control.records = control.records.filter(({ step }) => step.isSetup);
-  await feed.setUpOnly(control);
-  const sample = await sampler.take([]);
-  return (effect) =>
-    effect.kind === 'total'
-      ? Math.abs(growthOf(effect, [sample]) - effect.amountOf(control)) > 1e-9
-      : measure(effect, sample.after, [control]).byId?.get(control.id)?.times !== 1;
+/** An entity that is only set up shows what the setup does. */
+async function takeControl({ rig, feed }: Search, sampler: Sampler): Promise<Control | undefined> {
+  if (rig.settings.setup === undefined || sampler.isBroken) return undefined;
+  const message = feed.createIn(0);
+  message.records = message.records.filter(({ step }) => step.isSetup);
+  await feed.setUpOnly(message);
+  return { ...(await sampler.take([])), id: message.id, message };
+}
+
+function isOfSetup(effect: StateEffect, control: Control): boolean {
+  return effect.kind === 'total'
+    ? Math.abs(growthOf(effect, [control]) - effect.amountOf(control.message)) <= 1e-9
+    : measure(effect, control.after, [control.message]).byId?.get(control.id)?.times === 1;
 }

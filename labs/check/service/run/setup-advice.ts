@@ -126,6 +126,9 @@ export function messageAdvice(rig: Rig, message: Message, error: readonly string
       ? `Check that --message has what ${task} expects.`
       : `${template === undefined ? 'Give a real message with' : 'Compare a real message with your'} --message, and use --schema for Avro or Protobuf.\n${advice}`;
   return [
+    ...(error.length > 0 && !isAboutFormat(error)
+      ? ['If that error is not about the message, fix it in the service or its configuration.']
+      : []),
     `mqlab sent ${value}${rig.mask(details)}.`,
     fix.trim(),
     ...(isAboutId ? ['For another form of id, add --id-format uuid or number.'] : []),

@@ -98,6 +98,8 @@ export interface Study {
   /** Undefined if no decoded request names it, as with a trigger or SQLite. */
   readonly usage: Usage | undefined;
   readonly isSequence: boolean;
+  /** The entries that `setup` creates for an id. */
+  readonly prepared?: readonly Entry[] | undefined;
   isExpected(name: string): boolean;
 }
 

@@ -51,7 +51,7 @@ export const PARTIAL = 0.5;
 const INCIDENTAL = /\d{3}|[\da-f]{8}|\d:\d\d|worker|instance|consumer|\bnode\b|\bpod\b/i;
 
 export function learnColumn(
-  { collection, usage, isExpected, changes }: Study,
+  { collection, usage, isExpected, changes, prepared = [] }: Study,
   column: string,
   columns: readonly string[],
   samples: readonly Sample[],
@@ -87,8 +87,11 @@ export function learnColumn(
 
   const errorOf = (entries: readonly Entry[]): number =>
     roundingErrorOf(entries, column, schema, toNumber(sumOf(entries, column)));
+  // A debit of 5 from a prepared balance of 100 is -5, and not +95.
+  const isPrepared = prepared.length > 0 && samples.every(({ after }) => textOf(after) !== textOf(prepared));
+  const fitted = isPrepared ? samples.map((each) => ({ ...each, before: prepared })) : samples;
   const fit = cells.every(({ value }) => value !== undefined)
-    ? fitNumber(samples, (entries) => sumOf(entries, column), errorOf)
+    ? fitNumber(fitted, (entries) => sumOf(isPrepared && entries.length === 0 ? prepared : entries, column), errorOf)
     : undefined;
   const isComputed = isIncremented(usage, column);
   // In a sequence, a status that repeats a field of the message is a value that the next message replaces.

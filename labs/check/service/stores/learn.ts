@@ -13,6 +13,7 @@ import {
   type Batch,
   type Change,
   collectionIn,
+  entriesOf,
   guessed,
   type Learned,
   type Measurement,
@@ -38,6 +39,8 @@ export const UNKNOWN_ORIGIN = 'older entries changed before mqlab had copied the
 export interface LearnOptions {
   /** Each subject is an entity with several messages, which may overwrite each other's values. */
   readonly isSequence?: boolean | undefined;
+  /** An id that has had its `setup` and no message, and the state after that. */
+  readonly control?: { readonly id: string; readonly after: Snapshot } | undefined;
   /** Whether the user has named exactly this effect, which overrules a guess. */
   isExpected?(name: string): boolean;
 }
@@ -48,7 +51,7 @@ export interface LearnOptions {
  */
 export function learn(
   batches: readonly Batch[],
-  { isSequence = false, isExpected = () => false }: LearnOptions = {},
+  { isSequence = false, control, isExpected = () => false }: LearnOptions = {},
 ): Learned {
   const last = batches.at(-1)!.after;
   const all = collectionsIn(batches.map(({ after }) => after)).map((found) => {
@@ -63,6 +66,7 @@ export function learn(
       changes,
       usage: usageIn(last, store, name),
       isSequence,
+      prepared: control && entriesOf(collectionIn(control.after, store, name), control.id),
       isExpected,
     };
     return { study, ...learnCollection(study, warmUp!) };

@@ -131,7 +131,9 @@ describe.concurrent('--capture exits with 2', () => {
     expect(await captureTask(context, 'stored', ['--sqlite', 'shop.db'])).toMatchObject({
       code: 2,
       saved: { message: '[{id}]', idFormat: 'number' },
-      output: expect.stringMatching(/row that the producer wrote for it in orders.*"setup".*--send/s),
+      output: expect.stringMatching(
+        /row that the producer wrote for it in orders.*"setup".*select '\{id\}', cents from orders where id = '1'.*--send/s,
+      ),
     });
   });
 
