@@ -106,7 +106,7 @@ function problemOf({ needed, error }: Trial, command: string, service: string, s
     '  - In mqlab.yaml, add a "setup" command that inserts such a row for {id}, as the producer does.',
     ...(statement
       ? [
-          '    This copies the captured row. Put in the first value of any column that the service has changed:',
+          '    This copies the captured row. If the service has changed a column, such as a status, write its earlier value there:',
           `    ${statement}`,
         ]
       : []),

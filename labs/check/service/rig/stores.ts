@@ -1,7 +1,11 @@
 /** The databases that mqlab reads itself, and the effects that it has learned in them. */
+
 import { resolve } from 'node:path';
 import type { Write } from '../judge/holding.ts';
+import { countIn, isAmong, nameOfAll } from '../stores/alternatives.ts';
 import { audit } from '../stores/audit.ts';
+import type { Collection } from '../stores/collection.ts';
+import { withUnit } from '../stores/effect.ts';
 import {
   type Batch,
   type Learned,
@@ -36,6 +40,8 @@ export class Stores {
   latest: Snapshot = { collections: [] };
   /** The further effects that there would be if `--expect` overruled every guess. */
   overruled: readonly StateEffect[] = [];
+  /** The tables that are judged together, because each message reaches one of them. */
+  alternatives: readonly Collection[] = [];
   readonly state: State;
   readonly options: LearnOptions;
   readonly #lens: Lens;
@@ -70,8 +76,9 @@ export class Stores {
 
   learn(batches: readonly Batch[], control?: LearnOptions['control']): Learned {
     const options = { ...this.options, control };
-    this.#learned = { ...learn(batches, options), batches };
-    const { effects, masked } = this.#learned;
+    const all = learn(batches, options);
+    const [effects, masked] = [this.#apart(all.effects), this.#apart(all.masked)];
+    this.#learned = { effects, masked, batches };
     const isListed = ({ name, collection }: StateEffect): boolean =>
       masked.some((row) => row.name === name || row.name === collection);
     this.overruled = learn(batches, { ...options, isExpected: () => true })
@@ -83,7 +90,23 @@ export class Stores {
 
   /** What the latest snapshot shows, and learning did not. */
   audit(): Masked[] {
-    return this.#learned === undefined ? [] : audit(this.#learned.batches, this.#learned, this.latest);
+    return this.#learned === undefined ? [] : this.#apart(audit(this.#learned.batches, this.#learned, this.latest));
+  }
+
+  #apart<T extends { readonly name: string }>(rows: readonly T[]): T[] {
+    return rows.filter(({ name }) => !isAmong(this.alternatives, name));
+  }
+
+  sourceOfAlternatives(): EffectSource {
+    const [name, [first]] = [nameOfAll(this.alternatives), this.alternatives];
+    const read = async (): Promise<Effect[]> => {
+      const collections = this.latest.collections.filter((each) => isAmong(this.alternatives, each.name));
+      return this.subjects.map(({ id }) => {
+        const times = countIn(collections, id);
+        return { text: id, applied: { times, actual: withUnit(String(times), first!) } };
+      });
+    };
+    return { flag: name, name, perMessage: withUnit('+1', first!), read };
   }
 
   /** See `State.snapshot`. */

@@ -16,7 +16,7 @@ import { isFailureRecord } from '../stores/names.ts';
 import { reportsError } from '../text/first-error.ts';
 import { HANDLER_SILENCE_MS, REACTION_MS, RETRY_MS, STEP_MS, TIMER_MS } from '../timing.ts';
 import { firstErrorOf, rejectionError } from './explain-setup.ts';
-import { hasSeenFailure, type Reception, receptionOf } from './reception.ts';
+import { hasSeenFailure, isServerError, type Reception, receptionOf } from './reception.ts';
 import { isAboutFormat, LOGGED_ERRORS } from './setup-advice.ts';
 
 /** A message that has had some of its effects is in a retry loop after this many deliveries. */
@@ -129,6 +129,6 @@ function isWork(name: string, { settings, deadLetters, conversation }: Rig): boo
 /** No retry makes a message readable. Any other error may end when the service has warmed up. */
 function patienceMsOf(rig: Rig, { calls }: Reception): number {
   const { hasOwnStuckTimeout, stuckTimeoutMs } = rig.settings;
-  if (hasOwnStuckTimeout && stuckTimeoutMs > TIMER_MS) return stuckTimeoutMs;
+  if ((hasOwnStuckTimeout || calls.some(isServerError)) && stuckTimeoutMs > TIMER_MS) return stuckTimeoutMs;
   return calls.every(isAnonymous) && isAboutFormat(firstErrorOf(rig)) ? HANDLER_SILENCE_MS : TIMER_MS;
 }

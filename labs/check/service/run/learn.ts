@@ -16,6 +16,7 @@ import type { Message } from '../rig/messages.ts';
 import { appliedOf, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { isTotal, type Total } from '../rig/totals.ts';
+import { alternativesIn } from '../stores/alternatives.ts';
 import { editsBetween } from '../stores/difference.ts';
 import { collectionIn, entriesOf, type Learned, setAside, unaccounted, usageIn } from '../stores/effect.ts';
 import { type Batch, growthOf, measure, type StateEffect } from '../stores/learn.ts';
@@ -86,7 +87,17 @@ async function learnStores(search: Search, sampler: Sampler, batches: readonly S
   const { rig } = search;
   const [{ accounts }, stores] = [rig, rig.stores!];
   const control = await takeControl(search, sampler);
-  const { effects, masked } = stores.learn(typicalOf(batches, rig), control);
+  const alternatives = alternativesIn(batches);
+  // The user's own records may differ in kind. Options that name one of the tables keep their meaning.
+  const isNamed = ({ name }: Collection): boolean =>
+    isIgnored(name, rig.settings) || rig.settings.expectations.has(name);
+  const areJoined =
+    alternatives.length > 0 && rig.settings.input === undefined && !rig.settings.ordered && !alternatives.some(isNamed);
+  if (areJoined) {
+    stores.alternatives = alternatives;
+    rig.sources.push(stores.sourceOfAlternatives());
+  }
+  const { effects, masked } = stores.learn(areJoined ? batches : typicalOf(batches, rig), control);
   accounts.add(masked);
   const { background } = rig.conversation;
   const isUnprompted = ({ name, collection }: StateEffect): boolean => background.changes(collection, name);

@@ -38,6 +38,11 @@ export function hasFailed(call: CallEvent): boolean {
   return isRejected(call) && !isConflict(call);
 }
 
+/** Whether a server said that the problem is its own, as while it starts. */
+export function isServerError(call: CallEvent): boolean {
+  return hasFailed(call) && /^(5\d\d|429)\b|LOADING|starting up|LEADER_NOT|NOT_LEADER/.test(call.outcome ?? '');
+}
+
 /** Whether a request matched no entry. */
 export function isMiss({ outcome = '' }: CallEvent): boolean {
   return /\b(0 (rows|documents)|(UPDATE|DELETE) 0|nil)\)?$|^404$/.test(outcome);

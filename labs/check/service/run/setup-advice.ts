@@ -14,7 +14,7 @@ import type { Rig } from '../rig/rig.ts';
 import type { Settings } from '../rig/setup.ts';
 import { SERVERS } from '../stores/list.ts';
 import { reportsError } from '../text/first-error.ts';
-import { hasFailed, isMiss, receptionOf } from './reception.ts';
+import { hasFailed, isMiss, isServerError, receptionOf } from './reception.ts';
 
 /** The name by which `--ignore` accepts a service that logs an error for each message. */
 export const LOGGED_ERRORS = 'logged-errors';
@@ -104,6 +104,7 @@ export function rejectionAdvice({ settings }: Rig, call: CallEvent): string {
   const { outcome = '' } = call;
   if (call.type === 'published') return settings.brokerDefinition.hints.rejectedOutput;
   if (MISSING_TABLE.test(outcome)) return MIGRATE;
+  if (isServerError(call)) return 'Look for the reason in the log of that server.';
   if (/foreign key/i.test(outcome)) return `${SHARED_ROWS} For rows with its id, use "setup" in mqlab.yaml.`;
   if (/denied|^40[13]\b/i.test(outcome)) return `Check the service's credentials and privileges there.`;
   if (/duplicate/i.test(outcome)) return 'That value must be new in each message. Put {id} or {uuid} there.';

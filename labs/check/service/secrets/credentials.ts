@@ -42,7 +42,7 @@ function candidatesIn(text: string, { kind, path, before }: TextPlace): Span[] {
 
 function holdsSecret(name: string, value: string): boolean {
   if (name.startsWith('--no-') || isLocalPath(value)) return false;
-  if (isSecretName(name) || CREDENTIAL_NAME.test(name)) return true;
+  if (isSecretName(name) || CREDENTIAL_NAME.test(name.replace(/(?<=[a-z])(?=P[Ww]$)/, '_'))) return true;
   return mentionsSecret(name) && !value.includes('://') && !isTechnical(value);
 }
 

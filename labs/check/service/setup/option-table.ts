@@ -136,8 +136,7 @@ export const GROUPS = {
       'A shell command that reads a message as JSON and writes its bytes.',
     ),
     sequence: key(t.list(step), 'The messages of one entity, in place of `message`. They share an id.'),
-    setup: key(
-      t.either(text, step),
+    setup: flag(t.either(text, step), '<command>').about(
       'Prepares each entity before its messages: a shell command with `{id}`, or a message.',
     ),
     existingGroup: flag(t.on, '', { ...NOT_SENT, only: KAFKA }).about(

@@ -237,7 +237,9 @@ function checkMessages(options: ServiceCheck, steps: readonly Step[]): void {
     // The key is the id, unless it is set.
     const others = [...Object.values(step.headers), options.properties ?? ''];
     if (!hasId && !ID.test(step.key ?? '') && !others.some((text) => text.includes('{id}'))) {
-      fail(`--message must contain {id} or {uuid}; got: ${step.message}. If only the key has the id, add --key {id}.`);
+      fail(
+        `--message must contain {id} or {uuid}; got: ${step.message}. If only the key has the id, add --key {id}. If the message has none, add --header 'mqlab-id={id}'.`,
+      );
     }
   }
 }

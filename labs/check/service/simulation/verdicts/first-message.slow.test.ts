@@ -93,6 +93,13 @@ describe('a service that fails at every message', () => {
     expect((await refusalOf(script)).lines[3]).toMatch(/result: 0 rows.*"setup".*--send/);
   });
 
+  test('because a server responds with 503 gets the whole --stuck-timeout', async () => {
+    const script = consuming((service, order) => retry(service, () => service.http.post('/quotes', order)));
+    const { text, ms } = await refusalOf(script, { stubs: { 'POST /quotes': { status: 503 } } });
+    expect(text).toMatch(/to DOWNSTREAM_URL \(result: 503\).*log of that server/);
+    expect(ms).toBeGreaterThan(20_000);
+  });
+
   test('after a response of the stub is told to define that response', async () => {
     const script = consuming((service, order) =>
       service.http.post('/quotes', order).then(() => service.log(`ERROR ${order.id} has no price`)),

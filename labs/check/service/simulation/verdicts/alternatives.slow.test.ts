@@ -1,0 +1,42 @@
+import { describe, expect, test } from 'vitest';
+import { simulate } from '../simulate.ts';
+import { consuming } from '../test/parts.ts';
+
+const FAULTS = { faults: ['duplicate', 'dependency-error'] };
+const numberOf = (id: string) => Number(id.slice(-3));
+
+describe.for([
+  ['approved or declined', (id: string) => (numberOf(id) % 2 === 0 ? 'approved' : 'declined')],
+  ['orders_{n}', (id: string) => `orders_${numberOf(id) % 32}`],
+] as const)('a service that writes each message to one of the tables %s', ([name, tableOf]) => {
+  test('passes if the write is idempotent', async () => {
+    const result = await simulate(
+      consuming(({ db }, order) => db.claim(tableOf(order.id), order)),
+      FAULTS,
+    );
+    expect(result).toMatchObject({ verdict: 'pass', effects: [{ name }], unjudged: [] });
+  });
+
+  test('fails if it is not', async () => {
+    const result = await simulate(
+      consuming(({ db }, { id }) => db.insert(tableOf(id), { order_id: id })),
+      FAULTS,
+    );
+    expect(result.violations).toMatchObject([{ kind: 'duplicated' }]);
+  });
+
+  test('fails if it ignores an error', async () => {
+    const result = await simulate(
+      consuming(({ db }, order) => db.claim(tableOf(order.id), order).catch(() => {})),
+      FAULTS,
+    );
+    expect(result.violations).toMatchObject([{ kind: 'lost' }]);
+  });
+});
+
+test('a table of failures is no alternative to the work', async () => {
+  const script = consuming(({ db }, order) =>
+    db.claim(numberOf(order.id) % 3 === 0 ? 'failed_orders' : 'orders', order),
+  );
+  expect((await simulate(script, FAULTS)).verdict).not.toBe('pass');
+});
