@@ -96,9 +96,13 @@ export class Sampler {
       if (traffic.reached + handled !== progress) [progress, progressAtMs] = [traffic.reached + handled, rig.now()];
       // A cold or busy service can be silent for long after a fetch. Its work would then count for the next batch.
       // After the first batch, a service that shows neither its work nor a commit is not waited for.
-      const open = subjects.filter((each) => feed.source.isLog && !isHandled(each, rig) && (isFirst || handled > 0));
-      const stageOf = (each: Message) => (open.includes(each) ? 'uncommitted' : 'committed');
+      // Outside a group there is no commit to wait for, so a change without an id is all that shows the work.
       const hasChanged = traffic.changedAtMs.size > 0;
+      const isUnseen = conversation.traits.members.size === 0 && hasChanged && handled === 0;
+      const open = subjects.filter(
+        (each) => feed.source.isLog && !isUnseen && !isHandled(each, rig) && (isFirst || handled > 0),
+      );
+      const stageOf = (each: Message) => (open.includes(each) ? 'uncommitted' : 'committed');
       const footprint = isAlone && hasChanged ? traffic.reached - reached + stepsOf(subjects[0]!, rig).length : 0;
       if (isFirst) this.#footprint = footprint || Infinity;
       const isUsual = !isFirst && footprint >= this.#footprint;

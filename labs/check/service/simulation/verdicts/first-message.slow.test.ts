@@ -94,7 +94,9 @@ describe('a service that fails at every message', () => {
   });
 
   test('because a server responds with 503 gets the whole --stuck-timeout', async () => {
-    const script = consuming((service, order) => retry(service, () => service.http.post('/quotes', order)));
+    const script = consuming((service, order) =>
+      retry(service, () => service.http.post('/quotes', order).then((status) => Promise.reject(status))),
+    );
     const { text, ms } = await refusalOf(script, { stubs: { 'POST /quotes': { status: 503 } } });
     expect(text).toMatch(/to DOWNSTREAM_URL \(result: 503\).*log of that server/);
     expect(ms).toBeGreaterThan(20_000);

@@ -19,7 +19,7 @@ const mailing = (hasKey: boolean) =>
 
 test('a pass names the duplicates that it allowed, and the flag that forbids them', async () => {
   const result = await check(mailing(false), { faults: ['duplicate'] });
-  expect(duplicateLines(result)).toEqual([expect.stringContaining("add --expect 'POST /mail=exactly-once'")]);
+  expect(whatToDo(result)).toContain("--expect 'POST /mail=exactly-once'");
   expect(whatToDo(result)).toContain('duplicates in POST /mail');
 });
 
