@@ -16,7 +16,9 @@ export function alternativesIn(batches: readonly Batch[]): Collection[] {
   });
   const isFinal = ({ store, name }: Collection): boolean =>
     ![isFailureRecord, isOutbox, isBookkeeping].some((test) => test(name)) &&
-    [...(usageIn(last, store, name)?.kinds ?? [])].every((kind) => ['read', 'insert', 'claim'].includes(kind));
+    [...(usageIn(last, store, name)?.kinds ?? [])].every((kind) =>
+      ['read', 'insert', 'claim', 'script'].includes(kind),
+    );
   // An entry that moves from one table to another is work in progress.
   const isPlaced = ({ after, subjects: own }: Batch): boolean =>
     own.every(
