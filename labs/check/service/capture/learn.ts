@@ -93,7 +93,10 @@ function idText(candidate: Candidate | undefined): string {
   if (candidate === undefined)
     return 'It has no id, so mqlab adds a header and judges only counts and sums. To skip duplicates, the service would need an id from the producer.';
   const { name, varies, effects } = candidate;
-  const reached = effects.length === 0 ? 'mqlab found it in no effect' : `it reached ${effects.join(', ')}`;
+  const reached =
+    effects.length === 0
+      ? 'no effect contains it, so mqlab judges counts and sums'
+      : `it reached ${effects.join(', ')}`;
   return varies
     ? `Its id is ${name}: it differed between the two runs, ${effects.length === 0 ? 'but' : 'and'} ${reached}.`
     : `Its id is probably ${name}. It was the same in both runs, and ${reached}. mqlab gives it new values. If real messages share it, the service must not deduplicate by it.`;

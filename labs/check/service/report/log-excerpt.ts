@@ -40,7 +40,7 @@ export function excerptOf(log: readonly Logged[], id: string, sufferer?: string)
   return lines.filter((line) => chosen.includes(line));
 }
 
-/** The few lines of an excerpt for which the terminal has room: the first and last error, and the last about the message. */
+/** The few lines of an excerpt that the terminal shows: the first and last error, and the last about the message. */
 export function essenceOf(excerpt: readonly string[], id = ''): string[] {
   const preferred = [excerpt.find(isError), excerpt.findLast(isError), excerpt.findLast((line) => line.includes(id))];
   const chosen = preferred.some(Boolean) ? preferred : [excerpt.find((line) => NOTABLE.test(line)), excerpt.at(-1)];

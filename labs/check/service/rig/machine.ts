@@ -47,6 +47,6 @@ export interface Machine {
 
 interface Directory {
   readonly path: string;
-  write(name: string, text: string): Promise<void>;
+  write(name: string, content: string | Buffer): Promise<void>;
   remove(): Promise<void>;
 }

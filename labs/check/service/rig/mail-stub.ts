@@ -18,8 +18,15 @@ const CHALLENGES: Readonly<Record<string, readonly string[]>> = {
   'CRAM-MD5': ['<stub@localhost>'],
 };
 
-/** @param onProblem Gets the reason why the check cannot see a mail. */
-export async function openMailStub(network: Network, onProblem: (text: string) => void): Promise<Listener> {
+/**
+ * @param onProblem Gets the reason why the check cannot see a mail.
+ * @param isTrusted The service accepts the stub's certificate.
+ */
+export async function openMailStub(
+  network: Network,
+  onProblem: (text: string) => void,
+  isTrusted = false,
+): Promise<Listener> {
   const sockets = new Set<Socket>();
   const serve = (socket: Socket): void => {
     const [received, dialog] = [new ByteQueue(), new Dialog()];
@@ -34,7 +41,7 @@ export async function openMailStub(network: Network, onProblem: (text: string) =
       while (socket.writable) {
         const size = frameSizeOf(received.bytes, dialog.stage === 'data');
         if (size === 0) return;
-        const reply = dialog.replyTo(received.bytes.subarray(0, size));
+        const reply = dialog.replyTo(received.bytes.subarray(0, size), isTrusted);
         received.consume(size);
         if (!socket.write(`${reply}\r\n`)) socket.pause();
         if (dialog.stage === 'closed') socket.end();
@@ -54,7 +61,7 @@ class Dialog {
   /** The remaining replies of a login. */
   #login: string[] = [];
 
-  replyTo(frame: Buffer): string {
+  replyTo(frame: Buffer, isTrusted: boolean): string {
     if (this.stage === 'data') return this.#enter('idle');
     if (this.#login.length > 0) return this.#login.shift()!;
     const line = frame.toString('latin1').trim();
@@ -63,7 +70,7 @@ class Dialog {
     if (!isDecodable(verb, this.stage === 'new')) return this.#enter('closed', OUT_OF_SEQUENCE);
     switch (verb) {
       case 'EHLO':
-        return this.#enter('idle', helloTo(line));
+        return this.#enter('idle', helloTo(line, isTrusted));
       case 'HELO':
       case 'RSET':
         return this.#enter('idle');
@@ -101,7 +108,7 @@ class Dialog {
  * Most clients take an offer of STARTTLS, and then reject the certificate. Python's smtplib, which writes its commands
  * in lower case, starts TLS only if its caller insists, and fails without the offer.
  */
-function helloTo(line: string): string {
-  const lines = ['localhost', ...(line.startsWith('ehlo') ? ['STARTTLS'] : []), ...EXTENSIONS];
+function helloTo(line: string, isTrusted: boolean): string {
+  const lines = ['localhost', ...(isTrusted || line.startsWith('ehlo') ? ['STARTTLS'] : []), ...EXTENSIONS];
   return lines.map((each, at) => `250${at < lines.length - 1 ? '-' : ' '}${each}`).join('\r\n');
 }

@@ -8,9 +8,10 @@ import type { Listener, Network, Socket } from '../network.ts';
 import { tls } from '../protocols/opaque.ts';
 import { ownCertificate } from './tls-termination.ts';
 
-const UNTRUSTED =
-  'The service rejected the certificate of the mail stub. Turn off TLS for mail, or let the service trust the file {smtp.ca}: ' +
-  'add --env SSL_CERT_FILE={smtp.ca}, or for Node.js --env NODE_EXTRA_CA_CERTS={smtp.ca}. For JavaMail, set mail.smtp.ssl.trust=127.0.0.1.';
+export const TRUST_ADVICE =
+  "Let the service trust it with --env: 'JDK_JAVA_OPTIONS=-Djavax.net.ssl.trustStore={smtp.jks}' for Java, " +
+  "'NODE_EXTRA_CA_CERTS={smtp.ca}' for Node.js, or else 'SSL_CERT_FILE={smtp.ca}'. Or turn off TLS for mail.";
+const UNTRUSTED = `The service rejected the certificate of the mail stub. ${TRUST_ADVICE}`;
 const IMPLICIT =
   'The service starts its connection to the mail stub with TLS. Turn off TLS for mail, or pass {smtps} or {smtps.port} with --env.';
 

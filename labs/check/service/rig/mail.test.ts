@@ -129,3 +129,11 @@ test('a second copy of one mail does not hide that the other mail of a message i
   expect(await send(second, 'buyer', 'buyer')).toBe(3);
   expect(await send(second, 'seller')).toBe(5);
 });
+
+test.for([true, false])('the stub offers STARTTLS if its certificate is trusted: %s', async (isTrusted) => {
+  const { port, close } = await openMailStub(NETWORK, () => {}, isTrusted);
+  onTestFinished(close);
+  const socket = connect(port, '127.0.0.1');
+  socket.write('EHLO client\r\nQUIT\r\n');
+  expect((await socket.toArray()).join('').includes('STARTTLS')).toBe(isTrusted);
+});

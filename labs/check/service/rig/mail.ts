@@ -1,4 +1,5 @@
 /** The mail of one rig: the stub and its addresses, and an effect for each server that accepts a mail. */
+
 import { join } from 'node:path';
 import { declaredProblem, MAIL_STUB, TLS_MAIL_STUB } from '../discovery/mail/servers.ts';
 import type { Listener } from '../network.ts';
@@ -13,8 +14,10 @@ import { openMailStub } from './mail-stub.ts';
 import { openMailPort } from './mail-tls.ts';
 import type { Settings } from './setup.ts';
 import { ownCertificate } from './tls-termination.ts';
+import { trustStoreOf } from './trust-store.ts';
 
 const AUTHORITY = `${MAIL_STUB}.ca`;
+const TRUST_STORE = `${MAIL_STUB}.jks`;
 
 interface Parts {
   readonly settings: Settings;
@@ -51,9 +54,10 @@ export async function openMail(parts: Parts, onClose: (close: () => unknown) => 
     [settings, ...settings.services].some((each) => uses(name, each));
   const names = [MAIL_STUB, TLS_MAIL_STUB].filter(isUsed);
   if (names.length === 0) return undefined;
-  const stub = await openMailStub(network, (text) => (guards.refusal ??= text));
+  const isTrusted = [AUTHORITY, TRUST_STORE].some(isUsed);
+  const stub = await openMailStub(network, (text) => (guards.refusal ??= text), isTrusted);
   onClose(stub.close);
-  const files = isUsed(AUTHORITY) ? { [AUTHORITY]: await writeAuthority(machine, onClose) } : {};
+  const files = isTrusted ? await writeAuthority(machine, onClose) : {};
   const portsFor = async (proxyPort: number, instance?: Instance): Promise<Ports> => {
     // After the first mail, it is a fault that interrupts a handshake.
     const onProblem = (text: string): void => {
@@ -82,9 +86,10 @@ function recordMails({ settings, conversation, httpRoutes }: Parts): void {
   };
 }
 
-async function writeAuthority(machine: Machine, onClose: (close: () => unknown) => void): Promise<string> {
-  const directory = await machine.newDirectory();
+async function writeAuthority(machine: Machine, onClose: (close: () => unknown) => void): Promise<Addresses> {
+  const [directory, { authority }] = [await machine.newDirectory(), await ownCertificate()];
   onClose(directory.remove);
-  await directory.write('ca.pem', (await ownCertificate()).authority);
-  return join(directory.path, 'ca.pem');
+  await directory.write('ca.pem', authority);
+  await directory.write('ca.jks', trustStoreOf(authority));
+  return { [AUTHORITY]: join(directory.path, 'ca.pem'), [TRUST_STORE]: join(directory.path, 'ca.jks') };
 }

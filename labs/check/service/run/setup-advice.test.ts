@@ -23,6 +23,7 @@ test.for([
     'Traceback (most recent call last):\n  File "a.py"\nModuleNotFoundError: No module named \'kafka\'',
     /its libraries/,
   ],
+  ['a.MessagingException: STARTTLS is required but host does not support STARTTLS', /\{smtp\.jks\}/],
   ['Error: listen EADDRINUSE: address already in use :::3000', /\{port\}/],
   ["KeyError: 'STRIPE_KEY'", /--env NAME=VALUE/],
   [

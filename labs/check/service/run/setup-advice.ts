@@ -9,6 +9,7 @@ import { mentionsBroker } from '../discovery/brokers/known.ts';
 import { type CallEvent, destinationOf, isAnonymous, isRejected } from '../judge/failed-calls.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import { HTTP_CHANNEL } from '../rig/launcher.ts';
+import { TRUST_ADVICE } from '../rig/mail-tls.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Settings } from '../rig/setup.ts';
@@ -132,7 +133,9 @@ export function messageAdvice(rig: Rig, message: Message, error: readonly string
       : []),
     `mqlab sent ${value}${rig.mask(details)}.`,
     fix.trim(),
-    ...(isAboutId ? ['For another form of id, add --id-format uuid or number.'] : []),
+    ...(isAboutId && rig.settings.idFormat === undefined
+      ? ['For another form of id, add --id-format uuid or number.']
+      : []),
     'To copy all of this from the real producer, run --init --capture COMMAND.',
   ].join('\n');
 }
@@ -147,6 +150,8 @@ function environmentAdvice(settings: Addressing, error: string): string | undefi
   if (MISSING_CODE.test(error)) return 'Build the service and install its libraries first. Check the command after --.';
   if (PORT_TAKEN.test(error)) return 'Give it a free port with --env NAME={port}, in the variable that it reads.';
   if (MISSING_TABLE.test(error)) return MIGRATE;
+  if (/STARTTLS/i.test(error))
+    return `mqlab's mail stub offers STARTTLS only if its certificate is trusted. ${TRUST_ADVICE}`;
   if (mentionsBroker(error)) return undefined;
   const names = settings.dependencies.map(({ name }) => name);
   if (LOGIN.test(error))

@@ -19,7 +19,7 @@ interface Classification {
 }
 
 const REFERENCE = /\$\{[A-Za-z_][\w.-]+(:[^{}]*)?\}/g;
-const PLACEHOLDER = /\{(?:[A-Z][A-Z\d_]+|[\w.]+\.(?:host|port)|[a-z][a-zA-Z_]+|n|uuid\d+)\}/g;
+const PLACEHOLDER = /\{(?:[A-Z][A-Z\d_]+|[\w.]+\.(?:host|port|ca|jks)|[a-z][a-zA-Z_]+|n|uuid\d+)\}/g;
 const PASSPHRASE = /^[a-z]{2,}([ -])[a-z]{2,}(\1([a-z]{2,}|\d+)){2,}$/;
 const KEY_NAME = /(?<!routing.?|partition.?|binding.?)key$|salt$/i;
 

@@ -23,6 +23,10 @@ export const mongodb: ServerStore = {
   },
 
   mentions: /mongo/i,
+  idempotence: {
+    en: 'Use the message id as the _id of a new document. For a counter, keep the processed ids in its document, and exclude them in the filter of the update. Several documents need a transaction, and so a replica set.',
+    zh: '新文档用消息 id 作为 _id。如果是计数器，把已处理的 id 存在同一个文档里，并在更新条件中排除它们。涉及多个文档时要用事务，这需要副本集。',
+  },
   urlScheme: 'mongodb',
   images: /mongo(db)?/,
   tools: /mongo-express/,
