@@ -58,6 +58,8 @@ export async function openMail(parts: Parts, onClose: (close: () => unknown) => 
   const stub = await openMailStub(network, (text) => (guards.refusal ??= text), isTrusted);
   onClose(stub.close);
   const files = isTrusted ? await writeAuthority(machine, onClose) : {};
+  // JavaMail compares only the DNS names of a certificate.
+  const host = isUsed(TRUST_STORE) ? 'localhost' : '127.0.0.1';
   const portsFor = async (proxyPort: number, instance?: Instance): Promise<Ports> => {
     // After the first mail, it is a fault that interrupts a handshake.
     const onProblem = (text: string): void => {
@@ -66,7 +68,7 @@ export async function openMail(parts: Parts, onClose: (close: () => unknown) => 
     const listeners = await Promise.all(
       names.map((name) => openMailPort({ network, proxyPort, isImplicit: name === TLS_MAIL_STUB, onProblem })),
     );
-    const addresses = names.map((name, at) => placeholdersOf(name, `127.0.0.1:${listeners[at]!.port}`));
+    const addresses = names.map((name, at) => placeholdersOf(name, `${host}:${listeners[at]!.port}`));
     return { listeners, addresses: Object.assign({}, files, ...addresses) };
   };
   const { addresses, listeners } = await portsFor(stub.port);
