@@ -141,7 +141,7 @@ export async function writeConfig(
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);
-  for (const line of needed) say(`Set     ${line}, in your shell.`);
+  for (const line of needed) say(`Set     ${line}.`);
   for (const line of toEdit) say(`Edit    ${line}`);
   if (!hasMessage && options.message === undefined && sampleServers === undefined)
     say('Edit    "message" is only a placeholder. Replace it with a message that the service accepts.');

@@ -98,8 +98,12 @@ function idText(candidate: Candidate | undefined): string {
       ? 'no effect contains it, so mqlab judges counts and sums'
       : `it reached ${effects.join(', ')}`;
   return varies
-    ? `Its id is ${name}: it differed between the two runs, ${effects.length === 0 ? 'but' : 'and'} ${reached}.`
-    : `Its id is probably ${name}. It was the same in both runs, and ${reached}. mqlab gives it new values. If real messages share it, the service must not deduplicate by it.`;
+    ? `Its id is in ${placeOf(name)}: it differed between the two runs, ${effects.length === 0 ? 'but' : 'and'} ${reached}.`
+    : `Its id is probably in ${placeOf(name)}. It was the same in both runs, and ${reached}. mqlab gives it new values. If real messages share it, the service must not deduplicate by it.`;
+}
+
+function placeOf(name: string): string {
+  return name.includes(' ') ? name : `the field "${name}"`;
 }
 
 function choiceText(candidates: readonly Candidate[]): string {

@@ -147,12 +147,12 @@ describe("a framework's envelope", () => {
 });
 
 test('the secrets in a captured message become references, and its ids and type headers stay', () => {
-  const env = { PARTNER_KEY: 'zQ8xK2mW9pL4vB7nR3tY', DB_PASSWORD: 'shop' };
+  const env = { PARTNER_KEY: 'zQ8xK2mW9pL4vB7nR3tY', DB_PASSWORD: 'shop', PACKAGES: 'com.shop.common.events' };
   const options = {
     message: `{"id":"{id}","sku":"${uuid('a', 1)}","password":"open sesame","via":"{id} ${env.PARTNER_KEY}","in":"{\\"apiKey\\":\\"Tr0ub4dor\\"}"}`,
     headers: {
       Authorization: 'Bearer s3cr3tvalue',
-      __TypeId__: 'com.shop.Events$Paid',
+      __TypeId__: 'com.shop.common.events.Events$Paid',
       types: '{"tenant":"java.lang.String"}',
     },
   };

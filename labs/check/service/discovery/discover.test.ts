@@ -209,3 +209,7 @@ test.for([
   const { added } = await discoverOptions({ ...options, dependencies: { [name]: 'postgres://127.0.0.1:5432/test' } });
   expect(added.env).toEqual({ POSTGRES_HOST: `{${name}.host}`, POSTGRES_PORT: `{${name}.port}` });
 });
+
+test.for([':', 'localhost:'])('a listening address that starts with "%s" keeps its form', async (host) => {
+  expect((await discover('./app', { '.env': `HTTP_PORT=${host}8080` })).env).toEqual({ HTTP_PORT: `${host}{port}` });
+});

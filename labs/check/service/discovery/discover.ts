@@ -218,7 +218,8 @@ function addListeningPorts(
     : hasServer
       ? 'SERVER_PORT'
       : ['SERVER_PORT', 'PORT', 'HTTP_PORT', 'APP_PORT'].find(isConfigured);
-  if (name !== undefined) env[name] = '{port}';
+  // Go programs often have an address there, such as `:8080`.
+  if (name !== undefined) env[name] = `${/^[\w.]*:(?=\d+$)/.exec(settings.get(name)?.value ?? '')?.[0] ?? ''}{port}`;
   if (isConfigured('MANAGEMENT_SERVER_PORT')) env.MANAGEMENT_SERVER_PORT = '0';
 }
 

@@ -24,9 +24,9 @@ export const spring: Framework = {
             'out-of-order-commit',
             'unawaited-failure',
           ],
-          fix: 'Finish the work before the @KafkaListener method returns, and let its exception escape. An error handler must not swallow that exception. Do not hand the work to another thread.',
+          fix: 'Finish the work before the @KafkaListener method returns, and let its exception escape. The default error handler skips a record after ten quick attempts, so give a DefaultErrorHandler a backoff and a dead-letter recoverer. Do not hand the work to another thread.',
           fixZh:
-            '在 @KafkaListener 方法返回之前处理完业务，并让异常抛出。错误处理器不能吞掉这个异常，也不要把业务交给其他线程。',
+            '在 @KafkaListener 方法返回之前处理完业务，并让异常抛出。默认的错误处理器连续尝试十次后就会跳过消息，所以要给 DefaultErrorHandler 配置退避和死信处理。不要把业务交给其他线程。',
         },
         {
           id: 'spring-error-handler',

@@ -76,7 +76,7 @@ export function extractSecrets(
     variables.push({
       name,
       value,
-      meaning: `the ${isWhole ? 'original value of' : 'secret in'} ${place.path.join('.')}`,
+      meaning: `the ${isWhole ? 'original value of' : 'secret in'} ${place.path.join('.')}${isCaptured(place) ? ', or to any value that the service accepts there' : ''}`,
     });
     return name;
   };

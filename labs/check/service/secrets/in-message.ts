@@ -14,7 +14,9 @@ const PLACEHOLDER = /^[\w-]*\{(id|n|uuid\d*)\}$/;
 
 /** The values that their name or syntax declares as secret, and those that the service's configuration has. */
 export function secretsInMessage(text: string, place: TextPlace, masker: Masker): Span[] {
-  const { secrets, isDeclared } = classify(text, place);
+  const { secrets, isDeclared, isHarmless } = classify(text, place);
+  // The name of a class begins with that of a package, which the configuration may have too.
+  if (isHarmless && place.kind === 'named' && /type/i.test(place.path.at(-1)!)) return [];
   const inHeader = secrets.filter(
     (span) => isDeclared || (isToken(text.slice(...span)) && !ID_OR_TYPE.test(place.path.at(-1)!)),
   );

@@ -14,7 +14,7 @@ import type { ServiceCheck } from '../options.ts';
 import { previewGate } from '../rig/real/gate.ts';
 import { checkReachable } from '../rig/real/sockets.ts';
 import { Rig } from '../rig/rig.ts';
-import type { Settings } from '../rig/setup.ts';
+import type { Settings, Step } from '../rig/setup.ts';
 import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
 import { parseDependency } from '../stores/address.ts';
@@ -60,6 +60,10 @@ export async function discover(ofAll: ServiceCheck, isComplete = false, needsTop
     found.push(
       `A ${frameworkNamed(given.framework)!.name} worker. Its own records of tasks are ignored, unless --expect names them.`,
     );
+  if (given.steps.some(hasStandInId))
+    found.push(
+      'The id in this check only stands in for an event id. Deduplicate only by an id that the producer gives to each event.',
+    );
   const configured = given.services.flatMap(
     ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
   );
@@ -83,6 +87,12 @@ export async function discover(ofAll: ServiceCheck, isComplete = false, needsTop
   }));
   jobs[0] = { ...jobs[0]!, changes };
   return { settings: jobs[0]!, jobs, added, found, startsAtEnd };
+}
+
+/** A real message has no such header, and many go to one mail address. */
+function hasStandInId({ message = '', headers }: Step): boolean {
+  const rest = message.replace(/\{id\}[\w.+-]*@/g, '');
+  return 'mqlab-id' in headers || (rest !== message && !rest.includes('{id}'));
 }
 
 /** A variable that has become a dependency must get the address of its proxy. */

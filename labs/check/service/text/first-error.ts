@@ -18,7 +18,7 @@ export function reportsError(line: string): boolean {
 /** Up to two lines. An error comes before an earlier warning. */
 export function firstErrorIn(output: readonly string[]): string[] {
   const lines = output
-    .filter((line) => !/\bthe above exception\b/i.test(line))
+    .filter((line) => !/\bthe above exception\b|--- Logging error ---/i.test(line))
     .filter((line) => /^\S|^ \S/.test(line) || CAUSE.test(line) || troubleIn(line));
   const at = [(line: string) => troubleIn(line) === 'error' || EXCEPTION.test(line), reportsError]
     .map((test) => lines.findIndex(test))
