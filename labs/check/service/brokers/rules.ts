@@ -92,7 +92,7 @@ export const GENERAL_RULES = {
   ],
   'repeated-call': [
     'consume-once',
-    'The service repeated a call whose outcome it did not know, and the call is not idempotent.',
+    'The service repeated a call after a lost response or a later error, and the call is not idempotent.',
     IDEMPOTENT,
   ],
   'repeated-work': [

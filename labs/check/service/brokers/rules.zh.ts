@@ -67,7 +67,7 @@ export const GENERAL_RULES_ZH: Readonly<Record<keyof typeof GENERAL_RULES, RuleZ
     '让转发任务发送所有未标记为已发送的记录，重启后也一样。如果它只处理较旧的记录，请在检查时缩短这个延迟，或者调大 --late-timeout。',
   ],
   'no-deduplication': ['服务在写入前没有按 id 去重，所以重复的消息再次生效。', ATOMIC],
-  'repeated-call': ['服务不知道上一次调用是否成功，于是又调用了一次，而这个调用不是幂等的。', IDEMPOTENT],
+  'repeated-call': ['响应丢失或后续步骤出错之后，服务又调用了一次，而这个调用不是幂等的。', IDEMPOTENT],
   'repeated-work': [
     '服务对同一条消息重复做了同样的处理。',
     '检查是否有第二条代码路径、监听器或定时任务也在处理它，以及批次里是否包含它两次，或者处理后没有清空。',

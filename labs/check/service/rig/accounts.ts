@@ -66,6 +66,13 @@ export class Accounts {
     return this.#rows.has(name);
   }
 
+  /** Only the stub shows what an API does with such requests. */
+  addSharedKey(route: string): void {
+    const reason = 'different messages had the same Idempotency-Key, so the API may have ignored all but the first';
+    if (!this.#ignore.some((each) => names(each, route)))
+      this.add([{ name: `${route} (shared key)`, reason, isUnaccounted: true }]);
+  }
+
   addAll(other: Accounts): void {
     this.add([...other.#rows.values()]);
   }

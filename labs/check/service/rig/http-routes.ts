@@ -21,11 +21,16 @@ export class HttpRoutes {
   repeatedKeys = 0;
   readonly #messages: Messages;
   readonly #keys = new Set<string>();
+  /** By URL and key, the first message that used it. */
+  readonly #owners = new Map<string, Message>();
+  readonly #onSharedKey: (route: string) => void;
   /** By URL and id: how to take back each PUT. */
   readonly #puts = new Map<string, (() => void)[]>();
   readonly #routes = new Map<Message, Set<string>>();
 
-  constructor(messages: Messages) {
+  /** @param onSharedKey Gets a route at which different messages have had the same key. */
+  constructor(messages: Messages, onSharedKey: (route: string) => void = () => {}) {
+    this.#onSharedKey = onSharedKey;
     this.#messages = messages;
   }
 
@@ -55,6 +60,7 @@ export class HttpRoutes {
         return;
       }
       if (this.#keys.size < KEYS_MAX) this.#keys.add(scoped);
+      this.#noteOwner(route, `${route} ${text.split(/\s/, 2)} ${key}`, messages);
     }
     const [effect, url] = [{ text }, putUrlIn(text)];
     source.add(effect);
@@ -66,6 +72,12 @@ export class HttpRoutes {
       for (const each of messages) append(this.#puts, `${url} ${each.id}`, remove);
     // A key that is not kept would make its retry look like a duplicate.
     if (key !== undefined && this.#keys.size >= KEYS_MAX) source.markFull();
+  }
+
+  #noteOwner(route: string, key: string, messages: readonly Message[]): void {
+    if (messages.length === 0) return;
+    if (!this.#owners.has(key) && this.#owners.size < KEYS_MAX) this.#owners.set(key, messages[0]!);
+    if (!messages.includes(this.#owners.get(key) ?? messages[0]!)) this.#onSharedKey(route);
   }
 
   /** A later PUT has replaced what these messages had at a URL. */

@@ -133,7 +133,7 @@ export class Rig implements Surroundings {
       this.deadLetters.onProduce(instance, topic, message);
     };
     this.accounts = new Accounts(settings.ignore, settings.taskState);
-    this.httpRoutes = new HttpRoutes(messages);
+    this.httpRoutes = new HttpRoutes(messages, (route) => this.accounts.addSharedKey(route));
     this.processes = machine.openProcesses(settings.cwd);
     this.conversation.masker = maskerOf(optionsIn(settings), machine.env, settings.configured);
   }
