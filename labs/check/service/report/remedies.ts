@@ -58,7 +58,6 @@ const WORDS = {
 
 /** The effects that a flag selects have no name that the user knows. */
 const TITLES = new Map([
-  ['http', '{http}'],
   ['effects', '--effects'],
   ['stdout', '--effects-stdout'],
 ]);

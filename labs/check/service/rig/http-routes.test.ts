@@ -22,6 +22,6 @@ test('one idempotency key for different messages at one URL prevents a pass', as
   for (const id of [first.id, first.id]) post('/pay/1', id);
   post('/pay/2', second.id);
   expect(accounts.gap).toBeNull();
-  post('/pay/1', second.id);
+  post('/pay/1', own.next(0).id);
   expect(accounts.gap).toContain('API POST /pay/* (shared key)');
 });
