@@ -95,7 +95,9 @@ async function learnStores(search: Search, sampler: Sampler, batches: readonly S
     alternatives.length > 0 && rig.settings.input === undefined && !rig.settings.ordered && !alternatives.some(isNamed);
   if (areJoined) {
     stores.alternatives = alternatives;
-    rig.sources.push(stores.sourceOfAlternatives());
+    const source = stores.sourceOfAlternatives();
+    rig.sources.push(source);
+    accounts.add(setAside(`${source.name} (columns)`, 'only the rows of these tables are counted').masked);
   }
   const { effects, masked } = stores.learn(areJoined ? batches : typicalOf(batches, rig), control);
   accounts.add(masked);

@@ -14,7 +14,7 @@ describe.for([
       consuming(({ db }, order) => db.claim(tableOf(order.id), order)),
       FAULTS,
     );
-    expect(result).toMatchObject({ verdict: 'pass', effects: [{ name }], unjudged: [] });
+    expect(result).toMatchObject({ verdict: 'pass', effects: [{ name }], unjudged: [{ name: `${name} (columns)` }] });
   });
 
   test('fails if it is not', async () => {
