@@ -13,6 +13,7 @@ import { Grader, SEARCH, type StageGrade } from '../course/grade/grader.ts';
 import type { Failure } from '../course/grade/run.ts';
 import type { Cost } from '../course/grade/violation.ts';
 import type { Plan } from '../course/plans/plan.ts';
+import { searchOf } from '../course/plans/stage-plans.ts';
 import { planOfToken, tokenOf } from '../course/plans/token.ts';
 import { type Course, openCourse, STAGES, saveCourse, stageFile } from '../course/workspace.ts';
 import { fields, paragraph } from '../exercises/layout.ts';
@@ -37,11 +38,13 @@ interface Session {
   readonly lang: Lang;
   readonly grader: Grader;
   readonly seed: number;
-  /** As given. By default, only the last stage gets sweeps and random plans. */
+  /** As given. By default, only the last stage gets all variations and random plans. */
   readonly runs: number | undefined;
   readonly isJson: boolean;
 }
 
+/** In a pipe, the result of a shorter stage is progress enough. */
+const PIPE_QUIET_MS = 1000;
 const RUNS_MAX = 10_000;
 /** The first plan of a stage starts with a short story, so little is left to shrink. */
 const OPENING_EFFORT = 10;
@@ -134,16 +137,20 @@ async function gradeStage(
   runs: number,
   shrinkEffort?: number,
 ): Promise<{ result: StageGrade; shortest: Failure | null }> {
-  // In a pipe, the line of each stage is progress enough.
-  const progress = process.stderr.isTTY ? new Progress() : undefined;
+  const [progress, title, words] = [new Progress(), titleOf(stage, lang), COURSE_WORDS[lang]];
+  const quietUntilMs = process.stderr.isTTY ? 0 : performance.now() + PIPE_QUIET_MS;
+  const show = (about: string): void => {
+    if (performance.now() >= quietUntilMs) progress.show(title, 0, 0, about);
+  };
   try {
-    progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].grading);
-    const result = await grader.grade(stage, { seed, runs, sweeps: runs > 0 });
+    const result = await grader.grade(stage, searchOf(seed, runs), (count, { random }) =>
+      show(random === undefined ? words.grading(count + 1) : words.gradingRandom(random + 1, runs)),
+    );
     if (result.failure === null) return { result, shortest: null };
-    progress?.show(titleOf(stage, lang), 0, 0, COURSE_WORDS[lang].shrinking);
+    show(words.shrinking);
     return { result, shortest: await grader.shrink(result.failure, shrinkEffort) };
   } finally {
-    progress?.clear();
+    progress.clear();
   }
 }
 

@@ -9,6 +9,7 @@ import { ProgramFailure } from '../host/failure.ts';
 import { SINCE } from '../host/stages.ts';
 import { NODES } from '../plans/plan.ts';
 import { tokenOf } from '../plans/token.ts';
+import { totalsOf } from './cost-view.ts';
 import { diskLines, sizeLines } from './disk-view.ts';
 import { findingWords } from './finding-words.ts';
 import { isFault, type Story, storyOf } from './story.ts';
@@ -29,7 +30,8 @@ const DISKS_SHOWN = 2;
 
 export function summaryOf(failure: Failure, lang: Lang): FailureSummary {
   const { kind, plan } = failure;
-  const story = linesOf(storyOf(failure), lang, plan.stage).map(({ text }) => text);
+  const story =
+    totalsOf(failure)?.map((each) => each[lang]) ?? linesOf(storyOf(failure), lang, plan.stage).map(({ text }) => text);
   return { stage: plan.stage, kind, message: messageOf(failure, lang), story, replay: tokenOf(plan) };
 }
 
@@ -37,7 +39,8 @@ export function summaryOf(failure: Failure, lang: Lang): FailureSummary {
 export function feedbackOf(failure: Failure, lang: Lang): string[] {
   const words = COURSE_WORDS[lang];
   const isCluster = failure.plan.stage >= SINCE.replication;
-  const story = storyOf(failure);
+  const totals = totalsOf(failure);
+  const story = totals === undefined ? storyOf(failure) : [];
   const lines = linesOf(story, lang, failure.plan.stage);
   const lanes = isCluster ? [words.clients, ...NODES] : [words.clients, NODES[0], words.disk];
   const disks = story.flatMap((step, at) =>
@@ -51,7 +54,7 @@ export function feedbackOf(failure: Failure, lang: Lang): string[] {
     .slice(-STDERR_LINES_SHOWN);
   const blocks = [
     paragraph(messageOf(failure, lang)),
-    numbered(lines.map(({ text }) => text)),
+    totals?.map((each) => paragraph(each[lang], '  ')).join('\n') ?? numbered(lines.map(({ text }) => text)),
     lines.length > 2 ? diagramLines(lanes, lines, terminalWidth()).join('\n') : '',
     ...disks.slice(-DISKS_SHOWN),
     failure.disk === undefined ? '' : [words.diskNow, ...sizeLines(failure.disk, words)].join('\n'),

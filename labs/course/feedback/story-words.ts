@@ -1,6 +1,6 @@
 /** One step of a story: its sentence, and its arrow in the diagram. Labels use the names of the protocol. */
 import { excerpt } from '../host/failure.ts';
-import type { Happening } from '../sim/timeline.ts';
+import { type Happening, RECORD_PATTERN, recordsIn } from '../sim/timeline.ts';
 import { namesText, quoted, type Words } from './finding-words.ts';
 
 export const CLIENTS = 'clients';
@@ -24,18 +24,10 @@ export function tell(step: Happening, hasPartitions: boolean): Told {
       return tellAcknowledge(step);
     case 'call':
       return tellCall(step, hasPartitions);
-    case 'message': {
-      const { from, node } = step;
-      const content = namesText(step.records) || excerpt(step.body, 110);
-      const label = namesText(step.records) || 'message';
-      return {
-        from,
-        to: node,
-        label,
-        en: `${node} receives from ${from}: ${content}`,
-        zh: `${node} 收到 ${from} 发来的 ${content}`,
-      };
-    }
+    case 'message':
+      return tellMessage(step);
+    case 'hold':
+      return tellHold(step);
     case 'role': {
       const { leader, followers, epoch } = step;
       return {
@@ -48,6 +40,44 @@ export function tell(step: Happening, hasPartitions: boolean): Told {
     default:
       return 'file' in step ? { from: step.node, to: DISK, ...tellDisk(step) } : tellFault(step);
   }
+}
+
+/** Its fields are the learner's, and any of them can matter. Only the lists of records are shortened. */
+function bodyText(body: unknown): string {
+  const text = JSON.stringify(body, (key, value) => {
+    if (typeof value === 'string') return excerpt(value.replace(RECORD_PATTERN, '$1'), 40);
+    const names = key !== '' && Array.isArray(value) ? recordsIn(JSON.stringify(value)) : [];
+    return names.length > 0 ? [namesText(names)] : value;
+  });
+  return excerpt(text, 200);
+}
+
+function tellMessage({ from, node, body, lateFrom }: Of<'message'>): Told {
+  const [content, label] = [bodyText(body), namesText(recordsIn(JSON.stringify(body))) || 'message'];
+  const arrow = { from, to: node };
+  if (lateFrom === undefined)
+    return {
+      ...arrow,
+      label,
+      en: `${node} receives from ${from}: ${content}`,
+      zh: `${node} 收到 ${from} 发来的 ${content}`,
+    };
+  return {
+    ...arrow,
+    label: { en: `late ${label}`, zh: `${label}（迟到）` },
+    en: `${node} only now receives what ${from} sent in epoch ${lateFrom}: ${content}`,
+    zh: `${node} 这时才收到 ${from} 在 epoch ${lateFrom} 发出的 ${content}`,
+  };
+}
+
+function tellHold({ from, node, body, stalls, arrives }: Of<'hold'>): Told {
+  const fate = arrives ? { en: 'delayed', zh: '延迟' } : { en: 'lost', zh: '丢失' };
+  return {
+    from,
+    label: { en: `MESSAGE ${fate.en.toUpperCase()}`, zh: `消息${fate.zh}` },
+    en: `${stalls ? `Messages from ${from} to ${node} are ${fate.en} in this epoch, starting with` : `A message from ${from} to ${node} is ${fate.en}`}: ${bodyText(body)}`,
+    zh: `${from} 发给 ${node} 的${stalls ? `消息在本 epoch 内都会${fate.zh}，从这一条开始` : `一条消息${fate.zh}了`}：${bodyText(body)}`,
+  };
 }
 
 function tellProduce(
@@ -146,8 +176,8 @@ function tellDisk(step: Extract<Happening, { file: string }>): Omit<Told, 'from'
     case 'truncate':
       return {
         label,
-        en: `${node} truncates "${file}" to ${step.bytes} bytes.`,
-        zh: `${node} 把 ${file} 截断到 ${step.bytes} 字节。`,
+        en: `${node} truncates "${file}" to ${step.bytes} bytes${step.isFlushed ? ', and fsyncs it' : ''}.`,
+        zh: `${node} 把 ${file} 截断到 ${step.bytes} 字节${step.isFlushed ? '，并执行 fsync' : ''}。`,
       };
     case 'rename':
       return {

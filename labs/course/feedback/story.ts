@@ -6,22 +6,24 @@
 import type { Failure } from '../grade/run.ts';
 import type { Request } from '../host/protocol.ts';
 import type { Happening } from '../sim/timeline.ts';
+import { decisiveMessages, withFate } from './story-messages.ts';
 
 /** A number stands for so many omitted steps. */
 export type Story = readonly (Happening | number)[];
 
 const STEPS_MAX = 28;
-const FAULTS: readonly Happening['kind'][] = ['kill', 'power', 'replace', 'isolate'];
+const FAULTS: readonly Happening['kind'][] = ['kill', 'power', 'replace', 'isolate', 'hold'];
 
 export const isFault = ({ kind }: Happening): boolean => FAULTS.includes(kind);
 
 export function storyOf(failure: Failure): Story {
   const blamed = new Set('records' in failure.reason ? failure.reason.records?.slice(0, 2) : []);
-  const steps = merged(relevant(failure, blamed));
+  const decisive = decisiveMessages(failure);
+  const steps = merged(relevant(failure, blamed, decisive));
   if (steps.length <= STEPS_MAX) return steps;
   const rankOf = (step: Happening, at: number): number => {
-    if (at >= steps.length - 6 || isFault(step)) return 4;
-    if (step.records?.some((name) => blamed.has(name)) || ['role', 'heal', 'truncate'].includes(step.kind)) return 3;
+    if (at >= steps.length - 6 || isFault(step) || decisive.has(step) || step.kind === 'role') return 4;
+    if (step.records?.some((name) => blamed.has(name)) || ['heal', 'truncate'].includes(step.kind)) return 3;
     if (steps.slice(Math.max(0, at - 2), at + 6).some(isFault)) return 2;
     return at < 3 || at >= steps.length - 9 ? 1 : 0;
   };
@@ -36,20 +38,18 @@ export function storyOf(failure: Failure): Story {
     });
 }
 
-/** Drops the commands that change nothing, unless their cost is the failure. */
-function relevant(failure: Failure, blamed: ReadonlySet<string>): Happening[] {
+/** Drops the commands and messages that change nothing. */
+function relevant(failure: Failure, blamed: ReadonlySet<string>, decisive: ReadonlySet<Happening>): Happening[] {
   const { timeline, kind } = failure;
   const requests = relevantRequests(failure, blamed);
-  const readsFrom = timeline.findLastIndex((step) =>
-    kind === 'recovery-bytes'
-      ? isFault(step)
-      : kind !== 'fetch-bytes' || (step.kind === 'call' && step.reply === undefined),
-  );
-  return timeline.filter((step, at) => {
-    if (step.kind === 'call') return requests.has(step.request);
-    if (step.kind === 'fsync') return !step.isRedundant || kind === 'fsyncs' || kind === 'latency';
-    return step.kind !== 'read' || at > readsFrom;
-  });
+  return timeline
+    .filter((step) => {
+      if (step.kind === 'call') return requests.has(step.request);
+      if (step.kind === 'message') return step.hasEffect || decisive.has(step);
+      if (step.kind === 'fsync') return !step.isRedundant || kind === 'latency';
+      return step.kind !== 'read';
+    })
+    .map((step) => withFate(step, timeline));
 }
 
 /** Apart from produce: those that showed something new, those that a fault interrupted, and the one that failed. */
@@ -110,9 +110,10 @@ function joined(a: Happening, b: Happening): Happening | undefined {
     if (continues && a.isLost === b.isLost && a.reply.offset + a.records!.length === b.reply.offset)
       return { ...a, records };
   }
-  if ((a.kind === 'append' || a.kind === 'read') && 'file' in b && a.file === b.file && !a.isFlushed && a.bytes > 0) {
+  if (a.kind === 'truncate' && b.kind === 'fsync' && a.file === b.file) return { ...a, isFlushed: true };
+  if (a.kind === 'append' && 'file' in b && a.file === b.file && !a.isFlushed && a.bytes > 0) {
     if (b.kind === a.kind) return { ...a, records, bytes: a.bytes + b.bytes };
-    if (b.kind === 'fsync' && a.kind === 'append') return { ...a, isFlushed: true };
+    if (b.kind === 'fsync') return { ...a, isFlushed: true };
   }
   return undefined;
 }

@@ -5,7 +5,8 @@ const en = {
   stage: (stage: number, title: string) => `Stage ${stage}: ${title}`,
   tried: (plans: number, crashes: number) =>
     ` (${plans} plan${plans === 1 ? '' : 's'}${crashes > 0 ? `, ${crashes} crashes` : ''})`,
-  grading: 'running plans',
+  grading: (plan: number) => `running plan ${plan}`,
+  gradingRandom: (plan: number, of: number) => `running random plan ${plan} of ${of}`,
   shrinking: 'looking for the shortest failure',
   interview: 'You can now answer this interview question:',
   next: 'NEXT',
@@ -51,7 +52,8 @@ export type CourseWords = typeof en;
 const zh: CourseWords = {
   stage: (stage, title) => `第 ${stage} 关：${title}`,
   tried: (plans, crashes) => `（${plans} 轮测试${crashes > 0 ? `，${crashes} 次崩溃` : ''}）`,
-  grading: '正在测试',
+  grading: (plan) => `正在运行第 ${plan} 轮测试`,
+  gradingRandom: (plan, of) => `正在运行随机测试（${plan}/${of}）`,
   shrinking: '正在寻找最短的故障过程',
   interview: '现在你可以回答这道面试题了：',
   next: '下一关',

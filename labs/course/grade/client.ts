@@ -10,11 +10,16 @@ export interface Context {
   readonly simulation: Simulation;
   readonly cluster: Cluster;
   readonly ledger: Ledger;
+  /** How long to wait for something that is allowed not to happen. */
+  readonly patienceMs: number;
 }
 
-/** How long a plan waits for something that is allowed not to happen. */
-export const PATIENCE_MS = 120;
 export const RETRY_MS = 20;
+
+/** Until what began at `sinceMs` must have succeeded. The time starts again when the network loses a message. */
+export function msLeft({ simulation, cluster }: Context, sinceMs: number): number {
+  return Math.max(sinceMs, cluster.network.disturbedAtMs) + RESPONSE_MS_MAX - simulation.world.timeMs;
+}
 
 /**
  * Sends a request, and resolves with its reply. Resolves with null after a crash or an election, or if the node is
@@ -23,23 +28,24 @@ export const RETRY_MS = 20;
  * A missing reply, or an exception of `judge`, stops the run.
  */
 export async function call<Of extends Request>(
-  { simulation, cluster }: Context,
+  context: Context,
   node: Node,
   request: Of,
   judge: (reply: Reply<Of['type']>) => void,
 ): Promise<Reply<Of['type']> | null> {
-  const { epoch } = cluster;
-  const mustReply = cluster.isFollower(node) || (node === cluster.leader && cluster.isAvailable);
+  const { simulation, cluster, patienceMs } = context;
+  const [{ epoch }, sentMs] = [cluster, simulation.world.timeMs];
+  simulation.prompt();
+  const mustReply = cluster.mustRedirect(node) || (node === cluster.leader && cluster.isAvailable);
   let received: Reply<Of['type']> | null = null;
   if (request.type !== 'produce') simulation.record({ kind: 'call', node: node.name, request });
   node.machine.request(request, (reply) => {
     judge(reply);
     received = reply;
   });
-  const isOver = await simulation.until(
-    () => received !== null || cluster.epoch !== epoch,
-    mustReply ? RESPONSE_MS_MAX : PATIENCE_MS,
-  );
-  if (mustReply && !isOver) simulation.stop(new Violation({ kind: 'no-reply', request: request.type }));
+  const isOver = (): boolean => received !== null || cluster.epoch !== epoch;
+  await simulation.until(isOver, mustReply ? RESPONSE_MS_MAX : patienceMs);
+  if (mustReply && !isOver()) await simulation.until(isOver, msLeft(context, sentMs));
+  if (mustReply && !isOver()) simulation.stop(new Violation({ kind: 'no-reply', request: request.type }));
   return received;
 }

@@ -3,9 +3,11 @@ import fc from 'fast-check';
 import { seedOf, shrink } from '../../kit/engine/search.ts';
 import type { Launch } from '../host/program.ts';
 import { ProgramPool } from '../host/program-pool.ts';
+import { interrupted } from '../plans/crash-variations.ts';
 import type { Plan } from '../plans/plan.ts';
 import { SmallerPlans } from '../plans/smaller.ts';
-import { type Search, scriptsOf } from '../plans/stage-plans.ts';
+import { type Search, searchOf, trialsOf } from '../plans/stage-plans.ts';
+import type { Trial } from '../plans/trial.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { type Failure, type Outcome, runPlan } from './run.ts';
 
@@ -14,10 +16,10 @@ export interface StageGrade extends Pick<Outcome, 'failure' | 'crashes' | 'costs
   readonly plans: number;
 }
 
-export const SEARCH: Search = { seed: 1, runs: 1, sweeps: true };
+export const SEARCH: Search = searchOf(1, 1);
 
 /** Shrinking is bounded by a count, so its result does not depend on the machine. */
-const SHRINK_EFFORT = 220;
+const SHRINK_EFFORT = 400;
 /** Each run with one of these takes seconds. */
 const SLOW: readonly Failure['kind'][] = ['hang', 'flood', 'event-flood'];
 
@@ -30,16 +32,24 @@ export class Grader {
   }
 
   /** Stops at the first plan that fails. The first plan of a stage always runs in new processes. */
-  async grade(stage: number, search: Search = SEARCH): Promise<StageGrade> {
+  async grade(
+    stage: number,
+    search: Search = SEARCH,
+    onPlan?: (count: number, next: Trial) => void,
+  ): Promise<StageGrade> {
     const totals = { stage, plans: 0, crashes: 0, costs: {} };
-    const scripts = scriptsOf(stage, search);
-    for (let next = scripts.next(); !next.done; ) {
-      const plan = { stage, seed: seedOf(search.seed, totals.plans++), ...next.value };
-      const outcome = await (totals.plans === 1 ? this.run(plan) : this.#runReusing(plan));
+    const trials = trialsOf(stage, search);
+    for (let next = trials.next(); !next.done; ) {
+      const trial = next.value;
+      onPlan?.(totals.plans, trial);
+      // A variation must have the records of its scenario.
+      const plan = { stage, seed: seedOf(search.seed, trial.random ?? 0), ...trial.script };
+      const outcome = await (totals.plans++ === 0 ? this.#run(plan, false, trial) : this.#runConfirmed(plan, trial));
       totals.crashes += outcome.crashes;
       Object.assign(totals.costs, outcome.costs);
-      if (outcome.failure !== null) return { ...totals, failure: outcome.failure };
-      next = scripts.next(outcome);
+      if (outcome.failure !== null && trial.copies === undefined)
+        return { ...totals, failure: (await this.#lossBehind(plan, outcome)) ?? outcome.failure };
+      next = trials.next(outcome);
     }
     return { ...totals, failure: null };
   }
@@ -48,19 +58,40 @@ export class Grader {
     return runPlan(plan, { startProgram: () => this.#pool.start(), trace });
   }
 
+  get #mayReuse(): boolean {
+    return this.#trustsReload && this.#pool.offersReload;
+  }
+
+  #run(plan: Plan, reuses: boolean, trial?: Trial): Promise<Outcome> {
+    return runPlan(plan, { startProgram: () => (reuses ? this.#pool.reuse() : this.#pool.start()) }, trial);
+  }
+
   /** Only a run in new processes can fail a program. */
-  async #runReusing(plan: Plan): Promise<Outcome> {
-    if (!this.#trustsReload || !this.#pool.offersReload) return this.run(plan);
-    const outcome = await runPlan(plan, { startProgram: () => this.#pool.reuse() });
-    if (outcome.failure === null) return outcome;
-    const confirmed = await this.run(plan);
+  async #runConfirmed(plan: Plan, trial?: Trial): Promise<Outcome> {
+    const reuses = this.#mayReuse;
+    const outcome = await this.#run(plan, reuses, trial);
+    if (outcome.failure === null || !reuses) return outcome;
+    const confirmed = await this.#run(plan, false, trial);
     this.#trustsReload = confirmed.failure !== null;
     return confirmed;
+  }
+
+  /** A reply that came too early is easier to understand if a power failure then takes its record. */
+  async #lossBehind(plan: Plan, { failure, doubt }: Outcome): Promise<Failure | null> {
+    if (failure?.kind !== 'premature' || doubt === undefined) return null;
+    const loss = await this.run({ ...plan, ...interrupted(plan, doubt, { power: 'lost', leader: doubt.node }) });
+    return loss.failure?.kind === 'lost' ? loss.failure : null;
   }
 
   /** The shortest failure of the same kind that it finds, or null if the plan does not fail like that again. */
   async shrink(failure: Failure, effortMax = SHRINK_EFFORT): Promise<Failure | null> {
     if (SLOW.includes(failure.kind)) return failure;
+    const reused = this.#mayReuse ? await this.#shrink(failure, effortMax, true) : null;
+    const confirmed = reused && (await this.run(reused.plan)).failure;
+    return confirmed?.kind === failure.kind ? confirmed : this.#shrink(failure, effortMax, false);
+  }
+
+  async #shrink(failure: Failure, effortMax: number, reuses: boolean): Promise<Failure | null> {
     let effortLeft = effortMax;
     let shortest: Failure | null = null;
     const smaller = new SmallerPlans();
@@ -70,7 +101,7 @@ export class Grader {
       smaller: () => smaller.of(shortest!.plan),
       run: async (plan) => {
         if (effortLeft <= 0) return { violations: [] };
-        const { failure: found, effort } = await this.run(plan);
+        const { failure: found, effort } = await this.#run(plan, reuses);
         effortLeft = found?.kind === 'hang' ? 0 : effortLeft - effort;
         if (found?.kind !== failure.kind) return { violations: [] };
         shortest = found;

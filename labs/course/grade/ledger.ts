@@ -54,8 +54,10 @@ const KINDS = {
 export class Ledger {
   readonly partitions = new Map<number, Partition>();
   hasExpired = false;
+  /** `contradiction` will find one, so the run can end. */
+  hasOverwritten = false;
   /** The first promise of a record that cannot have been durable. The run continues, because a loss teaches more. */
-  premature: Evidence | undefined;
+  premature: (Evidence & { readonly finding: { readonly node: string } }) | undefined;
   readonly #durability: Durability | undefined;
   readonly #simulation: Simulation;
   readonly #retention: number;
@@ -72,11 +74,6 @@ export class Ledger {
     this.#simulation = simulation;
     this.#retention = retention;
     this.#history = new Recorder(() => simulation.timeline.length);
-  }
-
-  /** Whether `contradiction` is cheap enough to call after each step. */
-  get isShort(): boolean {
-    return this.#count < 200;
   }
 
   get nextName(): string {
@@ -155,7 +152,7 @@ export class Ledger {
       this.#place(record, offset + at);
     }
     const seen = records.map((value, at) => ({ topic: TOPIC, partition, offset: offset + at, key: null, value }));
-    this.#history.note('consumer', { type: 'poll', records: seen });
+    if (!isRoutine) this.#history.note('consumer', { type: 'poll', records: seen });
     this.#promise(partition, end);
     if (start > Math.max(0, log.promisedEnd - this.#retention))
       throw new Violation({ kind: 'deleted-early', start, end, retention: this.#retention });
@@ -201,7 +198,9 @@ export class Ledger {
   }
 
   #place(record: SentRecord, offset: number): void {
-    this.partition(record.partition).at.set(offset, record);
+    const { at } = this.partition(record.partition);
+    this.hasOverwritten ||= (at.get(offset) ?? record) !== record;
+    at.set(offset, record);
     const node = this.#durability?.nodeWithout(record.sentAt)?.name;
     if (node === undefined) return;
     this.premature ??= {

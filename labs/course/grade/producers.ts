@@ -7,9 +7,9 @@
 import type { Reply, RequestOf } from '../host/protocol.ts';
 import { IN_FLIGHT_MAX, type StepOf } from '../plans/plan.ts';
 import type { Node } from '../sim/node.ts';
-import { type Context, call, RETRY_MS } from './client.ts';
+import { type Context, call, msLeft, RETRY_MS } from './client.ts';
 import type { SentRecord } from './ledger.ts';
-import { RESPONSE_MS_MAX, requireError } from './violation.ts';
+import { requireError } from './violation.ts';
 
 interface Batch {
   readonly request: RequestOf<'produce'>;
@@ -45,7 +45,7 @@ export class Producers {
     const { batches: count = 1, partitions = [0], trouble } = load;
     const { cluster } = this.#context;
     const node = cluster.node(load.to);
-    const producer = this.#freeProducer(load.producer ?? 1);
+    const producer = load.anonymous ? 'anonymous' : this.#freeProducer(load.producer ?? 1);
     const batches = Array.from({ length: count }, () =>
       partitions.map((each) => this.#create(producer, each, load)),
     ).flat();
@@ -68,12 +68,12 @@ export class Producers {
   /** A new leader may reject requests for a while. */
   async #deliver(batches: readonly Batch[]): Promise<void> {
     const { simulation, cluster } = this.#context;
-    const [epoch, deadlineMs] = [cluster.epoch, simulation.world.timeMs + RESPONSE_MS_MAX];
+    const [epoch, sentMs] = [cluster.epoch, simulation.world.timeMs];
     for (let left = batches; cluster.epoch === epoch; await simulation.sleep(RETRY_MS)) {
       const replies = await Promise.all(left.map((batch) => this.#send(cluster.leader, batch)));
       const rejection = replies.find((reply) => reply?.error !== undefined);
       if (!rejection || !cluster.isAvailable) return;
-      if (simulation.world.timeMs > deadlineMs) requireError('produce', rejection);
+      if (msLeft(this.#context, sentMs) < 0) requireError('produce', rejection);
       left = left.filter((batch) => this.#unconfirmed.has(batch));
     }
   }
@@ -85,16 +85,17 @@ export class Producers {
     return `p${number}`;
   }
 
-  #create(producer: string, partition: number, { records: count = 1, text, variant = 0 }: Load): Batch {
+  #create(producer: string, partition: number, { records: count = 1, text, variant = 0, anonymous }: Load): Batch {
     const { ledger, cluster } = this.#context;
     const records = Array.from({ length: count }, (_, at) => ledger.create(producer, partition, text, variant + at));
     const recent = this.#recent.get(`${producer} ${partition}`) ?? [];
     const last = recent.at(-1)?.request;
     const sequence = last === undefined ? 0 : last.sequence! + last.records.length;
-    const identity = this.#hasSequences ? { producer, sequence } : {};
+    const hasSequence = this.#hasSequences && !anonymous;
+    const identity = hasSequence ? { producer, sequence } : {};
     const request = { type: 'produce', partition, records: records.map((each) => each.text), ...identity } as const;
     const batch = { request, records, epoch: cluster.epoch, attempts: 0, isAcknowledged: false };
-    if (this.#hasSequences) {
+    if (hasSequence) {
       this.#unconfirmed.add(batch);
       this.#recent.set(`${producer} ${partition}`, [...recent, batch].slice(-IN_FLIGHT_MAX));
     }
@@ -119,7 +120,7 @@ export class Producers {
     return call(this.#context, node, request, (reply) => {
       simulation.record({ kind: 'acknowledge', ...about, reply, isLost: lose === 'response' });
       if (!cluster.isReplicated) requireError('produce', reply, followsGap ? 'OUT_OF_ORDER_SEQUENCE' : undefined);
-      else if (cluster.isFollower(node) && cluster.epoch === epoch) requireError('produce', reply, 'NOT_LEADER');
+      else if (cluster.mustRedirect(node) && cluster.epoch === epoch) requireError('produce', reply, 'NOT_LEADER');
       if (reply.error !== undefined) return;
       ledger.acknowledged(batch.records, reply.offset);
       if (!batch.isAcknowledged) cluster.acknowledged(node, batch.epoch);

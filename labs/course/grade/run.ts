@@ -1,17 +1,18 @@
 /** Runs one plan against a program, up to its first failure. */
 import { ProgramFailure } from '../host/failure.ts';
 import { SINCE } from '../host/stages.ts';
-import { IN_FLIGHT_MAX, type Plan, type Step } from '../plans/plan.ts';
-import type { Observed } from '../plans/sweeps.ts';
+import { IN_FLIGHT_MAX, LAST_STEPS, type Plan, type Step } from '../plans/plan.ts';
+import type { Observed, Trial } from '../plans/trial.ts';
 import { Cluster } from '../sim/cluster.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { Simulation } from '../sim/simulation.ts';
 import type { FileImage, Happening } from '../sim/timeline.ts';
-import { type Context, PATIENCE_MS } from './client.ts';
+import type { Context } from './client.ts';
 import { peek, readAll } from './consumer.ts';
 import { type Costs, measure } from './costs.ts';
 import { Groups } from './groups.ts';
 import { Ledger } from './ledger.ts';
+import { Observer } from './observer.ts';
 import { Producers } from './producers.ts';
 import { type Finding, RESPONSE_MS_MAX, Violation } from './violation.ts';
 
@@ -38,31 +39,33 @@ export interface Outcome extends Observed {
 const WORK_PER_START = 500;
 /** No plan reaches it. */
 const RETENTION_UNLIMITED = 1_000_000;
-/** The first read comes before the retries, which would write a lost record again. */
-const LAST_STEPS: readonly Step[] = [
-  { do: 'heal' },
-  { do: 'elect' },
-  { do: 'read' },
-  { do: 'retry' },
-  { do: 'retry', confirmed: true },
-  { do: 'read' },
-];
+const PATIENCE_MS = 120;
+/** They do not wait for the leader to be idle, so no message slips through between a heal and the next cut. */
+const IMMEDIATE: readonly Step['do'][] = ['isolate', 'hold', 'release'];
 
 /** @throws UsageError if the program cannot be started. */
-export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'>): Promise<Outcome> {
-  const { retention = RETENTION_UNLIMITED } = plan;
+export async function runPlan(
+  plan: Plan,
+  options: Omit<NodeOptions, 'retention'>,
+  trial: Omit<Trial, 'script'> = {},
+): Promise<Outcome> {
+  const { retention = RETENTION_UNLIMITED, patienceMs = PATIENCE_MS } = plan;
   const simulation = new Simulation(plan.seed);
   const { timeline } = simulation;
   const cluster = new Cluster(simulation, plan.stage, { ...options, retention });
   const ledger = new Ledger(simulation, retention, plan.stage >= SINCE.fsync ? cluster.durability : undefined);
-  const clients = new Clients({ simulation, cluster, ledger }, plan.stage);
+  const context = { simulation, cluster, ledger, patienceMs };
+  const observer = new Observer(context, trial);
+  const clients = new Clients(context, plan, observer);
   /** The length of the timeline at the start of each step. */
   const starts: number[] = [];
   const error = await simulation.run(async () => {
     for (const step of [...plan.steps, ...LAST_STEPS]) {
       starts.push(timeline.length);
+      observer.beginStep();
+      if (starts.length <= plan.steps.length && step.do !== 'heal' && step.do !== 'isolate') observer.deliverCopies();
       await clients.take(step);
-      if (ledger.isShort && ledger.contradiction() !== undefined) return;
+      if (ledger.hasOverwritten) return;
     }
   });
   for (const node of cluster.nodes) node.stop();
@@ -72,13 +75,17 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
   const counts = {
     costs: clients.costs,
     crashes,
-    unflushedFiles: cluster.unflushedFiles,
+    moments: observer.moments,
+    messages: observer.messages,
+    doubt: observer.doubt,
+    steps: observer.steps,
+    work: simulation.work,
     hasExpired: ledger.hasExpired,
     effort: cluster.nodes.length + crashes + simulation.work / WORK_PER_START,
   };
   const evidence = ledger.contradiction() ?? (error === null ? ledger.premature : undefined);
   const reason = evidence?.finding ?? (error instanceof Violation ? error.finding : error);
-  if (reason === null) return { failure: null, ...counts };
+  if (reason === null) return { failure: null, hasFailed: false, ...counts };
   const { program } = cluster.nodes.find(({ hasFailed }) => hasFailed) ?? cluster.leader;
   await program.closed;
   const end = evidence?.at ?? timeline.length + 1;
@@ -89,9 +96,9 @@ export async function runPlan(plan: Plan, options: Omit<NodeOptions, 'retention'
     plan: { ...plan, steps: plan.steps.filter((_, at) => (starts[at] ?? end) < end) },
     timeline: timeline.slice(0, end),
     stderr: program.stderr,
-    disk: kind === 'disk-bytes' || kind === 'files' ? cluster.leader.files() : undefined,
+    disk: kind === 'disk-bytes' || kind === 'files' ? cluster.leader.disk.files() : undefined,
   };
-  return { failure, ...counts };
+  return { failure, hasFailed: true, ...counts };
 }
 
 class Clients {
@@ -99,8 +106,12 @@ class Clients {
   readonly #context: Context;
   readonly #producers: Producers;
   readonly #groups: Groups;
+  readonly #observer: Observer;
+  readonly #isBrief: boolean;
 
-  constructor(context: Context, stage: number) {
+  constructor(context: Context, { stage, brief }: Plan, observer: Observer) {
+    this.#observer = observer;
+    this.#isBrief = brief ?? false;
     this.#context = context;
     this.#producers = new Producers(context, stage >= SINCE.idempotence);
     this.#groups = new Groups(context);
@@ -110,10 +121,10 @@ class Clients {
   async take(step: Step): Promise<void> {
     const { simulation, cluster } = this.#context;
     const idle = () => simulation.until(() => !cluster.leader.machine.isBusy, RESPONSE_MS_MAX);
-    simulation.startStep();
-    // No message slips through between a heal and the next cut.
-    if (step.do !== 'isolate') await idle();
-    cluster.expect(('crashes' in step && step.crashes) || []);
+    simulation.prompt();
+    if (!IMMEDIATE.includes(step.do)) await idle();
+    this.#observer.beginAction();
+    cluster.expect(step.crashes ?? []);
     await this.#act(step);
     while (cluster.hasCrashesLeft) {
       await idle();
@@ -144,7 +155,7 @@ class Clients {
       case 'retry':
         return this.#producers.retry(step.confirmed);
       case 'read':
-        await readAll(context);
+        await readAll(context, this.#isBrief);
         return this.#groups.readAll();
       case 'measure':
         return Object.assign(this.costs, await measure(step, context, this.#producers));
@@ -155,16 +166,20 @@ class Clients {
       case 'commit':
         return untilCrash(step.rounds ?? 1, (round) => this.#groups.commit({ ...step, offset: step.offset + round }));
       case 'isolate':
-        return cluster.isolate(step);
+        return cluster.network.isolate(cluster.node(step.node), step);
+      case 'hold':
+        return cluster.network.hold(step);
+      case 'release':
+        return cluster.network.release();
       case 'replace':
         return cluster.replace(step.nodes);
       case 'heal':
       case 'elect':
-        if (step.do === 'heal') cluster.heal(step);
+        if (step.do === 'heal') cluster.network.heal(step);
         else cluster.elect(step);
-        return simulation.until(() => !cluster.hasCrashesLeft, PATIENCE_MS);
+        return simulation.until(() => !cluster.hasCrashesLeft, context.patienceMs);
       case 'wait':
-        return simulation.sleep(step.ms ?? PATIENCE_MS);
+        return simulation.sleep(step.ms ?? context.patienceMs);
       case 'crash':
         return;
     }

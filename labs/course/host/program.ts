@@ -50,7 +50,7 @@ export class Program implements Channel {
   readonly #timeoutMs: number;
   #lines: string[] = [];
   #unfinished = '';
-  #isBetweenEvents = false;
+  #awaitsLine = false;
   #ended: Error | null = null;
   #wake: (() => void) | null = null;
 
@@ -86,7 +86,7 @@ export class Program implements Channel {
   }
 
   write(line: object): void {
-    this.#isBetweenEvents = false;
+    this.#awaitsLine = false;
     this.#child.stdin!.write(`${JSON.stringify(line)}\n`);
   }
 
@@ -107,7 +107,7 @@ export class Program implements Channel {
           commands.push(command);
           if (command.type !== 'done' && command.type !== 'read' && command.type !== 'list') continue;
           this.#lines = this.#lines.slice(at + 1);
-          this.#isBetweenEvents = command.type === 'done';
+          this.#awaitsLine = true;
           this.offersReload ||= 'reloads' in command && command.reloads === true;
           return commands;
         }
@@ -128,9 +128,9 @@ export class Program implements Channel {
     }
   }
 
-  /** Tells it to discard its memory. Returns false if it has not offered that, or is inside the learner's code. */
+  /** Tells it to discard its memory. Returns false if it has not offered that, or is not waiting for a line. */
   reload(): boolean {
-    if (!this.offersReload || !this.#isBetweenEvents) return false;
+    if (!this.offersReload || !this.#awaitsLine) return false;
     this.write({ type: 'reload', id: 0 });
     return true;
   }

@@ -20,6 +20,7 @@ export const MOMENTS = ['write', 'append', 'fsync', 'create', 'discard', 'reply'
 const between = (min: number, max: number) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max));
 const listOf = <Item extends v.GenericSchema>(item: Item, max: number) => v.pipe(v.array(item), v.maxLength(max));
 const node = v.picklist(NODES);
+const count = between(0, 2 ** 32);
 const partition = between(0, 1000);
 const group = v.pipe(v.string(), v.maxLength(200));
 
@@ -30,24 +31,33 @@ const crash = v.object({
   percent: v.optional(between(0, 100)),
   /** A bit for each file with unflushed bytes, by name, that keeps them all. */
   spared: v.optional(between(0, 15)),
-  /** Before an fsync, or after one of the other commands. By default, or if none occurs, at the end of the step. */
-  at: v.optional(v.picklist(MOMENTS)),
-  /** So many fsyncs later. For the other moments, so many commands with an effect. */
-  later: v.optional(between(0, 20)),
+  /**
+   * Before an fsync or any `change` to the disk, or after one of the other commands. By default, or if none occurs, at
+   * the end of the step.
+   */
+  at: v.optional(v.picklist([...MOMENTS, 'change'])),
+  /** So many fsyncs or changes later. For the other moments, so many commands with an effect. */
+  later: v.optional(count),
+  /** It leads afterward, if it is eligible. In stage 8, the other two lose their disks for that. */
+  leader: v.optional(node),
   /** They crash together, at a moment of the first. Default: the leader. */
   nodes: v.optional(v.pipe(listOf(node, NODES.length), v.nonEmpty())),
 });
 /** One after another, so the second can interrupt the recovery from the first. */
 const crashes = v.optional(listOf(crash, 4));
 
+const stepOf = <const Kind extends string, Fields extends v.ObjectEntries>(kind: Kind, fields: Fields) =>
+  v.object({ do: v.literal(kind), ...fields, crashes });
+
 const step = v.variant('do', [
-  v.object({
-    do: v.literal('produce'),
+  stepOf('produce', {
     /** Pipelined, to each of the partitions. */
     batches: v.optional(between(1, IN_FLIGHT_MAX)),
     records: v.optional(between(1, 1000)),
     partitions: v.optional(listOf(partition, 4)),
-    producer: v.optional(between(1, 9)),
+    producer: v.optional(between(1, 99)),
+    /** Without a producer and a sequence, as before stage 6. */
+    anonymous: v.optional(v.literal(true)),
     text: v.optional(v.picklist(['awkward', 'large', 'sized', 'bare', 'identical'])),
     /** Which of the awkward or bare texts comes first. */
     variant: v.optional(between(0, 99)),
@@ -55,25 +65,21 @@ const step = v.variant('do', [
     /** A fetch follows without waiting for the acknowledgements. */
     peek: v.optional(v.literal(true)),
     to: v.optional(node),
-    crashes,
   }),
   /** The unconfirmed batches, or with `confirmed` all that a producer may retry. */
-  v.object({ do: v.literal('retry'), confirmed: v.optional(v.literal(true)), crashes }),
-  v.object({ do: v.literal('crash'), crashes }),
-  v.object({ do: v.literal('read') }),
+  stepOf('retry', { confirmed: v.optional(v.literal(true)) }),
+  stepOf('crash', {}),
+  stepOf('read', {}),
   /** Produces until a crash ends it. */
-  v.object({
-    do: v.literal('fill'),
+  stepOf('fill', {
     rounds: between(1, 100),
     records: v.optional(between(1, 100)),
     peek: v.optional(v.literal(true)),
-    crashes,
   }),
-  v.object({ do: v.literal('measure'), cost: v.picklist(['fsyncs', 'storage', 'network']) }),
-  v.object({ do: v.literal('route') }),
-  v.object({ do: v.literal('join'), group: v.optional(group), crashes }),
-  v.object({
-    do: v.literal('commit'),
+  stepOf('measure', { cost: v.picklist(['fsyncs', 'storage', 'network']) }),
+  stepOf('route', {}),
+  stepOf('join', { group: v.optional(group) }),
+  stepOf('commit', {
     group: v.optional(group),
     partition: v.optional(partition),
     offset: between(0, 1_000_000),
@@ -81,11 +87,9 @@ const step = v.variant('do', [
     rounds: v.optional(between(1, 2000)),
     generation: v.optional(v.picklist(['old', 'unknown'])),
     peek: v.optional(v.literal(true)),
-    crashes,
   }),
   /** Its messages are lost, or arrive at the next `heal`. */
-  v.object({
-    do: v.literal('isolate'),
+  stepOf('isolate', {
     node,
     only: v.optional(v.picklist(['in', 'out'])),
     delayed: v.optional(v.literal(true)),
@@ -93,12 +97,18 @@ const step = v.variant('do', [
     afterAppend: v.optional(v.literal(true)),
   }),
   /** The delayed messages arrive in order, unless they are reversed, or held for the next `heal`. */
-  v.object({ do: v.literal('heal'), delayed: v.optional(v.picklist(['reversed', 'held'])), crashes }),
-  v.object({ do: v.literal('wait'), ms: v.optional(between(1, 2000)) }),
+  stepOf('heal', { delayed: v.optional(v.picklist(['reversed', 'held'])) }),
+  stepOf('wait', { ms: v.optional(between(1, 2000)) }),
+  /**
+   * One message of a link is lost, unless a `release` follows. If the link `stalls`, so are the next ones, until the
+   * next role, `heal` or `release`.
+   */
+  stepOf('hold', { from: node, to: node, later: v.optional(count), stalls: v.optional(v.literal(true)) }),
+  stepOf('release', {}),
   /** The nodes that are left out keep their old role. */
-  v.object({ do: v.literal('elect'), leader: v.optional(node), without: v.optional(listOf(node, 2)), crashes }),
+  stepOf('elect', { leader: v.optional(node), without: v.optional(listOf(node, 2)) }),
   /** These machines return with empty disks. */
-  v.object({ do: v.literal('replace'), nodes: listOf(node, 2) }),
+  stepOf('replace', { nodes: listOf(node, 2) }),
 ]);
 
 export const PLAN = v.object({
@@ -106,6 +116,10 @@ export const PLAN = v.object({
   /** Determines the contents of records and of garbage. */
   seed: between(0, 2 ** 32),
   retention: v.optional(between(8, 1_000_000)),
+  /** How long to wait for something that is allowed not to happen. */
+  patienceMs: v.optional(between(1, 2000)),
+  /** Reads use fewer fetches. */
+  brief: v.optional(v.literal(true)),
   steps: listOf(step, 200),
 });
 
@@ -113,4 +127,14 @@ export type Crash = v.InferOutput<typeof crash>;
 export type Step = v.InferOutput<typeof step>;
 export type StepOf<Kind extends Step['do']> = Extract<Step, { do: Kind }>;
 export type Plan = v.InferOutput<typeof PLAN>;
-export type Script = Pick<Plan, 'retention' | 'steps'>;
+export type Script = Omit<Plan, 'stage' | 'seed'>;
+
+/** They follow every plan. The first read comes before the retries, which would write a lost record again. */
+export const LAST_STEPS: readonly Step[] = [
+  { do: 'heal' },
+  { do: 'elect' },
+  { do: 'read' },
+  { do: 'retry' },
+  { do: 'retry', confirmed: true },
+  { do: 'read' },
+];

@@ -4,6 +4,8 @@ import { PLAN, type Plan, type Step } from './plan.ts';
 
 /** These have a smallest value. Other numbers only name something. */
 const SIZES: readonly string[] = ['batches', 'records', 'rounds'];
+/** Without these, a crash that elects a node would strike elsewhere, which does not make its story simpler. */
+const AIMS: readonly string[] = ['nodes', 'at', 'later'];
 
 /** For one failure. The caller asks for another candidate only if the last one has passed. */
 export class SmallerPlans {
@@ -45,7 +47,7 @@ function* simplerValues(value: unknown): Generator<unknown> {
     }
   } else if (typeof value === 'object' && value !== null) {
     for (const [name, field] of Object.entries(value)) {
-      if (field === undefined) continue;
+      if (field === undefined || ('leader' in value && AIMS.includes(name))) continue;
       yield { ...value, [name]: undefined };
       if (SIZES.includes(name) && field > 1) yield { ...value, [name]: Math.ceil(field / 2) };
       for (const simpler of simplerValues(field)) yield { ...value, [name]: simpler };

@@ -1,94 +1,66 @@
-/** The plans of a stage: the fixed ones, the sweeps, and random ones from everything that the stages so far allow. */
+/** The plans of a stage: its scenarios, variations of what the program did in them, and random plans. */
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
-import { ROTATION } from './cluster-scripts.ts';
-import { type Crash, DAMAGES, IN_FLIGHT_MAX, MOMENTS, NODES, type Script, type Step } from './plan.ts';
-import { SCRIPTS } from './scripts.ts';
-import { type Scripts, sweepsOf } from './sweeps.ts';
+import { SINCE } from '../host/stages.ts';
+import { clusterScenarios, randomElections } from './cluster-scenarios.ts';
+import { crashTrials, interrupted } from './crash-variations.ts';
+import { MessageSearch } from './message-variations.ts';
+import { randomScript } from './random-plans.ts';
+import { scenarios } from './scenarios.ts';
+import { Budget, Selection } from './selection.ts';
+import type { Trials } from './trial.ts';
 
 export interface Search {
   readonly seed: number;
   /** The number of random plans. */
   readonly runs: number;
-  /** Whether to add the stage's sweeps. */
-  readonly sweeps?: boolean;
+  /** Multiplies the number of variations. */
+  readonly breadth: number;
 }
 
-export function* scriptsOf(stage: number, { seed, runs, sweeps }: Search): Scripts {
-  for (const script of SCRIPTS[stage - 1]!) yield script;
-  if (sweeps) yield* sweepsOf(stage);
-  for (let at = 0; at < runs; at++) yield randomScript(stage, new SimRandom(seed, `${stage}/${at}`));
+/** The most plans of each kind, at a breadth of 1. The crashes are by stage. */
+const PLANS = {
+  crashes: [0, 30, 80, 60, 110, 110, 110, 40, 50],
+  messages: 40,
+  elections: 10,
+  leads: 300,
+  leadsOfScenario: 60,
+  doubts: 30,
+};
+
+/** Without random plans, a tenth of the variations remain. From five on, they grow together. */
+export function searchOf(seed: number, runs: number): Search {
+  return { seed, runs, breadth: runs === 0 ? 0.1 : Math.max(1, runs / 5) };
 }
 
-function randomScript(stage: number, random: SimRandom): Script {
-  const pick = <const T>(...values: readonly T[]): T => values[random.integer(values.length)]!;
-  /** One of the values, with that probability, from that stage on. */
-  const maybe = <const T>(from: number, chance: number, ...values: readonly T[]): T | undefined =>
-    stage >= from && random.chance(chance) ? pick(...values) : undefined;
-  const node = () => pick(...NODES);
-  const partition = (): number => (stage === 7 ? pick(0, 1, 10) : 0);
-  const group = (): string => pick('billing', 'shipping');
-  const crash = (): Crash => ({
-    power: maybe(3, 0.8, ...DAMAGES),
-    percent: random.integer(101),
-    spared: maybe(5, 0.4, 1, 2, 3),
-    at: pick('fsync', ...MOMENTS),
-    later: maybe(2, 0.5, 1, 2, 3, 5),
-    nodes: stage >= 8 ? [node()] : undefined,
-  });
-  const crashes = (): Crash[] | undefined =>
-    stage >= 2 && random.chance(stage >= 8 ? 0.1 : 0.3) ? Array.from({ length: pick(1, 1, 1, 2) }, crash) : undefined;
-  const produce = (): Step => ({
-    do: 'produce',
-    batches: 1 + random.integer(IN_FLIGHT_MAX),
-    records: pick(1, 1, 2, 3),
-    partitions: [...new Set([partition(), partition()])],
-    producer: maybe(6, 0.3, 2),
-    text: maybe(1, 0.2, 'awkward'),
-    variant: random.integer(100),
-    trouble: maybe(6, 0.3, 'lost-response', 'lost-request', 'sent-twice'),
-    peek: maybe(1, 0.4, true),
-    to: maybe(9, 0.3, ...NODES),
-    crashes: crashes(),
-  });
-  const elect = (): Step => ({
-    do: 'elect',
-    leader: maybe(9, 0.9, ...NODES),
-    without: random.chance(0.3) ? [node()] : undefined,
-    crashes: crashes(),
-  });
+/** After a run in which a node seemed to lack a committed record, the next plan elects it at that moment. */
+export function* trialsOf(stage: number, search: Search): Trials {
+  const doubts = new Budget(PLANS.doubts * search.breadth);
+  const trials = allTrials(stage, search);
+  for (let next = trials.next(); !next.done; ) {
+    const { script, copies, random } = next.value;
+    const observed = yield next.value;
+    const { doubt } = observed;
+    // The record may be missing from the page cache, or only from the disk.
+    for (const power of [undefined, 'lost'] as const) {
+      if (doubt !== undefined && copies === undefined && !doubts.isSpent)
+        doubts.spend(yield { script: interrupted(script, doubt, { power, leader: doubt.node }), random });
+    }
+    next = trials.next(observed);
+  }
+}
 
-  const makers: (() => Step)[] = [produce, produce, produce, () => ({ do: 'read' })];
-  if (stage >= 6) makers.push(() => ({ do: 'retry', confirmed: maybe(6, 0.5, true), crashes: crashes() }));
-  if (stage === 7) {
-    const commit = (): Step => ({
-      do: 'commit',
-      group: group(),
-      partition: partition(),
-      offset: random.integer(1000),
-      generation: maybe(7, 0.3, 'old'),
-      peek: maybe(7, 0.3, true),
-      crashes: crashes(),
-    });
-    makers.push(commit, commit, () => ({ do: 'join', group: group(), crashes: crashes() }));
+function* allTrials(stage: number, { seed, runs, breadth }: Search): Trials {
+  const selection = new Selection(new SimRandom(seed, 'variations'));
+  const bases = yield* stage < SINCE.replication ? scenarios(stage) : clusterScenarios(stage);
+  const messages = new MessageSearch(stage, selection, new Budget(PLANS.leads * breadth));
+  if (stage >= SINCE.epochs) {
+    const scripts = bases.filter((base) => base.messages.length > 0).map(({ script }) => script);
+    for (let at = 0; at < PLANS.elections * breadth; at++)
+      scripts.push({ ...scripts[0], steps: randomElections(new SimRandom(seed, `elections/${at}`)) });
+    for (const script of scripts) yield* messages.screen({ ...script, brief: true }, PLANS.leadsOfScenario);
   }
-  if (stage >= 8) {
-    makers.push(
-      elect,
-      () => ({ do: 'wait' }),
-      () => ({
-        do: 'isolate',
-        node: node(),
-        only: maybe(8, 0.5, 'in', 'out'),
-        delayed: maybe(8, 0.6, true),
-        afterAppend: maybe(8, 0.3, true),
-      }),
-      () => ({ do: 'heal', delayed: maybe(9, 0.6, 'reversed', 'held'), crashes: crashes() }),
-      () => (stage === 8 || random.chance(0.2) ? { do: 'replace', nodes: [node()] } : elect()),
-    );
-  }
-  const stepsOf = (length: number): Step[] => Array.from({ length }, () => pick(...makers)());
-  return {
-    retention: stage >= 5 && stage <= 7 ? pick(8, 20) : undefined,
-    steps: stage === 9 ? [...stepsOf(20), ...ROTATION, ...stepsOf(20), ...ROTATION] : stepsOf(14),
-  };
+  yield* crashTrials(stage, bases, selection, PLANS.crashes[stage - 1]! * breadth);
+  yield* messages.vary(bases, PLANS.messages * breadth);
+  for (let at = 0; at < runs; at++)
+    yield { script: randomScript(stage, new SimRandom(seed, `${stage}/${at}`)), random: at };
 }

@@ -1,40 +1,34 @@
-/** The vocabulary of the fixed plans. */
-import type { Crash, NodeName, Script, Step, StepOf } from './plan.ts';
+/** The vocabulary of the scenarios. */
+import { SINCE } from '../host/stages.ts';
+import { type Crash, NODES, type NodeName, type Script, type Step, type StepOf } from './plan.ts';
 
 type Options<Kind extends Step['do']> = Omit<StepOf<Kind>, 'do'>;
 
 export const produce = (options: Options<'produce'> = {}): Step => ({ do: 'produce', ...options });
-export const produceInto = (...crashes: Crash[]): Step => produce({ records: 3, crashes });
 export const crash = (...crashes: Crash[]): Step => ({ do: 'crash', crashes });
-export const fill = (rounds: number, records: number, ...crashes: Crash[]): Step => ({
-  do: 'fill',
-  rounds,
-  records,
-  crashes,
-});
+export const fill = (rounds: number, records: number): Step => ({ do: 'fill', rounds, records });
 export const measure = (cost: Options<'measure'>['cost']): Step => ({ do: 'measure', cost });
 export const commit = (offset: number, options: Partial<Options<'commit'>> = {}): Step => ({
   do: 'commit',
   offset,
   ...options,
 });
-export const isolate = (node: NodeName, options: Partial<Options<'isolate'>> = {}): Step => ({
-  do: 'isolate',
-  node,
-  ...options,
-});
+export const isolate = (node: NodeName): Step => ({ do: 'isolate', node });
 export const elect = (leader: NodeName, ...without: NodeName[]): Step => ({ do: 'elect', leader, without });
 export const replace = (...nodes: NodeName[]): Step => ({ do: 'replace', nodes });
-export const torn = (power: Crash['power'], percent?: number): Crash => ({ power, at: 'fsync', percent });
 
 export const ONE = produce();
+/** After these, a position in characters is not one in bytes. */
+export const MULTIBYTE = produce({ records: 2, text: 'awkward', variant: 13 });
 export const UNCONFIRMED = produce({ trouble: 'lost-response' });
 export const FIVE_UNCONFIRMED = produce({ batches: 5, records: 2, trouble: 'lost-response' });
 export const KILL = crash({});
 export const POWER = crash({ power: 'lost' });
 export const READ: Step = { do: 'read' };
 export const RETRY: Step = { do: 'retry' };
-export const ROUTE: Step = { do: 'route' };
+export const HEAL: Step = { do: 'heal' };
+export const WAIT: Step = { do: 'wait' };
+export const REJOIN: readonly Step[] = [HEAL, { do: 'elect' }];
 export const JOIN: Step = { do: 'join' };
 export const TEXTS = [
   ...Array.from({ length: 18 }, (_, variant) => produce({ text: 'awkward', variant })),
@@ -43,9 +37,11 @@ export const TEXTS = [
   produce({ text: 'large', records: 2 }),
   produce({ text: 'identical', records: 2 }),
 ];
-export const GROUPS = ['billing1', 'Billing', 'billing 0', '', '__proto__', ' 审计 a/b:c|d,"e"\r\n', 'g'.repeat(150)];
 
 export const script = (...parts: (Step | readonly Step[])[]): Script => ({ steps: parts.flat() });
-/** Segments that follow `retention` hold only a few records. */
-export const tiny = (...parts: (Step | readonly Step[])[]): Script => ({ ...script(...parts), retention: 8 });
-export const sized = (...parts: (Step | readonly Step[])[]): Script => ({ ...script(...parts), retention: 2000 });
+
+/** Each node leads in turn, which shows its log. In stage 8 only the first can, because the others lose their disks. */
+export function showLogs(stage: number, nodes: readonly NodeName[]): Step[] {
+  if (stage < SINCE.epochs) return [replace(...NODES.filter((each) => each !== nodes[0]))];
+  return nodes.flatMap((node) => [elect(node), READ]);
+}

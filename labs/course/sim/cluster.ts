@@ -1,39 +1,32 @@
 /**
- * The nodes of a run, the network between them, and the controller. Before stage 8 there is one node, without a role.
+ * The nodes of a run, and their controller. Before stage 8 there is one node, without a role.
  *
  * Invariants:
  * - Only an eligible node becomes leader. A node is eligible from the first new batch that was acknowledged with it in
  *   the role, until it leaves the role or loses its disk. One eligible node always remains.
- * - In stage 8, no follower keeps a record that its leader lacks, and no message outlives its epoch.
+ * - In stage 8, no follower keeps a record that its leader lacks.
  */
 
 import type { Role } from '../host/protocol.ts';
 import { SINCE } from '../host/stages.ts';
 import { type Crash, NODES, type NodeName, type StepOf } from '../plans/plan.ts';
 import { Durability } from './durability.ts';
+import { Network } from './network.ts';
 import { Node, type NodeOptions } from './node.ts';
 import type { Simulation } from './simulation.ts';
 
-type Cut = StepOf<'isolate'> & { isActive(): boolean };
-
-const MESSAGE_MS = 1;
-/** Of each link. Later ones are lost. */
-const DELAYED_MAX = 20;
-
 export class Cluster {
   readonly nodes: readonly Node[];
+  readonly network: Network;
   readonly durability = new Durability();
   leader: Node;
   /** It rises with every crash, also of a single node. A request from an earlier epoch needs no reply. */
   epoch = 0;
   /** The batches that were sent and never acknowledged. */
   unacknowledged = 0;
-  /** At the first crash whose moment came. */
-  unflushedFiles: number | null = null;
+  crashCount = 0;
   readonly #simulation: Simulation;
   readonly #mayDiverge: boolean;
-  readonly #isolated = new Map<Node, Cut>();
-  readonly #delayed = new Map<string, (() => void)[]>();
   #members: readonly Node[];
   #eligible: readonly Node[];
   #crashes: Crash[] = [];
@@ -41,6 +34,7 @@ export class Cluster {
   constructor(simulation: Simulation, stage: number, options: NodeOptions) {
     this.#simulation = simulation;
     this.#mayDiverge = stage >= SINCE.epochs;
+    this.network = new Network(simulation, this.#mayDiverge);
     this.nodes = NODES.slice(0, stage >= SINCE.replication ? NODES.length : 1).map(
       (name) =>
         new Node(name, simulation, options, {
@@ -59,7 +53,7 @@ export class Cluster {
 
   /** Whether the leader can reach all its followers. */
   get isAvailable(): boolean {
-    return this.#members.length === 1 || !this.#members.some((each) => this.#isolated.has(each));
+    return this.#members.length === 1 || this.network.connects(this.#members);
   }
 
   get hasCrashesLeft(): boolean {
@@ -70,8 +64,17 @@ export class Cluster {
     return this.nodes.find((each) => each.name === name) ?? this.leader;
   }
 
-  isFollower(node: Node): boolean {
-    return node !== this.leader && this.#members.includes(node);
+  isEligible(node: Node): boolean {
+    return this.#eligible.includes(node);
+  }
+
+  mayCrash(node: Node): boolean {
+    return node !== this.leader || this.#mayLoseLeader;
+  }
+
+  /** Whether it has read a role in which another node leads. From stage 9, a node that is left out gets none. */
+  mustRedirect(node: Node): boolean {
+    return node !== this.leader && (this.#members.includes(node) || !this.#mayDiverge);
   }
 
   /** A node has acknowledged a batch, which was first sent in `epoch`. */
@@ -84,21 +87,20 @@ export class Cluster {
   expect(crashes: readonly Crash[]): void {
     this.#crashes = [...crashes];
     for (const node of this.nodes) node.disarm();
-    if (crashes[0] === undefined) return;
-    const node = this.node(crashes[0].nodes?.[0]);
-    node.arm(crashes[0], () => {
-      this.unflushedFiles ??= node.unflushedFiles;
-      this.crashNow();
-    });
+    if (crashes[0] !== undefined) this.node(crashes[0].nodes?.[0]).arm(crashes[0], () => this.crashNow());
   }
 
   crashNow(): void {
-    const [crash, ...rest] = this.#crashes;
+    const [crash, ...rest] = this.#crashes as [Crash, ...Crash[]];
+    this.crashCount++;
     this.expect(rest);
-    const chosen = crash!.nodes?.map((name) => this.node(name)) ?? [this.leader];
-    const nodes = chosen.filter((node) => node !== this.leader || this.#mayLoseLeader);
-    for (const node of nodes) node.crash(crash!);
-    if (nodes.length > 0) this.#assign(this.leader, this.#members, nodes);
+    const chosen = crash.nodes?.map((name) => this.node(name)) ?? [this.leader];
+    const nodes = chosen.filter((node) => this.mayCrash(node));
+    if (nodes.length === 0) return;
+    for (const node of nodes) node.crash(crash);
+    const leader = this.#eligible.find(({ name }) => name === crash.leader) ?? this.leader;
+    if (leader === this.leader || this.#mayDiverge) this.#assign(leader, this.#members, nodes);
+    else this.replace(NODES.filter((name) => name !== leader.name));
   }
 
   elect({ leader: name, without = [] }: Omit<StepOf<'elect'>, 'do'>): void {
@@ -119,25 +121,6 @@ export class Cluster {
     this.#assign(leader, this.nodes);
   }
 
-  isolate(step: StepOf<'isolate'>): void {
-    const node = this.node(step.node);
-    const { appendedBytes } = node.meter;
-    this.#isolated.set(node, {
-      ...step,
-      isActive: () => !step.afterAppend || node.meter.appendedBytes !== appendedBytes,
-    });
-    this.#simulation.record({ kind: 'isolate', ...step });
-  }
-
-  heal({ delayed: fate }: StepOf<'heal'>): void {
-    const delayed = fate === 'held' ? [] : [...this.#delayed.values()].flat();
-    if (this.#isolated.size + delayed.length === 0) return;
-    this.#isolated.clear();
-    if (fate !== 'held') this.#delayed.clear();
-    this.#simulation.record({ kind: 'heal', delayed: delayed.length });
-    for (const deliver of fate === 'reversed' ? delayed.reverse() : delayed) deliver();
-  }
-
   get #mayLoseLeader(): boolean {
     return !this.isReplicated || this.#mayDiverge || this.unacknowledged === 0;
   }
@@ -145,6 +128,7 @@ export class Cluster {
   #assign(leader: Node, members: readonly Node[], restarted: readonly Node[] = []): void {
     this.durability.assigned(++this.epoch, leader, members);
     if (!this.isReplicated) return;
+    this.network.startEpoch(this.epoch);
     this.leader = leader;
     this.#members = members;
     this.#eligible = this.#eligible.filter((each) => members.includes(each));
@@ -157,25 +141,7 @@ export class Cluster {
 
   #send(from: Node, name: string, body: unknown): boolean {
     const to = this.nodes.find((each) => each.name === name);
-    if (to === undefined) return false;
-    const { epoch } = from;
-    const deliver = (): void => {
-      if (from === to || this.#mayDiverge || epoch === this.epoch)
-        to.machine.notify({ type: 'message', from: from.name, body });
-    };
-    const [sender, receiver] = [from.machine, to.machine];
-    this.#simulation.world.after(MESSAGE_MS, () => {
-      if (from.machine !== sender || to.machine !== receiver) return;
-      const cut = from === to ? undefined : (this.#cutOf(from, 'out') ?? this.#cutOf(to, 'in'));
-      if (cut === undefined) return deliver();
-      const link = `${from.name} ${name}`;
-      if (cut.delayed) this.#delayed.set(link, [...(this.#delayed.get(link) ?? []), deliver].slice(0, DELAYED_MAX));
-    });
-    return true;
-  }
-
-  #cutOf(node: Node, direction: 'in' | 'out'): Cut | undefined {
-    const cut = this.#isolated.get(node);
-    return cut?.isActive() && (cut.only ?? direction) === direction ? cut : undefined;
+    if (to !== undefined) this.network.send(from, to, body);
+    return to !== undefined;
   }
 }

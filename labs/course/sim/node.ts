@@ -5,9 +5,10 @@ import { Machine } from '../host/machine.ts';
 import type { Channel, Incarnation } from '../host/program.ts';
 import type { Command, Notice, Request } from '../host/protocol.ts';
 import type { Crash, NodeName } from '../plans/plan.ts';
+import type { Message } from './network.ts';
+import { type Change, NodeDisk } from './node-disk.ts';
 import type { Simulation } from './simulation.ts';
-import { type FileImage, recordsIn } from './timeline.ts';
-import { sharedPrefixBytes, tear } from './torn-write.ts';
+import { type FileImage, type Happening, recordsIn } from './timeline.ts';
 
 const FSYNC_MS = 5;
 const DISK_BYTES = 64 * 1024 * 1024;
@@ -38,6 +39,7 @@ export class Meter {
 
 export class Node {
   readonly name: NodeName;
+  readonly disk: NodeDisk;
   machine!: Machine;
   program!: Incarnation;
   meter!: Meter;
@@ -47,13 +49,20 @@ export class Node {
   epoch = 0;
   /** When its newest input arrived, and the newest that it can have appended and flushed. See `durability.ts`. */
   input = { heard: 0, appended: 0, flushed: 0 };
+  beforeChange: ((change: Change) => void) | undefined;
+  /** To its disk, since `disarm`. */
+  changes = 0;
+  /** A late message has made it truncate, rename or delete a file, and it has appended nothing since. */
+  hasDiscardedLate = false;
   readonly #simulation: Simulation;
   readonly #options: NodeOptions;
   readonly #links: Links;
   readonly #process: SimProcess;
   #trap: { readonly at: Crash['at']; left: number; hasBegun: boolean; fire(): void } | null = null;
-  /** The message being handled, until it has had an effect. */
-  #message: (Notice & { type: 'message' }) | null = null;
+  /** The message being handled. */
+  #message: (Happening & { kind: 'message' }) | null = null;
+  /** About each queued message. */
+  #inbox: { readonly epoch: number; readonly isDelayed: boolean }[] = [];
   /** The running command is an fsync that has something to flush. */
   #wasDirty = false;
 
@@ -63,13 +72,15 @@ export class Node {
     this.#options = options;
     this.#links = links;
     this.#process = simulation.world.process(name);
+    this.disk = new NodeDisk(this.#process.disk);
     this.#process.disk.capacityBytes = DISK_BYTES;
     this.#process.disk.intercept = ({ kind }) => (kind === 'flush' ? { delayMs: FSYNC_MS } : undefined);
     this.#start();
   }
 
-  get unflushedFiles(): number {
-    return this.#process.disk.files().filter(([, inode]) => !inode.isClean).length;
+  receive({ from, body, epoch }: Message, isDelayed: boolean): void {
+    this.#inbox.push({ epoch, isDelayed });
+    this.machine.notify({ type: 'message', from: from.name, body });
   }
 
   /** Calls `fire` at the crash's moment. It must crash this node. */
@@ -79,24 +90,13 @@ export class Node {
 
   disarm(): void {
     this.#trap = null;
-  }
-
-  files(): FileImage[] {
-    return this.#process.disk.files().map(([path, inode]) => {
-      const bytes = Buffer.from(inode.data.subarray(0, inode.size));
-      return {
-        name: path.slice(1),
-        bytes,
-        writtenBytes: bytes.length,
-        flushedBytes: sharedPrefixBytes(inode.durable(), bytes),
-      };
-    });
+    this.changes = 0;
   }
 
   crash(crash: Crash): void {
     this.stop();
     this.#process.crash();
-    if (crash.power === undefined) this.#simulation.record({ kind: 'kill', node: this.name, disk: this.files() });
+    if (crash.power === undefined) this.#simulation.record({ kind: 'kill', node: this.name, disk: this.disk.files() });
     else this.#simulation.record({ kind: 'power', node: this.name, disk: this.#cutPower(crash) });
     this.#process.restart();
     this.#start();
@@ -117,23 +117,9 @@ export class Node {
     this.program.kill();
   }
 
-  /** Writes back what the crash leaves of each file, and returns that. */
   #cutPower(crash: Crash): FileImage[] {
     const { world } = this.#simulation;
-    const { disk } = this.#process;
-    const before = this.files();
-    let dirtyCount = 0;
-    const after = disk.files().map(([, inode], at) => {
-      const file = before[at]!;
-      if (inode.isClean) return file;
-      const isSpared = (((crash.spared ?? 0) >> dirtyCount++) & 1) === 1;
-      const bytes = isSpared ? file.bytes : tear(inode.durable(), file.bytes, crash, world.random('garbage'));
-      inode.truncate(0);
-      inode.write(bytes, 0);
-      inode.flushed(inode.beginFlush());
-      return { ...file, bytes };
-    });
-    disk.directoryFlushed(disk.beginDirectoryFlush(disk.root));
+    const after = this.disk.cutPower(crash, () => world.random('garbage'));
     world.powerCut([this.name]);
     this.#flushed();
     return after;
@@ -149,6 +135,7 @@ export class Node {
     this.program = this.#options.startProgram();
     this.meter = new Meter();
     this.#message = null;
+    this.#inbox = [];
     this.machine = new Machine({
       channel: this.#channelTo(this.program),
       clock,
@@ -172,7 +159,7 @@ export class Node {
       write: (line) => {
         const event = line as Notice | Request;
         if (event.type === 'message' || event.type === 'produce') this.input.heard = this.#simulation.timeline.length;
-        if (event.type === 'message') this.#message = event;
+        if (event.type === 'message') this.#noteMessage(event);
         if (event.type === 'role') this.epoch = event.epoch;
         this.#trace('stdin', line);
         program.write(line);
@@ -187,36 +174,37 @@ export class Node {
 
   #before(command: Command): void {
     const trap = this.#trap;
-    if (trap?.at === 'fsync' && command.type === 'fsync' && this.#isDirty(command.file) && trap.left-- === 0)
-      return trap.fire();
-    this.#trace('stdout', command);
-    if (this.#message !== null && ['append', 'truncate', 'reply'].includes(command.type)) {
-      const body = JSON.stringify(this.#message.body);
-      this.#simulation.record({
-        kind: 'message',
-        node: this.name,
-        from: this.#message.from,
-        body,
-        records: recordsIn(body),
-      });
-      this.#message = null;
+    const change = this.disk.changeBy(command);
+    if (change !== undefined) {
+      this.beforeChange?.(change);
+      this.changes++;
+      const isDue = trap?.at === 'change' || (trap?.at === 'fsync' && change.type === 'fsync');
+      if (isDue && trap.left-- === 0) return trap.fire();
     }
+    this.#trace('stdout', command);
+    if (this.#message !== null && (change !== undefined || command.type === 'reply')) this.#message.hasEffect = true;
+    if (this.#message !== null && (change?.type === 'truncate' || change?.type === 'delete'))
+      this.#message.hasDiscarded = true;
     if (command.type === 'done') this.#message = null;
-    this.#wasDirty = command.type === 'fsync' && this.#isDirty(command.file);
+    this.#wasDirty = change?.type === 'fsync';
   }
 
-  #isDirty(file: string): boolean {
-    const inode = this.#process.disk.find(file);
-    return inode?.kind === 'file' && !inode.isClean;
+  #noteMessage({ from, body }: Notice & { type: 'message' }): void {
+    const { epoch, isDelayed } = this.#inbox.shift()!;
+    const lateFrom = isDelayed || epoch < this.epoch ? epoch : undefined;
+    this.#message = { kind: 'message', node: this.name, from, body, lateFrom, isDelayed };
+    this.#simulation.record(this.#message);
   }
 
   #after(command: Command, outcome: DiskOutcome): void {
     this.#count(command, outcome);
     const hasEffect = this.#record(command, outcome) || command.type === 'reply' || command.type === 'send';
     if (command.type === 'append') this.input.appended = this.input.heard;
+    if (command.type === 'append') this.hasDiscardedLate = false;
+    if (outcome.change === 'discard') this.hasDiscardedLate = this.#message?.lateFrom !== undefined;
     if (command.type === 'fsync') this.#flushed();
     const trap = this.#trap;
-    if (trap?.at === undefined || trap.at === 'fsync' || !hasEffect) return;
+    if (trap?.at === undefined || trap.at === 'fsync' || trap.at === 'change' || !hasEffect) return;
     trap.hasBegun ||= trap.at === 'write' || trap.at === command.type || trap.at === outcome.change;
     if (trap.hasBegun && trap.left-- === 0) trap.fire();
   }

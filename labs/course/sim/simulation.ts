@@ -8,7 +8,8 @@ import { SimWorld } from '@mqlab/core/ports/sim/world.ts';
 import { ProgramFailure } from '../host/failure.ts';
 import type { Happening } from './timeline.ts';
 
-const STEP_WORK_MAX = 200_000;
+/** Of all nodes, between two requests or steps. The manual states it. */
+const UNPROMPTED_MAX = { commands: 200_000, bytes: 2 ** 30 };
 
 export class Simulation {
   readonly world: SimWorld;
@@ -17,7 +18,7 @@ export class Simulation {
   work = 0;
   readonly #outside: (() => Promise<void>)[] = [];
   #end: { readonly error: unknown } | null = null;
-  #workMax = STEP_WORK_MAX;
+  #allowance = { ...UNPROMPTED_MAX };
 
   constructor(seed: number) {
     this.world = new SimWorld({ seed, flushLatencyMs: [0, 0], powerCutTakes: 'everything' });
@@ -52,14 +53,16 @@ export class Simulation {
     if (this.#end === null) this.timeline.push(happening);
   }
 
-  startStep(): void {
-    this.#workMax = this.work + STEP_WORK_MAX;
+  /** Call it for each request and step. Work that mqlab asks for is not a flood, however many requests it takes. */
+  prompt(): void {
+    this.#allowance = { ...UNPROMPTED_MAX };
   }
 
-  /** @throws ProgramFailure if the programs never let the step end. */
+  /** @throws ProgramFailure if the programs keep themselves busy. */
   charge(bytes: number): void {
     this.work += 1 + bytes / 1024;
-    if (this.work > this.#workMax) throw new ProgramFailure({ kind: 'event-flood' });
+    this.#allowance.bytes -= bytes;
+    if (--this.#allowance.commands < 0 || this.#allowance.bytes < 0) throw new ProgramFailure({ kind: 'event-flood' });
   }
 
   sleep(ms: number): Promise<void> {

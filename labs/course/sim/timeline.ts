@@ -50,8 +50,28 @@ export type Happening = { readonly records?: readonly string[] } & (
       readonly isRedundant?: boolean;
     }
   | { readonly kind: 'rename'; readonly node: NodeName; readonly file: string; readonly to: string }
-  /** Only a message that made its receiver write or reply. */
-  | { readonly kind: 'message'; readonly node: NodeName; readonly from: string; readonly body: string }
+  | {
+      readonly kind: 'message';
+      readonly node: NodeName;
+      readonly from: string;
+      readonly body: unknown;
+      /** If it was delayed or has outlived its epoch, the epoch of its sender. */
+      readonly lateFrom?: number;
+      readonly isDelayed: boolean;
+      /** It made its receiver write or reply. */
+      hasEffect?: boolean;
+      /** It made its receiver truncate or delete a file. */
+      hasDiscarded?: boolean;
+    }
+  /** The network has taken a message for `node`. */
+  | {
+      readonly kind: 'hold';
+      readonly node: NodeName;
+      readonly from: string;
+      readonly body: unknown;
+      readonly stalls: boolean;
+      readonly arrives?: boolean;
+    }
   | { readonly kind: 'kill' | 'power'; readonly node: NodeName; readonly disk: readonly FileImage[] }
   | { readonly kind: 'replace'; readonly node: NodeName }
   | ({ readonly kind: 'isolate' } & Omit<StepOf<'isolate'>, 'do'>)

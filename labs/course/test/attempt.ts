@@ -38,7 +38,10 @@ export async function withGrader<T>(attempt: Attempt, use: (grader: Grader) => P
   for (const [from, to] of edits) {
     const files = [...sources].filter(([, text]) => text.includes(from));
     if (files.length !== 1) throw new Error(`${files.length} files of stage ${stage} contain: ${from}`);
-    sources.set(files[0]![0], files[0]![1].replaceAll(from, to));
+    sources.set(
+      files[0]![0],
+      files[0]![1].replaceAll(from, () => to),
+    );
   }
   const top = mkdtempSync(join(tmpdir(), 'mqlab-course-test-'));
   const [directory, scratch] = [join(top, 'queue'), join(top, 'scratch')];

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { feedbackOf } from '../feedback/feedback.ts';
 import type { Grader } from '../grade/grader.ts';
 import { LIMITS } from '../grade/violation.ts';
-import type { Search } from '../plans/stage-plans.ts';
+import { type Search, searchOf } from '../plans/stage-plans.ts';
 import { STAGES } from '../workspace.ts';
 import { NEXT_FAILURES, withGrader } from './attempt.ts';
 import { OTHER_DESIGNS } from './other-designs.ts';
@@ -24,11 +24,11 @@ test.each([0, ...STAGES])(
 );
 
 test.each(STAGES.slice(0, -1))('the last solution still passes stage %i', (stage) =>
-  withGrader({ stage: STAGES.length }, (grader) => expectPass(grader, stage, { seed: 2, runs: 0 })),
+  withGrader({ stage: STAGES.length }, (grader) => expectPass(grader, stage, searchOf(2, 0))),
 );
 
 test.for(OTHER_DESIGNS)('stage %i passes a queue that %s', ([stage, , ...edits]) =>
-  withGrader({ stage, edits }, (grader) => expectPass(grader, stage, { seed: 3, runs: 1, sweeps: true })),
+  withGrader({ stage, edits }, (grader) => expectPass(grader, stage, { seed: 3, runs: 1, breadth: 1 })),
 );
 
 test.each([

@@ -26,7 +26,7 @@ function gradeEach(command: readonly string[], env: NodeJS.ProcessEnv): void {
     const [stage, label] = name.split('-');
     const grader = new Grader({ directory, command: [...command, name], env, timeoutMs: 60_000 });
     const { failure } = await grader
-      .grade(Number(stage), { seed: 1, runs: 0, sweeps: true })
+      .grade(Number(stage), { seed: 1, runs: 0, breadth: 1 })
       .finally(() => grader.close());
     if (label === 'correct') expect(failure && feedbackOf(failure, 'en').join('\n\n')).toBeNull();
     // A program that cannot even start must not count.

@@ -7,7 +7,7 @@ import { WRONG_SOLUTIONS } from './wrong-solutions.ts';
 
 test.for(WRONG_SOLUTIONS)('without random plans, stage %i fails a queue that %s, as %s', ([stage, , kind, ...edits]) =>
   withGrader({ stage, edits }, async (grader) => {
-    const { failure } = await grader.grade(stage, { seed: 1, runs: 0, sweeps: true });
+    const { failure } = await grader.grade(stage, { seed: 1, runs: 0, breadth: 1 });
     expect(failure?.kind).toBe(kind);
     // An edit with a typo would exit too.
     if (kind === 'exit') expect(failure!.stderr).toMatch(/SyntaxError.*JSON/);

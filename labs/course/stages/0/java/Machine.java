@@ -15,6 +15,7 @@ final class Machine {
       new PrintStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 65536));
   private static final Map<String, Runnable> timers = new HashMap<>();
   private static long timerCount;
+  private static boolean hasCrashed;
 
   static {
     // Stdout carries the protocol, so System.out goes to stderr. A failed check shows what you printed.
@@ -100,25 +101,34 @@ final class Machine {
       if (takesJson(method) || !handlers.containsKey(method.getName())) handlers.put(method.getName(), method);
     }
     try {
-      Json event = receive();
-      // The first event has been read, so the constructor can already use the disk.
-      Object broker = brokerClass.getDeclaredConstructor().newInstance();
-      for (; !event.getString("type").equals("reload"); event = receive()) {
-        String type = event.getString("type");
-        Method handler = handlers.get(type);
-        if (type.equals("timer")) timers.remove(event.getString("name")).run();
-        else if (handler == null) reply(event, Map.of("error", "UNSUPPORTED"));
-        else if (takesJson(handler)) handler.invoke(broker, event);
-        else throw new NoSuchMethodException("Expected " + type + "(Json), found " + handler);
-        long id = event.getLong("id");
-        command("done", id == 1 ? Map.of("id", id, "reloads", true) : Map.of("id", id));
+      try {
+        serve(brokerClass, handlers);
+      } catch (Throwable error) {
+        if (!hasCrashed) throw error;
       }
+      hasCrashed = false;
       command("done", Map.of("id", 0));
       output.flush();
       if (Machine.class.getClassLoader() == ClassLoader.getSystemClassLoader()) reloadForever(brokerClass);
     } catch (Throwable error) {
       (error instanceof InvocationTargetException ? error.getCause() : error).printStackTrace();
       System.exit(1);
+    }
+  }
+
+  private static void serve(Class<?> brokerClass, Map<String, Method> handlers) throws Exception {
+    Json event = receive();
+    // The first event has been read, so the constructor can already use the disk.
+    Object broker = brokerClass.getDeclaredConstructor().newInstance();
+    for (; ; event = receive()) {
+      String type = event.getString("type");
+      Method handler = handlers.get(type);
+      if (type.equals("timer")) timers.remove(event.getString("name")).run();
+      else if (handler == null) reply(event, Map.of("error", "UNSUPPORTED"));
+      else if (takesJson(handler)) handler.invoke(broker, event);
+      else throw new NoSuchMethodException("Expected " + type + "(Json), found " + handler);
+      long id = event.getLong("id");
+      command("done", id == 1 ? Map.of("id", id, "reloads", true) : Map.of("id", id));
     }
   }
 
@@ -139,6 +149,7 @@ final class Machine {
   }
 
   private static void command(String type, Map<String, ?> fields) {
+    if (hasCrashed) throw new Error("Simulated crash");
     var command = new HashMap<String, Object>(fields);
     command.put("type", type);
     output.writeBytes(Json.write(command).getBytes(UTF_8));
@@ -150,7 +161,10 @@ final class Machine {
     try {
       String line = input.readLine();
       if (line == null) System.exit(0);
-      return Json.parse(line);
+      Json fields = Json.parse(line);
+      hasCrashed = fields.has("type") && fields.getString("type").equals("reload");
+      if (hasCrashed) throw new Error("Simulated crash");
+      return fields;
     } catch (IOException error) {
       throw new UncheckedIOException(error);
     }

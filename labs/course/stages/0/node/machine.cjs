@@ -47,7 +47,12 @@ function crc32(data) {
 
 /** Creates your broker. For each event, calls its method that has the name of the event's type. */
 function run(Broker) {
-  serve(Broker);
+  try {
+    serve(Broker);
+  } catch (error) {
+    if (!hasCrashed) throw error;
+  }
+  hasCrashed = false;
   command({ type: 'done', id: 0 });
   flush();
   if (isReloaded) throw RELOAD;
@@ -69,7 +74,7 @@ function serve(Broker) {
   let event = receive();
   // The first event has been read, so the constructor can already use the disk.
   const broker = new Broker();
-  for (; event.type !== 'reload'; event = call({ type: 'done', id: event.id, reloads: event.id === 1 || undefined })) {
+  for (; ; event = call({ type: 'done', id: event.id, reloads: event.id === 1 || undefined })) {
     // Look in the class, so that a field such as `this.role` does not hide the method.
     const handler = event.type === 'timer' ? timers.get(event.name) : Broker.prototype[event.type];
     timers.delete(event.name);
@@ -88,10 +93,12 @@ const globals = new Set(Object.keys(globalThis));
 const timers = new Map();
 const buffer = Buffer.alloc(65536);
 let isReloaded = false;
+let hasCrashed = false;
 let timerCount = 0;
 let output = '';
 
 function command(fields) {
+  if (hasCrashed) throw RELOAD;
   output += `${JSON.stringify(fields)}\n`;
   if (output.length > buffer.length) flush();
 }
@@ -123,7 +130,10 @@ function receive() {
     if (length === 0) process.exit(0);
     chunks.push(Buffer.from(buffer.subarray(0, length)));
   }
-  return JSON.parse(Buffer.concat(chunks));
+  const line = JSON.parse(Buffer.concat(chunks));
+  hasCrashed = line.type === 'reload';
+  if (hasCrashed) throw RELOAD;
+  return line;
 }
 
 module.exports = { disk, reply, after, send, crc32, run };

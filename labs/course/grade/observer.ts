@@ -1,0 +1,148 @@
+/**
+ * Notes where a fault could strike in a run. It looks into files and messages, but only to choose the next plans: it
+ * has no part in a verdict.
+ */
+import type { DiskMoment, Moment, Observed, SeenMessage, Trial } from '../plans/trial.ts';
+import type { Fate, Message } from '../sim/network.ts';
+import type { Node } from '../sim/node.ts';
+import type { Change } from '../sim/node-disk.ts';
+import { RECORD_PATTERN } from '../sim/timeline.ts';
+import type { Context } from './client.ts';
+
+/** Of one place in one step, and of one shape of message from one state of its sender. */
+const MOMENTS_ALIKE_MAX = 4;
+const MESSAGES_ALIKE_MAX = 2;
+const COPIES_MAX = 40;
+
+const withoutNumbers = (text: string): string => text.replace(/-?\d+/g, '#');
+
+export class Observer {
+  readonly moments: DiskMoment[] = [];
+  readonly messages: SeenMessage[] = [];
+  readonly steps: Observed['steps'][number][] = [];
+  doubt: Moment | undefined;
+  readonly #context: Context;
+  readonly #trial: Omit<Trial, 'script'>;
+  readonly #counts = new Map<string, number>();
+  readonly #lastChanges = new WeakMap<object, string>();
+  readonly #copies: { readonly message: Message; readonly fromEpoch: number }[] = [];
+  /** The records that an append has had as plain text. */
+  readonly #legible = new Set<string>();
+  /** The moment at the end of the last step, while the node's disk is unchanged. A later one replaces it. */
+  readonly #resting = new WeakMap<object, DiskMoment>();
+  #promises = 0;
+  #timelineRead = 0;
+  /** A step's crashes can strike until the next step acts. */
+  #acting = { step: -1, crashesBefore: 0 };
+
+  constructor(context: Context, trial: Omit<Trial, 'script'>) {
+    this.#context = context;
+    this.#trial = trial;
+    for (const node of context.cluster.nodes) node.beforeChange = (change) => this.#noteMoment(node, change);
+    if (trial.watch ?? trial.copies)
+      context.cluster.network.onMessage = (message, fate) => this.#noteMessage(message, fate);
+  }
+
+  beginStep(): void {
+    const { simulation, cluster } = this.#context;
+    const files = Math.max(...cluster.nodes.map(({ meter }) => meter.filesMax));
+    this.steps.push({ startMs: simulation.world.timeMs, files });
+  }
+
+  deliverCopies(): void {
+    const { network, epoch } = this.#context.cluster;
+    for (const { message, fromEpoch } of this.#copies.slice(-COPIES_MAX))
+      if (epoch >= fromEpoch) network.repeat(message);
+  }
+
+  /** Call it before the step's crashes are armed. */
+  beginAction(): void {
+    const { cluster } = this.#context;
+    for (const node of cluster.nodes) this.#noteMoment(node);
+    this.#acting = { step: this.steps.length - 1, crashesBefore: cluster.crashCount };
+  }
+
+  #isWatched(step: number): boolean {
+    const { watch } = this.#trial;
+    return watch !== undefined && step >= watch.from && step < watch.to;
+  }
+
+  /** Returns how often it was counted before. */
+  #count(key: string): number {
+    const count = this.#counts.get(key) ?? 0;
+    this.#counts.set(key, count + 1);
+    return count;
+  }
+
+  #noteMoment(node: Node, change?: Change): void {
+    const { cluster } = this.#context;
+    const { step, crashesBefore } = this.#acting;
+    const moment = { step, crashes: cluster.crashCount - crashesBefore, node: node.name, later: node.changes };
+    this.#readTimeline();
+    if (this.doubt === undefined && this.#seemsToLack(node)) this.doubt = moment;
+    if (this.#trial.watch === undefined) return;
+
+    const { machine, disk } = node;
+    const next = change === undefined ? 'rest' : withoutNumbers(`${change.type} ${change.file}`);
+    const place = `${node === cluster.leader} ${this.#lastChanges.get(machine) ?? 'start'}, ${next}`;
+    const resting = this.#resting.get(machine);
+    if (change !== undefined) {
+      this.#lastChanges.set(machine, next);
+      this.#resting.delete(machine);
+    }
+    if (!this.#isWatched(step) || !cluster.mayCrash(node)) return;
+    if (this.#count(`${step} ${moment.crashes} ${node.name} ${place}`) >= MOMENTS_ALIKE_MAX) return;
+    const { durable, unflushed } = disk.digests();
+    const others = cluster.nodes.map((each) => each !== node && Object.values(each.disk.digests()));
+    const noted = {
+      ...moment,
+      leader: cluster.leader.name,
+      place,
+      unflushedFiles: disk.unflushedFiles.map(withoutNumbers),
+      durable: `${durable} ${others} ${node.epoch} ${this.#promises}`,
+      unflushed,
+    };
+    if (resting !== undefined) this.moments.splice(this.moments.indexOf(resting), 1);
+    if (change === undefined) this.#resting.set(machine, noted);
+    this.moments.push(noted);
+  }
+
+  #readTimeline(): void {
+    const { timeline } = this.#context.simulation;
+    for (; this.#timelineRead < timeline.length; this.#timelineRead++) {
+      const step = timeline[this.#timelineRead]!;
+      if (step.kind === 'append') for (const name of step.records ?? []) this.#legible.add(name);
+      if (step.kind === 'acknowledge' || (step.kind === 'call' && step.reply && !step.isRoutine)) this.#promises++;
+    }
+  }
+
+  /** In a format that hides the records, the sign is that a late message has made the node discard data. */
+  #seemsToLack(node: Node): boolean {
+    const { cluster, ledger } = this.#context;
+    if (ledger.premature?.finding.node === node.name) return true;
+    const log = ledger.partitions.get(0);
+    const newest = log?.at.get(log.promisedEnd - 1);
+    if (newest === undefined || !cluster.isReplicated || !cluster.isEligible(node)) return false;
+    if (node.hasDiscardedLate && this.#legible.size === 0) return true;
+    return this.#legible.has(newest.name) && !node.disk.keeps(`${newest.name}-`);
+  }
+
+  #noteMessage(message: Message, fate: Fate): void {
+    const { cluster } = this.#context;
+    const { copies } = this.#trial;
+    if (copies === 'held' && fate !== 'held') return;
+    const [step, from, to] = [this.steps.length - 1, message.from.name, message.to.name];
+    const later = this.#count(`${step} ${from} ${to}`);
+    const [link, text] = [`${from} ${to} ${message.epoch} ${fate}`, JSON.stringify(message.body)];
+    if (this.#count(`${link} ${text}`) > 0) return;
+    const words = withoutNumbers(text.slice(0, 300).replace(RECORD_PATTERN, '')).match(
+      /(?<=["':,[])[a-z_]{1,15}(?=["',}\]])/gi,
+    );
+    const shape = [...new Set(words)].join();
+    if (this.#count(`${link} ${shape} ${message.from.meter.fsyncs}`) >= MESSAGES_ALIKE_MAX) return;
+    if (this.#isWatched(step)) this.messages.push({ step, from, to, later, shape, isDelivered: fate === 'delivered' });
+    // A copy must not cross the partition that the scenario is about.
+    const isCutOff = fate === 'cut' || cluster.network.isStalled;
+    if (copies !== undefined) this.#copies.push({ message, fromEpoch: isCutOff ? cluster.epoch + 1 : 0 });
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * The scenarios of the stages with three nodes: the ways in which their logs can differ. Crashes within a step, and the
+ * fate of single messages, are derived from the run.
+ */
+import type { Random } from '@mqlab/core/ports/random.ts';
+import { SINCE } from '../host/stages.ts';
+import { NODES, type NodeName, type Script, type Step } from './plan.ts';
+import {
+  crash,
+  elect,
+  fill,
+  HEAL,
+  isolate,
+  MULTIBYTE,
+  measure,
+  ONE,
+  produce,
+  READ,
+  REJOIN,
+  RETRY,
+  replace,
+  script,
+  showLogs,
+  TEXTS,
+  UNCONFIRMED,
+  WAIT,
+} from './steps.ts';
+import { type Baseline, baselineOf, type Trials } from './trial.ts';
+
+const BLACKOUT = crash({ power: 'lost', nodes: [...NODES] });
+const PEEK = produce({ peek: true });
+const FIVE = produce({ batches: 5 });
+/** Records per batch. Five of the last are more than recovery may read. */
+const ROLL_SIZES = [8, 90, 250];
+
+const outage = (seconds: number): Script =>
+  script(isolate('n2'), ONE, Array<Step>(seconds).fill({ do: 'wait', ms: 1000 }), HEAL, RETRY);
+
+const REPLICATION = {
+  fixed: [
+    script(ONE, replace('n1'), READ, produce({ to: 'n3', peek: true }), UNCONFIRMED, replace('n2', 'n3'), RETRY),
+    script(
+      [...TEXTS, produce({ batches: 2, anonymous: true }), BLACKOUT, READ, replace('n1'), READ, ONE],
+      [produce({ batches: 3, trouble: 'lost-request' }), RETRY, crash({ power: 'lost' }), replace('n2', 'n3')],
+    ),
+    script(elect('n1', 'n3'), fill(3, 40), produce({ to: 'n3', peek: true }), elect('n1'), measure('network')),
+    // A backoff that keeps doubling is late after at least one of these two.
+    outage(5),
+    outage(8),
+  ],
+  short: [
+    script(MULTIBYTE, produce({ batches: 3, peek: true }), produce({ trouble: 'sent-twice' }), replace('n1'), READ),
+    // The followers leave and return, and no producer follows.
+    script(isolate('n3'), PEEK, elect('n1', 'n3'), RETRY, elect('n1', 'n2', 'n3'), PEEK, HEAL, elect('n1'), READ),
+    // Each follower has a batch at some time, but never both.
+    script(ONE, isolate('n3'), PEEK, isolate('n2'), replace('n2'), HEAL, isolate('n2'), WAIT, RETRY, READ),
+  ],
+};
+
+/** An election in which these nodes, and no others, are cut off. */
+const term = (leader: NodeName, ...cut: NodeName[]): Step[] => [
+  elect(leader),
+  HEAL,
+  ...cut.map((each) => isolate(each)),
+];
+
+const EPOCHS = {
+  fixed: [
+    script(elect('n2', 'n1'), produce({ to: 'n1' }), elect('n2'), ONE, elect('n1'), READ, BLACKOUT),
+    script(
+      [...TEXTS, elect('n2', 'n1'), produce({ to: 'n1', text: 'large' }), produce({ to: 'n1', anonymous: true })],
+      [elect('n2'), produce({ to: 'n3', peek: true }), ONE, ONE, crash({ nodes: ['n1'], leader: 'n1' }), READ],
+      [elect('n1', 'n2', 'n3'), PEEK, replace('n2'), measure('network')],
+    ),
+  ],
+  short: [
+    // The old leader still reaches its followers. It loses all five batches that it remembers of a producer.
+    script(
+      [MULTIBYTE, elect('n2', 'n1'), produce({ to: 'n1', batches: 5, peek: true }), ONE],
+      [elect('n2'), ONE, elect('n1'), RETRY],
+    ),
+    // A tail is rejected by one leader, and committed by the next.
+    script(ONE, isolate('n2'), ONE, term('n2', 'n1'), WAIT, term('n1'), RETRY, elect('n2'), READ),
+    // A tail is replaced, and its author leads again.
+    script(isolate('n3'), produce({ records: 2 }), term('n3'), ONE, term('n1', 'n2'), PEEK, READ),
+    // A follower misses the epoch in which its tail is replaced.
+    script(FIVE, isolate('n3'), ONE, term('n3', 'n2'), ONE, term('n1', 'n2'), READ, WAIT, HEAL, READ, RETRY),
+    // Leaders alternate without replicating, so each log lacks epochs of the other.
+    script(
+      [isolate('n1'), isolate('n2'), produce({ batches: 2 }), elect('n2'), ONE],
+      [elect('n1'), ONE, elect('n2'), produce({ batches: 3 })],
+    ),
+    script(ONE, isolate('n1'), isolate('n2'), produce({ batches: 3 }), elect('n2'), ONE, elect('n1')),
+  ],
+};
+
+/** Runs the scenarios, and returns those to vary. */
+export function* clusterScenarios(stage: number): Trials<Baseline[]> {
+  const { fixed, short } = stage < SINCE.epochs ? REPLICATION : EPOCHS;
+  for (const script of fixed) yield { script };
+  const patienceMs = yield* patience();
+  const bases: Baseline[] = [];
+  for (const { steps } of short) {
+    const whole = { patienceMs, steps: [...steps, ...CONVERGE, ...showLogs(stage, ['n2', 'n3', 'n1'])] };
+    bases.push(yield* baselineOf(whole, 0, steps.length + CONVERGE.length));
+  }
+  return [...bases, yield* rolls(stage, patienceMs)];
+}
+
+/** After this, all logs must be equal. */
+const CONVERGE = [...REJOIN, READ, produce({ producer: 9 })];
+
+/** Long enough for this design to replicate twice. */
+function* patience(): Trials<number> {
+  const { steps } = yield { script: { ...script(ONE, ONE, ONE), brief: true } };
+  const longestMs = Math.max(...[0, 1, 2].map((at) => steps[at + 1]!.startMs - steps[at]!.startMs));
+  return Math.min(Math.ceil(2 * longestMs) + 10, 2000);
+}
+
+/** Finds a load that spans segments in this design. A follower copies it, or from stage 9 truncates it. */
+function* rolls(stage: number, patienceMs: number): Trials<Baseline> {
+  for (let at = 0; ; at++) {
+    const records = ROLL_SIZES[at]!;
+    const load = (to: NodeName, size = records): Step => produce({ to, batches: 5, records: size, text: 'sized' });
+    const restart = crash({ power: 'lost', nodes: ['n1'], leader: 'n1' });
+    const { steps } =
+      stage < SINCE.epochs
+        ? script(MULTIBYTE, READ, load('n1'), READ, replace('n1'), ONE, restart)
+        : script(
+            [MULTIBYTE, elect('n2', 'n1'), load('n1'), WAIT, elect('n2'), ONE, load('n2', records - 1)],
+            [elect('n1'), READ, restart, READ, RETRY],
+          );
+    // No variation reaches it.
+    const retention = (stage < SINCE.epochs ? 5 : 10) * records + 12;
+    const base = yield* baselineOf({ retention, patienceMs, steps }, 2, 7);
+    if (base.steps[4]!.files <= base.steps[2]!.files && at < ROLL_SIZES.length - 1) continue;
+    if (stage >= SINCE.epochs) {
+      // The logs diverge a few segments from their start, and the nodes must recover their epochs to find that.
+      const { steps } = script(
+        [ONE, elect('n2'), load('n2'), elect('n1'), READ, isolate('n1'), load('n1'), elect('n2'), ONE, BLACKOUT],
+        [...CONVERGE, elect('n1'), READ, RETRY, restart, READ, ...showLogs(stage, ['n3'])],
+      );
+      yield { script: { retention, patienceMs, steps } };
+    }
+    return { ...base, messages: [] };
+  }
+}
+
+/** A few epochs, each with a random leader, partition and load. */
+export function randomElections(random: Random): Step[] {
+  const pick = <const T>(...values: readonly T[]): T => values[random.integer(values.length)]!;
+  let leader: NodeName = 'n1';
+  const epochs = Array.from({ length: 5 }, () => {
+    const deposed = leader;
+    const node = pick(...NODES);
+    leader = pick(...NODES.filter((each) => each !== deposed));
+    const load = pick(PEEK, ONE, produce({ batches: 2 }), produce({ records: 2 }), RETRY, WAIT);
+    return pick(
+      [...term(leader), load],
+      [...term(leader, node), load],
+      [...term(leader, node), load],
+      [...term(leader, leader), load],
+      [...term(leader), ONE, isolate(node), load],
+      [elect(leader, deposed), produce({ to: deposed, peek: true }), load],
+      [pick(crash({ power: 'lost', nodes: [node], leader }), replace(node)), load],
+    );
+  });
+  return [...epochs.flat(), ...CONVERGE, ...showLogs(SINCE.epochs, NODES)];
+}

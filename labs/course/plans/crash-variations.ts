@@ -1,0 +1,126 @@
+/**
+ * Crashes a node between each two changes to its disk, and again in the recovery from that. The idea is CrashMonkey's
+ * (Mohan et al., OSDI 2018): short workloads find most crash bugs, if the crash points are enumerated.
+ */
+import { SINCE } from '../host/stages.ts';
+import { type Crash, LAST_STEPS, NODES, type Script, type Step } from './plan.ts';
+import { Budget, type Candidate, type Selection } from './selection.ts';
+import { commit, crash, JOIN, KILL, ONE, POWER, produce, READ, REJOIN, RETRY, showLogs } from './steps.ts';
+import { type Baseline, baselineOf, type DiskMoment, type Moment, type Trials } from './trial.ts';
+
+interface Variation extends Candidate {
+  readonly base: Script;
+  readonly moment: DiskMoment;
+  readonly crash: Crash;
+  /** The first requests after the restart. A program may recover lazily, in any of them. */
+  readonly first: readonly Step[];
+}
+
+const TEARS: readonly Crash[] = (
+  [
+    ['cut', 0, 50, 100],
+    ['zeros', 0, 70],
+    ['noise', 0, 70],
+    ['hole', 20],
+    ['flip-record', 0, 100],
+    ['flip-header', 0, 30, 60, 100],
+  ] as const
+).flatMap(([power, ...percents]) => percents.map((percent) => ({ power, percent })));
+
+/** Of the plans, for a second crash. */
+const SECOND_SHARE = 0.25;
+
+export function* crashTrials(stage: number, bases: readonly Baseline[], selection: Selection, plans: number): Trials {
+  const firsts = bases.flatMap((base, at) => variationsOf(stage, base, String(at), TEARS));
+  const seconds: Variation[] = [];
+  let budget = new Budget(plans * (1 - SECOND_SHARE));
+  for (const variation of selection.of(firsts, budget)) {
+    const { step, crashes, node } = variation.moment;
+    const run = yield* baselineOf(scriptOf(stage, variation), step, step + 1 + variation.first.length);
+    budget.spend(run);
+    const moments = run.moments.filter((each) => each.node === node && (each.step > step || each.crashes > crashes));
+    seconds.push(...variationsOf(stage, { ...run, moments }, severityOf(variation.crash), [{ power: 'cut' }]));
+  }
+  budget = new Budget(plans * SECOND_SHARE);
+  for (const variation of selection.of(seconds, budget)) budget.spend(yield { script: scriptOf(stage, variation) });
+}
+
+/** The script up to that moment, at which it has this crash. */
+export function interrupted(script: Script, { step, crashes, node, later }: Moment, how: Crash): Script {
+  const steps = [...script.steps, ...LAST_STEPS].slice(0, step + 1);
+  const last = steps[step]!;
+  const added: Crash = { ...how, at: 'change', later, nodes: [node] };
+  return {
+    ...script,
+    steps: steps.with(step, { ...last, crashes: [...(last.crashes ?? []).slice(0, crashes), added] }),
+  };
+}
+
+function variationsOf(stage: number, base: Baseline, origin: string, tears: readonly Crash[]): Variation[] {
+  const { script, moments } = base;
+  return moments.flatMap((moment) => {
+    const { node, place, unflushedFiles, durable, unflushed } = moment;
+    const leaders = stage < SINCE.replication ? [undefined] : [node, moment.leader === node ? nextTo(node) : undefined];
+    const sequels = leaders.flatMap((leader) =>
+      firstRequests(stage, script.steps[moment.step]!).map((first, order) => ({ leader, first, order })),
+    );
+    return crashesAt(stage, moment, tears).flatMap((how) => {
+      const [severity, damage] = [severityOf(how), JSON.stringify(how)];
+      const left = severity === 'lost' || unflushedFiles.length === 0 ? '' : unflushed + damage;
+      return sequels.map(({ leader, first, order }) => ({
+        base: script,
+        moment,
+        crash: { ...how, leader },
+        first,
+        state: `${script.retention} ${durable} ${left} ${leader} ${severity === 'kill' && order}`,
+        traits: [
+          `${place} ${leader === node}`,
+          `${place} ${unflushedFiles} ${severity}`,
+          `${place} ${origin} ${moment.step}`,
+          `${unflushedFiles} ${severity} ${order}`,
+          `${unflushedFiles} ${stage < SINCE.replication ? damage : leader === node}`,
+        ],
+      }));
+    });
+  });
+}
+
+const nextTo = (node: Moment['node']): Moment['node'] => NODES[(NODES.indexOf(node) + 1) % NODES.length]!;
+
+function severityOf({ power, spared }: Crash): string {
+  return `${power === undefined ? 'kill' : power === 'lost' ? power : 'torn'}${spared ?? ''}`;
+}
+
+function crashesAt(stage: number, { unflushedFiles: { length } }: DiskMoment, tears: readonly Crash[]): Crash[] {
+  if (stage < SINCE.fsync) return [{}];
+  if (length === 0) return [{ power: 'lost' }];
+  // Each proper subset of the first three files.
+  const subsets = Array.from({ length: 2 ** Math.min(length, 3) - 2 }, (_, at) => at + 1);
+  return [{}, { power: 'lost' }, ...tears, ...subsets.map((spared) => ({ power: 'lost', spared }) as const)];
+}
+
+function firstRequests(stage: number, step: Step): Step[][] {
+  if (step.do === 'join' || step.do === 'commit') {
+    const write = commit(3, { partition: 1 });
+    return [[READ, write], [JOIN], [write]];
+  }
+  const write = produce({ partitions: step.do === 'produce' ? step.partitions : undefined });
+  const orders = [[READ, write], [write], ...(stage >= SINCE.idempotence ? [[RETRY, READ]] : [])];
+  return stage < SINCE.replication ? orders : orders.map((order) => [...REJOIN, ...order]);
+}
+
+/**
+ * A restart follows the first write, before more writes can repair the remains of the crash. From stage 5, the
+ * interrupted step then runs again, because a roll or a compaction can find the files of its first attempt.
+ */
+function scriptOf(stage: number, { base, moment, crash: how, first }: Variation): Script {
+  const { steps, ...settings } = interrupted(base, moment, how);
+  const { node } = moment;
+  const then = (...last: Step[]): Script => ({ ...settings, brief: true, steps: [...steps, ...first, ...last] });
+  if (stage >= SINCE.replication) {
+    const restart = crash({ power: 'lost', nodes: [node], leader: node });
+    return then(ONE, ...(stage >= SINCE.epochs ? showLogs(stage, [nextTo(node)]) : []), restart);
+  }
+  if (stage < SINCE.retention) return then(stage < SINCE.fsync ? KILL : POWER);
+  return then(POWER, READ, { ...base.steps[moment.step]!, crashes: undefined }, KILL);
+}

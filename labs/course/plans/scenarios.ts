@@ -1,0 +1,148 @@
+/**
+ * The scenarios of the stages with one node. They exercise each requirement of a text, and exceed each number in it.
+ * They do not say where a crash matters: `crash-variations.ts` takes that from the run.
+ *
+ * The first of a stage tells its story, and runs in new processes.
+ */
+import { SINCE } from '../host/stages.ts';
+import type { Script, Step } from './plan.ts';
+import {
+  commit,
+  FIVE_UNCONFIRMED,
+  fill,
+  JOIN,
+  KILL,
+  MULTIBYTE,
+  measure,
+  ONE,
+  POWER,
+  produce,
+  READ,
+  RETRY,
+  script,
+  TEXTS,
+  UNCONFIRMED,
+} from './steps.ts';
+import { type Baseline, baselineOf, type Trials } from './trial.ts';
+
+interface Scenarios {
+  /** Run as they are. */
+  readonly fixed: readonly Script[];
+  /** Varied at every moment. */
+  readonly short?: readonly Script[];
+  /** Varied only where the program does something that it has not done in a short one, such as a compaction. */
+  readonly long?: readonly Script[];
+}
+
+const ROUTE: Step = { do: 'route' };
+/** For what a program does on a timer. */
+const IDLE: Step = { do: 'wait', ms: 1100 };
+const GROUPS = ['billing1', 'Billing', 'billing 0', '', '__proto__', ' 审计 a/b:c|d,"e"\r\n', 'g'.repeat(150)];
+/** Records per batch. The last fills segments of any size that the limits allow. */
+const ROLL_SIZES = [2, 25, 80, 250, 800];
+
+/** Segments that follow `retention` hold only a few records. */
+const tiny: typeof script = (...parts) => ({ ...script(...parts), retention: 8 });
+const sized: typeof script = (...parts) => ({ ...script(...parts), retention: 2000 });
+
+const WRITES = script(MULTIBYTE, produce({ batches: 3, records: 2, peek: true }), READ, IDLE, KILL, READ, ONE);
+const MANY_WRITES = script(fill(30, 1), produce({ text: 'large' }), KILL);
+
+const STAGES: readonly Scenarios[] = [
+  { fixed: [script(ONE, READ, produce({ batches: 3, records: 4 }), READ, TEXTS), script(READ, fill(4, 60))] },
+  {
+    fixed: [script(ONE, KILL, READ, TEXTS, KILL), script(KILL, READ, KILL, ONE)],
+    short: [WRITES],
+    long: [MANY_WRITES],
+  },
+  { fixed: [script(ONE, POWER, READ, TEXTS, POWER)], short: [WRITES], long: [MANY_WRITES] },
+  {
+    fixed: [script(measure('fsyncs'), POWER, READ, TEXTS, POWER)],
+    short: [WRITES, script(produce({ batches: 5, peek: true }))],
+    long: [MANY_WRITES],
+  },
+  {
+    fixed: [
+      sized(measure('storage'), measure('fsyncs')),
+      tiny(...TEXTS.map((each, at) => (at % 5 === 4 ? [each, READ, KILL, READ] : each))),
+    ],
+    long: [MANY_WRITES],
+  },
+  {
+    fixed: [
+      script(
+        [UNCONFIRMED, RETRY, produce({ batches: 2, text: 'identical' }), produce({ producer: 2, records: 2 })],
+        [1, 3].flatMap((producer) => [produce({ producer, batches: 3, records: 2, trouble: 'lost-request' }), RETRY]),
+        [produce({ batches: 2, anonymous: true }), FIVE_UNCONFIRMED, POWER, RETRY, READ],
+        [produce({ batches: 2, trouble: 'lost-request' }), produce({ anonymous: true })],
+      ),
+      tiny(
+        Array.from({ length: 20 }, (_, at) => produce({ producer: at + 1 })),
+        KILL,
+      ),
+      sized(FIVE_UNCONFIRMED, measure('storage'), RETRY, measure('fsyncs')),
+    ],
+    short: [script(MULTIBYTE, produce({ batches: 2, records: 2, trouble: 'sent-twice' }), IDLE)],
+    long: [MANY_WRITES],
+  },
+  {
+    fixed: [
+      tiny(
+        [produce({ partitions: [0, 1] }), READ, ROUTE],
+        [produce({ partitions: [10, 1, 1000], batches: 2, trouble: 'lost-response' }), POWER, ROUTE, READ],
+        [produce({ partitions: [1], batches: 5, records: 5 }), fill(4, 1), RETRY, KILL],
+      ),
+      script(
+        [JOIN, commit(5), JOIN, READ, commit(9), commit(12, { generation: 'old' })],
+        [commit(13, { generation: 'unknown' }), commit(7, { partition: 10 }), KILL, READ],
+        [...GROUPS.map((group, at) => commit(at + 40, { group })), READ, commit(0), POWER, READ],
+        [...Array<Step>(10).fill(JOIN), POWER, commit(3, { generation: 'old' }), commit(14), JOIN],
+      ),
+      sized(measure('storage'), measure('fsyncs')),
+    ],
+    short: [
+      // Only a real file can still have the offsets of the previous plan.
+      script(JOIN, READ, commit(1, { group: '审计' }), commit(200, { peek: true }), JOIN, commit(30), IDLE, KILL, READ),
+      script(produce({ partitions: [0, 1], batches: 2, peek: true })),
+    ],
+    long: [
+      script(
+        [commit(1), JOIN, { do: 'join', group: 'shipping' }, commit(10, { group: GROUPS.at(-1), rounds: 1100 })],
+        [POWER, READ, commit(2, { group: 'shipping' }), commit(4, { generation: 'old' }), JOIN],
+      ),
+    ],
+  },
+];
+
+/** Runs the scenarios, and returns those to vary. */
+export function* scenarios(stage: number): Trials<Baseline[]> {
+  const { fixed, short = [], long = [] } = STAGES[stage - 1]!;
+  const bases: Baseline[] = [];
+  for (const script of fixed) yield { script };
+  for (const script of short) bases.push(yield* baselineOf(script));
+  if (stage >= SINCE.retention) bases.push(yield* rolls(stage));
+  const known = new Set(bases.flatMap(({ moments }) => moments.map(({ place }) => place)));
+  for (const script of long) {
+    const base = yield* baselineOf(script);
+    bases.push({ ...base, moments: base.moments.filter(({ place }) => !known.has(place)) });
+  }
+  return bases;
+}
+
+/** Finds the least load with which this design starts and deletes segments. An idle producer's batches expire in it. */
+function* rolls(stage: number): Trials<Baseline> {
+  const partitions = stage >= SINCE.partitions ? [1] : undefined;
+  const idle = produce({ producer: 5, partitions: partitions && [1, 10], text: 'awkward', variant: 13 });
+  const before = stage === SINCE.idempotence ? [idle, produce({ producer: 5, batches: 5 })] : [idle];
+  for (let at = 0; ; at++) {
+    const records = ROLL_SIZES[at]!;
+    const load = [3, 2, 3, 1, 3].map((batches) => produce({ batches, records, partitions, text: 'sized' }));
+    const { steps } = script(before, load, READ, IDLE, KILL, READ, { do: 'retry', confirmed: true }, idle);
+    const base = yield* baselineOf({ retention: 4 * records, steps });
+    if (!base.hasExpired && at < ROLL_SIZES.length - 1) continue;
+    // A fetch can meet a roll, and retention must continue after a restart.
+    const watched = [...load, ...load].flatMap((step) => [{ ...step, peek: true } as Step, READ, KILL]);
+    yield { script: { ...base.script, steps: [...before, ...watched] } };
+    return base;
+  }
+}

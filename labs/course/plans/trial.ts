@@ -1,0 +1,74 @@
+/** What the search for a failure asks a grade to run, and what it learns from each run. */
+import type { NodeName, Script } from './plan.ts';
+
+export interface Trial {
+  readonly script: Script;
+  /** The steps whose moments and messages to report. `to` is exclusive. */
+  readonly watch?: { readonly from: number; readonly to: number };
+  /**
+   * Before each step, delivers a copy of these earlier messages. One run thereby screens every time at which they could
+   * arrive. The network of a stage makes no copies, so a failure is only a lead.
+   */
+  readonly copies?: 'all' | 'held';
+  /** Its number among the random plans. */
+  readonly random?: number;
+}
+
+/** Just before a command changes a disk, or the end of a step. The node has then promised the most with that disk. */
+export interface Moment {
+  readonly step: number;
+  /** The crashes of that step that came before. */
+  readonly crashes: number;
+  readonly node: NodeName;
+  /** The node's changes since the last of those, or since the start of the step. */
+  readonly later: number;
+}
+
+export interface DiskMoment extends Moment {
+  readonly leader: NodeName;
+  /** The changes before and after it, without numbers. It stands for a line of the program. */
+  readonly place: string;
+  /** Their names, without numbers. */
+  readonly unflushedFiles: readonly string[];
+  /** Equal if the durable data, the other disks, the epoch and the number of promises are. */
+  readonly durable: string;
+  /** Equal if the node's unflushed files are. */
+  readonly unflushed: string;
+}
+
+export interface SeenMessage {
+  readonly step: number;
+  readonly from: NodeName;
+  readonly to: NodeName;
+  /** The earlier messages of that link in that step. */
+  readonly later: number;
+  /** The start of its body, without numbers and records. */
+  readonly shape: string;
+  readonly isDelivered: boolean;
+}
+
+export interface Observed {
+  readonly moments: readonly DiskMoment[];
+  /** Without those that repeat an earlier one. */
+  readonly messages: readonly SeenMessage[];
+  /** The first moment at which a node that may become leader seems to lack a committed record. */
+  readonly doubt: Moment | undefined;
+  /** For each step that began: its simulated time, and the most files that a node has had. */
+  readonly steps: readonly { readonly startMs: number; readonly files: number }[];
+  /** Retention has deleted a record. */
+  readonly hasExpired: boolean;
+  readonly hasFailed: boolean;
+  /** See `Simulation.work`. */
+  readonly work: number;
+}
+
+export type Trials<Result = void> = Generator<Trial, Result, Observed>;
+
+/** A scenario that has passed. */
+export interface Baseline extends Pick<Observed, 'moments' | 'messages'> {
+  readonly script: Script;
+}
+
+export function* baselineOf(script: Script, from = 0, to = script.steps.length): Trials<Baseline & Observed> {
+  return { script, ...(yield { script, watch: { from, to } }) };
+}

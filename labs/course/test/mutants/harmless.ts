@@ -1,0 +1,1 @@
+export const HARMLESS = new Map<string, string>();
