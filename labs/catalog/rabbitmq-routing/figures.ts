@@ -13,7 +13,8 @@ export async function routingFigures(context: FigureContext): Promise<LabFigures
   return {
     figures: {},
     tables: {
-      routing: routingTable(run.result),
+      routing: routingTable(run.result, false),
+      headers: routingTable(run.result, true),
       unroutable: unroutableTable(run.result),
       order: orderTable(run.result, 'Processing order', false),
       'single-active': orderTable(
@@ -31,16 +32,16 @@ export async function routingFigures(context: FigureContext): Promise<LabFigures
 const columnsOf = (...names: string[]): Table['columns'] => names.map((name) => ({ name }));
 const yesOrNo = (isTrue: boolean): TableCell => (isTrue ? { text: 'yes', tone: 'accent' } : 'no');
 
-function routingTable({ routed }: Results): Table {
+/** A headers exchange ignores the routing key, so its table names each message by its headers. */
+function routingTable({ routed }: Results, isByHeaders: boolean): Table {
   const keys = Object.keys(MESSAGES);
+  const headers = Object.values(MESSAGES).map((each) => Object.keys(each).join(' and ') || 'no headers');
   return {
-    title: 'Which messages reach the queue',
-    columns: columnsOf('binding', ...keys),
-    rows: Object.entries(routed).map(([binding, received]) => [
-      binding,
-      ...keys.map((key) => yesOrNo(received.includes(key))),
-    ]),
-    note: 'The headers bindings name two headers. The three messages have none, one and both.',
+    title: isByHeaders ? 'Which headers match a binding on paid and region' : 'Which routing keys reach the queue',
+    columns: columnsOf('binding', ...(isByHeaders ? headers : keys)),
+    rows: Object.entries(routed)
+      .filter(([binding]) => binding.startsWith('headers') === isByHeaders)
+      .map(([binding, received]) => [binding, ...keys.map((key) => yesOrNo(received.includes(key)))]),
   };
 }
 
