@@ -31,7 +31,8 @@ describe.each(stories)('the walkthrough of $name', ({ story, choices }) => {
       // The grade of a prediction must agree with the story's closing sentence.
       const ofFix = /\bduplicate\b/.test(story.fix.outcome.en) ? 'duplicated' : 'fine';
       const expected = side === 'fix' ? ofFix : (ANOMALY_OF[anomaly as CheckerName] ?? 'lost');
-      expect(outcomesOf({ history, outcome })).toEqual([expected]);
+      const stale = /\bstale\b|stays cached/.test(story[side].outcome.en) ? ['stale'] : [];
+      expect(outcomesOf({ history, outcome }, story.lab)).toEqual([expected, ...stale]);
     },
   );
 

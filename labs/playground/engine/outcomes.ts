@@ -15,16 +15,20 @@ export const ANOMALY_OF: Readonly<Partial<Record<CheckerName, Anomaly>>> = {
   'INT-NONMONOTONIC-SEND': 'reordered',
 };
 
+/** These labs report a lost or reordered update only if it leaves an old value in a cache. */
+const CACHE_LABS: readonly string[] = ['cache-sync'];
+
 /** Every outcome that occurs. An at-least-once scenario allows duplicates, but the reader is still asked about them. */
-export function outcomesOf({ history, outcome }: Pick<PlanRun, 'history' | 'outcome'>): Outcome[] {
+export function outcomesOf({ history, outcome }: Pick<PlanRun, 'history' | 'outcome'>, lab: string): Outcome[] {
   const found = new Set(outcome.violations.map((name) => ANOMALY_OF[name]));
   // Different services may each process a record, so only a repeat within one process counts here.
   const effects = history.operations.flatMap(({ phase, process, data }) =>
     phase === 'ok' && data.type === 'effect' ? `${process} ${data.value}` : [],
   );
   if (new Set(effects).size < effects.length) found.add('duplicated');
+  const isStale = CACHE_LABS.includes(lab) && (found.has('lost') || found.has('reordered'));
   const occurring = anomalies.filter((anomaly) => found.has(anomaly));
-  if (occurring.length > 0) return occurring;
+  if (occurring.length > 0) return isStale ? [...occurring, 'stale'] : occurring;
   // Work that never finishes is lost to the customer.
   if (outcome.violations.includes('LIVENESS')) return ['lost'];
   return outcome.status === 'valid' ? ['fine'] : [];

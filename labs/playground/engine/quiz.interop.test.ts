@@ -150,7 +150,7 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
       await press('[data-do=next]');
     }
     while ((await inQuiz('[data-do=again]').count()) === 0) await finishCard();
-    expect(await inQuiz('.note').textContent()).toBe('Predictions right: 2 / 8');
+    expect(await inQuiz('.note').textContent()).toBe('Predictions right: 2 / 9');
 
     await press('[data-do=again]');
     await press('[data-do=show]');

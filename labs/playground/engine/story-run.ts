@@ -144,7 +144,8 @@ function withScenes(
   );
   const end = sceneAt(last, finding);
   const command = `npx mqlab lab run ${parseReplayToken(token).lab} --replay ${token}`;
-  return { ...narration, steps, end, outcomes: outcomesOf({ history, outcome }), token, command, historyHash };
+  const outcomes = outcomesOf({ history, outcome }, parseReplayToken(token).lab);
+  return { ...narration, steps, end, outcomes, token, command, historyHash };
 }
 
 /**
