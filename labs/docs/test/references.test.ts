@@ -122,3 +122,7 @@ test('the environment page lists exactly the MQLAB_ variables that the code uses
   const sources = FILES.filter((path) => /\.(tsx?|c?js)$/.test(path)).map(read);
   expect(names(read('labs/docs/environment.md'))).toEqual(names(sources.join('\n')));
 });
+
+test("no page refers to a question of the study guide by a number, which differs between the index and the file's name", () => {
+  expect(WRITTEN.filter((page) => /\bquestions?\s\d+\b|第\s*\d+\s*题/i.test(read(page)))).toEqual([]);
+});
