@@ -37,7 +37,7 @@ export interface RunFlags {
 /** A replay token describes the whole run, so it excludes the flags of a search. Broker commands come in pairs. */
 export const RUN_RULES: FlagRules = {
   '--replay': {
-    not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out', '--lang', '--verbose'],
+    not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out', '--verbose'],
   },
   '--verbose': { not: ['--json'] },
   '--brief': { not: ['--json', '--verbose', '--replay'] },

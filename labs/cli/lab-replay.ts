@@ -1,18 +1,14 @@
 /** `mqlab lab run NAME --replay TOKEN`. Each function returns the exit code. */
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
+import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { environmentOf, labNamesOf, type RunFlags } from './lab-flags.ts';
 import { outputFile } from './output-file.ts';
 
 /** The playground is not a lab, but a session that a user played in the page is replayed under this name. */
 export const PLAYGROUND = 'playground';
 
-const LEGEND =
-  'p1 is a producer, c1 and c2 are consumers, and kit is the lab itself. v0, v1, … are records. Without --input, their values are US flights.';
-
-const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}`).join('\n');
+const languageOf = ({ lang = 'en' }: RunFlags) => oneOf('--lang', lang, ['en', 'zh']);
 
 function historyWriter({ history }: RunFlags): (text: string) => void {
   return history === undefined ? () => {} : outputFile(history, 'history');
@@ -27,9 +23,10 @@ export async function replayPlayground(names: readonly string[], flags: RunFlags
   }
   const { replaySession } = await import('../playground/replay.ts');
   const { PlanError } = await import('../playground/plan.ts');
+  const language = languageOf(flags);
   const writeHistory = historyWriter(flags);
   try {
-    const { lines, verdicts, historyText } = await replaySession(token);
+    const { lines, verdicts, historyText } = await replaySession(token, language);
     writeHistory(historyText);
     if (flags.json) for (const verdict of verdicts) console.log(JSON.stringify(verdict));
     else for (const line of lines) say(line);
@@ -42,24 +39,18 @@ export async function replayPlayground(names: readonly string[], flags: RunFlags
 export async function replayLab(names: readonly string[], flags: RunFlags): Promise<number> {
   const { runReplay } = await import('../kit/engine/run-replay.ts');
   const { exitCodeOf, verdictLine } = await import('../kit/verdict.ts');
+  const { otherHistoryText } = await import('../kit/engine/other-history.ts');
+  const { replayText } = await import('./lab-replay-text.ts');
+  const language = languageOf(flags);
   const [name] = await labNamesOf(names, flags);
   if (names.length !== 1 || name === undefined)
     throw new UsageError('--replay requires exactly one lab: mqlab lab run NAME --replay TOKEN');
   const writeHistory = historyWriter(flags);
-  const { rows, lines, planLines, historyText, otherHistory } = await runReplay(
-    name,
-    flags.replay as string,
-    await environmentOf(flags),
-  );
+  const replayed = await runReplay(name, flags.replay as string, await environmentOf(flags));
+  const { rows, historyText, otherHistory } = replayed;
   writeHistory(historyText);
-  if (otherHistory !== undefined) note(otherHistory.text);
+  if (otherHistory !== undefined) note(otherHistoryText(otherHistory.release)[language]);
   if (flags.json) for (const row of rows) console.log(verdictLine({ ...row, otherHistory }));
-  else {
-    say(`Plan\n${indented(lines.slice(0, planLines))}`);
-    if (lines.length > planLines)
-      say(`\nKey steps (--history FILE writes all of them)\n${indented(lines.slice(planLines))}`);
-    say(`\n${wrap(LEGEND)}\n`);
-    for (const row of rows) say(`${row.claim} ${row.variant}: ${row.verdict}; history ${row.historyHash}`);
-  }
+  else say(replayText(replayed, language));
   return exitCodeOf(rows);
 }

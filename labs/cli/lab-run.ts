@@ -36,19 +36,17 @@ const BRIEF_SEARCH = { quickRunsMin: 16, searchMsMax: 0 } as const;
 export async function runAndReport(named: readonly string[], flags: RunFlags): Promise<number> {
   const names = await labNamesOf(named, flags);
   const language = oneOf('--lang', flags.lang ?? 'en', languages);
+  const words = LAB_WORDS[language];
   const options = await optionsOf(flags);
   await checkReportDirectory(flags.out, names);
   const hasCluster = flags.bootstrapServer !== undefined;
   if (hasCluster && (options.targets?.includes('external') ?? true)) {
     const prefix = options.topicPrefix ?? TOPIC_PREFIX_DEFAULT;
-    note(
-      `Topics and groups on ${flags.bootstrapServer} get the prefix ${prefix}<run id>- and are deleted after each run. Transactional ids stay until they expire.`,
-    );
+    note(words.prefix(flags.bootstrapServer!, prefix));
   }
   const isSeveral = names.length > 1;
   const isBrief = flags.brief === true;
   const isDetailed = !isBrief && (!isSeveral || flags.verbose === true);
-  const words = LAB_WORDS[language];
   const beganMs = performance.now();
   const runs: LabRunData[] = [];
   const failed = new Map<string, unknown>();
@@ -87,7 +85,7 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     if (isBrief && hasCluster && !data.verdicts.some(({ target }) => target === 'external')) say(words.notExternal);
     // A scenario that needs an external cluster is not worth a line in every default run.
     const isNarrowed = hasCluster || flags.target !== undefined || flags.client !== undefined;
-    const lines = skippedLines(data, isNarrowed ? skipped : [], hasCluster);
+    const lines = skippedLines(data, isNarrowed ? skipped : [], hasCluster, language);
     if (lines.length === 0) return;
     if (flags.json) note(`${lines.join('\n')}\n`);
     else if (isDetailed) say(`${lines.join('\n')}\n`);
@@ -96,7 +94,7 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
   const onError = (lab: string, error: unknown): void => {
     progress.clear();
     failed.set(lab, error);
-    if (isSeveral) note(`mqlab: lab ${lab} failed: ${messageOf(error)}`);
+    if (isSeveral) note(words.failed(lab, messageOf(error)));
   };
   const callbacks = isSeveral || isBrief ? { onProgress } : { onProgress, onScenarios };
   await runLabs(names, { ...options, ...callbacks }, onRun, onError).finally(() => progress.clear());
@@ -119,7 +117,7 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     else if (rows.length > 0) say(`\n${words.report(path(reportFile(names[0]!, language)), called('report serve'))}`);
   }
   if (failed.size === 0) return exitCodeOf(rows);
-  note(`mqlab: ${failed.size} of ${names.length} labs failed and have no new report: ${[...failed.keys()].join(', ')}`);
+  note(words.allFailed([...failed.keys()], names.length));
   return EXIT_DIFFERS;
 }
 

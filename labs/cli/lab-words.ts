@@ -3,6 +3,7 @@ import type { Language } from '@mqlab/reports/language/languages.ts';
 import { reportWords } from '@mqlab/reports/language/report-words.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import type { ClaimVerdict, Measurement, RunVerdict } from '@mqlab/reports/run-data.ts';
+import type { SkippedScenario } from '../kit/engine/jobs.ts';
 
 const en = {
   /** Descriptions of the checkers' findings. */
@@ -56,6 +57,14 @@ const en = {
   counts: (reproduced: number, held: number, measured: number) =>
     `failures reproduced: ${reproduced}, scenarios that held: ${held}, measured claims: ${measured}`,
   notExternal: '  No verdict comes from your cluster.',
+  noneExternal: (lab: string) => `  ${lab}: no verdict comes from the external cluster.`,
+  skipped: (lab: string, ids: readonly string[], { reason }: SkippedScenario) =>
+    `${lab}: skipped ${ids.join(', ')}. ${ids.length === 1 ? 'It' : 'Each'} ${reason}.`,
+  prefix: (server: string, prefix: string) =>
+    `Topics and groups on ${server} get the prefix ${prefix}<run id>- and are deleted after each run. Transactional ids stay until they expire.`,
+  failed: (lab: string, reason: string) => `mqlab: lab ${lab} failed: ${reason}`,
+  allFailed: (labs: readonly string[], of: number) =>
+    `mqlab: ${labs.length} of ${of} labs failed and have no new report: ${labs.join(', ')}`,
   busyMachine: 'This machine was busy, so do not rely on the real times and rates.',
   labs: (count: number) => `${count} labs`,
   starting: 'starting',
@@ -131,6 +140,12 @@ const zh: typeof en = {
   seeReport: (problems) => `${problems}，详见报告。`,
   counts: (reproduced, held, measured) => `复现故障 ${reproduced} 项，未发现问题 ${held} 项，实测 ${measured} 项`,
   notExternal: '  没有来自你的集群的结论。',
+  noneExternal: (lab) => `  ${lab}：没有来自外部集群的结论。`,
+  skipped: (lab, ids, { chineseReason }) => `${lab}：跳过了 ${ids.join(', ')}，因为${chineseReason}。`,
+  prefix: (server, prefix) =>
+    `在 ${server} 上创建的主题和消费者组都带前缀 ${prefix}<run id>-，每次运行后删除。事务 ID 会保留到过期。`,
+  failed: (lab, reason) => `mqlab：实验 ${lab} 出错：${reason}`,
+  allFailed: (labs, of) => `mqlab：${of} 个实验中有 ${labs.length} 个出错，没有生成新报告：${labs.join('、')}`,
   busyMachine: '本机负载过高，真实的耗时和吞吐不可信。',
   labs: (count) => `${count} 个实验`,
   starting: '启动中',

@@ -81,6 +81,8 @@ test('replaying the token of a session that was run step by step gives the same 
   expect(historyHash(again.history)).toBe(historyHash(stepped.history));
   expect(takeSnapshot(again)).toEqual(takeSnapshot(stepped));
   const { lines } = await replaySession(token);
+  const chinese = await replaySession(token, 'zh');
+  expect(chinese.lines.map((line) => /\p{Script=Han}/u.test(line))).toEqual(lines.map((line) => line !== ''));
   expect(lines.at(-1)).toBe(`history ${historyHash(stepped.history)}`);
 });
 

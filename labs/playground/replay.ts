@@ -1,10 +1,11 @@
 /** Replays a session token for the command line. Prints the commands, the findings and the history hash. */
 
+import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { Finding } from '../kit/checkers/finding.ts';
 import { clientTitle } from '../kit/drivers/versions.ts';
 import { historyHash, historyText } from '../kit/history/history-text.ts';
 import type { VerdictLine } from '../kit/verdict.ts';
-import { CONTROLLER, type Command } from './plan.ts';
+import { REPLAY_WORDS } from './replay-words.ts';
 import { Session } from './session.ts';
 import { parsePlan, planToken } from './token.ts';
 
@@ -18,25 +19,25 @@ export interface ReplayedSession {
 const FINDINGS_SHOWN = 20;
 
 /** @throws PlanError if the token is invalid. */
-export async function replaySession(token: string): Promise<ReplayedSession> {
+export async function replaySession(token: string, language: Language = 'en'): Promise<ReplayedSession> {
+  const words = REPLAY_WORDS[language];
   const plan = parsePlan(token);
   const session = await Session.replay(plan);
   const { judgement, history } = session;
   await session.close();
   const { counts, findings } = judgement;
   const hash = historyHash(history);
-  const shown = findings.slice(0, FINDINGS_SHOWN).map(({ story }) => `  ✗ ${story}`);
+  const shown = findings.slice(0, FINDINGS_SHOWN).map((finding) => `  ✗ ${words.finding(finding)}`);
   const more = findings.length - shown.length;
   return {
     lines: [
-      ...plan.commands.map(({ atMs, command }) => `${String(atMs).padStart(7)} ms  ${commandText(command)}`),
-      `${String(plan.untilMs).padStart(7)} ms  end`,
+      ...plan.commands.map(({ atMs, command }) => `${String(atMs).padStart(7)} ms  ${words.command(command)}`),
+      `${String(plan.untilMs).padStart(7)} ms  ${words.end}`,
       '',
-      `${counts.sent} orders sent, ${counts.acknowledged} acknowledged, ${counts.refused} rejected, ${counts.paid} paid`,
-      `${counts.lost} lost, ${counts.doubled} duplicated, ${counts.overtaken} out of order`,
+      ...words.counts(counts),
       ...shown,
-      ...(more > 0 ? [`  and ${more} more`] : []),
-      `history ${hash}`,
+      ...(more > 0 ? [`  ${words.more(more)}`] : []),
+      `${words.history} ${hash}`,
     ],
     verdicts: verdictsOf(findings, planToken(plan), hash, plan.seed),
     historyText: historyText(history),
@@ -60,40 +61,4 @@ function verdictsOf(findings: readonly Finding[], token: string, hash: string, s
     replay: `npx mqlab lab run playground --replay ${token}`,
     historyHash: hash,
   }));
-}
-
-function nameOf(who: string): string {
-  if (who === String(CONTROLLER)) return 'the controller';
-  if (who === 'producer') return 'the producer';
-  return who.startsWith('c') ? `consumer ${who.slice(1)}` : `broker ${who}`;
-}
-
-function commandText(command: Command): string {
-  switch (command.do) {
-    case 'send': {
-      const orders = `${command.count} ${command.count === 1 ? 'order' : 'orders'}`;
-      return `send ${orders}${command.key === null ? '' : ` with key ${JSON.stringify(command.key)}`}`;
-    }
-    case 'stream':
-      return command.everyMs === 0 ? 'stop sending orders' : `send an order every ${command.everyMs} ms`;
-    case 'set':
-      return `set ${command.name} to ${command.value}`;
-    case 'kill':
-    case 'start':
-    case 'pause':
-    case 'resume':
-      return `${command.do} ${nameOf(command.who)}`;
-    case 'cut':
-      return `disconnect ${nameOf(command.who)}`;
-    case 'join':
-      return `reconnect ${nameOf(command.who)}`;
-    case 'power-off':
-      return `cut the power to ${nameOf(command.who)}`;
-    case 'fill-disk':
-      return `fill the disk of ${nameOf(command.who)}`;
-    case 'free-disk':
-      return `free disk space on ${nameOf(command.who)}`;
-    case 'lose-answer':
-      return 'drop the next Produce response';
-  }
 }

@@ -1,4 +1,5 @@
 /** Decides which scenarios of a lab run on which target with which client, and why the others are skipped. */
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { CLIENT_NAMES, type ClientName } from '../drivers/driver.ts';
 import type { Environment } from '../environment.ts';
 import type { Lab, Profile, Scenario } from '../lab.ts';
@@ -16,6 +17,7 @@ export interface SkippedScenario {
   readonly scenario: string;
   /** Completes the sentence "Skipped because it …". */
   readonly reason: string;
+  readonly chineseReason: string;
 }
 
 export interface JobOptions extends Environment {
@@ -23,9 +25,9 @@ export interface JobOptions extends Environment {
   readonly clients?: readonly ClientName[];
 }
 
-const FLAGS_FOR: Partial<Record<Ability, string>> = {
-  'kill-broker': '--kill-broker and --start-broker',
-  'pause-broker': '--pause-broker and --resume-broker',
+const FLAGS_FOR: Partial<Record<Ability, readonly string[]>> = {
+  'kill-broker': ['--kill-broker', '--start-broker'],
+  'pause-broker': ['--pause-broker', '--resume-broker'],
 };
 
 /** The simulator's jobs come first, then the lab's own order. */
@@ -48,28 +50,37 @@ export function jobsOf(
     .map((scenario): SkippedScenario => {
       const target = asked.find((each) => scenario.targets.includes(each)) ?? asked[0]!;
       const client = scenario.clients.find((each) => options.clients?.includes(each)) ?? scenario.clients[0]!;
-      return { scenario: scenario.id, reason: obstacleOf({ scenario, target, client }, options)! };
+      const { en, zh } = obstacleOf({ scenario, target, client }, options)!;
+      return { scenario: scenario.id, reason: en, chineseReason: zh };
     });
   return { jobs, skipped };
 }
 
 /** Why the job cannot run, or null if it can. */
-function obstacleOf({ scenario, target, client }: Job, options: JobOptions): string | null {
+function obstacleOf({ scenario, target, client }: Job, options: JobOptions): Bilingual | null {
   const { targets, clients, localWith, needs = [] } = scenario;
-  if (!targets.includes(target)) return `runs only with --target ${targets.join(' or ')}`;
+  if (!targets.includes(target)) return onlyWith('--target', targets);
   if (target !== 'sim' && localWith !== undefined && !localWith.some((name) => name in (options.options ?? {}))) {
-    return `needs ${localWith.map((name) => `--${name}`).join(' or ')}`;
+    const flags = localWith.map((name) => `--${name}`);
+    return { en: `needs ${flags.join(' or ')}`, zh: `需要 ${flags.join(' 或 ')}` };
   }
-  if (!(options.clients ?? CLIENT_NAMES).includes(client)) return `runs only with --client ${clients.join(' or ')}`;
-  if (target === 'sim' && client !== 'mqlab') return 'runs in the simulator only with --client mqlab';
+  if (!(options.clients ?? CLIENT_NAMES).includes(client)) return onlyWith('--client', clients);
+  if (target === 'sim' && client !== 'mqlab')
+    return { en: 'runs in the simulator only with --client mqlab', zh: '在模拟器里只支持 --client mqlab' };
   if (target !== 'external') return null;
   const abilities = externalAbilities(options.nodeCommands ?? {});
   const missing = needs.filter((ability) => !abilities.includes(ability));
   if (missing.length === 0) return null;
-  const remedies = missing.map(
-    (ability) => FLAGS_FOR[ability] ?? `the fault ${ability}, which is not available on an external cluster`,
+  const en = missing.map(
+    (ability) =>
+      FLAGS_FOR[ability]?.join(' and ') ?? `the fault ${ability}, which is not available on an external cluster`,
   );
-  return `needs ${[...new Set(remedies)].join(', and ')}`;
+  const zh = missing.map((ability) => FLAGS_FOR[ability]?.join(' 和 ') ?? `${ability} 故障（外部集群不支持）`);
+  return { en: `needs ${[...new Set(en)].join(', and ')}`, zh: `需要 ${[...new Set(zh)].join('，以及 ')}` };
+}
+
+function onlyWith(flag: string, values: readonly string[]): Bilingual {
+  return { en: `runs only with ${flag} ${values.join(' or ')}`, zh: `只支持 ${flag} ${values.join(' 或 ')}` };
 }
 
 /** The quick profile shows a violation with every client, but the fix only with the first. */

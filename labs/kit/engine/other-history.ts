@@ -3,6 +3,7 @@
  * client or a lab.
  */
 import { commitOf, thisRelease } from '@mqlab/bench/release.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import type { OtherHistory } from '../verdict.ts';
 import { olderTokenOf } from './older-tokens.ts';
 import type { Replay } from './replay-token.ts';
@@ -11,17 +12,28 @@ import type { Replay } from './replay-token.ts';
 export function otherHistoryOf(token: string, replay: Replay, historyHash: string): OtherHistory | undefined {
   const { release, history } = replay.history === undefined ? (olderTokenOf(token) ?? {}) : replay;
   if (release === undefined || history === undefined || historyHash.startsWith(history)) return undefined;
-  return { release, history, text: textOf(release, thisRelease()) };
+  return { release, history, text: otherHistoryText(release).en };
 }
 
-function textOf(release: string, here: string): string {
-  const commit = commitOf(release);
+/** @param release The one that created the token. */
+export function otherHistoryText(release: string): Bilingual {
+  const [here, commit] = [thisRelease(), commitOf(release)];
   if (release === here && commit !== null) {
-    return `This release, ${release}, created the token and recorded a different history. The run is not deterministic.`;
+    return {
+      en: `This release, ${release}, created the token and recorded a different history. The run is not deterministic.`,
+      zh: `这个 token 就是当前版本 ${release} 生成的，但当时的历史记录与本次不同，说明运行结果不确定。`,
+    };
   }
+  const checkout = `git checkout ${commit} && npm ci`;
   const way =
     commit === null
-      ? 'To get the original history, use the sources that created the token.'
-      : `To get the original history, run git checkout ${commit} && npm ci in a clone, and repeat this command.`;
-  return `Release ${release} created this token. This release, ${here}, produces a different history. ${way}`;
+      ? { en: 'use the sources that created the token', zh: '使用生成 token 时的源码' }
+      : {
+          en: `run ${checkout} in a clone, and repeat this command`,
+          zh: `在克隆的仓库里执行 ${checkout}，再运行本命令`,
+        };
+  return {
+    en: `Release ${release} created this token. This release, ${here}, produces a different history. To get the original history, ${way.en}.`,
+    zh: `这个 token 由版本 ${release} 生成，当前版本 ${here} 得到的历史记录与它不同。要重现原来的记录，请${way.zh}。`,
+  };
 }

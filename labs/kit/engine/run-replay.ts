@@ -5,6 +5,7 @@
  * records are an error.
  */
 import type { VerdictRow } from '@mqlab/reports/run-data.ts';
+import type { Finding } from '../checkers/finding.ts';
 import { clientTitle } from '../drivers/versions.ts';
 import { type Environment, withRecords } from '../environment.ts';
 import { historyText } from '../history/history-text.ts';
@@ -26,6 +27,8 @@ export interface ReplayedRun {
   readonly lines: readonly string[];
   /** How many of `lines` are the plan. */
   readonly planLines: number;
+  /** The finding that `lines` tell. */
+  readonly finding?: Finding;
   readonly historyText: string;
   /** Set if the release that created the token produced a different history. */
   readonly otherHistory?: OtherHistory;
@@ -70,5 +73,13 @@ export async function runReplay(name: string, token: string, options: ReplayOpti
   const planned = scenario.describe(plan).map((line) => `${line.kind}: ${line.text}`);
   const lines = [...planned, ...(shown === undefined ? [] : storyOf(run.history, shown))];
   const otherHistory = target === 'sim' ? otherHistoryOf(token, replay, run.historyHash) : undefined;
-  return { run, rows, lines, planLines: planned.length, historyText: historyText(run.history), otherHistory };
+  return {
+    run,
+    rows,
+    lines,
+    planLines: planned.length,
+    finding: shown,
+    historyText: historyText(run.history),
+    otherHistory,
+  };
 }
