@@ -12,10 +12,11 @@ import { COURSE_WORDS } from '../course/feedback/words.ts';
 import { Grader, SEARCH, type StageGrade } from '../course/grade/grader.ts';
 import type { Failure } from '../course/grade/run.ts';
 import type { Cost } from '../course/grade/violation.ts';
+import { noteResult } from '../course/hints/progress.ts';
 import type { Plan } from '../course/plans/plan.ts';
 import { searchOf } from '../course/plans/stage-plans.ts';
 import { planOfToken, tokenOf } from '../course/plans/token.ts';
-import { type Course, openCourse, STAGES, saveCourse, stageFile } from '../course/workspace.ts';
+import { type Course, NO_HINTS, openCourse, STAGES, saveCourse, stageFile } from '../course/workspace.ts';
 import { fields, paragraph } from '../exercises/layout.ts';
 import type { Lang } from '../exercises/text.ts';
 import { WORDS } from '../exercises/words.ts';
@@ -76,6 +77,7 @@ async function replay(session: Session, plan: Plan, isTraced: boolean): Promise<
   const trace = (timeMs: number, node: string, stream: string, line: string): void =>
     note(`${String(timeMs).padStart(6)} ms  ${node} ${stream.padEnd(6)}  ${visible(line)}`);
   const outcome = await session.grader.run(plan, isTraced ? trace : undefined);
+  noteResult(session.course.directory, plan.stage, outcome.failure);
   conclude(session, [{ ...outcome, stage: plan.stage, plans: 1 }], outcome.failure);
   if (outcome.failure === null && !session.isJson) say(`PASS  ${COURSE_WORDS[session.lang].replayPassed}`);
 }
@@ -86,6 +88,7 @@ async function grade(session: Session, only: number | undefined): Promise<void> 
   for (const stage of only === undefined ? STAGES.slice(0, last) : [only]) {
     const { result, shortest } = await gradeStage(session, stage, session.runs ?? (stage === last ? SEARCH.runs : 0));
     grades.push(result);
+    noteResult(session.course.directory, stage, shortest ?? result.failure);
     if (result.failure !== null) return conclude(session, grades, shortest);
     if (!session.isJson) printPass(result, session.lang, stage === last);
   }
@@ -106,7 +109,7 @@ function printPass({ stage, plans, crashes, costs }: StageGrade, lang: Lang, isN
 async function advance(before: Session): Promise<void> {
   const { directory, stage: passed } = before.course;
   const stage = Math.min(passed + 1, STAGE_COUNT);
-  const session = { ...before, course: { ...before.course, passed, stage, hints: 0 } };
+  const session = { ...before, course: { ...before.course, passed, stage, ...NO_HINTS } };
   const { course, given, lang, isJson } = session;
   saveCourse(course);
   if (isJson) return;
@@ -120,6 +123,7 @@ async function advance(before: Session): Promise<void> {
     printPass(result, lang, true);
     return advance(session);
   }
+  noteResult(directory, stage, shortest ?? result.failure);
   const { story, requirements } = taskOf(stage, lang);
   append(
     `${words.next}  ${titleOf(stage, lang)}`,
@@ -186,10 +190,7 @@ function conclude(session: Session, grades: readonly StageGrade[], shortest: Fai
 function helpFields({ course, lang }: Session, stage: number): (readonly [string, string])[] {
   return [
     [COURSE_WORDS[lang].text, join(course.directory, stageFile(stage, lang))],
-    [
-      WORDS[lang].hint,
-      courseCommandLine('hint', course.directory, stage === course.stage ? [] : ['--stage', String(stage)]),
-    ],
+    [WORDS[lang].hint, courseCommandLine('hint', course.directory)],
   ];
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
 import { COURSE_WORDS } from '../course/feedback/words.ts';
+import { nextHints } from '../course/hints/progress.ts';
 import { MAIN_FILES } from '../course/toolchains.ts';
 import {
   COURSE_LANGUAGES,
@@ -14,7 +15,7 @@ import {
   writeSolution,
 } from '../course/workspace.ts';
 import { LANGUAGES } from '../exercises/catalog.ts';
-import { fields, paragraph } from '../exercises/layout.ts';
+import { fields, numbered, paragraph } from '../exercises/layout.ts';
 import type { Lang } from '../exercises/text.ts';
 import { WORDS } from '../exercises/words.ts';
 import { courseCommandLine } from './course-program.ts';
@@ -49,10 +50,12 @@ export function start(directory: string, flags: CourseFlags): void {
 export function hint(directory: string, flags: CourseFlags): void {
   const course = openCourse(directory);
   const [lang, chosen] = [langOf(flags, course.lang), stageOf(flags)];
-  const { hints } = loadStageText(chosen ?? course.stage, lang);
-  if (chosen === undefined)
-    saveCourse({ ...course, hints: printHints(hints, course.hints, courseCommandLine('solution', directory), lang) });
-  else printHints(hints, hints.length, courseCommandLine('solution', directory, ['--stage', String(chosen)]), lang);
+  const stage = chosen ?? course.failure?.stage ?? course.stage;
+  const { texts, count, hasMatch, after } = nextHints(course, stage, lang);
+  const command = courseCommandLine('solution', directory, stage === course.stage ? [] : ['--stage', String(stage)]);
+  if (hasMatch) print(`${COURSE_WORDS[lang].fittingHint(stage)}\n`);
+  printHints(texts, chosen === undefined ? count - 1 : texts.length, command, lang);
+  if (chosen === undefined) saveCourse(after);
 }
 
 export function solution(directory: string, flags: CourseFlags): void {
@@ -78,9 +81,10 @@ export function titleOf(stage: number, lang: Lang): string {
   return COURSE_WORDS[lang].stage(stage, loadStageText(stage, lang).title);
 }
 
-/** The story and the requirements, as blocks of lines. */
+/** The story and the requirements with any suggested steps, as blocks of lines. */
 export function taskOf(stage: number, lang: Lang): { story: string[]; requirements: string } {
-  const { story, requirements } = loadStageText(stage, lang);
+  const { story, requirements, steps } = loadStageText(stage, lang);
   const list = [WORDS[lang].requirements, ...requirements.map((each) => paragraph(each, '- '))];
+  if (steps.length > 0) list.push('', COURSE_WORDS[lang].steps, numbered(steps));
   return { story: story.map((each) => paragraph(each)), requirements: list.join('\n') };
 }

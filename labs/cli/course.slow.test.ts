@@ -38,7 +38,7 @@ test('a learner fails stage 1, takes a hint and the solution, and sees stage 2 o
   expect((await course('start', 'my queue', '--language', 'node')).stdout).toContain("course check 'my queue'");
   const failed = await course('check', directory);
   expect(failed).toMatchObject({ code: 1, stdout: expect.stringMatching(/^FAIL {2}Stage 1/) });
-  expect((await course('hint', directory)).stdout).toContain('Hint 1 of 2');
+  expect((await course('hint', directory)).stdout).toContain('Hint 1 of 4');
   expect(openCourse(directory)).toMatchObject({ stage: 1, passed: 0, hints: 1 });
 
   await course('solution', directory);
@@ -52,7 +52,7 @@ test('a learner fails stage 1, takes a hint and the solution, and sees stage 2 o
   expect(passed.stdout).toMatch(
     /^PASS {2}Stage 1.*Why does Kafka keep.*NEXT {2}Stage 2.*m1\sis\slost.*SIGKILL.*Requirements/s,
   );
-  expect(openCourse(directory)).toMatchObject({ stage: 2, passed: 1, hints: 0 });
+  expect(openCourse(directory)).toMatchObject({ stage: 2, passed: 1, hints: 0, failure: { stage: 2, hint: 'append' } });
 });
 
 test('a check stops at an earlier stage that fails, and reports it in JSON and in Chinese', async () => {
@@ -68,6 +68,7 @@ test('a check stops at an earlier stage that fails, and reports it in JSON and i
     failure: { stage: 2, kind: 'lost', message: expect.stringContaining('丢') },
   });
   expect(openCourse(directory).stage).toBe(5);
+  expect((await course('hint', directory)).stdout).toMatch(/第 2 关.*先把每个批次追加到文件/s);
 });
 
 test('a program that is ahead advances to the first stage that it fails', async () => {

@@ -49,7 +49,7 @@ export function courseCommand(): Command {
     );
   const hint = command({
     name: 'hint',
-    about: 'Show one more hint',
+    about: 'Show one more hint, starting with the one for the last failure',
     flags: [flag('--stage <n>', 'Show all hints of this stage'), langFlag()],
   })
     .argument(...DIRECTORY)

@@ -20,6 +20,7 @@ import { MAIN_FILES } from './toolchains.ts';
 export const COURSE_LANGUAGES = [...LANGUAGES, 'other'] as const;
 export const STAGES: readonly number[] = Array.from({ length: STAGE_COUNT }, (_, at) => at + 1);
 export const MANUAL = 'MANUAL.md';
+export const NO_HINTS = { hints: 0, shown: undefined, failure: undefined } as const;
 const STATE = 'course.json';
 
 export interface Course {
@@ -33,6 +34,10 @@ export interface Course {
   readonly passed: number;
   /** How many hints of the current stage have been shown. */
   readonly hints: number;
+  /** The names of the hints that have been shown. Without it, they are the first `hints` of the current stage. */
+  readonly shown?: readonly string[];
+  /** The stage of the last failure, and the name of the hint that fits it. */
+  readonly failure?: { readonly stage: number; readonly hint: string };
 }
 
 /** @throws UsageError if one of the files exists. Nothing is written then. */
@@ -51,9 +56,13 @@ export function createCourse(course: Course): void {
 
 /** @throws UsageError if the directory holds no course. */
 export function openCourse(directory: string): Course {
-  const { field, hints } = readState(directory, STATE, 'mqlab course start');
+  const { field, hints, values } = readState(directory, STATE, 'mqlab course start');
   const [language, lang] = [field('language', COURSE_LANGUAGES), field('lang', LANGS)];
-  return { directory, language, lang, stage: field('stage', STAGES), passed: field('passed', [0, ...STAGES]), hints };
+  const progress = { stage: field('stage', STAGES), passed: field('passed', [0, ...STAGES]) };
+  const { stage, hint } = Object(values.failure);
+  const failure = STAGES.includes(stage) ? { stage, hint: String(hint) } : undefined;
+  const shown = Array.isArray(values.shown) ? values.shown.map(String) : undefined;
+  return { directory, language, lang, ...progress, hints, shown, failure };
 }
 
 export function saveCourse(course: Course): void {
@@ -64,7 +73,7 @@ export function saveCourse(course: Course): void {
 export function writeSolution(course: Course, stage: number, language: Language): string {
   for (let copy = 1; ; copy++) {
     const directory = join(course.directory, 'solutions', `stage-${stage}${copy === 1 ? '' : `.${copy}`}`);
-    const solution: Course = { ...course, directory, language, stage, passed: stage, hints: 0 };
+    const solution: Course = { ...course, directory, language, stage, passed: stage, ...NO_HINTS };
     if (!isTaken(directory)) createCourse(solution);
     const has = (name: string, text: string): boolean => hasText(join(directory, name), text);
     if (has(STATE, stateOf(solution)) && [...sourcesOf(stage, language)].every((file) => has(...file)))
@@ -76,8 +85,8 @@ export function stageFile(stage: number, lang: Lang): string {
   return `stages/${stage}${lang === 'en' ? '' : `.${lang}`}.md`;
 }
 
-function stateOf({ language, lang, stage, passed, hints }: Course): string {
-  return `${JSON.stringify({ language, lang, stage, passed, hints }, null, 2)}\n`;
+function stateOf({ language, lang, stage, passed, hints, shown, failure }: Course): string {
+  return `${JSON.stringify({ language, lang, stage, passed, hints, shown, failure }, null, 2)}\n`;
 }
 
 function readmeOf({ language }: Course, lang: Lang): string {
@@ -86,7 +95,11 @@ function readmeOf({ language }: Course, lang: Lang): string {
 }
 
 function stageMarkdown(stage: number, lang: Lang): string {
-  const { title, story, requirements } = loadStageText(stage, lang);
+  const { title, story, requirements, steps } = loadStageText(stage, lang);
   const list = requirements.map((each) => `- ${each}`).join('\n');
-  return `${[`# ${COURSE_WORDS[lang].stage(stage, title)}`, ...story, `## ${WORDS[lang].requirements}`, list].join('\n\n')}\n`;
+  const order =
+    steps.length === 0
+      ? []
+      : [`## ${COURSE_WORDS[lang].steps}`, steps.map((each, at) => `${at + 1}. ${each}`).join('\n')];
+  return `${[`# ${COURSE_WORDS[lang].stage(stage, title)}`, ...story, `## ${WORDS[lang].requirements}`, list, ...order].join('\n\n')}\n`;
 }

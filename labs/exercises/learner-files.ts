@@ -12,6 +12,8 @@ interface State {
   /** @throws UsageError if the value is not allowed. */
   field<T>(key: string, allowed: readonly T[]): T;
   readonly hints: number;
+  /** Not validated. */
+  readonly values: Readonly<Record<string, unknown>>;
 }
 
 /** @throws UsageError if one of the files exists. Nothing is written then. */
@@ -37,7 +39,7 @@ export function readState(directory: string, name: string, command: string): Sta
   }
   const field = <T>(key: string, allowed: readonly T[]): T =>
     allowed.find((each) => each === state[key]) ?? invalid(`expected "${key}" to be one of ${allowed.join(', ')}`);
-  return { field, hints: Math.max(0, Math.trunc(Number(state.hints)) || 0) };
+  return { field, values: state, hints: Math.max(0, Math.trunc(Number(state.hints)) || 0) };
 }
 
 /** A symbolic link counts, even if it is broken. */

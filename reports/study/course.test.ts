@@ -6,11 +6,11 @@ import { loadStageText, STAGE_COUNT } from './course.ts';
 const factsIn = (text: string): string[] => (text.match(/`[^`]+`|-?\d+(?:[,.]\d+)*(?: (?:ms|KB|MB))?/g) ?? []).sort();
 
 test.each(Array.from({ length: STAGE_COUNT }, (_, at) => at + 1))(
-  'stage %i: each requirement and hint has the same numbers and code spans in English and Chinese',
+  'stage %i: each requirement, step and hint has the same numbers and code spans in English and Chinese',
   (stage) => {
     const facts = (language: Language): Record<string, string[][]> => {
-      const { requirements, hints } = loadStageText(stage, language);
-      return { requirements: requirements.map(factsIn), hints: hints.map(factsIn) };
+      const { requirements, steps, hints } = loadStageText(stage, language);
+      return { requirements: requirements.map(factsIn), steps: steps.map(factsIn), hints: hints.map(factsIn) };
     };
     expect(facts('zh')).toEqual(facts('en'));
   },

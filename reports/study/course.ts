@@ -17,7 +17,11 @@ export interface StageText {
   /** Paragraphs. */
   readonly story: readonly string[];
   readonly requirements: readonly string[];
+  /** A suggested order of work. Only a large stage has one. */
+  readonly steps: readonly string[];
   readonly hints: readonly string[];
+  /** One per hint, unique in the course. The text has it in brackets before the hint. */
+  readonly hintNames: readonly string[];
   /** Paragraphs. */
   readonly solution: readonly string[];
   /** The interview question that the learner can answer after the stage. */
@@ -28,12 +32,19 @@ export interface StageText {
 
 /** @param stage From 1 to `STAGE_COUNT`. */
 export function loadStageText(stage: number, language: Language): StageText {
-  const { title, blocks } = readSections(join(STAGES_DIRECTORY, String(stage)), language);
+  const { title, has, blocks } = readSections(join(STAGES_DIRECTORY, String(stage)), language);
+  const hints = blocks('hints').map((hint) => {
+    const [, name, text] = /^\[([a-z-]+)\] ?(.+)$/.exec(hint) ?? [];
+    if (text === undefined) throw new Error(`A hint of stage ${stage} does not start with [its-name]: ${hint}`);
+    return { name: name!, text };
+  });
   return {
     title,
     story: blocks('story'),
     requirements: blocks('requirements'),
-    hints: blocks('hints'),
+    steps: has('steps') ? blocks('steps') : [],
+    hints: hints.map(({ text }) => text),
+    hintNames: hints.map(({ name }) => name),
     solution: blocks('solution'),
     question: blocks('question')[0]!,
     answer: blocks('answer'),

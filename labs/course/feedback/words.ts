@@ -33,6 +33,8 @@ const en = {
   unflushed: 'unflushed',
   stderr: 'The end of its stderr:',
   needsCommand: (example: string) => `This directory has no starter, so give the command of your program: ${example}`,
+  steps: 'A suggested order',
+  fittingHint: (stage: number) => `The first hint is the closest match for your last failure, in stage ${stage}.`,
   solutionIn: (stage: number, directory: string) =>
     `The solution of stage ${stage} is in ${directory}. Your files are unchanged. Compare them, or continue the course there.`,
   readme: (main: string | undefined) => `# Build your own message queue
@@ -79,6 +81,8 @@ const zh: CourseWords = {
   unflushed: '其余部分 ',
   stderr: 'stderr 的最后几行：',
   needsCommand: (example) => `这个目录没有初始代码，请给出启动程序的命令：${example}`,
+  steps: '建议的实现顺序',
+  fittingHint: (stage) => `上一次失败在第 ${stage} 关，第一条提示和它最相关。`,
   solutionIn: (stage, directory) =>
     `第 ${stage} 关的参考答案在 ${directory}。你的文件没有改动，可以对照着看，也可以在那个目录里继续闯关。`,
   readme: (main) => `# 从零手写消息队列
