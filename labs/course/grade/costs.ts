@@ -9,11 +9,12 @@ export type Costs = Partial<Record<Cost, number>>;
 
 const STREAM = { requests: 300, gapMs: 0.5 };
 const STORAGE = { records: 10_000, batchRecords: 10, fetches: 25, fetchStride: 79 };
+const RECORDS_BETWEEN_RESTARTS = [...Array<number>(6).fill(200), ...Array<number>(8).fill(1100)];
 const NETWORK_BATCHES = 50;
 
 /** @throws Violation for the first cost that exceeds its limit. */
 export async function measure({ cost }: StepOf<'measure'>, context: Context, producers: Producers): Promise<Costs> {
-  return withinLimits(await { fsyncs, storage, network }[cost](context, producers));
+  return withinLimits(await { fsyncs, storage, restarts, network }[cost](context, producers));
 }
 
 function withinLimits(costs: Costs): Costs {
@@ -50,25 +51,43 @@ async function fsyncs({ simulation, cluster, ledger }: Context, producers: Produ
 }
 
 async function storage(context: Context, producers: Producers): Promise<Costs> {
-  const { cluster, ledger } = context;
-  const node = cluster.leader;
+  const written = await write(context, producers, STORAGE.records);
+  return { ...written, ...(await restartAndFetch(context, STORAGE.fetches)) };
+}
+
+/** The same load and limits. A program can forget, at a restart, what it was going to roll, save or delete. */
+async function restarts(context: Context, producers: Producers): Promise<Costs> {
+  for (const records of RECORDS_BETWEEN_RESTARTS) {
+    await write(context, producers, records);
+    await restartAndFetch(context, 2);
+  }
+  return {};
+}
+
+async function write({ cluster }: Context, producers: Producers, records: number): Promise<Costs> {
   let written: Costs = {};
-  for (let count = 0; count < STORAGE.records; count += IN_FLIGHT_MAX * STORAGE.batchRecords) {
+  for (let count = 0; count < records; count += IN_FLIGHT_MAX * STORAGE.batchRecords) {
     await producers.produce({ batches: IN_FLIGHT_MAX, records: STORAGE.batchRecords, text: 'sized' });
-    const { diskBytesMax, filesMax, appendedBytes } = node.meter;
+    const { diskBytesMax, filesMax, appendedBytes } = cluster.leader.meter;
     written = withinLimits({ 'disk-bytes': diskBytesMax, files: filesMax, 'appended-bytes': appendedBytes });
   }
+  return written;
+}
+
+async function restartAndFetch(context: Context, fetches: number): Promise<Costs> {
+  const { cluster, ledger } = context;
+  const node = cluster.leader;
   cluster.expect([{}]);
   cluster.crashNow();
   const read = { 'recovery-bytes': 0, 'fetch-bytes': 0 };
-  for (let at = 1; at <= STORAGE.fetches; at++) {
+  for (let at = 1; at <= fetches; at++) {
     const before = node.meter.readBytes;
     await fetch(context, node, 0, ledger.partition(0).promisedEnd - at * STORAGE.fetchStride, STORAGE.batchRecords);
     const cost = at === 1 ? 'recovery-bytes' : 'fetch-bytes';
     read[cost] = Math.max(read[cost], node.meter.readBytes - before);
     withinLimits(read);
   }
-  return { ...written, ...read };
+  return read;
 }
 
 async function network({ cluster }: Context, producers: Producers): Promise<Costs> {

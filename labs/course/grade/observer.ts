@@ -2,7 +2,7 @@
  * Notes where a fault could strike in a run. It looks into files and messages, but only to choose the next plans: it
  * has no part in a verdict.
  */
-import type { DiskMoment, Moment, Observed, SeenMessage, Trial } from '../plans/trial.ts';
+import type { DiskMoment, Moment, SeenMessage, Trial } from '../plans/trial.ts';
 import type { Fate, Message } from '../sim/network.ts';
 import type { Node } from '../sim/node.ts';
 import type { Change } from '../sim/node-disk.ts';
@@ -19,7 +19,7 @@ const withoutNumbers = (text: string): string => text.replace(/-?\d+/g, '#');
 export class Observer {
   readonly moments: DiskMoment[] = [];
   readonly messages: SeenMessage[] = [];
-  readonly steps: Observed['steps'][number][] = [];
+  readonly startsMs: number[] = [];
   doubt: Moment | undefined;
   readonly #context: Context;
   readonly #trial: Omit<Trial, 'script'>;
@@ -44,9 +44,7 @@ export class Observer {
   }
 
   beginStep(): void {
-    const { simulation, cluster } = this.#context;
-    const files = Math.max(...cluster.nodes.map(({ meter }) => meter.filesMax));
-    this.steps.push({ startMs: simulation.world.timeMs, files });
+    this.startsMs.push(this.#context.simulation.world.timeMs);
   }
 
   deliverCopies(): void {
@@ -59,7 +57,7 @@ export class Observer {
   beginAction(): void {
     const { cluster } = this.#context;
     for (const node of cluster.nodes) this.#noteMoment(node);
-    this.#acting = { step: this.steps.length - 1, crashesBefore: cluster.crashCount };
+    this.#acting = { step: this.startsMs.length - 1, crashesBefore: cluster.crashCount };
   }
 
   #isWatched(step: number): boolean {
@@ -131,7 +129,7 @@ export class Observer {
     const { cluster } = this.#context;
     const { copies } = this.#trial;
     if (copies === 'held' && fate !== 'held') return;
-    const [step, from, to] = [this.steps.length - 1, message.from.name, message.to.name];
+    const [step, from, to] = [this.startsMs.length - 1, message.from.name, message.to.name];
     const later = this.#count(`${step} ${from} ${to}`);
     const [link, text] = [`${from} ${to} ${message.epoch} ${fate}`, JSON.stringify(message.body)];
     if (this.#count(`${link} ${text}`) > 0) return;

@@ -50,7 +50,7 @@ export class Producers {
       partitions.map((each) => this.#create(producer, each, load)),
     ).flat();
     if (trouble === undefined && node === cluster.leader) return this.#deliver(batches);
-    const attempts = batches.flatMap((batch, at) => {
+    const attempts = (trouble === 'sent-again' ? [...batches, ...batches] : batches).flatMap((batch, at) => {
       if (trouble === 'sent-twice') return [this.#send(node, batch), this.#send(node, batch)];
       if (trouble === 'lost-request')
         return this.#send(node, batch, at < partitions.length ? { lose: 'request' } : { followsGap: true });

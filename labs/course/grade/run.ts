@@ -78,7 +78,7 @@ export async function runPlan(
     moments: observer.moments,
     messages: observer.messages,
     doubt: observer.doubt,
-    steps: observer.steps,
+    startsMs: observer.startsMs,
     work: simulation.work,
     hasExpired: ledger.hasExpired,
     effort: cluster.nodes.length + crashes + simulation.work / WORK_PER_START,

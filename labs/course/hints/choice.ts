@@ -156,7 +156,7 @@ function* removal(stage: number, facts: Facts): Candidates {
   // A node's later truncations can be repairs of its first.
   const firsts = cuts.filter((cut) => cut === cuts.find(({ node }) => node === cut.node));
   if (firsts.some((cut) => facts.messageBehind(cut) === undefined)) yield 'ask-first';
-  if (cuts.some((cut) => facts.isLate(facts.messageBehind(cut)))) yield 'fence';
+  if (cuts.some((cut) => facts.messageBehind(cut)?.lateFrom !== undefined)) yield 'fence';
   yield 'truncate';
 }
 

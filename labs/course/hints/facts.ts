@@ -20,7 +20,7 @@ export class Facts {
 
   constructor(timeline: readonly Happening[], record: string | undefined) {
     this.#events = timeline
-      .filter((each) => !('hasEffect' in each) || each.hasEffect)
+      .filter((each) => each.kind !== 'message' || each.hasEffect)
       .map((each, at) => ({ ...each, at }));
     this.record = record;
   }
@@ -92,13 +92,6 @@ export class Facts {
       -1,
     );
     return last?.kind === 'message' ? (last as Event<'message'>) : undefined;
-  }
-
-  /** Whether the network can have held the message back. */
-  isLate(message: Event<'message'> | undefined): boolean {
-    if (message === undefined) return false;
-    if ('lateFrom' in message) return message.lateFrom !== undefined;
-    return Boolean(this.all(['heal'], { before: message }).at(-1)?.delayed);
   }
 
   /** A follower appended a record to a file that already had it. */

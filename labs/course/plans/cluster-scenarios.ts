@@ -25,12 +25,13 @@ import {
   UNCONFIRMED,
   WAIT,
 } from './steps.ts';
-import { type Baseline, baselineOf, type Trials } from './trial.ts';
+import { type Baseline, baselineOf, newMoments, type Trials } from './trial.ts';
 
 const BLACKOUT = crash({ power: 'lost', nodes: [...NODES] });
+const RESTART = crash({ power: 'lost', nodes: ['n1'], leader: 'n1' });
 const PEEK = produce({ peek: true });
 const FIVE = produce({ batches: 5 });
-/** Records per batch. Five of the last are more than recovery may read. */
+/** Records per batch. Five of the last are more than recovery may read. A size is varied if it reaches new code. */
 const ROLL_SIZES = [8, 90, 250];
 
 const outage = (seconds: number): Script =>
@@ -49,7 +50,13 @@ const REPLICATION = {
     outage(8),
   ],
   short: [
-    script(MULTIBYTE, produce({ batches: 3, peek: true }), produce({ trouble: 'sent-twice' }), replace('n1'), READ),
+    script(
+      MULTIBYTE,
+      produce({ batches: 3, peek: true }),
+      produce({ batches: 2, trouble: 'sent-again' }),
+      replace('n1'),
+      READ,
+    ),
     // The followers leave and return, and no producer follows.
     script(isolate('n3'), PEEK, elect('n1', 'n3'), RETRY, elect('n1', 'n2', 'n3'), PEEK, HEAL, elect('n1'), READ),
     // Each follower has a batch at some time, but never both.
@@ -104,7 +111,15 @@ export function* clusterScenarios(stage: number): Trials<Baseline[]> {
     const whole = { patienceMs, steps: [...steps, ...CONVERGE, ...showLogs(stage, ['n2', 'n3', 'n1'])] };
     bases.push(yield* baselineOf(whole, 0, steps.length + CONVERGE.length));
   }
-  return [...bases, yield* rolls(stage, patienceMs)];
+  for (const records of ROLL_SIZES) {
+    // No variation reaches it.
+    const settings = { retention: 10 * records + 12, patienceMs, brief: true } as const;
+    const base = yield* baselineOf({ ...settings, ...acrossSegments(stage, records) }, 2, 7);
+    if (newMoments(base, bases).length === 0) continue;
+    bases.push({ ...base, messages: [] });
+    if (stage >= SINCE.epochs) yield { script: { ...settings, ...lateDivergence(records) } };
+  }
+  return bases;
 }
 
 /** After this, all logs must be equal. */
@@ -112,38 +127,28 @@ const CONVERGE = [...REJOIN, READ, produce({ producer: 9 })];
 
 /** Long enough for this design to replicate twice. */
 function* patience(): Trials<number> {
-  const { steps } = yield { script: { ...script(ONE, ONE, ONE), brief: true } };
-  const longestMs = Math.max(...[0, 1, 2].map((at) => steps[at + 1]!.startMs - steps[at]!.startMs));
+  const { startsMs } = yield { script: { ...script(ONE, ONE, ONE), brief: true } };
+  const longestMs = Math.max(...[0, 1, 2].map((at) => startsMs[at + 1]! - startsMs[at]!));
   return Math.min(Math.ceil(2 * longestMs) + 10, 2000);
 }
 
-/** Finds a load that spans segments in this design. A follower copies it, or from stage 9 truncates it. */
-function* rolls(stage: number, patienceMs: number): Trials<Baseline> {
-  for (let at = 0; ; at++) {
-    const records = ROLL_SIZES[at]!;
-    const load = (to: NodeName, size = records): Step => produce({ to, batches: 5, records: size, text: 'sized' });
-    const restart = crash({ power: 'lost', nodes: ['n1'], leader: 'n1' });
-    const { steps } =
-      stage < SINCE.epochs
-        ? script(MULTIBYTE, READ, load('n1'), READ, replace('n1'), ONE, restart)
-        : script(
-            [MULTIBYTE, elect('n2', 'n1'), load('n1'), WAIT, elect('n2'), ONE, load('n2', records - 1)],
-            [elect('n1'), READ, restart, READ, RETRY],
-          );
-    // No variation reaches it.
-    const retention = (stage < SINCE.epochs ? 5 : 10) * records + 12;
-    const base = yield* baselineOf({ retention, patienceMs, steps }, 2, 7);
-    if (base.steps[4]!.files <= base.steps[2]!.files && at < ROLL_SIZES.length - 1) continue;
-    if (stage >= SINCE.epochs) {
-      // The logs diverge a few segments from their start, and the nodes must recover their epochs to find that.
-      const { steps } = script(
-        [ONE, elect('n2'), load('n2'), elect('n1'), READ, isolate('n1'), load('n1'), elect('n2'), ONE, BLACKOUT],
-        [...CONVERGE, elect('n1'), READ, RETRY, restart, READ, ...showLogs(stage, ['n3'])],
-      );
-      yield { script: { retention, patienceMs, steps } };
-    }
-    return { ...base, messages: [] };
-  }
+const load = (to: NodeName, records: number): Step => produce({ to, batches: 5, records, text: 'sized' });
+
+/** A follower copies several segments. From stage 9, it first truncates as many. */
+function acrossSegments(stage: number, records: number): Script {
+  if (stage < SINCE.epochs) return script(MULTIBYTE, READ, load('n1', records), READ, replace('n1'), ONE, RESTART);
+  return script(
+    [MULTIBYTE, elect('n2', 'n1'), load('n1', records), WAIT, elect('n2'), ONE, load('n2', records - 1)],
+    [elect('n1'), READ, RESTART, READ, RETRY],
+  );
+}
+
+/** The logs diverge some segments from their start, and the nodes must recover their epochs to find where. */
+function lateDivergence(records: number): Script {
+  return script(
+    [ONE, elect('n2'), load('n2', records), elect('n1'), READ, isolate('n1'), load('n1', records)],
+    [elect('n2'), ONE, BLACKOUT, ...CONVERGE, elect('n1'), READ, RETRY, RESTART, READ, elect('n3')],
+  );
 }
 
 /** A few epochs, each with a random leader, partition and load. */

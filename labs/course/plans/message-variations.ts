@@ -67,8 +67,8 @@ export class MessageSearch {
 }
 
 /** The step by which something had gone wrong. */
-function leadOf({ doubt, hasFailed, steps }: Observed): number | undefined {
-  return doubt?.step ?? (hasFailed ? steps.length - 1 : undefined);
+function leadOf({ doubt, hasFailed, startsMs }: Observed): number | undefined {
+  return doubt?.step ?? (hasFailed ? startsMs.length - 1 : undefined);
 }
 
 function inserted(script: Script, at: number, ...steps: Step[]): Script {

@@ -61,7 +61,8 @@ const step = v.variant('do', [
     text: v.optional(v.picklist(['awkward', 'large', 'sized', 'bare', 'identical'])),
     /** Which of the awkward or bare texts comes first. */
     variant: v.optional(between(0, 99)),
-    trouble: v.optional(v.picklist(['lost-response', 'lost-request', 'sent-twice'])),
+    /** `sent-twice` repeats each batch at once, and `sent-again` all of them after the last. */
+    trouble: v.optional(v.picklist(['lost-response', 'lost-request', 'sent-twice', 'sent-again'])),
     /** A fetch follows without waiting for the acknowledgements. */
     peek: v.optional(v.literal(true)),
     to: v.optional(node),
@@ -76,7 +77,7 @@ const step = v.variant('do', [
     records: v.optional(between(1, 100)),
     peek: v.optional(v.literal(true)),
   }),
-  stepOf('measure', { cost: v.picklist(['fsyncs', 'storage', 'network']) }),
+  stepOf('measure', { cost: v.picklist(['fsyncs', 'storage', 'restarts', 'network']) }),
   stepOf('route', {}),
   stepOf('join', { group: v.optional(group) }),
   stepOf('commit', {

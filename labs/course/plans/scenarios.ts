@@ -23,7 +23,7 @@ import {
   TEXTS,
   UNCONFIRMED,
 } from './steps.ts';
-import { type Baseline, baselineOf, type Trials } from './trial.ts';
+import { type Baseline, baselineOf, newMoments, type Trials } from './trial.ts';
 
 interface Scenarios {
   /** Run as they are. */
@@ -46,7 +46,7 @@ const tiny: typeof script = (...parts) => ({ ...script(...parts), retention: 8 }
 const sized: typeof script = (...parts) => ({ ...script(...parts), retention: 2000 });
 
 const WRITES = script(MULTIBYTE, produce({ batches: 3, records: 2, peek: true }), READ, IDLE, KILL, READ, ONE);
-const MANY_WRITES = script(fill(30, 1), produce({ text: 'large' }), KILL);
+const MANY_WRITES = script(fill(30, 7), produce({ text: 'large' }));
 
 const STAGES: readonly Scenarios[] = [
   { fixed: [script(ONE, READ, produce({ batches: 3, records: 4 }), READ, TEXTS), script(READ, fill(4, 60))] },
@@ -64,6 +64,7 @@ const STAGES: readonly Scenarios[] = [
   {
     fixed: [
       sized(measure('storage'), measure('fsyncs')),
+      { ...sized(measure('restarts')), brief: true },
       tiny(...TEXTS.map((each, at) => (at % 5 === 4 ? [each, READ, KILL, READ] : each))),
     ],
     long: [MANY_WRITES],
@@ -74,7 +75,11 @@ const STAGES: readonly Scenarios[] = [
         [UNCONFIRMED, RETRY, produce({ batches: 2, text: 'identical' }), produce({ producer: 2, records: 2 })],
         [1, 3].flatMap((producer) => [produce({ producer, batches: 3, records: 2, trouble: 'lost-request' }), RETRY]),
         [produce({ batches: 2, anonymous: true }), FIVE_UNCONFIRMED, POWER, RETRY, READ],
-        [produce({ batches: 2, trouble: 'lost-request' }), produce({ anonymous: true })],
+        [
+          produce({ batches: 2, trouble: 'sent-twice' }),
+          produce({ batches: 2, trouble: 'lost-request' }),
+          produce({ anonymous: true }),
+        ],
       ),
       tiny(
         Array.from({ length: 20 }, (_, at) => produce({ producer: at + 1 })),
@@ -82,7 +87,7 @@ const STAGES: readonly Scenarios[] = [
       ),
       sized(FIVE_UNCONFIRMED, measure('storage'), RETRY, measure('fsyncs')),
     ],
-    short: [script(MULTIBYTE, produce({ batches: 2, records: 2, trouble: 'sent-twice' }), IDLE)],
+    short: [script(MULTIBYTE, produce({ batches: 3, records: 2, trouble: 'sent-again' }), IDLE)],
     long: [MANY_WRITES],
   },
   {
@@ -98,7 +103,7 @@ const STAGES: readonly Scenarios[] = [
         [...GROUPS.map((group, at) => commit(at + 40, { group })), READ, commit(0), POWER, READ],
         [...Array<Step>(10).fill(JOIN), POWER, commit(3, { generation: 'old' }), commit(14), JOIN],
       ),
-      sized(measure('storage'), measure('fsyncs')),
+      script(measure('fsyncs')),
     ],
     short: [
       // Only a real file can still have the offsets of the previous plan.
@@ -121,10 +126,9 @@ export function* scenarios(stage: number): Trials<Baseline[]> {
   for (const script of fixed) yield { script };
   for (const script of short) bases.push(yield* baselineOf(script));
   if (stage >= SINCE.retention) bases.push(yield* rolls(stage));
-  const known = new Set(bases.flatMap(({ moments }) => moments.map(({ place }) => place)));
-  for (const script of long) {
-    const base = yield* baselineOf(script);
-    bases.push({ ...base, moments: base.moments.filter(({ place }) => !known.has(place)) });
+  for (const { steps } of long) {
+    const base = yield* baselineOf({ steps: [...steps, stage < SINCE.fsync ? KILL : POWER], brief: true });
+    bases.push({ ...base, moments: newMoments(base, bases) });
   }
   return bases;
 }

@@ -53,8 +53,8 @@ export interface Observed {
   readonly messages: readonly SeenMessage[];
   /** The first moment at which a node that may become leader seems to lack a committed record. */
   readonly doubt: Moment | undefined;
-  /** For each step that began: its simulated time, and the most files that a node has had. */
-  readonly steps: readonly { readonly startMs: number; readonly files: number }[];
+  /** The simulated time at which each step began. */
+  readonly startsMs: readonly number[];
   /** Retention has deleted a record. */
   readonly hasExpired: boolean;
   readonly hasFailed: boolean;
@@ -71,4 +71,10 @@ export interface Baseline extends Pick<Observed, 'moments' | 'messages'> {
 
 export function* baselineOf(script: Script, from = 0, to = script.steps.length): Trials<Baseline & Observed> {
   return { script, ...(yield { script, watch: { from, to } }) };
+}
+
+/** The moments at places that no earlier scenario has reached. */
+export function newMoments({ moments }: Baseline, earlier: readonly Baseline[]): DiskMoment[] {
+  const known = new Set(earlier.flatMap((each) => each.moments.map(({ place }) => place)));
+  return moments.filter(({ place }) => !known.has(place));
 }
