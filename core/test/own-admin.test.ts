@@ -125,6 +125,16 @@ test('the first send or listOffsets for each of 20 new topics fetches metadata w
     await admin.close();
   }));
 
+test('concurrent listOffsets calls for different topics all return', () =>
+  withBroker({}, async ({ ports }) => {
+    const admin = new Admin(ports, server);
+    const names = ['a', 'b', 'c'];
+    await admin.createTopics(names.map((name) => ({ name, partitions: 1 })));
+    const ends = await Promise.all(names.map((topic) => admin.listOffsets([{ topic, partition: 0, timestamp: -1 }])));
+    expect(ends.flatMap((each) => [...each.keys()])).toEqual(['a-0', 'b-0', 'c-0']);
+    await admin.close();
+  }));
+
 describe('cluster operations', () => {
   test('the admin client deletes records, lists offsets, reassigns replicas and elects leaders', () =>
     withCluster(3, {}, async (cluster) => {

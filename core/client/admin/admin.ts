@@ -79,6 +79,8 @@ export interface NewTopic {
  * per item instead. Maps of partitions are keyed by `topic-partition`, such as `orders-0`.
  */
 export class Admin extends GroupAdmin {
+  /** The topics of each `listOffsets` call in progress. The calls share one metadata cache. */
+  private readonly offsetLookups = new Set<readonly string[]>();
   private readonly metadata: Metadata;
   private readonly random: Random;
 
@@ -225,8 +227,10 @@ export class Admin extends GroupAdmin {
   ): Promise<ReadonlyMap<string, OffsetAndTimestamp>> {
     const all = new Map<string, OffsetAndTimestamp>();
     let left = queries;
-    this.metadata.wantOnly(new Set(queries.map((query) => query.topic)));
-    await this.calls.retrying('list offsets', async () => {
+    const topics = queries.map(({ topic }) => topic);
+    this.offsetLookups.add(topics);
+    this.metadata.wantOnly([...this.offsetLookups].flat());
+    const lookup = this.calls.retrying('list offsets', async () => {
       if (left.some(({ topic }) => this.metadata.topic(topic) === undefined)) {
         this.metadata.requestUpdate();
         await this.metadata.nextUpdate();
@@ -242,6 +246,11 @@ export class Admin extends GroupAdmin {
       left = left.filter((query) => again.has(keyOf(query)));
       if (left.length > 0) throw new ClientError('LEADER_NOT_AVAILABLE', [...again].join(', '), { retriable: true });
     });
+    try {
+      await lookup;
+    } finally {
+      this.offsetLookups.delete(topics);
+    }
     return all;
   }
 
