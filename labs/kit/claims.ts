@@ -684,6 +684,27 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: s
       ],
       ['C143', 'B', 'An orderly listener never skips a failing message.', '顺序监听器绝不会跳过失败的消息。'],
     ],
+    '21 Notifications': [
+      [
+        'C160',
+        'B',
+        'A separate topic keeps login codes fast during a campaign.',
+        '验证码单独用一个 topic，就不会被营销群发拖慢。',
+      ],
+      [
+        'C161',
+        'B',
+        'Throttling the campaign in the consumer keeps login codes fast.',
+        '在消费端给营销群发限速，验证码就不会被拖慢。',
+      ],
+      [
+        'C162',
+        'B',
+        'With a table of sent ids, each mail is sent exactly once.',
+        '有了发送记录表，每封邮件就恰好发一次。',
+      ],
+      ['C163', 'B', 'With an idempotency key, a retry sends no second mail.', '带上幂等键，重试就不会多发一封邮件。'],
+    ],
   };
 
 export const CLAIMS: readonly ClaimText[] = Object.entries(SECTIONS).flatMap(([group, claims]) =>

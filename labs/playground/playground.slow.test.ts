@@ -147,6 +147,7 @@ test('every study question about features of the playground has a starting scena
     'rabbitmq',
     'client-defaults',
     'flash-sale',
+    'notifications',
     'cache-sync',
     'alternatives',
     'rabbitmq-routing',

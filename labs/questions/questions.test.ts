@@ -54,10 +54,13 @@ test.each(written.map((question) => [question.name, question] as const))(
 const PRIMARY_SOURCE =
   /^- \[[^\]]+\]\(https:\/\/(?:(?:kafka|rocketmq|activemq|pulsar)\.apache\.org|www\.rabbitmq\.com|www\.postgresql\.org|docs\.aws\.amazon\.com|www\.elastic\.co|docs\.spring\.io|(?:debezium|redis)\.io|github\.com\/(?:alibaba|apache|confluentinc|rabbitmq))\/[^\s)]+\)/;
 
+/** Standards, and the manuals of mail and SMS providers. */
+const MAIL_SOURCE = /^- \[[^\]]+\]\(https:\/\/(?:www\.rfc-editor\.org|resend\.com\/docs|help\.aliyun\.com)\/[^\s)]+\)/;
+
 test.each(written)('$name links at least two primary sources', (question) => {
   const lines = referencesOf(question).split('\n');
   expect(lines.length).toBeGreaterThanOrEqual(2);
-  for (const line of lines) expect(line).toMatch(PRIMARY_SOURCE);
+  expect(lines.filter((line) => !PRIMARY_SOURCE.test(line) && !MAIL_SOURCE.test(line))).toEqual([]);
 });
 
 test.each(written)(

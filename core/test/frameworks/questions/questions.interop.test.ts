@@ -9,7 +9,7 @@ import type { JavaProcess } from '../java-application.ts';
 import { compileExamples, examples, resultsOf, runExamples } from './examples.ts';
 
 const MYSQL = 'consumeonce.mysql';
-const WITH_REDIS = ['cachesync', 'flashsale'];
+const WITH_REDIS = ['cachesync', 'flashsale', 'notifications'];
 const onH2 = examples.filter((name) => !WITH_REDIS.includes(name) && name !== MYSQL && name !== 'rocketmq');
 
 const application = owned ? await compileExamples() : { missing: 'an external broker keeps earlier runs' };
@@ -50,7 +50,7 @@ describe.skipIf(missing !== undefined && skipped('study guide Java', missing))('
   });
 
   test.skipIf(noRedis !== null && skipped('the Redis examples', noRedis))(
-    'each example with a Lua script passes its check on a real Redis server',
+    'each example that uses Redis passes its check on a real Redis server',
     () => expect(resultsOf(spring).filter(usesRedis)).toEqual(WITH_REDIS.map((name) => `holds\t${name}`)),
   );
 
