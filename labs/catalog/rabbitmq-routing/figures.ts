@@ -16,6 +16,7 @@ export async function routingFigures(context: FigureContext): Promise<LabFigures
       routing: routingTable(run.result, false),
       headers: routingTable(run.result, true),
       unroutable: unroutableTable(run.result),
+      'dead-letters': deadLetterTable(run.result),
       order: orderTable(run.result, 'Processing order', false),
       'single-active': orderTable(
         run.result,
@@ -52,6 +53,19 @@ function unroutableTable({ unroutable }: Results): Table {
     rows: Object.entries(unroutable).map(([safeguard, message]) => [
       safeguard,
       ...[message.isConfirmed, message.isReturned, message.isInAlternateQueue || message.isInLateQueue].map(yesOrNo),
+    ]),
+  };
+}
+
+function deadLetterTable({ deadLetters }: Results): Table {
+  return {
+    title: 'Messages in one dead-letter queue',
+    columns: columnsOf('what happened', 'x-death[0].reason', 'x-death[0].queue', 'x-first-death-reason'),
+    rows: Object.entries(deadLetters).map(([cause, { deaths, firstReason }]) => [
+      cause,
+      deaths[0]!.reason,
+      deaths[0]!.queue,
+      firstReason,
     ]),
   };
 }

@@ -1,8 +1,9 @@
-/** Runs the routing and ordering experiments on a temporary RabbitMQ node. */
+/** Runs the routing, ordering and dead-letter experiments on a temporary RabbitMQ node. */
 import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
 import { findRabbitmq, startRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { LabRecorder } from '../../kit/recording.ts';
+import { deadLetters } from './dead-letters.ts';
 import { processingOrder, versionOf } from './ordering.ts';
 import { CASES, type Case, QUEUE_TYPES, type QueueType, type Results, SAFEGUARDS } from './results.ts';
 import { publishUnroutable, route } from './routing.ts';
@@ -22,6 +23,7 @@ export const recorder: LabRecorder<Results> = {
         processed: await runEach(Object.keys(CASES) as Case[], (name) =>
           runEach(Object.keys(QUEUE_TYPES) as QueueType[], (type) => processingOrder(connection, type, CASES[name])),
         ),
+        deadLetters: await deadLetters(connection),
       };
       await connection.close();
       return { versions: { rabbitmq: versionOf(connection) }, result };

@@ -45,9 +45,18 @@ export const CASES = {
 } as const satisfies Record<string, Consumers>;
 export type Case = keyof typeof CASES;
 
+export interface DeadLetter {
+  /** The entries of `x-death`, in the header's order. */
+  readonly deaths: readonly { readonly reason: string; readonly queue: string }[];
+  /** `x-first-death-reason` */
+  readonly firstReason: string;
+}
+
 export interface Results {
   /** The routing keys that reached each queue, by its binding. */
   readonly routed: Readonly<Record<string, readonly string[]>>;
   readonly unroutable: Readonly<Record<Safeguard, Unroutable>>;
   readonly processed: Readonly<Record<Case, Readonly<Record<QueueType, Sequence>>>>;
+  /** By what happened to the message. */
+  readonly deadLetters: Readonly<Record<string, DeadLetter>>;
 }
