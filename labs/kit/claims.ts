@@ -662,6 +662,13 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: s
         'With SKIP LOCKED, each job takes effect exactly once.',
         '用了 SKIP LOCKED，每个任务就恰好生效一次。',
       ],
+      ['C170', 'B', 'A while loop prevents lost wakeups.', '用了 while 循环就不会丢失唤醒。'],
+      [
+        'C171',
+        'B',
+        'With two conditions, one signal per put is always enough.',
+        '有两个条件变量，每次 put 只 signal 一次就一定够。',
+      ],
     ],
     '20 RocketMQ': [
       [

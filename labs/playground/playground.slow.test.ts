@@ -141,6 +141,7 @@ test('every study question about features of the playground has a starting scena
     'exactly-once',
     'rocketmq',
     'tuning',
+    'blocking-queue',
     'connect-streams',
     'dual-write',
     'delayed-messages',

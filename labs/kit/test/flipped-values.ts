@@ -5,6 +5,7 @@
 import { EXAMPLE_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_VALIDATION } from '@mqlab/bench/capacity/validation/recorded.ts';
 import alternatives from '../../catalog/alternatives/recorded.json' with { type: 'json' };
+import wakeups from '../../catalog/blocking-queue/recorded.json' with { type: 'json' };
 import routing from '../../catalog/rabbitmq-routing/recorded.json' with { type: 'json' };
 import transactions from '../../catalog/rocketmq-transactions/recorded.json' with { type: 'json' };
 import { measured } from '../figures.ts';
@@ -100,6 +101,10 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
       'C77 larger polls': [{ '0/largerPolls': 1 }],
     },
     noisy: { 'C76 by key': { 1: { ...round, byKey: 1 }, 2: { ...round, byKey: 1.1 } } },
+  },
+  'blocking-queue': {
+    passing: wakeups.systems.java,
+    flips: { C170: [{ 'result/blocked/notify/3': [] }], C171: [{ 'result/deliveries/signal': 2 }] },
   },
   capacity: {
     passing: {

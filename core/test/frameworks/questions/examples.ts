@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { questionsFolder } from '@mqlab/reports/study/load-questions.ts';
 import { type JavaApplication, type JavaProcess, javaApplication, runJava } from '../java-application.ts';
 
-/** RabbitMQ's example has another class path. `labs/check/defaults/rabbitmq/` runs it under `mqlab check`. */
+/** These have other class paths. `labs/check/defaults/rabbitmq/` and `labs/catalog/blocking-queue/` run them. */
+const RUN_ELSEWHERE = /-(?:rabbitmq|blocking-queue)$/;
 const sources = readdirSync(questionsFolder, { withFileTypes: true, recursive: true }).filter(
-  ({ name, parentPath }) => name.endsWith('.java') && !parentPath.endsWith('-rabbitmq'),
+  ({ name, parentPath }) => name.endsWith('.java') && !RUN_ELSEWHERE.test(parentPath),
 );
 
 /** The packages below `questions`, sorted. */
