@@ -148,7 +148,7 @@ async function gradeStage(
   };
   try {
     const result = await grader.grade(stage, searchOf(seed, runs), (count, { random }) =>
-      show(random === undefined ? words.grading(count + 1) : words.gradingRandom(random + 1, runs)),
+      show(random === undefined ? words.grading(count) : words.gradingRandom(random + 1, runs)),
     );
     if (result.failure === null) return { result, shortest: null };
     show(words.shrinking);

@@ -6,10 +6,11 @@ import { ProgramPool } from '../host/program-pool.ts';
 import { interrupted } from '../plans/crash-variations.ts';
 import type { Plan } from '../plans/plan.ts';
 import { SmallerPlans } from '../plans/smaller.ts';
-import { type Search, searchOf, trialsOf } from '../plans/stage-plans.ts';
+import { type Search, searchOf, searchStage } from '../plans/stage-plans.ts';
 import type { Trial } from '../plans/trial.ts';
 import type { NodeOptions } from '../sim/node.ts';
 import { type Failure, type Outcome, runPlan } from './run.ts';
+import { runTrials } from './trial-queue.ts';
 
 export interface StageGrade extends Pick<Outcome, 'failure' | 'crashes' | 'costs'> {
   readonly stage: number;
@@ -35,23 +36,29 @@ export class Grader {
   async grade(
     stage: number,
     search: Search = SEARCH,
-    onPlan?: (count: number, next: Trial) => void,
+    onPlan?: (count: number, last: Trial) => void,
   ): Promise<StageGrade> {
-    const totals = { stage, plans: 0, crashes: 0, costs: {} };
-    const trials = trialsOf(stage, search);
-    for (let next = trials.next(); !next.done; ) {
-      const trial = next.value;
-      onPlan?.(totals.plans, trial);
-      // A variation must have the records of its scenario.
-      const plan = { stage, seed: seedOf(search.seed, trial.random ?? 0), ...trial.script };
-      const outcome = await (totals.plans++ === 0 ? this.#run(plan, false, trial) : this.#runConfirmed(plan, trial));
-      totals.crashes += outcome.crashes;
-      Object.assign(totals.costs, outcome.costs);
-      if (outcome.failure !== null && trial.copies === undefined)
-        return { ...totals, failure: (await this.#lossBehind(plan, outcome)) ?? outcome.failure };
-      next = trials.next(outcome);
-    }
-    return { ...totals, failure: null };
+    const grade = { stage, plans: 0, crashes: 0, costs: {}, failure: null as Failure | null };
+    await runTrials(
+      (run) => searchStage(run, stage, search),
+      async (trial) => {
+        // A variation must have the records of its scenario.
+        const plan = { stage, seed: seedOf(search.seed, trial.random ?? 0), ...trial.script };
+        const outcome = await (grade.plans === 0 ? this.#run(plan, false, trial) : this.#runConfirmed(plan, trial));
+        const failure =
+          trial.copies === undefined ? ((await this.#lossBehind(plan, outcome)) ?? outcome.failure) : null;
+        return { ...outcome, failure };
+      },
+      ({ crashes, costs, failure }, trial) => {
+        grade.plans++;
+        grade.crashes += crashes;
+        grade.failure = failure;
+        Object.assign(grade.costs, costs);
+        onPlan?.(grade.plans, trial);
+        return failure === null;
+      },
+    );
+    return grade;
   }
 
   run(plan: Plan, trace?: NodeOptions['trace']): Promise<Outcome> {
@@ -72,7 +79,7 @@ export class Grader {
     const outcome = await this.#run(plan, reuses, trial);
     if (outcome.failure === null || !reuses) return outcome;
     const confirmed = await this.#run(plan, false, trial);
-    this.#trustsReload = confirmed.failure !== null;
+    this.#trustsReload &&= confirmed.failure !== null;
     return confirmed;
   }
 

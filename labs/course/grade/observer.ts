@@ -96,6 +96,7 @@ export class Observer {
       ...moment,
       leader: cluster.leader.name,
       place,
+      isDiscarding: / (truncate|delete) /.test(place),
       unflushedFiles: disk.unflushedFiles.map(withoutNumbers),
       durable: `${durable} ${others} ${node.epoch} ${this.#promises}`,
       unflushed,

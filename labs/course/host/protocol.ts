@@ -115,7 +115,8 @@ export function parseReply(type: Request['type'], command: Readonly<Record<strin
 }
 
 function requireFields(fields: Readonly<Record<string, unknown>>, shape: Shape): void {
-  for (const [field, expected] of Object.entries(shape)) {
+  for (const field in shape) {
+    const expected = shape[field]!;
     if (!KINDS[expected](fields[field]))
       throw new ProgramFailure({ kind: 'bad-field', line: JSON.stringify(fields), field, expected });
   }

@@ -25,7 +25,7 @@ import {
   UNCONFIRMED,
   WAIT,
 } from './steps.ts';
-import { type Baseline, baselineOf, newMoments, type Trials } from './trial.ts';
+import { type Baseline, baselineOf, inLanes, newMoments, type Run } from './trial.ts';
 
 const BLACKOUT = crash({ power: 'lost', nodes: [...NODES] });
 const RESTART = crash({ power: 'lost', nodes: ['n1'], leader: 'n1' });
@@ -77,8 +77,8 @@ const EPOCHS = {
     script(
       [...TEXTS, elect('n2', 'n1'), produce({ to: 'n1', text: 'large' }), produce({ to: 'n1', anonymous: true })],
       [elect('n2'), produce({ to: 'n3', peek: true }), ONE, ONE, crash({ nodes: ['n1'], leader: 'n1' }), READ],
-      [elect('n1', 'n2', 'n3'), PEEK, replace('n2'), measure('network')],
     ),
+    script(elect('n1', 'n2', 'n3'), PEEK, replace('n2'), ONE, elect('n2'), READ),
   ],
   short: [
     // The old leader still reaches its followers. It loses all five batches that it remembers of a producer.
@@ -102,23 +102,24 @@ const EPOCHS = {
 };
 
 /** Runs the scenarios, and returns those to vary. */
-export function* clusterScenarios(stage: number): Trials<Baseline[]> {
+export async function clusterScenarios(run: Run, stage: number): Promise<Baseline[]> {
   const { fixed, short } = stage < SINCE.epochs ? REPLICATION : EPOCHS;
-  for (const script of fixed) yield { script };
-  const patienceMs = yield* patience();
+  await run({ script: fixed[0]! });
+  await inLanes(fixed.slice(1), (script) => run({ script }));
+  const patienceMs = await patience(run);
   const bases: Baseline[] = [];
-  for (const { steps } of short) {
-    const whole = { patienceMs, steps: [...steps, ...CONVERGE, ...showLogs(stage, ['n2', 'n3', 'n1'])] };
-    bases.push(yield* baselineOf(whole, 0, steps.length + CONVERGE.length));
-  }
-  for (const records of ROLL_SIZES) {
+  await inLanes(short, async ({ steps }) => {
+    const whole = { patienceMs, steps: [...steps, ...CONVERGE, ...showLogs(stage, NODES.toReversed())] };
+    bases.push(await baselineOf(run, whole, 0, steps.length + CONVERGE.length));
+  });
+  await inLanes(ROLL_SIZES, async (records) => {
     // No variation reaches it.
     const settings = { retention: 10 * records + 12, patienceMs, brief: true } as const;
-    const base = yield* baselineOf({ ...settings, ...acrossSegments(stage, records) }, 2, 7);
-    if (newMoments(base, bases).length === 0) continue;
+    const base = await baselineOf(run, { ...settings, ...acrossSegments(stage, records) }, 2, 7);
+    if (newMoments(base, bases).length === 0) return;
     bases.push({ ...base, messages: [] });
-    if (stage >= SINCE.epochs) yield { script: { ...settings, ...lateDivergence(records) } };
-  }
+    if (stage >= SINCE.epochs) await run({ script: { ...settings, ...lateDivergence(records) } });
+  });
   return bases;
 }
 
@@ -126,8 +127,8 @@ export function* clusterScenarios(stage: number): Trials<Baseline[]> {
 const CONVERGE = [...REJOIN, READ, produce({ producer: 9 })];
 
 /** Long enough for this design to replicate twice. */
-function* patience(): Trials<number> {
-  const { startsMs } = yield { script: { ...script(ONE, ONE, ONE), brief: true } };
+async function patience(run: Run): Promise<number> {
+  const { startsMs } = await run({ script: { ...script(ONE, ONE, ONE), brief: true } });
   const longestMs = Math.max(...[0, 1, 2].map((at) => startsMs[at + 1]! - startsMs[at]!));
   return Math.min(Math.ceil(2 * longestMs) + 10, 2000);
 }

@@ -5,8 +5,8 @@
 import { SINCE } from '../host/stages.ts';
 import { type Crash, LAST_STEPS, NODES, type Script, type Step } from './plan.ts';
 import { Budget, type Candidate, type Selection } from './selection.ts';
-import { commit, crash, JOIN, KILL, ONE, POWER, produce, READ, REJOIN, RETRY, showLogs } from './steps.ts';
-import { type Baseline, baselineOf, type DiskMoment, type Moment, type Trials } from './trial.ts';
+import { commit, crash, JOIN, KILL, POWER, produce, READ, REJOIN, RETRY } from './steps.ts';
+import { type Baseline, baselineOf, type DiskMoment, inLanes, type Moment, type Run } from './trial.ts';
 
 interface Variation extends Candidate {
   readonly base: Script;
@@ -30,19 +30,29 @@ const TEARS: readonly Crash[] = (
 /** Of the plans, for a second crash. */
 const SECOND_SHARE = 0.25;
 
-export function* crashTrials(stage: number, bases: readonly Baseline[], selection: Selection, plans: number): Trials {
+export async function varyCrashes(
+  run: Run,
+  stage: number,
+  bases: readonly Baseline[],
+  selection: Selection,
+  plans: number,
+): Promise<void> {
   const firsts = bases.flatMap((base, at) => variationsOf(stage, base, String(at), TEARS));
   const seconds: Variation[] = [];
   let budget = new Budget(plans * (1 - SECOND_SHARE));
-  for (const variation of selection.of(firsts, budget)) {
+  await inLanes(selection.of(firsts, budget), async (variation) => {
     const { step, crashes, node } = variation.moment;
-    const run = yield* baselineOf(scriptOf(stage, variation), step, step + 1 + variation.first.length);
-    budget.spend(run);
-    const moments = run.moments.filter((each) => each.node === node && (each.step > step || each.crashes > crashes));
-    seconds.push(...variationsOf(stage, { ...run, moments }, severityOf(variation.crash), [{ power: 'cut' }]));
-  }
+    const crashed = await baselineOf(run, scriptOf(stage, variation), step, step + 1 + variation.first.length);
+    budget.spend(crashed);
+    const moments = crashed.moments.filter(
+      (each) => each.node === node && (each.step > step || each.crashes > crashes),
+    );
+    seconds.push(...variationsOf(stage, { ...crashed, moments }, severityOf(variation.crash), [{ power: 'cut' }]));
+  });
   budget = new Budget(plans * SECOND_SHARE);
-  for (const variation of selection.of(seconds, budget)) budget.spend(yield { script: scriptOf(stage, variation) });
+  await inLanes(selection.of(seconds, budget), async (variation) =>
+    budget.spend(await run({ script: scriptOf(stage, variation) })),
+  );
 }
 
 /** The script up to that moment, at which it has this crash. */
@@ -64,6 +74,8 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
     const sequels = leaders.flatMap((leader) =>
       firstRequests(stage, script.steps[moment.step]!).map((first, order) => ({ leader, first, order })),
     );
+    // Truncation is what stage 9 adds to the disk commands.
+    const isPreferred = stage >= SINCE.epochs && moment.crashes === 0 && moment.isDiscarding;
     return crashesAt(stage, moment, tears).flatMap((how) => {
       const [severity, damage] = [severityOf(how), JSON.stringify(how)];
       const left = severity === 'lost' || unflushedFiles.length === 0 ? '' : unflushed + damage;
@@ -79,6 +91,9 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
           `${place} ${origin} ${moment.step}`,
           `${unflushedFiles} ${severity} ${order}`,
           `${unflushedFiles} ${stage < SINCE.replication ? damage : leader === node}`,
+          ...(isPreferred && leader === node
+            ? [`${place} ${script.retention}`, `${place} ${script.retention} ${how.power === 'lost'}`]
+            : []),
         ],
       }));
     });
@@ -119,7 +134,7 @@ function scriptOf(stage: number, { base, moment, crash: how, first }: Variation)
   const then = (...last: Step[]): Script => ({ ...settings, brief: true, steps: [...steps, ...first, ...last] });
   if (stage >= SINCE.replication) {
     const restart = crash({ power: 'lost', nodes: [node], leader: node });
-    return then(ONE, ...(stage >= SINCE.epochs ? showLogs(stage, [nextTo(node)]) : []), restart);
+    return then(restart);
   }
   if (stage < SINCE.retention) return then(stage < SINCE.fsync ? KILL : POWER);
   return then(POWER, READ, { ...base.steps[moment.step]!, crashes: undefined }, KILL);

@@ -9,7 +9,7 @@ import { SINCE } from '../host/stages.ts';
 import type { Script, Step } from './plan.ts';
 import { Budget, type Candidate, type Selection } from './selection.ts';
 import { RETRY, WAIT } from './steps.ts';
-import { type Baseline, baselineOf, type Observed, type SeenMessage, type Trials } from './trial.ts';
+import { type Baseline, baselineOf, inLanes, type Observed, type Run, type SeenMessage } from './trial.ts';
 
 interface Variation extends Candidate {
   /** It loses the message, unless a `release` is added. */
@@ -22,46 +22,49 @@ interface Variation extends Candidate {
 const RELEASE: Step = { do: 'release' };
 
 export class MessageSearch {
+  readonly #run: Run;
   readonly #stage: number;
   readonly #selection: Selection;
   /** A correct program that relies on having no duplicates gives false leads. */
   readonly #leads: Budget;
 
-  constructor(stage: number, selection: Selection, leads: Budget) {
+  constructor(run: Run, stage: number, selection: Selection, leads: Budget) {
+    this.#run = run;
     this.#stage = stage;
     this.#selection = selection;
     this.#leads = leads;
   }
 
   /** Varies the messages of a scenario only if copies of them do harm. */
-  *screen(script: Script, plans: number): Trials {
-    const lead = leadOf(yield { script, copies: 'all' });
+  async screen(script: Script, plans: number): Promise<void> {
+    const lead = leadOf(await this.#run({ script, copies: 'all' }));
     if (lead === undefined) return;
-    const base = yield* baselineOf(script, 0, lead + 1);
+    const base = await baselineOf(this.#run, script, 0, lead + 1);
     const budget = new Budget(plans);
     for (const variation of this.#selection.of(variationsOf(base, 0), budget)) {
       if (this.#leads.isSpent) return;
-      this.#leads.spend(budget.spend(yield* this.#delay(variation)));
+      this.#leads.spend(budget.spend(await this.#delay(variation)));
     }
   }
 
-  *vary(bases: readonly Baseline[], plans: number): Trials {
+  async vary(bases: readonly Baseline[], plans: number): Promise<void> {
     const budget = new Budget(plans);
-    for (const variation of this.#selection.of(bases.flatMap(variationsOf), budget)) {
+    await inLanes(this.#selection.of(bases.flatMap(variationsOf), budget), async (variation) => {
       const { script, step, stalls } = variation;
-      if (this.#stage >= SINCE.epochs) budget.spend(yield* this.#delay(variation));
+      if (this.#stage >= SINCE.epochs) budget.spend(await this.#delay(variation));
       // The sender repeats itself meanwhile, and all its messages arrive together.
-      else budget.spend(yield { script: stalls ? inserted(script, step + 1, RETRY, WAIT, RELEASE) : script });
-    }
+      else
+        budget.spend(await this.#run({ script: stalls ? inserted(script, step + 1, RETRY, WAIT, RELEASE) : script }));
+    });
   }
 
-  *#delay({ script, step }: Variation): Trials<Observed> {
-    const observed = yield { script, copies: 'held' };
+  async #delay({ script, step }: Variation): Promise<Observed> {
+    const observed = await this.#run({ script, copies: 'held' });
     const lead = leadOf(observed);
     if (lead === undefined) return observed;
-    yield { script };
+    await this.#run({ script });
     for (let at = Math.min(lead + 1, script.steps.length); at > step && !this.#leads.isSpent; at--)
-      this.#leads.spend(yield { script: inserted(script, at, RELEASE) });
+      this.#leads.spend(await this.#run({ script: inserted(script, at, RELEASE) }));
     return observed;
   }
 }

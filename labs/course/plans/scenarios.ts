@@ -23,7 +23,7 @@ import {
   TEXTS,
   UNCONFIRMED,
 } from './steps.ts';
-import { type Baseline, baselineOf, newMoments, type Trials } from './trial.ts';
+import { type Baseline, baselineOf, newMoments, type Run } from './trial.ts';
 
 interface Scenarios {
   /** Run as they are. */
@@ -120,21 +120,21 @@ const STAGES: readonly Scenarios[] = [
 ];
 
 /** Runs the scenarios, and returns those to vary. */
-export function* scenarios(stage: number): Trials<Baseline[]> {
+export async function scenarios(run: Run, stage: number): Promise<Baseline[]> {
   const { fixed, short = [], long = [] } = STAGES[stage - 1]!;
   const bases: Baseline[] = [];
-  for (const script of fixed) yield { script };
-  for (const script of short) bases.push(yield* baselineOf(script));
-  if (stage >= SINCE.retention) bases.push(yield* rolls(stage));
+  for (const script of fixed) await run({ script });
+  for (const script of short) bases.push(await baselineOf(run, script));
+  if (stage >= SINCE.retention) bases.push(await rolls(run, stage));
   for (const { steps } of long) {
-    const base = yield* baselineOf({ steps: [...steps, stage < SINCE.fsync ? KILL : POWER], brief: true });
+    const base = await baselineOf(run, { steps: [...steps, stage < SINCE.fsync ? KILL : POWER], brief: true });
     bases.push({ ...base, moments: newMoments(base, bases) });
   }
   return bases;
 }
 
 /** Finds the least load with which this design starts and deletes segments. An idle producer's batches expire in it. */
-function* rolls(stage: number): Trials<Baseline> {
+async function rolls(run: Run, stage: number): Promise<Baseline> {
   const partitions = stage >= SINCE.partitions ? [1] : undefined;
   const idle = produce({ producer: 5, partitions: partitions && [1, 10], text: 'awkward', variant: 13 });
   const before = stage === SINCE.idempotence ? [idle, produce({ producer: 5, batches: 5 })] : [idle];
@@ -142,11 +142,11 @@ function* rolls(stage: number): Trials<Baseline> {
     const records = ROLL_SIZES[at]!;
     const load = [3, 2, 3, 1, 3].map((batches) => produce({ batches, records, partitions, text: 'sized' }));
     const { steps } = script(before, load, READ, IDLE, KILL, READ, { do: 'retry', confirmed: true }, idle);
-    const base = yield* baselineOf({ retention: 4 * records, steps });
+    const base = await baselineOf(run, { retention: 4 * records, steps });
     if (!base.hasExpired && at < ROLL_SIZES.length - 1) continue;
     // A fetch can meet a roll, and retention must continue after a restart.
     const watched = [...load, ...load].flatMap((step) => [{ ...step, peek: true } as Step, READ, KILL]);
-    yield { script: { ...base.script, steps: [...before, ...watched] } };
+    await run({ script: { ...base.script, steps: [...before, ...watched] } });
     return base;
   }
 }

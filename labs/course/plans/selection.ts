@@ -9,7 +9,7 @@ export interface Candidate {
   readonly state?: string;
 }
 
-/** A run with more work counts as several plans. Our solutions need less than half of it. */
+/** A run with more work counts as several plans. */
 const WORK_PER_PLAN = 2500;
 
 export class Budget {
@@ -29,6 +29,12 @@ export class Budget {
   }
 }
 
+interface Entry<T> {
+  readonly candidate: T;
+  readonly traits: readonly { novelty: number }[];
+  readonly luck: number;
+}
+
 export class Selection {
   readonly #random: Random;
   readonly #states = new Set<string | undefined>();
@@ -40,16 +46,24 @@ export class Selection {
   /** Always yields the candidate whose traits have been tried least. The seed breaks ties. */
   *of<T extends Candidate>(candidates: readonly T[], budget: Budget): Generator<T> {
     const traits = new Map(candidates.flatMap((each) => each.traits.map((name) => [name, { novelty: 1 }])));
-    let left = candidates.map((candidate) => ({
-      candidate,
-      traits: candidate.traits.map((name) => traits.get(name)!),
-      luck: this.#random.float() / 1e6,
-    }));
+    const left = new Set<Entry<T>>(
+      candidates.map((candidate) => ({
+        candidate,
+        traits: candidate.traits.map((name) => traits.get(name)!),
+        luck: this.#random.float() / 1e6,
+      })),
+    );
     while (!budget.isSpent) {
-      left = left.filter(({ candidate }) => !this.#states.has(candidate.state));
-      if (left.length === 0) return;
-      const scores = left.map((each) => each.traits.reduce((sum, { novelty }) => sum + novelty, each.luck));
-      const best = left.splice(scores.indexOf(scores.reduce((a, b) => Math.max(a, b))), 1)[0]!;
+      let [best, bestScore] = [undefined as Entry<T> | undefined, -1];
+      for (const each of left) {
+        let score = each.luck;
+        for (const { novelty } of each.traits) score += novelty;
+        if (score <= bestScore) continue;
+        if (this.#states.has(each.candidate.state)) left.delete(each);
+        else [best, bestScore] = [each, score];
+      }
+      if (best === undefined) return;
+      left.delete(best);
       for (const trait of best.traits) trait.novelty /= 4;
       if (best.candidate.state !== undefined) this.#states.add(best.candidate.state);
       yield best.candidate;

@@ -2,12 +2,12 @@
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
 import { SINCE } from '../host/stages.ts';
 import { clusterScenarios, randomElections } from './cluster-scenarios.ts';
-import { crashTrials, interrupted } from './crash-variations.ts';
+import { interrupted, varyCrashes } from './crash-variations.ts';
 import { MessageSearch } from './message-variations.ts';
 import { randomScript } from './random-plans.ts';
 import { scenarios } from './scenarios.ts';
 import { Budget, Selection } from './selection.ts';
-import type { Trials } from './trial.ts';
+import { inLanes, type Run } from './trial.ts';
 
 export interface Search {
   readonly seed: number;
@@ -32,35 +32,35 @@ export function searchOf(seed: number, runs: number): Search {
   return { seed, runs, breadth: runs === 0 ? 0.1 : Math.max(1, runs / 5) };
 }
 
-/** After a run in which a node seemed to lack a committed record, the next plan elects it at that moment. */
-export function* trialsOf(stage: number, search: Search): Trials {
-  const doubts = new Budget(PLANS.doubts * search.breadth);
-  const trials = allTrials(stage, search);
-  for (let next = trials.next(); !next.done; ) {
-    const { script, copies, random } = next.value;
-    const observed = yield next.value;
-    const { doubt } = observed;
-    // The record may be missing from the page cache, or only from the disk.
-    for (const power of [undefined, 'lost'] as const) {
-      if (doubt !== undefined && copies === undefined && !doubts.isSpent)
-        doubts.spend(yield { script: interrupted(script, doubt, { power, leader: doubt.node }), random });
-    }
-    next = trials.next(observed);
-  }
-}
-
-function* allTrials(stage: number, { seed, runs, breadth }: Search): Trials {
+export async function searchStage(runOnce: Run, stage: number, { seed, runs, breadth }: Search): Promise<void> {
+  const run = followingDoubts(runOnce, new Budget(PLANS.doubts * breadth));
   const selection = new Selection(new SimRandom(seed, 'variations'));
-  const bases = yield* stage < SINCE.replication ? scenarios(stage) : clusterScenarios(stage);
-  const messages = new MessageSearch(stage, selection, new Budget(PLANS.leads * breadth));
+  const bases = await (stage < SINCE.replication ? scenarios : clusterScenarios)(run, stage);
+  const messages = new MessageSearch(run, stage, selection, new Budget(PLANS.leads * breadth));
   if (stage >= SINCE.epochs) {
     const scripts = bases.filter((base) => base.messages.length > 0).map(({ script }) => script);
     for (let at = 0; at < PLANS.elections * breadth; at++)
       scripts.push({ ...scripts[0], steps: randomElections(new SimRandom(seed, `elections/${at}`)) });
-    for (const script of scripts) yield* messages.screen({ ...script, brief: true }, PLANS.leadsOfScenario);
+    await inLanes(scripts, (script) => messages.screen({ ...script, brief: true }, PLANS.leadsOfScenario));
   }
-  yield* crashTrials(stage, bases, selection, PLANS.crashes[stage - 1]! * breadth);
-  yield* messages.vary(bases, PLANS.messages * breadth);
-  for (let at = 0; at < runs; at++)
-    yield { script: randomScript(stage, new SimRandom(seed, `${stage}/${at}`)), random: at };
+  await varyCrashes(run, stage, bases, selection, PLANS.crashes[stage - 1]! * breadth);
+  await messages.vary(bases, PLANS.messages * breadth);
+  await inLanes(Array(runs).keys(), (random) =>
+    run({ script: randomScript(stage, new SimRandom(seed, `${stage}/${random}`)), random }),
+  );
+}
+
+/** After a run in which a node seemed to lack a committed record, the next plan elects it at that moment. */
+function followingDoubts(run: Run, budget: Budget): Run {
+  return async (trial) => {
+    const { script, copies, random } = trial;
+    const observed = await run(trial);
+    const { doubt } = observed;
+    // The record may be missing from the page cache, or only from the disk.
+    for (const power of [undefined, 'lost'] as const) {
+      if (doubt !== undefined && copies === undefined && !budget.isSpent)
+        budget.spend(await run({ script: interrupted(script, doubt, { power, leader: doubt.node }), random }));
+    }
+    return observed;
+  };
 }

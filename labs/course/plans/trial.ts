@@ -28,6 +28,8 @@ export interface DiskMoment extends Moment {
   readonly leader: NodeName;
   /** The changes before and after it, without numbers. It stands for a line of the program. */
   readonly place: string;
+  /** One of those two is a truncation or a deletion. */
+  readonly isDiscarding: boolean;
   /** Their names, without numbers. */
   readonly unflushedFiles: readonly string[];
   /** Equal if the durable data, the other disks, the epoch and the number of promises are. */
@@ -62,15 +64,33 @@ export interface Observed {
   readonly work: number;
 }
 
-export type Trials<Result = void> = Generator<Trial, Result, Observed>;
+/** Rejects if the program has failed, which ends the search. */
+export type Run = (trial: Trial) => Promise<Observed>;
+
+/** mqlab and a program take turns, so one plan keeps only one core busy. This is fixed, because it affects the order. */
+const LANES = 3;
+
+/** Takes the next item whenever an action has ended. */
+export async function inLanes<T>(items: Iterable<T>, action: (item: T) => Promise<unknown>): Promise<void> {
+  const iterator = items[Symbol.iterator]();
+  const lane = async (): Promise<void> => {
+    for (let next = iterator.next(); !next.done; next = iterator.next()) await action(next.value);
+  };
+  await Promise.all(Array.from({ length: LANES }, lane));
+}
 
 /** A scenario that has passed. */
 export interface Baseline extends Pick<Observed, 'moments' | 'messages'> {
   readonly script: Script;
 }
 
-export function* baselineOf(script: Script, from = 0, to = script.steps.length): Trials<Baseline & Observed> {
-  return { script, ...(yield { script, watch: { from, to } }) };
+export async function baselineOf(
+  run: Run,
+  script: Script,
+  from = 0,
+  to = script.steps.length,
+): Promise<Baseline & Observed> {
+  return { script, ...(await run({ script, watch: { from, to } })) };
 }
 
 /** The moments at places that no earlier scenario has reached. */

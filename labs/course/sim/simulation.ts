@@ -11,6 +11,9 @@ import type { Happening } from './timeline.ts';
 /** Of all nodes, between two requests or steps. The manual states it. */
 const UNPROMPTED_MAX = { commands: 200_000, bytes: 2 ** 30 };
 
+/** A thread runs one world at a time. Another can advance while this one waits for a process. */
+let lastTurn: Promise<unknown> = Promise.resolve();
+
 export class Simulation {
   readonly world: SimWorld;
   readonly timeline: Happening[] = [];
@@ -27,8 +30,9 @@ export class Simulation {
   /** Runs until the script ends or `stop` is called. Returns what stopped it, or null. */
   async run(script: () => Promise<void>): Promise<unknown> {
     this.world.after(0, () => script().then(() => this.stop(null), this.stop));
+    const advance = () => this.world.run({ until: () => this.#end !== null || this.#outside.length > 0 });
     while (this.#end === null) {
-      await this.world.run({ until: () => this.#end !== null || this.#outside.length > 0 });
+      await (lastTurn = lastTurn.then(advance, advance));
       if (this.#end === null) for (const task of this.#outside.splice(0)) await task();
     }
     return this.#end.error;
