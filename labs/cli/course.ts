@@ -29,10 +29,10 @@ export function courseCommand(): Command {
     about: 'Grade the stages up to the current one, and open the next',
     flags: [
       flag('--stage <n>', 'Grade only this stage, and leave your progress as it is'),
-      flag('--seed <n>', 'The seed of the random plans (default: 1)'),
+      flag('--seed <n>', 'The seed of the random plans, and of the choice of derived ones (default: 1)'),
       flag(
         '--runs <n>',
-        'Random plans per stage. 0 runs only the basic fixed plans (default: 1 for the last stage, 0 before it)',
+        'Random plans per stage. Over 5 also adds derived plans, and 0 leaves only a few (default: 1 for the last stage, 0 before it)',
       ),
       flag('--replay <token>', 'Run only the plan of an earlier failure'),
       flag('--trace', 'With --replay: print every line that your program reads and writes, to stderr'),

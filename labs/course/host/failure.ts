@@ -82,8 +82,8 @@ function explanationOf(cause: Cause, event: string): Record<Lang, string> {
       };
     case 'event-flood':
       return {
-        en: 'Your program flooded itself with timers or messages. Look for a timer of 0 ms that sets itself again, or for events that each cause several more.',
-        zh: '程序产生的定时器或消息太多了。请检查是否有 0 毫秒的定时器在反复设置自己，或者每个事件都会触发多个新事件。',
+        en: 'Your program flooded itself with timers or messages: over 10,000 were waiting, or they caused over 200,000 commands or 1 GiB between two requests. Look for a timer of 0 ms that sets itself again, or for events that each cause several more.',
+        zh: '程序产生的定时器或消息太多了：积压超过 10,000 个，或者两次请求之间触发了超过 200,000 条命令或 1 GiB 数据。请检查是否有 0 毫秒的定时器在反复设置自己，或者每个事件都会触发多个新事件。',
       };
     case 'not-protocol':
       return {

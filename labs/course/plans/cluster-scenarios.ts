@@ -37,6 +37,20 @@ const ROLL_SIZES = [8, 90, 250];
 const outage = (seconds: number): Script =>
   script(isolate('n2'), ONE, Array<Step>(seconds).fill({ do: 'wait', ms: 1000 }), HEAL, RETRY);
 
+/** Each follower has a batch at some time, but never both. The leader stays the same. */
+const NEVER_BOTH = script(
+  ONE,
+  isolate('n3'),
+  PEEK,
+  isolate('n2'),
+  replace('n2'),
+  HEAL,
+  isolate('n2'),
+  WAIT,
+  RETRY,
+  READ,
+);
+
 const REPLICATION = {
   fixed: [
     script(ONE, replace('n1'), READ, produce({ to: 'n3', peek: true }), UNCONFIRMED, replace('n2', 'n3'), RETRY),
@@ -45,6 +59,8 @@ const REPLICATION = {
       [produce({ batches: 3, trouble: 'lost-request' }), RETRY, crash({ power: 'lost' }), replace('n2', 'n3')],
     ),
     script(elect('n1', 'n3'), fill(3, 40), produce({ to: 'n3', peek: true }), elect('n1'), measure('network')),
+    // A node that is not a follower cannot stand in for one.
+    script(ONE, elect('n1', 'n3'), isolate('n2'), PEEK, WAIT, RETRY),
     // A backoff that keeps doubling is late after at least one of these two.
     outage(5),
     outage(8),
@@ -59,8 +75,7 @@ const REPLICATION = {
     ),
     // The followers leave and return, and no producer follows.
     script(isolate('n3'), PEEK, elect('n1', 'n3'), RETRY, elect('n1', 'n2', 'n3'), PEEK, HEAL, elect('n1'), READ),
-    // Each follower has a batch at some time, but never both.
-    script(ONE, isolate('n3'), PEEK, isolate('n2'), replace('n2'), HEAL, isolate('n2'), WAIT, RETRY, READ),
+    NEVER_BOTH,
   ],
 };
 
@@ -86,6 +101,7 @@ const EPOCHS = {
       [MULTIBYTE, elect('n2', 'n1'), produce({ to: 'n1', batches: 5, peek: true }), ONE],
       [elect('n2'), ONE, elect('n1'), RETRY],
     ),
+    NEVER_BOTH,
     // A tail is rejected by one leader, and committed by the next.
     script(ONE, isolate('n2'), ONE, term('n2', 'n1'), WAIT, term('n1'), RETRY, elect('n2'), READ),
     // A tail is replaced, and its author leads again.

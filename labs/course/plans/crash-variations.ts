@@ -74,8 +74,6 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
     const sequels = leaders.flatMap((leader) =>
       firstRequests(stage, script.steps[moment.step]!).map((first, order) => ({ leader, first, order })),
     );
-    // Truncation is what stage 9 adds to the disk commands.
-    const isPreferred = stage >= SINCE.epochs && moment.crashes === 0 && moment.isDiscarding;
     return crashesAt(stage, moment, tears).flatMap((how) => {
       const [severity, damage] = [severityOf(how), JSON.stringify(how)];
       const left = severity === 'lost' || unflushedFiles.length === 0 ? '' : unflushed + damage;
@@ -91,13 +89,20 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
           `${place} ${origin} ${moment.step}`,
           `${unflushedFiles} ${severity} ${order}`,
           `${unflushedFiles} ${stage < SINCE.replication ? damage : leader === node}`,
-          ...(isPreferred && leader === node
-            ? [`${place} ${script.retention}`, `${place} ${script.retention} ${how.power === 'lost'}`]
-            : []),
+          ...(stage >= SINCE.epochs && leader === node ? divergenceTraits(script, moment, how, order) : []),
         ],
       }));
     });
   });
+}
+
+/** They favor what stage 9 adds: a crash in a truncation, and a leader that loses what its followers have copied. */
+function divergenceTraits({ retention }: Script, moment: DiskMoment, { power }: Crash, order: number): string[] {
+  const { place, crashes, isDiscarding, unflushedFiles, leader, node } = moment;
+  if (crashes > 0) return [];
+  if (isDiscarding) return [`${place} ${retention}`, `${place} ${retention} ${power === 'lost'}`];
+  const losesTail = leader === node && power === 'lost' && unflushedFiles.length > 0 && retention === undefined;
+  return losesTail ? [`tail ${order}`, `tail ${place} ${order}`] : [];
 }
 
 const nextTo = (node: Moment['node']): Moment['node'] => NODES[(NODES.indexOf(node) + 1) % NODES.length]!;

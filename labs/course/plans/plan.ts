@@ -32,8 +32,8 @@ const crash = v.object({
   /** A bit for each file with unflushed bytes, by name, that keeps them all. */
   spared: v.optional(between(0, 15)),
   /**
-   * Before an fsync or any `change` to the disk, or after one of the other commands. By default, or if none occurs, at
-   * the end of the step.
+   * Before an fsync starts, before any `change` to the disk takes effect, or after one of the other commands. By
+   * default, or if none occurs, at the end of the step.
    */
   at: v.optional(v.picklist([...MOMENTS, 'change'])),
   /** So many fsyncs or changes later. For the other moments, so many commands with an effect. */

@@ -179,7 +179,11 @@ export class Node {
       this.beforeChange?.(change);
       this.changes++;
       const isDue = trap?.at === 'change' || (trap?.at === 'fsync' && change.type === 'fsync');
-      if (isDue && trap.left-- === 0) return trap.fire();
+      if (isDue && trap.left-- === 0) {
+        if (trap.at === 'fsync' || change.type !== 'fsync') return trap.fire();
+        // By the end of the fsync, what the node sent before it has arrived.
+        this.#simulation.world.after(FSYNC_MS - 0.25, () => this.#trap === trap && trap.fire());
+      }
     }
     this.#trace('stdout', command);
     if (this.#message !== null && (change !== undefined || command.type === 'reply')) this.#message.hasEffect = true;
