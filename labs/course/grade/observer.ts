@@ -95,6 +95,7 @@ export class Observer {
     const noted = {
       ...moment,
       leader: cluster.leader.name,
+      eligible: cluster.nodes.filter((each) => cluster.isEligible(each)).map(({ name }) => name),
       place,
       isDiscarding: / (truncate|delete) /.test(place),
       unflushedFiles: disk.unflushedFiles.map(withoutNumbers),

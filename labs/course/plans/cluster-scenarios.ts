@@ -131,9 +131,14 @@ export async function clusterScenarios(run: Run, stage: number): Promise<Baselin
   await inLanes(ROLL_SIZES, async (records) => {
     // No variation reaches it.
     const settings = { retention: 10 * records + 12, patienceMs, brief: true } as const;
-    const base = await baselineOf(run, { ...settings, ...acrossSegments(stage, records) }, 2, 7);
-    if (newMoments(base, bases).length === 0) return;
-    bases.push({ ...base, messages: [] });
+    const base = await baselineOf(run, { ...settings, ...acrossSegments(stage, records) }, 2, 8);
+    const fresh = newMoments(base, bases);
+    if (fresh.length === 0) return;
+    bases.push({
+      ...base,
+      messages: [],
+      moments: base.moments.filter((each) => each.isDiscarding || fresh.includes(each)),
+    });
     if (stage >= SINCE.epochs) await run({ script: { ...settings, ...lateDivergence(records) } });
   });
   return bases;
@@ -155,7 +160,7 @@ const load = (to: NodeName, records: number): Step => produce({ to, batches: 5, 
 function acrossSegments(stage: number, records: number): Script {
   if (stage < SINCE.epochs) return script(MULTIBYTE, READ, load('n1', records), READ, replace('n1'), ONE, RESTART);
   return script(
-    [MULTIBYTE, elect('n2', 'n1'), load('n1', records), WAIT, elect('n2'), ONE, load('n2', records - 1)],
+    [MULTIBYTE, isolate('n1'), load('n1', records), WAIT, ...term('n2'), ONE, load('n2', records - 1)],
     [elect('n1'), READ, RESTART, READ, RETRY],
   );
 }

@@ -3,7 +3,7 @@
  * (Mohan et al., OSDI 2018): short workloads find most crash bugs, if the crash points are enumerated.
  */
 import { SINCE } from '../host/stages.ts';
-import { type Crash, LAST_STEPS, NODES, type Script, type Step } from './plan.ts';
+import { type Crash, LAST_STEPS, type NodeName, type Script, type Step } from './plan.ts';
 import { Budget, type Candidate, type Selection } from './selection.ts';
 import { commit, crash, JOIN, KILL, POWER, produce, READ, REJOIN, RETRY } from './steps.ts';
 import { type Baseline, baselineOf, type DiskMoment, inLanes, type Moment, type Run } from './trial.ts';
@@ -14,6 +14,11 @@ interface Variation extends Candidate {
   readonly crash: Crash;
   /** The first requests after the restart. A program may recover lazily, in any of them. */
   readonly first: readonly Step[];
+}
+
+interface Sequel extends Pick<Variation, 'first'> {
+  readonly order: number;
+  readonly leader?: NodeName;
 }
 
 const TEARS: readonly Crash[] = (
@@ -70,10 +75,8 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
   const { script, moments } = base;
   return moments.flatMap((moment) => {
     const { node, place, unflushedFiles, durable, unflushed } = moment;
-    const leaders = stage < SINCE.replication ? [undefined] : [node, moment.leader === node ? nextTo(node) : undefined];
-    const sequels = leaders.flatMap((leader) =>
-      firstRequests(stage, script.steps[moment.step]!).map((first, order) => ({ leader, first, order })),
-    );
+    const sequels = sequelsOf(stage, script, moment);
+    const kind = script.steps[moment.step]!.do;
     return crashesAt(stage, moment, tears).flatMap((how) => {
       const [severity, damage] = [severityOf(how), JSON.stringify(how)];
       const left = severity === 'lost' || unflushedFiles.length === 0 ? '' : unflushed + damage;
@@ -88,6 +91,8 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
           `${place} ${unflushedFiles} ${severity}`,
           `${place} ${origin} ${moment.step}`,
           `${unflushedFiles} ${severity} ${order}`,
+          // What a kill leaves unflushed, any request can promise.
+          ...(severity === 'kill' && stage < SINCE.replication ? [`${unflushedFiles} ${kind} ${order}`] : []),
           `${unflushedFiles} ${stage < SINCE.replication ? damage : leader === node}`,
           ...(stage >= SINCE.epochs && leader === node ? divergenceTraits(script, moment, how, order) : []),
         ],
@@ -105,7 +110,17 @@ function divergenceTraits({ retention }: Script, moment: DiskMoment, { power }: 
   return losesTail ? [`tail ${order}`, `tail ${place} ${order}`] : [];
 }
 
-const nextTo = (node: Moment['node']): Moment['node'] => NODES[(NODES.indexOf(node) + 1) % NODES.length]!;
+/** In a cluster, the node leads afterward, or follows, or the scenario continues as it was. */
+function sequelsOf(stage: number, { steps }: Script, { step, node, leader, eligible }: DiskMoment): Sequel[] {
+  const firsts = firstRequests(stage, steps[step]!).map((first, order) => ({ first, order }));
+  if (stage < SINCE.replication) return firsts;
+  const other = leader === node ? eligible.find((each) => each !== node) : leader;
+  const leaders = eligible.filter((each) => each === node || each === other);
+  return [
+    ...leaders.flatMap((leader) => firsts.map((each) => ({ ...each, leader }))),
+    { first: steps.slice(step + 1), order: firsts.length },
+  ];
+}
 
 function severityOf({ power, spared }: Crash): string {
   return `${power === undefined ? 'kill' : power === 'lost' ? power : 'torn'}${spared ?? ''}`;

@@ -57,7 +57,7 @@ const STAGES: readonly Scenarios[] = [
   },
   { fixed: [script(ONE, POWER, READ, TEXTS, POWER)], short: [WRITES], long: [MANY_WRITES] },
   {
-    fixed: [script(measure('fsyncs'), POWER, READ, TEXTS, POWER)],
+    fixed: [script(ONE, measure('fsyncs'), POWER, READ, TEXTS, POWER)],
     short: [WRITES, script(produce({ batches: 5, peek: true }))],
     long: [MANY_WRITES],
   },

@@ -26,6 +26,7 @@ export interface Moment {
 
 export interface DiskMoment extends Moment {
   readonly leader: NodeName;
+  readonly eligible: readonly NodeName[];
   /** The changes before and after it, without numbers. It stands for a line of the program. */
   readonly place: string;
   /** One of those two is a truncation or a deletion. */
