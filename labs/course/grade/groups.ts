@@ -49,15 +49,18 @@ export class Groups {
     }
   }
 
-  async join(name = GROUP): Promise<void> {
+  async join(name = GROUP, count = 1): Promise<void> {
     const group = this.#group(name);
     group.isNewestKnown = false;
-    await this.#call({ type: 'join', group: name }, ({ generation }) => {
-      const earlier = group.generations.at(-1) ?? -1;
-      if (generation <= earlier) throw new Violation({ kind: 'reused-generation', generation, earlier });
-      group.generations.push(generation);
-      group.isNewestKnown = true;
-    });
+    let unanswered = count;
+    const join = () =>
+      this.#call({ type: 'join', group: name }, ({ generation }) => {
+        const earlier = group.generations.at(-1) ?? -1;
+        if (generation <= earlier) throw new Violation({ kind: 'reused-generation', generation, earlier });
+        group.generations.push(generation);
+        group.isNewestKnown = --unanswered === 0;
+      });
+    await Promise.all(Array.from({ length: count }, join));
   }
 
   async commit({

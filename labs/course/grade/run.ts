@@ -162,7 +162,7 @@ class Clients {
       case 'route':
         return this.#groups.route();
       case 'join':
-        return this.#groups.join(step.group);
+        return this.#groups.join(step.group, step.twice ? 2 : 1);
       case 'commit':
         return untilCrash(step.rounds ?? 1, (round) => this.#groups.commit({ ...step, offset: step.offset + round }));
       case 'isolate':

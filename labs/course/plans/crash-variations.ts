@@ -137,7 +137,7 @@ function crashesAt(stage: number, { unflushedFiles: { length } }: DiskMoment, te
 function firstRequests(stage: number, step: Step): Step[][] {
   if (step.do === 'join' || step.do === 'commit') {
     const write = commit(3, { partition: 1 });
-    return [[READ], [JOIN], [write]];
+    return [[READ], [JOIN], [write], [{ ...step, crashes: undefined }]];
   }
   const write = produce({ partitions: step.do === 'produce' ? step.partitions : undefined });
   const orders = [[READ, write], [write], ...(stage >= SINCE.idempotence ? [[RETRY, READ]] : [])];

@@ -79,7 +79,8 @@ const step = v.variant('do', [
   }),
   stepOf('measure', { cost: v.picklist(['fsyncs', 'storage', 'restarts', 'network']) }),
   stepOf('route', {}),
-  stepOf('join', { group: v.optional(group) }),
+  /** With `twice`, two consumers join at once. */
+  stepOf('join', { group: v.optional(group), twice: v.optional(v.literal(true)) }),
   stepOf('commit', {
     group: v.optional(group),
     partition: v.optional(partition),

@@ -50,7 +50,7 @@ export function randomScript(stage: number, random: SimRandom): Script {
       do: 'commit',
       group: group(),
       partition: partition(),
-      offset: random.integer(1000),
+      offset: random.integer(4),
       generation: maybe(7, 0.3, 'old'),
       peek: maybe(7, 0.3, true),
       crashes: crashes(),

@@ -48,6 +48,13 @@ const sized: typeof script = (...parts) => ({ ...script(...parts), retention: 20
 const WRITES = script(MULTIBYTE, produce({ batches: 3, records: 2, peek: true }), READ, IDLE, KILL, READ, ONE);
 const MANY_WRITES = script(fill(30, 7), produce({ text: 'large' }));
 
+/** Each kind of generation with an equal, a higher and a lower offset, on a used and a new partition. */
+const COMMITS = [0, 10].flatMap((partition) =>
+  [5, 9, 2].flatMap((offset) =>
+    (['old', 'unknown', undefined] as const).flatMap((generation) => [commit(offset, { partition, generation }), READ]),
+  ),
+);
+
 const STAGES: readonly Scenarios[] = [
   { fixed: [script(ONE, READ, produce({ batches: 3, records: 4 }), READ, TEXTS), script(READ, fill(4, 60))] },
   {
@@ -98,8 +105,7 @@ const STAGES: readonly Scenarios[] = [
         [produce({ partitions: [1], batches: 5, records: 5 }), fill(4, 1), RETRY, KILL],
       ),
       script(
-        [JOIN, commit(5), JOIN, READ, commit(9), commit(12, { generation: 'old' })],
-        [commit(13, { generation: 'unknown' }), commit(7, { partition: 10 }), KILL, READ],
+        [JOIN, commit(5), JOIN, READ, ...COMMITS, { do: 'join', twice: true }, KILL, READ],
         [...GROUPS.map((group, at) => commit(at + 40, { group })), READ, commit(0), POWER, READ],
         [...Array<Step>(10).fill(JOIN), POWER, commit(3, { generation: 'old' }), commit(14), JOIN],
       ),
@@ -107,7 +113,10 @@ const STAGES: readonly Scenarios[] = [
     ],
     short: [
       // Only a real file can still have the offsets of the previous plan.
-      script(JOIN, READ, commit(1, { group: '审计' }), commit(200, { peek: true }), JOIN, commit(30), IDLE, KILL, READ),
+      script(
+        [JOIN, READ, { do: 'join', group: '审计' }, commit(1, { group: '审计' })],
+        [commit(200, { peek: true }), JOIN, commit(30), IDLE, KILL, READ],
+      ),
       script(produce({ partitions: [0, 1], batches: 2, peek: true })),
     ],
     long: [

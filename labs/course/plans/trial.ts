@@ -85,13 +85,8 @@ export interface Baseline extends Pick<Observed, 'moments' | 'messages'> {
   readonly script: Script;
 }
 
-export async function baselineOf(
-  run: Run,
-  script: Script,
-  from = 0,
-  to = script.steps.length,
-): Promise<Baseline & Observed> {
-  return { script, ...(await run({ script, watch: { from, to } })) };
+export async function baselineOf(run: Run, script: Script, from = 0, to = Infinity): Promise<Baseline & Observed> {
+  return { script, ...(await run({ script, watch: { from, to: Math.min(to, script.steps.length) } })) };
 }
 
 /** The moments at places that no earlier scenario has reached. */

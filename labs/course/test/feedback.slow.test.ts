@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { feedbackOf, summaryOf } from '../feedback/feedback.ts';
+import { hintFor } from '../hints/choice.ts';
 import { planOfToken, tokenOf } from '../plans/token.ts';
 import { type Edit, withGrader } from './attempt.ts';
 import { WRONG_SOLUTIONS } from './wrong-solutions.ts';
@@ -25,6 +26,29 @@ test('a torn write shrinks to one record, shows the damaged file, and replays fr
     expect(text).toMatch(/3\. +\| +\[ POWER FAILURE \]/);
     expect(text).toMatch(new RegExp(`unflushed \\| \\w{8} \\[${damaged}\\]`));
     expect(summaryOf((await grader.run(planOfToken(summary.replay))).failure!, 'en')).toEqual(summary);
+  }));
+
+test('the story of a delayed truncation has the message, its delay and its effect, and replays from its token', () =>
+  withGrader(wrong('checks the epoch of requests, but not of responses'), async (grader) => {
+    const shortest = (await grader.shrink((await grader.grade(9)).failure!))!;
+    const summary = summaryOf(shortest, 'en');
+    expect(summary.story.join('\n')).toMatch(
+      /delayed[^\n]*"diverged".*acknowledges m1.*only now receives what n2 sent in epoch 2[^\n]*"diverged".*truncates/s,
+    );
+    expect(hintFor(9, shortest)).toBe('fence');
+    expect(summaryOf((await grader.run(planOfToken(summary.replay))).failure!, 'en')).toEqual(summary);
+  }));
+
+test('the story of a missing truncation has the message in which the logs were compared', () =>
+  withGrader(wrong('ignores an epoch that the leader lacks'), async (grader) => {
+    const { story } = summaryOf((await grader.shrink((await grader.grade(9)).failure!))!, 'en');
+    expect(story.join('\n')).toMatch(/Epoch (\d): [^\n]*\n.*"pull","epoch":\1,"offset":[1-9],"lastEpoch":[1-9]/s);
+  }));
+
+test('an exceeded limit shows totals, and neither steps nor a diagram', () =>
+  withGrader({ stage: 3 }, async (grader) => {
+    const blocks = feedbackOf((await grader.grade(4)).failure!, 'en');
+    expect(blocks).toEqual([expect.stringContaining('300 (limit 75)'), expect.stringMatching(/Fsyncs of "log": 30\d/)]);
   }));
 
 test('three nodes that stall at random and print in pieces have the same history as fast ones', async () => {

@@ -24,6 +24,24 @@ export const OTHER_DESIGNS: readonly (readonly [stage: number, design: string, .
     ['  waiting = [];', '  waiting = []; fetch = disk.list();'],
   ],
   [5, 'has segments of a fixed size', ['Math.min(retention / 4, 10000)', '700']],
+  [
+    6,
+    'returns one record per fetch, and needs many commands for each',
+    ['request.max', '1'],
+    [
+      'const end = this.log',
+      "for (let n = 0; n < 120; n++) require('./machine.cjs').disk.delete('none'); const end = this.log",
+    ],
+  ],
   [8, 'polls slowly', ['POLL_MS = 20', 'POLL_MS = 400']],
+  [
+    9,
+    'relies on a network without duplicates',
+    ["type: 'pull', epoch", "type: 'pull', id: (this.id = (this.id ?? 0) + 1), epoch"],
+    [
+      'const { offset, lastEpoch } = pull;',
+      'const { offset, lastEpoch } = pull; const key = [follower, pull.epoch, pull.id].join(); if (this[key]) this.log.truncate(0); this[key] = true;',
+    ],
+  ],
   [9, 'truncates one batch at a time', ['Math.min(shared.end, this.log.endOf(shared.epoch).end)', 'offset - 1']],
 ];

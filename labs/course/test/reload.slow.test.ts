@@ -2,15 +2,23 @@ import { expect, test } from 'vitest';
 import type { Edit } from './attempt.ts';
 import { gradeCountingStarts } from './count-starts.ts';
 
+const NARROW = { seed: 1, runs: 1, breadth: 0.25 };
 const NO_OFFER: Edit = ['reloads: event.id === 1 || undefined', ''];
 const atLoad = (code: string): Edit => ['class Broker {', `${code}\nclass Broker {`];
 
 test('a program that reloads gets the same grade from less than half the processes', async () => {
-  const restarted = await gradeCountingStarts({ stage: 3, edits: [NO_OFFER] });
-  const reloaded = await gradeCountingStarts({ stage: 3 });
+  const restarted = await gradeCountingStarts({ stage: 3, edits: [NO_OFFER] }, NARROW);
+  const reloaded = await gradeCountingStarts({ stage: 3 }, NARROW);
   expect(restarted.grade.failure).toBeNull();
   expect(reloaded.grade).toEqual(restarted.grade);
   expect(reloaded.starts).toBeLessThan(restarted.starts / 2);
+});
+
+test('a crash in the middle of an event reloads too, even if the program catches every exception', async () => {
+  const edit: Edit = ["disk.fsync('log');", "disk.fsync('log'); try { disk.list(); } catch {}"];
+  const { grade, starts } = await gradeCountingStarts({ stage: 3, edits: [edit] });
+  expect(grade.failure).toBeNull();
+  expect(starts).toBeLessThan(grade.crashes / 8);
 });
 
 test('a reload discards global variables and the state of imported modules', async () => {

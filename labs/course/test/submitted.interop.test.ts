@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
@@ -19,12 +19,14 @@ const python = await buildProgram('python', join(directory, 'python'), scratch, 
 
 /** Without arguments, the command lists its programs, with names such as `3-wrong-no-fsync`. */
 function gradeEach(command: readonly string[], env: NodeJS.ProcessEnv): void {
-  const names = execFileSync(command[0]!, command.slice(1), { cwd: directory, env, encoding: 'utf8' })
-    .trim()
-    .split('\n');
+  const names = execFileSync(command[0]!, command.slice(1), { cwd: directory, env, encoding: 'utf8' });
+  gradeNamed(names.trim().split('\n'), (name) => [...command, name], env);
+}
+
+function gradeNamed(names: readonly string[], commandOf: (name: string) => string[], env: NodeJS.ProcessEnv): void {
   test.each(names)('%s gets the grade in its name, without random plans', async (name) => {
     const [stage, label] = name.split('-');
-    const grader = new Grader({ directory, command: [...command, name], env, timeoutMs: 60_000 });
+    const grader = new Grader({ directory, command: commandOf(name), env, timeoutMs: 60_000 });
     const { failure } = await grader
       .grade(Number(stage), { seed: 1, runs: 0, breadth: 1 })
       .finally(() => grader.close());
@@ -33,6 +35,11 @@ function gradeEach(command: readonly string[], env: NodeJS.ProcessEnv): void {
     else expect(failure?.timeline.some((step) => 'reply' in step)).toBe(true);
   });
 }
+
+describe('programs in Node', () => {
+  const names = readdirSync(join(directory, 'node')).filter((name) => /^\d/.test(name));
+  gradeNamed(names, (name) => [process.execPath, `node/${name}`], {});
+});
 
 describe('programs in Go', () => {
   if ('missing' in go) test.skipIf(skipped('the submitted programs in Go', go.missing))('are graded');

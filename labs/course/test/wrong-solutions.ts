@@ -16,7 +16,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     2,
     'replies before it appends',
-    'lost',
+    'overwritten',
     without('reply(request, { offset });'),
     ['// JSON escapes', 'reply(request, { offset }); //'],
   ],
@@ -30,7 +30,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     2,
     'rewrites its file in place',
-    'lost',
+    'overwritten',
     ['// JSON escapes', "disk.truncate('log', 0); //"],
     ['stringify(request.records)', 'stringify([...this.records, ...request.records])'],
   ],
@@ -92,7 +92,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   ],
   [4, 'sets a timer for each request', 'fsyncs', without('if (this.waiting.length === 0)')],
 
-  [5, 'does not fsync a full segment', 'empty-fetch', ['roll() {\n    this.flush();', 'roll() {']],
+  [5, 'does not fsync a full segment', 'deleted-early', ['roll() {\n    this.flush();', 'roll() {']],
   [5, 'does not fsync an index', 'exit', ['JSON.stringify(value));\n    disk.fsync(file);', 'JSON.stringify(value));']],
   [5, 'appends to the remains of an index', 'exit', without('disk.delete(file);')],
   [
@@ -136,7 +136,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
     'lost',
     ['startsWith(this.prefix)', 'startsWith(this.prefix.slice(0, -1))'],
   ],
-  [7, 'keeps generations in memory', 'reused-generation', ['this.put(`generation', 'this.values.set(`generation']],
+  [7, 'keeps generations in memory', 'unexpected-error', ['this.put(`generation', 'this.values.set(`generation']],
   [7, 'accepts an old generation', 'missing-error', ['generation !== this', 'generation > this']],
   [
     7,
@@ -161,7 +161,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     8,
     'waits for only one follower',
-    'premature',
+    'lost',
     ['...this.followerEnds.values()', 'Math.max(0, ...this.followerEnds.values())'],
   ],
   [8, 'lets a fetch pass the high watermark', 'lost', ['end = this.replica.highWatermark', 'end = this.log.flushed']],
@@ -181,7 +181,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     8,
     'appends a repeated response',
-    'overwritten',
+    'too-long',
     without('if (offset !== this.log.end) return;'),
     ['offset: this.end, ...fields', '...fields, offset: this.end'],
   ],
@@ -200,7 +200,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     8,
     'acknowledges a retry that only the leader has',
-    'premature',
+    'lost',
     [
       '// A retry waits too',
       'if (original?.offset < this.log.flushed) return reply(request, { offset: original.offset }); //',
@@ -229,6 +229,12 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
     ['this.log.endOf(lastEpoch);', '{ epoch: lastEpoch, end: this.log.end };'],
   ],
   [9, 'ignores an epoch that the leader lacks', 'overwritten', without('shared.epoch !== lastEpoch ||')],
+  [
+    9,
+    'checks the epoch of requests, but not of responses',
+    'lost',
+    ['if (body.epoch !==', "if ((this.isLeader || body.type === 'pull') && body.epoch !=="],
+  ],
   [9, 'accepts messages of other epochs', 'lost', without('if (body.epoch !== this.epoch) return;')],
   [
     9,
