@@ -16,7 +16,7 @@ export interface Context {
 
 export const RETRY_MS = 20;
 
-/** Until what began at `sinceMs` must have succeeded. The time starts again when the network loses a message. */
+/** Until what began at `sinceMs` must have succeeded. The time starts again with each role and lost message. */
 export function msLeft({ simulation, cluster }: Context, sinceMs: number): number {
   return Math.max(sinceMs, cluster.network.disturbedAtMs) + RESPONSE_MS_MAX - simulation.world.timeMs;
 }

@@ -30,10 +30,11 @@ export function fetch(
 }
 
 /** Fetches what no reply has promised yet: from before it, from its start, and from within it. */
-export async function peek(context: Context, node: Node, partitions: readonly number[]): Promise<void> {
+export async function peek(context: Context, node: Node, partitions: readonly number[], isWide = false): Promise<void> {
   const fetches = partitions.flatMap((partition) => {
-    const { promisedEnd } = context.ledger.partition(partition);
-    const offsets = [promisedEnd, promisedEnd - 1, promisedEnd + 1].filter((offset) => offset >= 0);
+    const { promisedEnd, sent } = context.ledger.partition(partition);
+    const edges = isWide ? [0, sent, sent + 3] : [];
+    const offsets = [promisedEnd, promisedEnd - 1, promisedEnd + 1, ...edges].filter((offset) => offset >= 0);
     return offsets.map((offset) => fetch(context, node, partition, offset, SCAN_RECORDS));
   });
   await Promise.all(fetches);

@@ -39,6 +39,8 @@ interface Evidence {
 
 interface Partition {
   readonly at: Map<number, SentRecord>;
+  /** In the order of their first requests. */
+  readonly created: SentRecord[];
   promisedEnd: number;
   /** Including retries. */
   sent: number;
@@ -81,7 +83,8 @@ export class Ledger {
   }
 
   partition(number: number): Partition {
-    if (!this.partitions.has(number)) this.partitions.set(number, { at: new Map(), promisedEnd: 0, sent: 0 });
+    if (!this.partitions.has(number))
+      this.partitions.set(number, { at: new Map(), created: [], promisedEnd: 0, sent: 0 });
     return this.partitions.get(number)!;
   }
 
@@ -98,6 +101,7 @@ export class Ledger {
       ...recordText(name, kind, at, this.#simulation.world.random(name)),
     };
     this.#byText.set(record.text, record);
+    this.partition(partition).created.push(record);
     return record;
   }
 
@@ -201,6 +205,10 @@ export class Ledger {
     const { at } = this.partition(record.partition);
     this.hasOverwritten ||= (at.get(offset) ?? record) !== record;
     at.set(offset, record);
+    this.#requireDurable(record);
+  }
+
+  #requireDurable(record: SentRecord): void {
     const node = this.#durability?.nodeWithout(record.sentAt)?.name;
     if (node === undefined) return;
     this.premature ??= {
@@ -213,6 +221,9 @@ export class Ledger {
     const log = this.partition(partition);
     if (end > log.sent)
       throw new Violation({ kind: 'too-long', partition, end, sent: log.sent, hasOthers: this.partitions.size > 1 });
+    // A log of that length has this record, or a later one.
+    const counted = log.created[end - 1];
+    if (counted !== undefined) this.#requireDurable(counted);
     log.promisedEnd = Math.max(log.promisedEnd, end);
   }
 

@@ -8,6 +8,7 @@ import type { Node } from '../sim/node.ts';
 import type { Change } from '../sim/node-disk.ts';
 import { RECORD_PATTERN } from '../sim/timeline.ts';
 import type { Context } from './client.ts';
+import { Doubts } from './doubts.ts';
 
 /** Of one place in one step, and of one shape of message from one state of its sender. */
 const MOMENTS_ALIKE_MAX = 4;
@@ -26,8 +27,7 @@ export class Observer {
   readonly #counts = new Map<string, number>();
   readonly #lastChanges = new WeakMap<object, string>();
   readonly #copies: { readonly message: Message; readonly fromEpoch: number }[] = [];
-  /** The records that an append has had as plain text. */
-  readonly #legible = new Set<string>();
+  readonly #doubts: Doubts;
   /** The moment at the end of the last step, while the node's disk is unchanged. A later one replaces it. */
   readonly #resting = new WeakMap<object, DiskMoment>();
   #promises = 0;
@@ -38,6 +38,7 @@ export class Observer {
   constructor(context: Context, trial: Omit<Trial, 'script'>) {
     this.#context = context;
     this.#trial = trial;
+    this.#doubts = new Doubts(context);
     for (const node of context.cluster.nodes) node.beforeChange = (change) => this.#noteMoment(node, change);
     if (trial.watch ?? trial.copies)
       context.cluster.network.onMessage = (message, fate) => this.#noteMessage(message, fate);
@@ -77,7 +78,7 @@ export class Observer {
     const { step, crashesBefore } = this.#acting;
     const moment = { step, crashes: cluster.crashCount - crashesBefore, node: node.name, later: node.changes };
     this.#readTimeline();
-    if (this.doubt === undefined && this.#seemsToLack(node)) this.doubt = moment;
+    if (this.doubt === undefined && this.#doubts.seemsToLack(node)) this.doubt = moment;
     if (this.#trial.watch === undefined) return;
 
     const { machine, disk } = node;
@@ -111,20 +112,11 @@ export class Observer {
     const { timeline } = this.#context.simulation;
     for (; this.#timelineRead < timeline.length; this.#timelineRead++) {
       const step = timeline[this.#timelineRead]!;
-      if (step.kind === 'append') for (const name of step.records ?? []) this.#legible.add(name);
-      if (step.kind === 'acknowledge' || (step.kind === 'call' && step.reply && !step.isRoutine)) this.#promises++;
+      const isNews = step.kind === 'acknowledge' || (step.kind === 'call' && !step.isRoutine);
+      const isPromise = isNews && step.reply !== undefined && !('error' in step.reply);
+      if (isPromise) this.#promises++;
+      this.#doubts.note(step, isPromise);
     }
-  }
-
-  /** In a format that hides the records, the sign is that a late message has made the node discard data. */
-  #seemsToLack(node: Node): boolean {
-    const { cluster, ledger } = this.#context;
-    if (ledger.premature?.finding.node === node.name) return true;
-    const log = ledger.partitions.get(0);
-    const newest = log?.at.get(log.promisedEnd - 1);
-    if (newest === undefined || !cluster.isReplicated || !cluster.isEligible(node)) return false;
-    if (node.hasDiscardedLate && this.#legible.size === 0) return true;
-    return this.#legible.has(newest.name) && !node.disk.keeps(`${newest.name}-`);
   }
 
   #noteMessage(message: Message, fate: Fate): void {

@@ -141,7 +141,8 @@ class Clients {
     };
     switch (step.do) {
       case 'produce': {
-        const look = () => step.peek && peek(context, cluster.node(step.to), step.partitions ?? [0]);
+        const look = () =>
+          step.peek && peek(context, cluster.node(step.to), step.partitions ?? [0], step.peek === 'widely');
         await Promise.all([this.#producers.produce(step), look()]);
         // By now, a leader that waits for a follower has had time to flush.
         return cluster.isReplicated && look();

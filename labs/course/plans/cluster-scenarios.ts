@@ -68,7 +68,7 @@ const REPLICATION = {
   short: [
     script(
       MULTIBYTE,
-      produce({ batches: 3, peek: true }),
+      produce({ batches: 3, peek: 'widely' }),
       produce({ batches: 2, trouble: 'sent-again' }),
       replace('n1'),
       READ,
@@ -108,12 +108,26 @@ const EPOCHS = {
     script(isolate('n3'), produce({ records: 2 }), term('n3'), ONE, term('n1', 'n2'), PEEK, READ),
     // A follower misses the epoch in which its tail is replaced.
     script(FIVE, isolate('n3'), ONE, term('n3', 'n2'), ONE, term('n1', 'n2'), READ, WAIT, HEAL, READ, RETRY),
+    // It is not even told of that epoch, so its leader seems never to have changed.
+    script(ONE, isolate('n3'), ONE, elect('n3', 'n2'), HEAL, ONE, elect('n1'), READ),
     // Leaders alternate without replicating, so each log lacks epochs of the other.
     script(
       [isolate('n1'), isolate('n2'), produce({ batches: 2 }), elect('n2'), ONE],
       [elect('n1'), ONE, elect('n2'), produce({ batches: 3 })],
     ),
-    script(ONE, isolate('n1'), isolate('n2'), produce({ batches: 3 }), elect('n2'), ONE, elect('n1')),
+    script(
+      ONE,
+      isolate('n1'),
+      isolate('n2'),
+      produce({ batches: 3 }),
+      elect('n2'),
+      ONE,
+      term('n1'),
+      WAIT,
+      READ,
+      elect('n2'),
+      WAIT,
+    ),
   ],
 };
 
@@ -136,7 +150,7 @@ export async function clusterScenarios(run: Run, stage: number): Promise<Baselin
     if (fresh.length === 0) return;
     bases.push({
       ...base,
-      messages: [],
+      messages: stage < SINCE.epochs ? base.messages.filter(({ step }) => base.script.steps[step] === PEEK) : [],
       moments: base.moments.filter((each) => each.isDiscarding || fresh.includes(each)),
     });
     if (stage >= SINCE.epochs) await run({ script: { ...settings, ...lateDivergence(records) } });
@@ -158,7 +172,8 @@ const load = (to: NodeName, records: number): Step => produce({ to, batches: 5, 
 
 /** A follower copies several segments. From stage 9, it first truncates as many. */
 function acrossSegments(stage: number, records: number): Script {
-  if (stage < SINCE.epochs) return script(MULTIBYTE, READ, load('n1', records), READ, replace('n1'), ONE, RESTART);
+  if (stage < SINCE.epochs)
+    return script(MULTIBYTE, READ, load('n1', records), replace('n3'), PEEK, replace('n1'), ONE, RESTART);
   return script(
     [MULTIBYTE, isolate('n1'), load('n1', records), WAIT, ...term('n2'), ONE, load('n2', records - 1)],
     [elect('n1'), READ, RESTART, READ, RETRY],
@@ -187,6 +202,7 @@ export function randomElections(random: Random): Step[] {
       [...term(leader, node), load],
       [...term(leader, node), load],
       [...term(leader, leader), load],
+      [elect(leader, node), HEAL, load],
       [...term(leader), ONE, isolate(node), load],
       [elect(leader, deposed), produce({ to: deposed, peek: true }), load],
       [pick(crash({ power: 'lost', nodes: [node], leader }), replace(node)), load],

@@ -85,7 +85,7 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
         moment,
         crash: { ...how, leader },
         first,
-        state: `${script.retention} ${durable} ${left} ${leader} ${severity === 'kill' && order}`,
+        state: `${script.retention} ${durable} ${left} ${severity === 'kill' && order} ${stage >= SINCE.replication && (leader ?? origin)}`,
         traits: [
           `${place} ${leader === node}`,
           `${place} ${unflushedFiles} ${severity}`,
@@ -94,7 +94,7 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
           // What a kill leaves unflushed, any request can promise.
           ...(severity === 'kill' && stage < SINCE.replication ? [`${unflushedFiles} ${kind} ${order}`] : []),
           `${unflushedFiles} ${stage < SINCE.replication ? damage : leader === node}`,
-          ...(stage >= SINCE.epochs && leader === node ? divergenceTraits(script, moment, how, order) : []),
+          ...(stage >= SINCE.epochs ? divergenceTraits(script, moment, how, { leader, first, order }) : []),
         ],
       }));
     });
@@ -102,12 +102,15 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
 }
 
 /** They favor what stage 9 adds: a crash in a truncation, and a leader that loses what its followers have copied. */
-function divergenceTraits({ retention }: Script, moment: DiskMoment, { power }: Crash, order: number): string[] {
-  const { place, crashes, isDiscarding, unflushedFiles, leader, node } = moment;
+function divergenceTraits({ retention }: Script, moment: DiskMoment, { power }: Crash, sequel: Sequel): string[] {
+  const { place, crashes, isDiscarding, unflushedFiles, leader, node, durable } = moment;
   if (crashes > 0) return [];
-  if (isDiscarding) return [`${place} ${retention}`, `${place} ${retention} ${power === 'lost'}`];
-  const losesTail = leader === node && power === 'lost' && unflushedFiles.length > 0 && retention === undefined;
-  return losesTail ? [`tail ${order}`, `tail ${place} ${order}`] : [];
+  if (isDiscarding)
+    return sequel.leader === node ? [`${place} ${retention}`, `${place} ${retention} ${power === 'lost'}`] : [];
+  if (leader !== node || power !== 'lost' || unflushedFiles.length === 0 || retention !== undefined) return [];
+  if (sequel.leader === node) return [`tail ${sequel.order}`, `tail ${place} ${sequel.order}`];
+  // After a failover, its metadata can describe a batch that it has lost.
+  return sequel.leader === undefined && node !== 'n1' ? [`tail ${durable}`, `tail ${place} ${durable}`] : [];
 }
 
 /** In a cluster, the node leads afterward, or follows, or the scenario continues as it was. */

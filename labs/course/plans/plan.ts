@@ -13,6 +13,9 @@ export type NodeName = (typeof NODES)[number];
 /** A producer can retry this many of its last batches. */
 export const IN_FLIGHT_MAX = 5;
 
+/** `sent-twice` repeats each batch at once, and `sent-again` all of them after the last. */
+export const TROUBLES = ['lost-response', 'lost-request', 'sent-twice', 'sent-again'] as const;
+
 export const DAMAGES = ['lost', 'cut', 'zeros', 'hole', 'noise', 'flip-record', 'flip-header'] as const;
 /** `write` is any command with an effect. `discard` is a truncation, a rename or a deletion. */
 export const MOMENTS = ['write', 'append', 'fsync', 'create', 'discard', 'reply', 'send'] as const;
@@ -61,10 +64,9 @@ const step = v.variant('do', [
     text: v.optional(v.picklist(['awkward', 'large', 'sized', 'bare', 'identical'])),
     /** Which of the awkward or bare texts comes first. */
     variant: v.optional(between(0, 99)),
-    /** `sent-twice` repeats each batch at once, and `sent-again` all of them after the last. */
-    trouble: v.optional(v.picklist(['lost-response', 'lost-request', 'sent-twice', 'sent-again'])),
-    /** A fetch follows without waiting for the acknowledgements. */
-    peek: v.optional(v.literal(true)),
+    trouble: v.optional(v.picklist(TROUBLES)),
+    /** A fetch follows without waiting for the acknowledgements. `widely` adds fetches at the edges of the log. */
+    peek: v.optional(v.union([v.literal(true), v.literal('widely')])),
     to: v.optional(node),
   }),
   /** The unconfirmed batches, or with `confirmed` all that a producer may retry. */

@@ -1,6 +1,6 @@
 /** Random plans, from everything that the stages so far allow. */
 import type { SimRandom } from '@mqlab/core/ports/sim/random.ts';
-import { type Crash, DAMAGES, IN_FLIGHT_MAX, MOMENTS, NODES, type Script, type Step } from './plan.ts';
+import { type Crash, DAMAGES, IN_FLIGHT_MAX, MOMENTS, NODES, type Script, type Step, TROUBLES } from './plan.ts';
 import { ONE, READ, REJOIN, RETRY, showLogs } from './steps.ts';
 
 const ROTATION = [...REJOIN, READ, ONE, ...showLogs(9, NODES), RETRY];
@@ -31,8 +31,8 @@ export function randomScript(stage: number, random: SimRandom): Script {
     producer: maybe(6, 0.3, 2),
     text: maybe(1, 0.2, 'awkward'),
     variant: random.integer(100),
-    trouble: maybe(6, 0.3, 'lost-response', 'lost-request', 'sent-twice'),
-    peek: maybe(1, 0.4, true),
+    trouble: maybe(6, 0.3, ...TROUBLES),
+    peek: maybe(1, 0.4, 'widely'),
     to: maybe(9, 0.3, ...NODES),
     crashes: crashes(),
   });

@@ -5,7 +5,7 @@
  * The first of a stage tells its story, and runs in new processes.
  */
 import { SINCE } from '../host/stages.ts';
-import type { Script, Step } from './plan.ts';
+import { type Script, type Step, TROUBLES } from './plan.ts';
 import {
   commit,
   FIVE_UNCONFIRMED,
@@ -45,7 +45,7 @@ const ROLL_SIZES = [2, 25, 80, 250, 800];
 const tiny: typeof script = (...parts) => ({ ...script(...parts), retention: 8 });
 const sized: typeof script = (...parts) => ({ ...script(...parts), retention: 2000 });
 
-const WRITES = script(MULTIBYTE, produce({ batches: 3, records: 2, peek: true }), READ, IDLE, KILL, READ, ONE);
+const WRITES = script(MULTIBYTE, produce({ batches: 3, records: 2, peek: 'widely' }), READ, IDLE, KILL, READ, ONE);
 const MANY_WRITES = script(fill(30, 7), produce({ text: 'large' }));
 
 /** Each kind of generation with an equal, a higher and a lower offset, on a used and a new partition. */
@@ -109,7 +109,12 @@ const STAGES: readonly Scenarios[] = [
         [...GROUPS.map((group, at) => commit(at + 40, { group })), READ, commit(0), POWER, READ],
         [...Array<Step>(10).fill(JOIN), POWER, commit(3, { generation: 'old' }), commit(14), JOIN],
       ),
-      script(measure('fsyncs')),
+      // Each trouble, with equal sequence numbers at different offsets.
+      script(
+        produce({ partitions: [1], producer: 9, records: 3 }),
+        ...TROUBLES.map((trouble) => [produce({ partitions: [0, 1], batches: 2, trouble, peek: 'widely' }), RETRY]),
+        measure('fsyncs'),
+      ),
     ],
     short: [
       // Only a real file can still have the offsets of the previous plan.
@@ -154,7 +159,7 @@ async function rolls(run: Run, stage: number): Promise<Baseline> {
     const base = await baselineOf(run, { retention: 4 * records, steps });
     if (!base.hasExpired && at < ROLL_SIZES.length - 1) continue;
     // A fetch can meet a roll, and retention must continue after a restart.
-    const watched = [...load, ...load].flatMap((step) => [{ ...step, peek: true } as Step, READ, KILL]);
+    const watched = [...load, ...load].flatMap((step) => [{ ...step, peek: 'widely' } as Step, READ, KILL]);
     await run({ script: { ...base.script, steps: [...before, ...watched] } });
     return base;
   }

@@ -27,7 +27,7 @@ const DELAYED_MAX = 20;
 
 export class Network {
   onMessage: ((message: Message, fate: Fate) => void) | undefined;
-  /** When `hold` last took a message. */
+  /** Of the last role, or of the last message that `hold` took. */
   disturbedAtMs = 0;
   readonly #simulation: Simulation;
   readonly #mayReorder: boolean;
@@ -52,6 +52,7 @@ export class Network {
 
   startEpoch(epoch: number): void {
     this.#epoch = epoch;
+    this.disturbedAtMs = this.#simulation.world.timeMs;
     if (this.#hold !== null && this.#hold.left < 0) this.#endHold();
   }
 

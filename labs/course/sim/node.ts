@@ -52,8 +52,6 @@ export class Node {
   beforeChange: ((change: Change) => void) | undefined;
   /** To its disk, since `disarm`. */
   changes = 0;
-  /** A late message has made it truncate, rename or delete a file, and it has appended nothing since. */
-  hasDiscardedLate = false;
   readonly #simulation: Simulation;
   readonly #options: NodeOptions;
   readonly #links: Links;
@@ -204,8 +202,6 @@ export class Node {
     this.#count(command, outcome);
     const hasEffect = this.#record(command, outcome) || command.type === 'reply' || command.type === 'send';
     if (command.type === 'append') this.input.appended = this.input.heard;
-    if (command.type === 'append') this.hasDiscardedLate = false;
-    if (outcome.change === 'discard') this.hasDiscardedLate = this.#message?.lateFrom !== undefined;
     if (command.type === 'fsync') this.#flushed();
     const trap = this.#trap;
     if (trap?.at === undefined || trap.at === 'fsync' || trap.at === 'change' || !hasEffect) return;

@@ -46,7 +46,7 @@ class Log {
   load() {
     const files = Object.keys(disk.list()).filter((f) => f.startsWith(this.prefix));
     for (const f of files) if (!files.includes(f.replace('.idx', '.log'))) disk.delete(f);
-    const bases = files.filter((f) => f.endsWith('.log')).map((f) => parseInt(f.slice(this.prefix.length)));
+    const bases = files.filter((f) => f.endsWith('.log')).map((f) => parseInt(f.slice(this.prefix.length), 10));
     this.segments = (bases.length ? bases : [0]).sort((a, b) => a - b).map((base) => this.segment(base));
     this.active.index = [];
     this.end = this.active.base;

@@ -166,7 +166,7 @@ class Broker {
       if (batch.offset === log.end) log.append(batch);
     }
   }
-  confirmed(peer, { ok, next }) {
+  confirmed(_peer, { ok, next }) {
     return ok ? next : 0;
   }
   onAnswer(peer, answer) {
