@@ -13,6 +13,8 @@ import { Doubts } from './doubts.ts';
 /** Of one place in one step, and of one shape of message from one state of its sender. */
 const MOMENTS_ALIKE_MAX = 4;
 const MESSAGES_ALIKE_MAX = 2;
+/** For copies of all messages. Two elections can bring back the sender's role, and a third is spare. */
+const COPY_EPOCHS = 3;
 const COPIES_MAX = 40;
 
 const withoutNumbers = (text: string): string => text.replace(/-?\d+/g, '#');
@@ -51,7 +53,8 @@ export class Observer {
   deliverCopies(): void {
     const { network, epoch } = this.#context.cluster;
     for (const { message, fromEpoch } of this.#copies.slice(-COPIES_MAX))
-      if (epoch >= fromEpoch) network.repeat(message);
+      if (epoch >= fromEpoch && (this.#trial.copies === 'held' || epoch <= message.epoch + COPY_EPOCHS))
+        network.repeat(message);
   }
 
   /** Call it before the step's crashes are armed. */
@@ -79,7 +82,7 @@ export class Observer {
     const moment = { step, crashes: cluster.crashCount - crashesBefore, node: node.name, later: node.changes };
     this.#readTimeline();
     if (this.doubt === undefined && this.#doubts.seemsToLack(node)) this.doubt = moment;
-    if (this.#trial.watch === undefined) return;
+    if (step >= (this.#trial.watch?.to ?? -1)) return;
 
     const { machine, disk } = node;
     const next = change === undefined ? 'rest' : withoutNumbers(`${change.type} ${change.file}`);

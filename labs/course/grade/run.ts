@@ -59,12 +59,17 @@ export async function runPlan(
   const clients = new Clients(context, plan, observer);
   /** The length of the timeline at the start of each step. */
   const starts: number[] = [];
+  const stateOf = (): string => `${cluster.epoch} ${cluster.unacknowledged} ${ledger.nextName}`;
+  let lastRead: string | undefined;
   const error = await simulation.run(async () => {
     for (const step of [...plan.steps, ...LAST_STEPS]) {
       starts.push(timeline.length);
       observer.beginStep();
       if (starts.length <= plan.steps.length && step.do !== 'heal' && step.do !== 'isolate') observer.deliverCopies();
+      const isRepeated = step.do === 'read' && lastRead === stateOf();
+      if (plan.brief && isRepeated && starts.length > plan.steps.length) continue;
       await clients.take(step);
+      if (step.do === 'read' && cluster.isAvailable && step.crashes === undefined) lastRead = stateOf();
       if (ledger.hasOverwritten) return;
     }
   });

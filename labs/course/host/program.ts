@@ -33,6 +33,13 @@ export interface Channel {
 /** A program from its start to its crash. */
 export type Incarnation = Channel & Pick<Program, 'stderr' | 'onStderr' | 'closed' | 'kill'>;
 
+/** Of the `read` in progress. */
+interface Wait {
+  ms: number;
+  isHung: boolean;
+  cpuShare?: number;
+}
+
 const LINES_MAX = 50_000;
 const CHARACTERS_MAX = 64 * 1024 * 1024;
 const STDERR_CHARACTERS_KEPT = 8192;
@@ -52,6 +59,7 @@ export class Program implements Channel {
   #unfinished = '';
   #awaitsLine = false;
   #ended: Error | null = null;
+  #wait: Wait | null = null;
   #wake: (() => void) | null = null;
 
   constructor(processes: Processes, { directory, command, env, timeoutMs }: Launch) {
@@ -71,8 +79,10 @@ export class Program implements Channel {
     });
     // A child of the program can keep the pipes open.
     child.once('exit', () => processes.signal(child, 'SIGKILL'));
+    const ticks = setInterval(() => this.#tick(), TICK_MS).unref();
     this.closed = new Promise((resolve) => {
       child.once('close', (code, signal) => {
+        clearInterval(ticks);
         const status = signal ?? `code ${code}`;
         this.#ended ??= new ProgramFailure({ kind: 'exit', status });
         this.#wake?.();
@@ -92,11 +102,8 @@ export class Program implements Channel {
 
   async read(): Promise<readonly Command[]> {
     const commands: Command[] = [];
-    let [lineCount, characters, isHung] = [0, 0, false];
-    const watch = this.#watch(() => {
-      isHung = true;
-      this.#wake?.();
-    });
+    let [lineCount, characters] = [0, 0];
+    const wait: Wait = (this.#wait = { ms: 0, isHung: false });
     try {
       for (;;) {
         for (const [at, line] of this.#lines.entries()) {
@@ -116,7 +123,7 @@ export class Program implements Channel {
         if (characters + unfinished.length > CHARACTERS_MAX)
           throw new ProgramFailure({ kind: 'flood', line: unfinished });
         if (this.#ended !== null) throw this.#ended;
-        if (isHung) throw new ProgramFailure({ kind: 'hang', seconds: this.#timeoutMs / 1000, unfinished });
+        if (wait.isHung) throw new ProgramFailure({ kind: 'hang', seconds: this.#timeoutMs / 1000, unfinished });
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
           this.#child.stdout!.resume();
@@ -124,7 +131,7 @@ export class Program implements Channel {
         this.#wake = null;
       }
     } finally {
-      clearInterval(watch);
+      this.#wait = null;
     }
   }
 
@@ -151,12 +158,12 @@ export class Program implements Channel {
   }
 
   /** Counts ticks, so that time in which mqlab itself was suspended is not held against the program. */
-  #watch(onHang: () => void): NodeJS.Timeout {
-    let waitedMs = 0;
-    let cpuShare: number | undefined;
-    return setInterval(() => {
-      waitedMs += TICK_MS;
-      if (waitedMs >= this.#timeoutMs && waitedMs * (cpuShare ??= bareLoopCpuShare()) >= this.#timeoutMs) onHang();
-    }, TICK_MS);
+  #tick(): void {
+    const wait = this.#wait;
+    if (wait === null) return;
+    // The first tick can come at once, so it does not count.
+    wait.isHung = wait.ms >= this.#timeoutMs && wait.ms * (wait.cpuShare ??= bareLoopCpuShare()) >= this.#timeoutMs;
+    wait.ms += TICK_MS;
+    if (wait.isHung) this.#wake?.();
   }
 }

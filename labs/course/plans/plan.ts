@@ -122,7 +122,7 @@ export const PLAN = v.object({
   retention: v.optional(between(8, 1_000_000)),
   /** How long to wait for something that is allowed not to happen. */
   patienceMs: v.optional(between(1, 2000)),
-  /** Reads use fewer fetches. */
+  /** Reads use fewer fetches, and those of the last steps are skipped if no record or crash is new. */
   brief: v.optional(v.literal(true)),
   steps: listOf(step, 200),
 });

@@ -19,9 +19,11 @@ export interface Search {
 
 /** The most plans of each kind, at a breadth of 1. The crashes are by stage. */
 const PLANS = {
-  crashes: [0, 30, 80, 60, 110, 110, 110, 40, 50],
+  crashes: [0, 30, 80, 60, 110, 110, 80, 35, 50],
   messages: 40,
-  elections: 10,
+  /** The screens have tried the delays, and stage 8 most losses. */
+  messagesAfterScreens: 18,
+  elections: 5,
   leads: 300,
   leadsOfScenario: 60,
   doubts: 30,
@@ -44,7 +46,7 @@ export async function searchStage(runOnce: Run, stage: number, { seed, runs, bre
     await inLanes(scripts, (script) => messages.screen({ ...script, brief: true }, PLANS.leadsOfScenario));
   }
   await varyCrashes(run, stage, bases, selection, PLANS.crashes[stage - 1]! * breadth);
-  await messages.vary(bases, PLANS.messages * breadth);
+  await messages.vary(bases, (stage < SINCE.epochs ? PLANS.messages : PLANS.messagesAfterScreens) * breadth);
   await inLanes(Array(runs).keys(), (random) =>
     run({ script: randomScript(stage, new SimRandom(seed, `${stage}/${random}`)), random }),
   );

@@ -89,8 +89,8 @@ export async function baselineOf(run: Run, script: Script, from = 0, to = Infini
   return { script, ...(await run({ script, watch: { from, to: Math.min(to, script.steps.length) } })) };
 }
 
-/** The moments at places that no earlier scenario has reached. */
+/** The moments at places that no earlier scenario has reached. Where a step happens to end is no new place. */
 export function newMoments({ moments }: Baseline, earlier: readonly Baseline[]): DiskMoment[] {
   const known = new Set(earlier.flatMap((each) => each.moments.map(({ place }) => place)));
-  return moments.filter(({ place }) => !known.has(place));
+  return moments.filter(({ place }) => !known.has(place) && !place.endsWith(', rest'));
 }

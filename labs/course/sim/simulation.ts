@@ -45,10 +45,10 @@ export class Simulation {
   /** Runs real I/O between two events of the world. */
   outside<T>(task: () => Promise<T>): Promise<T> {
     return new Promise((resolve) => {
-      this.#outside.push(async () => {
+      this.#outside.push(() => {
         const result = task();
-        await Promise.allSettled([result]);
-        this.world.after(0, () => resolve(result));
+        const resume = (): void => this.world.after(0, () => resolve(result));
+        return result.then(resume, resume);
       });
     });
   }
@@ -75,7 +75,13 @@ export class Simulation {
 
   /** Returns whether the condition came true in time. */
   async until(condition: () => boolean, msMax: number): Promise<boolean> {
-    for (let waitedMs = 0; waitedMs < msMax && !condition(); waitedMs++) await this.sleep(1);
+    if (msMax > 0 && !condition()) {
+      let waitedMs = 0;
+      await new Promise<void>((resolve) => {
+        const poll = (): void => (++waitedMs >= msMax || condition() ? resolve() : this.world.after(1, poll));
+        this.world.after(1, poll);
+      });
+    }
     return condition();
   }
 }

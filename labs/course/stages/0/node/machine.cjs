@@ -1,6 +1,9 @@
 // Your node's disk, timers and network. They belong to mqlab, which you reach through stdin and stdout.
 // You do not need to change this file. Everything is synchronous: use no promises, real files or real timers.
-const { readSync, writeSync } = require('node:fs');
+const { readFileSync, readSync, writeSync } = require('node:fs');
+const { createRequire, runMain } = require('node:module');
+const { StringDecoder } = require('node:string_decoder');
+const { compileFunction } = require('node:vm');
 
 // Stdout carries the protocol, so your messages go to stderr. A failed check shows them.
 console.log = console.info = console.debug = (...values) => console.error(...values);
@@ -57,17 +60,27 @@ function run(Broker) {
   flush();
   if (isReloaded) throw RELOAD;
   // After a simulated crash, load your code again. That is faster than starting a process.
+  require.extensions['.cjs'] = loadCompiled;
   for (isReloaded = true; ; ) {
     timers.clear();
     timerCount = 0;
     for (const name of Object.keys(globalThis)) if (!globals.has(name)) delete globalThis[name];
     for (const path of Object.keys(require.cache)) if (path !== __filename) delete require.cache[path];
     try {
-      return require('node:module').runMain();
+      return runMain();
     } catch (error) {
       if (error !== RELOAD) throw error;
     }
   }
+}
+
+/** Runs a module again, without compiling it again. */
+function loadCompiled(module, filename) {
+  const { exports, path } = module;
+  const scope = { exports, require: createRequire(filename), module, __filename: filename, __dirname: path };
+  if (!compiled.has(filename))
+    compiled.set(filename, compileFunction(readFileSync(filename, 'utf8'), Object.keys(scope), { filename }));
+  compiled.get(filename).apply(exports, Object.values(scope));
 }
 
 function serve(Broker) {
@@ -90,6 +103,8 @@ const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
 });
 const RELOAD = Symbol('reload');
 const globals = new Set(Object.keys(globalThis));
+const compiled = new Map();
+const decoder = new StringDecoder();
 const timers = new Map();
 const buffer = Buffer.alloc(65536);
 let isReloaded = false;
@@ -124,13 +139,13 @@ function flush() {
 
 /** mqlab writes one line, and then waits. */
 function receive() {
-  const chunks = [];
-  while (chunks.at(-1)?.at(-1) !== 0x0a) {
-    const length = readSync(0, buffer);
+  let text = '';
+  for (let length = 0; length === 0 || buffer[length - 1] !== 0x0a; ) {
+    length = readSync(0, buffer);
     if (length === 0) process.exit(0);
-    chunks.push(Buffer.from(buffer.subarray(0, length)));
+    text += decoder.write(buffer.subarray(0, length));
   }
-  const line = JSON.parse(Buffer.concat(chunks));
+  const line = JSON.parse(text);
   hasCrashed = line.type === 'reload';
   if (hasCrashed) throw RELOAD;
   return line;
