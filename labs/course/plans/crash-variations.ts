@@ -3,7 +3,7 @@
  * (Mohan et al., OSDI 2018): short workloads find most crash bugs, if the crash points are enumerated.
  */
 import { SINCE } from '../host/stages.ts';
-import { type Crash, LAST_STEPS, type NodeName, type Script, type Step } from './plan.ts';
+import { type Crash, LAST_STEPS, NODES, type NodeName, type Script, type Step } from './plan.ts';
 import { Budget, type Candidate, type Selection } from './selection.ts';
 import { commit, crash, JOIN, KILL, POWER, produce, READ, REJOIN, RETRY } from './steps.ts';
 import { type Baseline, baselineOf, type DiskMoment, inLanes, type Moment, type Run } from './trial.ts';
@@ -94,7 +94,7 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
           // What a kill leaves unflushed, any request can promise.
           ...(severity === 'kill' && stage < SINCE.replication ? [`${unflushedFiles} ${kind} ${order}`] : []),
           `${unflushedFiles} ${stage < SINCE.replication ? damage : leader === node}`,
-          ...(stage >= SINCE.epochs ? divergenceTraits(script, moment, how, { leader, first, order }) : []),
+          ...(stage >= SINCE.epochs ? divergenceTraits(base, moment, how, { leader, first, order }) : []),
         ],
       }));
     });
@@ -102,15 +102,25 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
 }
 
 /** They favor what stage 9 adds: a crash in a truncation, and a leader that loses what its followers have copied. */
-function divergenceTraits({ retention }: Script, moment: DiskMoment, { power }: Crash, sequel: Sequel): string[] {
+function divergenceTraits(
+  { script: { retention }, moments }: Baseline,
+  moment: DiskMoment,
+  { power }: Crash,
+  sequel: Sequel,
+): string[] {
   const { place, crashes, isDiscarding, unflushedFiles, leader, node, durable } = moment;
   if (crashes > 0) return [];
   if (isDiscarding)
     return sequel.leader === node ? [`${place} ${retention}`, `${place} ${retention} ${power === 'lost'}`] : [];
   if (leader !== node || power !== 'lost' || unflushedFiles.length === 0 || retention !== undefined) return [];
+  const isOfStep = (each: DiskMoment): boolean => each.step === moment.step && each.node === node;
   if (sequel.leader === node) return [`tail ${sequel.order}`, `tail ${place} ${sequel.order}`];
   // After a failover, its metadata can describe a batch that it has lost.
-  return sequel.leader === undefined && node !== 'n1' ? [`tail ${durable}`, `tail ${place} ${durable}`] : [];
+  return sequel.leader === undefined &&
+    node !== NODES[0] &&
+    moment === moments.findLast((each) => isOfStep(each) && each.unflushedFiles.length > 0)
+    ? [`tail ${durable}`, `tail ${place} ${durable}`]
+    : [];
 }
 
 /** In a cluster, the node leads afterward, or follows, or the scenario continues as it was. */
