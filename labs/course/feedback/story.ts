@@ -22,8 +22,10 @@ export function storyOf(failure: Failure): Story {
   const steps = merged(relevant(failure, blamed, decisive));
   if (steps.length <= STEPS_MAX) return steps;
   const rankOf = (step: Happening, at: number): number => {
-    if (at >= steps.length - 6 || isFault(step) || decisive.has(step) || step.kind === 'role') return 4;
-    if (step.records?.some((name) => blamed.has(name)) || ['heal', 'truncate'].includes(step.kind)) return 3;
+    const isBlamed = step.records?.some((name) => blamed.has(name));
+    if (at >= steps.length - 3 || isFault(step) || decisive.has(step) || ['role', 'heal'].includes(step.kind)) return 5;
+    if (isBlamed && !('reply' in step && Object(step.reply).error)) return 4;
+    if (at >= steps.length - 6 || step.kind === 'truncate') return 3;
     if (steps.slice(Math.max(0, at - 2), at + 6).some(isFault)) return 2;
     return at < 3 || at >= steps.length - 9 ? 1 : 0;
   };

@@ -14,10 +14,11 @@ interface Variation extends Candidate {
   readonly crash: Crash;
   /** The first requests after the restart. A program may recover lazily, in any of them. */
   readonly first: readonly Step[];
+  /** Identifies those requests. */
+  readonly order: number;
 }
 
-interface Sequel extends Pick<Variation, 'first'> {
-  readonly order: number;
+interface Sequel extends Pick<Variation, 'first' | 'order'> {
   readonly leader?: NodeName;
 }
 
@@ -42,7 +43,9 @@ export async function varyCrashes(
   selection: Selection,
   plans: number,
 ): Promise<void> {
-  const firsts = bases.flatMap((base, at) => variationsOf(stage, base, String(at), TEARS));
+  const firsts = bases.flatMap((base, at) =>
+    variationsOf(stage, base, String(at), TEARS).map((each) => ({ ...each, hazard: hazardOf(stage, base, each) })),
+  );
   const seconds: Variation[] = [];
   let budget = new Budget(plans * (1 - SECOND_SHARE));
   await inLanes(selection.of(firsts, budget), async (variation) => {
@@ -76,7 +79,6 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
   return moments.flatMap((moment) => {
     const { node, place, unflushedFiles, durable, unflushed } = moment;
     const sequels = sequelsOf(stage, script, moment);
-    const kind = script.steps[moment.step]!.do;
     return crashesAt(stage, moment, tears).flatMap((how) => {
       const [severity, damage] = [severityOf(how), JSON.stringify(how)];
       const left = severity === 'lost' || unflushedFiles.length === 0 ? '' : unflushed + damage;
@@ -85,42 +87,45 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
         moment,
         crash: { ...how, leader },
         first,
+        order,
         state: `${script.retention} ${durable} ${left} ${severity === 'kill' && order} ${stage >= SINCE.replication && (leader ?? origin)}`,
         traits: [
           `${place} ${leader === node}`,
           `${place} ${unflushedFiles} ${severity}`,
           `${place} ${origin} ${moment.step}`,
           `${unflushedFiles} ${severity} ${order}`,
-          // What a kill leaves unflushed, any request can promise.
-          ...(severity === 'kill' && stage < SINCE.replication ? [`${unflushedFiles} ${kind} ${order}`] : []),
           `${unflushedFiles} ${stage < SINCE.replication ? damage : leader === node}`,
-          ...(stage >= SINCE.epochs ? divergenceTraits(base, moment, how, { leader, first, order }) : []),
         ],
       }));
     });
   });
 }
 
-/** They favor what stage 9 adds: a crash in a truncation, and a leader that loses what its followers have copied. */
-function divergenceTraits(
-  { script: { retention }, moments }: Baseline,
-  moment: DiskMoment,
-  { power }: Crash,
-  sequel: Sequel,
-): string[] {
-  const { place, crashes, isDiscarding, unflushedFiles, leader, node, durable } = moment;
-  if (crashes > 0) return [];
-  if (isDiscarding)
-    return sequel.leader === node ? [`${place} ${retention}`, `${place} ${retention} ${power === 'lost'}`] : [];
-  if (leader !== node || power !== 'lost' || unflushedFiles.length === 0 || retention !== undefined) return [];
-  const isOfStep = (each: DiskMoment): boolean => each.step === moment.step && each.node === node;
-  if (sequel.leader === node) return [`tail ${sequel.order}`, `tail ${place} ${sequel.order}`];
-  // After a failover, its metadata can describe a batch that it has lost.
-  return sequel.leader === undefined &&
-    node !== NODES[0] &&
-    moment === moments.findLast((each) => isOfStep(each) && each.unflushedFiles.length > 0)
-    ? [`tail ${durable}`, `tail ${place} ${durable}`]
-    : [];
+/** The crashes that replies and elections make dangerous, which must not depend on the seed. */
+function hazardOf(stage: number, { script, moments }: Baseline, variation: Variation): string | undefined {
+  const {
+    moment,
+    crash: { power, leader: next },
+    first,
+    order,
+  } = variation;
+  const { step, node, leader, place, eligible, isDiscarding, unflushedFiles } = moment;
+  // What a kill leaves unflushed, any request can promise.
+  if (stage < SINCE.replication)
+    return power === undefined ? `${unflushedFiles} ${script.steps[step]!.do} ${order}` : undefined;
+  if (!eligible.includes(node) || (power !== undefined && power !== 'lost')) return undefined;
+  if (stage >= SINCE.epochs && isDiscarding)
+    return next === node ? `truncation ${place} ${script.retention} ${power}` : undefined;
+  if (unflushedFiles.length === 0 || script.retention !== undefined) return undefined;
+  if (power === undefined)
+    return next === leader && first.includes(RETRY) ? `kill ${unflushedFiles} ${node === leader}` : undefined;
+  // A leader loses a batch that its followers have copied, or that its metadata describes.
+  const lastWrite = moments.findLast(
+    (each) => each.step === step && each.node === node && each.unflushedFiles.length > 0,
+  );
+  if (node !== leader || moment !== lastWrite) return undefined;
+  if (next === node) return `tail ${order}`;
+  return next === undefined && node !== NODES[0] ? `tail ${moment.durable}` : undefined;
 }
 
 /** In a cluster, the node leads afterward, or follows, or the scenario continues as it was. */

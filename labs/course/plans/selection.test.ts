@@ -18,6 +18,12 @@ test('a rare crash point is tried before a common one is repeated', () => {
   expect(traits.sort()).toEqual(['append', 'rename']);
 });
 
+test('each hazard is tried first, and once', () => {
+  const hazards = common.map((each, at) => ({ ...each, hazard: String(at % 2) }));
+  const [a, b, c] = chosen([...hazards, { traits: ['rename'] }], 3).map(({ hazard }) => hazard);
+  expect([[a, b].sort(), c]).toEqual([['0', '1'], undefined]);
+});
+
 test('a state that was tried is skipped', () => {
   expect(
     chosen(

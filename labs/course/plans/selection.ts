@@ -5,6 +5,8 @@ import type { Observed } from './trial.ts';
 export interface Candidate {
   /** What it exercises, such as a place in the program with a kind of damage. */
   readonly traits: readonly string[];
+  /** One candidate of each hazard runs before all others. */
+  readonly hazard?: string;
   /** Only one candidate with this state runs. */
   readonly state?: string;
 }
@@ -53,10 +55,12 @@ export class Selection {
         luck: this.#random.float() / 1e6,
       })),
     );
+    const hazards = new Set<string | undefined>();
     while (!budget.isSpent) {
       let [best, bestScore] = [undefined as Entry<T> | undefined, -1];
       for (const each of left) {
-        let score = each.luck;
+        const { hazard } = each.candidate;
+        let score = each.luck + (hazard === undefined || hazards.has(hazard) ? 0 : each.traits.length);
         for (const { novelty } of each.traits) score += novelty;
         if (score <= bestScore) continue;
         if (this.#states.has(each.candidate.state)) left.delete(each);
@@ -64,6 +68,7 @@ export class Selection {
       }
       if (best === undefined) return;
       left.delete(best);
+      hazards.add(best.candidate.hazard);
       for (const trait of best.traits) trait.novelty /= 4;
       if (best.candidate.state !== undefined) this.#states.add(best.candidate.state);
       yield best.candidate;

@@ -19,7 +19,7 @@ export interface Search {
 
 /** The most plans of each kind, at a breadth of 1. The crashes are by stage. */
 const PLANS = {
-  crashes: [0, 30, 80, 60, 110, 110, 80, 35, 50],
+  crashes: [0, 30, 80, 60, 110, 110, 75, 35, 50],
   messages: 40,
   /** The screens have tried the delays, and stage 8 most losses. */
   messagesAfterScreens: 18,

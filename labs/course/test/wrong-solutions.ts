@@ -181,7 +181,7 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
   [
     8,
     'appends a repeated response',
-    'too-long',
+    'unexpected-error',
     without('if (offset !== this.log.end) return;'),
     ['offset: this.end, ...fields', '...fields, offset: this.end'],
   ],
