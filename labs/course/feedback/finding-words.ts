@@ -95,8 +95,8 @@ export function findingWords(finding: Finding): Words {
       };
     case 'premature':
       return {
-        en: `The last reply acknowledged ${first}, returned it or counted it in "end" too early: it was not durable on the disk of ${finding.node}.`,
-        zh: `最后一个响应过早地确认、返回了 ${first}，或者把它算进了 end：这时它还没有持久化到 ${finding.node} 的磁盘上。`,
+        en: `The last reply treats ${first} as committed, but it was not yet durable on the disk of ${finding.node}.`,
+        zh: `最后一个响应把 ${first} 当成了已提交，但这时它还没有持久化到 ${finding.node} 的磁盘上。`,
       };
     case 'empty-fetch':
       return {

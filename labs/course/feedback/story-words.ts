@@ -42,25 +42,25 @@ export function tell(step: Happening, hasPartitions: boolean): Told {
   }
 }
 
-/** Its fields are the learner's, and any of them can matter. Only the lists of records are shortened. */
+/** Its fields are the learner's, and any of them can matter. Only the lists of records are shortened, to `<m1, m2>`. */
 function bodyText(body: unknown): string {
   const text = JSON.stringify(body, (key, value) => {
     if (typeof value === 'string') return excerpt(value.replace(RECORD_PATTERN, '$1'), 40);
     const names = key !== '' && Array.isArray(value) ? recordsIn(JSON.stringify(value)) : [];
-    return names.length > 0 ? [namesText(names)] : value;
+    return names.length > 0 ? `<${namesText(names)}>` : value;
   });
   return excerpt(text, 200);
 }
 
-function tellMessage({ from, node, body, lateFrom }: Of<'message'>): Told {
+function tellMessage({ from, node, body, lateFrom, repeats = 0 }: Of<'message'>): Told {
   const [content, label] = [bodyText(body), namesText(recordsIn(JSON.stringify(body))) || 'message'];
   const arrow = { from, to: node };
   if (lateFrom === undefined)
     return {
       ...arrow,
       label,
-      en: `${node} receives from ${from}: ${content}`,
-      zh: `${node} 收到 ${from} 发来的 ${content}`,
+      en: `${node} receives from ${from}${repeats > 1 ? `, and ${repeats} more times` : ''}: ${content}`,
+      zh: `${node} 收到 ${from} 发来的 ${content}${repeats > 1 ? `，之后又重复了 ${repeats} 次` : ''}`,
     };
   return {
     ...arrow,

@@ -3,34 +3,42 @@
  *
  * Invariant: a story ends with the last thing that happened. If it leaves out a write or a promise, it shows a gap.
  */
+
 import type { Failure } from '../grade/run.ts';
 import type { Request } from '../host/protocol.ts';
+import { SINCE } from '../host/stages.ts';
 import type { Happening } from '../sim/timeline.ts';
 import { decisiveMessages, withFate } from './story-messages.ts';
 
 /** A number stands for so many omitted steps. */
 export type Story = readonly (Happening | number)[];
 
-const STEPS_MAX = 28;
+const STEPS_MAX = { node: 28, cluster: 40 };
 const FAULTS: readonly Happening['kind'][] = ['kill', 'power', 'replace', 'isolate', 'hold'];
 
 export const isFault = ({ kind }: Happening): boolean => FAULTS.includes(kind);
 
 export function storyOf(failure: Failure): Story {
+  return chosenSteps(failure).map((step) => (typeof step === 'number' ? step : withFate(step, failure)));
+}
+
+function chosenSteps(failure: Failure): Story {
+  const stepsMax = failure.plan.stage < SINCE.replication ? STEPS_MAX.node : STEPS_MAX.cluster;
   const blamed = new Set('records' in failure.reason ? failure.reason.records?.slice(0, 2) : []);
   const decisive = decisiveMessages(failure);
   const steps = merged(relevant(failure, blamed, decisive));
-  if (steps.length <= STEPS_MAX) return steps;
+  if (steps.length <= stepsMax) return steps;
   const rankOf = (step: Happening, at: number): number => {
     const isBlamed = step.records?.some((name) => blamed.has(name));
     if (at >= steps.length - 3 || isFault(step) || decisive.has(step) || ['role', 'heal'].includes(step.kind)) return 5;
     if (isBlamed && !('reply' in step && Object(step.reply).error)) return 4;
     if (at >= steps.length - 6 || step.kind === 'truncate') return 3;
+    if (step.kind === 'produce' && steps.length < 2 * stepsMax) return 3;
     if (steps.slice(Math.max(0, at - 2), at + 6).some(isFault)) return 2;
     return at < 3 || at >= steps.length - 9 ? 1 : 0;
   };
   const ranked = steps.map((step, at) => ({ at, rank: rankOf(step, at) })).filter(({ rank }) => rank > 0);
-  const kept = ranked.sort((a, b) => b.rank - a.rank || b.at - a.at).slice(0, STEPS_MAX);
+  const kept = ranked.sort((a, b) => b.rank - a.rank || b.at - a.at).slice(0, stepsMax);
   return kept
     .map(({ at }) => at)
     .sort((a, b) => a - b)
@@ -44,14 +52,12 @@ export function storyOf(failure: Failure): Story {
 function relevant(failure: Failure, blamed: ReadonlySet<string>, decisive: ReadonlySet<Happening>): Happening[] {
   const { timeline, kind } = failure;
   const requests = relevantRequests(failure, blamed);
-  return timeline
-    .filter((step) => {
-      if (step.kind === 'call') return requests.has(step.request);
-      if (step.kind === 'message') return step.hasEffect || decisive.has(step);
-      if (step.kind === 'fsync') return !step.isRedundant || kind === 'latency';
-      return step.kind !== 'read';
-    })
-    .map((step) => withFate(step, timeline));
+  return timeline.filter((step) => {
+    if (step.kind === 'call') return requests.has(step.request);
+    if (step.kind === 'message') return step.hasEffect || decisive.has(step);
+    if (step.kind === 'fsync') return !step.isRedundant || kind === 'latency';
+    return step.kind !== 'read';
+  });
 }
 
 /** Apart from produce: those that showed something new, those that a fault interrupted, and the one that failed. */

@@ -99,6 +99,9 @@ function* fromTimeline(stage: number, { kind, reason }: Observed, facts: Facts):
     case 'reused-generation':
     case 'wrong-committed':
       return yield* groupState(kind, facts);
+    case 'no-reply':
+      if (!facts.has(['hold']) && facts.truncations().length > 0) yield 'truncate';
+      return;
     case 'fsyncs':
       if (facts.all(['fsync']).length < facts.all(['acknowledge']).length) yield 'timer';
       return;
@@ -156,7 +159,7 @@ function* removal(stage: number, facts: Facts): Candidates {
   // A node's later truncations can be repairs of its first.
   const firsts = cuts.filter((cut) => cut === cuts.find(({ node }) => node === cut.node));
   if (firsts.some((cut) => facts.messageBehind(cut) === undefined)) yield 'ask-first';
-  if (cuts.some((cut) => facts.messageBehind(cut)?.lateFrom !== undefined)) yield 'fence';
+  if (facts.has(['hold']) || cuts.some((cut) => facts.messageBehind(cut)?.lateFrom !== undefined)) yield 'fence';
   yield 'truncate';
 }
 

@@ -1,8 +1,10 @@
 /** Remembers the hint for a learner's last failure, and decides which hints to show next. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { loadStageText } from '@mqlab/reports/study/course.ts';
 import type { Lang } from '../../exercises/text.ts';
 import type { Failure } from '../grade/run.ts';
+import { SINCE } from '../host/stages.ts';
 import { type Course, openCourse, STAGES, saveCourse } from '../workspace.ts';
 import { hintFor } from './choice.ts';
 
@@ -20,7 +22,9 @@ interface NextHints {
 export function noteResult(directory: string, stage: number, found: Failure | null): void {
   const course = openCourse(directory);
   if (found === null && course.failure?.stage !== stage) return;
-  const failure = found === null ? undefined : { stage, hint: hintFor(stage, found) };
+  // Group commit changes what stage 3 grades, so a mistake in it fails there first.
+  const subject = stage === SINCE.fsync && course.stage >= SINCE.groupCommit ? SINCE.groupCommit : stage;
+  const failure = found === null ? undefined : { stage, hint: hintFor(subject, found) };
   try {
     if (!isDeepStrictEqual(failure, course.failure)) saveCourse({ ...course, failure });
   } catch (error) {

@@ -62,7 +62,14 @@ const STAGES: readonly Scenarios[] = [
     short: [WRITES],
     long: [MANY_WRITES],
   },
-  { fixed: [script(ONE, POWER, READ, TEXTS, POWER)], short: [WRITES], long: [MANY_WRITES] },
+  {
+    fixed: [
+      script(ONE, POWER, READ, TEXTS, POWER),
+      { ...script(produce({ text: 'large', records: 11 }), POWER), brief: true },
+    ],
+    short: [WRITES],
+    long: [MANY_WRITES],
+  },
   {
     fixed: [script(ONE, measure('fsyncs'), POWER, READ, TEXTS, POWER)],
     short: [WRITES, script(produce({ batches: 5, peek: true }))],

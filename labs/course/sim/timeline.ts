@@ -62,6 +62,8 @@ export type Happening = { readonly records?: readonly string[] } & (
       hasEffect?: boolean;
       /** It made its receiver truncate or delete a file. */
       hasDiscarded?: boolean;
+      /** In a story, how often it arrives again, if nothing else follows on its link. */
+      readonly repeats?: number;
     }
   /** The network has taken a message for `node`. */
   | {

@@ -45,6 +45,22 @@ test('the story of a missing truncation has the message in which the logs were c
     expect(story.join('\n')).toMatch(/Epoch (\d): [^\n]*\n.*"pull","epoch":\1,"offset":[1-9],"lastEpoch":[1-9]/s);
   }));
 
+test('a follower that cannot truncate an earlier segment is shown in its loop, with the hint on truncation', () =>
+  withGrader(
+    { stage: 9, edits: [['truncate(offset) {', 'truncate(offset) { offset = Math.max(offset, this.bases.at(-1));']] },
+    async (grader) => {
+      const shortest = (await grader.shrink((await grader.grade(9)).failure!, 30))!;
+      expect(summaryOf(shortest, 'en').story.join('\n')).toMatch(/and \d+ more times: {"type":"diverged"/);
+      expect(hintFor(9, shortest)).toBe('truncate');
+    },
+  ));
+
+test("the story of an early acknowledgement has each follower's last message", () =>
+  withGrader(wrong('does not fsync on followers'), async (grader) => {
+    const { story } = summaryOf((await grader.grade(8)).failure!, 'en');
+    for (const node of ['n2', 'n3']) expect(story).toContain(`n1 receives from ${node}: {"type":"pull","offset":1}`);
+  }));
+
 test('an exceeded limit shows totals, and neither steps nor a diagram', () =>
   withGrader({ stage: 3 }, async (grader) => {
     const blocks = feedbackOf((await grader.grade(4)).failure!, 'en');

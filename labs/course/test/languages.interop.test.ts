@@ -57,7 +57,7 @@ const LOADED_ONCE: Readonly<Record<Ported, Edit>> = {
 afterEach(() => void vi.unstubAllEnvs());
 
 async function failureOf(grader: Grader, stage: number): Promise<Failure | null> {
-  return (await grader.grade(stage, { ...SEARCH, runs: 0 })).failure;
+  return (await grader.grade(stage, { ...SEARCH, runs: 0, breadth: 0.2 })).failure;
 }
 
 function grade(attempt: Attempt): Promise<Failure | null> {

@@ -33,6 +33,13 @@ export const OTHER_DESIGNS: readonly (readonly [stage: number, design: string, .
       "for (let n = 0; n < 120; n++) require('./machine.cjs').disk.delete('none'); const end = this.log",
     ],
   ],
+  [
+    8,
+    'is silent for 1.5 s after each role',
+    ['POLL_MS = 20', 'POLL_MS = 100'],
+    ['this.leader = leader;', 'this.leader = leader; this.silent = 15;'],
+    ['if (!this.isLeader) this.pull', 'if (--this.silent < 0 && !this.isLeader) this.pull'],
+  ],
   [8, 'polls slowly', ['POLL_MS = 20', 'POLL_MS = 400']],
   [
     9,

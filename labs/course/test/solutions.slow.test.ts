@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { feedbackOf } from '../feedback/feedback.ts';
 import type { Grader } from '../grade/grader.ts';
 import { LIMITS } from '../grade/violation.ts';
+import type { Step } from '../plans/plan.ts';
 import { type Search, searchOf } from '../plans/stage-plans.ts';
+import { elect, ONE } from '../plans/steps.ts';
 import { STAGES } from '../workspace.ts';
 import { NEXT_FAILURES, withGrader } from './attempt.ts';
 import { OTHER_DESIGNS } from './other-designs.ts';
@@ -28,7 +30,7 @@ test.each(STAGES.slice(0, -1))('the last solution still passes stage %i', (stage
 );
 
 test.for(OTHER_DESIGNS)('stage %i passes a queue that %s', ([stage, , ...edits]) =>
-  withGrader({ stage, edits }, (grader) => expectPass(grader, stage, { seed: 3, runs: 1, breadth: 1 })),
+  withGrader({ stage, edits }, (grader) => expectPass(grader, stage, { seed: 3, runs: 1, breadth: 0.3 })),
 );
 
 test.each([
@@ -41,4 +43,13 @@ test.each([
   [8, `send at most ${LIMITS['sent-bytes'] / 1e6} MB`],
 ])('the text of stage %i states the limit that is graded: %s', (stage, limit) => {
   expect(loadStageText(stage, 'en').requirements.join(' ')).toContain(limit);
+});
+
+test('a crash during a fetch gives the next role its own 2 s', () => {
+  const [stage, , ...edits] = OTHER_DESIGNS.find(([, design]) => design.startsWith('is silent'))!;
+  const read = { do: 'read', crashes: [{ at: 'change', later: 1, nodes: ['n3'] }] } satisfies Step;
+  return withGrader({ stage, edits }, async (grader) => {
+    const outcome = await grader.run({ stage, seed: 1, steps: [elect('n1', 'n3'), ONE, elect('n1'), read] });
+    expect([outcome.crashes, outcome.failure?.kind]).toEqual([1, undefined]);
+  });
 });

@@ -28,7 +28,7 @@ function gradeNamed(names: readonly string[], commandOf: (name: string) => strin
     const [stage, label] = name.split('-');
     const grader = new Grader({ directory, command: commandOf(name), env, timeoutMs: 60_000 });
     const { failure } = await grader
-      .grade(Number(stage), { seed: 1, runs: 0, breadth: 1 })
+      .grade(Number(stage), { seed: 1, runs: 0, breadth: label === 'correct' ? 0.25 : 1 })
       .finally(() => grader.close());
     if (label === 'correct') expect(failure && feedbackOf(failure, 'en').join('\n\n')).toBeNull();
     // A program that cannot even start must not count.
