@@ -3,10 +3,9 @@
  * has no part in a verdict.
  */
 import type { DiskMoment, Moment, SeenMessage, Trial } from '../plans/trial.ts';
-import type { Fate, Message } from '../sim/network.ts';
-import type { Node } from '../sim/node.ts';
+import type { Fate } from '../sim/network.ts';
+import type { Message, Node } from '../sim/node.ts';
 import type { Change } from '../sim/node-disk.ts';
-import { RECORD_PATTERN } from '../sim/timeline.ts';
 import type { Context } from './client.ts';
 import { Doubts } from './doubts.ts';
 
@@ -18,6 +17,10 @@ const COPY_EPOCHS = 3;
 const COPIES_MAX = 40;
 
 const withoutNumbers = (text: string): string => text.replace(/-?\d+/g, '#');
+
+/** The names and short words at the start of a JSON text, which tell one type of message from another. */
+const shapeOf = (json: string): string =>
+  [...new Set(json.slice(0, 300).match(/(?<=["':,[])[a-z_]{1,15}(?=["',}\]])/gi))].join();
 
 export class Observer {
   readonly moments: DiskMoment[] = [];
@@ -130,10 +133,7 @@ export class Observer {
     const later = this.#count(`${step} ${from} ${to}`);
     const [link, text] = [`${from} ${to} ${message.epoch} ${fate}`, JSON.stringify(message.body)];
     if (this.#count(`${link} ${text}`) > 0) return;
-    const words = withoutNumbers(text.slice(0, 300).replace(RECORD_PATTERN, '')).match(
-      /(?<=["':,[])[a-z_]{1,15}(?=["',}\]])/gi,
-    );
-    const shape = [...new Set(words)].join();
+    const shape = shapeOf(text);
     if (this.#count(`${link} ${shape} ${message.from.meter.fsyncs}`) >= MESSAGES_ALIKE_MAX) return;
     if (this.#isWatched(step)) this.messages.push({ step, from, to, later, shape, isDelivered: fate === 'delivered' });
     // A copy must not cross the partition that the scenario is about.

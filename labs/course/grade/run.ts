@@ -41,7 +41,7 @@ const WORK_PER_START = 500;
 const RETENTION_UNLIMITED = 1_000_000;
 const PATIENCE_MS = 120;
 /** They do not wait for the leader to be idle, so no message slips through between a heal and the next cut. */
-const IMMEDIATE: readonly Step['do'][] = ['isolate', 'hold', 'release'];
+const IMMEDIATE: readonly Step['do'][] = ['start', 'isolate', 'hold', 'release'];
 
 /** @throws UsageError if the program cannot be started. */
 export async function runPlan(
@@ -186,6 +186,7 @@ class Clients {
         return simulation.until(() => !cluster.hasCrashesLeft, context.patienceMs);
       case 'wait':
         return simulation.sleep(step.ms ?? context.patienceMs);
+      case 'start':
       case 'crash':
         return;
     }

@@ -23,7 +23,8 @@ const EVENTS: Record<string, object> = {
   kill: { disk },
   power: { disk },
   role: { leader: 'n1', followers: ['n2'] },
-  heal: { delayed: 1 },
+  message: { hasEffect: true },
+  late: { kind: 'message', hasEffect: true, lateFrom: 1 },
 };
 const COMMITTED = 'role produce append fsync message@n2 append@n2 fsync@n2 message ack';
 
@@ -60,7 +61,7 @@ test.each([
   [8, 'overwritten', `${COMMITTED} message@n2 append@n2 fetch@n2`, 'log-end'],
   [9, 'lost', `${COMMITTED} message@n2 truncate@n2`, 'truncate'],
   [9, 'lost', `${COMMITTED} role truncate@n2`, 'ask-first'],
-  [9, 'lost', `${COMMITTED} heal message@n2 truncate@n2`, 'fence'],
+  [9, 'lost', `${COMMITTED} late@n2 truncate@n2`, 'fence'],
   [9, 'overwritten', 'role produce append message truncate ack', 'waiting'],
   [9, 'overwritten', 'role produce append message truncate retry ack', 'rebuild'],
 ])('in stage %i, "%s" after "%s" gets the hint %s', (stage, kind, events, hint) => {

@@ -19,6 +19,7 @@ import {
   REJOIN,
   RETRY,
   replace,
+  START,
   script,
   showLogs,
   TEXTS,
@@ -67,6 +68,7 @@ const REPLICATION = {
   ],
   short: [
     script(
+      START,
       MULTIBYTE,
       produce({ batches: 3, peek: 'widely' }),
       produce({ batches: 2, trouble: 'sent-again' }),
@@ -98,7 +100,7 @@ const EPOCHS = {
   short: [
     // The old leader still reaches its followers. It loses all five batches that it remembers of a producer.
     script(
-      [MULTIBYTE, elect('n2', 'n1'), produce({ to: 'n1', batches: 5, peek: true }), ONE],
+      [START, MULTIBYTE, elect('n2', 'n1'), produce({ to: 'n1', batches: 5, peek: true }), ONE],
       [elect('n2'), ONE, elect('n1'), RETRY],
     ),
     NEVER_BOTH,

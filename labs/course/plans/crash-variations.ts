@@ -103,12 +103,8 @@ function variationsOf(stage: number, base: Baseline, origin: string, tears: read
 
 /** The crashes that replies and elections make dangerous, which must not depend on the seed. */
 function hazardOf(stage: number, { script, moments }: Baseline, variation: Variation): string | undefined {
-  const {
-    moment,
-    crash: { power, leader: next },
-    first,
-    order,
-  } = variation;
+  const { moment, first, order } = variation;
+  const { power, leader: next } = variation.crash;
   const { step, node, leader, place, eligible, isDiscarding, unflushedFiles } = moment;
   // What a kill leaves unflushed, any request can promise.
   if (stage < SINCE.replication)
@@ -170,10 +166,7 @@ function scriptOf(stage: number, { base, moment, crash: how, first }: Variation)
   const { steps, ...settings } = interrupted(base, moment, how);
   const { node } = moment;
   const then = (...last: Step[]): Script => ({ ...settings, brief: true, steps: [...steps, ...first, ...last] });
-  if (stage >= SINCE.replication) {
-    const restart = crash({ power: 'lost', nodes: [node], leader: node });
-    return then(restart);
-  }
+  if (stage >= SINCE.replication) return then(crash({ power: 'lost', nodes: [node], leader: node }));
   if (stage < SINCE.retention) return then(stage < SINCE.fsync ? KILL : POWER);
   return then(POWER, READ, { ...base.steps[moment.step]!, crashes: undefined }, KILL);
 }

@@ -71,6 +71,8 @@ const step = v.variant('do', [
   }),
   /** The unconfirmed batches, or with `confirmed` all that a producer may retry. */
   stepOf('retry', { confirmed: v.optional(v.literal(true)) }),
+  /** As the first step, its crashes can strike while the program sets up its empty disk. */
+  stepOf('start', {}),
   stepOf('crash', {}),
   stepOf('read', {}),
   /** Produces until a crash ends it. */

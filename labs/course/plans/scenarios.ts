@@ -19,6 +19,7 @@ import {
   produce,
   READ,
   RETRY,
+  START,
   script,
   TEXTS,
   UNCONFIRMED,
@@ -45,7 +46,16 @@ const ROLL_SIZES = [2, 25, 80, 250, 800];
 const tiny: typeof script = (...parts) => ({ ...script(...parts), retention: 8 });
 const sized: typeof script = (...parts) => ({ ...script(...parts), retention: 2000 });
 
-const WRITES = script(MULTIBYTE, produce({ batches: 3, records: 2, peek: 'widely' }), READ, IDLE, KILL, READ, ONE);
+const WRITES = script(
+  START,
+  MULTIBYTE,
+  produce({ batches: 3, records: 2, peek: 'widely' }),
+  READ,
+  IDLE,
+  KILL,
+  READ,
+  ONE,
+);
 const MANY_WRITES = script(fill(30, 7), produce({ text: 'large' }));
 
 /** Each kind of generation with an equal, a higher and a lower offset, on a used and a new partition. */
@@ -162,7 +172,7 @@ async function rolls(run: Run, stage: number): Promise<Baseline> {
   for (let at = 0; ; at++) {
     const records = ROLL_SIZES[at]!;
     const load = [3, 2, 3, 1, 3].map((batches) => produce({ batches, records, partitions, text: 'sized' }));
-    const { steps } = script(before, load, READ, IDLE, KILL, READ, { do: 'retry', confirmed: true }, idle);
+    const { steps } = script(START, before, load, READ, IDLE, KILL, READ, { do: 'retry', confirmed: true }, idle);
     const base = await baselineOf(run, { retention: 4 * records, steps });
     if (!base.hasExpired && at < ROLL_SIZES.length - 1) continue;
     // A fetch can meet a roll, and retention must continue after a restart.

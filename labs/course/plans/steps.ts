@@ -24,6 +24,7 @@ export const UNCONFIRMED = produce({ trouble: 'lost-response' });
 export const FIVE_UNCONFIRMED = produce({ batches: 5, records: 2, trouble: 'lost-response' });
 export const KILL = crash({});
 export const POWER = crash({ power: 'lost' });
+export const START: Step = { do: 'start' };
 export const READ: Step = { do: 'read' };
 export const RETRY: Step = { do: 'retry' };
 export const HEAL: Step = { do: 'heal' };

@@ -45,7 +45,7 @@ export interface SeenMessage {
   readonly to: NodeName;
   /** The earlier messages of that link in that step. */
   readonly later: number;
-  /** The start of its body, without numbers and records. */
+  /** Equal for messages of one type. */
   readonly shape: string;
   readonly isDelivered: boolean;
 }

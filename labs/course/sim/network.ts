@@ -6,16 +6,8 @@
  * - Only `repeat` delivers a message twice. No stage allows that, so a run that uses it cannot fail a program.
  */
 import type { StepOf } from '../plans/plan.ts';
-import type { Node } from './node.ts';
+import type { Message, Node } from './node.ts';
 import type { Simulation } from './simulation.ts';
-
-export interface Message {
-  readonly from: Node;
-  readonly to: Node;
-  readonly body: unknown;
-  /** Of its sender. */
-  readonly epoch: number;
-}
 
 export type Fate = 'delivered' | 'cut' | 'held';
 

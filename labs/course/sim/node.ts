@@ -5,7 +5,6 @@ import { Machine } from '../host/machine.ts';
 import type { Channel, Incarnation } from '../host/program.ts';
 import type { Command, Notice, Request } from '../host/protocol.ts';
 import type { Crash, NodeName } from '../plans/plan.ts';
-import type { Message } from './network.ts';
 import { type Change, NodeDisk } from './node-disk.ts';
 import type { Simulation } from './simulation.ts';
 import { type FileImage, type Happening, recordsIn } from './timeline.ts';
@@ -19,6 +18,14 @@ export interface NodeOptions {
   startProgram(): Incarnation;
   /** Receives each line of the three streams. */
   trace?(timeMs: number, node: string, stream: 'stdin' | 'stdout' | 'stderr', line: string): void;
+}
+
+export interface Message {
+  readonly from: Node;
+  readonly to: Node;
+  readonly body: unknown;
+  /** Of its sender. */
+  readonly epoch: number;
 }
 
 /** What a node needs from its cluster. */

@@ -6,12 +6,16 @@ import { LIMITS } from '../grade/violation.ts';
 import type { Step } from '../plans/plan.ts';
 import { type Search, searchOf } from '../plans/stage-plans.ts';
 import { elect, ONE } from '../plans/steps.ts';
+import { planOfToken, tokenOf } from '../plans/token.ts';
 import { STAGES } from '../workspace.ts';
 import { NEXT_FAILURES, withGrader } from './attempt.ts';
 import { OTHER_DESIGNS } from './other-designs.ts';
 
 async function expectPass(grader: Grader, stage: number, search?: Search): Promise<void> {
-  const { failure, crashes } = await grader.grade(stage, search);
+  const { failure, crashes } = await grader.grade(stage, search, (_, { script }) => {
+    const plan = { stage, seed: 1, ...script };
+    expect(planOfToken(tokenOf(plan))).toEqual(plan);
+  });
   expect(failure && feedbackOf(failure, 'en').join('\n\n')).toBeNull();
   expect(crashes > 0).toBe(stage > 1);
 }

@@ -57,6 +57,21 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
     'corrupt',
     ["if (bytes.toString('latin1'", "try { JSON.parse(json); } catch { break; } if (false && bytes.toString('latin1'"],
   ],
+  [
+    3,
+    'trusts the file that it wrote at its first start',
+    'exit',
+    [
+      'recover() {',
+      "recover() { if ('meta' in disk.list()) JSON.parse(disk.read('meta')); else { disk.append('meta', '{}'); disk.fsync('meta'); }",
+    ],
+  ],
+  [
+    3,
+    'takes a batch of over 1 MiB for garbage',
+    'lost',
+    ["if (bytes.toString('latin1'", "if (json.length > 2 ** 20 || bytes.toString('latin1'"],
+  ],
   [3, 'leaves the torn tail in place', 'lost', without('disk.truncate(file, validBytes);')],
   [3, 'does not fsync what it has recovered', 'lost', without('disk.fsync(file);')],
   [
@@ -80,6 +95,12 @@ export const WRONG_SOLUTIONS: readonly Wrong[] = [
     ['end = this.flushed', 'end = this.records.length'],
   ],
   [4, 'lets a fetch see records before the fsync', 'lost', ['end = this.flushed', 'end = this.records.length']],
+  [
+    4,
+    'reports its unflushed end to a fetch beyond it',
+    'lost',
+    ['end = this.flushed', 'end = request.offset > this.records.length ? this.records.length : this.flushed'],
+  ],
   [4, 'waits for a full group', 'no-reply', ['waiting.length === 0', 'waiting.length === 9']],
   [
     4,
