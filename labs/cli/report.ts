@@ -21,7 +21,10 @@ export function reportCommand(): Command {
     .action(async ({ out, lang }: { out: string; lang: string }) => {
       const language = oneOf('--lang', lang, ['en', 'zh']);
       const data = join(out, 'data');
-      if (!existsSync(data)) throw new UsageError(`No run data in ${data}. Run \`mqlab lab run --all\` first.`);
+      if (!existsSync(data))
+        throw new UsageError(
+          `No run data in ${data}. Run \`mqlab lab run --all\` first. The study guide needs none: \`mqlab report serve\`.`,
+        );
       const onProblem = (problem: string): void => console.error(problem);
       const files = await writeReports(out, { language, onProblem });
       console.log(`Wrote ${files.length} files. Open ${join(out, 'index.html')}`);
