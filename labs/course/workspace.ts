@@ -4,7 +4,8 @@
  * Invariant: that is the only file that is ever written twice. A solution gets a directory of its own.
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hasText } from '@mqlab/core/ports/real/user-files.ts';
 import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
@@ -65,8 +66,11 @@ export function openCourse(directory: string): Course {
   return { directory, language, lang, ...progress, hints, shown, failure };
 }
 
+/** Atomic, because checks of several stages can share a directory. */
 export function saveCourse(course: Course): void {
-  writeFileSync(join(course.directory, STATE), stateOf(course));
+  const draft = join(course.directory, `.${STATE}.${randomUUID()}`);
+  writeFileSync(draft, stateOf(course), { flag: 'wx' });
+  renameSync(draft, join(course.directory, STATE));
 }
 
 /** Returns the solution's directory. An earlier copy serves if it is unchanged. */
