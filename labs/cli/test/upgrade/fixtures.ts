@@ -24,13 +24,20 @@ export function copyOf(fixture: string, context: TestContext): string {
   return directory;
 }
 
+/** The fixture of a later release has only the files that differ from those of 81e2b7d0. */
+export function courseOf(release: string, language: string, context: TestContext): string {
+  const directory = copyOf(`course-81e2b7d0/${language}`, context);
+  cpSync(at(`course-${release}/${language}`), directory, { recursive: true });
+  return directory;
+}
+
 /** The program has solved stage 8. It passes a stage with power failures, and its token of stage 9 fails as before. */
-export function expectSameGrades(language: string, context: TestContext): void {
-  const check = ['course', 'check', copyOf(`course-81e2b7d0/${language}`, context), '--json', '--timeout', '120'];
+export function expectSameGrades(release: string, language: string, context: TestContext): void {
+  const check = ['course', 'check', courseOf(release, language, context), '--json', '--timeout', '120'];
   const passed = JSON.parse(mqlab(0, ...check, '--stage', '4', '--runs', '0'));
-  const { stages, ...others } = read('course-81e2b7d0/node-pass.json');
+  const { stages, ...others } = read(`course-${release}/node-pass.json`);
   expect(missingFields({ ...others, stages: [stages[3]] }, passed)).toEqual([]);
-  const { failure } = read(`course-81e2b7d0/${language}-fail.json`);
+  const { failure } = read(`course-${release}/${language}-fail.json`);
   const replayed = JSON.parse(mqlab(1, ...check, '--replay', failure.replay));
   expect(replayed.failure).toMatchObject({ stage: 9, kind: failure.kind });
   expect(missingFields(failure, replayed.failure)).toEqual([]);

@@ -17,7 +17,7 @@ test.for([
 ] as const)('a course in %s of release 81e2b7d0 gets the same grades', ([language, tool], context) => {
   const isMissing = spawnSync(tool, ['--version']).status !== 0;
   context.skip(isMissing && skipped(context.task.name, `${tool} is not installed`));
-  expectSameGrades(language, context);
+  expectSameGrades('81e2b7d0', language, context);
 });
 
 test('a flash-sale exercise of release 81e2b7d0 gets the same grade, with every field', async (context) => {

@@ -42,7 +42,7 @@ test('a program that calls checkService with jobs and a task gets the same resul
   });
 });
 
-test('a course in Node gets the same grades', (context) => expectSameGrades('node', context));
+test('a course in Node gets the same grades', (context) => expectSameGrades('81e2b7d0', 'node', context));
 
 test('a course in another language continues with its next hint, and grades the given command', (context) => {
   const directory = copyOf('course-81e2b7d0/other', context);
