@@ -9,9 +9,14 @@ import { type Capture, capture, withAnyMessage } from '../check/service/capture/
 import { CaptureError } from '../check/service/capture/producer.ts';
 import { SelectionError } from '../check/service/discovery/compose/selection.ts';
 import { configText } from '../check/service/discovery/config-file.ts';
+import { announceIsolation } from '../check/service/isolation/availability.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
+import { blockedWarnings, closingLines, withFootprint } from '../check/service/report/network.ts';
 import { commandName } from '../check/service/report/wording.ts';
 import { CheckSetupError } from '../check/service/result.ts';
+import { OffLimitsError } from '../check/service/rig/direct-connections.ts';
+import { Footprint } from '../check/service/rig/footprint.ts';
+import { maskedError } from '../check/service/secrets/data.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { fallbacksFor } from '../check/service/secrets/resolve.ts';
 import { maskerOf, withMaskedErrors } from '../check/service/secrets/sources.ts';
@@ -23,10 +28,13 @@ import { parseDependency } from '../check/service/stores/address.ts';
 import { DEFAULT_CONFIG, existingConfig } from './check-file.ts';
 import { type CheckFlags, optionsOf } from './check-options.ts';
 import { provideSchema } from './check-schema.ts';
+import { reportingOnSignal } from './check-signal.ts';
 
 const COMMENTS: Readonly<Record<string, string>> = {
   command: 'Starts the service in the foreground. mqlab restarts it whenever it exits.',
   broker: 'rabbitmq starts an installed server. With a URL, the check has its own queues on that server.',
+  isolate: "The service reaches only the check's proxies and stubs. auto continues where the system cannot isolate it.",
+  allow: 'Further addresses that the isolated service may reach.',
   topic: 'The topic that mqlab writes to.',
   partitions: 'The number of partitions of that topic.',
   message: 'One message. {id} is different for each, and {uuid} is a new UUID. Edit it until the service accepts it.',
@@ -45,8 +53,9 @@ const COMMENTS: Readonly<Record<string, string>> = {
   secretsFrom: 'The Compose service whose environment has the secrets that are not exported.',
   existingGroup: 'The service has auto.offset.reset=latest. Set this to true if that is intended.',
 };
-const furtherOptions = (hasQueues: boolean): string => `
+const furtherOptions = (hasQueues: boolean, isIsolated: boolean): string => `
 # Further options:
+${isIsolated ? '# allow: [auth.example.com:443]            # a real server that the service may reach' : '# isolate: auto                            # recommended: keeps the service from real servers'}
 # seed: psql "$DATABASE_URL" -f seed.sql   # adds test data after the service's migrations
 # setup: psql "$DATABASE_URL" -c "insert into orders (id) values ('{id}')"   # runs before each message
 # expect: { payments: at-least-once }      # the guarantee of one effect
@@ -62,15 +71,19 @@ interface Findings extends Discovery, Partial<Pick<Capture, 'edits' | 'problem'>
 
 export function runInit(words: readonly string[], flags: CheckFlags): Promise<void> {
   const { out, junit, json, verbose, ...options } = optionsOf(words, flags);
-  return withCleanup(() => withMaskedErrors(options, () => writeConfig(options, flags.sampleFrom, flags)));
+  const write = (footprint: Footprint): Promise<void> =>
+    withFootprint(footprint, () => writeConfig(options, flags.sampleFrom, flags, footprint));
+  return withCleanup(() => reportingOnSignal((footprint) => withMaskedErrors(options, () => write(footprint))));
 }
 
 export async function writeConfig(
   { cwd, ...given }: ServiceCheck,
   sampleServers: string | undefined,
   flags: CheckFlags = {},
+  footprint = new Footprint(),
 ): Promise<void> {
   if (existingConfig()) throw new UsageError(`--init: ${existingConfig()} exists. Edit it, or move it away first.`);
+  announceIsolation({ ...given, onProgress: ({ text }) => note(`check: ${text}`) });
   const { commandConfig, ...local } = given;
   const {
     options,
@@ -81,7 +94,7 @@ export async function writeConfig(
     startsAtEnd,
     edits = [],
     problem,
-  } = await find(given.bootstrapServer === undefined ? local : given, flags);
+  } = await find(given.bootstrapServer === undefined ? local : given, flags, footprint);
   const { notes, ...sample } =
     sampleServers === undefined ? { notes: [] } : await sampleOf(sampleServers, settings.topic, commandConfig);
   // The file is usually committed. Without dependencies in it, each check finds them again.
@@ -137,7 +150,7 @@ export async function writeConfig(
     .join('');
   writeFileSync(
     DEFAULT_CONFIG,
-    `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(!settings.brokerDefinition.capabilities.includes('groups'))}`,
+    `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(!settings.brokerDefinition.capabilities.includes('groups'), options.isolate !== undefined)}`,
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);
@@ -154,27 +167,30 @@ export async function writeConfig(
   }
   const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
   say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: ${commandName()} check --profile quick`);
+  for (const { text, fix } of blockedWarnings(footprint.result)) say(`Warning ${visibleName(`${text} ${fix}`)}`);
+  for (const [label, text] of closingLines(footprint)) say(label.padEnd(8) + visibleName(masker.known(text)));
 }
 
 /** A Compose file that no flag has selected cannot stop a setup that works, and has its dependencies, without it. */
 async function find(
   given: ServiceCheck,
   { compose: files, composeService: service, ignoreCompose, capture: producer }: CheckFlags,
+  footprint: Footprint,
 ): Promise<Findings> {
   if (producer?.trim() === '') throw new UsageError('--capture: expected a shell command that publishes one message');
   settingsOf(optionsOfJob(producer ? withAnyMessage(given) : given, 1), false);
-  if (ignoreCompose) return findWith(given, undefined, producer);
+  if (ignoreCompose) return findWith(given, undefined, producer, footprint);
   let composed: Composed | undefined;
   try {
     composed = await fromCompose(given, { files, service });
-    if (composed !== undefined) return await findWith(composed.options, composed, producer);
+    if (composed !== undefined) return await findWith(composed.options, composed, producer, footprint);
   } catch (error) {
-    if (error instanceof SelectionError || error instanceof CaptureError) throw error;
+    if ([SelectionError, CaptureError, OffLimitsError].some((each) => error instanceof each)) throw error;
     if (!(error instanceof CheckSetupError) || files !== undefined || service !== undefined) throw error;
     const [problem] = error.message.split('\n');
     if (composed === undefined) for (const line of error.message.split('\n')) note(`mqlab: warning: ${line}`);
     note('check: trying without the Compose file');
-    const plain = await findWith(given, undefined, producer).catch((other: unknown) => {
+    const plain = await findWith(given, undefined, producer, footprint).catch((other: unknown) => {
       if (!(other instanceof CheckSetupError)) throw other;
       // Of two failed starts, the one with Compose's environment says more.
       throw composed ? error : new CheckSetupError(`${other.message}\nThe Compose file was not used. ${problem}`);
@@ -187,25 +203,27 @@ async function find(
     const unused = `A Compose file, which was not used. ${problem} To use it, delete ${DEFAULT_CONFIG} and run --init again.`;
     return { ...plain, found: [...plain.found, unused] };
   }
-  return findWith(given, undefined, producer);
+  return findWith(given, undefined, producer, footprint);
 }
 
 async function findWith(
   options: ServiceCheck,
   composed: Composed | undefined,
   producer: string | undefined,
+  footprint: Footprint,
 ): Promise<Findings> {
   const { found = [] } = composed ?? {};
   try {
     const reporting: ServiceCheck = { ...options, onProgress: ({ text }) => note(`check: ${text}`) };
-    const discovery = await (producer === undefined ? discover(reporting, true) : capture(producer, reporting));
+    const discovery = await (producer === undefined
+      ? discover(reporting, { isComplete: true, footprint })
+      : capture(producer, reporting, footprint));
     return { ...discovery, options, composed, found: [...found, ...discovery.found] };
   } catch (error) {
     if (!(error instanceof CheckSetupError)) throw error;
     const masker = maskerOf({ ...options, secretsFrom: composed?.origin });
-    throw new (error instanceof CaptureError ? CaptureError : CheckSetupError)(
-      masker.known([error.message, ...found.map((text) => `Found: ${text}`)].join('\n')),
-    );
+    error.message += found.map((text) => `\nFound: ${text}`).join('');
+    throw maskedError(error, (text) => masker.known(text));
   }
 }
 

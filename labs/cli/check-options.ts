@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { expectTexts } from '../check/service/rig/expectations.ts';
+import { alternativeFor } from '../check/service/setup/option.ts';
 import { flagOf, type OptionKey, type Output, optionOf } from '../check/service/setup/option-table.ts';
 import { checkTypes } from '../check/service/setup/option-types.ts';
 import { savedOptions } from './check-cache.ts';
@@ -50,6 +51,7 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
     const { type, isAdded, path } = optionOf(key) ?? {};
     if (type?.spelling === 'pairs') options[key] = Object.assign({}, options[key], pairsIn(flagOf(key), type, value));
     else if (type?.range) options[key] = wholeNumber(flagOf(key), value as string, ...type.range);
+    else if (type && alternativeFor(type, true)) options[key] = switchOf(value);
     else if (isAdded) options[key] = [options[key] ?? [], value].flat();
     else if (path === 'check' && isElsewhere)
       options[key] = Array.isArray(value) ? value.map((each) => resolve(each)) : resolve(value as string);
@@ -65,6 +67,11 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
   const isLine = words.length === 1 && /\s/.test(words[0]!) && !existsSync(words[0]!);
   const { services, ...rest } = options;
   return { ...rest, command: isLine ? words[0]! : words };
+}
+
+/** The value of a flag that may be followed by `true` or `false`. */
+export function switchOf(value: unknown): unknown {
+  return value === 'true' || (value !== 'false' && value);
 }
 
 /** The flags come last, so they override the file for the same effect. */

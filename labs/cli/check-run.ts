@@ -1,7 +1,6 @@
 /** Runs `mqlab check`: prints the result, and writes the reports. */
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { STOPPED, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
@@ -16,13 +15,15 @@ import { hanging, summaryLines } from '../check/service/report/summary.ts';
 import { inUserWords } from '../check/service/report/user-words.ts';
 import { commandName } from '../check/service/report/wording.ts';
 import type { ServiceResult } from '../check/service/result.ts';
+import type { Footprint } from '../check/service/rig/footprint.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { sealedText } from '../check/service/saved/format.ts';
 import { givenOrDefault } from '../check/service/setup/option-table.ts';
 import { withOptionsKey } from '../check/service/setup/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { type JudgeFlags, judgeFile } from './check-judge.ts';
-import { type CheckFlags, type Output, optionsOf } from './check-options.ts';
+import { type CheckFlags, type Output, optionsOf, switchOf } from './check-options.ts';
+import { reportingOnSignal } from './check-signal.ts';
 import { outputFile } from './output-file.ts';
 
 const EXIT_CODES = { pass: 0, fail: 1, inconclusive: 3 } as const;
@@ -55,6 +56,7 @@ async function runExample(flags: CheckFlags): Promise<void> {
     outage: EXAMPLE_OUTAGE_SECONDS,
     jobs,
     env: { PAYMENTS_URL: '{http}' },
+    ...(flags.isolate !== undefined && { isolate: switchOf(flags.isolate) as ServiceCheck['isolate'] }),
     ...(flags.lang !== undefined && { lang: flags.lang }),
   });
   tell('The example consumes orders and calls a payment API. It does not wait for the call before it polls again.\n');
@@ -69,19 +71,22 @@ async function runExample(flags: CheckFlags): Promise<void> {
     'check-fixed',
   );
   tell('\nTo check your own service against a test database:');
-  tell(`  ${commandName()} check --dependency DATABASE_URL=postgres://app@localhost/shop -- node billing.js`);
+  tell(
+    `  ${commandName()} check --isolate auto --dependency DATABASE_URL=postgres://app@localhost/shop -- node billing.js`,
+  );
   process.exitCode = buggy.verdict === 'fail' ? EXIT_CODES[fixed.verdict] : EXIT_CODES.fail;
 }
 
-/** After a signal, the process exits only when the report of what was tried has been written. */
 function check(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
-  // Cleanups run newest first, so this one waits when the rigs have been closed.
-  const cleanup = registerCleanup({ run: async () => void (await reported.catch(() => {})), leftovers: () => null });
-  const reported = checkAndReport(options, output, name).finally(cleanup.cancel);
-  return reported;
+  return reportingOnSignal((footprint) => checkAndReport(options, output, name, footprint));
 }
 
-async function checkAndReport(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
+async function checkAndReport(
+  options: ServiceCheck,
+  output: Output,
+  name: string,
+  footprint: Footprint,
+): Promise<ServiceResult> {
   const { junit, json, verbose } = output;
   const out = givenOrDefault(output, 'out');
   const historyPath = `${name}-history.json`;
@@ -104,8 +109,8 @@ async function checkAndReport(options: ServiceCheck, output: Output, name: strin
     else progress.show(`check after ${Math.round(process.uptime())} s`, tried, total, [text, ...left].join(', '));
   };
   const collector = new HistoryCollector();
-  const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED }).finally(() =>
-    progress.clear(),
+  const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED, footprint }).finally(
+    () => progress.clear(),
   );
   const result = withSavedOptions(found, options);
   const report = join(out, `${name}.html`);

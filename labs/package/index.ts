@@ -21,10 +21,12 @@ export type {
   TopicOptions,
 } from '../check/service/options.ts';
 export {
+  type BlockedAddress,
   type ChangedEntries,
   CheckSetupError,
   type EffectResult,
   type ExistingDataResult,
+  type NetworkResult,
   type OverdueMessage,
   type ServiceResult,
   type UnjudgedWrite,

@@ -33,7 +33,7 @@ export interface RealNetwork extends Network {
 export function realNetwork(options: RealNetworkOptions = {}): RealNetwork {
   const mode = options.sendfile ?? (process.env.MQLAB_SENDFILE === 'off' ? 'off' : 'auto');
   const sendfile = mode === 'off' ? null : sendfileCall();
-  const counters: Counters = { bytesReceived: 0, bytesSentFromMemory: 0, bytesSentBySendfile: 0, bytesSentByCopy: 0 };
+  const counters = newCounters();
   return {
     metrics: counters,
     coalesceMs: COALESCE_MS,
@@ -42,6 +42,21 @@ export function realNetwork(options: RealNetworkOptions = {}): RealNetwork {
     secure: (source) => securedNetwork(counters, source),
     tlsProblem: async (settings, previous) => (await import('./tls/contexts.ts')).settingsProblem(settings, previous),
   };
+}
+
+/** Takes over a socket that a server has accepted with `pauseOnConnect` and `allowHalfOpen`. */
+export function connectionOf(
+  accepted: net.Socket,
+  counters: Counters = newCounters(),
+  sendfile: SendfileCall | null = null,
+): Connection {
+  const connection = new RealConnection(counters, sendfile);
+  connection.attach(adoptAccepted(accepted, connection.onRead));
+  return connection;
+}
+
+function newCounters(): Counters {
+  return { bytesReceived: 0, bytesSentFromMemory: 0, bytesSentBySendfile: 0, bytesSentByCopy: 0 };
 }
 
 /** Loads TLS on first use. */
@@ -71,9 +86,7 @@ function listen(
         refillSpares();
         return;
       }
-      const connection = new RealConnection(counters, sendfile);
-      connection.attach(adoptAccepted(accepted, connection.onRead));
-      onConnection(connection);
+      onConnection(connectionOf(accepted, counters, sendfile));
     });
     server.once('error', (error) => reject(toNetworkError(error)));
     const onListening = (): void => {

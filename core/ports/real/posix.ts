@@ -72,7 +72,7 @@ function load(): Posix | null {
 }
 
 /** Loads only koffi's native module. Its JavaScript wrapper would add 6 ms to a broker's start. */
-function loadKoffi(): Koffi {
+export function loadKoffi(): Koffi {
   const require = createRequire(import.meta.url);
   try {
     return require(`@koromix/koffi-${process.platform}-${process.arch}`) as Koffi;

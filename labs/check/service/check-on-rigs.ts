@@ -1,8 +1,10 @@
 /** A check from its settings to its result, on real or simulated rigs. */
 import type { Fault } from './plan/fault.ts';
 import { resultOf } from './report/assemble.ts';
-import { dataLines, existingDataOf, firstOffsetLines } from './report/existing-data.ts';
+import { firstOffsetLines } from './report/existing-data.ts';
+import { requireUnhindered, withFootprint } from './report/network.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
+import { Footprint } from './rig/footprint.ts';
 import type { Rig } from './rig/rig.ts';
 import type { Settings } from './rig/setup.ts';
 import type { HistoryCollector } from './saved/collector.ts';
@@ -10,7 +12,6 @@ import { errorOfJob } from './search/apart.ts';
 import { FaultSearch } from './search/search.ts';
 import { maskedError } from './secrets/data.ts';
 import { soak } from './soak.ts';
-import { Changes } from './stores/existing/changes.ts';
 
 export interface CheckContext {
   /** The fault of a replay. */
@@ -31,7 +32,8 @@ export async function checkOnRigs(
   { only, found = [], collector, tokenFor }: CheckContext,
 ): Promise<ServiceResult> {
   let lastNumbers: number[] = [];
-  const ofAllRounds = jobs.map((each) => ({ ...each, changes: each.changes ?? new Changes() }));
+  const { footprint = new Footprint() } = jobs[0]!;
+  const ofAllRounds = jobs.map((each, at) => ({ job: at + 1, ...each, footprint }));
   let hasLateWork = only?.hasLateWork ?? false;
   const round = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
     const rigs = await openAll(
@@ -44,11 +46,7 @@ export async function checkOnRigs(
     } catch (error) {
       if (!(error instanceof CheckSetupError)) throw error;
       const notes = [...found, ...(search.rig.broker.notes ?? []), ...firstOffsetLines(search.rig)];
-      const data = dataLines(existingDataOf(rigs)).map((text) => `Data: ${text}`);
-      const full = new CheckSetupError(
-        [error.message, ...data, ...notes.map((text) => `Found: ${text}`)].join('\n'),
-        error,
-      );
+      const full = new CheckSetupError([error.message, ...notes.map((text) => `Found: ${text}`)].join('\n'), error);
       throw rigs.reduce<unknown>((masked, { masks }) => maskedError(masked, masks), full);
     }
     lastNumbers = rigs.map(({ conversation }) => conversation.messages.lastNumber ?? 0);
@@ -59,8 +57,11 @@ export async function checkOnRigs(
     for (const job of search.jobs) collector?.add(job);
     return resultOf(search, tokenFor, found);
   };
-  const result = await round({});
-  return only === undefined ? soak(result, jobs[0]!, round) : result;
+  return withFootprint(footprint, async () => {
+    const result = await round({});
+    requireUnhindered(result);
+    return only === undefined ? { ...(await soak(result, jobs[0]!, round)), ...footprint.result } : result;
+  });
 }
 
 async function openAll(opening: readonly Promise<Rig>[]): Promise<[Rig, ...Rig[]]> {

@@ -1,7 +1,10 @@
 import { checkOnRigs } from './check-on-rigs.ts';
 import { combining } from './faults/selection.ts';
+import { announceIsolation } from './isolation/availability.ts';
 import type { ServiceCheck } from './options.ts';
+import { withFootprint } from './report/network.ts';
 import type { ServiceResult } from './result.ts';
+import { Footprint } from './rig/footprint.ts';
 import { Rig } from './rig/rig.ts';
 import type { Tuning } from './rig/setup.ts';
 import type { HistoryCollector } from './saved/collector.ts';
@@ -37,13 +40,14 @@ export function checkService(options: ServiceCheck): Promise<ServiceResult> {
 export async function checkAndCollect(
   options: ServiceCheck,
   collector?: HistoryCollector,
-  { combined, ...tuning }: Tuning & { readonly combined?: readonly string[] } = {},
+  { combined, footprint = new Footprint(), ...tuning }: Tuning & { readonly combined?: readonly string[] } = {},
 ): Promise<ServiceResult> {
   checkTypes(options);
   const resolved = resolveSecrets(options);
   return withMaskedErrors(resolved, async () => {
     const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
-    const { jobs, found } = await discover(resolved);
+    announceIsolation(resolved);
+    const { jobs, found } = await withFootprint(footprint, () => discover(resolved, { footprint }));
     const tuned = jobs.map((each) => ({
       ...each,
       ...tuning,

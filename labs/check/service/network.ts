@@ -1,6 +1,6 @@
 /** The TCP connections of the proxies and stubs. The simulated rig has them in memory. */
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Address } from '@mqlab/core/ports/network.ts';
 
@@ -15,21 +15,60 @@ export interface Listener {
   close(): void;
 }
 
-export interface Network {
-  connect(address: Address): Socket;
-  /** Listens on loopback. The default port is a free one. */
-  listen(
-    onConnection: (socket: Socket) => void,
-    options?: { readonly port?: number; readonly allowHalfOpen?: boolean; readonly connectionsMax?: number },
-  ): Promise<Listener>;
+interface ListenOptions extends Partial<Address> {
+  readonly allowHalfOpen?: boolean;
+  readonly pauseOnConnect?: boolean;
+  readonly connectionsMax?: number;
 }
 
-export const NETWORK: Network = {
-  connect: ({ host, port }) => connect({ host, port, noDelay: true, autoSelectFamily: true }),
-  async listen(onConnection, { port = 0, allowHalfOpen = false, connectionsMax = Infinity } = {}) {
-    const server = createServer({ noDelay: true, allowHalfOpen }, onConnection);
-    server.maxConnections = connectionsMax;
-    await once(server.listen(port, '127.0.0.1'), 'listening');
-    return { port: (server.address() as AddressInfo).port, close: () => void server.close() };
-  },
-};
+export interface Network {
+  connect(address: Address): Socket;
+  /** The default address is a free port of 127.0.0.1. */
+  listen(onConnection: (socket: Socket) => void, options?: ListenOptions): Promise<Listener>;
+}
+
+/** Makes a server listen in one network namespace. */
+export type Site = (server: Server, address: Address) => Promise<unknown>;
+
+const PORT_ATTEMPTS_MAX = 20;
+
+export const HERE: Site = (server, { host, port }) => once(server.listen(port, host), 'listening');
+export const NETWORK: Network = networkOn(HERE);
+
+/** Each listener has the same port at all sites. */
+export function networkOn(...sites: readonly Site[]): Network {
+  return {
+    connect: ({ host, port }) => connect({ host, port, noDelay: true, autoSelectFamily: true }),
+    async listen(onConnection, { host = '127.0.0.1', port: wanted = 0, connectionsMax = Infinity, ...options } = {}) {
+      for (let attempt = 1; ; attempt++) {
+        const servers = sites.map(() => createServer({ noDelay: true, ...options }, onConnection));
+        const close = (): void => {
+          for (const server of servers) server.close();
+        };
+        try {
+          let port = wanted;
+          for (const [at, server] of servers.entries()) {
+            server.maxConnections = connectionsMax;
+            await sites[at]!(server, { host, port });
+            // A failed accept must not end the process.
+            port = (server.on('error', () => {}).address() as AddressInfo).port;
+          }
+          return { port, close };
+        } catch (error) {
+          close();
+          // A port that is free at the first site may be in use at another.
+          const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
+          if (wanted !== 0 || !isTaken || attempt === PORT_ATTEMPTS_MAX) throw error;
+        }
+      }
+    },
+  };
+}
+
+/** Copies the bytes in both directions. Each socket is in `open` until it closes. */
+export function splice(client: Socket, server: Socket, open: Set<Socket>): void {
+  for (const [from, to] of [[client, server] as const, [server, client] as const]) {
+    open.add(from.on('error', () => to.destroy()).on('close', () => open.delete(from)));
+    from.pipe(to);
+  }
+}

@@ -84,6 +84,13 @@ export interface ServiceCheck {
   readonly template?: string | readonly string[];
   /** Also serves the broker on this port of localhost, for a service with a hard-coded address. */
   readonly port?: number;
+  /**
+   * Runs the service in a network namespace, where it reaches only the check's proxies and stubs. That needs Linux.
+   * Where it is not available, `true` is an error, and `auto` continues without it. Default: false.
+   */
+  readonly isolate?: boolean | 'auto';
+  /** With `isolate`: further addresses that the service may reach, each as `HOST:PORT`. They get no faults or guards. */
+  readonly allow?: string | readonly string[];
 
   /** The topic that the service consumes. With `send`, the topic that it writes to. Default: its subscription. */
   readonly topic?: string;

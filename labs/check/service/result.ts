@@ -134,6 +134,27 @@ export interface ExistingDataResult {
   readonly unguarded: readonly string[];
 }
 
+/** An address to which an isolated service tried to connect. */
+export interface BlockedAddress {
+  /** `HOST:PORT`. */
+  readonly address: string;
+  /** Set if it is a mail server, a broker or an address that the check has replaced, which `allow` should not open. */
+  readonly fix?: string;
+  /** `ignore` says that the service does not need it. */
+  readonly isIgnored: boolean;
+}
+
+/** What the service could reach. */
+export interface NetworkResult {
+  /** It ran in a network namespace with only the check's proxies and stubs, and the addresses in `allowed`. */
+  readonly isIsolated: boolean;
+  /** Why `isolate: 'auto'` could not isolate it. */
+  readonly reason?: string;
+  readonly allowed?: readonly string[];
+  /** Up to 100. Absent if mqlab could not observe the attempts. */
+  readonly blocked?: readonly BlockedAddress[];
+}
+
 /** What the service did when one message's call kept failing. */
 export interface RetryPolicy {
   /** The dependency, `Produce` or `basic.publish`. Among several services, it starts with `SERVICE/`. */
@@ -193,6 +214,8 @@ export interface ServiceResult {
   readonly retries?: readonly RetryPolicy[];
   /** Absent if mqlab knew of no store with data, and in a saved result of an earlier release. */
   readonly existingData?: ExistingDataResult | undefined;
+  /** Absent only in a saved result of an earlier release. */
+  readonly network?: NetworkResult | undefined;
   /** `total` includes the faults that could not be tried. */
   readonly faults: { readonly tried: number; readonly total: number };
   /** The most that the service was put through. 0 means that it was not tried. */

@@ -61,8 +61,6 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
     warnings: distinct([...a.warnings, ...b.warnings], ({ text }) => text),
     effects: distinct([...a.effects, ...weaker], ({ name }) => name),
     unjudged: distinct([...a.unjudged!, ...b.unjudged!], ({ name }) => name),
-    // Each round reports the changes of all rounds so far.
-    ...(a.existingData && b.existingData && { existingData: b.existingData }),
     runs: [...a.runs, ...b.runs],
     deadLetters: sum(({ deadLetters }) => deadLetters),
     faults: { tried: sum(({ faults }) => faults.tried), total: sum(({ faults }) => faults.total) },

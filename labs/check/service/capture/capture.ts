@@ -3,9 +3,9 @@
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { frameworkNamed, transportOf } from '../frameworks/list.ts';
 import type { ServiceCheck } from '../options.ts';
-import { dataLines, existingDataOf } from '../report/existing-data.ts';
 import { CheckSetupError } from '../result.ts';
 import { usesPort } from '../rig/environment.ts';
+import type { Footprint } from '../rig/footprint.ts';
 import { Messages } from '../rig/messages.ts';
 import { Rig } from '../rig/rig.ts';
 import type { Settings } from '../rig/setup.ts';
@@ -35,10 +35,10 @@ export function withAnyMessage(options: ServiceCheck): ServiceCheck {
 }
 
 /** @throws CheckSetupError */
-export async function capture(command: string, given: ServiceCheck): Promise<Capture> {
+export async function capture(command: string, given: ServiceCheck, footprint?: Footprint): Promise<Capture> {
   const report = (text: string): void => given.onProgress?.({ tried: 0, total: 0, text });
-  const discovery = await discover(withAnyMessage(given), true, false);
-  const { readerEnv, unnamed, configured, changes, services, cwd, port } = discovery.settings;
+  const discovery = await discover(withAnyMessage(given), { isComplete: true, needsTopic: false, footprint });
+  const { readerEnv, unnamed, configured, services, cwd, port } = discovery.settings;
   const lacksPort = usesPort({ command }) && !services.some(usesPort);
   const known = {
     ...discovery.added,
@@ -47,7 +47,7 @@ export async function capture(command: string, given: ServiceCheck): Promise<Cap
   };
   const settingsWith = (options: ServiceCheck): Settings => ({
     ...settingsOf(optionsOfJob(options, 1), false),
-    ...{ readerEnv, unnamed, configured, changes },
+    ...{ readerEnv, unnamed, configured, footprint },
   });
 
   report('starting the service, and running the --capture command twice');
@@ -75,14 +75,18 @@ export async function capture(command: string, given: ServiceCheck): Promise<Cap
   return {
     ...{ settings, problem, jobs: [settings], startsAtEnd: startsAtEnd && !startsAtBeginning },
     added: { ...options, ...known },
-    found: [...discovery.found, ...found, ...works, ...dataLines(existingDataOf([rig]))],
+    found: [...discovery.found, ...found, ...works],
     edits: trial.needed.length > 0 ? [...edits, needs] : edits,
   };
 }
 
 async function withRig<T>(settings: Settings, work: (rig: Rig) => Promise<T>): Promise<[T, Rig]> {
   const rig = await Rig.open(settings);
-  return [await work(rig).finally(() => rig.close()), rig];
+  const outcome = work(rig).finally(() => rig.close());
+  await outcome.catch(() => {});
+  // Whatever else went wrong follows from it.
+  if (rig.direct.error) throw rig.direct.error;
+  return [await outcome, rig];
 }
 
 async function observe(rig: Rig, nextId: () => string): Promise<Observed> {

@@ -74,7 +74,8 @@ export class Producer {
   async run(id: string, traces: Traces, earlier?: Captured): Promise<Captured> {
     const rig = this.#rig;
     this.#seen = [];
-    const result = await rig.runProducer(id);
+    const result = await rig.commands.runProducer(id);
+    rig.requireRunning();
     const subject = `The --capture command${earlier ? ', on its second run,' : ''}`;
     const again = earlier && 'It runs twice. If it needs a new value each time, put {id} or {uuid} into it.';
     if (result.exitCode !== 0) {
@@ -93,7 +94,11 @@ export class Producer {
     }
     const elsewhere = [...new Set(this.#prompted.flatMap(({ routes }) => [...routes.keys()]))];
     if (elsewhere.length === 0)
-      throw this.#errorOf(`${subject} published nothing.`, result, again ?? this.#addressAdvice);
+      throw this.#errorOf(
+        `${subject} sent no message to mqlab's broker.${this.#elsewhere}`,
+        result,
+        again ?? this.#addressAdvice,
+      );
     const reads = listOf(earlier ? [earlier.destination] : this.#wanted) || 'nothing';
     throw this.#errorOf(
       `${subject} published to ${listOf(elsewhere)}, but ${rig.settings.service} consumes ${reads}.`,
@@ -136,6 +141,13 @@ export class Producer {
     return (
       publication && { publication, destination: destinationOf(publication)!, others: Math.max(0, own.length - 1) }
     );
+  }
+
+  get #elsewhere(): string {
+    const { machine, direct } = this.#rig;
+    if (machine.isolation !== undefined) return '';
+    const seen = direct.ofProducer.length === 0 ? '' : ` It connected to ${direct.ofProducer.join(', ')}.`;
+    return `${seen} It was not isolated, so it may have published to a real broker.`;
   }
 
   get #addressAdvice(): string {

@@ -119,12 +119,16 @@ export class Connections {
     return rows.map(socketOf);
   }
 
-  /** The paths of the databases that it reaches by a Unix socket. /proc does not show a peer, so this needs `ss`. */
-  databaseSockets(): string[] {
+  /**
+   * The paths of the databases that it reaches by a Unix socket. /proc does not show a peer, so this needs `ss`.
+   * @param enter Turns a command line into one for its network namespace.
+   */
+  databaseSockets(enter = (words: string[]): string[] => words): string[] {
     const inodes = this.#inodes(false);
     if (inodes.size === 0) return [];
     const options = { encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_MS_MAX } as const;
-    const table = attempt(() => execFileSync('ss', ['-xnH'], options)) ?? '';
+    const run = ([program, ...words]: string[]): string => execFileSync(program!, words, options);
+    const table = attempt(() => run(enter(['ss', '-xnH']))) ?? '';
     return table.split('\n').flatMap((line) => {
       const [, , , , path = '', , , peer = ''] = line.trim().split(/\s+/);
       return inodes.has(peer) && SERVERS.some(({ mentions }) => mentions.test(path)) ? path : [];
@@ -132,12 +136,21 @@ export class Connections {
   }
 }
 
-/** The inode of the client's end of an accepted loopback connection, while the client has it open. */
-export function peerInode({ remotePort = 0, localPort = 0 }: Socket): string | undefined {
+/** The TCP ports with a listener in the network namespace of a process. */
+export function listeningPorts(pid: number): number[] {
+  const rows = ['tcp', 'tcp6'].flatMap((table) => rowsIn(procText(`${pid}/net/${table}`)));
+  return [...new Set(rows.filter((row) => row[3] === STATE.listening).map((row) => socketOf(row).local.port))];
+}
+
+/**
+ * The inode of the client's end of an accepted loopback connection, while the client has it open.
+ * @param pids A process in each network namespace in which the client may be.
+ */
+export function peerInode({ remotePort = 0, localPort = 0 }: Socket, pids: readonly number[]): string | undefined {
   const [from, to] = [remotePort, localPort].map((port) => port.toString(16).toUpperCase().padStart(4, '0'));
   const line = new RegExp(String.raw`:${from} \w+:${to}(?: +\S+){6} +([1-9]\d*)`);
-  for (const table of ['tcp', 'tcp6']) {
-    const inode = line.exec(procText(`self/net/${table}`))?.[1];
+  for (const table of pids.flatMap((pid) => [`${pid}/net/tcp`, `${pid}/net/tcp6`])) {
+    const inode = line.exec(procText(table))?.[1];
     if (inode !== undefined) return inode;
   }
   return undefined;

@@ -43,6 +43,8 @@ export interface Discovered {
   readonly notes: string[];
 }
 
+type Additions = Pick<Discovered, 'dependencies' | 'env' | 'notes'>;
+
 interface Launch extends Program {
   /** The variables in `env` that the user has named as dependencies. */
   readonly named?: readonly string[];
@@ -156,8 +158,18 @@ function addAddress(found: Discovered, setting: Setting, cwd: string): boolean {
   return true;
 }
 
+/** The address of the database whose host is in a setting, and the variables of that host and its port. */
+export function hostAndPortIn(
+  setting: Setting,
+  settings: ReadonlyMap<string, Setting>,
+): { text: string; variables: string[] } | undefined {
+  const found: Additions = { dependencies: [], env: {}, notes: [] };
+  addHostAndPort(found, setting, settings, []);
+  return found.dependencies[0] && { text: found.dependencies[0].text, variables: Object.keys(found.env) };
+}
+
 function addHostAndPort(
-  found: Discovered,
+  found: Additions,
   setting: Setting,
   settings: ReadonlyMap<string, Setting>,
   named: readonly string[],
@@ -223,7 +235,7 @@ function addListeningPorts(
   if (isConfigured('MANAGEMENT_SERVER_PORT')) env.MANAGEMENT_SERVER_PORT = '0';
 }
 
-function noteIfFixed({ notes }: Discovered, { name, origin, isFixed }: Setting, placeholder: string): void {
+function noteIfFixed({ notes }: Additions, { name, origin, isFixed }: Setting, placeholder: string): void {
   if (isFixed)
     notes.push(`${name} is set in ${origin}, which a variable does not override. Write ${placeholder} there.`);
 }

@@ -2,9 +2,10 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import { ancestorsOf } from '../ancestors.ts';
 import type { Setting } from './application.ts';
+import { reachOf } from './launchers.ts';
 import { parseDotenv } from './settings-files.ts';
 import { readTextIfAny } from './text-file.ts';
-import { type Program, scriptsOf } from './variables.ts';
+import type { Program } from './variables.ts';
 
 /** Such as `.env.test` or `config/app.env`, but not `process.env`, which is not a file. */
 const NAMED = /(?<![\w./-])[\w./-]{0,200}\.env(?:\.[\w.-]+)?(?![\w/])/g;
@@ -19,11 +20,11 @@ const OVERRIDING = [
 
 /** The values of `.env` and its variants, of the nearest `.env` above, and of the files that the service names. */
 export function envFilesOf(words: readonly string[], { cwd, env }: Program): Setting[] {
-  const scripts = scriptsOf(words, cwd);
+  const { scripts, directories: visited } = reachOf(words, cwd);
   const code = [words.join(' '), ...scripts.map(({ text }) => text)].join('\n');
   const isFixed = OVERRIDING.some((pattern) => pattern.test(code)) || env.DOTENV_CONFIG_OVERRIDE !== undefined;
   const stage = env.NODE_ENV ?? env.APP_ENV ?? env.RAILS_ENV ?? 'development';
-  const directories = [cwd, ...scripts.map(({ path }) => dirname(path))];
+  const directories = [...new Set([...visited, ...scripts.map(({ path }) => dirname(path))])];
   const names = [
     ...['.env.local', `.env.${stage}`, `.env.${stage}.local`],
     ...(code.match(NAMED) ?? []).filter((name) => !EXAMPLE.test(name)),

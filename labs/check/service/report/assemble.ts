@@ -25,8 +25,9 @@ import { adviceFor } from './advice.ts';
 import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './avoidable.ts';
 import { clientOf } from './clients.ts';
 import { untoldBeside } from './diagnosis.ts';
-import { existingDataOf, firstOffsetLines } from './existing-data.ts';
+import { firstOffsetLines } from './existing-data.ts';
 import { explained, warningOf } from './explain.ts';
+import { blockedWarnings } from './network.ts';
 import { overdueLines, overdueOf, withOverdue } from './overdue.ts';
 import { cutLogLine, storyOf } from './story.ts';
 import { unrepeatedWarningOf } from './unrepeated.ts';
@@ -106,7 +107,9 @@ export function resultOf(
     ...avoidableWarningOf(each, settings),
     replay: replayOf(each.fault),
   }));
+  const footprint = rig.footprint.result;
   const noted = [
+    ...blockedWarnings(footprint),
     ...distinctWarnings(avoidable, violations),
     ...new Map(all((job) => warningsOf(job, client?.name)).map((each) => [each.text, each])).values(),
   ];
@@ -143,7 +146,6 @@ export function resultOf(
       avoidable.filter(isNew),
     ),
     unjudged: rig.accounts.rows,
-    ...existingDataOf(jobs.map((job) => job.rig)),
     retries: all(({ policies }) => policies.values()),
     faults: { tried, total },
     limits: {
@@ -202,7 +204,7 @@ export function resultOf(
     exits: sum((job) => job.rig.exits),
     ...(repeatedKeys > 0 && { repeatedKeys }),
   };
-  return jobs.reduce((masked, job) => job.rig.masked(masked), result);
+  return { ...jobs.reduce((masked, job) => job.rig.masked(masked), result), ...footprint };
 }
 
 function warningsOf({ rig, profile, examiner }: Job, client: string | undefined): Warning[] {

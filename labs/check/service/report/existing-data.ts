@@ -9,16 +9,6 @@ const PRECAUTION = 'as a precaution. With a lower --first-offset, a write that i
 
 type Reported = Pick<ServiceResult, 'existingData'>;
 
-/** Call it when the rigs have closed. */
-export function existingDataOf(rigs: readonly Rig[]): Reported {
-  const changes = rigs.flatMap(({ existingData }, at) =>
-    existingData.changes.rows.map((row) => (rigs.length > 1 ? { ...row, job: at + 1 } : row)),
-  );
-  const unguarded = [...new Set(rigs.flatMap(({ existingData }) => existingData.gaps))];
-  const stores = [...new Set(rigs.flatMap(({ existingData }) => existingData.watched))];
-  return stores.length + changes.length + unguarded.length > 0 ? { existingData: { stores, changes, unguarded } } : {};
-}
-
 export function firstOffsetLines({ conversation: { shift }, settings }: Rig): string[] {
   if (shift.first === (settings.firstOffset ?? 0)) return [];
   if (settings.firstOffset !== undefined)

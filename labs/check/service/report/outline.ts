@@ -9,6 +9,7 @@ import { backgroundOf } from './background.ts';
 import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';
 import { dataLines, isUntouched } from './existing-data.ts';
 import { kindOf, kindsText, leftOutHeading, outOfReachOf, placeOf } from './fault-words.ts';
+import { networkLines } from './network.ts';
 import { alsoLines, gapLines, whatToDo } from './opening.ts';
 import {
   duplicateLines,
@@ -48,6 +49,10 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
     fields('bad', ...alsoLines(result).map((text): Field => ['Other faults', text])),
     { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
     fields('warn', ...gapLines(result).map((text): Field => ['Gap', text])),
+    fields(
+      result.network?.isIsolated ? 'good' : 'warn',
+      ...networkLines(result).map((text): Field => ['Network', text]),
+    ),
     fields(isUntouched(result) ? 'good' : 'warn', ...dataLines(result).map((text): Field => ['Data', text])),
     {
       type: 'table',

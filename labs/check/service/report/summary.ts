@@ -14,6 +14,7 @@ import { acceptanceLines, entriesToPaste } from './acceptance.ts';
 import { dataLines, isPrecaution } from './existing-data.ts';
 import { kindRows, leftOutHeading, outOfReachOf } from './fault-words.ts';
 import { essenceOf } from './log-excerpt.ts';
+import { networkLines } from './network.ts';
 import { alsoLines, gapLines, whatToDo } from './opening.ts';
 import { padded, wrapped } from './wide-text.ts';
 import {
@@ -64,6 +65,7 @@ export function summaryLines(given: ServiceResult, report: string, isVerbose = f
       ...labeled('Other faults', alsoLines(result)),
       ...labeled('Next', step === undefined ? [] : [step]),
       ...labeled('Gap', gapLines(result)),
+      ...labeled('Network', networkLines(result)),
       ...labeled('Data', dataLines(result)),
     ],
     isFail ? [] : outputLines(result),

@@ -4,7 +4,7 @@
  * Invariant: the engine asks what a broker can do, never which one it is.
  */
 
-import type { Socket } from '../network.ts';
+import type { Network, Socket } from '../network.ts';
 import type { Warning } from '../result.ts';
 import type { Problem } from '../symptom.ts';
 import type { BrokerFacts } from './broker-facts.ts';
@@ -32,8 +32,11 @@ export interface RigView {
 
 /** The settings of a check carry it. */
 export interface BrokerDefinition extends BrokerFacts {
-  /** @throws CheckSetupError */
-  open(settings: Settings, conversation: Conversation): Promise<Broker>;
+  /**
+   * @param network Where its proxies must listen, or an isolated service cannot reach them.
+   * @throws CheckSetupError
+   */
+  open(settings: Settings, conversation: Conversation, network?: Network): Promise<Broker>;
 }
 
 /** A running broker. It has a member for each of its capabilities that has operations. */

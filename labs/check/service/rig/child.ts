@@ -7,8 +7,13 @@ const SHOWN_CHARACTERS_MAX = 500;
 export interface Processes {
   /** A string is run by the shell. Children that are left when its output closes are killed. */
   start(command: string | readonly string[], env: NodeJS.ProcessEnv, cwd?: string): Child;
-  /** Runs a shell command to its end. */
-  run(command: string, env: NodeJS.ProcessEnv, timeoutMs: number): Promise<CommandResult>;
+  /** Runs a command to its end. */
+  run(
+    command: string | readonly string[],
+    env: NodeJS.ProcessEnv,
+    timeoutMs: number,
+    onStart?: (child: Child) => void,
+  ): Promise<CommandResult>;
   signal(child: Child, signal: NodeJS.Signals): void;
   /** SIGKILL. `close` follows, even if a daemon has escaped with the output. */
   kill(child: Child): void;

@@ -3,12 +3,15 @@
  *
  * Invariants:
  * - mqlab connects to such a store only after the service has.
+ * - An isolated service gets no way to a store that `--allow` does not name.
  * - These connections get no faults and are not observed, so they are still reported as bypasses.
  */
 import type { Socket } from 'node:net';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { attempt } from '../attempt.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
+import { allowedIn } from '../isolation/allowed.ts';
+import { isIsolated } from '../isolation/availability.ts';
 import type { Network } from '../network.ts';
 import { type Dependency, parseDependency } from '../stores/address.ts';
 import { SERVERS } from '../stores/list.ts';
@@ -85,6 +88,9 @@ export class Detours {
     const dependency = attempt(() => parseDependency('STORE', url));
     if (dependency === undefined || dependency.requiresTls || dependency.addresses.length > 1) return undefined;
     const { address } = dependency;
+    const isNamed = ({ host, port }: typeof address): boolean =>
+      port === address.port && (host === address.host || [host, address.host].every(isLoopbackHost));
+    if (isIsolated(settings) && !allowedIn(settings).some(isNamed)) return undefined;
     const isRemoteHost = mayBeRemote && /^[\w.:-]+$/.test(address.host);
     if (isLoopbackHost(address.host) ? instance.ports.has(address.port) : !isRemoteHost) return undefined;
     const name = variable === undefined ? addressText(address) : `${variable} (${addressText(address)})`;

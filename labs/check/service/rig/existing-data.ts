@@ -48,12 +48,13 @@ export class ExistingData {
   /** The dependencies that only the service's first request can identify. */
   readonly #unidentified = new Map<string, StoreTarget>();
   readonly #opening = new Map<string, Promise<void>>();
+  #hasCensus = false;
 
-  constructor(settings: Settings, conversation: Conversation, machine: Machine) {
+  constructor(settings: Settings, conversation: Conversation, machine: Machine, changes = new Changes()) {
     this.#settings = settings;
     this.#conversation = conversation;
     this.#machine = machine;
-    this.changes = settings.changes ?? new Changes();
+    this.changes = changes;
     this.tasks = new TaskQueues(settings, conversation, {
       targets: targetsOf(settings, machine),
       mayHaveData: (tables) => this.#mayHaveData(tables),
@@ -61,13 +62,13 @@ export class ExistingData {
     });
   }
 
-  get gaps(): string[] {
-    return Array.from(this.#gaps, ([name, reason]) => `${name} is not guarded, because ${reason}.`);
+  get gaps(): [name: string, sentence: string][] {
+    return Array.from(this.#gaps, ([name, reason]) => [name, `${name} is not guarded, because ${reason}.`]);
   }
 
   /** The stores whose changes are all counted, unless every store was empty. */
   get watched(): string[] {
-    const wasEmpty = this.census.isEmpty || this.changes.wasEmpty;
+    const wasEmpty = !this.#hadData || this.changes.wasEmpty;
     return wasEmpty ? [] : [...this.#watched].filter((name) => !this.#gaps.has(name));
   }
 
@@ -75,7 +76,7 @@ export class ExistingData {
   async open(shared: State | undefined): Promise<void> {
     const { dependencies, sqlite, cwd, unnamed } = this.#settings;
     const files = new Map([...(unnamed?.files ?? []), ...sqlite].map((path) => [resolve(cwd, path), path]));
-    for (const name of unnamed?.servers ?? [])
+    for (const name of (this.#machine.isolation === undefined && unnamed?.servers) || [])
       this.#noteGap(
         name,
         `it is not a dependency, so mqlab does not count its changes. Add --dependency ${name}=ADDRESS`,
@@ -108,6 +109,7 @@ export class ExistingData {
   async chooseNumbers(listed: readonly string[], hasStub: boolean): Promise<void> {
     const { census } = this;
     const { reset, effects, firstOffset, brokerDefinition, ownsStores } = this.#settings;
+    this.#hasCensus = true;
     let stored = 0;
     for (const [state, before] of this.#before) {
       const snapshot = reset === undefined ? before : await state.snapshot().catch(() => before);
@@ -134,12 +136,17 @@ export class ExistingData {
     for (const guard of this.#conversation.guards.all.values()) await guard.close();
     for (const [state, before] of this.#before) {
       try {
-        if (state.copied.length > 0) this.#count(state, before, await state.snapshot(!this.census.isEmpty));
+        if (state.copied.length > 0) this.#count(state, before, await state.snapshot(this.#hadData));
       } catch (error) {
         for (const name of state.copied) this.#noteGap(name, `its last read failed. ${sentenceOf(error)}`);
       }
       await state.close();
     }
+  }
+
+  /** The start that finds the topic takes no census. */
+  get #hadData(): boolean {
+    return this.#hasCensus ? !this.census.isEmpty : this.#mayHaveData([]);
   }
 
   /** @param tables Those that a request names. One that names none may reach any. */

@@ -78,11 +78,9 @@ export async function launch(
         ? fillCommand(command, addresses)
         : { command: command.map((word) => substitute(word, addresses)), env: {} };
     const env = { ...environmentOf(settings, addresses, service, machine.env), ...filled.env };
-    instance.child = processes.start(
-      (await detours?.command(filled.command)) ?? filled.command,
-      (await detours?.environment(env)) ?? env,
-      service.cwd,
-    );
+    const line = (await detours?.command(filled.command)) ?? filled.command;
+    const variables = (await detours?.environment(env)) ?? env;
+    instance.child = processes.start(machine.isolation?.enter(line) ?? line, variables, service.cwd);
   } catch (error) {
     detours?.close();
     await proxies.close();
@@ -222,7 +220,8 @@ function readLines(stream: NodeJS.ReadableStream, onLine: (line: string) => void
   stream.on('end', () => rest !== '' && onLine(rest));
 }
 
-export function isListening({ addresses }: Instance, { network }: Machine): Promise<boolean> {
+export function isListening({ addresses }: Instance, { network, isolation }: Machine): Promise<boolean> {
+  if (isolation !== undefined) return isolation.isListening(Number(addresses.port));
   return new Promise((resolve) => {
     const socket = network.connect({ host: 'localhost', port: Number(addresses.port) });
     socket.on('error', () => resolve(false)).on('connect', () => resolve(Boolean(socket.destroy())));

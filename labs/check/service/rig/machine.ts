@@ -5,6 +5,7 @@
 import type { Random } from '@mqlab/core/ports/random.ts';
 import type { Clock } from '../clock.ts';
 import type { Connections } from '../discovery/connections.ts';
+import type { Isolation } from '../isolation/isolation.ts';
 import type { Network } from '../network.ts';
 import type { Login, Store } from '../stores/store.ts';
 import type { Child, Processes } from './child.ts';
@@ -27,6 +28,10 @@ export interface Machine {
   readonly env: NodeJS.ProcessEnv;
   /** Returns the settings with which a check may run here. @throws CheckSetupError */
   admit(settings: Settings): Promise<Settings>;
+  /** Returns the machine of one rig, which has `isolation` if the settings ask for it. @throws CheckSetupError */
+  isolate?(settings: Settings): Promise<Machine>;
+  /** The rig closes it. */
+  readonly isolation?: Isolation;
   /** The clock of one rig. */
   startClock(): Clock & { stop(): void };
   /** The load average per core. */

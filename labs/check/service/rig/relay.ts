@@ -1,6 +1,6 @@
 /** Relays connections without reading them. */
 import { addressOf } from '@mqlab/core/client/client-config.ts';
-import type { Listener, Network, Socket } from '../network.ts';
+import { type Listener, type Network, type Socket, splice } from '../network.ts';
 
 export interface Relay extends Listener {
   /** Closes the connections. New ones are accepted. */
@@ -24,12 +24,4 @@ export async function openRelay(network: Network, target: () => string | undefin
     disconnect();
   };
   return { port: listener.port, disconnect, close };
-}
-
-/** Copies the bytes in both directions. Each socket is in `open` until it closes. */
-export function splice(client: Socket, server: Socket, open: Set<Socket>): void {
-  for (const [from, to] of [[client, server] as const, [server, client] as const]) {
-    open.add(from.on('error', () => to.destroy()).on('close', () => open.delete(from)));
-    from.pipe(to);
-  }
 }

@@ -17,23 +17,25 @@ import type { AcceptEntry } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { type Masks, masked } from '../secrets/data.ts';
 import { maskerOf } from '../secrets/sources.ts';
-import { fillCommand } from '../shell/fill-command.ts';
 import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts, type SetAside } from './accounts.ts';
 import type { Broker, BrokerDefinition } from './broker.ts';
 import { type Capability, castOf } from './broker-facts.ts';
 import { type CommandResult, endingOf, lastOutputOf, type Processes } from './child.ts';
+import { Commands } from './commands.ts';
 import { Conversation } from './conversation.ts';
 import { DeadLetters } from './dead-letters.ts';
+import { DirectConnections } from './direct-connections.ts';
 import { CollectedEffects, type EffectSource, nameOf } from './effect-source.ts';
 import { type Encoding, openEncoding } from './encoding.ts';
-import { type Addresses, addressesOf, environmentOf, placeholdersOf, uses } from './environment.ts';
+import { type Addresses, uses } from './environment.ts';
 import type { ExistingData } from './existing-data.ts';
+import { Footprint } from './footprint.ts';
 import { commandEffects, functionEffects } from './given-effects.ts';
 import { HttpRoutes } from './http-routes.ts';
 import { type HttpStub, httpEffects } from './http-stub.ts';
 import type { Instance } from './instance.ts';
-import { HTTP_CHANNEL, launch, openCommandProxy, type Surroundings } from './launcher.ts';
+import { HTTP_CHANNEL, launch, type Surroundings } from './launcher.ts';
 import type { Machine } from './machine.ts';
 import { type MailStub, openMail } from './mail.ts';
 import { Messages } from './messages.ts';
@@ -45,6 +47,7 @@ import { fixedName } from './stub-names.ts';
 import { rejectionIn } from './tasks.ts';
 import { Totals } from './totals.ts';
 import { noteUnseenWrites } from './unseen-writes.ts';
+import { visitOf } from './visit.ts';
 
 export class TimeLimitError extends Error {}
 
@@ -57,6 +60,9 @@ export class Rig implements Surroundings {
   readonly conversation: Conversation;
   readonly machine: Machine;
   readonly processes: Processes;
+  readonly commands: Commands;
+  readonly direct: DirectConnections;
+  readonly footprint: Footprint;
   readonly deadLetters: DeadLetters;
   /** The effects that contain ids, and those that do not. */
   readonly sources: EffectSource[] = [];
@@ -86,9 +92,6 @@ export class Rig implements Surroundings {
   previous: Instance | undefined;
   starts = 0;
   exits = 0;
-  commandsRunning = 0;
-  /** The broker's addresses for the user's commands. */
-  commandAddresses: Addresses = {};
   /** The longest time that an instance took to become ready. */
   startMs = 0;
   /** The longest time for which an instance has been ready. */
@@ -135,13 +138,17 @@ export class Rig implements Surroundings {
     this.accounts = new Accounts(settings.ignore, settings.taskState);
     this.httpRoutes = new HttpRoutes(messages, (route) => this.accounts.addSharedKey(route));
     this.processes = machine.openProcesses(settings.cwd);
+    this.commands = new Commands(this);
+    this.direct = new DirectConnections(this);
+    this.footprint = settings.footprint ?? new Footprint();
     this.conversation.masker = maskerOf(optionsIn(settings), machine.env, settings.configured);
   }
 
   /** @throws CheckSetupError, also if a service could reach a real broker. */
   static async open(given: Settings, machine: Machine = REAL_MACHINE): Promise<Rig> {
     const settings = await machine.admit(given);
-    const rig = new Rig(settings, await Messages.open(settings, machine.random), machine);
+    const messages = await Messages.open(settings, machine.random);
+    const rig = new Rig(settings, messages, (await machine.isolate?.(settings)) ?? machine);
     await rig.#open().catch(async (error: unknown) => {
       await rig.close();
       throw error;
@@ -151,6 +158,14 @@ export class Rig implements Surroundings {
 
   get running(): Instance[] {
     return this.instances.filter(({ isAlive }) => isAlive);
+  }
+
+  get commandsRunning(): number {
+    return this.commands.running;
+  }
+
+  get commandAddresses(): Addresses {
+    return this.commands.addresses;
   }
 
   get httpPort(): number | undefined {
@@ -203,6 +218,7 @@ export class Rig implements Surroundings {
   }
 
   async startInstance(name = this.settings.services[0]!.name): Promise<Instance> {
+    if (this.direct.error) throw this.direct.error;
     const service = this.settings.services.find((each) => each.name === name);
     const instance = await launch(`${name || 'Instance'} ${++this.starts}`, this, service);
     this.previous = this.latest;
@@ -263,9 +279,10 @@ export class Rig implements Surroundings {
     this.#isInterrupted = true;
   }
 
-  /** @throws InterruptedError */
+  /** @throws InterruptedError, or OffLimitsError */
   requireRunning(): void {
     if (this.#isInterrupted) throw new InterruptedError();
+    if (this.direct.error) throw this.direct.error;
   }
 
   /** Returns whether the condition became true in time. */
@@ -284,26 +301,8 @@ export class Rig implements Surroundings {
 
   /** Runs one of the user's shell commands. It reaches the dependencies directly, without faults. */
   runCommand(command: string, instance?: Instance, timeoutMs = COMMAND_MS_MAX, id?: string): Promise<CommandResult> {
-    const direct = this.settings.dependencies.map((dependency) => addressesOf(dependency));
-    // A `--send` command names its instance. It may be the producer under test, so it uses that instance's proxy.
-    const own = instance?.addresses ?? { ...this.latest?.addresses, ...this.commandAddresses };
-    const addresses: Addresses = Object.assign({}, own, ...direct);
     const leftMs = this.startedAtMs + this.settings.timeLimitMs - this.clock.real();
-    const filled = fillCommand(command, addresses, id);
-    const env = { ...environmentOf(this.settings, addresses, undefined, this.machine.env), ...filled.env };
-    const result = this.processes.run(filled.command, env, Math.max(1000, Math.min(timeoutMs, leftMs)));
-    this.commandsRunning++;
-    return result.finally(() => this.commandsRunning--);
-  }
-
-  /** Runs the command of `--capture`. Its stores are behind the service's proxies, and so behind their guards. */
-  runProducer(id: string): Promise<CommandResult> {
-    const { producer } = this.settings;
-    const addresses = { ...this.latest!.addresses, ...this.commandAddresses };
-    const filled = fillCommand(producer!.command as string, addresses, id);
-    const env = { ...environmentOf(this.settings, addresses, producer, this.machine.env), ...filled.env };
-    this.commandsRunning++;
-    return this.processes.run(filled.command, env, COMMAND_MS_MAX).finally(() => this.commandsRunning--);
+    return this.commands.run(command, instance, Math.max(1000, Math.min(timeoutMs, leftMs)), id);
   }
 
   /** @throws CheckSetupError if the command fails. */
@@ -387,27 +386,15 @@ export class Rig implements Surroundings {
     this.mail = await openMail(this, (close) => this.#closers.push(close));
     this.encoding = await openEncoding(settings, conversation);
     this.#closers.push(() => this.encoding.close());
-    this.broker = await (settings.brokerDefinition as BrokerDefinition).open(settings, conversation);
+    this.broker = await (settings.brokerDefinition as BrokerDefinition).open(settings, conversation, machine.network);
     this.#closers.push(() => this.broker.close());
     // Registered after the cluster's resources, so the service stops before its topics are deleted.
     this.#cleanup = registerCleanup({ run: () => this.#close(), leftovers: () => null });
     this.#closers.push(() => Promise.all([...this.#topics.values()].map((source) => source.close?.())));
-    if (
-      [settings.seed, settings.reset, settings.setup, settings.effects, settings.producer?.command].some(
-        (each) => typeof each === 'string',
-      )
-    ) {
-      const proxy = await openCommandProxy(this);
-      this.commandAddresses = {
-        ...proxy.addresses,
-        ...this.mail?.addresses,
-        ...placeholdersOf('closed', `127.0.0.1:${closed.port}`),
-        ...(this.registryUrl && placeholdersOf('registry', this.registryUrl)),
-      };
-      this.#closers.push(() => proxy.close());
-    }
+    await this.commands.open((close) => this.#closers.push(close));
     await this.#openEffects();
     await this.#openStores();
+    if (!this.#isInterrupted) this.direct.start();
     this.#tickAtMs = this.clock.real();
   }
 
@@ -445,16 +432,23 @@ export class Rig implements Surroundings {
       this.stores = await Stores.open(settings, conversation, machine);
       this.#closers.push(() => this.stores!.close());
     } else await recognizeApis(settings, conversation);
-    this.existingData = new ExistingData(settings, conversation, machine);
+    this.existingData = new ExistingData(settings, conversation, machine, this.footprint.changesOf(settings));
     this.#closers.push(() => this.existingData.close());
     if (!settings.ownsStores) await this.existingData.open(this.stores?.state);
   }
 
   async #close(): Promise<void> {
     this.interrupt();
+    this.direct.close();
     for (const instance of this.instances) instance.abandon();
     await this.processes.close();
+    const blocked = await this.machine.isolation?.close();
     await Promise.all(this.instances.map(({ ended }) => ended));
-    for (const close of this.#closers.splice(0).reverse()) await close();
+    try {
+      for (const close of this.#closers.splice(0).reverse()) await close();
+    } finally {
+      // Also without an instance, because `--reset` runs before the first.
+      if (this.existingData !== undefined) this.footprint.add(visitOf(this, blocked), this.settings.job);
+    }
   }
 }

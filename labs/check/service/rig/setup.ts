@@ -1,10 +1,11 @@
 /** The validated options of a check. `../setup/settings.ts` builds them. */
 
+import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Setting } from '../discovery/application.ts';
 import type { Guarantee, ServiceCheck, TopicOptions } from '../options.ts';
 import type { Dependency } from '../stores/address.ts';
-import type { Changes } from '../stores/existing/changes.ts';
 import type { BrokerFacts } from './broker-facts.ts';
+import type { Footprint } from './footprint.ts';
 
 export interface Service {
   /** Empty if it is the only one. */
@@ -41,6 +42,8 @@ type Durations = 'timeLimit' | 'stuckTimeout' | 'outage';
 export interface Tuning {
   /** The command of `--capture`. It passes the gate as a service does. */
   readonly producer?: Service;
+  /** Shared by all rigs of a command. */
+  readonly footprint?: Footprint | undefined;
   /** The message is a copy of the producer's. */
   readonly isCaptured?: boolean;
   /** The search ends at the first violation, and repeats it only if one run does not prove it. */
@@ -57,6 +60,15 @@ export interface Tuning {
   readonly unseenEffect?: string;
   /** Whether a record in a dead-letter topic counts as the dead letter of a message. Default: each does. */
   isDeadLetter?(record: DeadLetter): boolean;
+}
+
+/** Why the service must not connect to an address: it is a mail server or a broker, or the check has replaced it. */
+export interface OffLimits {
+  /** Such as `a mail server`. */
+  readonly title: string;
+  readonly advice: string;
+  /** Set if it is the address of a dependency's own server. */
+  readonly dependency?: string;
 }
 
 interface DeadLetter {
@@ -106,8 +118,8 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly soakMs: number;
   /** The number in the last id of the round before. */
   readonly lastNumber?: number | undefined;
-  /** What the rounds before have done to existing entries. */
-  readonly changes?: Changes | undefined;
+  /** Set by the gate. */
+  readonly offLimits?: (address: Address) => OffLimits | undefined;
   /** The stores in the service's configuration that no option names: the variables of servers, and SQLite files. */
   readonly unnamed?: { readonly servers: readonly string[]; readonly files: readonly string[] };
   /** An earlier round has shown work on a slow timer, so the run without faults waits for it. */
@@ -127,13 +139,18 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly configured?: readonly Setting[];
 }
 
+/** The user's shell commands that prepare or read the stores. They are never isolated. */
+export function outsideCommandsOf({ seed, reset, setup, effects }: Settings): string[] {
+  return [seed, reset, setup, effects].filter((each) => typeof each === 'string');
+}
+
 /** The texts of the settings, in the form in which the user gave them. */
 export function optionsIn({
   services,
   dependencies,
   faults,
   configured,
-  changes,
+  footprint,
   command,
   effectsStdout,
   brokerDefinition,

@@ -8,13 +8,14 @@ import { endingOf, lastOutputOf } from '../rig/child.ts';
 import { nameOf } from '../rig/effect-source.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
+import { hardCodedHint } from '../rig/off-limits.ts';
 import { appliedOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { withStubNames } from '../rig/stub-names.ts';
 import type { Problem } from '../symptom.ts';
 import { firstErrorIn, isStackFrame } from '../text/first-error.ts';
 import { errorShapeOf, shortLogLine } from '../text/log-line.ts';
-import { bypassesOf, hardCodedHint } from './bypasses.ts';
+import { bypassesOf } from './bypasses.ts';
 import { hasSeenFailure, receptionText } from './reception.ts';
 import {
   evidenceAdvice,

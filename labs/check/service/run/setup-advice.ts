@@ -23,7 +23,7 @@ export const LOGGED_ERRORS = 'logged-errors';
 const MESSAGE_CHARACTERS_SHOWN = 2000;
 
 const MISSING_CODE =
-  /No module named|Cannot find (module|package)|NoClassDefFound|main class|access jarfile|ImportError|(command|:) not found|can't open file/i;
+  /No module named|Cannot find (module|package)|NoClassDefFound|main class|access jarfile|ImportError|(command|:) not found|can't open file|nsenter: failed to execute/i;
 const PORT_TAKEN = /EADDRINUSE|(address|port \d+ \w+) already in use/i;
 const UNREACHABLE =
   /refused|ENOTFOUND|EAI_AGAIN|UnknownHost|no such host|not known|name resolution|(resolve|translate) host|link failure|(unable to|cannot|could ?n[o']t|can't|failed to) connect/i;
@@ -74,6 +74,8 @@ export function evidenceAdvice(rig: Rig, message: Message, error: readonly strin
   if (rejected !== undefined) return `${callText(rejected)} ${rejectionAdvice(rig, rejected)}`;
   const ofEnvironment = environmentAdvice(rig.settings, error.join('\n'));
   if (ofEnvironment !== undefined) return ofEnvironment;
+  if (rig.machine.isolation && UNREACHABLE.test(`${error}`))
+    return 'It needs a server that the check has not given it.';
   const last = lastRequestOf(rig, message);
   if (last?.to !== HTTP_CHANNEL || error.length === 0) return undefined;
   return `${callText(last)} If the service needs certain fields in that response, add them under "stubs" in mqlab.yaml.`;

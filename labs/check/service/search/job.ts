@@ -15,7 +15,7 @@ import { unreadable } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { accountForWrites } from '../run/accounting.ts';
 import { baseline } from '../run/baseline.ts';
-import { Bypasses } from '../run/bypasses.ts';
+import { reportBypasses } from '../run/bypasses.ts';
 import { isStrictAbout } from '../run/case.ts';
 import { fullSizeOf, type Run, run } from '../run/run.ts';
 import { auditBackground, awaitSlowBackground } from '../run/slow-background.ts';
@@ -35,7 +35,6 @@ export class Job implements Search {
   activity: Activity = { type: 'baseline' };
   /** When it began its latest scenario, in real time. */
   scenarioAtMs = 0;
-  readonly #bypasses: Bypasses;
   readonly #report: (activity: Activity, finding?: EarlyFinding) => void;
   /** The writes under all faults but the last ones have been accounted for. */
   #hasAccounted = false;
@@ -46,8 +45,6 @@ export class Job implements Search {
     this.rig = rig;
     this.feed = new Feed(rig);
     this.profile = initialProfile(rig.settings.stuckTimeoutMs);
-    // All jobs run the same program, and looking often is most of mqlab's own work before the faults.
-    this.#bypasses = new Bypasses(this, number === 1);
     this.#report = (activity, finding) => {
       this.activity = activity;
       onActivity(this, finding);
@@ -57,9 +54,8 @@ export class Job implements Search {
 
   /** @throws CheckSetupError if the run without faults does not work. */
   async start(): Promise<Run> {
-    this.#bypasses.start();
     const first = await baseline(this);
-    this.#bypasses.endBaseline();
+    this.rig.direct.endBaseline();
     return first;
   }
 
@@ -112,14 +108,10 @@ export class Job implements Search {
     return all.filter(({ rule }) => rule !== 'overlap' || isCumulative);
   }
 
-  stop(): void {
-    this.#bypasses.stop();
-  }
-
   /** Completes the warnings and the accounts. Returns why a pass is inconclusive, if it is. */
   finish(hasFaults: boolean): string | undefined {
     if (!this.#hasAccounted && hasFaults) accountForWrites(this.rig);
-    const gap = this.#bypasses.report();
+    const gap = reportBypasses(this);
     this.profile.warnings.push(...(this.rig.broker.warnings ?? []));
     return gap;
   }

@@ -33,6 +33,7 @@ import {
 } from '../plan/plan.ts';
 import { untriedLines } from '../plan/untried.ts';
 import { CheckSetupError } from '../result.ts';
+import { OffLimitsError } from '../rig/direct-connections.ts';
 import { names } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
@@ -129,7 +130,6 @@ export class FaultSearch implements Search {
     } finally {
       stopReports();
       settings.signal?.removeEventListener('abort', interrupt);
-      for (const job of this.jobs) job.stop();
     }
     this.#conclude((only ?? soakMs) === undefined);
   }
@@ -212,7 +212,8 @@ export class FaultSearch implements Search {
       this.#stop = { cause, job, where: whereabouts(job!) };
       this.output = lastOutputOf(job!.rig);
     }
-    this.#stop ??= { cause, job };
+    // After that, any other error is a consequence of the killed instances.
+    this.#stop ??= { cause: job?.rig.direct.error ?? cause, job };
     for (const { rig } of this.jobs) rig.interrupt();
   }
 
@@ -274,6 +275,10 @@ export class FaultSearch implements Search {
       .flatMap(({ examiner }) => examiner.dropUnconfirmed())
       .map((each) => ` A stall after ${faultName(each)} was not confirmed.`)
       .join('');
+    if (cause instanceof OffLimitsError) {
+      if (cause.dependency === undefined) throw cause;
+      return cause.message.replaceAll('\n', ' ');
+    }
     if (cause instanceof LateWorkError) return cause.message;
     if (cause instanceof UnreadableError) return `The effects could not be read: ${cause.message}`;
     if (cause instanceof OverflowError) return `A run could not be judged, because it had ${cause.message}.`;

@@ -18,7 +18,6 @@ import type { Settings, Step } from '../rig/setup.ts';
 import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
 import { parseDependency } from '../stores/address.ts';
-import { Changes } from '../stores/existing/changes.ts';
 import { FILE_STORE, SERVERS } from '../stores/list.ts';
 import { maskSecrets } from '../stores/masking.ts';
 import { stateOf } from './framework.ts';
@@ -47,11 +46,17 @@ export interface Discovery {
   readonly startsAtEnd: boolean;
 }
 
-/**
- * @param isComplete Looks for dependencies even if the effects or some dependencies are given.
- * @param needsTopic False if the caller finds the topic.
- */
-export async function discover(ofAll: ServiceCheck, isComplete = false, needsTopic = true): Promise<Discovery> {
+interface Scope extends Pick<Settings, 'footprint'> {
+  /** Looks for dependencies even if the effects or some dependencies are given. */
+  readonly isComplete?: boolean;
+  /** False if the caller finds the topic. */
+  readonly needsTopic?: boolean;
+}
+
+export async function discover(
+  ofAll: ServiceCheck,
+  { isComplete = false, needsTopic = true, footprint }: Scope = {},
+): Promise<Discovery> {
   const options = optionsOfJob(ofAll, 1);
   const given = settingsOf(options, false);
   const found: string[] = [];
@@ -68,8 +73,6 @@ export async function discover(ofAll: ServiceCheck, isComplete = false, needsTop
     ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
   );
   const { readerEnv, unnamed, ...discovered } = await fromConfiguration(options, given, isComplete, found);
-  // The service may change its stores as soon as it starts.
-  const changes = new Changes();
   const known = merged(options, discovered);
   found.push(...previewGate(settingsOf(known, false)));
   // A check finds its queue when it starts the service.
@@ -77,15 +80,15 @@ export async function discover(ofAll: ServiceCheck, isComplete = false, needsTop
     !needsTopic || (given.topic ?? given.send) !== undefined || !given.brokerDefinition.capabilities.includes('groups');
   const { startsAtEnd, ...subscribed } = isTopicKnown
     ? { startsAtEnd: false }
-    : await fromSubscription(known, { readerEnv, configured, changes }, found);
+    : await fromSubscription(known, { readerEnv, configured, footprint }, found);
   const added = { ...subscribed, ...discovered };
   const jobs = settingsOfJobs(ofAll, (own) => ({
     ...settingsOf(merged(own, added), needsTopic),
     readerEnv,
     unnamed,
     configured,
+    footprint,
   }));
-  jobs[0] = { ...jobs[0]!, changes };
   return { settings: jobs[0]!, jobs, added, found, startsAtEnd };
 }
 
@@ -225,7 +228,7 @@ export async function partitionsOf(
 /** Starts the service once, without messages. */
 async function fromSubscription(
   options: ServiceCheck,
-  known: Pick<Settings, 'readerEnv' | 'configured' | 'changes'>,
+  known: Pick<Settings, 'readerEnv' | 'configured' | 'footprint'>,
   found: string[],
 ): Promise<Pick<ServiceCheck, 'topic' | 'partitions'> & { startsAtEnd: boolean }> {
   options.onProgress?.({ tried: 0, total: 0, text: 'starting the service to find its topic' });

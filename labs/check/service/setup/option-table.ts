@@ -93,6 +93,12 @@ export const GROUPS = {
     port: flag(t.integer(PORT_MAX), '<n>').about(
       'Also serves the broker on this port of localhost, for a hard-coded address.',
     ),
+    isolate: flag(t.either(t.on, t.oneOf(['auto'])), '[auto|false]', { alsoWith: ['--example'] }).about(
+      "Lets the service reach only the check's proxies and stubs. That needs Linux, but not root. `auto` continues without isolation where it is not available.",
+    ),
+    allow: flag(texts, '<host:port>', { isAdded: true }).about(
+      'With `isolate`: further addresses that the service may reach, without faults or guards.',
+    ),
   },
   Messages: {
     topic: flag(text, '<name>', { only: KAFKA }).about(

@@ -7,6 +7,7 @@ import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
 import { FIXED_FORMATS, isFixedFormat } from '../id-formats.ts';
+import { allowedIn } from '../isolation/allowed.ts';
 import type { ServiceCheck, StepOptions, TopicOptions } from '../options.ts';
 import type { BrokerDefinition } from '../rig/broker.ts';
 import { uses } from '../rig/environment.ts';
@@ -45,6 +46,8 @@ const CONTAINER =
  */
 export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: BrokerDefinition): Settings {
   checkTypes(given);
+  if (typeof given.isolate === 'string' && given.isolate !== 'auto')
+    fail(`--isolate ${given.isolate}: expected auto, true or false. The service's command follows --.`);
   const listed = brokerFor(given);
   const ofBroker = listed.options.settingsOf?.(given);
   const cwd = directoryOf(given.cwd ?? '.');
@@ -71,6 +74,7 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
   checkMessages(options, steps);
   checkStubs(options, services);
   checkAccept(options.accept);
+  allowedIn(options);
   if (options.topicPrefix !== undefined) checkedTopicPrefix(options.topicPrefix);
   checkVariables('--dependency', options.dependencies);
   checkVariables('--reader', options.readers);

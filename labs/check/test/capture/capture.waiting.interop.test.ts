@@ -152,7 +152,7 @@ describe.concurrent('--capture exits with 2', () => {
   test('with the output of a command that publishes nothing', async (context) => {
     expect(await capture(directoryFor(context), 'echo dry run', service, ['--stuck-timeout', '1s'])).toMatchObject({
       code: 2,
-      output: expect.stringMatching(/published nothing.*\| dry run/s),
+      output: expect.stringMatching(/sent no message to mqlab's broker. It was not isolated.*\| dry run/s),
     });
   });
 

@@ -1,8 +1,12 @@
 /** Kafka as the broker of a check. */
 
+import type { Socket } from 'node:net';
 import { KafkaProxy } from '@mqlab/core/faults/proxy/kafka-proxy.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import type { Network as ProxyNetwork } from '@mqlab/core/ports/network.ts';
+import { connectionOf } from '@mqlab/core/ports/real/network.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { NETWORK, type Network } from '../../network.ts';
 import type { Warning } from '../../result.ts';
 import type { Broker, BrokerProxy, Input, RigView } from '../../rig/broker.ts';
 import type { Groups, Partitions } from '../../rig/capabilities.ts';
@@ -38,22 +42,24 @@ export class KafkaBroker implements Broker {
   };
   readonly #settings: Settings;
   readonly #conversation: Conversation;
+  readonly #network: Network;
   readonly #oldRequests = new OldRequests();
 
-  constructor(cluster: Cluster, settings: Settings, conversation: Conversation) {
+  constructor(cluster: Cluster, settings: Settings, conversation: Conversation, network = NETWORK) {
+    this.#network = network;
     this.cluster = cluster;
     this.#settings = settings;
     this.#conversation = conversation;
   }
 
   /** @throws CheckSetupError */
-  static async open(settings: Settings, conversation: Conversation): Promise<KafkaBroker> {
+  static async open(settings: Settings, conversation: Conversation, network = NETWORK): Promise<KafkaBroker> {
     const cluster = await Cluster.open(settings);
     await createTopics(cluster, settings, conversation).catch(async (error: unknown) => {
       await cluster.close();
       throw error;
     });
-    return new KafkaBroker(cluster, settings, conversation);
+    return new KafkaBroker(cluster, settings, conversation, network);
   }
 
   get refusal(): string | null {
@@ -79,8 +85,9 @@ export class KafkaBroker implements Broker {
 
   async openProxy(instance: Instance, conversation: Conversation): Promise<BrokerProxy> {
     const { cluster } = this;
-    const ports = realPorts();
-    const faults = new KafkaFaults(ports.clock, instance, conversation);
+    const { clock, network } = realPorts();
+    const ports = { clock, network: { ...network, listen: listenOn(this.#network) } };
+    const faults = new KafkaFaults(clock, instance, conversation);
     // The client of a `--seed` command is not the service's.
     const oldRequests = conversation === this.#conversation ? this.#oldRequests : undefined;
     const tap = new KafkaTap({ settings: this.#settings, cluster, conversation, instance, faults, oldRequests });
@@ -118,6 +125,14 @@ export class KafkaBroker implements Broker {
       beforeOffset: offset,
     }));
   }
+}
+
+function listenOn(network: Network): ProxyNetwork['listen'] {
+  return async (address, onConnection) => {
+    const options = { ...address, pauseOnConnect: true, allowHalfOpen: true };
+    const { port, close } = await network.listen((socket) => onConnection(connectionOf(socket as Socket)), options);
+    return { address: { ...address, port }, close: async () => close() };
+  };
 }
 
 /** Creates the topics that the options name. */

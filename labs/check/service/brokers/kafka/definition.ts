@@ -48,5 +48,5 @@ export const kafka: ListedBroker = {
   advice: ADVICE,
   zh: { rules: RULES_ZH, advice: ADVICE_ZH },
   clientOf,
-  open: async (settings, conversation) => (await import('./broker.ts')).KafkaBroker.open(settings, conversation),
+  open: async (...parts) => (await import('./broker.ts')).KafkaBroker.open(...parts),
 };

@@ -6,6 +6,7 @@
 
 import { resolve } from 'node:path';
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
+import { NETWORK } from '../../network.ts';
 import type { Warning } from '../../result.ts';
 import type { Broker, BrokerProxy, Input, RigView } from '../../rig/broker.ts';
 import type { Acknowledgements, Connections, Restart } from '../../rig/capabilities.ts';
@@ -69,7 +70,12 @@ export class RabbitMq implements Broker {
   }
 
   /** @throws CheckSetupError */
-  static async open(settings: Settings, conversation: Conversation, leaseMs?: number): Promise<RabbitMq> {
+  static async open(
+    settings: Settings,
+    conversation: Conversation,
+    network = NETWORK,
+    leaseMs?: number,
+  ): Promise<RabbitMq> {
     const { clock } = conversation;
     const beganMs = clock.real();
     const given = serverOf(settings.broker);
@@ -82,7 +88,7 @@ export class RabbitMq implements Broker {
     const onRefusal = (reason: string): void => void (broker.host.rejection ??= reason);
     const namespace = given && (await openNamespace({ server: given, clock, onRefusal, leaseMs }));
     const place = namespace ?? (await startOwnServer());
-    const broker = new RabbitMq(settings, conversation, place);
+    const broker = new RabbitMq(settings, conversation, { ...place, network });
     if (given === undefined) broker.serverMs = clock.real() - beganMs;
     if (namespace !== undefined) broker.#leftOut = namespace.leftOut;
     const { host } = broker;

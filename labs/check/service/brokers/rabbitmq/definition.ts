@@ -40,5 +40,5 @@ export const rabbitmq: ListedBroker = {
   advice: ADVICE,
   zh: { rules: RULES_ZH, advice: ADVICE_ZH },
   clientOf,
-  open: async (settings, conversation) => (await import('./broker.ts')).RabbitMq.open(settings, conversation),
+  open: async (...parts) => (await import('./broker.ts')).RabbitMq.open(...parts),
 };

@@ -1,4 +1,5 @@
 /** Finds the mail servers in a list of settings, each with the variables that put the stub in its place. */
+import { isDatabaseName } from '../addresses.ts';
 import { type Setting, variableOf } from '../application.ts';
 import { isLocalHost } from '../brokers/known.ts';
 import { CATCHER_HOST, CATCHER_PORTS, DELIVERY_PORTS, type MailServer } from './servers.ts';
@@ -28,6 +29,27 @@ const OFF = new Map(
   }),
 );
 
+/** The stub accepts any login, and a provider rejects this one. It is masked, so it must not look like a word. */
+export const STUB_PASSWORD = 'Zq7vKx2Lw9Tb4Hn6';
+const PASSWORD_WORD =
+  /(?<!BY)(PASS(WORD|WD|CODE)?|_PWD?|_AUTH_CODE|(REFRESH|ACCESS)_?TOKEN)(_?\d+)?$|SMTP.*(KEY|SECRET|TOKEN)$/;
+
+/** The variables with the password of a mail account. A preset for a provider needs no address beside it. */
+export function mailPasswordsIn(settings: readonly Setting[], servers: readonly MailMention[]): string[] {
+  const stems = servers.map(({ setting: { name } }) => keyOf(name.slice(0, HOST_WORD.exec(name)?.index)));
+  const isOfMail = (key: string): boolean =>
+    (/SMTP|MAIL/.test(key) || stems.some((stem) => key.startsWith(`${stem}_`))) &&
+    !NOT_OUTGOING.test(key) &&
+    !isDatabaseName(key.replace(PASSWORD_WORD, '_USER'));
+  // Such as `SEND_MAIL_ON_NEW_PASSWORD=true` and `MAIL_TEMPLATE_PASSWORD=reset.html`.
+  const isOther = (value: string): boolean => /^(|true|false|null|none|\d)$|^https?:|\.(html?|txt)$/i.test(value);
+  const passwords = settings.filter(
+    ({ name, value, isFixed }) =>
+      !isFixed && !isOther(value) && PASSWORD_WORD.test(keyOf(name)) && isOfMail(keyOf(name)),
+  );
+  return [...new Set(passwords.map(({ name }) => name))];
+}
+
 /** Among settings of one name, the first takes effect. */
 export function mailMentionsIn(settings: readonly Setting[]): MailMention[] {
   return settings.flatMap((setting) => {
@@ -40,7 +62,7 @@ function urlsIn(setting: Setting, settings: readonly Setting[]): MailMention[] {
   const { name, value } = setting;
   return [...value.matchAll(MAIL_URL)].map(([, , host, port]) => {
     const replaced = value
-      .replace(MAIL_URL, 'smtp://$1{smtp}')
+      .replace(MAIL_URL, (_, login = '') => `smtp://${login.replace(/:.+@/, `:${STUB_PASSWORD}@`)}{smtp}`)
       .replace(/(?<=[?&])(\w+)=(\w+)/g, (_, key: string, text: string) => `${key}=${switchedOff(key, text) ?? text}`);
     const env = { [name]: replaced, ...withoutTls(keyOf(name.replace(/(ur[li]|dsn)$/i, '')), settings) };
     return { setting, host: host!, port: Number(port) || undefined, env };

@@ -22,6 +22,11 @@ export function isNearby({ host, port }: MailServer): boolean {
   return isLocalHost(host) || CATCHER_HOST.test(host) || (isContainer && CATCHER_PORTS.includes(port));
 }
 
+/** Providers also listen on 2525, which on this machine is usually a catcher. */
+export function isDeliveryAddress({ host, port }: MailServer): boolean {
+  return DELIVERY_PORTS.includes(port) || (port === 2525 && !isLocalHost(host));
+}
+
 /** Whether a dependency is known to be a mail server before it has greeted. */
 export function isMailDependency({ product, address }: Dependency): boolean {
   return product === 'smtp' || (product === '' && DELIVERY_PORTS.includes(address.port));
@@ -41,5 +46,5 @@ export function declaredProblem(
 }
 
 export function replacedLine(where: string): string {
-  return `${where} is a mail server. The check replaces it with the stub {smtp}, which delivers nothing.`;
+  return `${where} is a mail server. The service gets the address of the stub {smtp} there, which delivers nothing.`;
 }

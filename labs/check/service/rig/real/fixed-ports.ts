@@ -5,17 +5,16 @@
  * needs Linux's /proc. Elsewhere, it goes to the newest instance.
  */
 
-import { once } from 'node:events';
-import { createServer, type Server, type Socket } from 'node:net';
+import type { Socket as TcpSocket } from 'node:net';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { holdsSocket, peerInode } from '../../discovery/connections.ts';
 import { frameworkNamed, transportOf } from '../../frameworks/list.ts';
-import { NETWORK } from '../../network.ts';
+import { type Listener, NETWORK, type Network, type Socket, splice } from '../../network.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Dependency } from '../../stores/address.ts';
 import type { Instance } from '../instance.ts';
 import type { PortUsers } from '../machine.ts';
-import { openRelay, splice } from '../relay.ts';
+import { openRelay } from '../relay.ts';
 
 const NO_IPV6 = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
 
@@ -27,24 +26,36 @@ export interface Clients {
   readonly commandsRunning: number;
 }
 
-export async function serveFixedPorts(rig: PortUsers, onClose: (close: () => void) => void): Promise<void> {
+/** Where the ports are served, with a process in each of its network namespaces. */
+interface Venue {
+  readonly network: Network;
+  readonly pids: readonly number[];
+}
+
+const LOCAL: Venue = { network: NETWORK, pids: [process.pid] };
+
+export async function serveFixedPorts(
+  rig: PortUsers,
+  onClose: (close: () => void) => void,
+  venue = LOCAL,
+): Promise<void> {
   const { port, dependencies, dependencyPorts = {} } = rig.settings;
   if (port !== undefined)
-    onClose(await serveBrokerPort(port, rig).catch((error) => Promise.reject(withDefault(error, rig))));
+    onClose(await serveBrokerPort(port, rig, venue).catch((error) => Promise.reject(withDefault(error, rig))));
   for (const each of dependencies.filter(({ name }) => Object.hasOwn(dependencyPorts, name)))
-    onClose(await serveFixedPort(each, dependencyPorts[each.name]!, rig));
+    onClose(await serveFixedPort(each, dependencyPorts[each.name]!, rig, venue));
 }
 
 /** A client that stays at this address needs the proxy of its own instance. */
-async function serveBrokerPort(port: number, rig: PortUsers): Promise<() => void> {
+async function serveBrokerPort(port: number, rig: PortUsers, venue: Venue): Promise<() => void> {
   const { name, address } = rig.settings.brokerDefinition;
   const addressFor = (): Address | undefined => {
     const own = (rig.running.at(-1)?.addresses ?? rig.commandAddresses)[`${address.placeholder}.port`];
     return own === undefined ? undefined : { host: '127.0.0.1', port: Number(own) };
   };
-  if (!address.isBootstrap) return servePort(`--port ${port}`, { name, port, addressFor }, rig);
+  if (!address.isBootstrap) return servePort(`--port ${port}`, { name, port, addressFor }, rig, venue);
   const target = (): string | undefined => rig.running.at(-1)?.addresses[address.placeholder];
-  const { close } = await openRelay(NETWORK, target, port).catch((error: Error) => {
+  const { close } = await openRelay(venue.network, target, port).catch((error: Error) => {
     throw new CheckSetupError(`--port ${port}: cannot listen on it (${error.message}). Stop the program that uses it.`);
   });
   return close;
@@ -55,8 +66,9 @@ export async function serveFixedPort(
   { name, address }: Dependency,
   port: number,
   clients: Clients,
+  venue = LOCAL,
 ): Promise<() => void> {
-  return servePort(`--dependency-port ${name}=${port}`, { name, port, addressFor: () => address }, clients);
+  return servePort(`--dependency-port ${name}=${port}`, { name, port, addressFor: () => address }, clients, venue);
 }
 
 interface Served {
@@ -66,12 +78,17 @@ interface Served {
   addressFor(): Address | undefined;
 }
 
-async function servePort(flag: string, { name, port, addressFor }: Served, clients: Clients): Promise<() => void> {
-  const servers: Server[] = [];
+async function servePort(
+  flag: string,
+  { name, port, addressFor }: Served,
+  clients: Clients,
+  { network, pids }: Venue,
+): Promise<() => void> {
+  const servers: Listener[] = [];
   const direct = new Set<Socket>();
   const onConnection = (socket: Socket): void => {
     socket.on('error', () => {});
-    const owner = ownerOf(socket, clients);
+    const owner = ownerOf(socket as TcpSocket, clients, pids);
     const address = clients.commandsRunning === 0 ? undefined : addressFor();
     if (owner !== undefined) owner.accept(name, socket);
     else if (address === undefined) socket.resetAndDestroy();
@@ -82,10 +99,8 @@ async function servePort(flag: string, { name, port, addressFor }: Served, clien
     for (const socket of direct) socket.destroy();
   };
   for (const host of ['127.0.0.1', '::1']) {
-    const server = createServer({ noDelay: true, allowHalfOpen: true }, onConnection);
     try {
-      await once(server.listen(port, host), 'listening');
-      servers.push(server);
+      servers.push(await network.listen(onConnection, { host, port, allowHalfOpen: true }));
     } catch (error) {
       const { code = '' } = error as NodeJS.ErrnoException;
       if (host === '::1' && NO_IPV6.includes(code)) continue;
@@ -97,9 +112,13 @@ async function servePort(flag: string, { name, port, addressFor }: Served, clien
   return close;
 }
 
-function ownerOf(socket: Socket, { running, commandsRunning }: Clients): Client | undefined {
+function ownerOf(
+  socket: TcpSocket,
+  { running, commandsRunning }: Clients,
+  pids: readonly number[],
+): Client | undefined {
   if (running.length <= 1 && commandsRunning === 0) return running[0];
-  const inode = peerInode(socket);
+  const inode = peerInode(socket, pids);
   if (inode === undefined) return running.at(-1);
   const owner = running.find(({ child }) => child.pid !== undefined && holdsSocket(child.pid, inode));
   return owner ?? (commandsRunning === 0 ? running.at(-1) : undefined);

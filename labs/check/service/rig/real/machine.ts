@@ -11,6 +11,7 @@ import { FILE_STORE } from '../../stores/list.ts';
 import type { Machine } from '../machine.ts';
 import { serveFixedPorts } from './fixed-ports.ts';
 import { passGate } from './gate.ts';
+import { isolated } from './isolated-machine.ts';
 import { descendantsOf, Processes } from './processes.ts';
 import { checkReachable } from './sockets.ts';
 
@@ -22,6 +23,9 @@ export const REAL_MACHINE: Machine = {
     const settings = await passGate(given);
     await Promise.all(settings.dependencies.map(checkReachable));
     return settings;
+  },
+  isolate(settings) {
+    return isolated(this, settings);
   },
   startClock: () => withoutStarvation(CLOCK),
   load: () => loadavg()[0]! / availableParallelism(),

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { STUB_PASSWORD } from '../../discovery/mail/mentions.ts';
 import type { ServiceCheck } from '../../options.ts';
 import { fromCompose } from '../../setup/compose.ts';
 import { settingsOf } from '../../setup/settings.ts';
@@ -32,7 +33,17 @@ test.for<[string, Texts]>([
   ['SMTP_HOST_2=a.invalid SMTP_PORT_2=2525', { SMTP_HOST_2: HOST, SMTP_PORT_2: PORT }],
   ['SMTP_BACKUP_HOST=a.invalid', { SMTP_BACKUP_HOST: HOST, SMTP_BACKUP_PORT: PORT }],
   ['MAIL=127.0.0.1:4025', { MAIL: '{smtp}' }],
-  ['DSN=smtps://me@x:pw@a.invalid?secure=true&pool=true', { DSN: 'smtp://me@x:pw@{smtp}?secure=false&pool=true' }],
+  [
+    'DSN=smtps://me@x:pw@a.invalid?secure=true&pool=true',
+    { DSN: `smtp://me@x:${STUB_PASSWORD}@{smtp}?secure=false&pool=true` },
+  ],
+  [
+    'SMTP_SERVICE=gmail SMTP_PASS=pw GMAIL_APP_PASSWORD=pw',
+    { SMTP_PASS: STUB_PASSWORD, GMAIL_APP_PASSWORD: STUB_PASSWORD },
+  ],
+  ['EMAIL_HOST_PASSWORD=pw SMTP_API_KEY=pw', { EMAIL_HOST_PASSWORD: STUB_PASSWORD, SMTP_API_KEY: STUB_PASSWORD }],
+  ['SES_HOST=a.invalid SES_PORT=587 SES_PASSWORD=pw', { SES_HOST: HOST, SES_PORT: PORT, SES_PASSWORD: STUB_PASSWORD }],
+  ['MAIL_DB_PASSWORD=pw MAIL_IMAP_PASSWORD=pw EMAIL_ENCRYPTION_KEY=pw MAIL_PASSWORD=null MAIL_BYPASS=all', {}],
   ['MAIL=/var/mail/me EMAIL_ADDRESS=a@x EMAIL_SERVICE_ADDR=email:8080 MAIL_DB_HOST=db IMAGE=node:25', {}],
   ['MAIL_HOST=a.invalid MAIL_PORT=993 MAIL_URL=https://a.invalid MAILHOG_API_HOST=mailhog:8025 DAILY_MAIL=08:30', {}],
 ])('the gate overrides %s with %j', async ([text, env]) => {
@@ -68,8 +79,8 @@ test.for<ServiceCheck>([
   { effects: 'cat mails', env: { SMTP_PORT: '4025' } },
   { dependencies: { MAIL: '127.0.0.1:1' }, env: { SMTP_PORT: '{MAIL.port}' } },
   { dependencies: { MAIL: '127.0.0.1:1' }, dependencyPorts: { MAIL: 4025 } },
-])("the user's own catcher stays with %j", async (options) => {
-  expect(await envOf(LOCAL, options)).toEqual(options.env ?? {});
+])("the user's own catcher and its password stay with %j", async (options) => {
+  expect(await envOf({ '.env': `${LOCAL['.env']}\nSMTP_PASSWORD=pw` }, options)).toEqual(options.env ?? {});
 });
 
 test.for<[Texts, ServiceCheck]>([

@@ -1,14 +1,26 @@
 /**
  * The gate's part for mail: it puts the stub in place of each mail server in a program's configuration.
+ * It also replaces the passwords, so a provider rejects a service that finds its address in another way.
  *
  * Invariants: no connection is opened, and no sentence contains a credential.
  */
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { isLocalHost } from '../../discovery/brokers/known.ts';
 import type { Candidate } from '../../discovery/brokers/sources.ts';
-import { type MailMention, mailMentionsIn } from '../../discovery/mail/mentions.ts';
-import { CATCHER_PORTS, DELIVERY_PORTS, isNearby, MAIL_STUB, replacedLine } from '../../discovery/mail/servers.ts';
+import { type MailMention, mailMentionsIn, mailPasswordsIn, STUB_PASSWORD } from '../../discovery/mail/mentions.ts';
+import {
+  CATCHER_PORTS,
+  DELIVERY_PORTS,
+  isDeliveryAddress,
+  isMailDependency,
+  isNearby,
+  MAIL_STUB,
+  type MailServer,
+  replacedLine,
+  TLS_MAIL_STUB,
+} from '../../discovery/mail/servers.ts';
 import { names } from '../expectations.ts';
+import { acceptedIn } from '../off-limits.ts';
 import type { Settings } from '../setup.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -29,7 +41,9 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
   for (const [name, value] of Object.entries(given))
     if (/(UR[LI]|DSN)$/i.test(name) && /^\{smtps?\}$/.test(value))
       result.env[name] = `${value.slice(1, -1)}://${value}`;
-  for (const mention of mailMentionsIn(candidates)) {
+  const mentions = mailMentionsIn(candidates);
+  const stubbed: MailMention[] = [];
+  for (const mention of mentions) {
     const { setting, host, port } = mention;
     const address = port === undefined ? host : `${host}:${port}`;
     const where = `${setting.name} in ${Object.hasOwn(given, setting.name) && !setting.isFixed ? '--env' : setting.origin}`;
@@ -37,6 +51,7 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
     const parts = candidates.filter(({ name }) => Object.hasOwn(mention.env, name));
     const chosen = parts.flatMap(({ value }) => value.match(/\{([\w.]+)\.port\}/)?.[1] ?? []);
     if (chosen.some((each) => each !== MAIL_STUB)) {
+      if (chosen.includes(TLS_MAIL_STUB)) stubbed.push(mention);
       // The user has given it the port of a dependency's proxy, or of the stub with TLS.
       if (isStub || isLocalHost(host)) continue;
       if (!setting.isFixed) {
@@ -53,6 +68,7 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
     }
     const isServed = /[{$]/.test(host) || (chosen.length > 0 && isLocalHost(host));
     if (!setting.isFixed) {
+      stubbed.push(mention);
       const env = Object.entries(mention.env).filter(([name]) => !isStub || !Object.hasOwn(given, name));
       Object.assign(result.env, Object.fromEntries(env));
       if (!isStub) result.found.push(replacedLine(where) + detailsOf(mention));
@@ -62,7 +78,33 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
           `or pass it {smtp.host} and {smtp.port}. If no mail is delivered there, add --ignore ${shellWord(address)}.`,
       );
   }
+  const passwords =
+    stubbed.length === 0 && hasOwnServer(mentions, given, settings) ? [] : mailPasswordsIn(candidates, stubbed);
+  for (const name of passwords) result.env[name] = STUB_PASSWORD;
+  if (passwords.length > 0) result.found.push(`The service gets a made-up mail password in ${passwords.join(', ')}.`);
   return result;
+}
+
+/** Whether the options name a mail server for the check, which may need its real login. */
+function hasOwnServer(mentions: readonly MailMention[], given: Variables, settings: Settings): boolean {
+  const isMail = (server: MailServer): boolean =>
+    isDeliveryAddress(server) ||
+    CATCHER_PORTS.includes(server.port) ||
+    mentions.some(({ port }) => port === server.port);
+  const variablesOf = (name: string): string[] => [
+    name,
+    ...Object.keys(given).filter((each) => given[each]!.includes(`{${name}.port}`)),
+  ];
+  return (
+    mentions.some((each) => isOwnCatcher(each, settings)) ||
+    acceptedIn(settings).some(isMail) ||
+    settings.dependencies.some(
+      (each) =>
+        isMailDependency(each) ||
+        isMail(each.address) ||
+        (each.product === '' && /SMTP|MAIL/i.test(variablesOf(each.name).join())),
+    )
+  );
 }
 
 /** A file with unknown precedence often has a default for development, which the environment overrides. */

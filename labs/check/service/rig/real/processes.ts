@@ -49,8 +49,14 @@ export class Processes implements machine.Processes {
     return child;
   }
 
-  async run(command: string, env: NodeJS.ProcessEnv, timeoutMs: number): Promise<CommandResult> {
+  async run(
+    command: string | readonly string[],
+    env: NodeJS.ProcessEnv,
+    timeoutMs: number,
+    onStart?: (child: ChildProcess) => void,
+  ): Promise<CommandResult> {
     const child = this.start(command, env);
+    onStart?.(child);
     const output = { stdout: '', stderr: '' };
     child.stdin?.end();
     for (const name of ['stdout', 'stderr'] as const) {

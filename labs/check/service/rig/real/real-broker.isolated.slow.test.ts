@@ -1,22 +1,10 @@
 // A loopback listener stands for the developer's broker.
-import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, type TestContext, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { checkService } from '../../check-service.ts';
 import { optionsFor, SERVICE } from '../../test/checks.ts';
-
-async function realBroker({ onTestFinished }: TestContext) {
-  const seen = { connections: 0, bytes: 0 };
-  const server = createServer((socket) => {
-    seen.connections++;
-    socket.on('error', () => {}).on('data', ({ length }) => (seen.bytes += length));
-  }).listen(0, '127.0.0.1');
-  onTestFinished(() => void server.close());
-  await once(server, 'listening');
-  return { seen, port: (server.address() as AddressInfo).port };
-}
+import { mockServer } from '../../test/mock-server.ts';
 
 /** Connects to the URL in JOBS, and leaves a file if it has tried. */
 const CONNECT = `const { hostname, port } = new URL(process.env.JOBS);
@@ -24,7 +12,7 @@ require('node:fs').writeFileSync(process.env.TRIED ?? 'service', '');
 require('node:net').connect(Number(port), hostname).on('error', () => {}).unref();`;
 
 test('with listed effects, neither the service nor --reset reaches a broker in .env', async (context) => {
-  const { seen, port } = await realBroker(context);
+  const { seen, port } = await mockServer(context);
   const node = `"${process.execPath}" --env-file=.env -r ./connect.cjs`;
   const options = optionsFor(context, 'http idempotent', {
     command: `exec ${node} "${SERVICE}" http idempotent`,
@@ -44,7 +32,7 @@ test('with listed effects, neither the service nor --reset reaches a broker in .
 });
 
 test('a dependency that only its protocol shows to be a broker gets no request', async (context) => {
-  const { seen, port } = await realBroker(context);
+  const { seen, port } = await mockServer(context);
   const options = optionsFor(context, 'http', { dependencies: { EVENTS: `127.0.0.1:${port}` } });
   await expect(checkService(options)).rejects.toThrow('--dependency EVENTS is an address of Kafka');
   expect(seen.bytes).toBe(0);

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkOnRigs } from '../../check-on-rigs.ts';
 import { dataLines } from '../../report/existing-data.ts';
+import { Footprint } from '../../rig/footprint.ts';
 import { settingsOf } from '../../setup/settings.ts';
-import { Changes } from '../../stores/existing/changes.ts';
 import { cases, existingNames, optionsOf } from '../../stores/existing/test/cases.ts';
 import { NAMINGS } from '../../stores/existing/test/namings.ts';
 import { directoryFor } from '../../test/checks.ts';
@@ -73,7 +73,7 @@ test('offsets start at 0 on an empty store, and the result says nothing about ex
 
 test('what an earlier start in the same check wrote to an empty store is not called existing data', async () => {
   const [store, clock] = [databaseWith({}), new VirtualClock()];
-  const settings = { ...settingsOf(optionsFor(byOffset, KILL)), changes: new Changes() };
+  const settings = { ...settingsOf(optionsFor(byOffset, KILL)), footprint: new Footprint() };
   const round = () =>
     checkOnRigs([settings], (its) => openSimulatedRig(its, byOffset, clock, store), { tokenFor: () => '' });
   expect(await clock.run(() => round().then(round), {})).not.toHaveProperty('existingData');

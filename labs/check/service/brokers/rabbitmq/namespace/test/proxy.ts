@@ -8,7 +8,7 @@ import { RabbitMq } from '../../broker.ts';
 export async function openProxy(url: string, leaseMs?: number, definitions?: string) {
   const settings = settingsOf({ broker: url, definitions, command: ['unused'], effects: () => [] });
   const conversation = new Conversation(await Messages.open(settings), 1, []);
-  const broker = await RabbitMq.open(settings, conversation, leaseMs);
+  const broker = await RabbitMq.open(settings, conversation, undefined, leaseMs);
   const proxy = await broker.openProxy(new Instance('Program', broker, undefined as never), conversation);
   return {
     url: proxy.addresses.amqp!,
