@@ -18,8 +18,9 @@ import { OffLimitsError } from '../check/service/rig/direct-connections.ts';
 import { Footprint } from '../check/service/rig/footprint.ts';
 import { maskedError } from '../check/service/secrets/data.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
+import { secretTextsOf } from '../check/service/secrets/in-message.ts';
 import { fallbacksFor } from '../check/service/secrets/resolve.ts';
-import { maskerOf, withMaskedErrors } from '../check/service/secrets/sources.ts';
+import { maskerAroundMessage, maskerOf, withMaskedErrors } from '../check/service/secrets/sources.ts';
 import { type Composed, fromCompose } from '../check/service/setup/compose.ts';
 import { type Discovery, discover, merged } from '../check/service/setup/discover.ts';
 import { optionsOfJob } from '../check/service/setup/jobs.ts';
@@ -123,7 +124,10 @@ export async function writeConfig(
   const { options: content, variables } = extractSecrets(
     complete,
     { ...fallbacks, ...process.env },
-    { outsideValues: composed?.outsideValues ?? [], captured: flags.capture ? masker : undefined },
+    {
+      outsideValues: composed?.outsideValues ?? [],
+      captured: flags.capture || sampleServers ? maskerAroundMessage(sources) : undefined,
+    },
   );
   const leftOut = isLeftOut
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
@@ -233,7 +237,8 @@ async function sampleOf(
   commandConfig: string | undefined,
 ): Promise<ServiceCheck & { notes: readonly string[] }> {
   if (topic === undefined) throw new UsageError('--sample-from needs --topic');
-  const sample = await (await import('../check/service/codecs/formats.ts')).sampleFrom(servers, topic, commandConfig);
+  const { sampleFrom } = await import('../check/service/codecs/formats.ts');
+  const sample = await sampleFrom(servers, topic, commandConfig, secretTextsOf);
   const isSet = ([, value]: [string, unknown]): boolean => value !== undefined && JSON.stringify(value) !== '{}';
   return { notes: [], ...Object.fromEntries(Object.entries(sample).filter(isSet)) };
 }

@@ -72,11 +72,18 @@ export async function capture(command: string, given: ServiceCheck, footprint?: 
   const works = problem === undefined ? [`A copy of the message works, and changes ${trial.effects.join(', ')}.`] : [];
   const needs = `Each message needs a row in ${trial.needed.join(' or ')}. Without "setup", a check misses that part of the work.`;
   const { startsAtEnd, startsAtBeginning } = observed.rig.conversation.traits;
+  // Only the first rig has seen the secrets of both messages.
+  const mask = (text: string): string => observed.rig.conversation.masker.known(text);
   return {
-    ...{ settings, problem, jobs: [settings], startsAtEnd: startsAtEnd && !startsAtBeginning },
+    ...{
+      settings,
+      problem: problem && mask(problem),
+      jobs: [settings],
+      startsAtEnd: startsAtEnd && !startsAtBeginning,
+    },
     added: { ...options, ...known },
-    found: [...discovery.found, ...found, ...works],
-    edits: trial.needed.length > 0 ? [...edits, needs] : edits,
+    found: [...discovery.found, ...found, ...works].map(mask),
+    edits: (trial.needed.length > 0 ? [...edits, needs] : edits).map(mask),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Finds the values in the text of a message, with their places. The text is never reformatted, so `10.0` stays a float. */
 import { attempt } from '../attempt.ts';
+import { literalsIn } from '../text/literals.ts';
 
 export interface Field {
   /** Such as `['order', 'id']`. In text that is not JSON, the last name is the word before the value. */
@@ -12,7 +13,6 @@ export interface Field {
   readonly isWhole: boolean;
 }
 
-const JSON_TOKEN = /"([^"\\]*(?:\\.[^"\\]*)*)"(\s*:)?|[{}[\],]|[^\s"{}[\],]+/g;
 /** An escape, a time or a decimal, none of which is an id, or else a word. */
 const WORD = /\\u\w{4}|\\.|\d{4}-\d\d-\d\d[T ]\d\d:[\d:.+Z-]+|\d+\.\d+(?![\w-])|([\w-]+)/g;
 /** Only a value of a fixed length can be replaced in a format that mqlab does not know. */
@@ -21,15 +21,9 @@ const UUID_IN_BYTES = /\\0\d{3}|([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})/g;
 export function fieldsIn(text: string, root: readonly string[] = []): Field[] {
   const isJson = /^\s*[[{]/.test(text) && attempt(() => JSON.parse(text)) !== undefined;
   if (!isJson) return wordsIn(text, root, 0);
-  const path: (string | number)[] = [];
-  return [...text.matchAll(JSON_TOKEN)].flatMap(({ 0: token, 1: string, 2: colon, index }) => {
-    const last = path.at(-1);
-    if (token === '{' || token === '[') path.push(token === '[' ? 0 : '');
-    else if (token === '}' || token === ']') path.pop();
-    else if (token === ',' || colon) path[path.length - 1] = typeof last === 'number' ? last + 1 : (string ?? '');
-    else return wordsIn(string ?? token, [...root, ...path.map(String)], index + Number(string !== undefined));
-    return [];
-  });
+  return literalsIn(text).flatMap((each) =>
+    each.isKey ? [] : wordsIn(each.text, [...root, ...each.path.map(String)], each.start),
+  );
 }
 
 /** @param escaped From `escapedBytes`. */

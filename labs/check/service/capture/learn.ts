@@ -23,7 +23,7 @@ interface Learned {
   readonly options: ServiceCheck;
   readonly found: readonly string[];
   readonly edits: readonly string[];
-  /** That of the producer's first message. */
+  /** That of the producer's first message, unless it may be a secret. */
   readonly id: string | undefined;
   /** The tables that got the ids of the producer's messages. */
   readonly written: readonly string[];
@@ -80,7 +80,7 @@ export function learn(
       `The producer's ${options.task ? `task ${options.task}` : 'message'} in the ${titleOf(destination)}. ${idText(candidates[0])}`,
       ...new Set(notes),
     ],
-    id: replaced[0],
+    id: replaced.slice(0, 1).find((id) => conversation.masker.known(id) === id),
     written: replaced.flatMap((value) => traces.tablesWith(value)),
   };
 }

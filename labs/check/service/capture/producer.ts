@@ -13,6 +13,7 @@ import { prepareStores, seed, startAdapting } from '../run/start.ts';
 import { firstErrorIn, isStackFrame } from '../text/first-error.ts';
 import { shortLogLine } from '../text/log-line.ts';
 import { CONSUMER_SILENCE_MS, HANDLER_SILENCE_MS, PROBE_INTERVAL_MS, SILENCE_MS_MAX, TIMER_MS } from '../timing.ts';
+import { secretsOf } from './published-secrets.ts';
 import type { Traces } from './traces.ts';
 
 export interface Captured {
@@ -42,7 +43,9 @@ export class Producer {
   constructor(rig: Rig) {
     this.#rig = rig;
     rig.conversation.onPublished = (publication, isOfCommand = false) => {
-      if (this.#seen.length < PUBLICATIONS_MAX) this.#seen.push({ ...publication, isOfCommand });
+      if (this.#seen.length >= PUBLICATIONS_MAX) return;
+      this.#seen.push({ ...publication, isOfCommand });
+      rig.conversation.masker.add(secretsOf(publication, rig.settings.schema ? rig.conversation.decode : undefined));
     };
   }
 

@@ -106,6 +106,18 @@ describe('the id of a captured message', () => {
     });
   });
 
+  test('is not a token that differs between the runs, and no part of that token stays', () => {
+    const token = (run: number) => `kQzrTw-xbPm7vLs${run}dqa9Zt4`;
+    const { options, candidates } = templateFor(
+      (run) => `{"tokens":["${token(run)}"],"cookie":"a=Zx81${run}kq/Pw; o=${uuid('a', run)}","x":"${uuid('a', run)}"}`,
+      (run) => ({ sessions: [token(run)] }),
+    )!;
+    expect(candidates).toMatchObject([{ name: 'x' }]);
+    expect(extractSecrets(options, {}, { outsideValues: [], captured: maskerOf({}, {}) }).options.message).toBe(
+      `{"tokens":["aaaaaa-aaaaaa1{n}"],"cookie":"\${MESSAGE_SECRET}{id}","x":"{id}"}`,
+    );
+  });
+
   test('is missing in a constant message without one', () => {
     expect(templateFor(() => '{"action":"refresh"}')).toBeUndefined();
   });

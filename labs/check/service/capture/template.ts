@@ -8,7 +8,7 @@ import { idScore } from '../codecs/id-field.ts';
 import { UUID } from '../codecs/json.ts';
 import { groupBy } from '../group-by.ts';
 import { fixedFormatOf } from '../id-formats.ts';
-import { classify, named } from '../secrets/classify.ts';
+import { partsOf, type Secret, secretsInMessage } from '../secrets/in-message.ts';
 import { isBookkeeping } from '../stores/names.ts';
 import type { Draft } from './draft.ts';
 import { type Field, fieldsIn, fieldsInBytes } from './fields.ts';
@@ -49,7 +49,12 @@ interface Value extends Candidate {
   readonly score: number;
 }
 
-type Placed = Field & { readonly part: string; readonly other: string };
+interface Placed extends Field {
+  readonly part: string;
+  readonly other: string;
+  /** An `opaque` word may be a token or an id. */
+  readonly secrecy: 'whole' | 'part' | 'opaque' | 'none';
+}
 
 /** A shorter value equals others by chance. */
 const DISTINCT_CHARACTERS = 6;
@@ -74,6 +79,8 @@ export function templateOf(first: Draft, second: Draft, evidence: Evidence): Tem
     if (!varies && score < OWN_ID && (hasOwnId || evidence.existed(text))) return 0;
     const isInBody = fields.some(({ part }) => part === 'message');
     const isNew = varies && (isDistinct(text) || score > 0);
+    // It yields to any other value with as much evidence.
+    if (mayBeSecret(each) && score < OWN_ID) return isNew ? (effects.length > 0 ? 3.5 : 0.5) : 0;
     if (effects.length > 0) return isNew ? 5 : score > 0 || isDistinct(text) || varies ? 4 : 0;
     return isNew ? (isInBody ? 3 : 1) : isInBody && (score > 0 || varies || isDistinct(text)) ? 2 : 0;
   };
@@ -85,7 +92,7 @@ export function templateOf(first: Draft, second: Draft, evidence: Evidence): Tem
   const isFresh = (each: Value): boolean =>
     each.varies && isDistinct(each.text)
       ? !evidence.existed(each.text) && (!isSecret(each) || each.fields.every(({ isWhole }) => isWhole))
-      : each.score >= OWN_ID && (each.varies || !id.varies) && !evidence.existed(each.text);
+      : each.score >= OWN_ID && (each.varies || !id.varies) && !isSecret(each) && !evidence.existed(each.text);
   const fresh = values.filter((each) => each !== id && isFresh(each));
   const placeholders = new Map([[id, '{id}'], ...placeholdersOf(fresh, id)]);
   return {
@@ -102,18 +109,21 @@ function weightOf({ name, effects, score, varies, text }: Value): number {
   return score + 100 * (2 + work - Number(work > 0 && OF_EVENT.test(name)));
 }
 
-function partsOf({ message, key, headers, properties }: Draft): Map<string, string> {
-  const ofHeaders = Object.entries(headers).map(([name, text]) => [`header ${name}`, text]);
-  const all = [...Object.entries({ message, key, properties }), ...ofHeaders];
-  return new Map(all.filter((each): each is [string, string] => each[1] !== undefined));
-}
-
-function fieldsOf(draft: Draft): (Field & { readonly part: string })[] {
+function fieldsOf(draft: Draft): Omit<Placed, 'other'>[] {
+  const secrets = secretsInMessage(draft);
   return [...partsOf(draft)].flatMap(([part, text]) => {
     const root = /^header (.*)/s.exec(part)?.slice(1);
     const fields = part === 'message' && draft.encode ? fieldsInBytes(text) : fieldsIn(text, root);
-    return fields.map((each) => ({ ...each, part }));
+    return fields.map((each) => ({ ...each, part, secrecy: secrecyOf(each, secrets.get(part)!) }));
   });
+}
+
+function secrecyOf({ start, text }: Field, secrets: readonly Secret[]): Placed['secrecy'] {
+  const end = start + text.length;
+  const own = secrets.filter(({ span }) => span[0] < end && start < span[1]);
+  if (own.length === 0) return 'none';
+  if (own.some(({ span }) => span[0] < start || end < span[1])) return 'part';
+  return own.every(({ reason }) => reason === 'opaque') ? 'opaque' : 'whole';
 }
 
 function valuesOf(first: Draft, second: Draft, { subject, effectsWith }: Evidence): Value[] {
@@ -164,8 +174,13 @@ function isDistinct(text: string): boolean {
   return text.length >= DISTINCT_CHARACTERS && /\d|^[a-f]+$|[a-z][A-Z].*[A-Z]/.test(text);
 }
 
-function isSecret({ fields, text }: Value): boolean {
-  return fields.some(({ path }) => classify(text, named(path.at(-1) ?? '')).isDeclared);
+/** An id may also be a part of a secret, such as a cookie. */
+function isSecret({ fields }: Value): boolean {
+  return fields.some(({ secrecy }) => secrecy === 'whole') || fields.every(({ secrecy }) => secrecy === 'part');
+}
+
+function mayBeSecret(value: Value): boolean {
+  return isSecret(value) || value.fields.every(({ secrecy }) => secrecy !== 'none');
 }
 
 /** A value of `--id-format`. */
@@ -176,8 +191,9 @@ function formatOf(value: Value): string {
 }
 
 /** Keeps the prefix, the length and the kinds of character, and nothing that was random. */
-function numbered({ text }: Value, mark: string): string {
-  const [prefix] = /^([A-Za-z]+[-_])*([A-Z]{1,5}(?=\d+$))?/.exec(text)!;
+function numbered(value: Value, mark: string): string {
+  const { text } = value;
+  const [prefix] = mayBeSecret(value) ? [''] : /^([A-Za-z]+[-_])*([A-Z]{1,5}(?=\d+$))?/.exec(text)!;
   const rest = text.slice(prefix.length);
   const filler = /^[\d_-]*$/.test(rest) ? '0' : /[a-z]/.test(rest) ? 'a' : 'A';
   const padding = rest.slice(0, -NUMBER_DIGITS - mark.length).replace(/[^_-]/g, filler);
@@ -190,7 +206,7 @@ function placeholdersOf(fresh: readonly Value[], id: Value): [Value, string][] {
     const { text, other } = value;
     // Such as the key `order-7` of the order 7.
     const derived = text.replace(id.text, '{id}');
-    if (derived !== text && derived.replace('{id}', id.other) === other) return [value, derived];
+    if (!mayBeSecret(value) && derived !== text && derived.replace('{id}', id.other) === other) return [value, derived];
     if (UUID.test(text)) return [value, `{uuid${++uuids > 1 ? uuids : ''}}`];
     return [value, /^-?\d+$/.test(text) ? `${++numbers}{n}` : numbered(value, String(++numbers))];
   });

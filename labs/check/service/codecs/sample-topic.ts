@@ -2,7 +2,7 @@
 import { Consumer, type ConsumerRecord, realPorts } from '@mqlab/core';
 import { clientSettings, withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { CheckSetupError } from '../result.ts';
-import { type Sample, suggestTemplates } from './suggest.ts';
+import { type Sample, type SecretFinder, suggestTemplates } from './suggest.ts';
 
 const RECORDS_PER_PARTITION = 20;
 const PARTITIONS_MAX = 16;
@@ -13,14 +13,19 @@ const WAIT_MS_MAX = 15_000;
  * @param commandConfig A properties file with client settings, such as those for TLS and SASL.
  * @throws CheckSetupError if the topic cannot be read, or has no records.
  */
-export async function sampleFrom(bootstrap: string, topic: string, commandConfig?: string): Promise<Sample> {
+export async function sampleFrom(
+  bootstrap: string,
+  topic: string,
+  commandConfig?: string,
+  secretsOf?: SecretFinder,
+): Promise<Sample> {
   try {
     const flags = { bootstrapServer: bootstrap, commandConfig };
     const topics = await withAdmin('sample', flags, (admin) => admin.listTopics(), { timeoutMs: WAIT_MS_MAX });
     if (!topics.includes(topic)) throw new Error(`the topic ${topic} does not exist, or this user may not describe it`);
     const records = await newestRecords(bootstrap, topic, commandConfig);
     if (records.length === 0) throw new Error(`the topic ${topic} has no records with a value`);
-    return suggestTemplates(topic, records);
+    return suggestTemplates(topic, records, secretsOf);
   } catch (error) {
     throw new CheckSetupError(`--sample-from ${bootstrap}: ${(error as Error).message}`);
   }

@@ -2,6 +2,7 @@
 import type { ConsumerRecord } from '@mqlab/core';
 import { attempt } from '../attempt.ts';
 import { fixedFormatOf } from '../id-formats.ts';
+import { MASK } from '../protocols/masking.ts';
 import { idScore, likeliest } from './id-field.ts';
 import { bare, isJsonObject, jsonText, mapLeaves, numberText, parseJson, UUID } from './json.ts';
 import { isText, protobufFields, schemalessText } from './schemaless.ts';
@@ -22,6 +23,9 @@ export interface Sample {
 
 type SampledRecord = Pick<ConsumerRecord, 'key' | 'value' | 'headers'>;
 
+/** Lists the secrets of a record. None becomes the id, or a part of the key or of a note. */
+export type SecretFinder = (record: Pick<Sample, 'message' | 'key' | 'headers'>) => readonly string[];
+
 interface Leaf {
   readonly path: readonly string[];
   readonly text: string;
@@ -32,7 +36,11 @@ const NUMBER_DIGITS = 6;
 const KEY_FORMATS: Readonly<Record<number, Sample['keyFormat']>> = { 4: 'int', 8: 'long', 16: 'uuid' };
 
 /** @param records At least one record with a value, newest first. */
-export function suggestTemplates(topic: string, records: readonly SampledRecord[]): Sample {
+export function suggestTemplates(
+  topic: string,
+  records: readonly SampledRecord[],
+  secretsOf: SecretFinder = () => [],
+): Sample {
   const newest = records[0]!;
   const notes: string[] = [];
   const json = jsonOf(newest.value!);
@@ -43,8 +51,16 @@ export function suggestTemplates(topic: string, records: readonly SampledRecord[
     return values.length === 0 ? 1 : (new Set([text, ...values]).size - 1) / values.length;
   };
   const keyText = newest.key === null ? undefined : schemalessText(newest.key);
+  const secrets = secretsOf({
+    message: json === undefined ? newest.value!.toString() : jsonText(json),
+    key: keyText,
+    headers: Object.fromEntries(newest.headers.map(({ key, value }) => [key, String(value ?? '')])),
+  }).toSorted((a, b) => b.length - a.length);
+  const hasSecret = (text: string): boolean =>
+    secrets.some((each) => (each.length < NUMBER_DIGITS ? text === each : text.includes(each)));
+  const mask = (text: string): string => secrets.reduce((rest, each) => rest.replaceAll(each, MASK), text);
   const leaves = leavesOf(json).filter(
-    (leaf) => idScore(leaf.path, topic) > 0 || UUID.test(leaf.text) || leaf.text === keyText,
+    (leaf) => (idScore(leaf.path, topic) > 0 || UUID.test(leaf.text) || leaf.text === keyText) && !hasSecret(leaf.text),
   );
   const id = likeliest(
     leaves,
@@ -52,7 +68,8 @@ export function suggestTemplates(topic: string, records: readonly SampledRecord[
   );
 
   if (json === undefined) notes.push(formatNote(newest.value!));
-  else if (id === undefined) notes.push(`No field looks like an id. Put {id} into a message such as ${jsonText(json)}`);
+  else if (id === undefined)
+    notes.push(`No field looks like an id. Put {id} into a message such as ${mask(jsonText(json))}`);
   else notes.push(`The id seems to be the field "${id.path.join('.')}". Other values are copied from a real record.`);
   if (id !== undefined && variety(id) < 1) notes.push('Several of the sampled records have the same id.');
 
@@ -67,7 +84,7 @@ export function suggestTemplates(topic: string, records: readonly SampledRecord[
   });
   return {
     message: id && jsonText(message),
-    ...suggestKey(newest.key, isId, notes),
+    ...suggestKey(newest.key, isId, hasSecret, notes),
     headers: suggestHeaders(newest, isId, notes),
     idFormat: id && (fixedFormatOf(id.text) ?? idFormatOf(id.text)),
     notes,
@@ -93,6 +110,7 @@ export function keyIn(key: Buffer, notes: string[]): { text: string; keyFormat: 
 function suggestKey(
   key: Buffer | null,
   isId: (text: string) => boolean,
+  hasSecret: (text: string) => boolean,
   notes: string[],
 ): Pick<Sample, 'key' | 'keyFormat'> {
   const read = key && keyIn(key, notes);
@@ -101,7 +119,7 @@ function suggestKey(
   if (isId(text)) return { key: '{id}', keyFormat };
   notes.push('The key is not the id, so each message gets a new key. Change it if the service relies on the key.');
   if (keyFormat === 'long' || keyFormat === 'int') return { key: '{n}', keyFormat };
-  const format = idFormatOf(text);
+  const format = hasSecret(text) ? 'uuid' : idFormatOf(text);
   return { key: { uuid: '{uuid}', number: '{n}' }[format] ?? format, keyFormat };
 }
 

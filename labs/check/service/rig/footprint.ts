@@ -25,6 +25,8 @@ export class Footprint {
   readonly #changes = new Map<string, { readonly job: number; readonly changes: Changes }>();
   /** By job. */
   readonly #latest = new Map<number, Visit>();
+  /** With `--capture`, only the first rig knows the secrets of the producer's messages. */
+  #first: Visit | undefined;
   readonly #gaps = new Map<string, string>();
   readonly #blocked = new Map<string, BlockedAddress>();
 
@@ -42,6 +44,7 @@ export class Footprint {
   }
 
   add(visit: Visit, job = 1): void {
+    this.#first ??= visit;
     this.#latest.set(job, visit);
     for (const [name, text] of visit.gaps) this.#gaps.set(name, text);
     for (const each of visit.network.blocked ?? [])
@@ -62,6 +65,6 @@ export class Footprint {
       ...(stores.length + changes.length + unguarded.length > 0 && { existingData: { stores, changes, unguarded } }),
       network: { ...network, ...(network.blocked && { blocked: [...this.#blocked.values()] }) },
     };
-    return visits.reduce((each, { masks }) => masked(each, masks), result);
+    return [...new Set([this.#first!, ...visits])].reduce((each, { masks }) => masked(each, masks), result);
   }
 }

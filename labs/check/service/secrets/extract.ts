@@ -10,7 +10,7 @@ import { variableReference } from '../shell/fill-command.ts';
 import { parseScript, type Quoting, slotText } from '../shell/syntax.ts';
 import { classify, named, repetitionsOf } from './classify.ts';
 import { hasLongName } from './harmless.ts';
-import { secretsInMessage } from './in-message.ts';
+import { secretsInMessage, tokensInHeader } from './in-message.ts';
 import type { Masker } from './masker.ts';
 import { mapTexts, type TextPlace } from './option-texts.ts';
 import { REFERENCE, VARIABLE_NAME } from './resolve.ts';
@@ -49,22 +49,22 @@ export function extractSecrets(
   shared?: { readonly outsideValues: readonly string[]; readonly captured?: Masker | undefined },
 ): Extraction {
   const isCaptured = ({ path }: TextPlace): boolean => shared?.captured !== undefined && CAPTURED.includes(path[0]!);
-  const secretsOf = (text: string, place: TextPlace, repeated: readonly string[]): Occurrence[] =>
-    occurrencesIn(
-      text,
-      place,
-      repeated,
-      isCaptured(place) ? secretsInMessage(text, place, shared!.captured!) : undefined,
-    );
+  const inMessage = shared?.captured && secretsInMessage(given, shared.captured);
+  const secretsOf = (text: string, place: TextPlace, repeated: readonly string[]): Occurrence[] => {
+    const header = place.path[0] === 'headers' ? place.path[1] : undefined;
+    const own = inMessage?.get(header === undefined ? place.path[0]! : `header ${header}`)?.map(({ span }) => span);
+    if (header !== undefined) own?.push(...tokensInHeader(header, text));
+    return occurrencesIn(text, place, repeated, own);
+  };
   const known: string[] = [];
   mapTexts(given, (text, place) => {
     known.push(...secretsOf(text, place, []).flatMap(({ value }) => [value, querystring.unescape(value)]));
     return text;
   });
   const variables: SecretVariable[] = [];
+  const taken = new Set<string>();
   const nameOf = (value: string, place: TextPlace, isWhole: boolean): string => {
-    const isFree = (name: string): boolean =>
-      canHold(name, value, given, env) && !variables.some((each) => each.name === name);
+    const isFree = (name: string): boolean => !taken.has(name) && canHold(name, value, given, env);
     const earlier = variables.find((each) => each.value === value);
     if (earlier !== undefined) return earlier.name;
     const stem = suggestedName(place, isWhole);
@@ -73,6 +73,7 @@ export function extractSecrets(
     const existing = isWhole ? [stem, ...holders] : [...holders, stem];
     let name = existing.find((each) => env[each] === value && isFree(each)) ?? stem;
     for (let count = 2; !isFree(name); count++) name = `${stem}_${count}`;
+    taken.add(name);
     variables.push({
       name,
       value,

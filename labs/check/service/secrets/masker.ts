@@ -60,7 +60,7 @@ export class Masker {
   readonly #words = new Set<string>();
   /** The starts of the doubtful values. */
   readonly #starts = new Set<string>();
-  readonly #wordPattern: RegExp | undefined;
+  #wordPattern: RegExp | undefined;
   #fragmentsMax = FRAGMENTS_MAX;
 
   /** @param publicNames A value that only looks secret is none if it is one of these, or part of a local path. */
@@ -93,7 +93,12 @@ export class Masker {
     for (const text of [...paths, ...publicNames]) this.#fragments.discount(text);
     // Many values that only look random must not crowd out a password.
     this.#fragmentsMax += this.#fragments.size;
-    for (const secret of declared) this.#addSecret(secret, true);
+    this.add(declared);
+  }
+
+  /** From now on, these are masked as passwords are. */
+  add(secrets: Iterable<string>): void {
+    for (const secret of secrets) this.#addSecret(secret, true);
     const words = [...this.#words].sort((a, b) => b.length - a.length).map(wordPattern);
     this.#wordPattern = words.length === 0 ? undefined : new RegExp(words.join('|'), 'g');
   }

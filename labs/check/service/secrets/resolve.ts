@@ -3,6 +3,7 @@
  *
  * Invariant: only the names in `secrets` are replaced. Any other `${…}` is text for a shell or for the service.
  */
+import { attempt } from '../attempt.ts';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { classify, named } from './classify.ts';
@@ -35,7 +36,8 @@ export function resolveSecrets(options: ServiceCheck, env: NodeJS.ProcessEnv = p
       else if (kind === 'shell' && env[name] === undefined) forShell[name] = value;
       // A shell expands the variable itself, and does not run its value.
       if (value === undefined || (kind === 'shell' && reference !== text)) return reference;
-      return escaped(value, text.slice(0, at), text.slice(at + reference.length));
+      const inUrl = escaped(value, text.slice(0, at), text.slice(at + reference.length));
+      return path[0] === 'message' || path[0] === 'properties' ? inMessage(inUrl, text.slice(0, at)) : inUrl;
     }),
   );
   if (unset.size > 0)
@@ -68,6 +70,15 @@ export function fallbacksFor(
     }
   });
   return fallbacksOf(variables);
+}
+
+/** Escapes what would end a JSON string. A value that is already escaped stays as it is. */
+function inMessage(value: string, before: string): string {
+  const isInString = /^\s*(\[|\{\s*")/.test(before) && before.replace(/\\./g, '').split('"').length % 2 === 0;
+  if (!isInString || attempt(() => JSON.parse(`"${value}"`)) !== undefined) return value;
+  const once = (text: string): string => JSON.stringify(text).slice(1, -1);
+  // JSON inside a string.
+  return /[:,[] ?\\"$/.test(before) ? once(once(value)) : once(value);
 }
 
 /** Encodes what would end a password in a URL. One that is already encoded stays as it is. */

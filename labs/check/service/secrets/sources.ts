@@ -13,6 +13,7 @@ import { configurationsOf, inFiles, type Variable, valuesInCompose } from './con
 import { maskedError } from './data.ts';
 import { type FileSource, secretsBehind, secretsInFile } from './file-secrets.ts';
 import { settingsIn } from './file-settings.ts';
+import { secretTextsOf } from './in-message.ts';
 import { Masker, type Source } from './masker.ts';
 import { mapTexts } from './option-texts.ts';
 
@@ -68,7 +69,14 @@ export function maskerOf(
     ...inReadFiles(files, services),
   ];
   const names = [topic, effectsTopic, queue, effectsQueue].flatMap((name) => name ?? []);
-  return new Masker([...ambient, ...sources], names);
+  const masker = new Masker([...ambient, ...sources], names);
+  masker.add(attempt(() => secretTextsOf(options)) ?? []);
+  return masker;
+}
+
+/** Knows only the secrets from outside the message, to find them in it. */
+export function maskerAroundMessage({ message, key, headers, properties, ...others }: ServiceCheck): Masker {
+  return maskerOf(others);
 }
 
 /** An error of `work` may quote an option, a driver or a server. */
