@@ -121,6 +121,8 @@ export interface ChangedEntries {
   readonly examples: readonly string[];
   /** Further entries may have changed, which mqlab could not compare. */
   readonly isLowerBound: boolean;
+  /** With `isLowerBound`: a sentence that says why, if mqlab has one. */
+  readonly reason?: string;
   /** With several jobs: the one whose store it is. */
   readonly job?: number;
 }

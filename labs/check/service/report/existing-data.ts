@@ -36,7 +36,7 @@ export function dataLines(result: Reported): string[] {
   const sorted = changes.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const others = sorted.slice(COLLECTIONS_SHOWN_MAX);
   return [
-    ...sorted.slice(0, COLLECTIONS_SHOWN_MAX).map(changeLine),
+    ...sorted.slice(0, COLLECTIONS_SHOWN_MAX).map((row) => [changeLine(row), row.reason ?? []].flat().join(' ')),
     ...(others.length > 0
       ? [`Existing data also changed in ${counted(others.length, 'other place')}. See --json.`]
       : []),

@@ -93,6 +93,7 @@ export class ExistingData {
     this.#conversation.guards.onProtocol = (name, protocol) => this.#onProtocol(name, protocol);
     await this.tasks.open();
     this.#conversation.guards.otherwise = (name, request, protocol) => {
+      for (const state of this.#before.keys()) state.noteRequest(name, request);
       const isUnknown =
         protocol === 'http' && !this.#watched.has(name) && dependencies.some((each) => each.name === name);
       if (isUnknown && /^(PUT|DELETE) /.test(request.shape))
@@ -131,12 +132,12 @@ export class ExistingData {
   async close(): Promise<void> {
     await this.tasks.close();
     await Promise.all(this.#opening.values());
-    for (const name of this.census.isEmpty ? [] : this.#unused)
+    for (const name of this.#hasCensus && !this.census.isEmpty ? this.#unused : [])
       this.#noteGap(name, 'no request passed through its proxy');
     for (const guard of this.#conversation.guards.all.values()) await guard.close();
-    for (const [state, before] of this.#before) {
+    for (const state of this.#before.keys()) {
       try {
-        if (state.copied.length > 0) this.#count(state, before, await state.snapshot(this.#hadData));
+        if (state.copied.length > 0) await this.#count(state, await state.snapshot(this.#mayHaveData([])));
       } catch (error) {
         for (const name of state.copied) this.#noteGap(name, `its last read failed. ${sentenceOf(error)}`);
       }
@@ -160,9 +161,8 @@ export class ExistingData {
     return !this.census.isEmpty || all.some(hasRows);
   }
 
-  #count(state: State, before: Snapshot, after: Snapshot): void {
-    const collections = after.collections.filter(({ store }) => state.copied.includes(store));
-    this.changes.compare(before, { ...after, collections });
+  async #count(state: State, after: Snapshot): Promise<void> {
+    await state.countChanges(after, [...this.#before.keys()]);
     for (const { dependency, database } of this.census.isComplete ? [] : state.writesElsewhere) {
       const reason = 'mqlab learned of that database only after a write. Name it in a --dependency';
       this.#noteGap(`The database ${database} on ${dependency}`, reason);
@@ -205,6 +205,9 @@ export class ExistingData {
     this.#before.set(state, state.first);
     this.#watched.add(name);
     if (state.serverOf(name)?.readsOnlyWrites) this.#unused.add(name);
+    await state
+      .openBaseline(name, this.changes)
+      .catch((error: unknown) => this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`));
     const guard = await state
       .openGuard(name, this.#contextFor(name))
       .catch((error: unknown) => void this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`));

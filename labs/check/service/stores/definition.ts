@@ -2,7 +2,9 @@
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
 import type { Protocol, Request } from '../protocols/protocol.ts';
+import type { Lens } from './collection.ts';
 import type { Guard, GuardContext } from './existing/guard.ts';
+import type { Reach } from './existing/reach.ts';
 import type { QueueContext, QueueGuard } from './queue-guard.ts';
 import type { Login, Store } from './store.ts';
 
@@ -86,6 +88,8 @@ export interface ServerStore extends Product {
 
   /** Loads its driver only now. */
   open(login: Login): Promise<Store>;
+  /** Where a request may change existing data. */
+  reachOf?(request: Request, lens: Lens): Reach[];
   openGuard?(login: Login, context: GuardContext): Promise<Guard>;
   /** For a store that has queues. It must not reject, even if the login does not work. */
   openQueueGuard?(login: Login, context: QueueContext): Promise<QueueGuard>;

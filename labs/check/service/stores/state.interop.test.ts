@@ -13,6 +13,7 @@ import { CheckSetupError } from '../result.ts';
 import { measure } from './learn.ts';
 import { changedBetween, State } from './state.ts';
 import { LARGE_ROWS } from './store.ts';
+import { dataAfter, UNTOUCHED } from './test/guarded.ts';
 import { learnFrom, newLens, uuidOf } from './test/lens.ts';
 import { Wire } from './wire.ts';
 
@@ -122,6 +123,26 @@ describeWith('PostgreSQL', whyNoPostgres(), () => {
     },
   );
 
+  test.for([
+    ['TRUNCATE carts', 2, 'deleted 2 existing rows'],
+    ['ALTER TABLE carts RENAME TO old', 2, 'deleted 2 existing rows'],
+    ['ALTER TABLE carts DROP n', 2, 'changed 2 existing rows'],
+    ['ALTER TABLE carts DROP n, ADD n int', 2, 'changed 2 existing rows'],
+    ['ALTER TABLE carts DROP n; INSERT INTO carts VALUES (0)', MANY, 'cannot tell'],
+    ['DROP TABLE carts; CREATE TABLE carts (id int); INSERT INTO carts VALUES (0)', MANY, 'cannot tell'],
+    ['CREATE TABLE IF NOT EXISTS carts (id int); INSERT INTO carts VALUES (0)', MANY, UNTOUCHED],
+  ] as const)('existing data after %s, with %i rows', async ([sql, rows, expected]) => {
+    await create(
+      `CREATE TABLE carts (id int PRIMARY KEY, n int); INSERT INTO carts SELECT generate_series(1, ${rows}), 1`,
+    );
+    const lines = await dataAfter(server.url, async (proxy) => {
+      const service = new pg.Client(proxy);
+      await service.connect();
+      await service.query(sql).finally(() => service.end());
+    });
+    expect(lines).toMatch(expected);
+  });
+
   test('an unknown user gives an error that names the cause', async () => {
     await expectRefusal(url().replace('reader', 'nobody'), /authentication failed/);
   });
@@ -204,6 +225,26 @@ describeWith('MariaDB', whyNoMariadb(), () => {
       });
     },
   );
+
+  test.for([
+    ['ALTER TABLE carts DROP n', 'changed 1 existing row'],
+    ['RENAME TABLE carts TO old', 'deleted 1 existing row'],
+    ['DROP TABLE other.carts', /cannot tell.*database other/],
+    ['USE other; ALTER TABLE carts DROP n', /cannot tell.*database other/],
+    ['DROP DATABASE other', /cannot tell.*database other/],
+    ['CREATE EVENT purge_carts ON SCHEDULE EVERY 1 DAY DO DELETE FROM carts', /cannot tell.*scheduled/],
+    ['ALTER TABLE carts ADD other int; INSERT INTO other.carts VALUES (2, 2)', UNTOUCHED],
+  ] as const)('existing data after %s', async ([sql, expected]) => {
+    await create(`CREATE TABLE carts (id int PRIMARY KEY) SELECT 1 AS id, 1 AS n;
+      CREATE DATABASE other; CREATE TABLE other.carts SELECT * FROM carts`);
+    onTestFinished(async () => void (await db.query('DROP DATABASE IF EXISTS other')));
+    const lines = await dataAfter(server.url, async (proxy) => {
+      const service = await createConnection(proxy);
+      for (const each of sql.split('; ')) await service.query(each);
+      await service.end();
+    });
+    expect(lines).toMatch(expected);
+  });
 
   test('a wrong password and a table without the SELECT privilege each give an error that names the cause', async () => {
     await create(`CREATE TABLE a (x int); CREATE TABLE b (x int);
@@ -300,6 +341,72 @@ describeWith('Redis', whyNoRedis(), () => {
     expect(changedBetween(before, await snapshot())).toEqual(['b']);
   });
 
+  /** `GONE KEY` waits until the key has expired. */
+  async function run(address: string, commands: string): Promise<void> {
+    const client = new Redis(address);
+    for (const [name, ...args] of commands.split('; ').map((each) => each.split(' '))) {
+      if (name === 'GONE') await expect.poll(() => db.exists(args)).toBe(0);
+      else await client.call(name!, args);
+    }
+    await client.quit();
+  }
+  async function dataOf(setup: string, commands: string, address = server.url): Promise<string> {
+    await run(server.url, `FLUSHALL; ${setup}`);
+    return dataAfter(address, (proxy, id) => run(proxy, commands.replaceAll('{id}', id)));
+  }
+  const times = (count: number, call: string): string => `EVAL for\ti=1,${count}\tdo\tredis.call(${call})end 0`;
+  const NEW_TTL = /^The check changed 1 existing key of a \(DB\): a. New values in TTL.$/;
+  const ELSEWHERE = /^mqlab cannot tell.*database 3/;
+
+  test.for<[string, string, string | RegExp]>([
+    ['HSET a f 1', 'EXPIRE a 3600 NX', NEW_TTL],
+    ['SET a 1', 'MULTI; GETEX a EX 60; EXEC', NEW_TTL],
+    ['SET a 1', 'SET a 1 EX 60', NEW_TTL],
+    ['SADD a 1', "EVAL redis.call('expireat','a',9999999999) 0", NEW_TTL],
+    ['SET a 1 EX 60', 'PERSIST a', NEW_TTL],
+    ['SET a 1 EX 60', 'EXPIRE a 30', NEW_TTL],
+    ['SET a 1 EX 60', 'EXPIRE a 90', NEW_TTL],
+    ['SET cart:1 1', 'EXPIRE cart:1 60', 'changed 1 existing key of cart:*'],
+    ['SET a 1', 'PEXPIRE a 1; GONE a', 'deleted 1'],
+    ['SET a 1 PX 1000; SET b 1 PX 1000', 'DEL a; GONE b', /^The check deleted 1 existing key of a.*$/],
+    ['SET a 1 PX 500; SET b 1 PX 500', 'GONE a b; SET a 2', UNTOUCHED],
+    ['SET a 1 EX 60; RPUSH b 1', 'SET a 1 KEEPTTL; EXPIRE a 9 NX; RPUSH b 2; SET c 1 EX 9', UNTOUCHED],
+    ['SET a 1', 'RENAME a b', 'deleted 1'],
+    ['SET a 1', 'MOVE a 3', 'deleted 1'],
+    ['MSET a 1 b 2', 'COPY a b REPLACE', 'changed 1'],
+    ['SETBIT a 7 1', 'SETBIT a 6 1', 'changed 1'],
+    ['SADD a 1; SET b 1', 'SUNIONSTORE b a', 'existing key of b'],
+    ['RPUSH a 1 2 3', 'LTRIM a 0 0', 'deleted 2 existing elements'],
+    ['RPUSH a 2 1', 'SORT a STORE a', 'changed 1 existing key'],
+    ['XADD a 1 f 1', 'XADD a MAXLEN 1 2 f 2', 'deleted 1 existing entry'],
+    ['XGROUP CREATE a g 0 MKSTREAM', 'XGROUP DESTROY a g', 'consumer groups'],
+    [times(6000, "'set','k:'..i,1"), 'FLUSHDB', 'deleted 6000'],
+    [times(MANY, "'rpush','a',i"), 'LSET a 0 x', 'cannot tell'],
+    [times(MANY, "'rpush','a',i"), 'RPUSH a x', UNTOUCHED],
+    [times(100_001, "'set','k:'..i,1"), 'EXPIRE k:1 60', 'cannot tell'],
+    [times(100_001, "'set','k:'..i,1"), 'SET {id} 1 EX 60', UNTOUCHED],
+    ['SELECT 3; SET a 1', 'SELECT 3; EXPIRE a 60', ELSEWHERE],
+    ['SELECT 3; SET a 1', 'FLUSHALL', ELSEWHERE],
+    ['SELECT 3; SET a 1', 'SWAPDB 3 4', ELSEWHERE],
+    ['SELECT 3; SET a 1', 'SET a 2; COPY a a DB 3 REPLACE', ELSEWHERE],
+    ['SELECT 3; SET a 1', "EVAL redis.call('select',ARGV[1])redis.call('del','a') 0 3", ELSEWHERE],
+    ['SELECT 3; SET a 1', 'FLUSHDB; SELECT 3; GET a; SET {id} 1', UNTOUCHED],
+  ])('existing data %s after %s', async ([setup, commands, expected]) => {
+    expect(await dataOf(setup, commands)).toMatch(expected);
+  });
+
+  test('existing data with a shorter TTL is reported without CLIENT TRACKING', async () => {
+    await db.call('ACL', 'SETUSER', 'untracked', 'on', `>${PASSWORD}`, '~*', '+@all', '-subscribe');
+    expect(await dataOf('SET a 1 EX 60; SET b 1 EX 60', 'EXPIRE a 30', url('untracked'))).toMatch(NEW_TTL);
+  });
+
+  test('existing data includes the TTL of a hash field, on a server that has those', async () => {
+    const [command] = (await db.call('COMMAND', 'INFO', 'HEXPIRE')) as unknown[];
+    if (command === null) return;
+    expect(await dataOf('HSET a f 1 g 2', 'HEXPIRE a 60 FIELDS 1 f')).toMatch(NEW_TTL);
+    expect(await dataOf('HSET a f 1 g 2; HPEXPIRE a 500 FIELDS 1 f; SET b 1 PX 700', 'GONE b')).toMatch(UNTOUCHED);
+  });
+
   test('a wrong password and an ACL that hides a key each give an error that names the cause', async () => {
     await db.set('b', 1);
     await expectRefusal(url().replace(PASSWORD, `${PASSWORD}x`), /WRONGPASS.*authentication failed/);
@@ -351,6 +458,38 @@ describeWith('MongoDB', whyNoMongo(), () => {
       });
     },
   );
+
+  const index = (field: string, options = {}) => ({
+    createIndexes: 'carts',
+    indexes: [{ key: { [field]: 1 }, name: field, ...options }],
+  });
+  const HOUR = { expireAfterSeconds: 3600 };
+
+  test.for<[string, string, object, string | RegExp]>([
+    ['a new TTL index', 'lab', index('at', HOUR), 'expiry rule of carts'],
+    ['a shorter TTL', 'lab', { collMod: 'carts', index: { name: 'seen', expireAfterSeconds: 9 } }, 'expiry rule'],
+    ['the same TTL index again', 'lab', index('seen', HOUR), UNTOUCHED],
+    ['a drop', 'lab', { drop: 'carts' }, 'deleted 1'],
+    ['a rename', 'admin', { renameCollection: 'lab.carts', to: 'lab.old' }, 'deleted 1'],
+    ['a plain index in another database', 'other', index('at'), UNTOUCHED],
+    ['a TTL index in another database', 'other', index('at', HOUR), /cannot tell.*database other/],
+    ['a rename in another database', 'admin', { renameCollection: 'other.carts', to: 'other.old' }, 'cannot tell'],
+    ['a drop of another database', 'other', { dropDatabase: 1 }, 'cannot tell'],
+  ])('existing data after %s', async ([, database, command, expected]) => {
+    for (const db of [client.db('lab'), client.db('other')]) {
+      await db.dropDatabase();
+      await db.command(index('seen', HOUR));
+      await db.collection('carts').insertOne({ at: new Date() });
+    }
+    const lines = await dataAfter(server.url, async (proxy) => {
+      const service = new MongoClient(proxy, { directConnection: true });
+      await service
+        .db(database)
+        .command(command)
+        .finally(() => service.close());
+    });
+    expect(lines).toMatch(expected);
+  });
 
   test('a wrong password, a missing privilege and an address without credentials each give an error that names the cause', async () => {
     await expectRefusal(url().replace(PASSWORD, `${PASSWORD}x`), /authentication failed/i);

@@ -7,11 +7,14 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Request } from '../protocols/protocol.ts';
 import { CheckSetupError } from '../result.ts';
 import { parseDependency } from './address.ts';
 import type { Collection, Lens, Snapshot } from './collection.ts';
 import type { ServerStore } from './definition.ts';
+import { Baseline } from './existing/baseline.ts';
 import type { Census } from './existing/census.ts';
+import type { Changes } from './existing/changes.ts';
 import type { Guard, GuardContext } from './existing/guard.ts';
 import { FILE_STORE } from './list.ts';
 import { loginOf, type Probes, serverOf } from './login.ts';
@@ -84,6 +87,7 @@ export class State {
   /** The stores whose existing entries are in that snapshot. */
   readonly copied: string[] = [];
   readonly #sources: Source[] = [];
+  readonly #baselines = new Map<Source, Baseline>();
   readonly #lens: Lens;
   readonly #wire: Wire;
   #phase: Scope['phase'] = 'start';
@@ -211,7 +215,41 @@ export class State {
       census.addEntries(entries);
       if (unlisted || problem) census.isComplete = false;
     }
-    for (const { store } of this.#sources) await store.survey?.(census).catch(() => (census.isComplete = false));
+    for (const { store } of this.#sources) {
+      try {
+        await store.survey?.(census);
+        if ((await store.otherDatabases?.())?.length) census.isComplete = false;
+      } catch {
+        census.isComplete = false;
+      }
+    }
+  }
+
+  /** Records the state that `countChanges` compares with. Call it before the service's first request. */
+  async openBaseline(dependency: string, changes: Changes): Promise<void> {
+    const source = this.#sources.find(({ names }) => names.includes(dependency));
+    if (source === undefined || !this.copied.includes(source.label) || this.#baselines.has(source)) return;
+    const baseline = new Baseline(source, this.#lens, changes);
+    this.#baselines.set(source, baseline);
+    await baseline.open().catch((error: unknown) => Promise.reject(explain(source, error)));
+  }
+
+  /** Call it before a request is forwarded, because one that fails or gets no response may still write. */
+  noteRequest(dependency: string, request: Request): void {
+    for (const [{ names }, baseline] of this.#baselines) if (names.includes(dependency)) baseline.note(request);
+  }
+
+  /** @param all The readers of the check, because another may cover a database on the same server. */
+  async countChanges(last: Snapshot, all: readonly State[]): Promise<void> {
+    const copied = all.flatMap((state) => [...state.#baselines.keys()]);
+    for (const [source, baseline] of this.#baselines) {
+      const databases = copied
+        .filter(({ login }) => login?.host === source.login?.host && login?.port === source.login?.port)
+        .flatMap((each) => each.databases);
+      await baseline
+        .compare(this.first, last, (database) => databases.includes(database))
+        .catch((error: unknown) => Promise.reject(explain(source, error)));
+    }
   }
 
   /** Undefined if that kind of store has no guard. */

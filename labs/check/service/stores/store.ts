@@ -1,7 +1,11 @@
 /** What the reader of each kind of store implements. */
-import type { Access, ServerSettings } from '../protocols/protocol.ts';
+import type { Request, ServerSettings } from '../protocols/protocol.ts';
 import type { Collection, Lens } from './collection.ts';
 import type { Census } from './existing/census.ts';
+import type { Changes } from './existing/changes.ts';
+import type { Target } from './wire.ts';
+
+export type { Target };
 
 export interface Store {
   /** What the reader has found, for the decoders. */
@@ -9,7 +13,20 @@ export interface Store {
   read(scope: Scope): Promise<Collection[]>;
   /** Adds what the server has besides the collections of `read`, or marks the census as incomplete. */
   survey?(census: Census): Promise<void>;
+  /** The databases on its server that may have data, and that the first `read` does not cover. */
+  otherDatabases?(): Promise<string[]>;
+  /** For each collection of the last `read`: the rule by which the server deletes its entries, or an empty text. */
+  expiryRules?(): Promise<Map<string, string>>;
+  /** For a store whose collections do not show the whole state of an entry. */
+  originals?(lens: Lens, changes: Changes): Promise<Originals>;
   close(): Promise<void>;
+}
+
+/** A copy of the entries that existed before the check. */
+export interface Originals {
+  note(request: Request): void;
+  /** Notes what has changed. Returns false if it has no copy, so that the snapshots must be compared. */
+  compare(): Promise<boolean>;
 }
 
 /** What a reader knows about the check. */
@@ -58,17 +75,4 @@ export class TableError extends Error {
   constructor(table: string, cause: unknown) {
     super(`${table}: ${cause instanceof Error ? cause.message : cause}`, { cause });
   }
-}
-
-/** A table, a collection, a pattern of Redis keys or a channel, as requests name it. */
-export interface Target {
-  readonly dependency: string;
-  readonly database: string | undefined;
-  readonly name: string;
-  readonly kinds: Set<Access['kind']>;
-  /** In lower case. */
-  readonly increments: Set<string>;
-  /** The Redis keys that were written, or the `key` of each access. */
-  readonly keys: Set<string>;
-  writes: number;
 }

@@ -11,6 +11,8 @@ import { isWritten, unqualified } from './wire.ts';
 /** A table within one consistent read. */
 export interface Table extends Pick<Collection, 'name' | 'aliases'> {
   readonly schema: Schema;
+  /** Changes when a column is dropped and added again, if the checksum would not show that. */
+  readonly layout?: string;
   /** A checksum of the content, or null if there are more rows than `limit`. */
   checksum(limit: number): Promise<string | null>;
   rows(): Promise<Row[]>;
@@ -94,7 +96,7 @@ class TableReader {
 
   async read(table: Table, scope: Scope, isNamed: boolean): Promise<Collection> {
     const { name, schema } = table;
-    const definition = JSON.stringify(schema, (_, value) => value ?? null);
+    const definition = JSON.stringify([schema, table.layout], (_, value) => value ?? null);
     if (definition !== this.#definition || this.mirror?.isOutgrown) {
       [this.mirror, this.#checksum, this.#definition] = [undefined, '', definition];
       this.#byVersion.clear();

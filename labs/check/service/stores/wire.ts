@@ -6,13 +6,25 @@
 
 import { groupBy } from '../group-by.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
-import type { ProtocolName, Request, Response, ServerSettings } from '../protocols/protocol.ts';
+import type { Access, ProtocolName, Request, Response, ServerSettings } from '../protocols/protocol.ts';
 import type { Collection, Lens, Schema, Usage } from './collection.ts';
-import type { Target } from './store.ts';
 
 const TARGETS_MAX = 5000;
 const NAMES_MAX = 200_000;
 const FURTHER = '(further targets)';
+
+/** A table, a collection, a pattern of Redis keys or a channel, as requests name it. */
+export interface Target {
+  readonly dependency: string;
+  readonly database: string | undefined;
+  readonly name: string;
+  readonly kinds: Set<Access['kind']>;
+  /** In lower case. */
+  readonly increments: Set<string>;
+  /** The Redis keys that were written, or the `key` of each access. */
+  readonly keys: Set<string>;
+  writes: number;
+}
 
 type Spoken = { readonly protocol: ProtocolName; readonly hasKeys?: boolean };
 

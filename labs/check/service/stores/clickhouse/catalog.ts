@@ -83,6 +83,23 @@ export async function listTables(client: Client, uuid: string): Promise<Listed[]
   });
 }
 
+/** The TTL clauses of a table and of its columns, from a CREATE statement as the server formats it. */
+export function ttlsIn(create: string): string {
+  const clauses: string[] = [];
+  let [depth, column] = [0, ''];
+  let open: { readonly start: number; readonly depth: number } | undefined;
+  for (const { 0: token, index } of create.matchAll(/'(?:[^'\\]|\\.)*'|`(?:[^`\\]|\\.)*`|\w+|[(),]|$/g)) {
+    if (open?.depth === depth && (depth > 0 ? /^[,)]$/ : /^(SETTINGS|COMMENT|)$/).test(token)) {
+      clauses.push(`${depth > 0 ? column : ''} ${create.slice(open.start, index)}`.trim());
+      open = undefined;
+    }
+    if (token === 'TTL') open ??= { start: index, depth };
+    else if (open === undefined && token.startsWith('`')) column = token;
+    depth += Number(token === '(') - Number(token === ')');
+  }
+  return clauses.join('; ');
+}
+
 export function unquoted(text: string): string {
   return /^['`]/.test(text) ? text.slice(1, -1).replace(/\\(.)/gs, '$1') : text;
 }

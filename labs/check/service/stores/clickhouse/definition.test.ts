@@ -3,6 +3,7 @@ import { discoverDependencies } from '../../discovery/discover.ts';
 import { fromCompose } from '../../setup/compose.ts';
 import { directoryWith } from '../../test/checks.ts';
 import { parseDependency } from '../address.ts';
+import { ttlsIn } from './catalog.ts';
 
 async function composed(env: unknown, context: TestContext): Promise<string[]> {
   const file = `services:
@@ -53,3 +54,12 @@ test.for(['clickhouse://db:9440?secure=true', 'clickhouses://db:9440', 'jdbc:ch:
   '%s requires TLS',
   (text) => expect(parseDependency('DB', text)).toMatchObject({ product: 'clickhouse', requiresTls: true }),
 );
+
+test('the expiry rule of a table has the TTL of the table and of each column, and nothing else', () => {
+  const create = (column: string, table: string): string =>
+    `CREATE TABLE a (\`ttl\` Date COMMENT 'no TTL', \`v\` String${column}) ENGINE = MergeTree ORDER BY v${table} SETTINGS x = 1`;
+  expect(ttlsIn(create('', ''))).toBe('');
+  expect(ttlsIn(create(' TTL addDays(ttl, 1)', " TTL ttl WHERE v = 'a', ttl + 2"))).toBe(
+    "`v` TTL addDays(ttl, 1); TTL ttl WHERE v = 'a', ttl + 2",
+  );
+});

@@ -1,4 +1,5 @@
 import type { ServerStore } from '../definition.ts';
+import { reachOfSql } from '../existing/reach.ts';
 import { api } from './api.ts';
 import { protocol } from './decoder.ts';
 
@@ -32,6 +33,7 @@ export const clickhouse: ServerStore = {
   },
   api,
 
+  reachOf: (request) => reachOfSql(request, true),
   open: async (login) => (await import('./reader.ts')).open(login),
   defaultDatabase: () => 'default',
   idempotence: {

@@ -10,9 +10,11 @@ import {
 } from '../../../../kit/test/clickhouse-server.ts';
 import { changedBetween, State } from '../state.ts';
 import type { Login } from '../store.ts';
+import { dataAfter } from '../test/guarded.ts';
 import { learnFrom, newLens, uuidOf } from '../test/lens.ts';
 import { tap } from '../test/tap.ts';
 import { Wire } from '../wire.ts';
+import { api } from './api.ts';
 import { Client } from './client.ts';
 
 const table = (name: string, engine = 'MergeTree ORDER BY id'): string =>
@@ -48,6 +50,17 @@ describe.skipIf(whyNoClickhouse() !== null)('the ClickHouse reader', () => {
       });
     return { state, learnInserts };
   }
+
+  test.for([
+    ['TRUNCATE TABLE carts', 'deleted 1'],
+    ['RENAME TABLE carts TO old', 'deleted 1'],
+    ['ALTER TABLE carts DROP COLUMN amount', 'changed 1'],
+    ['DROP TABLE other.carts', 'cannot tell'],
+  ] as const)('existing data after %s', async ([sql, expected]) => {
+    for (const name of ['lab.carts', 'other.carts'])
+      await runOverHttp(server.httpUrl, table(name), `INSERT INTO ${name} VALUES ('ann', 1)`);
+    expect(await dataAfter(server.httpUrl, (url) => runOverHttp(url, sql), api)).toMatch(expected);
+  });
 
   test.for([
     ...[

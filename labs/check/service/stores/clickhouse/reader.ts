@@ -11,7 +11,7 @@ import { type Login, NoLoginError, type Scope, type Store } from '../store.ts';
 import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
 import { isWritten } from '../wire.ts';
 import { ASYNC_SETTINGS, tableScope, userScope } from './async-insert.ts';
-import { type Listed, listTables, type Planned, plan } from './catalog.ts';
+import { type Listed, listTables, type Planned, plan, ttlsIn } from './catalog.ts';
 import { ACCESS_DENIED, Client, hasCode } from './client.ts';
 import { MergedError, type Part, pagesIn, rowsIn } from './large-table.ts';
 import { quoteAll } from './literal.ts';
@@ -54,6 +54,8 @@ class ClickhouseStore implements Store {
   readonly #tables: Tables;
   /** By definition. Null if the user may not read it. */
   #stored = new Map<string, StoredTable | null>();
+  /** By collection, as of the last read. */
+  readonly #rules = new Map<string, string>();
   /** The pending work for which a read has waited in vain. */
   #stuck: readonly string[] = [];
 
@@ -66,6 +68,7 @@ class ClickhouseStore implements Store {
 
   async read(scope: Scope): Promise<Collection[]> {
     const planned = await this.#plan(scope);
+    this.#rules.clear();
     const within = `database IN ${quoteAll(new Set(planned.map(({ database }) => database)))}`;
     this.#stored = new Map([...this.#stored].filter(([key]) => planned.some(({ definition }) => definition === key)));
     await this.#awaitPending(within);
@@ -103,6 +106,7 @@ class ClickhouseStore implements Store {
     const nameOf = (each: Listed): string => (each.database === (this.#database ?? 'default') ? each.table : each.id);
     // Users know the inner table of a materialized view by the name of the view.
     const name = nameOf((table.startsWith('.inner') && fronts[0]) || listed);
+    this.#rules.set(name, ttlsIn(definition));
     const unread = { name, aliases: fronts.map(nameOf), mayBeWritten };
     if (isView || problem !== undefined) return { ...unread, isView, problem };
     if (rowsIn(parts ?? []) > ROWS_MAX) return { ...unread, problem: 'it has more than 10 million rows' };
@@ -173,8 +177,15 @@ class ClickhouseStore implements Store {
 
   async survey(census: Census): Promise<void> {
     this.#tables.survey(census);
+  }
+
+  async otherDatabases(): Promise<string[]> {
     const all = await listTables(this.#client, "''");
-    if (all.some(({ database }) => database !== (this.#database ?? database))) census.isComplete = false;
+    return [...new Set(all.map(({ database }) => database))].filter((each) => each !== (this.#database ?? each));
+  }
+
+  async expiryRules(): Promise<Map<string, string>> {
+    return new Map(this.#rules);
   }
 
   async close(): Promise<void> {

@@ -10,6 +10,12 @@ import { type Client, connect, type Located } from './client.ts';
 
 type Named = Intent & Located;
 
+const ACCOUNTED_FOR = new Set(
+  `_bulk _search _msearch _async_search _mget _count _sql _eql _query _pit _explain _validate _analyze _field_caps
+  _termvectors _mtermvectors _terms_enum _render _refresh _flush _forcemerge _cache _open _mapping _mappings _alias
+  _rollover _template _index_template _component_template _ingest _scripts _cluster _security _tasks`.split(/\s+/),
+);
+
 export async function openGuard(login: Login, context: GuardContext): Promise<Guard> {
   const client = await connect(login);
   const written = await client.writtenIndices().catch(() => undefined);
@@ -29,20 +35,20 @@ class Documents implements Catalog<Named> {
   readonly #store: string;
   /** The indices that had documents before the check. Undefined if the user may not list them. */
   readonly #older: readonly string[] | undefined;
+  readonly #hadDocuments: boolean;
   readonly #context: GuardContext;
 
   constructor(client: Client, store: string, older: readonly string[] | undefined, context: GuardContext) {
     this.#client = client;
     this.#store = store;
     this.#older = older;
+    this.#hadDocuments = context.changes.atFirst(store, 'documents', older?.length !== 0);
     this.#context = context;
   }
 
   intentsOf(request: HttpRequest): Named[] {
     const { index, endpoint, id } = routeOf(request);
-    const queried = queriedIndexOf(request);
-    if (queried !== undefined && this.#older?.length !== 0)
-      this.#context.changes.noteUnknown({ store: this.#store, name: collectionNameOf(queried), unit: this.unit });
+    this.#noteUnnamed(request);
     if (request.method === 'GET' && id !== undefined) return [named('read', index, id)];
     if (endpoint === '_mget') {
       const { ids = [], docs = [] }: { ids?: string[]; docs?: Located[] } = JSON.parse(String(request.body));
@@ -68,6 +74,17 @@ class Documents implements Catalog<Named> {
     this.#client.close();
   }
 
+  /** Notes a request that may change documents without naming them. */
+  #noteUnnamed(request: HttpRequest): void {
+    const queried = queriedIndexOf(request);
+    if (!this.#hadDocuments || (queried === undefined && isAccountedFor(request))) return;
+    const { index, endpoint } = routeOf(request);
+    this.#context.changes.noteUnknown(
+      { store: this.#store, name: collectionNameOf(queried ?? index) || 'any index', unit: this.unit },
+      `The service sent a ${request.method} request to ${endpoint || 'the index'}.`,
+    );
+  }
+
   /**
    * Indexing a whole document is also how a service saves a state, under a fixed name or that of an entity. Only an id
    * that the service has numbered itself can hit an existing document by accident.
@@ -76,6 +93,16 @@ class Documents implements Catalog<Named> {
     if (type === 'update' || isConditional || !/\d/.test(id!)) return 'update';
     return this.#context.hasEntity(`${collectionNameOf(index)}/${id}`) ? 'update' : 'replace';
   }
+}
+
+/** Whether a request names the documents that it writes, or is known to change none. */
+function isAccountedFor(request: HttpRequest): boolean {
+  const { endpoint, isRead, isDocument } = routeOf(request);
+  if (isRead || isDocument) return true;
+  if (endpoint === '_aliases' || endpoint === '_settings')
+    return !/remove_index|lifecycle|policy_id/.test(String(request.body));
+  if (endpoint === '_data_stream') return request.method === 'PUT' && !request.path.includes('/_lifecycle');
+  return endpoint === '' || ACCOUNTED_FOR.has(endpoint) || /^\/_plugins\/_(sql|ppl)\b/.test(request.path);
 }
 
 function named(kind: Intent['kind'], _index: string, _id: string): Named {

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { bulkBody, searchRequest, startOpenSearch, whyNoOpenSearch } from '../../../../kit/test/opensearch-server.ts';
 import { followed } from '../test/followed.ts';
-import { guarded } from '../test/guarded.ts';
+import { dataAfter, guarded, UNTOUCHED } from '../test/guarded.ts';
 
 let server: Awaited<ReturnType<typeof startOpenSearch>>;
 const admin = (method: string, path: string, body?: object | string) => searchRequest(server.url, method, path, body);
@@ -233,4 +233,17 @@ test('an index without sequence numbers is followed, also if a response hides th
   }
   await searchRequest(url, 'POST', '/series/_bulk?filter_path=errors', orders(3, 4));
   expect(await ids()).toEqual({ series: ['order-2', 'order-3', 'order-4'] });
+});
+
+test.for<[string, string, string | RegExp, object?]>([
+  ['POST', '/old/_refresh', UNTOUCHED],
+  ['PUT', '/old/_settings', UNTOUCHED, { refresh_interval: '2s' }],
+  ['POST', '/_aliases', UNTOUCHED, { actions: [{ add: { index: 'old', alias: 'current' } }] }],
+  ['POST', '/_aliases', 'cannot tell', { actions: [{ remove_index: { index: 'old' } }] }],
+  ['DELETE', '/old', 'cannot tell'],
+  ['DELETE', '/_data_stream/trail', 'cannot tell'],
+])('existing data after %s %s: %s', async ([method, path, expected, body]) => {
+  await admin('PUT', '/_index_template/trail', { index_patterns: ['trail'], data_stream: {} });
+  for (const index of ['old', 'trail']) await admin('POST', `/${index}/_bulk`, orders(1));
+  expect(await dataAfter(server.url, (url) => searchRequest(url, method, path, body))).toMatch(expected);
 });

@@ -19,6 +19,7 @@ import {
 } from '../../protocols/protocol.ts';
 import { labelOf, type Mask, ResponseText, textOfBytes } from '../../protocols/text.ts';
 import { counted } from '../../text/words.ts';
+import { type Reach, reachOfAccesses } from '../existing/reach.ts';
 import { errorReply, MONGO_ERRORS, type MongoError, substituteFor } from './errors.ts';
 
 const HEADER_BYTES = 16;
@@ -34,6 +35,7 @@ const ROLES: readonly (readonly [RegExp, Role])[] = [
 ];
 /** The fields of a command that say what it does to which documents. */
 const ARGUMENTS = ['documents', 'updates', 'deletes', 'filter', 'query', 'update', 'pipeline', 'ops'];
+const STATISTICS = /^(\w+Stat(u?s)|explain|get\w+)\b/i;
 const UNACKNOWLEDGED = { setting: 'w=0', instead: 'w=majority' };
 
 export const protocol: Protocol = {
@@ -153,6 +155,17 @@ function requestOf(bytes: Buffer, command: Document, expectsResponse: boolean, m
     database: command.$db,
     transactionId: 'autocommit' in command ? `${command.lsid?.id?.toString('hex')} ${command.txnNumber}` : null,
   };
+}
+
+/** A command that is not known to read or to add may change its collection. */
+export function reachOf(request: Request): Reach[] {
+  const { role, shape, database, bytes, accesses, targets } = request;
+  if (accesses?.length !== 0 || !/write|delete|unknown/.test(role) || STATISTICS.test(shape))
+    return reachOfAccesses(request);
+  if (shape.startsWith('create') && !bytes.includes('expireAfterSeconds')) return [];
+  if (!shape.startsWith('renameCollection')) return [{ database, table: targets[0] }];
+  const { renameCollection, to } = readSections(bytes);
+  return [renameCollection, to].map(String).map((table) => ({ database: table.split('.')[0], table }));
 }
 
 function accessesOf(verb: string, command: Document, role: Role): Access[] {

@@ -1,6 +1,6 @@
 import { passwordAfter } from '../../protocols/masking.ts';
 import type { ServerStore } from '../definition.ts';
-import { protocol } from './decoder.ts';
+import { protocol, reachOf } from './decoder.ts';
 
 /** OP_MSG { ping: 1, $db: 'admin' } */
 const PING = '330000000100000000000000dd07000000000000001e0000001070696e67000100000002246462000600000061646d696e0000';
@@ -49,6 +49,7 @@ export const mongodb: ServerStore = {
   // A lock or a counter names its document, and needs no order.
   claimsTask: ({ shape, role, bytes }) =>
     /^findAndModify /i.test(shape) && (role === 'delete' || bytes.includes('\x03sort\0')),
+  reachOf,
   open: async (login) => (await import('./reader.ts')).open(login),
   // The database in a URL is often only the one that has the user.
   login: ({ database, options }, variable) => ({

@@ -38,6 +38,8 @@ class MongoStore implements Store {
   readonly #database: string | undefined;
   readonly #tables: Tables;
   readonly #shortLived = new Map<string, boolean>();
+  /** As of the last read. */
+  readonly #listed = new Map<string, Documents>();
   #last: Collection[] = [];
 
   constructor(client: MongoClient, { name, database }: Login) {
@@ -57,6 +59,7 @@ class MongoStore implements Store {
 
   async #list({ targets, isBlind }: Scope): Promise<Table[]> {
     const tables: Table[] = [];
+    this.#listed.clear();
     const listed = this.#database
       ? [...new Set([this.#database, ...targets.filter(isWritten).flatMap(({ database }) => database ?? [])])].map(
           (name) => ({ name }),
@@ -79,6 +82,7 @@ class MongoStore implements Store {
   }
 
   #tableOf(documents: Documents, name: string, isBlind: boolean): Table {
+    this.#listed.set(name, documents);
     let raw: Uint8Array[] = [];
     const schema = { unit: 'document', primaryKey: ['_id'], unique: ['_id'], isShortLived: this.#shortLived.get(name) };
     return {
@@ -138,9 +142,29 @@ class MongoStore implements Store {
 
   async survey(census: Census): Promise<void> {
     this.#tables.survey(census);
+  }
+
+  async otherDatabases(): Promise<string[]> {
     const { databases } = await this.#client.db().admin().listDatabases({ nameOnly: true });
-    if (databases.some(({ name }) => name !== (this.#database ?? name) && !SYSTEM_DATABASES.includes(name)))
-      census.isComplete = false;
+    return databases
+      .map(({ name }) => name)
+      .filter((name) => name !== (this.#database ?? name) && !SYSTEM_DATABASES.includes(name));
+  }
+
+  async expiryRules(): Promise<Map<string, string>> {
+    const rules = new Map<string, string>();
+    for (const [name, documents] of this.#listed) {
+      // A time series expires by an option, and a capped collection drops its oldest documents.
+      const [{ expireAfterSeconds, size, max }, indexes] = await Promise.all([
+        documents.options(),
+        documents.indexes(),
+      ]);
+      const ttls = indexes
+        .filter((each) => each.expireAfterSeconds !== undefined)
+        .map((each) => JSON.stringify([each.key, each.expireAfterSeconds, each.partialFilterExpression]));
+      rules.set(name, [expireAfterSeconds, size, max, ...ttls.sort()].join(' ').trim());
+    }
+    return rules;
   }
 
   close(): Promise<void> {

@@ -1,5 +1,6 @@
 import { passwordAfter } from '../../protocols/masking.ts';
 import { type ServerStore, SQL_PREFIXES } from '../definition.ts';
+import { reachOfSql } from '../existing/reach.ts';
 import { claimsRows } from '../queue-guard.ts';
 import { protocol } from './decoder.ts';
 
@@ -34,6 +35,7 @@ export const mysql: ServerStore = {
   },
 
   claimsTask: claimsRows,
+  reachOf: (request) => reachOfSql(request, true),
   open: async (login) => (await import('./reader.ts')).open(login),
   needsUser: true,
   readsAllDatabases: true,

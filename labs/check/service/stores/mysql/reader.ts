@@ -149,13 +149,16 @@ class MysqlStore implements Store {
 
   async survey(census: Census): Promise<void> {
     this.#tables.survey(census);
+  }
+
+  async otherDatabases(): Promise<string[]> {
     const { database } = this.#login;
-    if (!database) return;
+    if (!database) return [];
     const [others] = await this.#connection!.query(
-      `SELECT 1 FROM information_schema.tables WHERE table_schema NOT IN (${SYSTEM_SCHEMAS}, ?) LIMIT 1`,
+      `SELECT DISTINCT table_schema AS db FROM information_schema.tables WHERE table_schema NOT IN (${SYSTEM_SCHEMAS}, ?)`,
       [database],
     );
-    if ((others as Row[]).length > 0) census.isComplete = false;
+    return (others as Row[]).map(({ db }) => String(db));
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,6 @@
 import { userInfo } from 'node:os';
 import { type ServerStore, SQL_PREFIXES } from '../definition.ts';
+import { reachOfSql } from '../existing/reach.ts';
 import { claimsRows } from '../queue-guard.ts';
 import { protocol } from './decoder.ts';
 
@@ -29,6 +30,7 @@ export const postgresql: ServerStore = {
   probe: { request: Buffer.from('0000000804d2162f', 'hex'), matches: (response) => /^[SN]$/.test(String(response)) },
 
   claimsTask: claimsRows,
+  reachOf: (request) => reachOfSql(request, false),
   open: async (login) => (await import('./reader.ts')).open(login),
   defaultDatabase: ({ user }) => user ?? userInfo().username,
   needsUser: true,

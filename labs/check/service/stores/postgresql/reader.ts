@@ -10,6 +10,7 @@ import { NO_SELECT, type Table, Tables, type UnreadTable } from '../tables.ts';
 
 interface Column {
   readonly name: string;
+  readonly number: number;
   readonly type: string;
   /** `pg_type.typcategory`. */
   readonly category: string;
@@ -55,6 +56,7 @@ const RELATIONS = `
     has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AS "isReadable",
     row_security_active(c.oid) AS "isFiltered",
     (SELECT json_agg(json_build_object('name', a.attname, 'type', t.typname, 'category', t.typcategory,
+        'number', a.attnum,
         'isSerial', a.attidentity <> '' OR EXISTS (SELECT FROM pg_attrdef d WHERE d.adrelid = c.oid
           AND d.adnum = a.attnum AND pg_get_expr(d.adbin, c.oid) LIKE 'nextval(%'),
         'isReference', EXISTS (SELECT FROM pg_constraint k WHERE k.conrelid = c.oid AND k.contype = 'f'
@@ -143,10 +145,13 @@ class PostgresStore implements Store {
 
   async survey(census: Census): Promise<void> {
     this.#tables.survey(census);
-    const { rowCount } = await this.#client!.query(
-      "SELECT FROM pg_database WHERE NOT datistemplate AND datname NOT IN (current_database(), 'postgres')",
+  }
+
+  async otherDatabases(): Promise<string[]> {
+    const { rows } = await this.#client!.query(
+      "SELECT datname FROM pg_database WHERE NOT datistemplate AND datname NOT IN (current_database(), 'postgres')",
     );
-    if (rowCount !== 0) census.isComplete = false;
+    return rows.map(({ datname }) => datname);
   }
 
   async close(): Promise<void> {
@@ -178,6 +183,7 @@ async function tableOf(session: Session, parts: readonly Relation[]): Promise<Ta
     name,
     aliases,
     schema: { primaryKey: names((each) => each.isPrimary), unique: names((each) => each.isUnique), types },
+    layout: columns.map(({ number }) => number).join(),
     async checksum(limit) {
       const [row] = await query(
         `SELECT count(*), sum(hashtext(xmin::text)) FROM (SELECT xmin FROM ${source} LIMIT ${limit + 1}) t`,

@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { textOfBytes } from '../../protocols/text.ts';
 import { CONNECT_TIMEOUT_MS, LARGE_ROWS, type Login, READ_TIMEOUT_MS, TableError } from '../store.ts';
 
-type Command = readonly [name: string, key: string, ...args: string[]];
+type Command = readonly [name: string, key: string, ...args: (string | Buffer)[]];
 
 export interface Stored {
   readonly type: string;
@@ -14,6 +14,26 @@ export interface Stored {
   readonly ttlMs: number;
 }
 
+/** A TTL is relative, so the time at which it ends is known only within a round trip. */
+export interface Expiry {
+  readonly earliestMs: number;
+  readonly latestMs: number;
+}
+
+export const WHOLE_KEY = Symbol('key');
+
+export interface KeyState extends Pick<Stored, 'type' | 'content'> {
+  /** Those of a hash, in latin1. */
+  readonly fields: readonly string[];
+  /** Of the key and of its fields, if they expire. */
+  readonly expiries: Map<string | typeof WHOLE_KEY, Expiry>;
+  /** The consumer groups of a stream, each with its position. */
+  readonly groups: string[];
+}
+
+/** A database of this size can still be read whole. */
+export const READABLE_KEYS_MAX = 100_000;
+export const CLOCK_SLACK_MS = 20;
 /** By type: the command that counts the elements, and the one that reads them with its arguments. */
 const COMMANDS: Readonly<Record<string, readonly [string | null, string, ...string[]]>> = {
   string: [null, 'get'],
@@ -106,6 +126,46 @@ export class RedisClient {
       if (content !== null && ttlMs !== NO_SUCH_KEY) found.set(key, { type, content, ttlMs, isLarge: large.has(key) });
     }
     return found;
+  }
+
+  /** The whole state of those of the keys that exist. The elements of a large key are only counted. */
+  async statesOf(keys: readonly string[]): Promise<Map<string, KeyState>> {
+    const beganMs = Date.now();
+    const expiryOf = (ttlMs: number): Expiry => ({
+      earliestMs: beganMs + ttlMs - CLOCK_SLACK_MS,
+      latestMs: Date.now() + ttlMs + CLOCK_SLACK_MS,
+    });
+    const states = new Map<string, KeyState>();
+    for (const [key, { type, content, ttlMs }] of await this.read(keys, () => false)) {
+      const flat: Buffer[] = type === 'hash' && Array.isArray(content) ? content : [];
+      const fields = flat.flatMap((each, at) => (at % 2 ? [] : each.toString('latin1')));
+      const expiries: KeyState['expiries'] = new Map(ttlMs < 0 ? [] : [[WHOLE_KEY, expiryOf(ttlMs)]]);
+      states.set(key, { type, content, fields, expiries, groups: [] });
+    }
+
+    const hashes = [...states].filter(([, { fields }]) => fields.length > 0);
+    const ttls = await this.#runIfKnown<number[]>(
+      hashes.map(([key, { fields }]) => ['HPTTL', key, 'FIELDS', String(fields.length), ...fields.map(bytesOf)]),
+    );
+    for (const [at, [, { fields, expiries }]] of hashes.entries())
+      for (const [index, ttlMs] of ttls[at]?.entries() ?? [])
+        if (ttlMs >= 0) expiries.set(fields[index]!, expiryOf(ttlMs));
+
+    const streams = [...states].filter(([, { type }]) => type === 'stream');
+    const infos = await this.#runIfKnown<unknown[][]>(streams.map(([key]) => ['XINFO', 'GROUPS', bytesOf(key)]));
+    for (const [at, [, { groups }]] of streams.entries())
+      for (const [, name, , , , pending, , lastId] of infos[at] ?? []) groups.push(`${name} ${pending} ${lastId}`);
+    return states;
+  }
+
+  /** Returns nothing if the server is too old for the command. */
+  async #runIfKnown<T>(commands: readonly Command[]): Promise<(T | null)[]> {
+    try {
+      return [...(await this.#run(commands.slice(0, 1))), ...(await this.#run(commands.slice(1)))] as T[];
+    } catch (error) {
+      if (/unknown command/i.test(String(error))) return [];
+      throw error;
+    }
   }
 
   /** Reads many keys quickly. A string is returned in latin1, which takes the least memory. */

@@ -91,8 +91,7 @@ export class RedisCollections {
     const hasId = pattern.includes('{id}');
     const isEntity = type === 'hash' && pattern !== key && typeof content !== 'number' && original === undefined;
     const kind = isEntity || SCHEMAS[type] === undefined ? 'key' : type;
-    // Counters such as `sales:ann` and `sales:bob` grow in proportion only together.
-    let name = type === 'string' && !hasId ? pattern.replace(/(?<=:)[^:]+$/, '*') : pattern;
+    let name = collectionNameOf(pattern, type);
     if (value.isShortLived && !hasId && name !== key) name += ' (expiring)';
     if (!this.#kinds.has(name)) this.#kinds.set(name, kind);
     if (this.#kinds.get(name) !== kind) name += ` (${type})`;
@@ -114,6 +113,11 @@ export class RedisCollections {
     this.#parts.set(value, part);
     return part;
   }
+}
+
+/** Counters such as `sales:ann` and `sales:bob` grow in proportion only together. */
+export function collectionNameOf(pattern: string, type: string): string {
+  return type === 'string' && !pattern.includes('{id}') ? pattern.replace(/(?<=:)[^:]+$/, '*') : pattern;
 }
 
 /** @param flat Names and values in turn. */

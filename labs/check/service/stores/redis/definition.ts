@@ -1,6 +1,7 @@
 import { passwordAfter, passwordIn } from '../../protocols/masking.ts';
 import type { ServerStore } from '../definition.ts';
 import { protocol } from './decoder.ts';
+import { reachOf } from './reach.ts';
 
 export const redis: ServerStore = {
   name: 'redis',
@@ -32,6 +33,7 @@ export const redis: ServerStore = {
     matches: (response) => /^(\+PONG|-NOAUTH|-NOPERM|-DENIED)/.test(String(response)),
   },
 
+  reachOf,
   open: async (login) => (await import('./reader.ts')).open(login),
   openQueueGuard: async (login, context) => (await import('./guard.ts')).openQueueGuard(login, context),
   login: ({ database }, variable) => ({ database: database ?? variable('DATABASE', 'DB')?.match(/^\d+$/)?.[0] }),

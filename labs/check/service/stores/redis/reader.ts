@@ -4,23 +4,22 @@
  * In a large database, only those keys are listed. When one without an id changes, the values of all keys of its
  * pattern are copied, so that each later change has a known start.
  *
- * A key that has expired stays in the snapshots, because its expiry is not something that the service did.
+ * A key that has expired stays in the snapshots, because an expiry is not a lost effect.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { assemble, type Collection, SHORT_TTL_SECONDS } from '../collection.ts';
+import { assemble, type Collection, type Lens, SHORT_TTL_SECONDS } from '../collection.ts';
 import type { Census } from '../existing/census.ts';
-import type { Login, Scope, Store } from '../store.ts';
+import type { Changes } from '../existing/changes.ts';
+import type { Login, Originals, Scope, Store } from '../store.ts';
 import { patternOf } from '../wire.ts';
-import { nameOfKey, RedisClient, type Stored } from './client.ts';
+import { CLOCK_SLACK_MS, nameOfKey, READABLE_KEYS_MAX, RedisClient, type Stored } from './client.ts';
 import { fieldsWithoutId, RedisCollections, type RedisValue } from './collections.ts';
+import { RedisOriginals } from './originals.ts';
 import { RedisTracker } from './tracker.ts';
 
 const SMALL_KEYS_MAX = 5000;
-/** A database of this size can still be read whole. */
-const READABLE_KEYS_MAX = 100_000;
 const COPIED_KEYS_MAX = 3_000_000;
 const READS_MAX = 4;
-const CLOCK_SLACK_MS = 20;
 
 interface Listed {
   readonly value: RedisValue;
@@ -183,10 +182,24 @@ class RedisStore implements Store {
   }
 
   async survey(census: Census): Promise<void> {
-    const { redis } = this.#client;
     for (const key of this.#copies.keys()) census.add(key);
-    const withKeys = (await redis.info('keyspace')).match(/^db\d+/gm) ?? [];
-    if (this.#isLarge || withKeys.some((each) => each !== `db${redis.options.db}`)) census.isComplete = false;
+    if (this.#isLarge) census.isComplete = false;
+  }
+
+  async otherDatabases(): Promise<string[]> {
+    const { redis } = this.#client;
+    const withKeys = (await redis.info('keyspace')).match(/(?<=^db)\d+/gm) ?? [];
+    return withKeys.filter((each) => each !== String(redis.options.db));
+  }
+
+  originals(lens: Lens, changes: Changes): Promise<Originals> {
+    return new RedisOriginals({
+      store: this.#name,
+      client: this.#client,
+      tracker: this.#tracker,
+      lens,
+      changes,
+    }).open();
   }
 
   async close(): Promise<void> {

@@ -10,14 +10,17 @@ export class RedisTracker {
   readonly #redis: Redis;
   #keys: Set<string> | undefined = new Set();
   isActive = true;
+  /** Gets the keys as they are written or expire, and undefined for a flush. */
+  onWrite: ((keys: readonly string[] | undefined) => void) | undefined;
 
   private constructor(redis: Redis) {
     this.#redis = redis.on('error', () => {});
     redis.on('messageBuffer', (_, message) => {
       // A flush has no keys.
-      const keys = message as unknown as Buffer[] | null;
-      if (keys === null || (this.#keys?.size ?? 0) + keys.length > KEYS_MAX) this.#keys = undefined;
-      else for (const key of keys) this.#keys?.add(key.toString('latin1'));
+      const keys = (message as unknown as Buffer[] | null)?.map((key) => key.toString('latin1'));
+      this.onWrite?.(keys);
+      if (keys === undefined || (this.#keys?.size ?? 0) + keys.length > KEYS_MAX) this.#keys = undefined;
+      else for (const key of keys) this.#keys?.add(key);
     });
   }
 

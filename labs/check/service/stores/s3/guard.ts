@@ -13,15 +13,29 @@ const LISTED_MAX = 10_000;
 const BUCKETS_MAX = 100;
 /** The parameters of a GET that returns the object itself, and not its tags or its ACL. */
 const OF_CONTENT = /^(x-id|x-amz-.*|response-.*|AWSAccessKeyId|Signature|Expires)$/i;
+/** The settings of a bucket that are known to leave its objects as they are. */
+const KEEPS_OBJECTS =
+  /^(acl|cors|encryption|logging|notification|ownershipControls|policy|publicAccessBlock|tagging|versioning|website)$/;
 const FORM_KEY = /; *name="?key"?\r\n(?:.+\r\n)*\r\n(.*)/i;
 
 export async function openGuard(login: Login, context: GuardContext): Promise<Guard> {
   const client = await connect(login);
-  if (!(await listNames(client, context.census).catch(() => false))) context.census.isComplete = false;
+  const listed = await listNames(client, context.census).catch(() => undefined);
+  if (!listed?.isComplete) context.census.isComplete = false;
+  const filled = context.changes.atFirst(login.name, 'buckets', listed?.filled);
   const catalog: Catalog = {
     unit: 'object',
     container: 'bucket or prefix',
-    intentsOf,
+    intentsOf(request) {
+      const bucket = bucketChangedBy(request);
+      if (bucket !== undefined && filled?.has(bucket) !== false) {
+        const reason = request.query.has('lifecycle')
+          ? 'The service sent a change to its lifecycle rules, which can delete objects.'
+          : `The service sent a ${request.method} request for the bucket.`;
+        context.changes.noteUnknown({ store: login.name, name: bucket, unit: 'object' }, reason);
+      }
+      return intentsOf(request);
+    },
     lookUp: (objects) =>
       Promise.all(
         objects.map(async ({ name }) => {
@@ -34,18 +48,30 @@ export async function openGuard(login: Login, context: GuardContext): Promise<Gu
   return new OverwriteGuard(catalog, login, context);
 }
 
-/** Returns whether it has seen them all. */
-async function listNames(client: Client, census: Census): Promise<boolean> {
+/** Returns the buckets that have objects, or undefined if there are too many to list. */
+async function listNames(
+  client: Client,
+  census: Census,
+): Promise<{ filled: Set<string>; isComplete: boolean } | undefined> {
   const buckets = await client.buckets();
+  const filled = new Set(buckets.slice(BUCKETS_MAX));
   let count = 0;
   for (const bucket of buckets.slice(0, BUCKETS_MAX)) {
     for await (const { path } of client.list(bucket, '')) {
-      if (++count > LISTED_MAX) return false;
+      if (++count > LISTED_MAX) return undefined;
+      filled.add(bucket);
       census.add(path);
     }
   }
   // A server may list only the buckets that the user owns.
-  return buckets.length > 0 && buckets.length <= BUCKETS_MAX;
+  return { filled, isComplete: buckets.length > 0 && buckets.length <= BUCKETS_MAX };
+}
+
+/** The bucket whose objects a request may change without naming them. */
+function bucketChangedBy(request: HttpRequest): string | undefined {
+  const call = callOf(request);
+  if (call === undefined || call.name !== undefined || !/^(PUT|DELETE)$/.test(request.method)) return undefined;
+  return [...request.query.keys()].some((each) => KEEPS_OBJECTS.test(each)) ? undefined : call.path.split('/')[0];
 }
 
 function intentsOf(request: HttpRequest): Intent[] {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { S3_LOGIN, s3Request, startS3, whyNoS3 } from '../../../../kit/test/s3-server.ts';
 import { directoryWith } from '../../test/checks.ts';
 import { followed } from '../test/followed.ts';
-import { guarded } from '../test/guarded.ts';
+import { dataAfter, guarded, UNTOUCHED } from '../test/guarded.ts';
 import { textsIn } from './xml.ts';
 
 let server: Awaited<ReturnType<typeof startS3>>;
@@ -129,4 +129,18 @@ test('the guard is on for HOST:PORT and for judged routes, and is reported as of
   const { url, data } = await guarded(server.url, { dependencies });
   await put(url);
   expect(data.gaps).toEqual([expect.stringContaining('DB is not guarded, because mqlab has no login')]);
+});
+
+const LIFECYCLE = `<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter><Prefix></Prefix></Filter>
+  <Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>`;
+
+test.for<[string, string, RegExp, string?]>([
+  ['PUT', '/old', UNTOUCHED],
+  ['DELETE', '/old?cors', UNTOUCHED],
+  ['PUT', '/new?lifecycle', UNTOUCHED, LIFECYCLE],
+  ['PUT', '/old?lifecycle', /cannot tell.* of old .*lifecycle/, LIFECYCLE],
+  ['DELETE', '/old', /cannot tell.* of old /],
+])('existing data after %s %s', async ([method, path, expected, body]) => {
+  for (const each of ['/new', '/old', '/old/kept']) await s3Request(server.url, 'PUT', each);
+  expect(await dataAfter(server.url, (url) => s3Request(url, method, path, body))).toMatch(expected);
 });

@@ -1,6 +1,8 @@
 /** A dependency proxy with the guard that a check with listed effects would give it. */
 import { onTestFinished } from 'vitest';
 import type { ServiceCheck } from '../../options.ts';
+import type { HttpApi } from '../../protocols/http-api.ts';
+import { dataLines } from '../../report/existing-data.ts';
 import { ExistingData } from '../../rig/existing-data.ts';
 import { REAL_MACHINE } from '../../rig/real/machine.ts';
 import { proxied } from '../../rig/test/proxied.ts';
@@ -17,3 +19,17 @@ export async function guarded(serverUrl: string, options: ServiceCheck = {}) {
   onTestFinished(async () => void (await finish()));
   return { ...proxy, guards: proxy.conversation.guards, data, finish };
 }
+
+/** The `Data` lines of a check in which the service does this through the proxy. */
+export async function dataAfter(
+  serverUrl: string,
+  act: (url: string, id: string) => Promise<unknown>,
+  api?: HttpApi,
+): Promise<string> {
+  const { url, id, data, conversation, finish } = await guarded(serverUrl);
+  if (api !== undefined) conversation.wire.apis.set('DB', api);
+  await act(url, id);
+  return dataLines({ existingData: { changes: await finish(), stores: ['DB'], unguarded: data.gaps } }).join('\n');
+}
+
+export const UNTOUCHED = /^No existing data.*$/;
