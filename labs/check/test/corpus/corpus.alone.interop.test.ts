@@ -20,6 +20,9 @@ const correct = ['spring-inbox', 'python-store-after-write', 'go-amqp-auto-ack-f
   (name) => SERVICES.find((each) => each.name === name)!,
 );
 
+/** Every second check is isolated, which must not change its verdict. */
+const flagsOf = (index: number): string[] => (index % 2 === 0 ? ['--isolate', 'auto'] : []);
+
 // A check mostly waits for the service's timers, so several run at once.
 vi.setConfig({ maxConcurrency: 5 });
 
@@ -41,7 +44,7 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
     'passes the correct sample service $name in a default check with two jobs',
     { timeout: CHECK_MS_MAX },
     async (service, { skip }) => {
-      const result = await corpus.check(service, { state: true, jobs: 2 });
+      const result = await corpus.check(service, { state: true, jobs: 2, flags: flagsOf(correct.indexOf(service)) });
       if ('missing' in result) return skip(skipped(service.name, result.missing) && result.missing);
       expect(result.mismatch, readFileSync(result.log, 'utf8')).toBeNull();
       expect(result.faults!.tried).toBeGreaterThan(20);
@@ -52,7 +55,11 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
     'gives the verdict "$expected" for the sample service $name',
     { timeout: CHECK_MS_MAX },
     async (service, { skip }) => {
-      const result = await corpus.check(service, { quick: true, allowsRaces: true });
+      const result = await corpus.check(service, {
+        quick: true,
+        allowsRaces: true,
+        flags: flagsOf(services.indexOf(service)),
+      });
       if ('missing' in result) return skip(skipped(service.name, result.missing) && result.missing);
       expect(result.mismatch, readFileSync(result.log, 'utf8')).toBeNull();
     },

@@ -29,7 +29,9 @@ export async function dataAfter(
   const { url, id, data, conversation, finish } = await guarded(serverUrl);
   if (api !== undefined) conversation.wire.apis.set('DB', api);
   await act(url, id);
-  return dataLines({ existingData: { changes: await finish(), stores: ['DB'], unguarded: data.gaps } }).join('\n');
+  return dataLines({
+    existingData: { changes: await finish(), stores: ['DB'], unguarded: data.gaps.map(([, sentence]) => sentence) },
+  }).join('\n');
 }
 
 export const UNTOUCHED = /^No existing data.*$/;
