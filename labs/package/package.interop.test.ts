@@ -196,7 +196,7 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     if (problem !== null) skip(problem);
     const program = `require('mqlab').checkService({
         command: [process.execPath, 'node_modules/mqlab/dist/labs/check/service/example/billing.js'],
-        topic: 'orders', effectsHttp: true, env: { PAYMENTS_URL: '{http}' }, faults: 'join',
+        topic: 'orders', effectsHttp: true, env: { PAYMENTS_URL: '{http}' }, faults: 'join', isolate: 'auto',
       }).then(({ violations: [{ kind, story }] }) => console.log(kind, story.length > 3));`;
     expect(await expectRun(node, ['-e', program], node)).toBe('lost true\n');
   });

@@ -152,6 +152,8 @@ export interface NetworkResult {
   readonly isIsolated: boolean;
   /** Why `isolate: 'auto'` could not isolate it. */
   readonly reason?: string;
+  /** The names of those to whose servers the proxies led. */
+  readonly dependencies?: readonly string[];
   readonly allowed?: readonly string[];
   /** Up to 100. Absent if mqlab could not observe the attempts. */
   readonly blocked?: readonly BlockedAddress[];

@@ -13,10 +13,9 @@ const IF_UNNEEDED = `If the service does not need those connections, add --ignor
 
 export function networkLines({ network }: Reported): string[] {
   if (network === undefined) return [];
-  const { isIsolated, reason, allowed = [] } = network;
-  const reach = allowed.length === 0 ? '' : ` and ${allowed.join(', ')}`;
-  if (isIsolated)
-    return [`Isolated: the service could reach only mqlab${reach}. Files and Unix sockets stayed accessible.`];
+  const { isIsolated, reason, dependencies = [], allowed = [] } = network;
+  const reach = ['mqlab', ...dependencies, ...allowed].join(', ');
+  if (isIsolated) return [`Isolated: the service could reach only ${reach}, files and Unix sockets.`];
   if (reason !== undefined) return [`Not isolated, because ${reason}.`];
   return ['Not isolated: the service could reach any address. On Linux, add --isolate.'];
 }

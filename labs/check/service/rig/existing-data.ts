@@ -24,6 +24,7 @@ import { unqualified } from '../stores/wire.ts';
 import type { Conversation } from './conversation.ts';
 import { Entities } from './entities.ts';
 import type { Machine } from './machine.ts';
+import { otherDatabaseRefusal } from './other-databases.ts';
 import type { Settings } from './setup.ts';
 import { targetsOf } from './stores.ts';
 import { TaskQueues } from './task-queues.ts';
@@ -62,7 +63,11 @@ export class ExistingData {
     });
   }
 
-  get gaps(): [name: string, sentence: string][] {
+  get gaps(): string[] {
+    return this.namedGaps.map(([, sentence]) => sentence);
+  }
+
+  get namedGaps(): [name: string, sentence: string][] {
     return Array.from(this.#gaps, ([name, reason]) => [name, `${name} is not guarded, because ${reason}.`]);
   }
 
@@ -93,7 +98,17 @@ export class ExistingData {
     this.#conversation.guards.onProtocol = (name, protocol) => this.#onProtocol(name, protocol);
     await this.tasks.open();
     this.#conversation.guards.otherwise = (name, request, protocol) => {
-      for (const state of this.#before.keys()) state.noteRequest(name, request);
+      for (const baseline of [...this.#before.keys()].flatMap((state) => state.baselinesOf(name))) {
+        const write = {
+          dependency: name,
+          request,
+          hasTable: (table: string) => this.#hadTable(name, table),
+          ...baseline.scopeOf(request),
+        };
+        const refusal = otherDatabaseRefusal(write, this.#settings, this.#machine.isolation !== undefined);
+        if (refusal !== undefined) return Promise.resolve(refusal);
+        baseline.note(request);
+      }
       const isUnknown =
         protocol === 'http' && !this.#watched.has(name) && dependencies.some((each) => each.name === name);
       if (isUnknown && /^(PUT|DELETE) /.test(request.shape))
@@ -148,6 +163,12 @@ export class ExistingData {
   /** The start that finds the topic takes no census. */
   get #hadData(): boolean {
     return this.#hasCensus ? !this.census.isEmpty : this.#mayHaveData([]);
+  }
+
+  #hadTable(dependency: string, table: string): boolean {
+    const isSame = ({ store, name }: Collection): boolean =>
+      store === dependency && unqualified(name) === unqualified(table);
+    return [...this.#before.values()].some(({ collections }) => collections.some(isSame));
   }
 
   /** @param tables Those that a request names. One that names none may reach any. */

@@ -86,6 +86,7 @@ export class Rig implements Surroundings {
   http: HttpStub | undefined;
   mail: MailStub | undefined;
   closedPort: number | undefined;
+  hasTriedClosedPort = false;
   routine: Routine = NO_ROUTINE;
   /** The instance that was started last, even if it has ended. */
   latest: Instance | undefined;
@@ -380,7 +381,7 @@ export class Rig implements Surroundings {
     for (const { name, requiresTls } of settings.dependencies)
       if (requiresTls) conversation.traits.encryptedDependencies.add(name);
     await machine.serveFixedPorts(this, (close) => this.#closers.push(close));
-    const closed = await openRelay(machine.network, () => undefined);
+    const closed = await openRelay(machine.network, () => void (this.hasTriedClosedPort = true));
     this.closedPort = closed.port;
     this.#closers.push(closed.close);
     this.mail = await openMail(this, (close) => this.#closers.push(close));

@@ -48,11 +48,14 @@ export function visitOf(rig: ClosedRig, blocked: readonly Address[] | undefined)
     network: {
       isIsolated,
       ...(reason && { reason }),
-      ...(isIsolated && { allowed: allowedIn(settings).map(addressText) }),
+      ...(isIsolated && {
+        dependencies: settings.dependencies.map(({ name }) => name),
+        allowed: allowedIn(settings).map(addressText),
+      }),
       ...(blocked && { blocked: blocked.map((each) => blockedOf(each, settings)) }),
     },
     watched: existingData.watched.filter((name) => !unused.includes(name)),
-    gaps: new Map([...existingData.gaps, ...direct]),
+    gaps: new Map([...existingData.namedGaps, ...direct]),
     unused: unused.map(unusedGapOf),
     masks,
   };

@@ -37,20 +37,20 @@ export function reportBypasses({ rig, profile }: Search): string | undefined {
     }
     const what = name === undefined ? `${addresses.join(', ')} without a proxy` : `${name} without its proxy`;
     const flags = addresses.map((each) => `--ignore ${shellWord(each)}`).join(' ');
-    const advice = name === undefined ? settings.offLimits?.(addressIn(address))?.advice : proxyAdvice(name, address);
+    const advice = settings.offLimits?.(addressIn(address))?.advice ?? (name && proxyAdvice(name, address));
     profile.warnings.push({
       kind: 'bypass',
       text: `${service} reaches ${what}, so no fault was injected there.`,
       fix:
         advice ??
-        `Add --dependency NAME=${address.startsWith('/') ? 'HOST:PORT' : address}, where NAME is the variable from which the service reads that address.${hardCodedHint(address)} To accept it, add ${flags}`,
+        `Replace a real API or mail server with the stub {http} or {smtp}, and add --isolate. For a test database, add --dependency NAME=${address.startsWith('/') ? 'HOST:PORT' : address}, where NAME is the variable from which the service reads that address.${hardCodedHint(address)} To accept it, add ${flags}`,
     });
     if (name === undefined ? NOT_DATABASES.includes(portOf(address)) : mayBypass(name, settings)) continue;
     if (advice === undefined) open.push(flags);
     shown.push(what);
   }
   if (shown.length === 0 || rig.direct.error) return undefined;
-  const acceptance = open.length === 0 ? '' : ` Add ${open.join(' ')} to accept that.`;
+  const acceptance = open.length === 0 ? '' : ` If that does no harm, add ${open.join(' ')} to accept it.`;
   return `${service} reaches ${shown.join(' and ')}, so no fault was injected there.${acceptance}`;
 }
 

@@ -72,6 +72,8 @@ export function evidenceAdvice(rig: Rig, message: Message, error: readonly strin
   const { calls } = receptionOf(rig.conversation.history, message.id);
   const rejected = calls.find(hasFailed) ?? calls.find((each) => error.length > 0 && isRejected(each));
   if (rejected !== undefined) return `${callText(rejected)} ${rejectionAdvice(rig, rejected)}`;
+  if (rig.hasTriedClosedPort && /reset|connect/i.test(`${error}`))
+    return 'It connected to a closed port, which mqlab gave it in place of a real server. See the lines "Found".';
   const ofEnvironment = environmentAdvice(rig.settings, error.join('\n'));
   if (ofEnvironment !== undefined) return ofEnvironment;
   if (rig.machine.isolation && UNREACHABLE.test(`${error}`))

@@ -277,7 +277,8 @@ export class FaultSearch implements Search {
       .join('');
     if (cause instanceof OffLimitsError) {
       if (cause.dependency === undefined) throw cause;
-      return cause.message.replaceAll('\n', ' ');
+      // The warning of the bypass has the advice.
+      return cause.message.split('\n')[0]!;
     }
     if (cause instanceof LateWorkError) return cause.message;
     if (cause instanceof UnreadableError) return `The effects could not be read: ${cause.message}`;

@@ -167,7 +167,10 @@ async function fromConfiguration(
       // Two services can read different addresses from variables of one name.
       const unique =
         (dependencies[name] ?? text) === text ? name : `${title.replaceAll('-', '_').toUpperCase()}_${name}`;
-      if (dependencies[unique] === undefined) found.push(`${shown}.`);
+      const ofApi = isStore({ name, text })
+        ? ''
+        : ` That server gets the requests. To use a stub, add --env ${name}={http}.`;
+      if (dependencies[unique] === undefined) found.push(`${shown}.${ofApi}`);
       dependencies[unique] = text;
       renamed.set(name, unique);
     }
@@ -256,6 +259,8 @@ async function fromSubscription(
       `The topic ${topic} in the service's subscription${created ? `, with ${created.partitions} partitions` : ''}.`,
     );
     const startsAtEnd = traits.startsAtEnd && !traits.startsAtBeginning;
+    rig.direct.endBaseline();
+    rig.requireRunning();
     return { topic, ...created, startsAtEnd };
   } finally {
     await rig.close();

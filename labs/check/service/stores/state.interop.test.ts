@@ -4,7 +4,7 @@ import { Redis } from 'ioredis';
 import { MongoClient, UUID } from 'mongodb';
 import { type Connection, createConnection } from 'mysql2/promise';
 import pg from 'pg';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type PostgresServer, startPostgres, whyNoPostgres } from '../../../kit/postgres-server.ts';
 import { type MariadbServer, startMariadb, whyNoMariadb } from '../../../kit/test/mariadb-server.ts';
 import { type MongoServer, startMongo, whyNoMongo } from '../../../kit/test/mongo-server.ts';
@@ -13,7 +13,7 @@ import { CheckSetupError } from '../result.ts';
 import { measure } from './learn.ts';
 import { changedBetween, State } from './state.ts';
 import { LARGE_ROWS } from './store.ts';
-import { dataAfter, UNTOUCHED } from './test/guarded.ts';
+import { dataAfter, guarded, UNTOUCHED } from './test/guarded.ts';
 import { learnFrom, newLens, uuidOf } from './test/lens.ts';
 import { Wire } from './wire.ts';
 
@@ -244,6 +244,20 @@ describeWith('MariaDB', whyNoMariadb(), () => {
       await service.end();
     });
     expect(lines).toMatch(expected);
+  });
+
+  test.for(['UPDATE carts SET n = 2', 'DROP TABLE carts'])('%s does not reach the original of a copy', async (sql) => {
+    await create('CREATE DATABASE shop; CREATE TABLE shop.carts SELECT 1 AS n');
+    onTestFinished(async () => void (await db.query('DROP DATABASE shop')));
+    const { url, guards } = await guarded(server.url, {}, [{ name: 'DB_NAME', value: 'shop', origin: '.env' }]);
+    const service = await createConnection(url.replace(/\w+$/, 'shop'));
+    onTestFinished(() => service.destroy());
+    service
+      .on('error', () => {})
+      .query(sql)
+      .catch(() => {});
+    expect(await vi.waitUntil(() => guards.refusal, 60_000)).toContain('--env DB_NAME=lab');
+    expect((await db.query('SELECT n FROM shop.carts'))[0]).toEqual([{ n: 1 }]);
   });
 
   test('a wrong password and a table without the SELECT privilege each give an error that names the cause', async () => {

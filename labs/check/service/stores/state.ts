@@ -7,7 +7,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Request } from '../protocols/protocol.ts';
 import { CheckSetupError } from '../result.ts';
 import { parseDependency } from './address.ts';
 import type { Collection, Lens, Snapshot } from './collection.ts';
@@ -234,9 +233,8 @@ export class State {
     await baseline.open().catch((error: unknown) => Promise.reject(explain(source, error)));
   }
 
-  /** Call it before a request is forwarded, because one that fails or gets no response may still write. */
-  noteRequest(dependency: string, request: Request): void {
-    for (const [{ names }, baseline] of this.#baselines) if (names.includes(dependency)) baseline.note(request);
+  baselinesOf(dependency: string): Baseline[] {
+    return [...this.#baselines].flatMap(([{ names }, baseline]) => (names.includes(dependency) ? baseline : []));
   }
 
   /** @param all The readers of the check, because another may cover a database on the same server. */

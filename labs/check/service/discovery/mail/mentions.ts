@@ -62,7 +62,7 @@ function urlsIn(setting: Setting, settings: readonly Setting[]): MailMention[] {
   const { name, value } = setting;
   return [...value.matchAll(MAIL_URL)].map(([, , host, port]) => {
     const replaced = value
-      .replace(MAIL_URL, (_, login = '') => `smtp://${login.replace(/:.+@/, `:${STUB_PASSWORD}@`)}{smtp}`)
+      .replace(MAIL_URL, 'smtp://$1{smtp}')
       .replace(/(?<=[?&])(\w+)=(\w+)/g, (_, key: string, text: string) => `${key}=${switchedOff(key, text) ?? text}`);
     const env = { [name]: replaced, ...withoutTls(keyOf(name.replace(/(ur[li]|dsn)$/i, '')), settings) };
     return { setting, host: host!, port: Number(port) || undefined, env };

@@ -82,7 +82,9 @@ export async function passGate(
   refuse(open, settings);
   const { unnamed } = settings;
   const isReplaced = (name: string): boolean =>
-    services.every(({ replaced }) => replaced.some(({ setting }) => setting.name === name));
+    services.every(({ replaced }) =>
+      replaced.some(({ setting }) => [name, `${name}_PORT`, `${name}PORT`].includes(setting.name)),
+    );
   return {
     ...settings,
     offLimits,

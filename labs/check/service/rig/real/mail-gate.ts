@@ -25,6 +25,7 @@ import type { Settings } from '../setup.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
+const URL_PASSWORD = /(\bsmtps?:\/\/[^\s:]*:)\S+?(?=@\{smtp)/g;
 const NAMES_SHOWN = 2;
 
 interface MailInspection {
@@ -78,6 +79,8 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
           `or pass it {smtp.host} and {smtp.port}. If no mail is delivered there, add --ignore ${shellWord(address)}.`,
       );
   }
+  for (const [name, value] of Object.entries({ ...given, ...result.env }))
+    if (value.search(URL_PASSWORD) >= 0) result.env[name] = value.replace(URL_PASSWORD, `$1${STUB_PASSWORD}`);
   const passwords =
     stubbed.length === 0 && hasOwnServer(mentions, given, settings) ? [] : mailPasswordsIn(candidates, stubbed);
   for (const name of passwords) result.env[name] = STUB_PASSWORD;

@@ -6,6 +6,7 @@ import type { Setting } from '../../discovery/application.ts';
 import { isLocalHost, type KnownBrokers } from '../../discovery/brokers/known.ts';
 import { CLOSED, PROXIES } from '../../discovery/brokers/mentions.ts';
 import { isDeliveryAddress, MAIL_STUB } from '../../discovery/mail/servers.ts';
+import { ENVIRONMENT } from '../../discovery/variables.ts';
 import { parseDependency } from '../../stores/address.ts';
 import { mayBeSame, proxyAdvice } from '../off-limits.ts';
 import type { OffLimits, Settings } from '../setup.ts';
@@ -47,10 +48,14 @@ export function offLimitsOf(
   return (address) => {
     const { setting, placeholder } = replaced.find((each) => mayBeSame(each.address, address)) ?? {};
     const where = setting && `${setting.name} in ${setting.origin}`;
-    const precedence = where && `The check overrides ${where}. Let the environment win over the service's files. `;
+    const precedence =
+      setting?.origin === ENVIRONMENT
+        ? undefined
+        : where &&
+          `The check sets ${setting!.name}, but the service took that address from ${setting!.origin}, a script or its code. Let the environment win.`;
     const dependency = dependencies.find(({ addresses }) => addresses.some((each) => mayBeSame(each, address)))?.name;
     if (dependency !== undefined) {
-      const advice = (precedence ?? '') + proxyAdvice(dependency, addressText(address));
+      const advice = precedence ?? proxyAdvice(dependency, addressText(address));
       return { title: `the server of ${dependency}`, advice, dependency };
     }
     if (placeholder?.startsWith(MAIL_STUB) || isDeliveryAddress(address))
@@ -61,7 +66,7 @@ export function offLimitsOf(
     const isServable = own === PROXIES[known.own] && isLocalHost(address.host);
     return {
       title: where ? `the address of ${where}` : `a port of ${broker}`,
-      advice: `${precedence ?? ''}Pass {${own}} where it reads that address.${isServable ? ` If it is hard-coded, add --port ${address.port}.` : ''}`,
+      advice: `${precedence ?? `Pass {${own}} where it reads that address.`}${isServable ? ` If it is hard-coded, add --port ${address.port}.` : ''}`,
     };
   };
 }

@@ -46,6 +46,16 @@ export class Baseline {
     this.#originals = await store.originals?.(this.#lens, this.#changes);
   }
 
+  /** What a guard needs to know about a request to this server. */
+  scopeOf(request: Request): { alters: boolean; existing: readonly string[] | undefined } {
+    const { server, store } = this.#watched;
+    return {
+      alters: Boolean(server?.reachOf?.(request, this.#lens).length),
+      existing: store.otherDatabases && this.#otherDatabases,
+    };
+  }
+
+  /** Call it before a request is forwarded, because one that fails or gets no response may still write. */
   note(request: Request): void {
     this.#originals?.note(request);
     const { databases, tables } = this.#reached;

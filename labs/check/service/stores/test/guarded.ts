@@ -1,5 +1,6 @@
 /** A dependency proxy with the guard that a check with listed effects would give it. */
 import { onTestFinished } from 'vitest';
+import type { Setting } from '../../discovery/application.ts';
 import type { ServiceCheck } from '../../options.ts';
 import type { HttpApi } from '../../protocols/http-api.ts';
 import { dataLines } from '../../report/existing-data.ts';
@@ -8,10 +9,10 @@ import { REAL_MACHINE } from '../../rig/real/machine.ts';
 import { proxied } from '../../rig/test/proxied.ts';
 import { settingsOf } from '../../setup/settings.ts';
 
-export async function guarded(serverUrl: string, options: ServiceCheck = {}) {
+export async function guarded(serverUrl: string, options: ServiceCheck = {}, configured: Setting[] = []) {
   const proxy = await proxied(serverUrl);
   const settings = settingsOf({ command: 'x', topic: 'orders', dependencies: { DB: serverUrl }, ...options });
-  const data = new ExistingData(settings, proxy.conversation, { ...REAL_MACHINE, env: {} });
+  const data = new ExistingData({ ...settings, configured }, proxy.conversation, { ...REAL_MACHINE, env: {} });
   await data.open(undefined);
   let closed: Promise<void> | undefined;
   /** Ends the check, and returns its changes. */
@@ -30,7 +31,7 @@ export async function dataAfter(
   if (api !== undefined) conversation.wire.apis.set('DB', api);
   await act(url, id);
   return dataLines({
-    existingData: { changes: await finish(), stores: ['DB'], unguarded: data.gaps.map(([, sentence]) => sentence) },
+    existingData: { changes: await finish(), stores: ['DB'], unguarded: data.gaps },
   }).join('\n');
 }
 
