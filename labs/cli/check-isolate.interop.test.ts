@@ -155,3 +155,20 @@ test('a Redis in the environment that is not a dependency stays out of reach', a
   ]);
   expect([seen.connections, stderr]).toEqual([0, expect.stringContaining(`blocked connections to ${address}`)]);
 });
+
+test('--init adds no server from .env to the dependencies that the user has named', async (context) => {
+  const [{ seen, address }, api] = [await mockServer(context), await apiFor(context)];
+  const cwd = directoryWith(context, { '.env': `REDIS_URL=redis://${address}` });
+  const { stdout } = await check(cwd, [
+    '--init',
+    '--isolate',
+    '--topic',
+    'orders',
+    '--dependency',
+    `URL=http://${api}`,
+    '--',
+    'app',
+  ]);
+  expect([seen.connections, stdout]).toEqual([0, expect.stringContaining('add --dependency REDIS_URL=ADDRESS')]);
+  expect(readFileSync(join(cwd, 'mqlab.yaml'), 'utf8')).not.toMatch(/^ +REDIS_URL/m);
+});

@@ -43,7 +43,9 @@ export function otherDatabaseRefusal(write: Write, settings: Settings, isIsolate
     if (isNamed) continue;
     const [setting, ofOwn] = [database, own.database].map((each) => settingOf(each, settings));
     const isGiven = settings.services.some(({ env }) => Object.values(env).includes(database));
-    const isTwin = existing?.includes(database) && stored.some(({ name }) => hasTable(name));
+    // A statement that names another database, as for an archive table, does so on purpose.
+    const isTwin =
+      database === request.database && existing?.includes(database) && stored.some(({ name }) => hasTable(name));
     const isOriginal = (setting !== undefined || isTwin) && ofOwn === undefined && !isGiven;
     if (!isOriginal && !(isIsolated && existing?.includes(database))) continue;
     const source = setting === undefined ? '' : ` That name is in ${setting.name} in ${setting.origin}.`;

@@ -10,6 +10,7 @@ import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from '../discovery/discover.ts';
 import { frameworkNamed, frameworkWith } from '../frameworks/list.ts';
+import { isIsolated } from '../isolation/availability.ts';
 import type { ServiceCheck } from '../options.ts';
 import { previewGate } from '../rig/real/gate.ts';
 import { checkReachable } from '../rig/real/sockets.ts';
@@ -157,6 +158,12 @@ async function fromConfiguration(
     for (const { name, text, origin } of isAdding ? fresh : []) {
       const dependency = parseDependency(name, text);
       const shown = `${name}=${maskSecrets(text, dependency.secrets)} in ${origin}`;
+      if (Object.keys(named).length > 0 && isIsolated(options)) {
+        found.push(
+          `${shown} is not among your dependencies. If the service needs it, add --dependency ${name}=ADDRESS.`,
+        );
+        continue;
+      }
       try {
         await checkReachable(dependency);
       } catch {

@@ -46,5 +46,5 @@ export function declaredProblem(
 }
 
 export function replacedLine(where: string): string {
-  return `${where} is a mail server. The service gets the address of the stub {smtp} there, which delivers nothing.`;
+  return `${where} is a mail server. In the environment, mqlab sets it to the stub {smtp}, which delivers nothing.`;
 }

@@ -72,7 +72,7 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
       stubbed.push(mention);
       const env = Object.entries(mention.env).filter(([name]) => !isStub || !Object.hasOwn(given, name));
       Object.assign(result.env, Object.fromEntries(env));
-      if (!isStub) result.found.push(replacedLine(where) + detailsOf(mention));
+      if (!isStub && !parts.some(({ isFixed }) => isFixed)) result.found.push(replacedLine(where) + detailsOf(mention));
     } else if (!isServed && mayDeliver(mention, settings) && !settings.ignore.includes(address))
       result.problems.push(
         `${where} names a mail server, and no variable overrides it. Let the service read that address from a variable, ` +
@@ -84,7 +84,8 @@ export function inspectMail(candidates: readonly Candidate[], given: Variables, 
   const passwords =
     stubbed.length === 0 && hasOwnServer(mentions, given, settings) ? [] : mailPasswordsIn(candidates, stubbed);
   for (const name of passwords) result.env[name] = STUB_PASSWORD;
-  if (passwords.length > 0) result.found.push(`The service gets a made-up mail password in ${passwords.join(', ')}.`);
+  if (passwords.length > 0)
+    result.found.push(`In the environment, mqlab sets ${passwords.join(', ')} to a made-up password.`);
   return result;
 }
 

@@ -32,6 +32,8 @@ interface Mention {
   envFor(placeholder: string): Record<string, string>;
 }
 
+const ENV_FILE_FIX =
+  'Let the environment win over that file: load it without "source" or an option such as "override".';
 const RISK = 'change data that the check does not watch';
 /** No address has it, so it marks where the port is written. */
 const MARK = 987_654_321;
@@ -109,14 +111,14 @@ function overruledIn({ candidates, env, cwd }: Subject): Problem[] {
 }
 
 function otherDatabaseProblem({ name, origin }: Candidate): Problem {
-  const text = `${name} in ${origin} names another database than the check does, and no variable is certain to override it. Remove it there.`;
+  const text = `${name} in ${origin} names another database than the check does, and no variable is certain to override it. ${origin === COMMAND ? 'Remove it there.' : ENV_FILE_FIX}`;
   return { text, risk: RISK };
 }
 
 function fixedProblem(setting: Candidate, replacement: string, addresses: Dependency['addresses']): Problem {
   const { name, origin, isUncertain } = setting;
   const [placeholder] = /\{[\w.]+\}/.exec(replacement)!;
-  let fix = 'Remove it there, or let the environment win over that file.';
+  let fix = ENV_FILE_FIX;
   if (origin === COMMAND || /^the template | in /.test(origin)) fix = `Write ${placeholder} there.`;
   if (isUncertain) fix = `Write ${placeholder} in a copy of that file, and pass the copy with --template.`;
   return {
