@@ -45,11 +45,11 @@ export function realNetwork(options: RealNetworkOptions = {}): RealNetwork {
 }
 
 /** Takes over a socket that a server has accepted with `pauseOnConnect` and `allowHalfOpen`. */
-export function connectionOf(
-  accepted: net.Socket,
-  counters: Counters = newCounters(),
-  sendfile: SendfileCall | null = null,
-): Connection {
+export function connectionOf(accepted: net.Socket): Connection {
+  return adopt(accepted, newCounters(), null);
+}
+
+function adopt(accepted: net.Socket, counters: Counters, sendfile: SendfileCall | null): Connection {
   const connection = new RealConnection(counters, sendfile);
   connection.attach(adoptAccepted(accepted, connection.onRead));
   return connection;
@@ -86,7 +86,7 @@ function listen(
         refillSpares();
         return;
       }
-      onConnection(connectionOf(accepted, counters, sendfile));
+      onConnection(adopt(accepted, counters, sendfile));
     });
     server.once('error', (error) => reject(toNetworkError(error)));
     const onListening = (): void => {
