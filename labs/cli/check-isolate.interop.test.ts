@@ -172,3 +172,33 @@ test('--init adds no server from .env to the dependencies that the user has name
   expect([seen.connections, stdout]).toEqual([0, expect.stringContaining('add --dependency REDIS_URL=ADDRESS')]);
   expect(readFileSync(join(cwd, 'mqlab.yaml'), 'utf8')).not.toMatch(/^ +REDIS_URL/m);
 });
+
+test('a duplicate without a fault is an error while connections are blocked, and a FAIL once they are ignored', async (context) => {
+  const { seen, port } = await mockServer(context);
+  const cwd = directoryWith(context, {
+    effects: '',
+    'twice.cjs': `require('net').connect(${port}, '127.0.0.1').on('error', () => {});
+      const fs = require('fs'), append = fs.appendFileSync;
+      let count = 0;
+      fs.appendFileSync = (file, line) => append(file, line.repeat(++count % 3 === 0 ? 2 : 1));`,
+  });
+  const words = [
+    '--isolate',
+    ...CHECK,
+    '--effects',
+    'cat effects',
+    '--',
+    process.execPath,
+    '-r',
+    './twice.cjs',
+    SERVICE,
+  ];
+  const { code, stderr } = await check(cwd, words);
+  expect([code, stderr]).toEqual([
+    2,
+    expect.stringMatching(/blocked connections.*duplicated.*--ignore blocked-connections/s),
+  ]);
+  const { stdout } = await check(cwd, ['--ignore', 'blocked-connections', ...words]);
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: 'fail', violations: [{ fault: 'none' }], warnings: [] });
+  expect(seen.connections).toBe(0);
+});
