@@ -326,7 +326,13 @@ export const labRunShape = object({
   price: v.optional(v.array(priceRow)),
   clients: v.optional(v.array(clientSettings)),
   code: v.optional(mapOf(codeExcerpt, name)),
+  /** The excerpts of `code` that hold the bug and its fix. */
+  diff: v.optional(object({ bug: name, fix: name })),
   history: v.optional(historyExcerpt),
+  /** The values of `--set`. Present, and possibly empty, only if the run had the user's parameters or records. */
+  parameters: v.optional(strings),
+  /** Commands to try next. */
+  next: v.optional(v.array(object({ question: object({ en: text, zh: text }), command: text }))),
 });
 
 /** One metric of one workload on one system. */

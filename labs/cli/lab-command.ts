@@ -24,6 +24,8 @@ Examples:
   mqlab lab run dedup --input orders.csv --key customer
   mqlab lab run --all --bootstrap-server localhost:9092`;
 
+const collected = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
 export function labCommand(): Command {
   const lab = new Command('lab').description('Run experiments that test common claims about message queues');
   lab
@@ -51,6 +53,7 @@ export function labCommand(): Command {
     .option('--client <clients...>', 'Clients to test: mqlab, kafkajs, platformatic (default: all that a lab supports)')
     .option('--replay <token>', 'Repeat a single run from the replay token in a report')
     .optionsGroup('Input:')
+    .option('--set <name=value>', 'Set a parameter that "mqlab lab show" lists. Repeatable', collected)
     .option('--input <file>', 'Use the first 20,000 records of a CSV, JSON or NDJSON file')
     .option('--key <field>', 'Field of --input to use as the record key (default: the first)')
     .option('--encoding <name>', 'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8 or UTF-16)')

@@ -21,6 +21,7 @@ export interface RunFlags {
   readonly seed?: string;
   readonly runs?: string;
   readonly replay?: string;
+  readonly set?: readonly string[];
   readonly input?: string;
   readonly key?: string;
   readonly encoding?: string;
@@ -37,7 +38,7 @@ export interface RunFlags {
 /** A replay token describes the whole run, so it excludes the flags of a search. Broker commands come in pairs. */
 export const RUN_RULES: FlagRules = {
   '--replay': {
-    not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out', '--verbose'],
+    not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out', '--verbose', '--set'],
   },
   '--verbose': { not: ['--json'] },
   '--brief': { not: ['--json', '--verbose', '--replay'] },
@@ -61,7 +62,20 @@ export async function environmentOf(flags: RunFlags): Promise<Environment> {
     nodeCommands: nodeCommandsOf(flags),
     options: { ...(redis === undefined ? {} : { redis }), ...(postgres === undefined ? {} : { postgres }) },
     input: await inputOf(flags),
+    parameters: flags.set === undefined ? undefined : assignmentsOf('--set', flags.set, 'queues=4'),
   };
+}
+
+/** Splits each `NAME=VALUE`. The lab validates both. */
+function assignmentsOf(flag: string, texts: readonly string[], example: string): Record<string, string> {
+  const values = new Map<string, string>();
+  for (const text of texts) {
+    const [, name, value] = /^\s*([^=\s]+)\s*=(.*)$/s.exec(text) ?? [];
+    if (name === undefined) throw new UsageError(`${flag} ${text}: expected NAME=VALUE, such as ${example}`);
+    if (values.has(name)) throw new UsageError(`${flag} ${name} is given twice`);
+    values.set(name, value!);
+  }
+  return Object.fromEntries(values);
 }
 
 /** Reads the input file now, so that an invalid file fails the command before any lab runs. */

@@ -5,6 +5,7 @@
  * Invariant: plain data, because it is sent to worker threads. Always spread it instead of copying fields. A new flag
  * then changes only the command, this type and the target.
  */
+import type { ParameterValues } from './parameters/parameter.ts';
 import { type InputOptions, type InputRecord, sharedInput } from './records-file/input.ts';
 
 /** Shell commands that act on a node of the external cluster. `{id}` is replaced with the node id. */
@@ -28,6 +29,8 @@ export interface Environment {
   readonly options?: Readonly<Record<string, string>>;
   /** The user's input file. */
   readonly input?: InputOptions;
+  /** The lab's parameters that the user has set. */
+  readonly parameters?: ParameterValues;
 }
 
 /** An `Environment` with its records loaded. */
@@ -53,6 +56,7 @@ const FIELDS: Readonly<Record<keyof Environment, true>> = {
   nodeCommands: true,
   options: true,
   input: true,
+  parameters: true,
 };
 
 /** Extracts the `Environment` from settings that may contain values that cannot be sent to a thread. */

@@ -26,7 +26,10 @@ import type { ClientName } from './drivers/driver.ts';
 import type { LoadedEnvironment } from './environment.ts';
 import type { Recorder } from './history/history.ts';
 import type { MeasuredClaim } from './measured-claim.ts';
+import type { LabParameters, LabText, ParameterValues } from './parameters/parameter.ts';
+import type { InputRecord } from './records-file/input.ts';
 import type { Summarize } from './summary.ts';
+import type { Experiment } from './sweep/experiment.ts';
 import type { SystemRules } from './systems.ts';
 import type { Ability, ClusterWishes, Target, TargetKind } from './targets/target.ts';
 import type { Conclusion } from './verdict.ts';
@@ -115,7 +118,7 @@ export interface FigureContext extends LoadedEnvironment {
 }
 
 /** The context of `simulate`, which has no real targets and no deadline. */
-export type SimulateContext = Pick<FigureContext, 'profile' | 'seed' | 'input' | 'options'>;
+export type SimulateContext = Pick<FigureContext, 'profile' | 'seed' | 'input' | 'options' | 'parameters'>;
 
 /** The verdict of a claim that is decided by measurements. */
 export interface FigureVerdict {
@@ -156,6 +159,18 @@ export interface Lab {
   /** The interview question. */
   readonly question: string;
   readonly claims: readonly string[];
+  readonly parameters?: LabParameters;
+  /**
+   * The parts that depend on the user's parameters and records, such as the scenarios and what they expect. Without
+   * parameters and with the default records, it changes nothing.
+   */
+  readonly configure?: (given: ParameterValues, input: readonly InputRecord[]) => Partial<Lab>;
+  /** Loads what `--sweep` measures. */
+  readonly experiment?: () => Promise<{ readonly experiment: Experiment }>;
+  /** Questions to try next, each with its flags for `mqlab lab run NAME`. The report and `lab show` end with them. */
+  readonly next?: readonly { readonly question: LabText; readonly flags: string }[];
+  /** The names of two excerpts of `code`. The report shows the lines in which they differ. */
+  readonly diff?: { readonly bug: string; readonly fix: string };
   // biome-ignore lint/suspicious/noExplicitAny: scenarios of one lab have plans of different types
   readonly scenarios: readonly Scenario<any>[];
   /** The verdict of each claim that has scenarios. It applies only if every row of the claim is as expected. */
@@ -187,7 +202,8 @@ export interface Lab {
   readonly figures?: (context: FigureContext) => Promise<LabFigures>;
   /**
    * Costs that no verdict and no question depends on. They are measured after `figures`. A quick run shows the
-   * results in the lab's `recorded-costs.json` instead, unless it uses an external cluster.
+   * results in the lab's `recorded-costs.json` instead, unless it uses an external cluster. A quick run with the user's
+   * parameters or records has no costs.
    */
   readonly costs?: (context: FigureContext) => Promise<LabCosts>;
   /** Loads the function that states a run's result in numbers, for `--brief` and the opening of the report. */

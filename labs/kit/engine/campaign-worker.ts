@@ -7,6 +7,7 @@ import { isMainThread } from 'node:worker_threads';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, withRecords } from '../environment.ts';
 import type { Lab, Profile, Scenario } from '../lab.ts';
+import { configured } from '../parameters/configure.ts';
 import { loadLabModule, scenarioOf } from '../registry.ts';
 import type { TargetKind } from '../targets/target.ts';
 import type { CountedRun } from '../verdict.ts';
@@ -74,8 +75,9 @@ async function openTask({ module, scenario, ...settings }: CampaignTask): Promis
   readonly scenario: Scenario;
   readonly settings: RunSettings;
 }> {
-  const lab = await labOf(module);
-  return { lab, scenario: scenarioOf(lab, scenario), settings: await withRecords(settings) };
+  const loaded = await withRecords(settings);
+  const lab = configured(await labOf(module), loaded);
+  return { lab, scenario: scenarioOf(lab, scenario), settings: loaded };
 }
 
 /** Loads what the first plan of a lab needs. */
@@ -116,8 +118,8 @@ export async function runOne({ task, plan, planSeed }: OnePlan): Promise<PlanRun
 
 /** Returns undefined if the lab has no `simulate` step. */
 export async function simulate({ module, ...settings }: SimulateTask): Promise<unknown> {
-  const lab = await labOf(module);
-  return lab.simulate?.(await withRecords(settings));
+  const loaded = await withRecords(settings);
+  return configured(await labOf(module), loaded).simulate?.(loaded);
 }
 
 export default runBatch;

@@ -2,11 +2,13 @@
 
 import { readFile } from 'node:fs/promises';
 import { thisMachine } from '@mqlab/bench/machine.ts';
+import { perLanguage } from '@mqlab/reports/language/languages.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
 import { claim } from '../claims.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { clientVersion } from '../drivers/versions.ts';
 import type { Lab, LabFigures } from '../lab.ts';
+import { textIn } from '../parameters/parameter.ts';
 import { excerptOf } from '../story/story.ts';
 import { summaryOf } from '../summary.ts';
 import { withSystems } from '../systems.ts';
@@ -38,7 +40,7 @@ export async function labData(
     title: lab.title,
     question: lab.question,
     claims: lab.claims.map(claim),
-    verdicts: rowsOf(lab, results, taken, { profile, seed, flags }),
+    verdicts: rowsOf(lab, results, taken, { profile, seed, flags, parameters: facts.parameters }),
     witnesses,
     witnessesAbsent: lab.scenarios.map(({ id }) => id).filter((id) => witnesses[id] === undefined),
     cures: fixedRunsOf(lab, results, flags),
@@ -46,6 +48,8 @@ export async function labData(
     ...(taken.price === undefined ? {} : { price: taken.price }),
     ...(lab.clients === undefined ? {} : { clients: lab.clients }),
     ...(lab.code === undefined ? {} : { code: await lab.code() }),
+    ...(lab.diff === undefined ? {} : { diff: lab.diff }),
+    ...(lab.next === undefined ? {} : { next: nextCommands(lab, flags) }),
     ...(example?.witness == null
       ? {}
       : {
@@ -66,6 +70,13 @@ export async function labData(
   };
   const summary = lab.summary === undefined ? {} : { summary: summaryOf(data, (await lab.summary()).summarize) };
   return withSystems({ ...data, ...summary }, { ...taken.systems, ...lab.systems }, targets);
+}
+
+function nextCommands({ name, next = [] }: Lab, inputFlags: string): LabRunData['next'] {
+  return next.map(({ question, flags }) => ({
+    question: perLanguage((language) => textIn(language, question)),
+    command: `npx mqlab lab run ${name} ${flags}${inputFlags}`,
+  }));
 }
 
 async function readText(lab: Lab): Promise<Record<string, string>> {

@@ -10,6 +10,8 @@ import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, environmentOf, type LoadedEnvironment, withRecords } from '../environment.ts';
 import type { FigureContext, FigureVerdict, Lab, LabCosts, LabFigures, Profile, Scenario } from '../lab.ts';
 import { busyReason } from '../measured-claim.ts';
+import { configured } from '../parameters/configure.ts';
+import { parseValues, valueTexts } from '../parameters/values.ts';
 import { nameInput } from '../records-file/input.ts';
 import { labModule, loadLabModule } from '../registry.ts';
 import { openTarget } from '../targets/open-target.ts';
@@ -135,8 +137,11 @@ export class LabRunner {
 
   static async open(name: string, options: RunLabOptions): Promise<LabRunner> {
     const module = options.module ?? labModule(name);
-    const environment = await withRecords(environmentOf(options));
-    return new LabRunner(await loadLabModule(module), module, environment, options);
+    const lab = await loadLabModule(module);
+    const parameters = parseValues(lab, options.parameters);
+    const checked = { ...options, parameters: Object.keys(parameters).length === 0 ? undefined : parameters };
+    const environment = await withRecords(environmentOf(checked));
+    return new LabRunner(configured(lab, environment), module, environment, checked);
   }
 
   /** The number of scenarios that `reproduce` will run. */
@@ -241,6 +246,10 @@ export class LabRunner {
     });
   }
 
+  get #hasOwnWorkload(): boolean {
+    return this.#options.parameters !== undefined || this.#options.input?.file !== undefined;
+  }
+
   get #hasUsersServers(): boolean {
     return this.#targets.includes('external') || Object.keys(this.#options.options ?? {}).length > 0;
   }
@@ -292,8 +301,9 @@ export class LabRunner {
     const { lab } = this;
     this.#report('figures', 0, 0, 'measuring');
     this.#taken = (await lab.figures?.(this.#figureContext('figures', began))) ?? this.#taken;
-    if (lab.costs !== undefined) {
-      const isWanted = this.#options.profile === 'full' || this.#targets.includes('external');
+    const isWanted = this.#options.profile === 'full' || this.#targets.includes('external');
+    // The recorded costs are those of the default workload.
+    if (lab.costs !== undefined && (isWanted || !this.#hasOwnWorkload)) {
       const costs = (isWanted ? null : recordedCosts(this.#module)) ?? (await this.measureCosts());
       this.#taken = withCosts(this.#taken, costs);
     }
@@ -350,6 +360,7 @@ export class LabRunner {
       profile: this.#options.profile,
       seed: this.#seed,
       flags: inputFlags(inputOptions),
+      ...(this.#hasOwnWorkload ? { parameters: valueTexts(this.lab, this.#options.parameters) } : {}),
       targets: this.#targets,
       workers: this.#workers,
       input: `${inputOptions.file ?? 'flights of vega-datasets'} (${this.#environment.input.length} records, ${this.#inputName})`,
@@ -401,7 +412,8 @@ export class LabRunner {
         ...this.#sourcesOf(at).flatMap((other) => this.#done.get(other) ?? []),
         ...real,
       ]),
-      shrunk: profile === 'quick' ? SHRUNK_PLANS[`${this.lab.name}/${scenario.id}`] : undefined,
+      shrunk:
+        profile === 'quick' && !this.#hasOwnWorkload ? SHRUNK_PLANS[`${this.lab.name}/${scenario.id}`] : undefined,
     });
   }
 

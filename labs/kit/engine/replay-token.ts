@@ -8,6 +8,7 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { thisRelease } from '@mqlab/bench/release.ts';
 import { CLIENT_NAMES, type ClientName } from '../drivers/driver.ts';
 import { canonicalJson } from '../history/history-text.ts';
+import type { ParameterValues } from '../parameters/parameter.ts';
 import { TARGET_KINDS, type TargetKind } from '../targets/target.ts';
 
 export interface Replay {
@@ -20,6 +21,8 @@ export interface Replay {
   /** Identifies the input records. A different `--input` is a different run. */
   readonly input: string;
   readonly plan: unknown;
+  /** Absent if none was set. */
+  readonly parameters?: ParameterValues;
   /** The release that created the token. Absent in older tokens. */
   readonly release?: string;
   /** A prefix of the history hash. Simulator runs only. */

@@ -1,7 +1,7 @@
 /** Converts a lab's results to report data: one verdict row per claim and scenario, and the counterexamples. Pure. */
 
 import { createHash } from 'node:crypto';
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted, shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { FixedRun, VerdictRow, Witness } from '@mqlab/reports/run-data.ts';
 import { clientTitle, clientVersion } from '../drivers/versions.ts';
 import { canonicalJson } from '../history/history-text.ts';
@@ -19,19 +19,27 @@ export function inputFlags(input: InputOptions): string {
   return file + key + (input.encoding === undefined ? '' : ` --encoding ${shellQuoted(input.encoding)}`);
 }
 
+export function setFlags(parameters: Readonly<Record<string, string>>): string {
+  return Object.entries(parameters)
+    .map(([name, text]) => ` --set ${shellWord(`${name}=${text}`)}`)
+    .join('');
+}
+
 /** The settings that a replay command must repeat. */
 export interface RowSettings {
   readonly profile: Profile;
   readonly seed: number;
   /** The input flags. */
   readonly flags: string;
+  /** The text of each parameter that was set. */
+  readonly parameters?: Readonly<Record<string, string>>;
 }
 
 export function rowsOf(
   lab: Lab,
   results: readonly ScenarioResult[],
   taken: LabFigures,
-  { profile, seed, flags }: RowSettings,
+  { profile, seed, flags, parameters = {} }: RowSettings,
 ): VerdictRow[] {
   type Open = Omit<VerdictRow, 'claimVerdict' | 'scope'>;
   const open: Open[] = [];
@@ -59,7 +67,7 @@ export function rowsOf(
   }
   const figuresHash = createHash('sha256').update(canonicalJson(taken.figures)).digest('hex');
   // A token contains its whole run, but measurements depend on the profile.
-  const figureFlags = `${profile === 'quick' ? '' : ` --profile ${profile}`} --seed ${seed}${flags}`;
+  const figureFlags = `${profile === 'quick' ? '' : ` --profile ${profile}`} --seed ${seed}${setFlags(parameters)}${flags}`;
   for (const verdict of taken.verdicts ?? []) open.push(figureRow(lab, verdict, seed, figureFlags, figuresHash));
   return open.map((row) => {
     const known = [...(taken.conclusions ?? []), ...lab.conclusions];

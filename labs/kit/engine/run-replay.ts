@@ -9,6 +9,7 @@ import type { Finding } from '../checkers/finding.ts';
 import { clientTitle } from '../drivers/versions.ts';
 import { type Environment, withRecords } from '../environment.ts';
 import { historyText } from '../history/history-text.ts';
+import { configured } from '../parameters/configure.ts';
 import { InputError, nameInput } from '../records-file/input.ts';
 import { loadLab, scenarioOf } from '../registry.ts';
 import { storyOf } from '../story/story.ts';
@@ -38,12 +39,12 @@ export interface ReplayedRun {
 export async function runReplay(name: string, token: string, options: ReplayOptions = {}): Promise<ReplayedRun> {
   const replay = parseReplayToken(token);
   if (replay.lab !== name) throw new ReplayTokenError(`it belongs to lab ${replay.lab}, not ${name}`);
-  const lab = await loadLab(replay.lab);
-  const scenario = scenarioOf(lab, replay.scenario);
-  const environment = await withRecords(options);
+  const environment = await withRecords({ ...options, parameters: replay.parameters });
   if (nameInput(environment.input) !== replay.input) {
     throw new InputError('The token was created with different input records. Pass the same --input and --key');
   }
+  const lab = configured(await loadLab(replay.lab), environment);
+  const scenario = scenarioOf(lab, replay.scenario);
   const { target, client, seed, plan } = replay;
   const run = await runPlan(scenario, plan, { ...environment, target, client, seed });
   const coverage = coverageOf([run], scenario.exercised);

@@ -158,7 +158,8 @@ function workOf(scenario: Scenario, settings: ScenarioSettings): Work {
     },
     tokenOf: ({ plan, seed, historyHash }) => {
       const { id, variant } = scenario;
-      const replay = { lab: lab.name, scenario: id, variant, target, client, seed, input: settings.inputName, plan };
+      const { inputName: input, parameters } = settings;
+      const replay = { lab: lab.name, scenario: id, variant, target, client, seed, input, plan, parameters };
       return historyHash === undefined ? replayToken(replay) : tokenOfRun(replay, historyHash);
     },
   };

@@ -1,6 +1,7 @@
 /** Runs the plan of a replay token in the simulator, optionally with another scenario or plan. */
 
 import type { Lab } from '../lab.ts';
+import { configured } from '../parameters/configure.ts';
 import { nameInput, sharedInput } from '../records-file/input.ts';
 import { scenarioOf } from '../registry.ts';
 import { parseReplayToken, type Replay, tokenOfRun } from './replay-token.ts';
@@ -25,7 +26,8 @@ export async function runToken(
   const input = await sharedInput();
   inputName ??= nameInput(input);
   if (inputName !== given.input) throw new Error('The token was created with different input records');
-  const scenario = scenarioOf(await loadLab(given.lab), changes.scenario ?? given.scenario);
+  const lab = configured(await loadLab(given.lab), { parameters: given.parameters, input });
+  const scenario = scenarioOf(lab, changes.scenario ?? given.scenario);
   const { plan = given.plan, open } = changes;
   const where = { target: 'sim', client: 'mqlab' } as const;
   const run = await runPlan(scenario, plan, { ...where, seed: given.seed, input, options: {}, open });

@@ -1,0 +1,20 @@
+/** The keys of a workload, from the parameters `keys` and `hot-key`. A lab's model and its run use the same list. */
+import type { InputRecord } from '../records-file/input.ts';
+
+export const HOT_KEY = 'hot-key';
+
+export interface KeyChoice {
+  /** The number of generated keys, which are used in turn. Default: the keys of the input, in its order. */
+  readonly keys?: number;
+  /** The share of the records that get one additional key instead, at even intervals. Default: 0. */
+  readonly hotShare?: number;
+}
+
+/** The key of each of `count` records. */
+export function keysOf(count: number, input: readonly InputRecord[], { keys, hotShare = 0 }: KeyChoice): string[] {
+  let others = 0;
+  return Array.from({ length: count }, (_, at) => {
+    if (Math.round((at + 1) * hotShare) > Math.round(at * hotShare)) return HOT_KEY;
+    return keys === undefined ? input[others++ % input.length]!.key : `key-${others++ % keys}`;
+  });
+}
