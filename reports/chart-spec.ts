@@ -52,6 +52,8 @@ const lineSeries = object({
   points,
   /** Use `dashed` for a prediction that is drawn next to a measurement. */
   line: v.optional(oneOf('solid', 'dashed')),
+  /** Series with the same number share a color, as a measurement and its prediction do. */
+  pair: v.optional(count),
   /** Whether each value holds until the next point, as a queue depth or an ISR size does. */
   step: v.optional(v.boolean()),
 });

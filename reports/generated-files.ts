@@ -18,6 +18,7 @@ const SIGNATURES: Readonly<Record<string, RegExp>> = {
     /^<!doctype html>[\s\S]{0,400}"default-src 'none'; style-src 'unsafe-inline'; [^"]*">\s+<link rel="icon" href="data:,">/,
   '.svg': /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" class="chart" viewBox="0 0 [^>]* role="img" aria-label=/,
   '.json': /"schema":\s*"mqlab\.((lab|bench)-run|check-history|capacity-load-test)\//,
+  '.csv': /^.*,mqlab target\n/,
   '.txt': /^#separator:tab[\s\S]{0,200}^#deck:mqlab /m,
 };
 /** Unmarked Markdown whose text is not in `index.html`: benchmark reports and the glossary. */

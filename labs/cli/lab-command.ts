@@ -3,11 +3,10 @@ import { TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
-import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
-import { RUN_RULES, type RunFlags } from './lab-flags.ts';
+import { languageOf, RUN_RULES, type RunFlags } from './lab-flags.ts';
 import { mutationsCommand } from './lab-mutations.ts';
 import { PLAYGROUND, replayLab, replayPlayground } from './lab-replay.ts';
 
@@ -21,6 +20,8 @@ A plan is one test case: a few records and the faults to inject.
 Examples:
   mqlab lab run dedup ordering backlog capacity --brief
   mqlab lab run dedup
+  mqlab lab run backlog --set factor=4 --set hot-key=30%
+  mqlab lab run ordering --sweep queues=1,2,4,8,16,32 --sweep hot-key=0,50%
   mqlab lab run dedup --input orders.csv --key customer
   mqlab lab run --all --bootstrap-server localhost:9092`;
 
@@ -34,6 +35,13 @@ export function labCommand(): Command {
     .option('--json', 'Print one JSON object per lab, with its claims and scenarios')
     .option('--lang <lang>', 'The language of the list: en or zh (default: en)')
     .action(list);
+  lab
+    .command('show')
+    .description('Show the parameters of a lab, with their ranges and defaults')
+    .argument('<name>', 'A lab, or the file of your own lab')
+    .option('--json', 'Print one JSON object')
+    .option('--lang <lang>', 'The language of the descriptions: en or zh (default: en)')
+    .action(async (name, flags) => (await import('./lab-show.ts')).showLab(name, flags));
   lab
     .command('run')
     .description('Run labs and write their reports')
@@ -54,6 +62,11 @@ export function labCommand(): Command {
     .option('--replay <token>', 'Repeat a single run from the replay token in a report')
     .optionsGroup('Input:')
     .option('--set <name=value>', 'Set a parameter that "mqlab lab show" lists. Repeatable', collected)
+    .option(
+      '--sweep <name=values>',
+      'Compare comma-separated values of a parameter. Repeat it for a second parameter',
+      collected,
+    )
     .option('--input <file>', 'Use the first 20,000 records of a CSV, JSON or NDJSON file')
     .option('--key <field>', 'Field of --input to use as the record key (default: the first)')
     .option('--encoding <name>', 'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8 or UTF-16)')
@@ -73,7 +86,7 @@ export function labCommand(): Command {
     .option('--history <file>', 'With --replay: write the full history to this file')
     .option('--brief', 'Print only the finding of each lab. A quick run then uses fewer plans and one client')
     .option('--verbose', 'With several labs: print every scenario before the summary table')
-    .option('--json', 'Print one JSON object per verdict')
+    .option('--json', 'Print one JSON object per verdict, or per point of a sweep')
     .addHelpText('after', RUN_EXAMPLES)
     .action(run);
   lab.addCommand(mutationsCommand());
@@ -83,7 +96,7 @@ export function labCommand(): Command {
 }
 
 async function list(flags: { readonly json?: boolean; readonly lang?: string }): Promise<void> {
-  const language = oneOf('--lang', flags.lang ?? 'en', ['en', 'zh']);
+  const language = languageOf(flags);
   const { labLabels } = await import('@mqlab/reports/study/labels.ts');
   const { mainLabsFirst } = await import('@mqlab/reports/main-labs.ts');
   const { labNames, loadLab } = await import('../kit/registry.ts');
@@ -98,7 +111,7 @@ async function list(flags: { readonly json?: boolean; readonly lang?: string }):
 
 async function run(names: string[], flags: RunFlags): Promise<void> {
   const replay = names.includes(PLAYGROUND) ? replayPlayground : flags.replay === undefined ? null : replayLab;
-  const action = replay ?? (await import('./lab-run.ts')).runAndReport;
+  const action = replay ?? (await actionOf(flags));
   let hasUncaught = false;
   // An uncaught error cannot be traced to one run. The runs finish, and the command then fails.
   const onUncaught = (error: unknown): void => {
@@ -111,6 +124,11 @@ async function run(names: string[], flags: RunFlags): Promise<void> {
   const code = hasUncaught && !(isLocal && (await excusesUncaught())) ? EXIT_FAILED : ended;
   // Connections that a fault has reset can leave pending requests that would keep the process alive.
   process.stdout.write('', () => process.exit(code));
+}
+
+async function actionOf(flags: RunFlags): Promise<(names: string[], flags: RunFlags) => Promise<number>> {
+  if (flags.sweep !== undefined) return (await import('./lab-sweep.ts')).sweepLab;
+  return (await import('./lab-run.ts')).runAndReport;
 }
 
 /** A client that gets no CPU time can time out in code that nothing awaits. */

@@ -3,7 +3,7 @@ import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { checkedCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
 import type { FlagRules } from '@mqlab/core/cli/kit/flags.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Environment, NodeCommands } from '../kit/environment.ts';
 
 export interface RunFlags {
@@ -22,6 +22,7 @@ export interface RunFlags {
   readonly runs?: string;
   readonly replay?: string;
   readonly set?: readonly string[];
+  readonly sweep?: readonly string[];
   readonly input?: string;
   readonly key?: string;
   readonly encoding?: string;
@@ -40,6 +41,8 @@ export const RUN_RULES: FlagRules = {
   '--replay': {
     not: ['--all', '--target', '--client', '--profile', '--seed', '--runs', '--out', '--verbose', '--set'],
   },
+  '--sweep': { not: ['--all', '--replay', '--client', '--profile', '--runs', '--verbose', '--brief'] },
+  '--set': { not: ['--all'] },
   '--verbose': { not: ['--json'] },
   '--brief': { not: ['--json', '--verbose', '--replay'] },
   '--command-config': { with: ['--bootstrap-server'] },
@@ -52,6 +55,10 @@ export const RUN_RULES: FlagRules = {
   '--pause-broker': { with: ['--resume-broker'] },
   '--resume-broker': { with: ['--pause-broker'] },
 };
+
+export function languageOf({ lang = 'en' }: Pick<RunFlags, 'lang'>): 'en' | 'zh' {
+  return oneOf('--lang', lang, ['en', 'zh']);
+}
 
 export async function environmentOf(flags: RunFlags): Promise<Environment> {
   const { redis, postgres } = flags;
@@ -67,7 +74,7 @@ export async function environmentOf(flags: RunFlags): Promise<Environment> {
 }
 
 /** Splits each `NAME=VALUE`. The lab validates both. */
-function assignmentsOf(flag: string, texts: readonly string[], example: string): Record<string, string> {
+export function assignmentsOf(flag: string, texts: readonly string[], example: string): Record<string, string> {
   const values = new Map<string, string>();
   for (const text of texts) {
     const [, name, value] = /^\s*([^=\s]+)\s*=(.*)$/s.exec(text) ?? [];

@@ -1,14 +1,12 @@
 /** `mqlab lab run NAME --replay TOKEN`. Each function returns the exit code. */
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
-import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { environmentOf, labNamesOf, type RunFlags } from './lab-flags.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { environmentOf, labNamesOf, languageOf, type RunFlags } from './lab-flags.ts';
 import { outputFile } from './output-file.ts';
 
 /** The playground is not a lab, but a session that a user played in the page is replayed under this name. */
 export const PLAYGROUND = 'playground';
-
-const languageOf = ({ lang = 'en' }: RunFlags) => oneOf('--lang', lang, ['en', 'zh']);
 
 function historyWriter({ history }: RunFlags): (text: string) => void {
   return history === undefined ? () => {} : outputFile(history, 'history');

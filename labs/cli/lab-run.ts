@@ -1,23 +1,22 @@
 /** `mqlab lab run` without `--replay`: runs labs, writes their reports and prints the result. */
 
 import { join, relative } from 'node:path';
-import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { messageOf } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
-import { type Language, languages } from '@mqlab/reports/language/languages.ts';
+import type { Language } from '@mqlab/reports/language/languages.ts';
 import { reportWords } from '@mqlab/reports/language/report-words.ts';
 import { reportFile } from '@mqlab/reports/markdown-blocks.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
-import { CLIENT_NAMES } from '../kit/drivers/driver.ts';
 import type { LabProgress, LabRun, RunLabOptions } from '../kit/engine/lab-runner.ts';
 import { runLabs } from '../kit/engine/run-lab.ts';
-import { TARGET_KINDS } from '../kit/targets/target.ts';
+import { parseValues } from '../kit/parameters/values.ts';
+import { loadLab } from '../kit/registry.ts';
 import { EXIT_DIFFERS, exitCodeOf, verdictLine } from '../kit/verdict.ts';
 import { labBrief } from './lab-brief.ts';
-import { environmentOf, labNamesOf, type RunFlags } from './lab-flags.ts';
+import { labNamesOf, languageOf, type RunFlags } from './lab-flags.ts';
+import { announceCluster, optionsOf } from './lab-options.ts';
 import { labResult, lessonOf, paragraph, sections } from './lab-result.ts';
 import { summaryTable, totalLine } from './lab-summary.ts';
 import { LAB_WORDS } from './lab-words.ts';
@@ -26,8 +25,6 @@ import { checkReportDirectory, writeReports } from './write-reports.ts';
 
 /** The minimum time between two progress lines in a pipe. */
 const PIPE_INTERVAL_MS = 20_000;
-/** With `--brief`, the quick profile runs few plans of each fix. */
-const BRIEF_SEARCH = { quickRunsMin: 16, searchMsMax: 0 } as const;
 
 /**
  * Returns the exit code. One lab prints its scenarios and its lesson before it measures anything. Several labs print
@@ -35,15 +32,13 @@ const BRIEF_SEARCH = { quickRunsMin: 16, searchMsMax: 0 } as const;
  */
 export async function runAndReport(named: readonly string[], flags: RunFlags): Promise<number> {
   const names = await labNamesOf(named, flags);
-  const language = oneOf('--lang', flags.lang ?? 'en', languages);
+  const language = languageOf(flags);
   const words = LAB_WORDS[language];
   const options = await optionsOf(flags);
+  await checkParameters(names, options);
   await checkReportDirectory(flags.out, names);
   const hasCluster = flags.bootstrapServer !== undefined;
-  if (hasCluster && (options.targets?.includes('external') ?? true)) {
-    const prefix = options.topicPrefix ?? TOPIC_PREFIX_DEFAULT;
-    note(words.prefix(flags.bootstrapServer!, prefix));
-  }
+  announceCluster(options, language);
   const isSeveral = names.length > 1;
   const isBrief = flags.brief === true;
   const isDetailed = !isBrief && (!isSeveral || flags.verbose === true);
@@ -110,7 +105,7 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     const path = (file: string): string => relative('.', join(flags.out, file));
     if (isBrief) say([...failed.keys()].map((lab) => `${lab}: ${words.error}\n`).join(''));
     else if (isSeveral) say(`${summaryTable(runs, [...failed.keys()], skippedCounts, language)}\n`);
-    say(totalLine(rows, (performance.now() - beganMs) / 1000, language));
+    say(totalLine(rows, (performance.now() - beganMs) / 1000, language, failed.size));
     if (runs.some(({ wasMachineBusy }) => wasMachineBusy))
       say(isBrief ? words.busyMachine : paragraph(reportWords[language].busyMachine));
     if (isSeveral || isBrief) say(words.reports(path('index.html'), called('report serve')));
@@ -121,21 +116,9 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
   return EXIT_DIFFERS;
 }
 
-async function optionsOf(flags: RunFlags): Promise<RunLabOptions> {
-  const targets = flags.target?.map((each) => oneOf('--target', each, TARGET_KINDS));
-  if (targets?.includes('external') && flags.bootstrapServer === undefined) {
-    throw new UsageError('--target external requires --bootstrap-server HOST:PORT');
-  }
-  const isShort = flags.brief === true && flags.profile === 'quick';
-  return {
-    ...(isShort ? BRIEF_SEARCH : {}),
-    profile: oneOf('--profile', flags.profile, ['quick', 'full']),
-    targets,
-    clients: flags.client?.map((each) => oneOf('--client', each, CLIENT_NAMES)) ?? (isShort ? ['mqlab'] : undefined),
-    seed: flags.seed === undefined ? undefined : wholeNumber('--seed', flags.seed, 0, 0xffff_ffff),
-    runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1),
-    ...(await environmentOf(flags)),
-  };
+/** Fails before anything runs. Every lab must have every parameter, so that none is ignored. */
+async function checkParameters(names: readonly string[], { parameters }: RunLabOptions): Promise<void> {
+  if (parameters !== undefined) for (const name of names) parseValues(await loadLab(name), parameters);
 }
 
 /** The lesson in a lab's report, if it has one. It does not depend on measurements. */

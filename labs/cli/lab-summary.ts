@@ -42,12 +42,19 @@ export function resultOf(rows: readonly VerdictRow[], language: Language): strin
   return parts.join(', ') || words.asExpected;
 }
 
-export function totalLine(rows: readonly VerdictRow[], seconds: number, language: Language = 'en'): string {
+/** @param failedLabs The number of labs that ended with an error, and so have no verdicts. */
+export function totalLine(
+  rows: readonly VerdictRow[],
+  seconds: number,
+  language: Language = 'en',
+  failedLabs = 0,
+): string {
   const words = LAB_WORDS[language];
   if (rows.length === 0) return words.noVerdicts;
   const code = exitCodeOf(rows);
   const problem = code === EXIT_DIFFERS ? 'unexpected' : 'inconclusive';
-  const outcome = words.outcomes[code === EXIT_AS_EXPECTED ? 'expected' : problem];
+  const outcome =
+    failedLabs > 0 ? words.incomplete(failedLabs) : words.outcomes[code === EXIT_AS_EXPECTED ? 'expected' : problem];
   const skips = rows.filter((row) => sectionOf(row) === 'skipped').length;
   return words.total(rows.length - skips, seconds.toFixed(0), outcome) + (skips > 0 ? words.notMeasured(skips) : '');
 }

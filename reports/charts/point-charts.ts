@@ -50,7 +50,7 @@ export function drawLine(id: string, chart: LineChart): string {
   const height = 330;
   const legend: LegendEntry[] = chart.series.map((series, index) => ({
     name: series.name,
-    symbol: swatch(seriesColor(index), { line: true, dashed: series.line === 'dashed' }),
+    symbol: swatch(seriesColor(series.pair ?? index), { line: true, dashed: series.line === 'dashed' }),
   }));
   const body = plot(chart, id, height, {
     grid: grid(chart),
@@ -63,8 +63,8 @@ export function drawLine(id: string, chart: LineChart): string {
       showSymbol: series.points.length <= 40 && series.line !== 'dashed',
       symbol: 'circle',
       symbolSize: 6,
-      lineStyle: { color: seriesColor(index), width: 2.2, type: series.line ?? 'solid' },
-      itemStyle: { color: seriesColor(index) },
+      lineStyle: { color: seriesColor(series.pair ?? index), width: 2.2, type: series.line ?? 'solid' },
+      itemStyle: { color: seriesColor(series.pair ?? index) },
       ...(index === 0 ? markLines(chart.marks, spanOf(chart)) : {}),
     })),
   });

@@ -1,0 +1,45 @@
+/** The options that every kind of `mqlab lab run` takes from its flags: a lab, a user's file, or a sweep. */
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import type { Language } from '@mqlab/reports/language/languages.ts';
+import { CLIENT_NAMES } from '../kit/drivers/driver.ts';
+import type { RunLabOptions } from '../kit/engine/lab-runner.ts';
+import type { Environment } from '../kit/environment.ts';
+import { TARGET_KINDS } from '../kit/targets/target.ts';
+import { environmentOf, type RunFlags } from './lab-flags.ts';
+import { LAB_WORDS } from './lab-words.ts';
+
+/** With `--brief`, the quick profile runs few plans of each fix. */
+const BRIEF_SEARCH = { quickRunsMin: 16, searchMsMax: 0 } as const;
+
+export async function optionsOf(flags: RunFlags): Promise<RunLabOptions> {
+  const targets = flags.target?.map((each) => oneOf('--target', each, TARGET_KINDS));
+  if (targets?.includes('external') && flags.bootstrapServer === undefined) {
+    throw new UsageError('--target external requires --bootstrap-server HOST:PORT');
+  }
+  const isShort = flags.brief === true && flags.profile === 'quick';
+  return {
+    ...(isShort ? BRIEF_SEARCH : {}),
+    profile: oneOf('--profile', flags.profile, ['quick', 'full']),
+    targets,
+    clients: flags.client?.map((each) => oneOf('--client', each, CLIENT_NAMES)) ?? (isShort ? ['mqlab'] : undefined),
+    seed: flags.seed === undefined ? undefined : wholeNumber('--seed', flags.seed, 0, 0xffff_ffff),
+    runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1),
+    ...(await environmentOf(flags)),
+  };
+}
+
+/** Says what the run creates on the user's cluster, if it uses one. */
+export function announceCluster({ bootstrap, targets, topicPrefix }: RunLabOptions, language: Language): void {
+  if (bootstrap !== undefined && (targets?.includes('external') ?? true))
+    note(LAB_WORDS[language].prefix(bootstrap, topicPrefix ?? TOPIC_PREFIX_DEFAULT));
+}
+
+/** The flags that give another command the same cluster. */
+export function clusterFlags({ bootstrap, commandConfig, topicPrefix }: Environment): string {
+  return Object.entries({ 'bootstrap-server': bootstrap, 'command-config': commandConfig, 'topic-prefix': topicPrefix })
+    .map(([flag, value]) => (value === undefined ? '' : ` --${flag} ${shellWord(value)}`))
+    .join('');
+}

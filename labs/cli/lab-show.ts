@@ -1,0 +1,53 @@
+/** `mqlab lab show`: a lab's parameters, and commands to try. */
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { called } from '@mqlab/core/cli/kit/called.ts';
+import { say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import type { Language } from '@mqlab/reports/language/languages.ts';
+import { wordsOf } from '@mqlab/reports/language/words.ts';
+import { labLabels } from '@mqlab/reports/study/labels.ts';
+import { type Parameter, textIn } from '../kit/parameters/parameter.ts';
+import { valueText } from '../kit/parameters/values.ts';
+import { loadLab } from '../kit/registry.ts';
+import { languageOf } from './lab-flags.ts';
+import { paragraph } from './lab-result.ts';
+import { LAB_WORDS } from './lab-words.ts';
+
+export async function showLab(name: string, flags: { readonly json?: boolean; readonly lang?: string }): Promise<void> {
+  const language = languageOf(flags);
+  const words = LAB_WORDS[language];
+  const lab = await loadLab(name);
+  const { title, question, next = [] } = lab;
+  const declared = Object.entries(lab.parameters ?? {});
+  if (flags.json) {
+    const parameters = declared.map(([name, each]) => ({
+      name,
+      ...('choices' in each ? {} : { unit: 'count' }),
+      ...each,
+      about: textIn(language, each.about),
+    }));
+    return sayJson({ lab: lab.name, title, question, parameters });
+  }
+  const indent = ' '.repeat(Math.max(0, ...declared.map(([each]) => each.length)) + 4);
+  const entry = ([each, parameter]: [string, Parameter]): string[] => [
+    `  ${each}`.padEnd(indent.length) + paragraph(rangeText(parameter, language), indent).trimStart(),
+    paragraph(textIn(language, parameter.about), indent),
+  ];
+  const blocks = [
+    paragraph(wordsOf(language).labeled(lab.name, labLabels(lab.name, language).get(title) ?? question)),
+    declared.length === 0 ? words.noParameters : [words.parameters, ...declared.flatMap(entry)].join('\n'),
+    ...next.map(
+      (each) =>
+        `${paragraph(textIn(language, each.question))}\n  ${called(`lab run ${shellWord(name)} ${each.flags}`)}`,
+    ),
+  ];
+  say(blocks.join('\n\n'));
+}
+
+function rangeText(parameter: Parameter, language: Language): string {
+  const words = LAB_WORDS[language];
+  const range =
+    'choices' in parameter
+      ? parameter.choices.join(', ')
+      : words.range(valueText(parameter, parameter.min), valueText(parameter, parameter.max));
+  return parameter.default === undefined ? range : words.withDefault(range, valueText(parameter, parameter.default));
+}

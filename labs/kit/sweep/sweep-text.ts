@@ -1,0 +1,98 @@
+/** A sweep's table and sentences, for the terminal and the report. Pure. */
+import { formatSpread } from '@mqlab/reports/format.ts';
+import type { Language } from '@mqlab/reports/language/languages.ts';
+import { wordsOf } from '@mqlab/reports/language/words.ts';
+import { textIn } from '../parameters/parameter.ts';
+import { valueText } from '../parameters/values.ts';
+import type { Metric } from './experiment.ts';
+import { labelOf } from './grid.ts';
+import { readingText } from './reading-text.ts';
+import { findingsOf, followsModel, type PointResult, resultsOf } from './results.ts';
+import type { Sweep } from './sweep.ts';
+import { SWEEP_WORDS } from './words.ts';
+
+export interface SweepColumn {
+  readonly name: string;
+  readonly align: 'left' | 'right';
+  readonly cells: readonly string[];
+}
+
+export interface SweepText {
+  readonly title: string;
+  readonly findings: readonly string[];
+  readonly columns: readonly SweepColumn[];
+  /** Where the numbers come from. */
+  readonly source: string;
+  /** Whether they agree with the model, and whether some are missing. */
+  readonly notes: readonly string[];
+}
+
+export function sweepText(sweep: Sweep, language: Language): SweepText {
+  const words = SWEEP_WORDS[language];
+  const { lab, experiment, axes, target } = sweep;
+  const results = resultsOf(sweep);
+  const [first] = Object.values(experiment.metrics);
+  return {
+    title: words.title(
+      lab.name,
+      textIn(language, first!.title),
+      axes.map(({ name }) => name),
+    ),
+    findings: findingsOf(sweep).map(({ series, text }) =>
+      series === '' ? textIn(language, text) : wordsOf(language).labeled(series, textIn(language, text)),
+    ),
+    columns: columnsOf(sweep, results, language),
+    source: words.sources[experiment.measure === undefined ? 'model' : target],
+    notes: notesOf(sweep, results, language),
+  };
+}
+
+export function rowsOf(columns: readonly SweepColumn[]): string[][] {
+  return columns[0]!.cells.map((_, row) => columns.map(({ cells }) => cells[row]!));
+}
+
+function columnsOf({ axes, experiment }: Sweep, results: readonly PointResult[], language: Language): SweepColumn[] {
+  const column = (name: string, isText: boolean, cell: (result: PointResult) => string): SweepColumn => ({
+    name,
+    align: isText ? 'left' : 'right',
+    cells: results.map(cell),
+  });
+  const ofMetric = ([name, metric]: [string, Metric], at: number): SweepColumn[] => {
+    const [title, isText] = [textIn(language, metric.title), metric.unit === undefined];
+    const has = (side: 'measured' | 'predicted'): boolean => results.some((result) => result[side][name] !== undefined);
+    const prediction = ({ predicted }: PointResult): string => readingText(metric, predicted[name], language);
+    if (!has('measured')) return has('predicted') ? [column(title, isText, prediction)] : [];
+    const measurement = column(title, isText, ({ measured: { [name]: value }, ranges: { [name]: range } }) => {
+      const text = readingText(metric, value, language);
+      if (range === undefined || range.min === range.max) return text;
+      return `${text} ${formatSpread({ ...range, value: Number(value), unit: metric.unit! })}`;
+    });
+    return at === 0 && has('predicted')
+      ? [measurement, column(SWEEP_WORDS[language].model, isText, prediction)]
+      : [measurement];
+  };
+  return [
+    ...axes.map(({ name, parameter }) =>
+      column(name, 'choices' in parameter, ({ given }) => valueText(parameter, given[name]!)),
+    ),
+    ...Object.entries(experiment.metrics).flatMap(ofMetric),
+  ];
+}
+
+function notesOf(sweep: Sweep, results: readonly PointResult[], language: Language): string[] {
+  const words = SWEEP_WORDS[language];
+  const notes = results.flatMap(({ given, predicted, measured, differs }) =>
+    differs.map((name) => {
+      const metric = sweep.experiment.metrics[name]!;
+      const [found, wanted] = [measured, predicted].map((readings) => readingText(metric, readings[name], language));
+      return words.differs(labelOf(sweep.axes, given), textIn(language, metric.title), found!, wanted!);
+    }),
+  );
+  const off = results.filter((result) => result.differs.length === 0 && !followsModel(sweep, result)).length;
+  if (off > 0) notes.push(words.offModel(off, results.length));
+  const [done, planned] = [sweep.points.flatMap(({ rounds }) => rounds).length, sweep.points.length * sweep.rounds];
+  if (done < planned) notes.push(words.incomplete(done, planned));
+  const isCompared = ({ predicted, measured }: PointResult): boolean =>
+    Object.keys(predicted).some((name) => measured[name] !== undefined);
+  return notes.length === 0 && results.every(isCompared) ? [words.agrees] : notes;
+}

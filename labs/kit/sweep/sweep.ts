@@ -1,0 +1,114 @@
+/**
+ * Runs a lab's experiment at every point of a grid. Simulated points run once, on all cores. Real points run one at a
+ * time in interleaved rounds.
+ *
+ * Invariants: every point is validated before the first one runs. `points` is usable at any time, so an interrupted
+ * sweep keeps what has finished.
+ */
+import os from 'node:os';
+import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { CampaignPool } from '../engine/campaign.ts';
+import { Lanes } from '../engine/lanes.ts';
+import { type Environment, environmentOf } from '../environment.ts';
+import type { Lab } from '../lab.ts';
+import type { ParameterValues } from '../parameters/parameter.ts';
+import { parameterOf, parseValues } from '../parameters/values.ts';
+import { type InputRecord, sharedInput } from '../records-file/input.ts';
+import { loadLabModule } from '../registry.ts';
+import type { TargetKind } from '../targets/target.ts';
+import type { Experiment, Readings } from './experiment.ts';
+import { type Axis, axesOf, gridOf, labelOf } from './grid.ts';
+import { measurePoint } from './measure-point.ts';
+
+const REAL_ROUNDS = 3;
+
+export interface SweepOptions extends Environment {
+  /** The URL of the lab's module. */
+  readonly module: string;
+  /** The comma-separated values by parameter. */
+  readonly lists: Readonly<Record<string, string>>;
+  /** Default: the experiment's first. */
+  readonly target?: TargetKind;
+  readonly seed: number;
+  readonly workers?: number;
+}
+
+export interface SweepPoint {
+  readonly given: ParameterValues;
+  readonly predicted: Readings;
+  /** The finished measurements. */
+  readonly rounds: Readings[];
+}
+
+export interface Sweep {
+  readonly lab: Lab;
+  readonly experiment: Experiment;
+  readonly options: SweepOptions;
+  readonly input: readonly InputRecord[];
+  /** `sim` also if the lab has only a model. */
+  readonly target: TargetKind;
+  readonly axes: readonly Axis[];
+  /** The values of `--set`. */
+  readonly fixed: ParameterValues;
+  /** The planned number of measurements per point. */
+  readonly rounds: number;
+  readonly points: readonly SweepPoint[];
+}
+
+/** @throws UsageError if one of the points cannot run. */
+export async function planSweep(options: SweepOptions): Promise<Sweep> {
+  const lab = await loadLabModule(options.module);
+  const fixed = parseValues(lab, options.parameters);
+  for (const name of Object.keys(options.lists)) {
+    parameterOf(lab, name);
+    if (Object.hasOwn(fixed, name)) throw new UsageError(`${name} is in both --set and --sweep. Use one of them`);
+  }
+  const { experiment } = await lab.experiment!();
+  const { targets } = experiment;
+  const { target = targets[0] ?? 'sim' } = options;
+  if (target !== 'sim' && !targets.includes(target)) {
+    const allowed = targets.length === 0 ? 'only evaluates the model' : `runs with --target ${targets.join(' or ')}`;
+    throw new UsageError(`A sweep of lab ${lab.name} ${allowed}, and cannot run on target ${target}`);
+  }
+  const axes = axesOf(lab, options.lists, target !== 'sim');
+  const input = await sharedInput(options.input);
+  const grid = gridOf(axes, fixed);
+  for (const given of grid) experiment.check?.(given, input, target);
+  const points = grid.map((given) => ({ given, predicted: experiment.predict(given, input, target), rounds: [] }));
+  return { lab, experiment, options, input, target, axes, fixed, points, rounds: target === 'sim' ? 1 : REAL_ROUNDS };
+}
+
+/** Fills in `sweep.points`. After an error, no further point starts. */
+export async function runSweep(
+  sweep: Sweep,
+  onPoint?: (done: number, of: number, label: string) => void,
+): Promise<void> {
+  const { experiment, options, target, points, rounds } = sweep;
+  const isParallel = target === 'sim' && experiment.measure !== undefined;
+  const workers = Math.min(points.length, options.workers ?? os.availableParallelism());
+  // Also for one worker: the simulator would keep this thread from handling Ctrl-C.
+  const pool = isParallel ? new CampaignPool(workers) : null;
+  let done = 0;
+  const measure = async (point: SweepPoint): Promise<void> => {
+    const { module, seed } = options;
+    const task = { ...environmentOf(options), module, seed, target, parameters: point.given };
+    const label = labelOf(sweep.axes, point.given);
+    try {
+      point.rounds.push(await (pool?.measure(task) ?? measurePoint(experiment, task)));
+    } catch (error) {
+      if (error instanceof Error) error.message = `With ${label}: ${error.message}`;
+      throw error;
+    }
+    onPoint?.(++done, points.length * rounds, label);
+  };
+  if (pool === null) return void (await measureRounds(points, { rounds }, measure));
+  const lanes = new Lanes(workers);
+  let isOver = false;
+  try {
+    await Promise.all(points.map((point) => lanes.run(async () => (isOver ? undefined : measure(point)))));
+  } finally {
+    isOver = true;
+    await pool.close();
+  }
+}

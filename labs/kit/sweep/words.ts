@@ -1,0 +1,53 @@
+/** The text of a sweep's output, in each language. */
+import type { Language } from '@mqlab/reports/language/languages.ts';
+
+const en = {
+  model: 'model',
+  never: 'never',
+  measured: 'measured',
+  title: (lab: string, metric: string, names: readonly string[]) => `${lab}: ${metric} by ${names.join(' and ')}`,
+  sources: {
+    model: 'Estimated by the model. Nothing was measured.',
+    sim: 'Measured in the simulator, in simulated time.',
+    local: 'Measured on real processes: the median and range of interleaved rounds.',
+    external: 'Measured on your cluster: the median and range of interleaved rounds.',
+  },
+  differs: (point: string, metric: string, found: string, wanted: string) =>
+    `UNEXPECTED with ${point}: ${metric} is ${found}, and the model predicts ${wanted}.`,
+  offModel: (count: number, of: number) =>
+    `At ${count} of ${of} points, the real time or rate is more than 10 % from the model. It leaves out CPU time and other load, so no finding is drawn from those series.`,
+  incomplete: (done: number, of: number) => `Stopped after ${done} of ${of} measurements.`,
+  agrees: 'Every point agrees with the model.',
+  method: 'Method',
+  fixed: 'The other parameters:',
+  columns: ['Parameter', 'Value', 'Meaning'],
+  unset: 'not set',
+  repeat: 'To repeat the sweep:',
+  files: (report: string) => `Report: ${report} (also .svg and .csv)`,
+};
+
+const zh: typeof en = {
+  model: '模型预测',
+  never: '永远不会',
+  measured: '实测',
+  title: (lab, metric, names) => `${lab}：${metric}随 ${names.join(' 和 ')} 的变化`,
+  sources: {
+    model: '由模型估算，没有实测。',
+    sim: '在模拟器里按模拟时间测得。',
+    local: '在真实进程上交替测量多轮，给出中位数和范围。',
+    external: '在你的集群上交替测量多轮，给出中位数和范围。',
+  },
+  differs: (point, metric, found, wanted) => `不符合预期：${point} 时，${metric}是 ${found}，模型预测 ${wanted}。`,
+  offModel: (count, of) =>
+    `${of} 个点中有 ${count} 个的真实耗时或吞吐与模型相差超过 10%。模型不计 CPU 时间和其他负载，所以不对这几组数据下结论。`,
+  incomplete: (done, of) => `已中止，完成了 ${of} 次测量中的 ${done} 次。`,
+  agrees: '每个点都与模型一致。',
+  method: '方法',
+  fixed: '其余参数：',
+  columns: ['参数', '取值', '含义'],
+  unset: '未设置',
+  repeat: '重新运行：',
+  files: (report) => `报告：${report}（另有 .svg 和 .csv）`,
+};
+
+export const SWEEP_WORDS: Readonly<Record<Language, typeof en>> = { en, zh };
