@@ -24,8 +24,8 @@ function mutant(id: string, change: Partial<Strategy>): Scenario<DedupPlan> {
 }
 
 const idApart: Handler = async (order, { database }) => {
-  const { changes } = await database.query(INSERT_PROCESSED, [order.id]);
-  if (changes > 0) await database.query(INSERT_PAYMENT, paymentOf(order));
+  const { changes } = await database.query(INSERT_PROCESSED, [order.id], { mark: true });
+  if (changes > 0) await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
 };
 
 const mutants: readonly [string, string, Partial<Strategy>][] = [
@@ -38,7 +38,7 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
       handle: (order, { database }) =>
         database.transaction(async (transaction) => {
           await transaction.query('INSERT INTO processed (order_id) VALUES ($1)', [order.id]);
-          await transaction.query(INSERT_PAYMENT, paymentOf(order));
+          await transaction.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
         }),
     },
   ],
@@ -47,14 +47,16 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
     'the primary key is dropped, so it inserts',
     {
       tables: [PAYMENTS],
-      handle: async (order, { database }) => void (await database.query(INSERT_PAYMENT, paymentOf(order))),
+      handle: async (order, { database }) =>
+        void (await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id })),
     },
   ],
   [
     'redis-set-if-newer',
     'the version is not compared',
     {
-      handle: async (order, { redis }) => void (await redis.set(`latest:${order.airport}`, order.id)),
+      handle: async (order, { redis }) =>
+        void (await redis.set(`latest:${order.airport}`, order.id, { effect: order.id })),
       effects: WAYS['redis-set-latest']!.strategy.effects,
     },
   ],
@@ -63,8 +65,8 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
     'neither the first nor the second delivery writes',
     {
       handle: async (order, { redis }) => {
-        if (await redis.set(`id:${order.id}`, 'seen', { onlyIfAbsent: true })) {
-          await redis.set(`departure:${order.id}`, order.text);
+        if (await redis.set(`id:${order.id}`, 'seen', { onlyIfAbsent: true, mark: true })) {
+          await redis.set(`departure:${order.id}`, order.text, { effect: order.id });
         }
       },
     },
@@ -78,7 +80,7 @@ const mutants: readonly [string, string, Partial<Strategy>][] = [
           const id = (await database.query(NEXT_IN_OUTBOX)).rows[0]?.order_id;
           if (id === undefined) return;
           await database.query(DELETE_OUTBOX, [String(id)]);
-          await redis.append('notices', String(id));
+          await redis.append('notices', String(id), { effect: String(id) });
         }
       },
     },

@@ -1,85 +1,59 @@
 /**
- * Wraps a consumer's stores and client, so that each call has fault points before and after it and is recorded.
+ * Connects a strategy to the kit's recorded calls, and tracks its progress on the current record.
  *
- * A request that was sent takes effect even if the consumer then crashes or pauses. An effect in a transaction is
- * recorded at its commit.
+ * The strategy labels its calls (`Purpose`). An effect or a mark in a transaction counts from the commit.
  */
-import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
-import type { Life } from '../../kit/application/members.ts';
-import { endCall } from '../../kit/application/recorded-send.ts';
+import { overrideConsumer, recordedConsumer } from '../../kit/application/recorded-clients.ts';
+import { type StoreEffect, type StoreLink, type StoreRequest, storeCall } from '../../kit/application/store-call.ts';
 import type { ConsumerDriver } from '../../kit/drivers/driver.ts';
-import type { Call, Recorder, StoreAnswer, StoreData } from '../../kit/history/history.ts';
 import {
-  type Database,
   type DatabaseSession,
   inTransaction,
   isGivenUp,
   type KeyValueSession,
-  type KeyValueStore,
   type SqlResult,
 } from '../../kit/stores/store.ts';
 import { noProgress, type Progress } from './progress.ts';
-import {
-  INSERT_PAYMENT,
-  LOOK_UP_PAYMENT,
-  UPDATE_PAYMENT,
-  UPSERT_ADD,
-  UPSERT_PAYMENT,
-} from './strategies/primary-key.ts';
-import { type Order, readOrder, type Stores } from './strategies/strategy.ts';
-import { INSERT_PROCESSED } from './strategies/unique-constraint.ts';
+import { type LabeledSql, type Order, type Purpose, readOrder, type Stores } from './strategies/strategy.ts';
 
 /** A consumer's uncommitted records, and its progress on the current one. */
 export interface InHand {
   flights: readonly Order[];
+  current?: Order;
   progress: Progress;
 }
 
-/** What counts as the effect: rows of the payments table (`departures`), `redis` keys, or `notices` outside the database. */
+/** @deprecated A strategy labels its effect. See `Purpose`. */
 export type EffectKind = 'departures' | 'redis' | 'notices';
 
-const EFFECTS_IN_DATABASE: ReadonlySet<string> = new Set([INSERT_PAYMENT, UPDATE_PAYMENT, UPSERT_PAYMENT, UPSERT_ADD]);
-const EFFECTS_IN_REDIS = /^(departure|latest|newest):/;
-
-export interface LinkSettings {
-  readonly life: Life;
+export interface LinkSettings extends StoreLink {
   readonly inHand: InHand;
-  readonly recorder: Recorder;
-  /** The clock of the stores, and the one-way latency to them. */
-  readonly clock: Clock;
-  readonly storeMs: number;
-  readonly effect: EffectKind;
-  /** Returns the record's value for a flight id. */
+  /** @deprecated A strategy labels its effect. See `Purpose`. */
+  readonly effect?: EffectKind;
+  /** Returns the record's value for an order id. */
   readonly recordOf: (id: string) => string;
-  readonly generation: () => number;
 }
 
-/** `settled` runs in the step in which the request took effect. */
-async function request<T>(
-  { life, clock, storeMs }: LinkSettings,
-  perform: () => Promise<T>,
-  settled: (result: T | Error) => void,
-): Promise<T> {
-  await sleep(clock, storeMs);
-  let result: T | Error;
-  try {
-    result = await perform();
-  } catch (error) {
-    result = error as Error;
-  }
-  settled(result);
-  await life.strike();
-  await life.sleep(storeMs);
-  if (result instanceof Error) throw result;
-  return result;
+interface Request<Result> extends StoreRequest<Result> {
+  /** Updates the progress when the store has executed the request, before the next fault point. */
+  readonly track?: (result: Result, progress: Progress) => void;
 }
 
-function effectCall({ life, inHand, recorder, recordOf, generation }: LinkSettings, id: string): Call {
-  const key = inHand.flights.find((flight) => flight.id === id)?.airport ?? null;
-  return recorder.invoke(life.name, { type: 'effect', key, value: recordOf(id), generation: generation() });
+function call<Result>(settings: LinkSettings, request: Request<Result>): Promise<Result> {
+  const onExecuted = (result: Result): void => {
+    const { progress } = settings.inHand;
+    if (request.effects?.length) progress.effect = true;
+    request.track?.(result, progress);
+  };
+  return storeCall(settings, { ...request, onExecuted });
 }
 
-/** A short description of a statement. */
+function effectsOf({ inHand, recordOf }: LinkSettings, { effect: id }: Purpose = {}): StoreEffect[] {
+  if (id === undefined) return [];
+  return [{ key: inHand.flights.find((order) => order.id === id)?.airport ?? null, value: recordOf(id) }];
+}
+
+/** Shortens a statement for timelines. */
 function statementText(sql: string, id: unknown): string {
   const words = /^(SELECT .* FROM|INSERT INTO|UPDATE|DELETE FROM) (\w+)/.exec(sql);
   // Histories keep the table's earlier name, so that old replay tokens have the same hash.
@@ -88,201 +62,89 @@ function statementText(sql: string, id: unknown): string {
   return id === undefined ? verb : `${verb} ${id}`;
 }
 
-export function linkDatabase(session: DatabaseSession, settings: LinkSettings): Database {
-  const { life, inHand, recorder } = settings;
-  /** Effects and ids of the open transaction. */
-  let pending: { effects: string[]; id: boolean } | null = null;
-
-  const ask = async (
-    text: string,
-    id: string | undefined,
-    perform: () => Promise<SqlResult>,
-    apply: (result: SqlResult) => void,
-    answerOf: (result: SqlResult) => StoreAnswer | undefined = () => undefined,
-  ) => {
-    await life.step();
-    const asked: StoreData = { type: 'store', text, ...(id === undefined ? {} : { value: settings.recordOf(id) }) };
-    const call = recorder.invoke(life.name, asked);
-    return request(settings, perform, (result) => {
-      if (result instanceof Error) recorder.fail(call, result.message);
-      else {
-        const answer = answerOf(result);
-        recorder.ok(call, answer === undefined ? asked : { ...asked, answer });
-        apply(result);
-      }
-    });
+export function linkDatabase(session: DatabaseSession, settings: LinkSettings): Stores['database'] {
+  /** What the open transaction has written. */
+  let pending: { effects: StoreEffect[]; id: boolean } | null = null;
+  const setOpen = (isOpen: boolean): void => {
+    pending = isOpen ? { effects: [], id: false } : null;
+    settings.inHand.progress.open = isOpen;
   };
 
-  const query = async (sql: string, values: readonly (string | number | null)[] = []): Promise<SqlResult> => {
-    const id = values[0] === undefined ? undefined : String(values[0]);
-    const isEffect = settings.effect === 'departures' && EFFECTS_IN_DATABASE.has(sql) && id !== undefined;
-    if (isEffect && pending === null) {
-      await life.step();
-      const call = effectCall(settings, id);
-      return request(
-        settings,
-        () => session.query(sql, values),
-        (result) => {
-          if (result instanceof Error) recorder.fail(call, result.message);
-          else {
-            recorder.ok(call);
-            inHand.progress.effect = true;
-          }
-        },
-      );
-    }
-    return ask(
-      statementText(sql, id),
-      id,
-      () => session.query(sql, values),
-      ({ changes }) => {
-        if (sql === LOOK_UP_PAYMENT) inHand.progress.checked = true;
-        const isId = sql === INSERT_PROCESSED && changes > 0;
-        if (pending !== null) {
-          if (isEffect) pending.effects.push(id);
-          if (isId) pending.id = true;
-        } else if (isId) inHand.progress.id = true;
-        if (sql === INSERT_PROCESSED && changes === 0) inHand.progress.checked = true;
-      },
-      ({ rows, changes }) => {
-        if (sql === LOOK_UP_PAYMENT) return rows.length === 0 ? 'none' : 'found';
-        if (sql === INSERT_PROCESSED) return changes === 0 ? 'refused' : 'written';
+  const query: LabeledSql['query'] = (sql, values = [], purpose = {}) => {
+    const [id] = values;
+    const effects = effectsOf(settings, purpose);
+    return call<SqlResult>(settings, {
+      text: statementText(sql, id),
+      value: id === undefined ? undefined : settings.recordOf(String(id)),
+      effects: pending === null ? effects : [],
+      perform: () => session.query(sql, values),
+      answer: ({ rows, changes }) => {
+        if (purpose.check) return rows.length === 0 ? 'none' : 'found';
+        if (purpose.mark) return changes === 0 ? 'refused' : 'written';
         return undefined;
       },
-    );
-  };
-
-  const nothing = async (perform: () => Promise<void>): Promise<SqlResult> => {
-    await perform();
-    return { rows: [], changes: 0 };
-  };
-
-  return {
-    query,
-    transaction: (body) =>
-      inTransaction(
-        {
-          query,
-          begin: async () => {
-            await ask(
-              'BEGIN',
-              undefined,
-              () => nothing(() => session.begin()),
-              () => {
-                pending = { effects: [], id: false };
-                inHand.progress.open = true;
-              },
-            );
-          },
-          commit: async () => {
-            const { effects, id } = pending!;
-            await life.step();
-            const store = effects.length === 0 ? recorder.invoke(life.name, { type: 'store', text: 'COMMIT' }) : null;
-            const calls = effects.map((effect) => effectCall(settings, effect));
-            await request(
-              settings,
-              () => nothing(() => session.commit()),
-              (result) => {
-                pending = null;
-                inHand.progress.open = false;
-                for (const call of store === null ? calls : [store]) {
-                  if (result instanceof Error) recorder[isGivenUp(result) ? 'fail' : 'info'](call, result.message);
-                  else recorder.ok(call);
-                }
-                if (result instanceof Error) return;
-                if (effects.length > 0 || settings.effect !== 'departures')
-                  inHand.progress.effect ||= effects.length > 0;
-                if (id) inHand.progress.id = true;
-              },
-            );
-          },
-          rollback: async () => {
-            await ask(
-              'ROLLBACK',
-              undefined,
-              () => nothing(() => session.rollback()),
-              () => {
-                pending = null;
-                inHand.progress.open = false;
-              },
-            );
-          },
-        },
-        body,
-      ),
-  };
-}
-
-export function linkRedis(session: KeyValueSession, settings: LinkSettings): KeyValueStore {
-  const { life, inHand, recorder, effect } = settings;
-
-  const ask = async <T>(
-    text: string,
-    id: string,
-    isEffect: boolean,
-    perform: () => Promise<T>,
-    apply: (result: T) => void,
-    answerOf: (result: T) => StoreAnswer | undefined = () => undefined,
-  ): Promise<T> => {
-    await life.step();
-    const asked: StoreData = { type: 'store', text, value: settings.recordOf(id) };
-    const call = isEffect ? effectCall(settings, id) : recorder.invoke(life.name, asked);
-    return request(settings, perform, (result) => {
-      if (result instanceof Error) recorder.fail(call, result.message);
-      else {
-        const answer = isEffect ? undefined : answerOf(result);
-        recorder.ok(call, answer === undefined ? call.data : { ...asked, answer });
-        if (isEffect) inHand.progress.effect = true;
-        apply(result);
-      }
+      track: ({ changes }, progress) => {
+        pending?.effects.push(...effects);
+        if (purpose.mark && changes > 0) (pending ?? progress).id = true;
+        else if (purpose.mark || purpose.check) progress.checked = true;
+      },
     });
   };
-  /** Extracts the record id from a key such as `id:v0`, or else from the value. */
-  const idOf = (key: string, value: string): string =>
-    EFFECTS_IN_REDIS.test(key) ? (value.split(' ')[0] ?? '') : key.slice(key.indexOf(':') + 1);
+  const begin = (): Promise<void> =>
+    call(settings, { text: 'BEGIN', perform: () => session.begin(), track: () => setOpen(true) });
+  const rollback = (): Promise<void> =>
+    call(settings, { text: 'ROLLBACK', perform: () => session.rollback(), track: () => setOpen(false) });
+  const commit = (): Promise<void> => {
+    const { effects, id } = pending!;
+    return call(settings, {
+      text: 'COMMIT',
+      effects,
+      perform: () => session.commit(),
+      isUncertain: (error) => !isGivenUp(error),
+      track: (_, progress) => {
+        setOpen(false);
+        if (id) progress.id = true;
+      },
+    }).catch((error: unknown) => {
+      setOpen(false);
+      throw error;
+    });
+  };
+  return { query, transaction: (body) => inTransaction({ query, begin, commit, rollback }, body) };
+}
 
+export function linkRedis(session: KeyValueSession, settings: LinkSettings): Stores['redis'] {
+  const command = <Result>(request: Request<Result>, purpose?: Purpose): Promise<Result> =>
+    call(settings, { ...request, value: settings.inHand.current?.text, effects: effectsOf(settings, purpose) });
   return {
     get: (key) =>
-      ask(
-        `GET ${key}`,
-        idOf(key, ''),
-        false,
-        () => session.get(key),
-        () => {
-          inHand.progress.checked = true;
+      command({
+        text: `GET ${key}`,
+        perform: () => session.get(key),
+        answer: (value) => (value === null ? 'none' : 'found'),
+        track: (_, progress) => {
+          progress.checked = true;
         },
-        (value) => (value === null ? 'none' : 'found'),
-      ),
-    set: (key, value, options = {}) => {
-      const words = `SET ${key} ${value}${options.onlyIfAbsent === true ? ' NX' : ''}${options.expireMs === undefined ? '' : ` PX ${options.expireMs}`}`;
-      const isEffect = effect === 'redis' && EFFECTS_IN_REDIS.test(key);
-      return ask(
-        words,
-        idOf(key, value),
-        isEffect,
-        () => session.set(key, value, options),
-        (isSet) => {
-          if (isSet && key.startsWith('id:')) inHand.progress.id = value === 'working' ? 'lease' : true;
-          if (!isSet) inHand.progress.checked = true;
+      }),
+    set: (key, value, { onlyIfAbsent, expireMs, ...purpose } = {}) =>
+      command(
+        {
+          text: `SET ${key} ${value}${onlyIfAbsent ? ' NX' : ''}${expireMs === undefined ? '' : ` PX ${expireMs}`}`,
+          perform: () => session.set(key, value, { onlyIfAbsent, expireMs }),
+          answer: onlyIfAbsent ? (isSet) => (isSet ? 'written' : 'refused') : undefined,
+          track: (isSet, progress) => {
+            if (!isSet) progress.checked = true;
+            else if (purpose.mark) progress.id = purpose.mark;
+          },
         },
-        (isSet) => (options.onlyIfAbsent !== true ? undefined : isSet ? 'written' : 'refused'),
-      );
-    },
-    append: (key, value) =>
-      ask(
-        `RPUSH ${key} ${value}`,
-        value,
-        effect === 'notices',
-        () => session.append(key, value),
-        () => {},
+        purpose,
       ),
-    setIfNewer: (key, version, value) =>
-      ask(
-        `SET ${key} ${value} if newer`,
-        value,
-        effect === 'redis',
-        () => session.setIfNewer(key, version, value),
-        () => {},
+    append: (key, value, purpose) =>
+      command({ text: `RPUSH ${key} ${value}`, perform: () => session.append(key, value) }, purpose),
+    setIfNewer: (key, version, value, purpose) =>
+      command(
+        { text: `SET ${key} ${value} if newer`, perform: () => session.setIfNewer(key, version, value) },
+        purpose,
       ),
   };
 }
@@ -293,32 +155,27 @@ export interface ConsumerLink extends LinkSettings {
   readonly committed: (offset: number) => void;
 }
 
+/** A recorded consumer with a fault point before and after each commit. */
 export function linkConsumer(consumer: ConsumerDriver, settings: ConsumerLink): ConsumerDriver {
   const { life, inHand, recorder, group } = settings;
-  return {
-    get generation() {
-      return consumer.generation;
+  const recorded = recordedConsumer(consumer, group, {
+    recorder,
+    process: life.name,
+    withGeneration: true,
+    onHolding: (isHolding) => {
+      life.isBusy = isHolding;
+      if (!isHolding) inHand.flights = [];
     },
-    native: consumer.native,
-    poll: async (maxWaitMs) => {
-      inHand.flights = [];
-      life.isBusy = false;
-      const records = await consumer.poll(maxWaitMs);
-      if (records.length === 0) return records;
-      life.isBusy = true;
-      recorder.note(life.name, { type: 'poll', records });
+    onPolled: (records) => {
       inHand.progress = noProgress();
       inHand.flights = records.map(readOrder);
       settings.polled(inHand.flights);
-      return records;
     },
+  });
+  return overrideConsumer(recorded, {
     commit: async (offsets) => {
       await life.step();
-      const calls = offsets.map((at) =>
-        recorder.invoke(life.name, { type: 'commit', group, generation: consumer.generation, ...at }),
-      );
-      const answer = await consumer.commit(offsets);
-      for (const call of calls) endCall(recorder, call, answer);
+      const answer = await recorded.commit(offsets);
       if (answer.outcome === 'ok') {
         inHand.progress.committed = true;
         for (const { offset } of offsets) settings.committed(offset);
@@ -326,11 +183,7 @@ export function linkConsumer(consumer: ConsumerDriver, settings: ConsumerLink): 
       await life.step();
       return answer;
     },
-    seek: (at) => consumer.seek(at),
-    pause: (partitions) => consumer.pause(partitions),
-    resume: (partitions) => consumer.resume(partitions),
-    close: () => consumer.close(),
-  };
+  });
 }
 
 /** Builds the stores that the application sees. */

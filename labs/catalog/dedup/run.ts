@@ -9,9 +9,9 @@ import { finalRead } from '../../kit/application/finish-run.ts';
 import { flightsOf } from '../../kit/application/flights.ts';
 import { memberOf } from '../../kit/application/group-settings.ts';
 import { type Life, Members } from '../../kit/application/members.ts';
+import { withRecordedAssignments } from '../../kit/application/recorded-clients.ts';
 import { sendInOrder } from '../../kit/application/recorded-send.ts';
 import type { Fault } from '../../kit/faults/plan.ts';
-import type { TopicPartition } from '../../kit/history/history.ts';
 import type { RunContext } from '../../kit/lab.ts';
 import { type OpenStores, openStores } from '../../kit/stores/open-stores.ts';
 import type { DatabaseSession, KeyValueSession } from '../../kit/stores/store.ts';
@@ -33,7 +33,8 @@ const CONSUMERS = ['c1', 'c2'] as const;
 
 export interface RunSettings {
   readonly strategy: Strategy;
-  readonly effect: EffectKind;
+  /** @deprecated A strategy labels its effect. See `Purpose`. */
+  readonly effect?: EffectKind;
   /** The strategy writes an id in addition to the effect. */
   readonly usesId: boolean;
 }
@@ -53,7 +54,7 @@ async function runWith(
   stores: OpenStores,
   connections: Connections,
   plan: DedupPlan,
-  { strategy, effect, usesId }: RunSettings,
+  { strategy, usesId }: RunSettings,
   context: RunContext,
 ): Promise<void> {
   const { target, recorder, client } = context;
@@ -94,22 +95,15 @@ async function runWith(
   const main = async (life: Life): Promise<void> => {
     const own = inHand.get(life.name)!;
     const { database, redis } = await connections.open(life);
-    const noteOwner = (type: 'assign' | 'revoke') => (partitions: readonly TopicPartition[], generation: number) => {
-      if (partitions.length > 0) recorder.note(life.name, { type, group: GROUP, generation, partitions });
-    };
-    const consumer = await life.app.client(client).consumer({
-      ...memberOf(GROUP, [TOPIC], sessionTimeoutMs),
-      maxPollRecords: plan.pollRecords,
-      onAssigned: noteOwner('assign'),
-      onRevoked: noteOwner('revoke'),
-    });
+    const member = { ...memberOf(GROUP, [TOPIC], sessionTimeoutMs), maxPollRecords: plan.pollRecords };
+    const watch = { recorder, process: life.name };
+    const consumer = await life.app.client(client).consumer(withRecordedAssignments(member, watch));
     const link = {
       life,
       inHand: own,
       recorder,
       clock: target.clock,
       storeMs: plan.storeMs,
-      effect,
       recordOf: (id: string) => flights[Number(id.slice(1))]?.value ?? id,
       generation: () => consumer.generation,
     };
@@ -124,6 +118,7 @@ async function runWith(
     const followed: Strategy = {
       ...strategy,
       handle: (flight, its) => {
+        own.current = flight;
         own.progress = noProgress();
         return strategy.handle(flight, its);
       },

@@ -63,19 +63,20 @@ const ONCE_AND_MORE: readonly Check[] = [
 
 export interface Way {
   readonly strategy: Strategy;
+  /** @deprecated A strategy labels its effect. See `Purpose`. */
   readonly effect?: EffectKind;
   readonly usesId?: boolean;
 }
 
-/** How each strategy's effects are recorded, and whether it writes an id. */
+/** Each strategy, and whether it writes an id. */
 export const WAYS: Readonly<Record<string, Way>> = {
   insert: { strategy: INSERT },
   'look-up-then-insert': { strategy: LOOK_UP_THEN_INSERT },
   upsert: { strategy: UPSERT },
   'upsert-add': { strategy: UPSERT_ADDING },
-  'redis-set-per-record': { strategy: SET_PER_FLIGHT, effect: 'redis' },
-  'redis-set-latest': { strategy: SET_LATEST, effect: 'redis' },
-  'redis-set-if-newer': { strategy: SET_LATEST_IF_NEWER, effect: 'redis' },
+  'redis-set-per-record': { strategy: SET_PER_FLIGHT },
+  'redis-set-latest': { strategy: SET_LATEST },
+  'redis-set-if-newer': { strategy: SET_LATEST_IF_NEWER },
   'check-process-set': { strategy: CHECK_PROCESS_SET, usesId: true },
   'check-set-process': { strategy: CHECK_SET_PROCESS, usesId: true },
   'set-nx-first': { strategy: SET_NX_FIRST, usesId: true },
@@ -83,12 +84,12 @@ export const WAYS: Readonly<Record<string, Way>> = {
   'set-nx-lease': { strategy: SET_NX_LEASE, usesId: true },
   'unique-apart': { strategy: UNIQUE_APART, usesId: true },
   unique: { strategy: UNIQUE, usesId: true },
-  'inbox-then-outside': { strategy: INBOX_THEN_OUTSIDE, effect: 'notices', usesId: true },
-  outbox: { strategy: OUTBOX_RELAY, effect: 'notices', usesId: true },
+  'inbox-then-outside': { strategy: INBOX_THEN_OUTSIDE, usesId: true },
+  outbox: { strategy: OUTBOX_RELAY, usesId: true },
 };
 
-export function runSettingsOf({ strategy, effect = 'departures', usesId = false }: Way): RunSettings {
-  return { strategy, effect, usesId };
+export function runSettingsOf({ strategy, usesId = false }: Way): RunSettings {
+  return { strategy, usesId };
 }
 
 type Parts = Omit<OwnParts<DedupPlan>, 'checks'>;

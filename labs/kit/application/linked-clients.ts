@@ -1,5 +1,5 @@
 /**
- * Wraps an application's clients, so that each call is a fault point and is recorded in the history.
+ * Adds fault points to the calls that `recorded-clients.ts` records.
  *
  * Invariant: calls pass through unchanged. Offsets in a transaction count as committed only when the transaction's
  * commit is acknowledged.
@@ -14,10 +14,11 @@ import type {
   ProducerSettings,
   TransactionalDriver,
 } from '../drivers/driver.ts';
-import type { Call, Recorder, SeenRecord } from '../history/history.ts';
+import type { Recorder, SeenRecord } from '../history/history.ts';
 import type { RunContext } from '../lab.ts';
 import type { Life } from './members.ts';
-import { endCall, sendRecorded } from './recorded-send.ts';
+import { endCall, overrideConsumer, recordedConsumer, recordPoll } from './recorded-clients.ts';
+import { sendRecorded } from './recorded-send.ts';
 
 export interface PollLink {
   readonly recorder: Recorder;
@@ -44,49 +45,22 @@ export function linkPoll<Polled extends PolledRecord>(
     life.rounds++;
     if (polled.length === 0) return polled;
     life.isBusy = true;
-    const records = polled.map(({ topic, partition, offset, key, value }) => ({
-      topic,
-      partition,
-      offset,
-      key,
-      value,
-    }));
-    recorder.note(life.name, { type: 'poll', records, ...(committedOnly === undefined ? {} : { committedOnly }) });
-    onPolled?.(records);
+    recordPoll(polled, { recorder, process: life.name, committedOnly, onPolled });
     await life.step();
     return polled;
   };
 }
 
 export function linkConsumer(consumer: ConsumerDriver, life: Life, link: ConsumerLink): ConsumerDriver {
-  const { recorder, group } = link;
-  return {
-    get generation() {
-      return consumer.generation;
-    },
-    native: consumer.native,
+  const recorded = recordedConsumer(consumer, link.group ?? '', { recorder: link.recorder, process: life.name });
+  return overrideConsumer(recorded, {
     poll: linkPoll((maxWaitMs) => consumer.poll(maxWaitMs), life, link),
     commit: async (offsets) => {
-      // Each partition is a separate operation.
-      let calls: Call[] = [];
-      const answer = await life.request(async () => {
-        calls = offsets.map((at) => recorder.invoke(life.name, { type: 'commit', group: group ?? '', ...at }));
-        const made = await consumer.commit(offsets);
-        for (const call of calls) endCall(recorder, call, made);
-        return made;
-      });
+      const answer = await life.request(() => recorded.commit(offsets));
       await life.step();
       return answer;
     },
-    seek: async (at) => {
-      const { topic, partition, offset } = at;
-      recorder.note(life.name, { type: 'seek', topic, partition, offset });
-      await consumer.seek(at);
-    },
-    pause: (partitions) => consumer.pause(partitions),
-    resume: (partitions) => consumer.resume(partitions),
-    close: () => consumer.close(),
-  };
+  });
 }
 
 export function linkProducer(producer: ProducerDriver, life: Life, recorder: Recorder): ProducerDriver {

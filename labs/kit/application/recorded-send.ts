@@ -3,34 +3,23 @@
  *
  * Invariant: the record passes through unchanged. A send without a response is recorded as `info`.
  */
-import type { Answer, OutgoingRecord, ProducerDriver, SendAnswer } from '../drivers/driver.ts';
-import type { Call, Recorder } from '../history/history.ts';
+import type { OutgoingRecord, ProducerDriver, SendAnswer } from '../drivers/driver.ts';
+import type { Recorder } from '../history/history.ts';
+import { recordSend } from './recorded-clients.ts';
+
+export { endCall } from './recorded-clients.ts';
 
 type Sender = Pick<ProducerDriver, 'send'>;
 
-/** Completes an operation with the outcome of its response. */
-export function endCall(recorder: Recorder, call: Call, answer: Answer): void {
-  if (answer.outcome === 'ok') recorder.ok(call);
-  else recorder[answer.outcome](call, answer.error);
-}
-
 /** `transaction` is the name of the enclosing transaction in the history. */
-export async function sendRecorded(
+export function sendRecorded(
   producer: Sender,
   recorder: Recorder,
   process: string,
   record: OutgoingRecord,
   transaction?: string,
 ): Promise<SendAnswer> {
-  const { topic, key, value } = record;
-  const data = { type: 'send', topic, key, value, ...(transaction === undefined ? {} : { transaction }) } as const;
-  const call = recorder.invoke(process, data);
-  const answer = await producer.send(record);
-  if (answer.outcome === 'ok') {
-    const { outcome: _, ...place } = answer;
-    recorder.ok(call, { ...data, ...place });
-  } else recorder[answer.outcome](call, answer.error);
-  return answer;
+  return recordSend(producer, record, { recorder, process }, transaction === undefined ? {} : { transaction });
 }
 
 /**

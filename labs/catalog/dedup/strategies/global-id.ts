@@ -11,45 +11,45 @@ export const LEASE_MS = 400;
 // #excerpt check-process-set
 async function checkProcessSet(order: Order, { database, redis }: Stores): Promise<void> {
   if ((await redis.get(`id:${order.id}`)) !== null) return;
-  await database.query(INSERT_PAYMENT, paymentOf(order));
-  await redis.set(`id:${order.id}`, 'done');
+  await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
+  await redis.set(`id:${order.id}`, 'done', { mark: true });
 }
 // #end
 
 // #excerpt check-set-process
 async function checkSetProcess(order: Order, { database, redis }: Stores): Promise<void> {
   if ((await redis.get(`id:${order.id}`)) !== null) return;
-  await redis.set(`id:${order.id}`, 'seen');
-  await database.query(INSERT_PAYMENT, paymentOf(order));
+  await redis.set(`id:${order.id}`, 'seen', { mark: true });
+  await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
 }
 // #end
 
 // #excerpt set-nx-first
 async function setNxFirst(order: Order, { database, redis }: Stores): Promise<void> {
   // Atomic: only one consumer wins. But the winner may crash before it writes the effect.
-  if (!(await redis.set(`id:${order.id}`, 'seen', { onlyIfAbsent: true }))) return;
-  await database.query(INSERT_PAYMENT, paymentOf(order));
+  if (!(await redis.set(`id:${order.id}`, 'seen', { onlyIfAbsent: true, mark: true }))) return;
+  await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
 }
 // #end
 
 // #excerpt set-nx-after
 async function setNxAfter(order: Order, { database, redis }: Stores): Promise<void> {
   if ((await redis.get(`id:${order.id}`)) !== null) return;
-  await database.query(INSERT_PAYMENT, paymentOf(order));
+  await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
   // Returns false if another consumer was faster, but the row above is already written.
-  await redis.set(`id:${order.id}`, 'done', { onlyIfAbsent: true });
+  await redis.set(`id:${order.id}`, 'done', { onlyIfAbsent: true, mark: true });
 }
 // #end
 
 // #excerpt set-nx-lease
 async function setNxLease(order: Order, { database, redis, sleep }: Stores): Promise<void> {
   const id = `id:${order.id}`;
-  while (!(await redis.set(id, 'working', { onlyIfAbsent: true, expireMs: LEASE_MS }))) {
+  while (!(await redis.set(id, 'working', { onlyIfAbsent: true, expireMs: LEASE_MS, mark: 'lease' }))) {
     if ((await redis.get(id)) === 'done') return;
     await sleep(LEASE_MS / 4);
   }
-  await database.query(INSERT_PAYMENT, paymentOf(order));
-  await redis.set(id, 'done');
+  await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
+  await redis.set(id, 'done', { mark: true });
 }
 // #end
 
@@ -69,8 +69,8 @@ export function checkProcessSetFor(expireMs: number): Strategy {
     'Redis: GET, process, SET PX',
     async (order, { database, redis }) => {
       if ((await redis.get(`id:${order.id}`)) !== null) return;
-      await database.query(INSERT_PAYMENT, paymentOf(order));
-      await redis.set(`id:${order.id}`, 'done', { expireMs });
+      await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
+      await redis.set(`id:${order.id}`, 'done', { expireMs, mark: true });
     },
   );
 }

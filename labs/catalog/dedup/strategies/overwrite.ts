@@ -6,13 +6,13 @@ import type { Order, Readers, Stores, Strategy } from './strategy.ts';
 
 // #excerpt set-per-flight
 async function setPerFlight(order: Order, { redis }: Stores): Promise<void> {
-  await redis.set(`departure:${order.id}`, order.text);
+  await redis.set(`departure:${order.id}`, order.text, { effect: order.id });
 }
 // #end
 
 // #excerpt set-latest
 async function setLatest(order: Order, { redis }: Stores): Promise<void> {
-  await redis.set(`latest:${order.airport}`, order.id);
+  await redis.set(`latest:${order.airport}`, order.id, { effect: order.id });
 }
 // #end
 
@@ -20,7 +20,7 @@ async function setLatest(order: Order, { redis }: Stores): Promise<void> {
 async function setLatestIfNewer(order: Order, { redis }: Stores): Promise<void> {
   // A Lua script compares and sets atomically. The version comes from the source, because an offset changes on a
   // resend.
-  await redis.setIfNewer(`newest:${order.airport}`, order.sequence, order.id);
+  await redis.setIfNewer(`newest:${order.airport}`, order.sequence, order.id, { effect: order.id });
 }
 // #end
 

@@ -21,7 +21,7 @@ export function paymentOf({ id, airport, miles }: Order): readonly [string, stri
 
 // #excerpt insert
 async function insert(order: Order, { database }: Stores): Promise<void> {
-  await database.query(INSERT_PAYMENT, paymentOf(order));
+  await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
 }
 // #end
 
@@ -30,10 +30,10 @@ export const UPDATE_PAYMENT = 'UPDATE payments SET airport = $2, miles = $3 WHER
 
 // #excerpt look-up-then-insert
 async function lookUpThenInsert(order: Order, { database }: Stores): Promise<void> {
-  const { rows } = await database.query(LOOK_UP_PAYMENT, [order.id]);
+  const { rows } = await database.query(LOOK_UP_PAYMENT, [order.id], { check: true });
   // Another consumer can run the same lookup before this insert.
-  if (rows.length === 0) await database.query(INSERT_PAYMENT, paymentOf(order));
-  else await database.query(UPDATE_PAYMENT, paymentOf(order));
+  if (rows.length === 0) await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
+  else await database.query(UPDATE_PAYMENT, paymentOf(order), { effect: order.id });
 }
 // #end
 
@@ -44,7 +44,7 @@ export const UPSERT_PAYMENT =
 // #excerpt upsert
 async function upsert(order: Order, { database }: Stores): Promise<void> {
   // One statement: `order_id` is the primary key, so the database decides between insert and update.
-  await database.query(UPSERT_PAYMENT, paymentOf(order));
+  await database.query(UPSERT_PAYMENT, paymentOf(order), { effect: order.id });
 }
 // #end
 
@@ -55,7 +55,7 @@ export const UPSERT_ADD =
 // #excerpt upsert-add
 async function upsertAdd(order: Order, { database }: Stores): Promise<void> {
   // Atomic like the other upsert, but an increment is not idempotent.
-  await database.query(UPSERT_ADD, paymentOf(order));
+  await database.query(UPSERT_ADD, paymentOf(order), { effect: order.id });
 }
 // #end
 

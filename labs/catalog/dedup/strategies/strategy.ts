@@ -4,7 +4,7 @@
  * The handler knows nothing about faults, histories or targets. Counting uses a new connection.
  */
 import type { SeenRecord } from '../../../kit/history/history.ts';
-import type { Database, DatabaseSession, KeyValueSession, KeyValueStore } from '../../../kit/stores/store.ts';
+import type { DatabaseSession, KeyValueSession, SetOptions, SqlResult, SqlValue } from '../../../kit/stores/store.ts';
 
 /** An order for a flight, such as `v0 ABQ→DAL 580 mi`. The id is globally unique. */
 export interface Order {
@@ -16,10 +16,29 @@ export interface Order {
   readonly text: string;
 }
 
-/** The stores that the application can use. */
+/** What a call means to its strategy. The lab records it, and the store ignores it. */
+export interface Purpose {
+  /** The call is the effect that must happen exactly once for the order with this id. */
+  readonly effect?: string;
+  /** The call marks the current order as processed, or with `lease` as being processed. */
+  readonly mark?: true | 'lease';
+  /** The query checks whether the current order was processed. */
+  readonly check?: true;
+}
+
+export interface LabeledSql {
+  query(sql: string, values?: readonly SqlValue[], purpose?: Purpose): Promise<SqlResult>;
+}
+
+/** The stores that the application can use: the kit's `Database` and `KeyValueStore`, with a purpose per call. */
 export interface Stores {
-  readonly database: Database;
-  readonly redis: KeyValueStore;
+  readonly database: LabeledSql & { transaction<T>(body: (transaction: LabeledSql) => Promise<T>): Promise<T> };
+  readonly redis: {
+    get(key: string): Promise<string | null>;
+    set(key: string, value: string, options?: SetOptions & Purpose): Promise<boolean>;
+    append(key: string, value: string, purpose?: Purpose): Promise<number>;
+    setIfNewer(key: string, version: number, value: string, purpose?: Purpose): Promise<boolean>;
+  };
   sleep(ms: number): Promise<void>;
 }
 

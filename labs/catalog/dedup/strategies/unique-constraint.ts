@@ -13,19 +13,19 @@ export const INSERT_PROCESSED = 'INSERT INTO processed (order_id) VALUES ($1) ON
 
 // #excerpt unique-apart
 async function uniqueApart(order: Order, { database }: Stores): Promise<void> {
-  const { changes } = await database.query(INSERT_PROCESSED, [order.id]);
+  const { changes } = await database.query(INSERT_PROCESSED, [order.id], { mark: true });
   if (changes === 0) return;
   // The id is committed. If the process crashes here, the effect is never written.
-  await database.query(INSERT_PAYMENT, paymentOf(order));
+  await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
 }
 // #end
 
 // #excerpt unique
 async function unique(order: Order, { database }: Stores): Promise<void> {
   await database.transaction(async (transaction) => {
-    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id]); // the event id
+    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id], { mark: true }); // the event id
     if (changes === 0) return;
-    await transaction.query(INSERT_PAYMENT, paymentOf(order));
+    await transaction.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
   });
 }
 // #end
@@ -33,13 +33,13 @@ async function unique(order: Order, { database }: Stores): Promise<void> {
 // #excerpt inbox-then-outside
 async function inboxThenOutside(order: Order, { database, redis }: Stores): Promise<void> {
   const isNew = await database.transaction(async (transaction) => {
-    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id]);
+    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id], { mark: true });
     if (changes === 0) return false;
     await transaction.query(INSERT_PAYMENT, paymentOf(order));
     return true;
   });
   // An e-mail, a payment or a remote call is not covered by the database transaction.
-  if (isNew) await redis.append('notices', order.id);
+  if (isNew) await redis.append('notices', order.id, { effect: order.id });
 }
 // #end
 
@@ -50,7 +50,7 @@ export const DELETE_OUTBOX = 'DELETE FROM outbox WHERE order_id = $1';
 // #excerpt outbox
 async function inboxAndOutbox(order: Order, { database }: Stores): Promise<void> {
   await database.transaction(async (transaction) => {
-    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id]);
+    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id], { mark: true });
     if (changes === 0) return;
     await transaction.query(INSERT_PAYMENT, paymentOf(order));
     await transaction.query(INSERT_OUTBOX, [order.id, order.sequence]);
@@ -63,8 +63,9 @@ async function relay({ database, redis }: Stores): Promise<void> {
     const { rows } = await database.query(NEXT_IN_OUTBOX);
     const next = rows[0];
     if (next === undefined) return;
-    await redis.append('notices', String(next.order_id));
-    await database.query(DELETE_OUTBOX, [String(next.order_id)]);
+    const id = String(next.order_id);
+    await redis.append('notices', id, { effect: id });
+    await database.query(DELETE_OUTBOX, [id]);
   }
 }
 // #end
