@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import type { Scenario } from '../../kit/lab.ts';
 import { simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
 import { cutBackAtOnce } from './app/cut-back.ts';
+import { dispatchRoundRobin } from './app/dispatcher.ts';
 import { dispatchHastily } from './app/hasty-dispatcher.ts';
-import { dispatchRoundRobin } from './app/round-robin-dispatcher.ts';
 import { type BacklogPlan, describePlan } from './plan.ts';
 import { drainScenario, FIX, FIX_CHECKS, FIX_PLANS, RETURN_PLANS, SCENARIOS } from './scenarios.ts';
 

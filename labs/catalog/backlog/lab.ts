@@ -7,6 +7,7 @@ import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
+import { PARAMETERS } from './parameters.ts';
 import { SESSION_MS } from './run-drain.ts';
 import { SCENARIOS } from './scenarios.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
@@ -31,6 +32,8 @@ export const lab: Lab = {
   title: 'A backlog of hours',
   question: 'Millions of messages have been waiting for hours. How do you drain the backlog?',
   claims: ['C76', 'C77'],
+  parameters: PARAMETERS,
+  experiment: () => import('./experiment.ts'),
   scenarios: SCENARIOS,
   conclusions: [
     {
@@ -55,9 +58,8 @@ export const lab: Lab = {
   systems: { 'sim-*': ['simulator'] },
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {
-    'app/round-robin-dispatcher.ts': ['round-robin'],
+    'app/dispatcher.ts': ['round-robin', 'by-key'],
     'app/hasty-dispatcher.ts': ['commit-first'],
-    'app/keyed-dispatcher.ts': ['by-key'],
     'app/store.ts': ['apply-once'],
     'app/cut-back.ts': ['at-once', 'when-drained'],
   }),

@@ -11,16 +11,13 @@ import { type Life, Members } from '../../kit/application/members.ts';
 import type { RunContext } from '../../kit/lab.ts';
 import { consume } from './app/consumer.ts';
 import { type CutBack, type Layout, untilNoLag } from './app/cut-back.ts';
-import type { ConsumeSettings, Environment } from './app/environment.ts';
+import type { Dispatch } from './app/dispatcher.ts';
+import type { Environment } from './app/environment.ts';
 import { Store } from './app/store.ts';
 import { type BacklogPlan, type Flight, flightsOf } from './plan.ts';
 import { recordedClient } from './recorded-client.ts';
 
-export type Dispatch = (
-  env: Environment,
-  from: ConsumeSettings,
-  to: { readonly topic: string; readonly partitions: number },
-) => Promise<void>;
+export type { Dispatch };
 
 /** The parts of the application under test. */
 export interface Strategy {

@@ -13,9 +13,8 @@ import { lostWrite } from '../../kit/checkers/lost-write.ts';
 import type { Scenario, Variant } from '../../kit/lab.ts';
 import { type OwnParts, scenario } from '../../kit/scenario.ts';
 import { cutBackAtOnce, cutBackWhenDrained } from './app/cut-back.ts';
+import { dispatchByKey, dispatchRoundRobin } from './app/dispatcher.ts';
 import { dispatchHastily } from './app/hasty-dispatcher.ts';
-import { dispatchByKey } from './app/keyed-dispatcher.ts';
-import { dispatchRoundRobin } from './app/round-robin-dispatcher.ts';
 import { type BacklogPlan, backlogPlan, describePlan, type PlanLimits } from './plan.ts';
 import { DISPATCHER, runDrain, type Strategy, WORKERS } from './run-drain.ts';
 

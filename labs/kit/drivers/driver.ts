@@ -106,6 +106,8 @@ export interface ConsumerSettings {
   readonly maxPollRecords?: number;
   /** mqlab client only. */
   readonly requestTimeoutMs?: number;
+  /** mqlab client only: fetch.max.wait.ms. */
+  readonly fetchMaxWaitMs?: number;
   readonly sessionTimeoutMs?: number;
   readonly heartbeatIntervalMs?: number;
   /** max.poll.interval.ms. Only the mqlab client enforces it. */

@@ -159,6 +159,7 @@ function openConsumer(ports: Ports, bootstrap: string, settings: ConsumerSetting
           : settings.committedOnly
             ? 'read_committed'
             : 'read_uncommitted',
+      'fetch.max.wait.ms': settings.fetchMaxWaitMs,
       'max.poll.records': settings.maxPollRecords,
       'request.timeout.ms': settings.requestTimeoutMs,
       'session.timeout.ms': settings.sessionTimeoutMs,

@@ -7,8 +7,7 @@ import { percentile } from '@mqlab/bench/measure/statistics.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
-import { dispatchByKey } from '../app/keyed-dispatcher.ts';
-import { dispatchRoundRobin } from '../app/round-robin-dispatcher.ts';
+import { dispatchByKey, dispatchRoundRobin } from '../app/dispatcher.ts';
 import { FACTOR } from './drain-curve.ts';
 
 export interface DispatchCost {

@@ -10,9 +10,8 @@ import type { ClientDriver, PolledRecord } from '../../../kit/drivers/driver.ts'
 import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { consume } from '../app/consumer.ts';
+import { dispatchByKey, dispatchRoundRobin } from '../app/dispatcher.ts';
 import type { Environment } from '../app/environment.ts';
-import { dispatchByKey } from '../app/keyed-dispatcher.ts';
-import { dispatchRoundRobin } from '../app/round-robin-dispatcher.ts';
 import { Store } from '../app/store.ts';
 
 export const FACTOR = 10;
