@@ -3,6 +3,7 @@ import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
+import { PARAMETERS } from './parameters.ts';
 import {
   commitHighest,
   commitPolled,
@@ -51,6 +52,25 @@ export const lab: Lab = {
   question:
     'How do parallel workers share one partition without losing per-key order, and which offset can you commit?',
   claims: ['C74', 'C75'],
+  parameters: PARAMETERS,
+  experiment: () => import('./experiment.ts'),
+  next: [
+    {
+      question: { en: 'From which N do more queues gain nothing?', zh: '队列加到多少个就不再有收益？' },
+      flags: '--sweep queues=1,2,4,8,16,32 --sweep hot-key=0,50%',
+    },
+    {
+      question: {
+        en: 'How much does head-of-line blocking cost with small queues?',
+        zh: '队列很小时，队头阻塞损失多少吞吐？',
+      },
+      flags: '--set queues=16 --sweep queue-size=1,2,4,16,64',
+    },
+    {
+      question: { en: 'Which bugs remain with a single worker?', zh: '只有一个线程时，还剩哪些问题？' },
+      flags: '--set queues=1',
+    },
+  ],
   scenarios: [
     threadPool,
     keyedQueues,
