@@ -30,6 +30,7 @@ import { type BenchRunData, benchRunSchema, type LabRunData, labRunSchema, type 
 import { questionProblems } from './study/check-question.ts';
 import { translatedRun } from './study/labels.ts';
 import type { Question, Questions } from './study/load-questions.ts';
+import { localRuns } from './study/local-runs.ts';
 import { isRecorded, quotedRun } from './study/recorded.ts';
 import { loadReference } from './study/reference.ts';
 import { leadingResult } from './study/report-outlines.ts';
@@ -181,6 +182,7 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
     title: options.title ?? (questions.length === 0 ? 'mqlab reports' : wordsOf(language).title),
     language,
     runs: byLab,
+    localRuns: localRuns(labs),
     questions,
     summaries: perLanguage((each) => summariesOf(questions, byLab, each)),
     reference,
@@ -193,7 +195,7 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   return files;
 }
 
-/** Draws a report's leading chart for phones too. Drawing is slow, so the charts of its appendix scroll instead. */
+/** Draws a report's leading chart for phones too. Drawing is slow, so the charts of its appendix shrink instead. */
 function addNarrowChart(run: LabRunData, charts: Map<string, string>): void {
   for (const language of languages)
     for (const [leading, chart] of Object.entries(translatedRun(withLeadingResult(run), language).charts)) {

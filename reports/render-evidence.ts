@@ -1,8 +1,8 @@
 /**
- * Renders a lab's report. It starts with the finding, one story, one chart and the limits. The appendix has every run
- * with its replay command, the other results and the method. A recorded run has no appendix.
+ * Renders a lab's report. It starts with the finding, one story, the fix, one chart, the limits and what to try next.
+ * The appendix has every run with its replay command, the other results and the method. A recorded run has none.
  */
-import { markdownProse, markdownText } from './escape.ts';
+import { markdownCode, markdownProse, markdownText } from './escape.ts';
 import type { Language } from './language/languages.ts';
 import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
@@ -17,7 +17,7 @@ import {
   witnessBlock,
 } from './markdown-blocks.ts';
 import { appendix, judgedClaims, priceTable } from './render-lab.ts';
-import { findingBlocks, storyBlocks } from './render-summary.ts';
+import { diffBlocks, findingBlocks, nextBlocks, storyBlocks, workloadOf } from './render-summary.ts';
 import type { LabRunData } from './run-data.ts';
 import { translatedRun } from './study/labels.ts';
 import { labsOf, type Question } from './study/load-questions.ts';
@@ -31,17 +31,23 @@ function relevance({ story, texts }: Question, lab: string): number {
 }
 
 /** Links to the questions that use the lab, and the trap of a question that is mainly about it. */
-function questionLinks(lab: string, all: readonly Question[], language: Language, fileOf: QuestionFile): string[] {
+function questionLinks(
+  { lab, parameters }: LabRunData,
+  all: readonly Question[],
+  language: Language,
+  fileOf: QuestionFile,
+): string[] {
   const questions = all
     .filter((question) => labsOf(question).includes(lab) || question.texts.en.source.includes(`{{lab:${lab}}}`))
     .sort((a, b) => relevance(b, lab) - relevance(a, lab));
   const [main] = questions;
   if (main === undefined) return [];
+  const hasDefaults = parameters === undefined;
   const trap = main.texts[language].parts.get('trap')?.lines.map(({ text }) => text) ?? [];
   return [
-    reportWords[language].explainedIn,
+    reportWords[language][hasDefaults ? 'explainedIn' : 'explainedForDefaults'],
     questions.map((question) => `- [${question.texts[language].title}](${fileOf(question, language)})`).join('\n'),
-    relevance(main, lab) < 2 ? '' : `**${wordsOf(language).trap}** ${trap.join(' ').trim()}`,
+    !hasDefaults || relevance(main, lab) < 2 ? '' : `**${wordsOf(language).trap}** ${trap.join(' ').trim()}`,
   ];
 }
 
@@ -67,12 +73,15 @@ export function renderEvidence(
   const summary = [
     `# ${markdownText(run.title)}`,
     `${lead} [${words.otherLanguage}](${reportFile(run.lab, language === 'en' ? 'zh' : 'en')})`,
+    ...workloadOf(run, language, markdownCode),
     run.wasMachineBusy === true ? words.busyMachine : '',
     ...section(`## ${words.finding}`, findingBlocks(run, language)),
     ...section(`## ${words.story}`, storyBlocks(run, language, questions)),
+    ...section(`## ${words.diff}`, diffBlocks(run, language)),
     ...section(`## ${words.result}`, leading === undefined ? [] : [resultBlock(leading)]),
     ...section(`## ${words.limits}`, [run.limits.map((limit) => `- ${markdownProse(limit)}`).join('\n')]),
-    ...questionLinks(run.lab, questions, language, fileOf),
+    ...questionLinks(run, questions, language, fileOf),
+    ...section(`## ${words.next}`, nextBlocks(run, language)),
   ];
   const cost = priceTable(run, words);
   const costSystems = new Set(run.price?.flatMap(({ after }) => run.figures[after]?.systems ?? []));

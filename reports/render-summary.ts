@@ -1,17 +1,39 @@
-/** The part of a lab's report that people read: the finding, one story and one chart. */
-import { markdownProse, markdownText } from './escape.ts';
+/** The part of a lab's report that people read: the finding, one story, the fix and what to try next. */
+import { diffBlock } from './code-diff.ts';
+import { markdownCode, markdownFence, markdownProse, markdownText } from './escape.ts';
 import type { Language } from './language/languages.ts';
 import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
 import { groupsOf, storyBlock, tableBlock, verdictSigns } from './markdown-blocks.ts';
 import { judgedClaims } from './render-lab.ts';
-import type { LabRunData } from './run-data.ts';
+import { DEFAULT_INPUT, type LabRunData } from './run-data.ts';
 import { narrateStory } from './story/narrate.ts';
 import { storySteps } from './story/story-markdown.ts';
 import { narrationOf } from './story/written-story.ts';
 import type { Question } from './study/load-questions.ts';
 import { reportOutlines } from './study/report-outlines.ts';
 import { systemsOfClaim, testedOn } from './systems.ts';
+
+/** The user's parameters and records, one line each. `code` escapes and formats a value. */
+export function workloadOf(
+  { parameters, settings }: LabRunData,
+  language: Language,
+  code: (text: string) => string,
+): string[] {
+  if (parameters === undefined) return [];
+  const words = reportWords[language];
+  const { labeled } = wordsOf(language);
+  const values = Object.entries(parameters).map(([name, value]) => code(`${name}=${value}`));
+  const file = settings.input?.replace(/ \(\d+ records, \w+\)$/, '') ?? DEFAULT_INPUT;
+  return [
+    ...(values.length === 0 ? [] : [labeled(words.parameters, values.join(' '))]),
+    ...(file === DEFAULT_INPUT ? [] : [labeled(words.records, code(file))]),
+  ];
+}
+
+export function unexpectedClaims({ verdicts }: LabRunData): string[] {
+  return [...new Set(verdicts.flatMap((row) => (row.verdict === row.expected ? [] : row.claim)))];
+}
 
 /** The lab's finding with the numbers of this run, then the claims. The finding is omitted if the run contradicts it. */
 export function findingBlocks(run: LabRunData, language: Language): string[] {
@@ -21,12 +43,15 @@ export function findingBlocks(run: LabRunData, language: Language): string[] {
   return [headlineOf(run, language), first, table, ...rest, ...claimBlocks(run, language)];
 }
 
-function headlineOf({ lab, verdicts, summary }: LabRunData, language: Language): string {
+function headlineOf(run: LabRunData, language: Language): string {
+  const { lab, verdicts, summary, parameters = {} } = run;
   const words = reportWords[language];
-  const unexpected = new Set(verdicts.flatMap((row) => (row.verdict === row.expected ? [] : row.claim)));
-  if (unexpected.size > 0) return words.unexpected(wordsOf(language).list([...unexpected]));
+  const unexpected = unexpectedClaims(run);
+  if (unexpected.length > 0) return words.unexpected(wordsOf(language).list(unexpected));
   if (summary !== undefined) return `**${markdownProse(summary[language].headline ?? words.noFinding)}**`;
   if (verdicts.every(({ verdict }) => verdict === 'inconclusive')) return words.noFinding;
+  // Parameters change what is expected, and the outline describes the defaults.
+  if (Object.keys(parameters).length > 0) return '';
   return reportOutlines().get(lab)?.finding[language] ?? '';
 }
 
@@ -57,12 +82,12 @@ function claimBlocks(run: LabRunData, language: Language): string[] {
   ];
 }
 
-/** The written story of a question with its fix, or else one counterexample of the run. */
+/** The written story of a question with its fix, which assumes the defaults, or else one counterexample of the run. */
 export function storyBlocks(run: LabRunData, language: Language, questions: readonly Question[]): string[] {
   const words = reportWords[language];
   const wanted = reportOutlines().get(run.lab)?.story;
   const question = questions.find(({ id, story }) => id === wanted && story?.lab === run.lab);
-  if (question !== undefined) {
+  if (question !== undefined && run.parameters === undefined) {
     const told = (side: 'failure' | 'fix'): string => storySteps(narrationOf(question.story!, side, language));
     return [words.pinnedStory, told('failure'), words.withFix, told('fix')];
   }
@@ -77,4 +102,16 @@ export function storyBlocks(run: LabRunData, language: Language, questions: read
     storyBlock(witness, narration),
     `✘ **${markdownText(narration?.outcome ?? witness.finding.detail)}**`,
   ];
+}
+
+export function diffBlocks({ diff, code = {} }: LabRunData, language: Language): string[] {
+  const [bug, fix] = diff === undefined ? [] : [code[diff.bug], code[diff.fix]];
+  if (bug === undefined || fix === undefined) return [];
+  const files = wordsOf(language).list([...new Set([bug.path, fix.path])].map(markdownCode));
+  const block = diffBlock(bug.text, fix.text);
+  return block === '' ? [] : [reportWords[language].diffLead(files), block];
+}
+
+export function nextBlocks({ next = [] }: LabRunData, language: Language): string[] {
+  return next.flatMap(({ question, command }) => [markdownProse(question[language]), markdownFence(command, 'sh')]);
 }

@@ -25,6 +25,9 @@ import {
 export const labRunSchema = 'mqlab.lab-run/1';
 export const benchRunSchema = 'mqlab.bench-run/1';
 
+/** How `settings.input` names the records of a run without `--input`. */
+export const DEFAULT_INPUT = 'flights of vega-datasets';
+
 /** A name that a placeholder can refer to. */
 const name = matching(
   /^[A-Za-z][\w.-]*$/,

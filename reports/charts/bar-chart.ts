@@ -1,8 +1,8 @@
 /** Draws vertical or horizontal bar charts. Each bar shows its value, and its range as a whisker. */
 import type { BarChart } from '../chart-spec.ts';
 import { compactNumber } from '../format.ts';
-import { axisLook, bottomLabels, type Option, plot, type RenderApi, valueAxis } from './echarts-plot.ts';
-import { axisTitle, cutMiddle, framed, swatch, textWidth } from './svg.ts';
+import { axisLook, bottomLabels, type Option, plot, type RenderApi, sideLabels, valueAxis } from './echarts-plot.ts';
+import { axisTitle, framed, swatch, textWidth } from './svg.ts';
 import { chartWidth, color, fontFamily, fontSize, seriesColor } from './theme.ts';
 
 const barSpacing = { barGap: '20%', barCategoryGap: '36%' };
@@ -66,11 +66,9 @@ function whiskers(chart: BarChart, seriesIndex: number): Option {
 export function drawBar(id: string, chart: BarChart): string {
   const count = chart.categories.length;
   const bottom = bottomLabels(chart.categories, (chartWidth() - 84) / count);
-  const height = chart.horizontal ? 90 + count * Math.max(30, 22 * chart.series.length + 14) : 290 + bottom.height;
-  const labelWidth = Math.min(
-    300,
-    Math.max(...chart.categories.map((name) => textWidth(name)), textWidth(axisTitle(chart.x))) + 4,
-  );
+  const rowHeight = Math.max(30, 22 * chart.series.length + 14);
+  const height = chart.horizontal ? 90 + count * rowHeight : 290 + bottom.height;
+  const labelWidth = Math.min(chartWidth() * 0.42, Math.max(...chart.categories.map((name) => textWidth(name))) + 4);
   const categoryAxis: Option = {
     ...axisLook,
     type: 'category',
@@ -80,13 +78,8 @@ export function drawBar(id: string, chart: BarChart): string {
       ? {
           inverse: true,
           nameLocation: 'start',
-          nameTextStyle: { ...axisLook.nameTextStyle, align: 'right', padding: [0, 8, 0, 0] },
-          axisLabel: {
-            color: color.text,
-            fontSize,
-            interval: 0,
-            formatter: (name: string) => cutMiddle(name, labelWidth),
-          },
+          nameTextStyle: { ...axisLook.nameTextStyle, align: 'left', padding: [0, 0, 0, -labelWidth - 16] },
+          axisLabel: sideLabels(chart.categories, labelWidth, rowHeight),
         }
       : { nameLocation: 'middle', nameGap: bottom.height + 16, axisLabel: bottom.axisLabel }),
     splitLine: { show: false },

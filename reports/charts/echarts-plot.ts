@@ -12,7 +12,7 @@ import { LabelLayout } from 'echarts/features';
 import { SVGRenderer } from 'echarts/renderers';
 import type { Axis, ChartSpec } from '../chart-spec.ts';
 import { compactNumber } from '../format.ts';
-import { axisTitle, cutMiddle, textWidth } from './svg.ts';
+import { axisTitle, cutMiddle, linesOf, textWidth } from './svg.ts';
 import { chartWidth, color, fontFamily, fontSize } from './theme.ts';
 
 export type Option = Record<string, unknown>;
@@ -89,11 +89,32 @@ export function valueAxis(axis: Axis, place: 'x' | 'y'): Option {
   };
 }
 
+/** The labels of a vertical category axis. They wrap, in a smaller font if necessary. */
+export function sideLabels(names: readonly string[], width: number, rowHeight: number): Option {
+  const wrapped = (name: string, size: number) => linesOf(name, width, Math.floor(rowHeight / (size + 1)), size);
+  const size = names.every((name) => wrapped(name, fontSize)) ? fontSize : 11;
+  const formatter = (name: string): string => wrapped(name, size)?.join('\n') ?? cutMiddle(name, width, size);
+  return { color: color.text, fontSize: size, lineHeight: size + 1, interval: 0, formatter };
+}
+
+/** Upright column labels, which are easier to read than slanted ones. Undefined if a label does not fit. */
+function wrappedLabels(names: readonly string[], slot: number): ReturnType<typeof bottomLabels> | undefined {
+  const size = slot < 56 ? 10 : slot < 64 ? 11 : fontSize;
+  const wrapped = (name: string): string[] | undefined => linesOf(name, slot, 5, size);
+  const counts = names.map((name) => wrapped(name)?.length ?? 0);
+  if (counts.includes(0)) return undefined;
+  const formatter = (name: string): string => wrapped(name)!.join('\n');
+  const axisLabel = { color: color.text, fontSize: size, lineHeight: 15, interval: 0, formatter };
+  return { axisLabel, height: 5 + 15 * Math.max(...counts) };
+}
+
 /** The labels of a horizontal category axis. They are rotated if they do not fit side by side. */
 export function bottomLabels(
   names: readonly string[],
   slot: number,
 ): { readonly axisLabel: Option; readonly height: number } {
+  const upright = wrappedLabels(names, slot);
+  if (upright !== undefined) return upright;
   const widest = names.reduce((most, name) => Math.max(most, textWidth(name)), 0);
   const isSlanted = widest > slot - 8 && names.length > 1;
   const available = isSlanted ? 105 : slot - 8;

@@ -1,26 +1,9 @@
 /** Draws heat maps. A cell shows either a value on a six-step color scale, or an outcome with a tone and a word. */
 import type { HeatMapChart } from '../chart-spec.ts';
 import { compactNumber } from '../format.ts';
-import { axisLook, bottomLabels, type Option, plot, type RenderApi } from './echarts-plot.ts';
-import { axisTitle, cut, cutMiddle, framed, swatch, textWidth, wrap } from './svg.ts';
+import { axisLook, bottomLabels, type Option, plot, type RenderApi, sideLabels } from './echarts-plot.ts';
+import { axisTitle, cut, framed, swatch, textWidth } from './svg.ts';
 import { chartWidth, color, fontFamily, fontSize, scaleColors, tonePale } from './theme.ts';
-
-/** A label on several lines, or undefined if it would have to be cut. */
-function linesOf(name: string, width: number, linesMax: number, size: number = fontSize): string[] | undefined {
-  const lines = wrap(name, width, linesMax, size);
-  return lines.join('').replace(/\s/g, '') === name.replace(/\s/g, '') ? lines : undefined;
-}
-
-/** Upright column labels, which are easier to read than slanted ones. Undefined if a label does not fit. */
-function wrappedLabels(names: readonly string[], slot: number): ReturnType<typeof bottomLabels> | undefined {
-  const size = slot < 56 ? 10 : slot < 64 ? 11 : fontSize;
-  const wrapped = (name: string): string[] | undefined => linesOf(name, slot, 5, size);
-  const counts = names.map((name) => wrapped(name)?.length ?? 0);
-  if (counts.includes(0)) return undefined;
-  const formatter = (name: string): string => wrapped(name)!.join('\n');
-  const axisLabel = { color: color.text, fontSize: size, lineHeight: 15, interval: 0, formatter };
-  return { axisLabel, height: 5 + 15 * Math.max(...counts) };
-}
 
 export function drawHeatMap(id: string, chart: HeatMapChart): string {
   const values = chart.cells.flatMap((cell) => (cell.value === null || cell.tone !== undefined ? [] : [cell.value]));
@@ -32,10 +15,10 @@ export function drawHeatMap(id: string, chart: HeatMapChart): string {
   };
   const rowLabelWidth = Math.min(chartWidth() * 0.29, Math.max(...chart.rows.map((name) => textWidth(name))) + 8);
   const left = Math.max(rowLabelWidth, textWidth(axisTitle(chart.y))) + 16;
-  const cellWidth = (chartWidth() - left - 20) / chart.columns.length;
-  const bottom = wrappedLabels(chart.columns, cellWidth) ?? bottomLabels(chart.columns, cellWidth);
+  const cellWidth = (chartWidth() - left - 4) / chart.columns.length;
+  const bottom = bottomLabels(chart.columns, cellWidth);
   const height = 72 + bottom.height + chart.rows.length * 40;
-  const cellSize = cellWidth < 64 ? 11 : fontSize;
+  const cellSize = cellWidth < 44 ? 10 : cellWidth < 64 ? 11 : fontSize;
   const shortNumber = (value: number) =>
     cellWidth < 64 && Math.abs(value) >= 1000 && Math.abs(value) < 1e4
       ? `${(value / 1000).toFixed(1)}k`
@@ -51,7 +34,7 @@ export function drawHeatMap(id: string, chart: HeatMapChart): string {
     ...extra,
   });
   const body = plot(chart, id, height, {
-    grid: { left, right: 20, top: 34, bottom: bottom.height + 38, outerBoundsMode: 'none' },
+    grid: { left, right: 4, top: 34, bottom: bottom.height + 38, outerBoundsMode: 'none' },
     xAxis: category(chart.columns, axisTitle(chart.x), {
       nameLocation: 'middle',
       nameGap: bottom.height + 16,
@@ -61,12 +44,7 @@ export function drawHeatMap(id: string, chart: HeatMapChart): string {
       inverse: true,
       nameLocation: 'start',
       nameTextStyle: { ...axisLook.nameTextStyle, align: 'right', padding: [0, 6, 0, 0] },
-      axisLabel: {
-        color: color.text,
-        fontSize,
-        interval: 0,
-        formatter: (name: string) => linesOf(name, rowLabelWidth, 2)?.join('\n') ?? cutMiddle(name, rowLabelWidth),
-      },
+      axisLabel: sideLabels(chart.rows, rowLabelWidth, 40),
     }),
     series: [
       {

@@ -102,6 +102,12 @@ export function wrap(content: string, widthMax: number, linesMax: number, size: 
   return lines.map((entry) => cut(entry, widthMax, size));
 }
 
+/** A label on several lines, or undefined if it would have to be cut. */
+export function linesOf(name: string, width: number, linesMax: number, size: number = fontSize): string[] | undefined {
+  const lines = wrap(name, width, linesMax, size);
+  return lines.join('').replace(/\s/g, '') === name.replace(/\s/g, '') ? lines : undefined;
+}
+
 export function axisTitle(axis: Axis): string {
   return axis.unit === '' ? axis.name : `${axis.name} (${axis.unit})`;
 }
@@ -151,22 +157,21 @@ export function markColor(mark: AxisMark): string {
   return toneColor(mark.tone ?? 'neutral');
 }
 
-function flow(
-  items: readonly { readonly width: number; readonly draw: (x: number, y: number) => string }[],
-  widthMax: number,
-) {
-  let x = 0;
-  let y = 0;
-  const drawn = items.map((item) => {
-    if (x > 0 && x + item.width > widthMax) {
-      x = 0;
-      y += 20;
-    }
-    const out = item.draw(x, y);
-    x += item.width + 18;
-    return out;
+const ROW_HEIGHT = 20;
+
+/** Lays out symbols with their names in rows. A name that is wider than the chart wraps. */
+function flow(entries: readonly LegendEntry[], widthMax: number): { content: string; height: number } {
+  let [x, y, height] = [0, 0, 0];
+  const drawn = entries.map(({ name, symbol }) => {
+    const width = 20 + textWidth(name);
+    if (x > 0 && x + width > widthMax) [x, y] = [0, height];
+    const lines = wrap(name, widthMax - 20, 3).map((line, at) => text(20, 11.5 + at * ROW_HEIGHT, line));
+    const entry = element('g', { transform: `translate(${rounded(x)} ${y})` }, symbol + lines.join(''));
+    x += width + 18;
+    height = y + ROW_HEIGHT * Math.max(1, lines.length);
+    return entry;
   });
-  return { content: drawn.join(''), height: items.length === 0 ? 0 : y + 20 };
+  return { content: drawn.join(''), height };
 }
 
 export type Frame = {
@@ -186,40 +191,19 @@ export function framed(frame: Frame): string {
   const width = frame.width ?? chartWidth();
   const parts: string[] = [];
   let y = 6;
-  for (const line of wrap(frame.title, width - 16, 2, 17.5)) {
+  for (const line of wrap(frame.title, width - 16, 4, 17.5)) {
     y += 18;
     parts.push(text(8, y, line, { 'font-size': 16, 'font-weight': 600 }));
   }
   y += 12;
-  const legend = flow(
-    frame.legend.map((entry) => {
-      const name = cut(entry.name, width - 60);
-      return {
-        width: 20 + textWidth(name),
-        draw: (x: number, row: number) =>
-          element('g', { transform: `translate(${rounded(x)} ${row})` }, entry.symbol + text(20, 11.5, name)),
-      };
-    }),
-    width - 16,
-  );
+  const legend = flow(frame.legend, width - 16);
   if (legend.height > 0) parts.push(element('g', { transform: `translate(8 ${y})` }, legend.content));
   y += legend.height + (legend.height > 0 ? 6 : 0);
   parts.push(element('g', { transform: `translate(0 ${y})` }, frame.body));
   y += frame.bodyHeight;
   const marks = frame.marks ?? [];
   const key = flow(
-    marks.map((mark, index) => {
-      const name = cut(mark.label, width - 60);
-      return {
-        width: 22 + textWidth(name),
-        draw: (x: number, row: number) =>
-          element(
-            'g',
-            { transform: `translate(${rounded(x)} ${row})` },
-            markBadge(8, 8, index, mark) + text(22, 12.5, name),
-          ),
-      };
-    }),
+    marks.map((mark, index) => ({ name: mark.label, symbol: markBadge(7, 7, index, mark) })),
     width - 16,
   );
   if (key.height > 0) {
@@ -227,7 +211,7 @@ export function framed(frame: Frame): string {
     parts.push(element('g', { transform: `translate(8 ${y})` }, key.content));
     y += key.height;
   }
-  for (const line of frame.source === '' ? [] : wrap(`Source: ${frame.source}`, width - 16, 2, 12)) {
+  for (const line of frame.source === '' ? [] : wrap(`Source: ${frame.source}`, width - 16, 5, 12)) {
     y += 16;
     parts.push(text(8, y, line, { 'font-size': 12, fill: color.muted }));
   }

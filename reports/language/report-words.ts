@@ -25,19 +25,30 @@ const en = {
     'This machine was busy, so do not rely on the times and rates of this run. The study guide keeps its recorded results.',
   recordedLead: (lab: string, date: string) =>
     `This is the summary of a run that was recorded on ${date}. For the full report, run \`npx mqlab lab run ${lab}\`.`,
+  parameters: 'Parameters',
+  records: 'Records',
+  latestFindings: 'Findings of your latest run',
+  otherFindings: (labs: string) => `For the other findings, run \`npx mqlab lab run ${labs}\`.`,
+  notAsExpected: 'This run did not come out as expected.',
+  busyTimes: 'The machine was busy, so real times and rates are unreliable.',
   finding: 'Finding',
   unexpected: (claims: string) => `**This run did not come out as expected for ${claims}.** The appendix has the runs.`,
   story: 'What happens to an order',
   pinnedStory: 'A fixed replay on mqlab’s simulator. The decisive step is in bold.',
   withFix: 'The same plan with the fix:',
+  diff: 'The bug and its fix',
+  diffLead: (files: string) =>
+    `The fix removes the lines with \`-\` and adds those with \`+\`. The code is in ${files}.`,
+  next: 'Try next',
   result: 'Result',
   appendix: 'Appendix',
   explainedIn: 'The explanation is in the study guide:',
+  explainedForDefaults: 'The study guide explains the lab with its default parameters and records:',
   otherLanguage: '中文',
   verdicts: 'Verdicts',
   counterexamples: 'Counterexamples',
   counterexamplesLead:
-    'Each was found by random search and then shrunk. The decisive step is in bold. The steps call the records orders. Findings and timelines show their values, which are rows of the input file (US flights by default).',
+    'Each was found by random search and then shrunk. The decisive step is in bold. The steps call the records orders. Findings and timelines show their values, which are rows of the input file.',
   noCounterexample:
     'No run of this lab violated an invariant, so there is no counterexample. This is evidence, not proof.',
   measurements: 'Measurements',
@@ -51,7 +62,7 @@ const en = {
   replaysLead: (lab: string) =>
     `A replay token prints the plan and the steps of its run, and \`--history FILE\` saves the whole history. A run also writes \`data/${lab}.json\`, with all inputs, derived values and history hashes.`,
   methodText:
-    'A scenario runs generated plans of operations and faults, and checkers judge each history. A `before` scenario is expected to fail, and an `after` scenario is expected to hold. The `sim` target runs mqlab’s broker in simulated time, and `local` runs it as real processes.',
+    'A scenario runs generated plans of operations and faults, and checkers judge each history. A `before` scenario runs without the fix, and an `after` scenario runs with it. The `sim` target runs mqlab’s broker in simulated time, and `local` runs it as real processes.',
   limits: 'Limits',
 };
 
@@ -95,14 +106,24 @@ const zh: typeof en = {
   lead: '本报告由实验的一次运行生成。时间线、运行环境和其他测量值见英文版。',
   busyMachine: '本机负载过高，这次测得的耗时和吞吐不可信。学习指南仍使用此前记录的结果。',
   recordedLead: (lab, date) => `这是 ${date} 一次运行的摘要。运行 \`npx mqlab lab run ${lab}\` 可以得到完整报告。`,
+  parameters: '参数',
+  records: '输入数据',
+  latestFindings: '最近一次运行的发现',
+  otherFindings: (labs) => `运行 \`npx mqlab lab run ${labs}\` 可以看到其余实验的结果。`,
+  notAsExpected: '本次运行的结果不符合预期。',
+  busyTimes: '本机负载过高，实测的耗时和吞吐不可信。',
   finding: '主要发现',
   unexpected: (claims) => `**本次运行中 ${claims} 的结果不符合预期**。详见附录。`,
   story: '一个订单的经历',
   pinnedStory: '在 mqlab 的模拟器上重放一次固定的运行。加粗的是关键一步。',
   withFix: '用正确做法重放同样的过程：',
+  diff: '修复改了哪几行',
+  diffLead: (files) => `\`-\` 是修复时删掉的行，\`+\` 是新增的行。完整代码见 ${files}。`,
+  next: '接下来试试',
   result: '实验结果',
   appendix: '附录',
   explainedIn: '讲解见学习指南：',
+  explainedForDefaults: '学习指南按默认的参数和数据讲解这个实验：',
   otherLanguage: 'English',
   verdicts: '结论',
   counterexamples: '反例',
@@ -118,7 +139,7 @@ const zh: typeof en = {
   replaysLead: (lab) =>
     `重放会打印那次运行的计划和步骤，\`--history FILE\` 可以保存完整历史。全部输入、推算值和历史哈希在运行生成的 \`data/${lab}.json\` 里。`,
   methodText:
-    '每个场景运行自动生成的操作和故障计划，再由检查器判定每份历史。修复前的场景预期会失败，修复后的预期不会。`sim` 目标按模拟时间运行 mqlab 的 broker，`local` 目标用真实进程运行它。',
+    '每个场景运行自动生成的操作和故障计划，再由检查器判定每份历史。场景分为修复前和修复后两种。`sim` 目标按模拟时间运行 mqlab 的 broker，`local` 目标用真实进程运行它。',
   limits: '局限',
 };
 

@@ -12,6 +12,7 @@ import { type Question, questionGroups, type Summary } from '../study/load-quest
 import { localRuns } from '../study/local-runs.ts';
 import type { Danger, Reference } from '../study/reference.ts';
 import { exerciseListHtml } from './exercise-html.ts';
+import { findingsHtml } from './findings-html.ts';
 import { anchor, blocksHtml, lineHtml, openingOf, plain, reportAnchor, trapHtml } from './inline-markdown.ts';
 import { pathChoicesHtml } from './path-html.ts';
 import { frontDemoHtml } from './playground-html.ts';
@@ -22,6 +23,7 @@ export function frontHtml(
   runs: readonly LabRunData[],
   language: Language,
   isPlayed = false,
+  local: readonly LabRunData[] = localRuns(runs),
 ): string {
   const words = wordsOf(language);
   const cards = (group: Question['group']): string =>
@@ -39,11 +41,11 @@ export function frontHtml(
     summaries.map(({ question }) => question),
     language,
   );
-  const local = localRuns(runs);
   const machines = [...new Set(runs.map(({ machine }) => `${machine.cpu}, ${machine.kernel}`))].sort();
   const newest = runs.toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1))[0];
   return `<section class="view front" id="${anchor('questions', language)}" lang="${language}">
 <h1 tabindex="-1">${escapeXml(words.title)}</h1>
+${findingsHtml(local, language)}
 <div class="opening">
 <p class="lead">${escapeXml(words.lead)}</p>
 ${pathChoicesHtml(reference.paths, language)}

@@ -4,12 +4,13 @@
  */
 import core from 'highlight.js/lib/core';
 import bash from 'highlight.js/lib/languages/bash';
+import diff from 'highlight.js/lib/languages/diff';
 import java from 'highlight.js/lib/languages/java';
 import properties from 'highlight.js/lib/languages/properties';
 import typescript from 'highlight.js/lib/languages/typescript';
 
 const highlighter = core.newInstance();
-for (const [name, grammar] of Object.entries({ java, properties, typescript }))
+for (const [name, grammar] of Object.entries({ diff, java, properties, typescript }))
   highlighter.registerLanguage(name, grammar);
 // The guide has command lines, not scripts. Mark the program and its flags, and no argument that is also a builtin.
 highlighter.registerLanguage('bash', (api) => {

@@ -70,18 +70,18 @@ function anchorOf(documentId: string, href: string): string | undefined {
 }
 
 /**
- * Prepares an SVG file for inlining. The page's style sheet provides the dark colors. To stay legible on a narrow
- * screen, a chart shrinks to at most 80% and then scrolls.
+ * Prepares an SVG file for inlining. The page's style sheet provides the dark colors. A chart shrinks to fit a narrow
+ * screen, and gets its legible width when it is tapped.
  */
 export function inlined(svg: string): string {
   const width = Number(/ width="([\d.]+)"/.exec(svg)?.[1] ?? 0);
   return svg
     .replace(/<style>[\s\S]*?<\/style>/, '')
-    .replace('<svg ', `<svg style="min-width:${Math.round(width * 0.8)}px" `)
+    .replace('<svg ', `<svg style="--legible-width:${Math.round(width * 0.8)}px" `)
     .trim();
 }
 
-/** Both versions of a chart, of which phones show the narrow one. If that would shorten labels, the wide one scrolls. */
+/** Both versions of a chart, of which phones show the narrow one. If that would shorten labels, the wide one shrinks. */
 export function responsiveChart(wide: string, narrow: string | undefined): string {
   if (narrow === undefined || narrow.split('…').length > wide.split('…').length) return inlined(wide);
   return Object.entries({ wide, narrow })

@@ -347,6 +347,47 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     await page.close();
   });
 
+  test('at 1,280 px, no table or chart is cut off', async () => {
+    const { page } = await open();
+    expect((await page.evaluate<string[]>(cutOff)).filter((text) => !text.startsWith('hostile: <script>'))).toEqual([]);
+    await page.close();
+  });
+
+  test('on a phone, a wide table names each value, and a tap enlarges a wide chart', async () => {
+    const { page } = await open({ width: 390, at: 'report.dedup' });
+    const headings = await page.locator('.on .stacked th').allTextContents();
+    expect(await page.locator('.on .stacked td').nth(1).getAttribute('data-label')).toBe(headings[1]);
+    await page.goto(`${url}#ordering`);
+    const chart = page.locator('.on .picture > svg[class=chart]').first();
+    await chart.click();
+    expect((await chart.boundingBox())!.width).toBeGreaterThan(390);
+    await page.close();
+  });
+
+  test('the language button stays in a report, also in one without a translation', async () => {
+    const { page } = await open({ at: 'report.dedup' });
+    const place = () =>
+      page.evaluate(`[document.documentElement.lang, document.querySelector('.view.on').dataset.anchor]`);
+    const expectSwitch = async (language: string, report: string): Promise<void> => {
+      await page.click(`.button[data-language=${language}]`);
+      await expect.poll(place).toEqual([language, report]);
+    };
+    await expectSwitch('zh', 'zh.report.dedup');
+    await expectSwitch('en', 'report.dedup');
+    await page.goto(`${url}#bench-micro`);
+    await expectSwitch('zh', 'bench-micro');
+    await expectSwitch('en', 'bench-micro');
+    await page.close();
+  });
+
+  test.each([true, false])('a report shows its title once (JavaScript: %s)', async (script) => {
+    const { page } = await open({ at: 'report.dedup', script });
+    const report = page.locator('[data-anchor="report.dedup"]');
+    await report.locator('h3').first().waitFor();
+    expect(await report.locator(':scope > details > :is(summary, h2):visible').count()).toBe(1);
+    await page.close();
+  });
+
   test('all code in the questions, the exercises and the course is highlighted without JavaScript', async () => {
     const { page } = await open({ script: false });
     expect(await page.locator('article pre').count()).toBeGreaterThan(written.length);

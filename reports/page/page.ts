@@ -43,6 +43,7 @@ const styleSheets = [
 ].join('\n');
 const scripts = [
   'views',
+  'tables',
   'search-rank',
   'search',
   'engine',
@@ -59,7 +60,10 @@ const scripts = [
 export type Page = {
   readonly title: string;
   readonly language: Language;
+  /** The results that the questions quote. */
   readonly runs: ReadonlyMap<string, LabRunData>;
+  /** The reader's runs, in which no recorded result stands in. */
+  readonly localRuns?: readonly LabRunData[];
   readonly questions: readonly Question[];
   readonly summaries: Readonly<Record<Language, readonly Summary[]>>;
   readonly reference: Reference;
@@ -82,15 +86,15 @@ function darkStyle(): string {
   ].join('\n');
 }
 
-/** A report is collapsed until the reader opens it. */
+/** Without JavaScript, a report is collapsed until the reader opens it. */
 function reportHtml(document: PageDocument, { charts, language, questions }: Page, home: string): string {
   const { html, headings } = renderFragment(document, charts);
   // A lab's name leads to its report too, unless a question has that name.
   const isTaken = questions.some(({ id }) => anchor(id, document.language ?? 'en') === document.id);
   const alias = document.titleId === undefined || isTaken ? '' : ` id="${document.id}"`;
   const title = headings[0]?.text ?? document.id;
-  const back = `<p class="crumb"><a href="#${home}" data-home>${escapeXml(wordsOf(language).allQuestions)}</a></p>`;
-  return `<section class="view report" lang="${document.language ?? 'en'}">${back}<details${alias}><summary>${escapeXml(title)}</summary>\n${html}</details></section>`;
+  const back = `<p class="crumb"><a href="#${home}" data-home>${escapeXml(wordsOf(document.language ?? language).allQuestions)}</a></p>`;
+  return `<section class="view report" lang="${document.language ?? 'en'}" data-anchor="${document.titleId ?? document.id}">${back}<details${alias}><summary>${escapeXml(title)}</summary>\n${html}</details></section>`;
 }
 
 function studyHtml(page: Page, language: Language): string {
@@ -111,7 +115,7 @@ function studyHtml(page: Page, language: Language): string {
     );
   });
   return [
-    frontHtml(summaries[language], reference, [...runs.values()], language, isPlayed),
+    frontHtml(summaries[language], reference, [...runs.values()], language, isPlayed, page.localRuns),
     ...reference.paths.map((path) => pathHtml(path, questions, language)),
     ...articles,
     ...exercisesOf(questions, language).map((exercise) => exerciseHtml(exercise, language)),
@@ -171,7 +175,7 @@ ${(hasQuestions ? inOrder : [language]).map((each) => headerHtml(each, homeOf(ea
 <main id="main">
 ${inOrder.map((each) => studyHtml(page, each)).join('\n')}
 ${hasQuestions ? inOrder.map((each) => quizHtml(page.questions, page.reference.paths, each)).join('\n') : ''}
-${documents.map((document) => reportHtml(document, page, homeOf(language))).join('\n')}
+${documents.map((document) => reportHtml(document, page, homeOf(document.language ?? language))).join('\n')}
 </main>
 ${hasQuestions ? languages.map((each) => `<template id="anki-${each}">${escapeXml(cards[each])}</template>`).join('\n') : ''}
 ${engine === undefined ? '' : `<script type="text/plain" id="engine">${Buffer.from(engine).toString('base64')}</script>`}

@@ -124,7 +124,7 @@ function pieceHtml(piece: Piece, sources: Sources): string {
 function chartHtml(id: string, chart: ChartSpec): string {
   const drawn = (width: 'wide' | 'narrow'): string => atWidth(width, () => drawChart(`${id}-${width}`, chart));
   const caption = chart.caption === undefined ? '' : `<figcaption>${escapeXml(chart.caption)}</figcaption>`;
-  return `<figure class="picture">${responsiveChart(drawn('wide'), drawn('narrow'))}${caption}</figure>`;
+  return `<figure class="picture" tabindex="0">${responsiveChart(drawn('wide'), drawn('narrow'))}${caption}</figure>`;
 }
 
 /** The story of the fix is collapsed. */

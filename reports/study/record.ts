@@ -53,12 +53,14 @@ export function cutDown(run: LabRunData, questions: readonly Question[]): LabRun
     tables,
     witnesses: only(run.witnesses, new Set([reportOutlines().get(run.lab)?.story ?? ''])),
     witnessesAbsent: [],
-    code: only(run.code, names),
+    code: only(run.code, new Set([...names, ...Object.values(run.diff ?? {})])),
   };
 }
 
 /** Records these runs and returns the files written. The recordings of other labs are unchanged. */
 export function record(runs: readonly LabRunData[], questions: readonly Question[], directory: string): string[] {
+  const changed = runs.find(({ parameters }) => parameters !== undefined);
+  if (changed !== undefined) throw new Error(`Cannot record ${changed.lab}: it ran with --set or --input`);
   const to = join(directory, RECORDED_DIRECTORY);
   mkdirSync(to, { recursive: true });
   return runs.flatMap((run) => {

@@ -1,7 +1,7 @@
 /**
  * Loads the recorded runs from the `recorded` subdirectory of the questions. They make the study guide complete before
  * any lab has been run, and let a test check every placeholder. A local run replaces the recording of its lab,
- * unless it measured less.
+ * unless it measured less or had the user's parameters or records.
  *
  * `npm run record` updates them (`record.ts`).
  */
@@ -52,9 +52,15 @@ function decidedClaims({ verdicts }: LabRunData): string[] {
 /**
  * The results that the questions quote for a lab that has been run. The recorded ones stay if the machine was busy, or
  * if the run left a claim open. A claim that the run contradicts always has the run's verdict.
+ *
+ * The questions' prose assumes the defaults, so it quotes nothing from a run with the user's parameters or records.
  */
 export function quotedRun(local: LabRunData, recording: LabRunData | undefined): QuotedRun {
   if (recording === undefined) return local;
+  if (local.parameters !== undefined) {
+    const { title, startedAt, durationMs, text } = local;
+    return { ...recording, isExcerpt: undefined, title, startedAt, durationMs, text, recording };
+  }
   const contradicted = local.verdicts
     .filter(({ verdict, expected }) => verdict !== expected && verdict !== 'inconclusive')
     .map(({ claim }) => claim);

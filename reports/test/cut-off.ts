@@ -1,6 +1,6 @@
 /**
- * A script that shows each view with everything expanded, and returns the texts that are cut off at the side. Only code,
- * table cells and wide charts may need scrolling. It is a string, because this file has no DOM types.
+ * A script that shows each view with everything expanded, and returns the texts that are cut off at the side. Only code
+ * may need scrolling. It is a string, because this file has no DOM types.
  */
 export const cutOff = `(() => {
   const root = document.documentElement;
@@ -13,8 +13,11 @@ export const cutOff = `(() => {
     document.querySelector('.view.on').classList.remove('on');
     view.classList.add('on');
     root.dataset.language = view.lang;
+    view.dispatchEvent(new CustomEvent('shown'));
     const name = view.id || view.querySelector('[id]').id;
     if (root.scrollWidth > root.clientWidth) found.push(name + ': the page scrolls sideways');
+    for (const chart of view.querySelectorAll('.picture'))
+      if (chart.scrollWidth > chart.clientWidth + 1) found.push(name + ': a chart scrolls sideways');
     const walker = document.createTreeWalker(view, NodeFilter.SHOW_TEXT);
     while (walker.nextNode()) {
       const { data, parentElement: element } = walker.currentNode;
@@ -23,7 +26,7 @@ export const cutOff = `(() => {
       const text = range.getBoundingClientRect();
       if (text.width === 0) continue;
       const frame = frameOf(element);
-      if (element.closest('pre, td, th') && getComputedStyle(frame).overflowX === 'auto') continue;
+      if (element.closest('pre, td.command') && getComputedStyle(frame).overflowX === 'auto') continue;
       const { left, right, width } = frame.getBoundingClientRect();
       // A frame of one pixel holds text for screen readers.
       if (width > 1 && (text.left < left - 1 || text.right > right + 1)) found.push(name + ': ' + data.slice(0, 60));

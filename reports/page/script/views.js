@@ -21,6 +21,7 @@ const views = [...document.querySelectorAll('.view')];
 const language = () => root.dataset.language;
 const anchorOf = (id, lang = language()) => (lang === 'en' ? id : `${lang}.${id}`);
 const idOf = (address) => address.replace(/^zh\./, '');
+const translated = (id, lang) => (document.getElementById(anchorOf(id, lang)) ? anchorOf(id, lang) : id);
 
 function setLanguage(next) {
   root.dataset.language = next;
@@ -36,19 +37,22 @@ function show(isMove) {
   const first = document.getElementById(anchorOf('questions')) ?? views[0];
   const view = target?.closest('.view') ?? first;
   if (!view) return;
-  // English reports are also shown to readers of Chinese, because some reports have no translation.
-  const isShared = view.classList.contains('report') && view.lang === 'en';
+  const part = idOf(view.dataset.anchor ?? view.id);
+  // A report without a translation is shown to readers of both languages.
+  const isShared = translated(part, 'zh') === part;
   if (view.lang && !isShared && view.lang !== language()) setLanguage(view.lang);
   for (const each of views) each.classList.toggle('on', each === view);
   if (view.classList.contains('report')) view.querySelector(':scope > details').open = true;
   for (let folded = target?.closest('details'); folded; folded = folded.parentElement?.closest('details'))
     folded.open = true;
   // The language button links to the same section.
-  const part = view.id ? idOf(view.id) : 'questions';
   for (const link of document.querySelectorAll('[data-language].button'))
-    link.hash = anchorOf(part, link.dataset.language);
+    link.hash = translated(part, link.dataset.language);
+  if (isShared)
+    for (const link of view.querySelectorAll('a[href^="#"][href*="report."]'))
+      link.hash = translated(idOf(link.hash.slice(1)), language());
   view.dispatchEvent(new CustomEvent('shown'));
-  if (target && target !== view) target.scrollIntoView();
+  if (target && target !== view && address !== view.dataset.anchor) target.scrollIntoView();
   else scrollTo(0, 0);
   if (isMove) view.querySelector('h1[tabindex]')?.focus({ preventScroll: true });
 }
@@ -74,6 +78,14 @@ document.addEventListener('click', (event) => {
   if (button?.dataset.do === 'print') print();
   if (button?.dataset.go) location.hash = anchorOf(button.dataset.go);
 });
+
+// Without a translation, the language button leads to the same section, and only the header changes.
+for (const link of document.querySelectorAll('[data-language].button'))
+  link.addEventListener('click', () => {
+    if (link.hash.slice(1) !== document.querySelector('.view.on').dataset.anchor) return;
+    setLanguage(link.dataset.language);
+    show(false);
+  });
 
 // The skip link must not change the URL, which selects the section.
 for (const link of document.querySelectorAll('.skip'))

@@ -30,7 +30,7 @@ pre{background:var(--shade);padding:.7rem;border-radius:4px;white-space:pre-wrap
 blockquote{margin:0;padding-left:1rem;border-left:3px solid var(--line)}
 details{border:1px solid var(--line);border-radius:4px;margin:.5rem 0;padding:0 .7rem}
 summary{cursor:pointer;padding:.6rem 0}
-figure{margin:1rem 0;overflow-x:auto}figure svg{max-width:100%;height:auto}
+figure{margin:1rem 0;overflow-x:auto}figure svg{min-width:var(--legible-width);max-width:100%;height:auto}
 @media (max-width:44rem){
 thead{display:none}table,tbody,tr,dl{display:block}dd+dt{margin-top:.5rem}
 tr{padding:.5rem .7rem;border-bottom:1px solid var(--line)}
