@@ -3,12 +3,17 @@
  *
  * Consumers in a real group get redeliveries after a crash or a long pause. The strategies differ in what the store
  * then contains.
+ *
+ * Start with `strategies/unique-constraint.ts`, which has the bug and its fix. `redelivery/` runs the lab with
+ * parameters, and `model.ts` predicts the outcome.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { CLIENT_NAMES } from '../../kit/drivers/driver.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
+import { PARAMETERS } from './parameters.ts';
+import { configure } from './redelivery/configure.ts';
 import { SESSION_MS } from './run.ts';
 import { SCENARIOS } from './scenarios.ts';
 
@@ -28,6 +33,33 @@ export const lab: Lab = {
   title: 'Idempotent consumers',
   question: 'A message is redelivered. How do you make the consumer idempotent?',
   claims: ['C70', 'C71', 'C72', 'C73'],
+  parameters: PARAMETERS,
+  configure,
+  experiment: () => import('./experiment.ts'),
+  next: [
+    {
+      question: {
+        en: 'From which delay does an expiring mark let a duplicate through?',
+        zh: '重投延迟多久之后，带 TTL 的去重标记就挡不住重复了？',
+      },
+      flags: '--set ttl=10s --sweep redelivery-delay=1s,5s,9s,11s,30s',
+    },
+    {
+      question: {
+        en: 'Which crash duplicates a record, and which loses it?',
+        zh: '在哪一步宕机会重复，在哪一步会丢消息？',
+      },
+      flags: '--sweep crash-at=all --sweep strategy=check-process-set,set-nx-first,unique',
+    },
+    {
+      question: {
+        en: 'What if several consumers pass the check before one writes?',
+        zh: '多个消费者都在写入之前通过了检查，会怎样？',
+      },
+      flags: '--set fault=pause --set crash-at=after-check --sweep consumers=1,2,4',
+    },
+  ],
+  diff: { bug: 'unique-apart', fix: 'unique' },
   scenarios: SCENARIOS,
   conclusions: [
     {
@@ -66,7 +98,14 @@ export const lab: Lab = {
     'application.ts': ['loop'],
     'strategies/primary-key.ts': ['insert', 'look-up-then-insert', 'upsert', 'upsert-add'],
     'strategies/overwrite.ts': ['set-per-flight', 'set-latest', 'set-latest-if-newer'],
-    'strategies/global-id.ts': ['check-process-set', 'check-set-process', 'set-nx-first', 'set-nx-lease'],
+    'strategies/global-id.ts': [
+      'check-process-set',
+      'expiring-mark',
+      'check-set-process',
+      'set-nx-first',
+      'set-nx-after',
+      'set-nx-lease',
+    ],
     'strategies/unique-constraint.ts': ['unique-apart', 'unique', 'inbox-then-outside', 'outbox'],
   }),
   limits: [

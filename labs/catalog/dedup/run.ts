@@ -13,9 +13,9 @@ import { withRecordedAssignments } from '../../kit/application/recorded-clients.
 import { sendInOrder } from '../../kit/application/recorded-send.ts';
 import type { Fault } from '../../kit/faults/plan.ts';
 import type { RunContext } from '../../kit/lab.ts';
-import { type OpenStores, openStores } from '../../kit/stores/open-stores.ts';
-import type { DatabaseSession, KeyValueSession } from '../../kit/stores/store.ts';
+import { openStores } from '../../kit/stores/open-stores.ts';
 import { consume } from './application.ts';
+import { Connections } from './connections.ts';
 import { type EffectKind, type InHand, linkConsumer, linkStores } from './links.ts';
 import type { DedupPlan } from './plan.ts';
 import { momentOf, noProgress } from './progress.ts';
@@ -43,15 +43,13 @@ export async function runDedup(plan: DedupPlan, settings: RunSettings, context: 
   const stores = await openStores(context.target.kind, context.target.clock, settings.strategy.tables, context.options);
   const connections = new Connections(stores);
   try {
-    await runWith(stores, connections, plan, settings, context);
+    await runWith(connections, plan, settings, context);
   } finally {
-    connections.end();
-    await stores.database.close().finally(() => stores.redis.close());
+    await connections.end();
   }
 }
 
 async function runWith(
-  stores: OpenStores,
   connections: Connections,
   plan: DedupPlan,
   { strategy, usesId }: RunSettings,
@@ -159,49 +157,7 @@ async function runWith(
   const isDone = (): boolean => sending === 0 && committed >= logEnd && members.lives.every(({ rounds }) => rounds > 0);
   await members.finish(isDone, DRAIN_MS_MAX);
 
-  const read = flights.map(readOrder);
-  const readers = { database: await stores.database.connect(), redis: await stores.redis.connect() };
-  const found = new Map(await strategy.effects(readers, read));
-  readers.database.disconnect();
-  readers.redis.disconnect();
-  const counts = read.map(({ id, text }) => [text, found.get(id) ?? 0] as const);
-  recorder.note('kit', { type: 'effects-read', counts });
+  recorder.note('kit', await connections.readEffects(strategy, flights.map(readOrder)));
   await finalRead(target, recorder, [TOPIC], { client });
   await admin.close();
-}
-
-interface Sessions {
-  readonly database: DatabaseSession;
-  readonly redis: KeyValueSession;
-}
-
-/** The consumers' connections to the stores. They close with their process. */
-class Connections {
-  readonly #stores: OpenStores;
-  readonly #open = new Map<Life, Sessions>();
-
-  constructor(stores: OpenStores) {
-    this.#stores = stores;
-  }
-
-  async open(life: Life): Promise<Sessions> {
-    const [database, redis] = await Promise.all([this.#stores.database.connect(), this.#stores.redis.connect()]);
-    const sessions = { database, redis };
-    this.#open.set(life, sessions);
-    // It was killed while connecting.
-    if (!life.isCurrent) this.close(life);
-    await life.goOn();
-    return sessions;
-  }
-
-  close(life: Life): void {
-    const sessions = this.#open.get(life);
-    this.#open.delete(life);
-    sessions?.database.disconnect();
-    sessions?.redis.disconnect();
-  }
-
-  end(): void {
-    for (const life of this.#open.keys()) this.close(life);
-  }
 }

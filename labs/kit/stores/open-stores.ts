@@ -21,7 +21,7 @@ export function uniqueStoreName(): string {
 
 export async function openStores(
   target: TargetKind,
-  clock: Clock,
+  clock: Pick<Clock, 'monotonic'>,
   tables: readonly string[],
   options: Readonly<Record<string, string>>,
 ): Promise<OpenStores> {

@@ -6,10 +6,11 @@
 
 import { join } from 'node:path';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
+import { Bench } from 'tinybench';
 import { flightsOf } from '../../../kit/application/flights.ts';
 import type { InputRecord } from '../../../kit/records-file/input.ts';
 import { EmbeddedDatabase } from '../../../kit/stores/embedded-database.ts';
@@ -32,7 +33,7 @@ const MEASURED: readonly Strategy[] = [
   OUTBOX_RELAY,
 ];
 
-interface Bench {
+interface Subject {
   readonly strategy: Strategy;
   readonly stores: Stores;
   readonly rates: number[];
@@ -55,12 +56,12 @@ export async function measurePrice(
   rounds = 5,
 ): Promise<Price> {
   const folder = scratchDirectory('dedup');
-  const benches: Bench[] = [];
+  const subjects: Subject[] = [];
   let name = '';
   try {
     for (const strategy of MEASURED) {
-      const { bench, storesName } = await openBench(strategy, folder, options);
-      benches.push(bench);
+      const { subject, storesName } = await openSubject(strategy, folder, options);
+      subjects.push(subject);
       name = storesName;
     }
     const flights = flightsOf(
@@ -68,39 +69,36 @@ export async function measurePrice(
       input,
     ).map(readOrder);
     let next = 0;
-    const handleFor = async (bench: Bench, ms: number): Promise<number[]> => {
-      const took: number[] = [];
-      const end = performance.now() + ms;
-      for (let now = performance.now(); now < end; ) {
-        const sequence = next++;
-        const flight = { ...flights[sequence % flights.length]!, id: `v${sequence}`, sequence };
-        await bench.strategy.handle(flight, bench.stores);
-        await bench.strategy.afterPoll?.(bench.stores);
-        const done = performance.now();
-        took.push(done - now);
-        now = done;
-      }
-      return took;
-    };
-    await measureRounds(benches, { rounds, warmupRounds: 1 }, async (bench, { isWarmup }) => {
-      const took = await handleFor(bench, isWarmup ? roundMs / 4 : roundMs);
-      if (isWarmup) return;
-      const totalMs = took.reduce((sum, ms) => sum + ms, 0);
-      bench.rates.push((took.length / totalMs) * 1000);
-      bench.p99s.push(percentile(took, 99));
-    });
-    return priceOf(benches, name);
+    await measureRounds(
+      subjects,
+      { rounds, warmupRounds: 1 },
+      async ({ strategy, stores, rates, p99s }, { isWarmup }) => {
+        const handleNext = async (): Promise<void> => {
+          const sequence = next++;
+          await strategy.handle({ ...flights[sequence % flights.length]!, id: `v${sequence}`, sequence }, stores);
+          await strategy.afterPoll?.(stores);
+        };
+        const bench = new Bench({ time: isWarmup ? roundMs / 4 : roundMs, iterations: 1, warmup: false, throws: true });
+        const [task] = await bench.add(strategy.id, handleNext, { async: true }).run();
+        const { result } = task!;
+        if (result.state !== 'completed') throw new Error(`The measurement of ${strategy.id} is ${result.state}`);
+        if (isWarmup) return;
+        rates.push(1000 / result.latency.mean);
+        p99s.push(result.latency.p99);
+      },
+    );
+    return priceOf(subjects, name);
   } finally {
-    for (const { close } of benches) await close();
+    for (const { close } of subjects) await close();
     removeScratch(folder);
   }
 }
 
-async function openBench(
+async function openSubject(
   strategy: Strategy,
   folder: string,
   options: Readonly<Record<string, string>>,
-): Promise<{ bench: Bench; storesName: string }> {
+): Promise<{ subject: Subject; storesName: string }> {
   const clock = { monotonic: () => performance.now() };
   const { postgres, redis } = options;
   const own = uniqueStoreName();
@@ -121,7 +119,7 @@ async function openBench(
     redis: commands,
     sleep: () => Promise.reject(new Error('No other consumer holds a lease in this measurement')),
   };
-  const bench: Bench = {
+  const subject: Subject = {
     strategy,
     stores,
     rates: [],
@@ -134,18 +132,18 @@ async function openBench(
     },
   };
   const keyValueName = redis === undefined ? 'embedded key-value store in a file' : keyValue.name;
-  return { bench, storesName: `${database.name}${postgres === undefined ? ' in a file' : ''}, ${keyValueName}` };
+  return { subject, storesName: `${database.name}${postgres === undefined ? ' in a file' : ''}, ${keyValueName}` };
 }
 
-function priceOf(benches: readonly Bench[], stores: string): Price {
+function priceOf(subjects: readonly Subject[], stores: string): Price {
   const figures: Record<string, Figure> = {};
   const source = `${stores}; one consumer, one record at a time, median of interleaved rounds`;
-  for (const { strategy, rates, p99s } of benches) {
+  for (const { strategy, rates, p99s } of subjects) {
     figures[`throughput.${strategy.id}`] = medianFigure(rates, 'records/s', source);
     figures[`p99.${strategy.id}`] = medianFigure(p99s, 'ms', source);
   }
   const bars = (metric: 'throughput' | 'p99', title: string, unit: string): BarChart => {
-    const of = benches.map(({ strategy }) => figures[`${metric}.${strategy.id}`]!);
+    const of = subjects.map(({ strategy }) => figures[`${metric}.${strategy.id}`]!);
     return {
       type: 'bar',
       horizontal: true,
@@ -155,7 +153,7 @@ function priceOf(benches: readonly Bench[], stores: string): Price {
       source: `measured: ${source}`,
       x: { name: 'strategy', unit: '' },
       y: { name: metric === 'p99' ? 'p99 latency per record' : 'throughput', unit },
-      categories: benches.map(({ strategy }) => strategy.title),
+      categories: subjects.map(({ strategy }) => strategy.title),
       series: [
         {
           name: metric === 'p99' ? 'p99' : 'throughput',

@@ -55,6 +55,8 @@ export interface Strategy {
   /** The row heading in the state table. */
   readonly title: string;
   readonly tables: readonly string[];
+  /** It writes Redis keys that expire. */
+  readonly hasTtl?: boolean;
   readonly handle: Handler;
   /** Runs after each poll has been processed and committed, including empty polls. */
   readonly afterPoll?: (stores: Stores) => Promise<void>;

@@ -1,0 +1,39 @@
+/** What `--sweep` measures: the outcome of one redelivery, beside the model's prediction. */
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { withDefaults } from '../../kit/parameters/parameter.ts';
+import type { Experiment } from '../../kit/sweep/experiment.ts';
+import { irrelevantTo, predict } from './model.ts';
+import { PARAMETERS } from './parameters.ts';
+import { answer } from './redelivery/answer.ts';
+import { measureRedelivery, strategyOf } from './redelivery/scenario.ts';
+import { OUTCOMES } from './redelivery/words.ts';
+
+export const experiment: Experiment = {
+  method: {
+    en: 'A consumer fails at the crash point, the next one takes over, and the effects are counted in the store. The delay is not waited for: each fault advances the clock of the embedded Redis by it. The model follows a list of the strategy’s steps, and a mark expires when its age reaches the TTL. "No such step" means that no fault fired, so that point shows nothing.',
+    zh: '消费者在故障点出故障，下一个消费者接手，最后在存储里统计业务生效的次数。重投延迟不会真的等待，而是每次故障把内嵌 Redis 的时钟拨快这么久。模型按方案的步骤逐步推演，去重标记写入满 TTL 即过期。“无此步骤”表示故障没有触发，这个点说明不了任何问题。',
+  },
+  metrics: {
+    outcome: { title: { en: 'outcome', zh: '结果' }, words: OUTCOMES },
+    duplicates: { title: { en: 'duplicates', zh: '重复次数' }, unit: 'count' },
+    faults: { title: { en: 'faults', zh: '故障次数' }, unit: 'count' },
+    irrelevant: {
+      title: { en: 'irrelevant', zh: '无关参数' },
+      words: { 'redelivery-delay': 'delay', 'ttl redelivery-delay': 'ttl, delay' },
+    },
+  },
+  targets: ['sim', 'local', 'external'],
+  predict: (given) => {
+    const values = withDefaults(PARAMETERS, given);
+    const irrelevant = irrelevantTo(values.strategy).filter((name) => name in given);
+    return { ...predict(values), irrelevant: irrelevant.join(' ') || undefined };
+  },
+  measure: async (given, { target, seed, input, options, open }) => {
+    const values = withDefaults(PARAMETERS, given);
+    if (options.redis !== undefined && strategyOf(values).hasTtl)
+      throw new UsageError(`strategy=${values.strategy} advances the clock of the embedded Redis. Omit --redis`);
+    const settings = { target, seed, input, options };
+    return { ...(await measureRedelivery(values, { ...settings, open: (kind, { broker }) => open(kind, broker) })) };
+  },
+  answer,
+};
