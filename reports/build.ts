@@ -10,6 +10,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
+import { drawPipeline } from './charts/pipeline.ts';
 import { atWidth } from './charts/theme.ts';
 import { ExistingFileError, isGeneratedFile, withMark, writeReportFiles } from './generated-files.ts';
 import { guideFile } from './guide-markdown.ts';
@@ -23,7 +24,7 @@ import { anchor, reportAnchor } from './page/inline-markdown.ts';
 import { narrowPath } from './page/markdown-page.ts';
 import { renderPage } from './page/page.ts';
 import { benchReportName, renderBench } from './render-bench.ts';
-import { chartName, type QuestionFile, renderEvidence } from './render-evidence.ts';
+import { chartName, pipelinePath, type QuestionFile, renderEvidence } from './render-evidence.ts';
 import { renderIndex } from './render-index.ts';
 import { type LabText, renderLab } from './render-lab.ts';
 import { type BenchRunData, benchRunSchema, type LabRunData, labRunSchema, type RunData } from './run-data.ts';
@@ -87,6 +88,7 @@ function labReports(
 ) {
   const text = textOf(run, options);
   const placeOf = (language: Language) => ({
+    run,
     id: anchor(run.lab, language),
     titleId: reportAnchor(run.lab, language),
     file: reportFile(run.lab, language),
@@ -100,6 +102,7 @@ function labReports(
         charts.set(chartPath(run.lab, translated), drawChart(chartId(run.lab, translated), chart));
       }
     }
+    if (run.pipeline !== undefined) charts.set(pipelinePath(run.lab, language), drawPipeline(run.pipeline, language));
     const anchors = new Map([
       ...languages.map((each) => [reportFile(run.lab, each), `#${reportAnchor(run.lab, each)}`] as const),
       ...questions.map((question) => [fileOf(question, language), `#${anchor(question.id, language)}`] as const),

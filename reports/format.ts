@@ -63,6 +63,12 @@ export function formatNumber(value: number): string {
   return String(Number(value.toPrecision(3)));
 }
 
+/** For example `1 queue` or `2,000 records`. */
+export function counted(count: number, noun: string): string {
+  const number = formatNumber(count);
+  return `${number} ${noun}${number === '1' ? '' : 's'}`;
+}
+
 /** A short form for axes and bars, such as `12k` or `1.5M`. */
 export function compactNumber(value: number): string {
   const size = Math.abs(value);

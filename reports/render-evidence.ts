@@ -8,6 +8,7 @@ import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
 import {
   chartBlock,
+  chartPath,
   repeatedWitnesses,
   replayBlock,
   reportFile,
@@ -51,6 +52,18 @@ function questionLinks(
   ];
 }
 
+export function pipelinePath(lab: string, language: Language): string {
+  return chartPath(lab, chartName('whiteboard', language));
+}
+
+/** The alternative text lists the stages. */
+function pipelineBlocks({ lab, pipeline }: LabRunData, language: Language): string[] {
+  if (pipeline === undefined) return [];
+  const { before, lanes, workers, after } = pipeline;
+  const stages = [...before, lanes, workers, ...after].map(({ name }) => name[language]).join(' → ');
+  return [`![${markdownText(stages)}](${pipelinePath(lab, language)})`, `*${reportWords[language].pipelineCaption}*`];
+}
+
 /** The Markdown file of a question in a language. */
 export type QuestionFile = (question: Question, language: Language) => string;
 
@@ -76,6 +89,7 @@ export function renderEvidence(
     ...workloadOf(run, language, markdownCode),
     run.wasMachineBusy === true ? words.busyMachine : '',
     ...section(`## ${words.finding}`, findingBlocks(run, language)),
+    ...section(`## ${words.pipeline}`, pipelineBlocks(run, language)),
     ...section(`## ${words.story}`, storyBlocks(run, language, questions)),
     ...section(`## ${words.diff}`, diffBlocks(run, language)),
     ...section(`## ${words.result}`, leading === undefined ? [] : [resultBlock(leading)]),

@@ -280,6 +280,23 @@ const runSummary = object({
   quoted: v.array(name),
 });
 
+const bilingual = object({ en: text, zh: text });
+
+export type PipelineStage = TypeOf<typeof stage>;
+const stage = object({ name: bilingual, detail: bilingual });
+
+/** The path of a record: serial stages, then parallel lanes (queues or partitions) with one worker each. */
+export type Pipeline = TypeOf<typeof pipeline>;
+const pipeline = object({
+  title: bilingual,
+  before: v.array(stage),
+  lanes: stage,
+  /** The records of each lane. */
+  load: nonEmptyArray(count),
+  workers: stage,
+  after: v.array(stage),
+});
+
 const runBase = {
   machine,
   /** The versions of `mqlab` and of every client and peer system, by name. */
@@ -331,11 +348,12 @@ export const labRunShape = object({
   code: v.optional(mapOf(codeExcerpt, name)),
   /** The excerpts of `code` that hold the bug and its fix. */
   diff: v.optional(object({ bug: name, fix: name })),
+  pipeline: v.optional(pipeline),
   history: v.optional(historyExcerpt),
   /** The values of `--set`. Present, and possibly empty, only if the run had the user's parameters or records. */
   parameters: v.optional(strings),
   /** Commands to try next. */
-  next: v.optional(v.array(object({ question: object({ en: text, zh: text }), command: text }))),
+  next: v.optional(v.array(object({ question: bilingual, command: text }))),
 });
 
 /** One metric of one workload on one system. */

@@ -1,7 +1,7 @@
 /** Formats the quantities of a capacity plan. */
 import type { Hardware } from '@mqlab/bench/capacity/model/question.ts';
 import { MONTH_SECONDS, YEAR_SECONDS } from '@mqlab/bench/capacity/model/units.ts';
-import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
+import { counted, formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 
 export const quantity = (value: number, unit: string): string => formatQuantity(value, unit).replace('\u00a0', ' ');
 export const size = (bytes: number): string => quantity(bytes, 'bytes');
@@ -9,10 +9,7 @@ export const rate = (bytesPerSecond: number): string => quantity(bytesPerSecond,
 export const percent = (share: number): string => `${formatNumber(Math.round(share * 100))} %`;
 export const dollars = (amount: number): string => `$${formatNumber(Math.round(amount))}`;
 
-export function counted(count: number, noun: string): string {
-  const number = formatNumber(count);
-  return `${number} ${noun}${number === '1' ? '' : 's'}`;
-}
+export { counted };
 
 export function time(seconds: number): string {
   if (seconds >= YEAR_SECONDS) return counted(seconds / YEAR_SECONDS, 'year');

@@ -14,6 +14,7 @@ import type {
   CodeExcerpt,
   Figure,
   Measurement,
+  Pipeline,
   PlanOperation,
   PriceRow,
   RunVerdict,
@@ -167,6 +168,8 @@ export interface Lab {
   readonly configure?: (given: ParameterValues, input: readonly InputRecord[]) => Partial<Lab>;
   /** Loads what `--sweep` measures. */
   readonly experiment?: () => Promise<{ readonly experiment: Experiment }>;
+  /** The report's whiteboard diagram. */
+  readonly pipeline?: (given: ParameterValues, input: readonly InputRecord[]) => Pipeline;
   /** Questions to try next, each with its flags for `mqlab lab run NAME`. The report and `lab show` end with them. */
   readonly next?: readonly { readonly question: LabText; readonly flags: string }[];
   /** The names of two excerpts of `code`. The report shows the lines in which they differ. */

@@ -36,6 +36,8 @@ const en = {
   story: 'What happens to an order',
   pinnedStory: 'A fixed replay on mqlab’s simulator. The decisive step is in bold.',
   withFix: 'The same plan with the fix:',
+  pipeline: 'On a whiteboard',
+  pipelineCaption: 'Each percentage is a share of the records, calculated from the keys of this run.',
   diff: 'The bug and its fix',
   diffLead: (files: string) =>
     `The fix removes the lines with \`-\` and adds those with \`+\`. The code is in ${files}.`,
@@ -117,6 +119,8 @@ const zh: typeof en = {
   story: '一个订单的经历',
   pinnedStory: '在 mqlab 的模拟器上重放一次固定的运行。加粗的是关键一步。',
   withFix: '用正确做法重放同样的过程：',
+  pipeline: '白板图',
+  pipelineCaption: '百分比是各自分到的消息占比，按本次运行的 key 算出。',
   diff: '修复改了哪几行',
   diffLead: (files) => `\`-\` 是修复时删掉的行，\`+\` 是新增的行。完整代码见 ${files}。`,
   next: '接下来试试',

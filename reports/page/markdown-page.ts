@@ -5,9 +5,11 @@
  * The fragment loads no resources. Its only images are the charts of this build, which are inlined.
  */
 import MarkdownIt from 'markdown-it';
+import { chartWidths } from '../charts/theme.ts';
 import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { toneSigns, verdictSigns } from '../markdown-blocks.ts';
+import type { LabRunData } from '../run-data.ts';
 import { codeBlockHtml } from './code-html.ts';
 
 type Token = ReturnType<InstanceType<typeof MarkdownIt>['parse']>[number];
@@ -18,6 +20,8 @@ export type PageDocument = {
   /** The anchor of the title. Default: `id`. */
   readonly titleId?: string;
   readonly markdown: string;
+  /** The run that a lab's report is about. */
+  readonly run?: LabRunData;
   /** Default: English. */
   readonly language?: Language;
   /** The text of the heading from which the rest is collapsed. */
@@ -69,15 +73,16 @@ function anchorOf(documentId: string, href: string): string | undefined {
   return match[2] === undefined ? `#${target}` : `#${target}--${match[2]}`;
 }
 
+const widthOf = (svg: string): number => Number(/ width="([\d.]+)"/.exec(svg)?.[1] ?? 0);
+
 /**
  * Prepares an SVG file for inlining. The page's style sheet provides the dark colors. A chart shrinks to fit a narrow
  * screen, and gets its legible width when it is tapped.
  */
 export function inlined(svg: string): string {
-  const width = Number(/ width="([\d.]+)"/.exec(svg)?.[1] ?? 0);
   return svg
     .replace(/<style>[\s\S]*?<\/style>/, '')
-    .replace('<svg ', `<svg style="--legible-width:${Math.round(width * 0.8)}px" `)
+    .replace('<svg ', `<svg style="--legible-width:${Math.round(widthOf(svg) * 0.8)}px" `)
     .trim();
 }
 
@@ -143,7 +148,8 @@ export function renderFragment(document: PageDocument, charts: ReadonlyMap<strin
     const path = String(token?.attrGet('src') ?? '');
     const [svg, narrow] = [charts.get(path), charts.get(narrowPath(path))];
     if (svg === undefined) return `<em>${escapeXml(token?.content ?? 'picture')}</em>`;
-    return `<span class="picture" tabindex="0">${responsiveChart(svg, narrow)}</span>`;
+    const kind = widthOf(svg) <= chartWidths.narrow ? 'picture drawing' : 'picture';
+    return `<span class="${kind}" tabindex="0">${responsiveChart(svg, narrow)}</span>`;
   };
   markdown.renderer.rules.code_inline = (tokens, index) => `<code>${wordsKept(tokens[index]?.content ?? '')}</code>`;
   markdown.renderer.rules.link_open = (tokens, index, options, _env, self) => {

@@ -364,6 +364,14 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     await page.close();
   });
 
+  test('the chart that a report leads with has a version for phones', async () => {
+    const { page } = await open({ width: 390 });
+    const wideOnly = '.report[data-anchor*="report."]:has(h3[id$=--finding]) .picture:not(.drawing) > svg[class=chart]';
+    expect(await page.locator(wideOnly).count()).toBe(0);
+    expect(await page.locator('[data-anchor="report.backlog"] .chart.narrow').count()).toBe(1);
+    await page.close();
+  });
+
   test('the language button stays in a report, also in one without a translation', async () => {
     const { page } = await open({ at: 'report.dedup' });
     const place = () =>

@@ -12,6 +12,7 @@ import { darkRules } from '../charts/theme.ts';
 import { PLAYGROUND_DIRECTORY } from '../content.ts';
 import { escapeXml } from '../escape.ts';
 import { type Language, languages } from '../language/languages.ts';
+import { reportWords } from '../language/report-words.ts';
 import { type Words, wordsOf } from '../language/words.ts';
 import type { LabRunData } from '../run-data.ts';
 import { exercisesOf } from '../study/exercise.ts';
@@ -21,9 +22,9 @@ import { courseHtml } from './course-html.ts';
 import { exerciseHtml } from './exercise-html.ts';
 import { frontHtml, sheetHtml, termsHtml } from './front-html.ts';
 import { anchor } from './inline-markdown.ts';
-import { type PageDocument, renderFragment } from './markdown-page.ts';
+import { type Fragment, type PageDocument, renderFragment } from './markdown-page.ts';
 import { pathHtml } from './path-html.ts';
-import { plannerHtml, playgroundHtml } from './playground-html.ts';
+import { experimentHtml, plannerHtml, playgroundHtml } from './playground-html.ts';
 import { questionHtml } from './question-html.ts';
 import { quizHtml } from './quiz-html.ts';
 
@@ -39,7 +40,9 @@ const styleSheets = [
     'report.css',
     '../cluster-view/cluster-view.css',
   ].map(read),
-  ...['playground.css', 'diagram.css'].map((name) => readFileSync(join(PLAYGROUND_DIRECTORY, name), 'utf8')),
+  ...['playground.css', 'diagram.css', 'experiment.css'].map((name) =>
+    readFileSync(join(PLAYGROUND_DIRECTORY, name), 'utf8'),
+  ),
 ].join('\n');
 const scripts = [
   'views',
@@ -51,6 +54,7 @@ const scripts = [
   'player',
   'playground',
   'planner',
+  'experiment',
   'quiz-cards',
   'quiz',
 ]
@@ -86,13 +90,23 @@ function darkStyle(): string {
   ].join('\n');
 }
 
+/** A lab's controls follow its finding and its diagram. */
+function withControls({ html, headings }: Fragment, { run, language = 'en' }: PageDocument): string {
+  if (run === undefined) return html;
+  const { finding, pipeline } = reportWords[language];
+  const next = headings.find(({ level, text }) => level === 2 && text !== finding && text !== pipeline);
+  const at = next === undefined ? html.length : html.lastIndexOf('<', html.indexOf(` id="${next.id}"`));
+  return html.slice(0, at) + experimentHtml(run, language) + html.slice(at);
+}
+
 /** Without JavaScript, a report is collapsed until the reader opens it. */
-function reportHtml(document: PageDocument, { charts, language, questions }: Page, home: string): string {
-  const { html, headings } = renderFragment(document, charts);
+function reportHtml(document: PageDocument, { charts, language, questions, engine }: Page, home: string): string {
+  const fragment = renderFragment(document, charts);
+  const html = engine === undefined ? fragment.html : withControls(fragment, document);
   // A lab's name leads to its report too, unless a question has that name.
   const isTaken = questions.some(({ id }) => anchor(id, document.language ?? 'en') === document.id);
   const alias = document.titleId === undefined || isTaken ? '' : ` id="${document.id}"`;
-  const title = headings[0]?.text ?? document.id;
+  const title = fragment.headings[0]?.text ?? document.id;
   const back = `<p class="crumb"><a href="#${home}" data-home>${escapeXml(wordsOf(document.language ?? language).allQuestions)}</a></p>`;
   return `<section class="view report" lang="${document.language ?? 'en'}" data-anchor="${document.titleId ?? document.id}">${back}<details${alias}><summary>${escapeXml(title)}</summary>\n${html}</details></section>`;
 }

@@ -8,6 +8,8 @@ import { PLAYGROUND_DIRECTORY } from '../content.ts';
 import { escapeXml } from '../escape.ts';
 import type { Bilingual, Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
+import type { LabRunData } from '../run-data.ts';
+import { reportLanguage, type Sources } from '../study/fill.ts';
 import type { Summary } from '../study/load-questions.ts';
 import { anchor, plain } from './inline-markdown.ts';
 
@@ -23,7 +25,17 @@ export type Challenge = {
   readonly way: string;
 };
 
+/** A lab whose report has controls. `controls` names the parameters that are not collapsed. */
+type LabControls = {
+  readonly lab: string;
+  readonly question: string;
+  readonly controls: readonly string[];
+  readonly title: Bilingual;
+  readonly loadTitle: Bilingual;
+};
+
 export type PlaygroundContent = {
+  readonly experiments: readonly LabControls[];
   readonly strings: Readonly<Record<string, Bilingual>>;
   readonly situations: readonly Situation[];
   readonly challenges: readonly Challenge[];
@@ -123,4 +135,26 @@ export function plannerHtml(language: Language): string {
 export function plannerLink(question: string, language: Language): string {
   if (question !== 'how-many-machines') return '';
   return `<p class="scripted"><a class="button" href="#${anchor('planner', language)}">${stringHtml('plannerTitle', language)}</a></p>`;
+}
+
+const experimentAnchor = (lab: string, language: Language): string => anchor(`experiment.${lab}`, language);
+
+/** The container of a lab's controls, which start at the run's values. Empty if the lab has none. */
+export function experimentHtml({ lab, parameters: given = {} }: LabRunData, language: Language): string {
+  const found = loadPlayground().experiments.find((each) => each.lab === lab);
+  if (found === undefined) return '';
+  const setup = JSON.stringify({ lab, given, controls: found.controls, loadTitle: found.loadTitle[language] });
+  return `<section class="experiment scripted" id="${experimentAnchor(lab, language)}" lang="${language}" data-setup="${escapeXml(setup)}">
+<h3>${escapeXml(found.title[language])}</h3>
+<p class="note">${stringHtml('experimentLead', language)}</p>
+<div class="place"></div>
+</section>`;
+}
+
+/** The link from a question to the controls of its lab, or an empty string if there are none. */
+export function experimentLink({ question, language, runs }: Sources): string {
+  const found = loadPlayground().experiments.find((each) => each.question === question.id);
+  const run = found && runs.get(found.lab);
+  if (found === undefined || run === undefined) return '';
+  return `<p class="scripted"><a class="button" href="#${experimentAnchor(run.lab, reportLanguage(run, language))}">${escapeXml(found.title[language])}</a></p>`;
 }

@@ -25,7 +25,7 @@ import { courseInvitationHtml } from './course-html.ts';
 import { exerciseLink } from './exercise-html.ts';
 import { anchor, blocksHtml, lineHtml, plain, reportAnchor, tones, trapHtml } from './inline-markdown.ts';
 import { responsiveChart } from './markdown-page.ts';
-import { plannerLink, playLink } from './playground-html.ts';
+import { experimentLink, plannerLink, playLink } from './playground-html.ts';
 import { tableHtml } from './table-html.ts';
 
 export type QuestionPlace = {
@@ -51,7 +51,10 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
       : `<a href="#${anchor(other.id, language)}"><small>${escapeXml(label)}</small> ${escapeXml(plain(other.texts[language].title))}</a>`;
   const references = referencesOf(question);
   const hasDiagram = text.parts.has('diagram');
-  const tryIt = place.isPlayed === true ? playLink(question.id, language) + plannerLink(question.id, language) : '';
+  const tryIt =
+    place.isPlayed === true
+      ? experimentLink(sources) + playLink(question.id, language) + plannerLink(question.id, language)
+      : '';
   return `<article class="view question" id="${anchor(question.id, language)}" lang="${language}" data-key="${question.id}"${termsData(listIn(text, 'terms'))} data-search="${escapeXml(searchWords(question))}">
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(words.allQuestions)}</a></p>
 <h1 tabindex="-1">${escapeXml(plain(text.title))}</h1>

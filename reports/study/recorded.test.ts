@@ -35,3 +35,13 @@ test('a question does not hide a violation that a busy machine found', () => {
   const verdicts = withRows({ expected: 'holds', verdict: 'violated', claimVerdict: 'inconclusive' });
   expect(pageAfter({ verdicts, wasMachineBusy: true })).toContain('**Inconclusive** in the last run');
 });
+
+test.each<Record<string, string>>([{ consumers: '1' }, {}])(
+  'a question quotes nothing from a run with the parameters %j',
+  (parameters) => {
+    const verdicts = withRows({ expected: 'holds', verdict: 'violated', claimVerdict: 'refuted' });
+    expect(pageAfter({ parameters, verdicts, figures: {}, charts: {}, code: {} })).toBe(
+      pageAfter({ wasMachineBusy: true }),
+    );
+  },
+);

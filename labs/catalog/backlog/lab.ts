@@ -8,6 +8,7 @@ import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
 import { PARAMETERS } from './parameters.ts';
+import { pipeline } from './pipeline.ts';
 import { SESSION_MS } from './run-drain.ts';
 import { SCENARIOS } from './scenarios.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
@@ -33,6 +34,7 @@ export const lab: Lab = {
   question: 'Millions of messages have been waiting for hours. How do you drain the backlog?',
   claims: ['C76', 'C77'],
   parameters: PARAMETERS,
+  pipeline,
   experiment: () => import('./experiment.ts'),
   scenarios: SCENARIOS,
   conclusions: [

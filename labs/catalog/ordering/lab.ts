@@ -4,6 +4,7 @@ import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
 import { PARAMETERS } from './parameters.ts';
+import { pipeline } from './pipeline.ts';
 import {
   commitHighest,
   commitPolled,
@@ -53,6 +54,7 @@ export const lab: Lab = {
     'How do parallel workers share one partition without losing per-key order, and which offset can you commit?',
   claims: ['C74', 'C75'],
   parameters: PARAMETERS,
+  pipeline,
   experiment: () => import('./experiment.ts'),
   next: [
     {

@@ -19,7 +19,7 @@ import type { ScenarioResult } from './run-scenario.ts';
 const PROXY_LIMIT =
   'On the external cluster, clients connect through a local proxy that prefixes their topics and groups. It adds latency. The capacity lab connects directly.';
 
-interface RunFacts extends RowSettings, Pick<LabRunData, 'startedAt' | 'durationMs' | 'wasMachineBusy'> {
+interface RunFacts extends RowSettings, Pick<LabRunData, 'startedAt' | 'durationMs' | 'wasMachineBusy' | 'pipeline'> {
   readonly targets: readonly TargetKind[];
   readonly workers: number;
   /** Describes the input records. */

@@ -5,7 +5,7 @@
  * it fixes. It waits for these jobs only. `run-lab.ts` schedules the phases of several labs.
  */
 import os from 'node:os';
-import type { LabRunData } from '@mqlab/reports/run-data.ts';
+import { DEFAULT_INPUT, type LabRunData } from '@mqlab/reports/run-data.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, environmentOf, type LoadedEnvironment, withRecords } from '../environment.ts';
 import type { FigureContext, FigureVerdict, Lab, LabCosts, LabFigures, Profile, Scenario } from '../lab.ts';
@@ -363,7 +363,8 @@ export class LabRunner {
       ...(this.#hasOwnWorkload ? { parameters: valueTexts(this.lab, this.#options.parameters) } : {}),
       targets: this.#targets,
       workers: this.#workers,
-      input: `${inputOptions.file ?? 'flights of vega-datasets'} (${this.#environment.input.length} records, ${this.#inputName})`,
+      input: `${inputOptions.file ?? DEFAULT_INPUT} (${this.#environment.input.length} records, ${this.#inputName})`,
+      pipeline: this.lab.pipeline?.(this.#options.parameters ?? {}, this.#environment.input),
       startedAt: this.#startedAt.toISOString(),
       durationMs: Math.round(this.#busyMs),
       ...(this.#wasMachineBusy ? { wasMachineBusy: true } : {}),

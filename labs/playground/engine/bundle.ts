@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { readManifest } from '@mqlab/bench/release.ts';
 import { standIns } from '@mqlab/core/ports/browser/stand-ins.ts';
+import { loadPlayground } from '@mqlab/reports/page/playground-html.ts';
 import { rolldown } from 'rolldown';
 import { bundleView } from '../../kit/bundle-view.ts';
 import { packageFolder } from '../../kit/package-folder.ts';
@@ -79,7 +80,9 @@ work({ ${table.join(', ')} });`;
   return output[0].code;
 }
 
-/** A lab imports its measurement code dynamically. That code is not needed in a browser. */
+/** A lab imports its measurement code dynamically. A browser needs only the experiments that have controls. */
 function isAbsent(source: string, importer: string, isDynamic: boolean): boolean {
-  return ABSENT.test(source) || (isDynamic && /^labs\/catalog\/[\w-]+\/lab\.ts$/.test(importer));
+  const lab = /^labs\/catalog\/([\w-]+)\/lab\.ts$/.exec(importer)?.[1];
+  if (!isDynamic || lab === undefined) return ABSENT.test(source);
+  return source !== './experiment.ts' || !loadPlayground().experiments.some((each) => each.lab === lab);
 }

@@ -1,4 +1,4 @@
-/** Tests the live story player in a page that is opened from a file, without a network. */
+/** Tests the live story player and a report's controls in a page that is opened from a file, without a network. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +9,9 @@ import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { writeReports } from '../../cli/write-reports.ts';
+import { loadLab } from '../../kit/registry.ts';
+import { measurePoint } from '../../kit/sweep/measure-point.ts';
+import { readingText } from '../../kit/sweep/reading-text.ts';
 
 describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the study guide', () => {
   const problems: string[] = [];
@@ -67,6 +70,44 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
     expect(problems).toEqual([]);
     await page.close();
   });
+
+  test.each([
+    { question: 'order', lab: 'ordering', language: 'en', name: 'queues', value: 7 },
+    { question: 'zh.piled-up', lab: 'backlog', language: 'zh', name: 'factor', value: 9 },
+  ] as const)(
+    'the controls of $lab work with the keyboard, and show what a sweep measures for their last values',
+    async ({ question, lab, language, name, value }) => {
+      const { page } = await open(question);
+      await page.setViewportSize({ width: 390, height: 844 });
+      await page.locator('.on a[href*="experiment."]').press('Enter');
+      const controls = page.locator('.on .experiment');
+      const field = (parameter: string): Locator => controls.locator(`input[id$=".${parameter}"]`);
+      await controls.locator('summary').first().press('Enter');
+      await field('records').fill('400');
+      await controls.locator(`[type=range][aria-label=${name}]`).press('ArrowLeft');
+      await field('hot-key').fill('200%');
+      expect(await controls.locator('[role=alert]').textContent()).toMatch(/0%.*100%/);
+      await field('hot-key').fill('0.3');
+
+      const { experiment } = await (await loadLab(lab)).experiment!();
+      const parameters = { [name]: value, 'hot-key': 0.3, records: 400 };
+      const measured = await measurePoint(experiment, { target: 'sim', seed: 1, parameters });
+      await controls.locator('[aria-busy=false]').waitFor();
+      expect(await controls.locator('[role=status]').textContent()).toContain('✔');
+      expect(await controls.locator('td:last-child').allTextContents()).toEqual(
+        Object.entries(experiment.metrics).map(([id, metric]) => readingText(metric, measured[id], language)),
+      );
+      expect(await controls.locator('.load rect').count()).toBe(value);
+      expect(await controls.locator('pre').first().textContent()).toBe(
+        `npx mqlab lab run ${lab} --set ${name}=${value} --set hot-key=30% --set records=400`,
+      );
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+      await page.goBack();
+      await expect.poll(() => page.workers(), { timeout: 30_000 }).toEqual([]);
+      expect(problems).toEqual([]);
+      await page.close();
+    },
+  );
 
   test('reruns with a changed strategy in Chinese, without horizontal scrolling on a phone', async () => {
     const { page, story } = await open('zh.consume-once');

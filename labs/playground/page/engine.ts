@@ -3,5 +3,7 @@ export type Engine = {
   start<Request, Response>(
     program: string,
     handlers: { readonly onMessage: (response: Response) => void; readonly onError: (message: string) => void },
-  ): Promise<{ post(request: Request): void }>;
+  ): Promise<RunningProgram<Request>>;
 };
+
+export type RunningProgram<Request> = { post(request: Request): void; end(): void };
