@@ -35,8 +35,8 @@ function outcomesOf({ points }: Series): Bilingual {
     return { en: `${en} (${names.length} of ${points.length})`, zh: `${zh}（${names.length}/${points.length}）` };
   });
   return {
-    en: `Outcomes: ${parts.map(({ en }) => en).join(', ')}.`,
-    zh: `结果：${parts.map(({ zh }) => zh).join('，')}。`,
+    en: `The outcome is ${parts.map(({ en }) => en).join(', ')}.`,
+    zh: `结果是${parts.map(({ zh }) => zh).join('，')}。`,
   };
 }
 

@@ -23,7 +23,10 @@ function findingOf(values: Values): Bilingual {
   if (outcome === 'lost') return { en: 'the record is lost.', zh: '消息丢失。' };
   if (outcome === 'stale') return { en: 'a stale value overwrites a newer one.', zh: '旧值覆盖了新值。' };
   if (outcome === 'duplicate')
-    return { en: `the record takes effect ${duplicates + 1} times.`, zh: `消息生效了 ${duplicates + 1} 次。` };
+    return {
+      en: `the record takes effect ${duplicates === 1 ? 'twice' : `${duplicates + 1} times`}.`,
+      zh: `消息生效了 ${duplicates + 1} 次。`,
+    };
   // One passing run must not suggest that the strategy is safe. A race needs a second consumer.
   const others = everyFault({ ...values, consumers: Math.max(2, values.consumers) });
   const failing = others.find((other) => predict(other).outcome !== 'once');
