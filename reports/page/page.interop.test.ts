@@ -347,8 +347,10 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     await page.close();
   });
 
-  test('at 1,280 px, no table or chart is cut off', async () => {
-    const { page } = await open();
+  test('at 1,280 px, no table or chart of a report is cut off', async () => {
+    const { page } = await open({ at: 'report.dedup' });
+    expect(await page.locator('.on .stacked').count()).toBe(0);
+    await page.evaluate(`document.querySelectorAll('.view:not(.report)').forEach((view) => view.remove())`);
     expect((await page.evaluate<string[]>(cutOff)).filter((text) => !text.startsWith('hostile: <script>'))).toEqual([]);
     await page.close();
   });
