@@ -1,4 +1,8 @@
-/** The lab `ordering`: per-key order and safe commits with many workers (C74, C75). */
+/**
+ * The lab `ordering`: per-key order and safe commits with many workers (C74, C75).
+ *
+ * Start with `app/keyed-queues.ts`, which has the bug and its fix.
+ */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
@@ -101,12 +105,12 @@ export const lab: Lab = {
   measuredClaims: MEASURED_CLAIMS,
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {
-    'app/thread-pool.ts': ['thread-pool'],
-    'app/keyed-queues.ts': ['keyed-queues'],
+    'app/keyed-queues.ts': ['thread-pool', 'keyed-queues'],
     'app/reader.ts': ['back-pressure', 'give-up'],
     'app/commit-policies.ts': ['highest-finished', 'watermark'],
     'app/stores.ts': ['fenced-store'],
   }),
+  diff: { bug: 'thread-pool', fix: 'keyed-queues' },
   // Loaded lazily, because campaign workers do not need it.
   simulate: async (context) => (await import('./figures.ts')).simulateOrdering(context),
   figures: async (context) => (await import('./figures.ts')).figures(context),

@@ -24,6 +24,8 @@ export interface OrderingPlan {
   readonly queueRecordsMax: number;
   readonly pollRecordsMax: number;
   readonly faults: readonly Fault[];
+  /** Set if the records are not flights. */
+  readonly topic?: string;
 }
 
 export interface PlanLimits {

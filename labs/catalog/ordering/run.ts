@@ -7,62 +7,37 @@
 
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead, healAll } from '../../kit/application/finish-run.ts';
+import type { Members } from '../../kit/application/members.ts';
 import { fillTopic } from '../../kit/application/send-flights.ts';
-import type { Fault } from '../../kit/faults/plan.ts';
-import { FaultSchedule } from '../../kit/faults/schedule.ts';
 import type { RunContext } from '../../kit/lab.ts';
 import type { Setup } from './app/setup.ts';
 import { FencedStore, PlainStore } from './app/stores.ts';
-import { type Crew, type CrewEvents, REAL_PACE, SIM_PACE, TOPIC } from './crew.ts';
+import { type ConsumerMain, type OrderingRun, simulatedConsumer, supervise } from './consumers.ts';
 import { Observer } from './observer.ts';
 import { type OrderingPlan, outgoingOf } from './plan.ts';
-import { SimCrew } from './sim-crew.ts';
+import type { Progress } from './recording-journal.ts';
+import { namesOf, type Pace, REAL_PACE, SIM_PACE } from './settings.ts';
 
 const LOOK_MS = 5;
 
 export async function runOrdering(plan: OrderingPlan, context: RunContext, setup: Setup): Promise<void> {
   const { target, recorder, client } = context;
   const pace = target.kind === 'sim' ? SIM_PACE : REAL_PACE;
-  const records = outgoingOf(plan, context.input).map((record) => ({ topic: TOPIC, partition: 0, ...record }));
-  const end = (await fillTopic(context, TOPIC, 1, records)).get(0)!;
+  const { topic } = namesOf(plan);
+  const records = outgoingOf(plan, context.input).map((record) => ({ topic, partition: 0, ...record }));
+  const end = (await fillTopic(context, topic, 1, records)).get(0)!;
 
   let committed = 0;
   const observer = new Observer(plan, recorder);
-  const events: CrewEvents = {
-    onStep: () => target.clock.defer(() => void faults.step()),
+  const progress: Progress = {
+    onStep: () => target.clock.defer(() => consumers.step()),
     onCommitted: (offset) => {
       committed = Math.max(committed, offset);
     },
   };
-  const crew = await openCrew(plan, setup, context, observer, events);
-  let isOver = false;
-  const later = (delayMs: number, action: () => void): void => {
-    target.clock.setTimer(delayMs, () => {
-      if (!isOver) action();
-    });
-  };
-  const faults = new FaultSchedule(plan.faults, target, recorder, {
-    holds: ({ app }: Fault) => observer.holds(app ?? 'c1'),
-    on: {
-      'crash-app': async ({ app = 'c1' }) => {
-        if (!crew.isRunning(app)) return;
-        await crew.crash(app);
-        later(pace.restartMs, () => crew.start(app));
-      },
-      rebalance: () => {
-        if (crew.isRunning('c2')) crew.stop('c2');
-        else crew.start('c2');
-      },
-      'pause-app': ({ app = 'c1', durationMs = 100 }) => {
-        crew.pause(app);
-        later(durationMs, () => crew.resume(app));
-        // Another consumer must be running to take over the partition.
-        if (!crew.isRunning('c2')) crew.start('c2');
-      },
-    },
-  });
+  const consumers = await openConsumers({ plan, setup, context, observer, progress }, pace);
   try {
-    crew.start('c1');
+    consumers.start('c1');
     const until = async (msMax: number): Promise<boolean> => {
       const from = target.clock.monotonic();
       // A commit does not prove that the records were processed.
@@ -71,28 +46,36 @@ export async function runOrdering(plan: OrderingPlan, context: RunContext, setup
       return isDrained();
     };
     await until(pace.quietMsMax);
-    await faults.stop();
+    await consumers.stopFaults();
     await healAll(target, recorder);
-    crew.resume('c1');
+    consumers.resume('c1');
     if (await until(pace.drainMsMax)) recorder.note('kit', { type: 'drained' });
-    await finalRead(target, recorder, [TOPIC], { client });
+    await finalRead(target, recorder, [topic], { client });
   } finally {
-    isOver = true;
-    await crew.close();
+    await consumers.close();
   }
 }
 
-async function openCrew(
-  plan: OrderingPlan,
-  setup: Setup,
-  context: RunContext,
-  observer: Observer,
-  events: CrewEvents,
-): Promise<Crew> {
-  if (context.target.kind === 'sim') {
-    const store = setup.store === 'plain' ? new PlainStore() : new FencedStore();
-    return new SimCrew(plan, setup, context, store, observer, events);
-  }
-  const { ProcessCrew } = await import('./process-crew.ts');
-  return ProcessCrew.open(plan, setup, context, observer, events);
+/** Faults hit c1. c2 is the other member of its group. */
+async function openConsumers(run: OrderingRun, { restartMs }: Pace): Promise<Members> {
+  const consumers: Members = supervise(run, await mainOf(run), {
+    names: ['c1', 'c2'],
+    faults: run.plan.faults,
+    instead: {
+      // The duration in a plan is that of a pause.
+      'crash-app': ({ app = 'c1' }) => void consumers.crash(app, restartMs),
+      rebalance: () => (consumers.isRunning('c2') ? consumers.requestStop('c2') : consumers.start('c2')),
+      'pause-app': ({ app = 'c1', durationMs = 100 }) => {
+        consumers.pause(app, durationMs);
+        // Another consumer must be running to take over the partition.
+        if (!consumers.isRunning('c2')) consumers.start('c2');
+      },
+    },
+  });
+  return consumers;
+}
+
+async function mainOf({ context, setup }: OrderingRun): Promise<ConsumerMain> {
+  if (context.target.kind !== 'sim') return (await import('./child-consumer.ts')).childConsumer;
+  return simulatedConsumer(setup.store === 'plain' ? new PlainStore() : new FencedStore());
 }

@@ -6,8 +6,7 @@
  * time.
  */
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { KeyedQueues, laneByHash } from './app/keyed-queues.ts';
-import { ThreadPool } from './app/thread-pool.ts';
+import { KeyedQueues, laneByHash, ThreadPool } from './app/keyed-queues.ts';
 import { openThreadWorkers, type ThreadWorkers } from './app/thread-workers.ts';
 import type { Dispatcher, Job, Worker } from './app/worker.ts';
 

@@ -5,7 +5,15 @@
  * while the process is paused.
  */
 import type { FaultSchedule } from '../faults/schedule.ts';
-import type { AppProcess } from '../targets/target.ts';
+import type { AppProcess, Target } from '../targets/target.ts';
+
+/** The signals of a real child process. See `child-app.ts`. */
+interface Child {
+  /** Resolves when the process has exited, and all its events are recorded. */
+  kill(): Promise<void>;
+  pause(): void;
+  resume(): void;
+}
 
 export interface Life {
   readonly name: string;
@@ -16,6 +24,10 @@ export interface Life {
   isBusy: boolean;
   /** A graceful shutdown was requested. */
   isStopping: boolean;
+  /** Set by an application that does not poll `isStopping`. */
+  onStop?: () => void;
+  /** Set if the application runs in a child process. */
+  child?: Child;
   /** The open transaction, by its name in the history. */
   transaction: string | null;
   /** Set by a lab-specific fault. The next request that may fail throws it instead of being sent. */
@@ -53,6 +65,7 @@ export class Member {
   /** Resolved when its graceful shutdown completes. */
   stopped: PromiseWithResolvers<void> | null = null;
   #gate: Promise<void> = Promise.resolve();
+  #undoPause: () => void = () => {};
   openGate: () => void = () => {};
 
   constructor(name: string, faults: FaultSchedule) {
@@ -65,6 +78,39 @@ export class Member {
     this.#gate = new Promise((open) => {
       this.openGate = open;
     });
+  }
+
+  requestStop(): void {
+    if (this.life === null || this.life.isStopping) return;
+    this.life.isStopping = true;
+    this.life.onStop?.();
+  }
+
+  pause(target: Target): void {
+    const { name, life } = this;
+    if (this.isPaused) return;
+    this.isPaused = true;
+    if (life?.child !== undefined) {
+      life.child.pause();
+      this.#undoPause = life.child.resume;
+    } else if (target.can('pause-app')) {
+      target.pauseApp(name);
+      this.#undoPause = () => target.resumeApp(name);
+    } else {
+      // The target cannot pause a process, so cut its link to the broker and suspend its promises.
+      this.closeGate();
+      target.cutLink(name);
+      this.#undoPause = () => {
+        target.healLink(name);
+        this.openGate();
+      };
+    }
+  }
+
+  resume(): void {
+    if (!this.isPaused) return;
+    this.isPaused = false;
+    this.#undoPause();
   }
 
   isCurrent(life: Life): boolean {

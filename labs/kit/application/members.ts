@@ -4,7 +4,7 @@
  *
  * Invariant: a fault's steps are counted across all incarnations of its process, or across the whole run (`stepsOf`). A
  * process that throws `Exit` is restarted as after a crash. A lab provides the application, and may add faults with
- * `on`.
+ * `on`. The application runs in this thread, or in a child process (`child-app.ts`).
  */
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { Fault, FaultKind } from '../faults/plan.ts';
@@ -48,6 +48,8 @@ export interface MemberSettings {
   readonly standbyOf?: (name: string) => string | null;
   /** Lab-specific faults. For a built-in fault such as a crash, a hook that runs just before it. */
   readonly on?: Partial<Readonly<Record<FaultKind, (life: Life, fault: Fault) => void | Promise<void>>>>;
+  /** Replaces a built-in fault. It is called even if the fault's process is down. */
+  readonly instead?: Partial<Readonly<Record<FaultKind, (fault: Fault) => void>>>;
   /** Whether a fault can harm the incarnation now. Default: whether it is busy. */
   readonly holds?: (life: Life, fault: Fault) => boolean;
   /** Called when an incarnation has ended. */
@@ -62,6 +64,8 @@ export class Members {
   readonly #context: RunContext;
   readonly #settings: MemberSettings;
   readonly #members = new Map<string, Member>();
+  /** One for each child process that was killed. */
+  readonly #exits: Promise<void>[] = [];
   #isOver = false;
 
   constructor(context: RunContext, settings: MemberSettings) {
@@ -141,8 +145,36 @@ export class Members {
     const member = this.#of(name);
     if (member.life === null && member.restarts === 0) return;
     member.stopped ??= Promise.withResolvers();
-    if (member.life !== null) member.life.isStopping = true;
+    member.requestStop();
     return member.stopped.promise;
+  }
+
+  /** Requests a graceful shutdown of the current incarnation only. */
+  requestStop(name: string): void {
+    this.#askToEnd(this.#of(name), false);
+  }
+
+  /** The process is up, possibly paused, and is not shutting down. */
+  isRunning(name: string): boolean {
+    return this.#of(name).life?.isStopping === false;
+  }
+
+  /** SIGKILL. Resolves when the crash is recorded. Without `restartMs`, the process stays down. */
+  async crash(name: string, restartMs?: number): Promise<void> {
+    const member = this.#of(name);
+    if (member.life !== null) this.#crash(member, member.life, restartMs);
+    await Promise.all(this.#exits);
+  }
+
+  /** Pauses the process until `resume`, or for at most `durationMs`. */
+  pause(name: string, durationMs?: number): void {
+    const { target } = this.#context;
+    this.#of(name).pause(target);
+    if (durationMs !== undefined) target.clock.setTimer(durationMs, () => this.resume(name));
+  }
+
+  resume(name: string): void {
+    this.#of(name).resume();
   }
 
   /** For `stepsOf: 'run'`, counts a step outside the application processes. */
@@ -197,6 +229,12 @@ export class Members {
     }
   }
 
+  /** Like `end`, and waits until every child process has exited. */
+  async close(): Promise<void> {
+    this.end();
+    await Promise.all(this.#exits);
+  }
+
   #of(name: string): Member {
     const member = this.#members.get(name);
     if (member === undefined) throw new Error(`Unknown application process ${name}`);
@@ -205,7 +243,7 @@ export class Members {
 
   #scheduleOf(names: readonly string[], faults: readonly Fault[]): FaultSchedule {
     const { target, recorder } = this.#context;
-    const { on = {}, holds = ({ isBusy }: Life) => isBusy, stepsOf } = this.#settings;
+    const { on = {}, instead, holds = ({ isBusy }: Life) => isBusy, stepsOf } = this.#settings;
     const restartMs = ({ durationMs = this.#restartMs }: Fault): number => durationMs * (this.#settings.slower ?? 1);
     // The second of two faults in one step may find the process down.
     const byKit: Partial<Readonly<Record<FaultKind, (member: Member, fault: Fault) => void>>> = {
@@ -229,7 +267,7 @@ export class Members {
     return new FaultSchedule(faults, target, recorder, {
       ...(stepsOf === 'run' ? {} : { harms: () => false }),
       holds: (fault) => this.lives.some((life) => names.includes(life.name) && holds(life, fault)),
-      on: Object.fromEntries(kinds.map((kind) => [kind, strike(kind)])),
+      on: { ...Object.fromEntries(kinds.map((kind) => [kind, strike(kind)])), ...instead },
     });
   }
 
@@ -238,17 +276,25 @@ export class Members {
   }
 
   /** Kills the process and schedules its restart. */
-  #crash(member: Member, life: Life, restartMs: number): void {
+  #crash(member: Member, life: Life, restartMs?: number): void {
     if (member.life !== life) return;
-    this.#context.recorder.note(life.name, { type: 'crash' });
-    this.#kill(member, life, 'crashed');
-    this.#startLater(member, restartMs);
+    member.life = null;
+    member.restarts++;
+    const exited = (): void => {
+      member.restarts--;
+      this.#context.recorder.note(life.name, { type: 'crash' });
+      this.#kill(member, life, 'crashed');
+      if (restartMs !== undefined) this.#startLater(member, restartMs);
+    };
+    // A child process has effects until the signal arrives, and they precede the crash in the history.
+    if (life.child === undefined) exited();
+    else this.#exits.push(life.child.kill().then(exited));
   }
 
   /** SIGTERM. */
   #askToEnd(member: Member, isKeptRunning: boolean): void {
     if (member.life === null) return;
-    member.life.isStopping = true;
+    member.requestStop();
     member.isKeptRunning = isKeptRunning;
   }
 
@@ -265,6 +311,7 @@ export class Members {
     member.life = null;
     // On a target that cannot kill it, its code ends at its next step or poll.
     if (this.#context.target.can('crash-app')) this.#context.target.crashApp(life.name);
+    if (life.child !== undefined) this.#exits.push(life.child.kill());
     this.#settings.ended?.(life, how);
   }
 
@@ -278,26 +325,9 @@ export class Members {
 
   /** Pauses the process, like a long GC pause or a suspended VM. The supervisor starts its standby immediately. */
   #pause(member: Member, { durationMs = 1 }: Fault): void {
-    const { target } = this.#context;
-    const { name } = member;
     if (member.life === null || member.isPaused) return;
-    member.isPaused = true;
-    const isReal = target.can('pause-app');
-    if (isReal) target.pauseApp(name);
-    else {
-      // The target cannot pause a process, so cut its link to the broker and suspend its promises.
-      member.closeGate();
-      target.cutLink(name);
-    }
-    target.clock.setTimer(durationMs * (this.#settings.slower ?? 1), () => {
-      member.isPaused = false;
-      if (isReal) target.resumeApp(name);
-      else {
-        target.healLink(name);
-        member.openGate();
-      }
-    });
-    const standby = this.#settings.standbyOf?.(name) ?? null;
+    this.pause(member.name, durationMs * (this.#settings.slower ?? 1));
+    const standby = this.#settings.standbyOf?.(member.name) ?? null;
     if (standby !== null && this.#of(standby).life === null) this.#startLater(this.#of(standby), 0);
   }
 }

@@ -4,10 +4,9 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HighestFinished, HighestPolled, Watermark } from './commit-policies.ts';
-import { KeyedQueues, laneByHash } from './keyed-queues.ts';
+import { KeyedQueues, laneByHash, ThreadPool } from './keyed-queues.ts';
 import type { JournalLine } from './process-journal.ts';
 import { FencedStore } from './stores.ts';
-import { ThreadPool } from './thread-pool.ts';
 import { openThreadWorkers } from './thread-workers.ts';
 import type { Dispatcher, Job, Worker } from './worker.ts';
 

@@ -1,55 +1,37 @@
 /**
- * One reader and N bounded queues with one worker each. The key's hash selects the queue.
+ * The bug and its fix: two ways to hand the records of one partition to N workers.
  *
- * Invariant: a key's records pass through one queue in log order, one at a time, so their effects keep that order.
- * Different keys are unordered. When a queue is full (`hasRoom`), the reader pauses its partitions to bound memory.
+ * Kafka delivers a partition in order. What happens after `poll` is up to the application.
  */
-import type { Dispatcher, Job, Worker, WorkResult } from './worker.ts';
+import { QueueDispatcher, WorkQueue } from './work-queue.ts';
+import type { Worker } from './worker.ts';
 
-interface Lane {
-  readonly worker: Worker;
-  readonly queue: Job[];
-  inWork: Promise<void> | null;
+/** The bug. Every worker stays busy, but two records of one key run concurrently, and the second may finish first. */
+export class ThreadPool extends QueueDispatcher {
+  constructor(workers: readonly Worker[], queueSize: number) {
+    // #excerpt thread-pool
+    // One queue for all workers: any free worker takes the next record.
+    const queues = [new WorkQueue(workers, queueSize)];
+    const queueOf = () => queues[0]!;
+    // #end
+    super(queues, queueOf);
+  }
 }
 
-export class KeyedQueues implements Dispatcher {
-  onFinished: (job: Job, result: WorkResult) => void = () => {};
-  readonly #lanes: readonly Lane[];
-  readonly #queueRecordsMax: number;
-  readonly #laneOf: (key: string | null, lanes: number) => number;
-
-  constructor(workers: readonly Worker[], queueRecordsMax: number, laneOf = laneByHash) {
-    this.#lanes = workers.map((worker) => ({ worker, queue: [], inWork: null }));
-    this.#queueRecordsMax = queueRecordsMax;
-    this.#laneOf = laneOf;
-  }
-
-  hasRoom(key: string | null): boolean {
-    return this.#lane(key).queue.length < this.#queueRecordsMax;
-  }
-
-  // #excerpt keyed-queues
-  dispatch(job: Job): void {
-    const lane = this.#lane(job.key); // same key, same queue
-    lane.queue.push(job);
-    if (lane.inWork === null) lane.inWork = this.#drain(lane);
-  }
-
-  async #drain(lane: Lane): Promise<void> {
-    for (let job = lane.queue.shift(); job !== undefined; job = lane.queue.shift()) {
-      this.onFinished(job, await lane.worker.work(job)); // one record at a time
-    }
-    lane.inWork = null;
-  }
-  // #end
-
-  async drop(): Promise<void> {
-    for (const lane of this.#lanes) lane.queue.length = 0;
-    await Promise.all(this.#lanes.map((lane) => lane.inWork));
-  }
-
-  #lane(key: string | null): Lane {
-    return this.#lanes[this.#laneOf(key, this.#lanes.length)]!;
+/**
+ * The fix. The records of a key pass through one queue in log order, one at a time.
+ *
+ * It has two costs. The fullest queue limits throughput (`../model.ts`). And different keys still finish out of order,
+ * so only the lowest unfinished offset is safe to commit (`commit-policies.ts`).
+ */
+export class KeyedQueues extends QueueDispatcher {
+  constructor(workers: readonly Worker[], queueSize: number, hash = laneByHash) {
+    // #excerpt keyed-queues
+    // One queue per worker: the same key always reaches the same worker.
+    const queues = workers.map((worker) => new WorkQueue([worker], queueSize));
+    const queueOf = (key: string | null) => queues[hash(key, queues.length)]!;
+    // #end
+    super(queues, queueOf);
   }
 }
 

@@ -1,7 +1,6 @@
 /** The application variants: dispatcher, commit policy and store. Plain data, so it can be passed to a process. */
 import type { CommitPolicyName } from './commit-policies.ts';
-import { KeyedQueues } from './keyed-queues.ts';
-import { ThreadPool } from './thread-pool.ts';
+import { KeyedQueues, ThreadPool } from './keyed-queues.ts';
 import type { Dispatcher, Worker } from './worker.ts';
 
 export type DispatcherName = 'thread-pool' | 'keyed-queues' | 'round-robin-queues';

@@ -1,9 +1,4 @@
-/**
- * Starts, kills, pauses and stops the consumer processes of a run. `RecordingJournal` adds their events to the history.
- *
- * `sim-crew.ts` implements it for the simulator, and `process-crew.ts` for real processes.
- */
-
+/** Writes the events of one consumer into the history. */
 import type { Answer, CommitOffset } from '../../kit/drivers/driver.ts';
 import type { Call, Recorder, SeenRecord } from '../../kit/history/history.ts';
 import type { Journal } from './app/journal.ts';
@@ -11,75 +6,29 @@ import type { StoreAnswer } from './app/stores.ts';
 import type { Job } from './app/worker.ts';
 import type { Observer } from './observer.ts';
 import { GOALS } from './observer.ts';
+import { GROUP } from './settings.ts';
 
-export interface Crew {
-  start(name: string): void;
-  /** Sends SIGKILL, and resolves when the process's earlier events are in the history. */
-  crash(name: string): Promise<void>;
-  pause(name: string): void;
-  resume(name: string): void;
-  /** Requests a graceful shutdown. */
-  stop(name: string): void;
-  isRunning(name: string): boolean;
-  /** Stops all remaining processes. */
-  close(): Promise<void>;
-}
-
-export interface CrewEvents {
+export interface Progress {
   /** Called after each effect and acknowledged commit. */
   readonly onStep: () => void;
   readonly onCommitted: (offset: number) => void;
 }
 
-/** The timing of a target. */
-export interface Pace {
-  readonly unitMs: number;
-  readonly pollWaitMs: number;
-  readonly sessionTimeoutMs: number;
-  readonly heartbeatIntervalMs: number;
-  readonly restartMs: number;
-  /** The maximum time from the sends to the end of the fault phase. */
-  readonly quietMsMax: number;
-  readonly drainMsMax: number;
-}
-
-export const SIM_PACE: Pace = {
-  unitMs: 4,
-  pollWaitMs: 8,
-  sessionTimeoutMs: 300,
-  heartbeatIntervalMs: 60,
-  restartMs: 20,
-  quietMsMax: 4000,
-  drainMsMax: 10_000,
-};
-
-export const REAL_PACE: Pace = {
-  unitMs: 15,
-  pollWaitMs: 20,
-  sessionTimeoutMs: 1000,
-  heartbeatIntervalMs: 200,
-  restartMs: 10,
-  quietMsMax: 8000,
-  drainMsMax: 20_000,
-};
-
-export const GROUP = 'flight-board';
-export const TOPIC = 'flights';
-
-/** Writes one consumer's journal into the history. */
 export class RecordingJournal implements Journal {
   readonly #app: string;
+  readonly #group: string;
   readonly #recorder: Recorder;
   readonly #observer: Observer;
-  readonly #events: CrewEvents;
+  readonly #progress: Progress;
   /** In-flight commits. A crash leaves them open. */
   readonly #open = new Set<Call>();
 
-  constructor(app: string, recorder: Recorder, observer: Observer, events: CrewEvents) {
+  constructor(app: string, recorder: Recorder, observer: Observer, progress: Progress, group: string = GROUP) {
+    this.#group = group;
     this.#app = app;
     this.#recorder = recorder;
     this.#observer = observer;
-    this.#events = events;
+    this.#progress = progress;
   }
 
   polled(records: readonly SeenRecord[]): void {
@@ -89,26 +38,26 @@ export class RecordingJournal implements Journal {
   }
 
   committing(at: CommitOffset, generation: number): (answer: Answer) => void {
-    const call = this.#recorder.invoke(this.#app, { type: 'commit', group: GROUP, ...at, generation });
+    const call = this.#recorder.invoke(this.#app, { type: 'commit', group: this.#group, ...at, generation });
     this.#open.add(call);
     return (answer) => {
       if (!this.#open.delete(call)) return;
       if (answer.outcome !== 'ok') this.#recorder[answer.outcome](call, answer.error);
       else {
         this.#recorder.ok(call);
-        this.#events.onCommitted(at.offset);
-        this.#events.onStep();
+        this.#progress.onCommitted(at.offset);
+        this.#progress.onStep();
       }
     };
   }
 
   assigned(partitions: CommitPartitions, generation: number): void {
-    this.#recorder.note(this.#app, { type: 'assign', group: GROUP, generation, partitions });
+    this.#recorder.note(this.#app, { type: 'assign', group: this.#group, generation, partitions });
     if (this.#app === 'c2' && partitions.length > 0) this.#observer.reach(GOALS.takeover);
   }
 
   revoked(partitions: CommitPartitions, generation: number): void {
-    this.#recorder.note(this.#app, { type: 'revoke', group: GROUP, generation, partitions });
+    this.#recorder.note(this.#app, { type: 'revoke', group: this.#group, generation, partitions });
     this.#observer.ended(this.#app, 'revoke');
   }
 
@@ -124,7 +73,7 @@ export class RecordingJournal implements Journal {
     if (result === 'made') {
       this.#recorder.note(process, effect);
       this.#observer.effect(this.#app, offset, value);
-      this.#events.onStep();
+      this.#progress.onStep();
     } else {
       this.#recorder.fail(
         this.#recorder.invoke(process, effect),
@@ -135,6 +84,7 @@ export class RecordingJournal implements Journal {
     }
   }
 
+  /** @deprecated `Members` records a crash. */
   crashed(): void {
     this.#open.clear();
     this.#recorder.note(this.#app, { type: 'crash' });
