@@ -12,6 +12,7 @@ type Sentence = { readonly en: string; readonly zh: string };
 
 /** A prediction. Measurements on real threads are too noisy to locate a threshold. */
 interface Point {
+  readonly value: number;
   readonly label: string;
   readonly rate: number;
 }
@@ -20,52 +21,48 @@ interface Point {
 const GAIN_PERCENT = 5;
 
 const isNear = ({ rate }: Point, limit: number): boolean => rate * (1 + GAIN_PERCENT / 100) >= limit;
-const rateText = (rate: number): string => formatNumber(rate < 100 ? rate : Math.round(rate));
 const fastest = (points: readonly Point[]): Point => points.reduce((a, b) => (b.rate > a.rate ? b : a));
 
 export function answer(series: Series): Sentence | undefined {
   const points = series.points.map(({ value }) => pointAt(series, Number(value)));
   if (series.parameter === 'queue-size') return enoughCapacity(series, points);
   if (series.parameter !== 'queues') return undefined;
-  const [first, second] = [enoughQueues(series, points), dip(points)];
+  const [enough, first] = enoughQueues(series);
+  const second = dip([...points, enough].sort((a, b) => a.value - b.value));
   return second === undefined ? first : { en: `${first.en} ${second.en}`, zh: first.zh + second.zh };
 }
 
 function pointAt({ label, predictAt }: Series, value: number): Point {
-  return { label: label(value), rate: Number(predictAt(value).throughput) };
+  return { value, label: label(value), rate: Number(predictAt(value).throughput) };
 }
 
-function enoughQueues(series: Series, points: readonly Point[]): Sentence {
+/** Tries every count, because the answer is often between or beyond the swept values. */
+function enoughQueues(series: Series): [Point, Sentence] {
   const limit = Number(series.predictAt(1).keyLimit);
   const cap: Sentence = {
-    en: `the hottest key limits any number of queues to ${rateText(limit)} records/s`,
-    zh: `无论多少个队列，最热的 key 都把吞吐限制在 ${rateText(limit)} 条/秒以内`,
+    en: `the hottest key limits any number of queues to ${formatNumber(limit)} records/s`,
+    zh: `无论多少个队列，最热的 key 都把吞吐限制在 ${formatNumber(limit)} 条/秒以内`,
   };
-  const enough = points.find((point) => isNear(point, limit));
-  if (enough !== undefined) {
-    const percent = Math.ceil((100 * limit) / enough.rate - 100 - 1e-9);
-    return {
-      en: `Beyond ${enough.label}, more queues gain ${percent > 0 ? `at most ${percent}%` : 'nothing'} in the model: ${cap.en}.`,
-      zh: `按模型，超过 ${enough.label} 后再加队列${percent > 0 ? `最多提升 ${percent}%` : '没有收益'}：${cap.zh}。`,
-    };
-  }
   const { max } = PARAMETERS.queues;
   const scanned: Point[] = [];
   for (let queues = 1; queues <= max; queues++) {
     const point = pointAt(series, queues);
     if (isNear(point, limit)) {
-      return {
-        en: `No point here is at the limit. In the model, ${cap.en}, and ${point.label} is the first within ${GAIN_PERCENT}% of that.`,
-        zh: `这些点都没到上限。按模型，${cap.zh}，${point.label} 时差距首次缩小到 ${GAIN_PERCENT}% 以内。`,
+      const percent = Math.ceil((100 * limit) / point.rate - 100 - 1e-9);
+      const finding: Sentence = {
+        en: `Beyond ${point.label}, more queues gain ${percent > 0 ? `at most ${percent}%` : 'nothing'} in the model: ${cap.en}.`,
+        zh: `按模型，超过 ${point.label} 后再加队列${percent > 0 ? `最多提升 ${percent}%` : '没有收益'}：${cap.zh}。`,
       };
+      return [point, finding];
     }
     scanned.push(point);
   }
   const best = fastest(scanned);
-  return {
-    en: `In the model, ${cap.en}, but no count up to ${max} reaches that. The fastest is ${best.label}, with ${rateText(best.rate)} records/s.`,
-    zh: `按模型，${cap.zh}，但 ${max} 个队列以内都达不到。最快的是 ${best.label}，${rateText(best.rate)} 条/秒。`,
+  const finding: Sentence = {
+    en: `In the model, ${cap.en}, but no count up to ${max} reaches that. The fastest is ${best.label}, with ${formatNumber(best.rate)} records/s.`,
+    zh: `按模型，${cap.zh}，但 ${max} 个队列以内都达不到。最快的是 ${best.label}，${formatNumber(best.rate)} 条/秒。`,
   };
+  return [best, finding];
 }
 
 /** The first point that is clearly slower than one with fewer queues. */
@@ -87,13 +84,13 @@ function enoughCapacity(series: Series, points: readonly Point[]): Sentence {
   const enough = points.find((point) => isNear(point, limit));
   if (enough !== undefined) {
     return {
-      en: `Beyond ${enough.label}, larger queues gain at most ${GAIN_PERCENT}% in the model: the fullest queue limits throughput to ${rateText(limit)} records/s.`,
-      zh: `按模型，超过 ${enough.label} 后再加大队列最多提升 ${GAIN_PERCENT}%：最满的队列把吞吐限制在 ${rateText(limit)} 条/秒以内。`,
+      en: `Beyond ${enough.label}, larger queues gain at most ${GAIN_PERCENT}% in the model: the fullest queue limits throughput to ${formatNumber(limit)} records/s.`,
+      zh: `按模型，超过 ${enough.label} 后再加大队列最多提升 ${GAIN_PERCENT}%：最满的队列把吞吐限制在 ${formatNumber(limit)} 条/秒以内。`,
     };
   }
   const best = fastest(points);
   return {
-    en: `Head-of-line blocking slows every point. In the model, ${best.label} reaches ${rateText(best.rate)} records/s, and unbounded queues reach ${rateText(limit)}.`,
-    zh: `每个点都受队头阻塞影响。按模型，${best.label} 的吞吐是 ${rateText(best.rate)} 条/秒，无界队列是 ${rateText(limit)} 条/秒。`,
+    en: `Head-of-line blocking slows every point. In the model, ${best.label} reaches ${formatNumber(best.rate)} records/s, and unbounded queues reach ${formatNumber(limit)}.`,
+    zh: `每个点都受队头阻塞影响。按模型，${best.label} 的吞吐是 ${formatNumber(best.rate)} 条/秒，无界队列是 ${formatNumber(limit)} 条/秒。`,
   };
 }

@@ -10,6 +10,7 @@ import type { History } from '../../kit/history/history.ts';
 import type { SimulateContext } from '../../kit/lab.ts';
 import type { CommitPolicyName } from './app/commit-policies.ts';
 import { commitWatermark, scenarioFrom } from './scenarios.ts';
+import { searchSpaceOf } from './search-space.ts';
 
 const PLANS = { quick: 30, full: 300 } as const;
 const POLICIES: readonly CommitPolicyName[] = ['highest-polled', 'highest-finished', 'watermark'];
@@ -24,6 +25,7 @@ export async function crashCosts(
   context: SimulateContext,
 ): Promise<{ readonly figures: Record<string, Figure>; readonly tables: Record<string, Table> }> {
   const plans = PLANS[context.profile];
+  const space = searchSpaceOf(context.input, context.parameters);
   const lost: Record<string, number> = {};
   const repeated: Record<string, number> = {};
   let sent = 0;
@@ -32,6 +34,7 @@ export async function crashCosts(
     for (const policy of POLICIES) {
       const scenario = scenarioFrom({
         ...commitWatermark,
+        space,
         limits: { faultKinds: ['crash-app'], faultsMax: 1 },
         setup: { ...commitWatermark.setup, policy },
       });

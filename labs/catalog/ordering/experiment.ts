@@ -4,7 +4,7 @@ import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import type { Experiment } from '../../kit/sweep/experiment.ts';
 import { answer } from './answer.ts';
 import { drain } from './drain.ts';
-import { predict } from './model.ts';
+import { bottleneckOf, predict } from './model.ts';
 import { workloadOf } from './parameters.ts';
 
 const THREADS_MAX = 64;
@@ -12,12 +12,11 @@ const REAL_SECONDS_MAX = 60;
 
 export const experiment: Experiment = {
   method: {
-    en: 'One consumer drains one partition through per-key queues. Model: time = handler time × the records of the fullest queue, plus the time lost to head-of-line blocking. The key limit is the throughput if only the hottest key took time. A record is out of order if it starts before the previous record of its key has finished.',
-    zh: '一个消费者按 key 分队列，消费完一个分区。模型：耗时 = 单条处理时间 × 最满队列的消息数，再加上队头阻塞损失的时间。key 上限是只算最热 key 的耗时得到的吞吐。同一个 key 的上一条还没处理完就开始处理的消息，算作乱序。',
+    en: 'One consumer drains one partition through per-key queues. Model: time = handler time × the records of the fullest queue, plus the time lost to head-of-line blocking. A record is out of order if it starts before the previous record of its key has finished.',
+    zh: '一个消费者按 key 分队列，消费完一个分区。模型：耗时 = 单条处理时间 × 最满队列的消息数，再加上队头阻塞损失的时间。同一个 key 的上一条还没处理完就开始处理的消息，算作乱序。',
   },
   metrics: {
     throughput: { title: { en: 'throughput', zh: '吞吐' }, unit: 'records/s', isTimed: true },
-    keyLimit: { title: { en: 'key limit', zh: 'key 上限' }, unit: 'records/s' },
     fullestQueue: { title: { en: 'fullest queue', zh: '最满队列' }, unit: 'count' },
     bottleneck: {
       title: { en: 'limited by', zh: '瓶颈' },
@@ -47,7 +46,9 @@ export const experiment: Experiment = {
     }
   },
   predict: (given, input) => {
-    const { recordsPerSecond, recordsPerSecondMax, fullestQueue, bottleneck } = predict(workloadOf(given, input));
+    const { recordsPerSecond, recordsPerSecondMax, fullestQueue, slowdowns } = predict(workloadOf(given, input));
+    const bottleneck = bottleneckOf((cause) => slowdowns[cause]);
+    // `keyLimit` has no column. The answer quotes it.
     return { throughput: recordsPerSecond, keyLimit: recordsPerSecondMax, fullestQueue, bottleneck, outOfOrder: 0 };
   },
   measure: async (given, { open, target: kind, input }) => {

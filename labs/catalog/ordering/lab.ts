@@ -7,20 +7,10 @@ import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
+import { conclusionsIn, scenariosIn } from './expectations.ts';
 import { PARAMETERS } from './parameters.ts';
 import { pipeline } from './pipeline.ts';
-import {
-  commitHighest,
-  commitPolled,
-  commitWatermark,
-  commitWatermarkProcesses,
-  fencedEffects,
-  keyedQueues,
-  keyedQueuesProcesses,
-  plainEffects,
-  scenarioFrom,
-  threadPool,
-} from './scenarios.ts';
+import { searchSpaceOf } from './search-space.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
 
 export * from './scenarios.ts';
@@ -77,31 +67,12 @@ export const lab: Lab = {
       flags: '--set queues=1',
     },
   ],
-  scenarios: [
-    threadPool,
-    keyedQueues,
-    keyedQueuesProcesses,
-    commitPolled,
-    commitHighest,
-    commitWatermark,
-    commitWatermarkProcesses,
-    plainEffects,
-    fencedEffects,
-  ].map(scenarioFrom),
-  conclusions: [
-    {
-      claim: 'C74',
-      verdict: 'confirmed',
-      scope:
-        'two workers and two records with one key are enough, if the second record is processed faster. No fault is needed',
-    },
-    {
-      claim: 'C75',
-      verdict: 'conditional',
-      scope:
-        'per-key order holds. Nothing is lost only if the contiguous watermark is committed, and a crash then causes duplicates. Throughput grows until the busiest queue or the CPU is saturated',
-    },
-  ],
+  configure: (given, input) => {
+    const space = searchSpaceOf(input, given);
+    return { scenarios: scenariosIn(space), conclusions: conclusionsIn(space) };
+  },
+  scenarios: scenariosIn(),
+  conclusions: conclusionsIn(),
   measuredClaims: MEASURED_CLAIMS,
   clients: CLIENTS,
   code: quotedCode(import.meta.url, {
@@ -114,9 +85,10 @@ export const lab: Lab = {
   // Loaded lazily, because campaign workers do not need it.
   simulate: async (context) => (await import('./figures.ts')).simulateOrdering(context),
   figures: async (context) => (await import('./figures.ts')).figures(context),
-  costs: async (context) => (await import('./figures.ts')).orderingCosts(context),
+  costs: async (context) => (await import('./costs.ts')).orderingCosts(context),
   summary: () => import('./summary.ts'),
   systems: {
+    'workload.*': ['simulator'],
     policies: ['simulator'],
     'throughput*': ['threads'],
     'speed*': ['threads'],

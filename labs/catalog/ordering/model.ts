@@ -1,19 +1,19 @@
 /**
  * Predicts the throughput of per-key queues. Pure.
  *
- * Time is counted in rounds of one handler time. Each of these bounds is at least the one before it:
+ * Time is counted in rounds of one handler time. A drain takes as many as the largest of these:
  *
  *     records / queues    every worker is always busy
- *     hottest key         if that is more: the records of a key are processed one at a time
+ *     hottest key         the records of a key are processed one at a time
  *     fullest queue       the hash puts several keys into one queue
  *     rounds              a full queue blocks the records behind it, so other workers idle (head-of-line blocking)
  */
 import { laneByHash } from './app/keyed-queues.ts';
 import type { Workload } from './parameters.ts';
 
-export type Bottleneck = 'workers' | 'hot-key' | 'collisions' | 'blocking';
+type Cause = 'hot-key' | 'collisions' | 'blocking';
 
-export interface Prediction {
+interface Prediction {
   readonly recordsPerSecond: number;
   /** Over one queue. */
   readonly speedUp: number;
@@ -21,12 +21,14 @@ export interface Prediction {
   readonly recordsPerSecondMax: number;
   /** The records that pass through the fullest queue. */
   readonly fullestQueue: number;
-  /** The largest reason why the speed-up is below the number of queues, or `workers` if it is close to it. */
-  readonly bottleneck: Bottleneck;
+  /** The speed-up is the number of queues divided by these factors. */
+  readonly slowdowns: Readonly<Record<Cause, number>>;
 }
 
 /** A smaller slowdown is not named as a bottleneck. */
 const SLOWDOWN_MIN = 1.1;
+/** The hottest key is the bottleneck only if its limit is at most this factor above the throughput. */
+const KEY_LIMIT_GAP_MAX = 1.25;
 
 export function predict({ queues, queueSize, handlerMs, keys }: Workload): Prediction {
   const route = keys.map((key) => laneByHash(key, queues));
@@ -34,20 +36,26 @@ export function predict({ queues, queueSize, handlerMs, keys }: Workload): Predi
   const hottestKey = highestCount(keys);
   const fullestQueue = highestCount(route);
   const rounds = roundsToDrain(route, queues, queueSize);
-  const slowdowns: readonly (readonly [Bottleneck, number])[] = [
-    ['workers', SLOWDOWN_MIN],
-    ['hot-key', hottestKey / evenShare],
-    ['collisions', fullestQueue / Math.max(hottestKey, evenShare)],
-    ['blocking', rounds / fullestQueue],
-  ];
   const rateAt = (count: number): number => (keys.length * 1000) / (count * handlerMs);
   return {
     recordsPerSecond: rateAt(rounds),
     speedUp: keys.length / rounds,
     recordsPerSecondMax: rateAt(hottestKey),
     fullestQueue,
-    bottleneck: slowdowns.reduce((worst, each) => (each[1] > worst[1] ? each : worst))[0],
+    slowdowns: {
+      'hot-key': Math.max(1, hottestKey / evenShare),
+      collisions: fullestQueue / Math.max(hottestKey, evenShare),
+      blocking: rounds / fullestQueue,
+    },
   };
+}
+
+/** What limits throughput. It is `workers` if the speed-up is close to the number of queues. */
+export function bottleneckOf(slowdown: (cause: Cause) => number): Cause | 'workers' {
+  const avoidable = slowdown('collisions') * slowdown('blocking');
+  if (slowdown('hot-key') * avoidable <= SLOWDOWN_MIN) return 'workers';
+  if (avoidable <= Math.min(slowdown('hot-key'), KEY_LIMIT_GAP_MAX)) return 'hot-key';
+  return slowdown('blocking') > slowdown('collisions') ? 'blocking' : 'collisions';
 }
 
 /** How often the most frequent value occurs. */

@@ -4,7 +4,8 @@ import { runPlan } from '../../kit/engine/run-plan.ts';
 import type { History } from '../../kit/history/history.ts';
 import type { SimulateContext } from '../../kit/lab.ts';
 import { type OrderingPlan, recordNumber } from './plan.ts';
-import { commitWatermark, keyedQueues, scenarioFrom, threadPool } from './scenarios.ts';
+import { commitWatermark, keyedQueues, type Parts, scenarioFrom, threadPool } from './scenarios.ts';
+import { searchSpaceOf } from './search-space.ts';
 
 const PLAN: OrderingPlan = {
   records: [
@@ -25,9 +26,16 @@ const PLAN: OrderingPlan = {
 const WITH_CRASH: OrderingPlan = { ...PLAN, faults: [{ kind: 'crash-app', at: { step: 5 }, app: 'c1' }] };
 const SOURCE = 'one simulator run, in simulated time';
 
-export async function pictures({ seed, input, options }: SimulateContext): Promise<Record<string, ChartSpec>> {
-  const run = async (parts: Parameters<typeof scenarioFrom>[0], plan: OrderingPlan): Promise<History> =>
-    (await runPlan(scenarioFrom(parts), plan, { target: 'sim', client: 'mqlab', seed, input, options })).history;
+export async function pictures({
+  seed,
+  input,
+  options,
+  parameters,
+}: SimulateContext): Promise<Record<string, ChartSpec>> {
+  const space = searchSpaceOf(input, parameters);
+  const settings = { target: 'sim', client: 'mqlab', seed, input, options } as const;
+  const run = async (parts: Parts, plan: OrderingPlan): Promise<History> =>
+    (await runPlan(scenarioFrom({ ...parts, space }), { ...plan, ...space.fixed }, settings)).history;
   return {
     'lanes-before': keyLanes(await run(threadPool, PLAN), 'Processing order by key: any free worker'),
     'lanes-after': keyLanes(await run(keyedQueues, PLAN), 'Processing order by key: per-key queues'),

@@ -34,24 +34,33 @@ export interface PlanLimits {
   readonly faultsMax?: number;
   /** Starts each plan with a slow record and a fast one of another key. The fault fires when the fast one is done. */
   readonly hasHole?: boolean;
+  /** Starts each plan with a slow record and a fast one of the same key. */
+  readonly hasOvertaking?: boolean;
+}
+
+/** What the user's parameters and records change about the plans. */
+export interface SearchSpace {
+  /** The records that plans draw from. */
+  readonly input: readonly InputRecord[];
+  readonly fixed: Partial<Pick<OrderingPlan, 'workers' | 'queueRecordsMax' | 'topic'>>;
+  /** The worker counts at which a key is in another queue than k0, each with that key. */
+  readonly apart: readonly { readonly workers: number; readonly key: number }[];
 }
 
 export const RECORDS_MAX = 8;
-const KEYS_MAX = 3;
+export const KEYS_MAX = 3;
 /** A fast record and a slow one. */
 const UNITS = [1, 8] as const;
-const WORKERS = [2, 3, 4] as const;
+export const WORKERS = [2, 3, 4] as const;
 const POLL_RECORDS_MAX = RECORDS_MAX;
-const QUEUE_RECORDS_MAX = 3;
+export const QUEUE_RECORDS_MAX = 3;
 /** Long enough for the session to expire. */
 const PAUSE_MS_MAX = 900;
 
-export function planArbitrary({
-  faultKinds,
-  faultsMin = 1,
-  faultsMax = 2,
-  hasHole = false,
-}: PlanLimits): fc.Arbitrary<OrderingPlan> {
+export function planArbitrary(
+  { faultKinds, faultsMin = 1, faultsMax = 2, hasHole = false, hasOvertaking = false }: PlanLimits,
+  space?: SearchSpace,
+): fc.Arbitrary<OrderingPlan> {
   const faults: fc.Arbitrary<readonly Fault[]> =
     faultKinds.length === 0
       ? fc.constant([])
@@ -74,13 +83,31 @@ export function planArbitrary({
     pollRecordsMax: fc.nat(POLL_RECORDS_MAX - 1).map((less) => POLL_RECORDS_MAX - less),
     faults,
   });
-  if (!hasHole) return plan;
-  return plan.map((made) => ({
-    ...made,
-    records: [{ key: 0, units: UNITS[1] }, { key: 1, units: UNITS[0] }, ...made.records.slice(0, RECORDS_MAX / 2)],
-    pollRecordsMax: POLL_RECORDS_MAX,
-    faults: made.faults.slice(0, 1).map((fault) => ({ ...fault, at: { step: 0 } })),
-  }));
+  return plan.map((drawn) => {
+    const made = within(drawn, space);
+    if (hasHole) return withHole(made, space);
+    return hasOvertaking ? afterSlowRecord(made, { key: 0, units: UNITS[0] }) : made;
+  });
+}
+
+function within(plan: OrderingPlan, space?: SearchSpace): OrderingPlan {
+  if (space === undefined) return plan;
+  const keys = planKeys(space.input).length;
+  return { ...plan, ...space.fixed, records: plan.records.map(({ key, units }) => ({ key: key % keys, units })) };
+}
+
+function afterSlowRecord(plan: OrderingPlan, second: WorkRecord): OrderingPlan {
+  const records = [{ key: 0, units: UNITS[1] }, second, ...plan.records.slice(0, RECORDS_MAX / 2)];
+  return { ...plan, records, pollRecordsMax: POLL_RECORDS_MAX };
+}
+
+function withHole(plan: OrderingPlan, space?: SearchSpace): OrderingPlan {
+  const apart = space?.apart ?? [{ workers: plan.workers, key: 1 }];
+  const other = apart.find(({ workers }) => workers === plan.workers) ?? apart[0];
+  const faults = plan.faults.slice(0, 1).map((fault) => ({ ...fault, at: { step: 0 } }));
+  // One queue has no hole. A second slow record keeps it busy when the fault fires.
+  if (other === undefined) return afterSlowRecord({ ...plan, faults }, { key: 0, units: UNITS[1] });
+  return afterSlowRecord({ ...plan, workers: other.workers, faults }, { key: other.key, units: UNITS[0] });
 }
 
 /**
@@ -110,8 +137,8 @@ export function* smallPlans(plan: OrderingPlan): Generator<OrderingPlan> {
   }
 }
 
-export function* smallerOrderingPlans(plan: OrderingPlan): Generator<unknown> {
-  yield* smallPlans(plan);
+export function* smallerOrderingPlans(plan: OrderingPlan, space?: SearchSpace): Generator<unknown> {
+  for (const small of smallPlans(plan)) yield within(small, space);
   yield* smallerPlans(plan);
 }
 
@@ -128,7 +155,7 @@ export function describePlan(plan: OrderingPlan): PlanOperation[] {
     }),
     {
       kind: 'operation',
-      text: `c1 consumes with ${plan.workers} workers, queues of ${plan.queueRecordsMax}, and ${plan.pollRecordsMax} records per poll`,
+      text: `c1 consumes with ${plan.workers} ${plan.workers === 1 ? 'worker' : 'workers'}, queues of ${plan.queueRecordsMax}, and ${plan.pollRecordsMax} records per poll`,
     },
     ...plan.faults.map(({ kind, at, durationMs }): PlanOperation => {
       const when = 'step' in at ? `after ${at.step + 1} effects and commits` : `at ${at.ms} ms`;
@@ -184,6 +211,11 @@ function choose(input: readonly InputRecord[]): readonly Chosen[] {
   return chosen;
 }
 
+/** The keys that k0, k1 and k2 stand for. There may be fewer. */
+export function planKeys(input: readonly InputRecord[]): string[] {
+  return choose(input).map(({ key }) => key);
+}
+
 /** Real records, each made unique by its number. */
 export function outgoingOf(plan: OrderingPlan, input: readonly InputRecord[]): Outgoing[] {
   const chosen = choose(input);
@@ -199,11 +231,15 @@ export function outgoingOf(plan: OrderingPlan, input: readonly InputRecord[]): O
 const BRIEF_CHARACTERS_MAX = 48;
 
 function briefly(record: InputRecord): string {
-  const fields = JSON.parse(record.value) as Record<string, unknown>;
-  const { origin, destination, delay } = fields;
-  if (typeof origin === 'string' && typeof destination === 'string')
-    return `${origin}→${destination} ${delay} min late`;
-  return record.value.slice(0, BRIEF_CHARACTERS_MAX);
+  return flightText(record) ?? record.value.slice(0, BRIEF_CHARACTERS_MAX);
+}
+
+/** Null if the record is not a flight. */
+export function flightText({ value }: InputRecord): string | null {
+  const { origin, destination, delay } = JSON.parse(value) as Record<string, unknown>;
+  return typeof origin === 'string' && typeof destination === 'string'
+    ? `${origin}→${destination} ${delay} min late`
+    : null;
 }
 
 /** The index in the plan of the record with this value. */

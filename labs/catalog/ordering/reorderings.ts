@@ -5,17 +5,19 @@ import { planOf, seedOf } from '../../kit/engine/search.ts';
 import { measured } from '../../kit/figures.ts';
 import type { SimulateContext } from '../../kit/lab.ts';
 import { keyedQueues, scenarioFrom, threadPool } from './scenarios.ts';
+import { searchSpaceOf } from './search-space.ts';
 
 const PLANS = { quick: 20, full: 300 } as const;
 const SOURCE = 'the same random plans in the simulator, without faults';
 
 export async function reorderings(
-  { profile, seed, input, options }: SimulateContext,
+  { profile, seed, input, options, parameters }: SimulateContext,
   plans: number = PLANS[profile],
 ): Promise<Record<string, Figure>> {
+  const space = searchSpaceOf(input, parameters);
   const figures: Record<string, Figure> = { 'reordered.plans': measured(plans, 'count', SOURCE) };
   for (const [name, { setup }] of Object.entries({ pool: threadPool, keyed: keyedQueues })) {
-    const scenario = scenarioFrom({ ...threadPool, setup });
+    const scenario = scenarioFrom({ ...threadPool, setup, space });
     let count = 0;
     for (let at = 0; at < plans; at++) {
       const settings = { target: 'sim', client: 'mqlab', seed: seedOf(seed, at), input, options } as const;

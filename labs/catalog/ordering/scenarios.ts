@@ -11,7 +11,14 @@ import type { Scenario, Variant } from '../../kit/lab.ts';
 import { type OwnParts, scenario } from '../../kit/scenario.ts';
 import type { Setup } from './app/setup.ts';
 import { GOALS } from './observer.ts';
-import { describePlan, type OrderingPlan, type PlanLimits, planArbitrary, smallerOrderingPlans } from './plan.ts';
+import {
+  describePlan,
+  type OrderingPlan,
+  type PlanLimits,
+  planArbitrary,
+  type SearchSpace,
+  smallerOrderingPlans,
+} from './plan.ts';
 import { repeatsOnly, stateOrder } from './repeats.ts';
 import { runOrdering } from './run.ts';
 
@@ -24,22 +31,23 @@ const COMMITS: readonly Check[] = [
   ...[commitOrder(), conservation(), owner, liveness({ drainMsMax: DRAIN_MS_MAX })],
 ];
 
-type Parts = OwnParts<OrderingPlan> & {
+export type Parts = OwnParts<OrderingPlan> & {
   readonly variant: Variant;
   readonly setup: Setup;
   readonly limits: PlanLimits;
+  readonly space?: SearchSpace;
 };
 
-export function scenarioFrom({ variant, setup, limits, ...parts }: Parts): Scenario<OrderingPlan> {
+export function scenarioFrom({ variant, setup, limits, space, ...parts }: Parts): Scenario<OrderingPlan> {
   return scenario(variant, {
     targets: ['sim', 'local'],
     clients: CLIENT_NAMES,
     ...parts,
-    plan: planArbitrary(limits),
+    plan: planArbitrary(limits, space),
     describe: describePlan,
-    smaller: smallerOrderingPlans,
+    smaller: (plan) => smallerOrderingPlans(plan, space),
     broker: QUICK_GROUPS,
-    run: (plan, context) => runOrdering(plan, context, setup),
+    run: (plan, context) => runOrdering(plan, { ...context, input: space?.input ?? context.input }, setup),
   });
 }
 
@@ -157,3 +165,15 @@ export const fencedEffects: Parts = {
   exercised: ['fault:crash-app', 'fault:pause-app', GOALS.hole, GOALS.refused, GOALS.takeover],
   targets: ['sim'],
 };
+
+export const SCENARIOS: readonly Parts[] = [
+  threadPool,
+  keyedQueues,
+  keyedQueuesProcesses,
+  commitPolled,
+  commitHighest,
+  commitWatermark,
+  commitWatermarkProcesses,
+  plainEffects,
+  fencedEffects,
+];

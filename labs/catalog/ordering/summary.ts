@@ -1,13 +1,14 @@
 /** The result of a run: order and throughput with a thread pool and with per-key queues. */
 import { ratioOf } from '../../kit/noise.ts';
 import { all, type RunValues, type SummaryDraft } from '../../kit/summary.ts';
+import { bottleneckOf } from './model.ts';
+import { PARAMETERS } from './parameters.ts';
 import { keyedQueuesProcesses, threadPool } from './scenarios.ts';
 
-const ONE = 'throughput.wait.even.1';
-const EIGHT = 'throughput.wait.even.8';
 type Side = 'pool' | 'keyed';
 
-export function summarize({ say, figure, value, text, ranged, realRuns, isUndecided }: RunValues): SummaryDraft {
+export function summarize(values: RunValues): SummaryDraft {
+  const { say, figure, text, ranged, realRuns, isUndecided } = values;
   const simulated = (side: Side) => all`${text(`reordered.${side}`)}/${text('reordered.plans')}`;
   const real = (side: Side) => realRuns((side === 'pool' ? threadPool : keyedQueuesProcesses).title, 'KEY-ORDER');
   const compared = (of: typeof real) =>
@@ -15,35 +16,60 @@ export function summarize({ say, figure, value, text, ranged, realRuns, isUndeci
       all`runs out of order: pool ${of('pool')}, queues ${of('keyed')}`,
       all`出现乱序的运行：线程池 ${of('pool')}，分队列 ${of('keyed')}`,
     );
-  const [one, eight] = [figure(ONE), figure(EIGHT)];
-  const gain = one && eight && ratioOf(eight, one);
+  const queues = figure('workload.queues')?.value ?? PARAMETERS.queues.default;
+  const n = String(queues);
+  const rates = (ofOne: string, ofAll: string) =>
+    queues === 1
+      ? say(all`1 queue ${text(ofOne)}`, all`1 个队列 ${text(ofOne)}`)
+      : say(
+          all`1 queue ${text(ofOne)}, ${n} queues ${text(ofAll)}`,
+          all`1 个队列 ${text(ofOne)}，${n} 个队列 ${text(ofAll)}`,
+        );
+  // A run with the user's workload quotes the throughput of its keys, and not that of uniform keys.
+  const isOwn = figure('workload.queues') !== undefined;
+  const [first, last] = isOwn
+    ? ['throughput.own.one', 'throughput.own']
+    : ['throughput.wait.even.1', `throughput.wait.even.${n}`];
+  const sample = isOwn
+    ? say(all`first ${text('sample.records')} records, `, all`前 ${text('sample.records')} 条，`)
+    : '';
+  const [one, most] = [figure(first), figure(last)];
+  const gain = queues === 1 ? undefined : one && most && ratioOf(most, one);
   const isNoise = isUndecided || (gain !== undefined && gain.min <= 1 && gain.max >= 1);
   const noise = isNoise ? say(' (too noisy to compare)', '（误差太大，无法比较）') : '';
+  const loads = isOwn
+    ? [{ name: say('Throughput', '吞吐'), pool: 'pool.own', keyed: last }]
+    : [
+        { name: say('Uniform keys', 'key 均匀分布'), pool: 'pool.even', keyed: last },
+        { name: say('One hot key', '有热点 key'), pool: 'pool.hot', keyed: `throughput.wait.hot.${n}` },
+      ];
+  const row = (side: Side, name: string) => [
+    name,
+    simulated(side),
+    real(side),
+    ...loads.map((load) => ranged(load[side])),
+  ];
   const lost = (policy: string) => text(`crash.lost.${policy}`);
   return {
-    headline:
-      value('reordered.pool') > 0 && value('reordered.keyed') === 0
-        ? say(
-            'A thread pool reorders the messages of a key. Per-key queues do not.',
-            '线程池会打乱同一个 key 的消息，按 key 分队列不会。',
-          )
-        : undefined,
+    headline: headlineOf(values),
     results: {
       simulator: compared(simulated),
+      simulatedTime: rates('workload.throughput.one', 'workload.throughput'),
       broker: compared(real),
-      threads: say(
-        all`1 queue ${text(ONE)}, 8 queues ${text(EIGHT)}${noise}`,
-        all`1 个队列 ${text(ONE)}，8 个队列 ${text(EIGHT)}${noise}`,
-      ),
+      threads: all`${sample}${rates(first, last)}${noise}`,
     },
     paragraphs: [
       say(
-        all`One consumer hands the records of one partition to several workers. In a thread pool, any free worker takes the next record, and ${simulated('pool')} simulated runs processed a key out of order. With per-key queues, the key’s hash selects the worker, and ${simulated('keyed')} did.`,
-        all`一个消费者把一个分区的消息交给多个线程。用线程池时，任意空闲线程处理下一条，模拟运行中有 ${simulated('pool')} 次乱序。按 key 哈希选队列、每个队列一个线程时是 ${simulated('keyed')} 次。`,
+        all`One consumer hands the records of one partition to its workers. In a thread pool, any free worker takes the next record, and ${simulated('pool')} simulated runs processed a key out of order. With per-key queues, the key’s hash selects the worker, and ${simulated('keyed')} did.`,
+        all`一个消费者把一个分区的消息交给工作线程。用线程池时，任意空闲线程处理下一条，模拟运行中有 ${simulated('pool')} 次乱序。按 key 哈希选队列、每个队列一个线程时是 ${simulated('keyed')} 次。`,
       ),
       say(
-        all`On real threads, one queue processed ${text(ONE)}, and eight processed ${text(EIGHT)}${noise}.`,
-        all`在真实线程上，一个队列的吞吐是 ${text(ONE)}，八个队列是 ${text(EIGHT)}${noise}。`,
+        all`The workload has ${text('workload.records')} records of ${text('workload.handler-time')} each. Distinct keys: ${text('workload.keys')}, of which the hottest has ${text('workload.hottest-key')} of the records. With N = ${n} and a queue size of ${text('workload.queue-size')}, the simulator measured ${text('workload.throughput')}, and the model predicts ${text('workload.model')}.`,
+        all`这组负载有 ${text('workload.records')} 条消息，每条处理 ${text('workload.handler-time')}。共 ${text('workload.keys')} 个 key，最热的占 ${text('workload.hottest-key')}。N = ${n}、队列容量为 ${text('workload.queue-size')} 时，模拟器测得 ${text('workload.throughput')}，模型预测 ${text('workload.model')}。`,
+      ),
+      say(
+        all`Throughput on real threads: ${sample}${rates(first, last)}${noise}.`,
+        all`真实线程上的吞吐：${sample}${rates(first, last)}${noise}。`,
       ),
       say(
         all`In ${text('crash.plans')} simulated runs with a crash, committing the highest finished offset lost ${lost('highest-finished')} of ${text('crash.records')} records. Committing only up to the first unfinished record (the contiguous watermark) lost ${lost('watermark')} and repeated ${text('crash.repeated.watermark')}.`,
@@ -51,28 +77,57 @@ export function summarize({ say, figure, value, text, ranged, realRuns, isUndeci
       ),
     ],
     table: {
-      title: say('Runs out of order, and throughput with eight workers', '乱序的次数，以及八个线程的吞吐'),
+      title:
+        most === undefined
+          ? say('Runs out of order', '乱序的次数')
+          : say(`Runs out of order, and throughput with N = ${n}`, `乱序的次数，以及 N = ${n} 时的吞吐`),
       columns: [
         say('Dispatch', '方案'),
         say('Out of order, simulator', '乱序（模拟器）'),
         say('Out of order, real broker', '乱序（真实 broker）'),
-        say('Uniform keys', 'key 均匀分布'),
-        say('One hot key', '有热点 key'),
+        ...loads.map(({ name }) => name),
       ],
-      rows: [
-        [say('Thread pool', '线程池'), simulated('pool'), real('pool'), ranged('pool.even'), ranged('pool.hot')],
-        [
-          say('Per-key queues', '按 key 分队列'),
-          simulated('keyed'),
-          real('keyed'),
-          ranged(EIGHT),
-          ranged('throughput.wait.hot.8'),
-        ],
-      ],
-      note: say(
-        'The real broker is mqlab’s. Throughput is that of real threads with I/O-bound work, without a broker. The hot key has half of the records. Ranges that overlap are within the noise.',
-        '真实 broker 指 mqlab 的 broker。吞吐用真实线程和 I/O 密集型任务测得，不经过 broker。热点 key 占一半消息。范围有重叠的差别在误差之内。',
-      ),
+      rows: [row('pool', say('Thread pool', '线程池')), row('keyed', say('Per-key queues', '按 key 分队列'))],
+      note:
+        most &&
+        say(
+          `The real broker is mqlab’s. Throughput is that of real threads with I/O-bound work, without a broker.${isOwn ? '' : ' The hot key has half of the records.'} Ranges that overlap are within the noise.`,
+          `真实 broker 指 mqlab 的 broker。吞吐用真实线程和 I/O 密集型任务测得，不经过 broker。${isOwn ? '' : '热点 key 占一半消息。'}范围有重叠的差别在误差之内。`,
+        ),
     },
   };
+}
+
+function headlineOf({ say, value, text }: RunValues): string | undefined {
+  if (value('reordered.keyed') !== 0) return undefined;
+  const [n, gain] = [text('workload.queues'), text('workload.speed-up')];
+  if (n === undefined) {
+    return value('reordered.pool') > 0
+      ? say(
+          'A thread pool reorders the messages of a key. Per-key queues do not.',
+          '线程池会打乱同一个 key 的消息，按 key 分队列不会。',
+        )
+      : undefined;
+  }
+  if (n === '1') {
+    return value('reordered.pool') === 0
+      ? say('With one worker, even a thread pool keeps the order.', '只有一个线程时，线程池也不会乱序。')
+      : undefined;
+  }
+  const cause = bottleneckOf((each) => value(`workload.slowdown.${each}`));
+  if (cause === 'workers') {
+    return say(
+      all`${n} queues keep per-key order, with a speed-up of ${gain}.`,
+      all`${n} 个队列能保序，加速比为 ${gain}。`,
+    );
+  }
+  const limit = {
+    'hot-key': say('the hottest key limits', '最热 key 的'),
+    collisions: say('hash collisions limit', '哈希冲突'),
+    blocking: say('head-of-line blocking limits', '队头阻塞'),
+  }[cause];
+  return say(
+    all`${n} queues keep per-key order, but ${limit} the speed-up to ${gain}.`,
+    all`${n} 个队列能保序，但受${limit}限制，加速比只有 ${gain}。`,
+  );
 }

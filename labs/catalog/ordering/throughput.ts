@@ -9,6 +9,7 @@ import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { KeyedQueues, laneByHash, ThreadPool } from './app/keyed-queues.ts';
 import { openThreadWorkers, type ThreadWorkers } from './app/thread-workers.ts';
 import type { Dispatcher, Job, Worker } from './app/worker.ts';
+import { highestCount } from './model.ts';
 
 export type WorkKind = 'compute' | 'wait';
 /** The key distribution: uniform, as in the input, or one key with half of the records. */
@@ -25,6 +26,10 @@ export interface Cell {
   readonly lanes: number;
 }
 
+export function nameOf({ kind, spread, lanes }: Cell): string {
+  return `throughput.${kind}.${spread}.${lanes}`;
+}
+
 export interface Measured {
   readonly cell: Cell;
   /** Records per second, one sample per round. */
@@ -38,10 +43,10 @@ export interface Threads {
 }
 
 /** Opens threads for both kinds of work: `rounds` of hashing or `waitMs` of waiting per record. */
-export async function openThreads(rounds: number, waitMs: number): Promise<Threads> {
+export async function openThreads(rounds: number, waitMs: number, count: number = LANES_MAX): Promise<Threads> {
   const [compute, wait] = await Promise.all([
-    openThreadWorkers(LANES_MAX, { kind: 'compute', each: rounds }),
-    openThreadWorkers(LANES_MAX, { kind: 'wait', each: waitMs }),
+    openThreadWorkers(count, { kind: 'compute', each: rounds }),
+    openThreadWorkers(count, { kind: 'wait', each: waitMs }),
   ]);
   return {
     compute,
@@ -69,16 +74,12 @@ export function keysOf(spread: KeySpread, count: number, inputKeys: readonly str
 
 /** The maximum speed-up of N queues: the record count divided by that of the fullest queue. */
 export function speedUpBound(keys: readonly string[], lanes: number): number {
-  const loads = new Array<number>(lanes).fill(0);
-  for (const key of keys) loads[laneByHash(key, lanes)]!++;
-  return keys.length / Math.max(...loads);
+  return keys.length / highestCount(keys.map((key) => laneByHash(key, lanes)));
 }
 
 /** The maximum speed-up of any number of queues: the record count divided by that of the hottest key. */
 export function hottestKeyBound(keys: readonly string[]): number {
-  const counts = new Map<string, number>();
-  for (const key of keys) counts.set(key, (counts.get(key) ?? 0) + 1);
-  return keys.length / Math.max(...counts.values());
+  return keys.length / highestCount(keys);
 }
 
 function jobOf(key: string, offset: number): Job {
@@ -113,12 +114,14 @@ export async function measureCells(
   records: Readonly<Record<WorkKind, number>>,
   roundsMax: number,
   deadline: number,
+  queueSize: number = QUEUE_RECORDS_MAX,
+  keysFor = (spread: KeySpread, count: number): string[] => keysOf(spread, count, inputKeys),
 ): Promise<Measured[]> {
   const needsMore = (_: unknown, roundsDone: number): boolean => roundsDone < roundsMax && performance.now() < deadline;
   const results = await measureRounds(cells, { rounds: Math.min(2, roundsMax), needsMore }, (cell) => {
     const workers = threads[cell.kind].workers.slice(0, cell.lanes);
-    const keys = keysOf(cell.spread, records[cell.kind], inputKeys);
-    return throughput(new KeyedQueues(workers, QUEUE_RECORDS_MAX), keys);
+    const keys = keysFor(cell.spread, records[cell.kind]);
+    return throughput(new KeyedQueues(workers, queueSize), keys);
   });
   return cells.map((cell) => ({ cell, perSecond: [...results.get(cell)!] }));
 }
@@ -149,10 +152,10 @@ export function latencies(dispatcher: Dispatcher, keys: readonly string[], perSe
   });
 }
 
-export function poolOf(workers: readonly Worker[]): Dispatcher {
-  return new ThreadPool(workers, QUEUE_RECORDS_MAX * workers.length);
+export function poolOf(workers: readonly Worker[], queueSize: number = QUEUE_RECORDS_MAX): Dispatcher {
+  return new ThreadPool(workers, queueSize * workers.length);
 }
 
-export function queuesOf(workers: readonly Worker[]): Dispatcher {
-  return new KeyedQueues(workers, QUEUE_RECORDS_MAX);
+export function queuesOf(workers: readonly Worker[], queueSize: number = QUEUE_RECORDS_MAX): Dispatcher {
+  return new KeyedQueues(workers, queueSize);
 }

@@ -1,17 +1,48 @@
 /** Judges the throughput part of C75. The scenarios judge order and commits. */
+
+import { formatNumber } from '@mqlab/reports/format.ts';
 import { type MeasuredClaim, sampledText, verdictIf } from '../../kit/measured-claim.ts';
 import { atLeast, type Sampled } from '../../kit/noise.ts';
 
 const SPEED_UP_MIN = 1.5;
+/** If the keys allow little speed-up, real threads must reach this share of it. */
+const PREDICTED_SHARE_MIN = 0.6;
 
-export const MEASURED_CLAIMS: readonly MeasuredClaim<{ readonly queues: number; readonly speedUp: Sampled }>[] = [
+interface OnThreads {
+  readonly queues: number;
+  readonly speedUp: Sampled;
+  /** The model's speed-up. Default: `queues`. */
+  readonly predicted?: number;
+}
+
+export const MEASURED_CLAIMS: readonly MeasuredClaim<OnThreads>[] = [
   {
     claim: 'C75',
     isTimed: true,
     expected: ['conditional'],
-    judge: ({ queues, speedUp }) => ({
-      verdict: verdictIf(atLeast(speedUp, SPEED_UP_MIN), 'conditional'),
-      scope: `${queues} queues had ${sampledText(speedUp, 'ratio')} the throughput of one, with I/O-bound work and uniform keys`,
-    }),
+    judge: ({ queues, speedUp, predicted = queues }) => {
+      if (queues === 1) return null;
+      return {
+        verdict: verdictIf(atLeast(speedUp, Math.min(SPEED_UP_MIN, PREDICTED_SHARE_MIN * predicted)), 'conditional'),
+        scope: `${queues} queues had ${sampledText(speedUp, 'ratio')} the throughput of one, with I/O-bound work and uniform keys`,
+      };
+    },
   },
 ];
+
+interface Simulated {
+  readonly throughput: number;
+  readonly predicted: number;
+  readonly outOfOrder: number;
+  readonly isAsPredicted: boolean;
+}
+
+/** For a run with the user's parameters or records. */
+export const MODEL_CLAIM: MeasuredClaim<Simulated> = {
+  claim: 'C75',
+  expected: ['conditional'],
+  judge: ({ throughput, predicted, outOfOrder, isAsPredicted }) => ({
+    verdict: verdictIf(isAsPredicted, 'conditional'),
+    scope: `the workload ran at ${formatNumber(throughput)} records/s with ${outOfOrder} records out of order. The model predicts ${formatNumber(predicted)} records/s`,
+  }),
+};

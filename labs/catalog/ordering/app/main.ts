@@ -11,7 +11,7 @@ import { type CommitPolicyName, commitPolicy } from './commit-policies.ts';
 import { ProcessJournal } from './process-journal.ts';
 import { Reader, type ReaderSettings } from './reader.ts';
 import { type DispatcherName, dispatcherOf } from './setup.ts';
-import { openThreadWorkers } from './thread-workers.ts';
+import { onDemand, openThreadWorkers } from './thread-workers.ts';
 
 export interface ProcessSettings {
   readonly bootstrap: string;
@@ -26,17 +26,25 @@ export interface ProcessSettings {
   readonly workMs: readonly number[];
 }
 
+const THREADS_MIN = 4;
+
 const settings = JSON.parse(process.argv[2]!) as ProcessSettings;
 const driver = await loadDriver(settings.client, realPorts(), settings.bootstrap);
 // The process may be killed, and the next one should start from the cache.
 flushCompileCache();
-const threads = await openThreadWorkers(settings.workers, {
+// A plan has few records, so most of a large number of workers would never use their thread.
+const threadCount = Math.min(settings.workers, Math.max(THREADS_MIN, settings.workMs.length));
+const threads = await openThreadWorkers(threadCount, {
   journal: settings.journal,
   kind: 'wait',
   amounts: settings.workMs,
   each: 1,
 });
-const dispatcher = dispatcherOf(settings.dispatcher, threads.workers, settings.queueRecordsMax);
+const dispatcher = dispatcherOf(
+  settings.dispatcher,
+  onDemand(settings.workers, threads.workers),
+  settings.queueRecordsMax,
+);
 const reader = new Reader(
   settings.reader,
   dispatcher,

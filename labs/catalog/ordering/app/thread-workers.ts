@@ -29,3 +29,15 @@ export async function openThreadWorkers(count: number, settings: ThreadSettings)
     },
   };
 }
+
+/** `count` workers that each borrow a thread per record. There must be a thread for every record in progress. */
+export function onDemand(count: number, threads: readonly Worker[]): readonly Worker[] {
+  if (count === threads.length) return threads;
+  const idle = [...threads];
+  return new Array<Worker>(count).fill({
+    work: (job) => {
+      const thread = idle.shift()!;
+      return thread.work(job).finally(() => idle.push(thread));
+    },
+  });
+}

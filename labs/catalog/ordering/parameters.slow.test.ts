@@ -1,0 +1,85 @@
+/** The model, the expectations and the texts follow the parameters over their whole ranges. */
+import { labLabels, missingLabels, translatedRun } from '@mqlab/reports/study/labels.ts';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
+import { runLab } from '../../kit/engine/run-lab.ts';
+import type { ParameterValues } from '../../kit/parameters/parameter.ts';
+import { valueTexts } from '../../kit/parameters/values.ts';
+import type { Experiment } from '../../kit/sweep/experiment.ts';
+import { labProblems, pointProblems, valuesArbitrary } from '../../kit/test/parameter-values.ts';
+import { input, planNumber, simulate, violationsIn } from '../../kit/test/simulated-plans.ts';
+import { drain } from './drain.ts';
+import { scenariosIn } from './expectations.ts';
+import { experiment } from './experiment.ts';
+import { keyedQueues, lab, scenarioFrom } from './lab.ts';
+import { PARAMETERS, workloadOf } from './parameters.ts';
+import { searchSpaceOf } from './search-space.ts';
+import { threadLoadOf } from './thread-load.ts';
+import { throughputTable } from './throughput-charts.ts';
+
+function assertNone(problemsOf: (values: ParameterValues) => Promise<string[]>, numRuns: number): Promise<void> {
+  const property = fc.asyncProperty(valuesArbitrary(PARAMETERS), async (values) => {
+    const flags = Object.entries(valueTexts(lab, values)).map(([name, text]) => ` --set ${name}=${text}`);
+    const problems = await problemsOf(values).catch((error: Error) => [error.stack]);
+    expect(problems, `mqlab lab run ordering --target sim${flags.join('')}`).toEqual([]);
+  });
+  return fc.assert(property, { seed: 1, numRuns, endOnFailure: true, includeErrorInReport: true });
+}
+
+test('simulated throughput and order agree with the model', () =>
+  assertNone((values) => pointProblems(experiment, values), 20));
+
+test('queues that ignore the key fail the same property, and the search', async () => {
+  const dispatcher = 'round-robin-queues';
+  const broken: Experiment = {
+    ...experiment,
+    metrics: { outOfOrder: experiment.metrics.outOfOrder! },
+    measure: async (given, { open }) => {
+      const target = await open('sim', QUICK_GROUPS);
+      return drain(target, workloadOf(given, input), dispatcher).finally(() => target.close());
+    },
+  };
+  await expect(assertNone((values) => pointProblems(broken, values), 20)).rejects.toThrow('mqlab lab run ordering');
+  const space = searchSpaceOf(input, { queues: 64, keys: 1 });
+  const scenario = scenarioFrom({ ...keyedQueues, space, setup: { ...keyedQueues.setup, dispatcher } });
+  expect(await violationsIn(scenario, 40)).toContain('KEY-ORDER');
+});
+
+test('the whole lab has no unexpected verdict', () => assertNone((values) => labProblems(lab, values), 2));
+
+test.each<[ParameterValues, string[]]>([
+  [{ queues: 64 }, []],
+  [{ queues: 1 }, ['thread-pool', 'commit-highest']],
+  [{ keys: 1 }, ['commit-highest']],
+  [{ 'hot-key': 1 }, ['commit-highest']],
+])('with %j, the bugs that cannot occur are %j', async (given, ids) => {
+  const scenarios = scenariosIn(searchSpaceOf(input, given));
+  const safe = scenarios.filter(({ variant, expected }) => variant === 'before' && expected === 'holds');
+  expect(safe.map(({ id }) => id)).toEqual(ids);
+  for (const scenario of safe) expect(await violationsIn(scenario, 10)).toEqual([]);
+});
+
+test('the records of a user are not called flights or airports', async () => {
+  const customers = ['ann', 'bob'].map((key) => ({ key, value: '{}' }));
+  const scenario = scenariosIn(searchSpaceOf(customers))[0]!;
+  const { history } = await simulate(scenario, planNumber(scenario, 0).plan);
+  const table = throughputTable(threadLoadOf({ input: customers, options: {} }));
+  expect(JSON.stringify([history, table])).not.toMatch(/flight|airport/);
+});
+
+test('a report with a hot key states the lesson with the given numbers, in both languages', async () => {
+  const parameters = { queues: 5, 'queue-size': 7, keys: 11, 'hot-key': 0.9, 'handler-time': 3, records: 300 };
+  const options = { profile: 'quick', targets: ['sim'], workers: 1, quickRunsMin: 8, searchMsMax: 0 } as const;
+  const { data } = await runLab('ordering', { ...options, parameters });
+  expect(data.summary!.en.headline).toMatch(/^5 queues .* the hottest key limits the speed-up to 1\.\d+×/);
+  const tables = { ...data.tables, ...throughputTable(threadLoadOf({ parameters, input, options: {} })) };
+  expect(JSON.stringify([data.summary, data.limits, tables])).not.toMatch(/eight|八|8 queues|N = 8|half|2 ms|2,000/);
+  const specs = Object.values({ ...data.charts, ...tables });
+  // The name of a key is not translated.
+  expect(new Set(specs.flatMap((spec) => missingLabels(spec, labLabels('ordering', 'zh'))))).toEqual(
+    new Set(['hot-key']),
+  );
+  const { limits, verdicts } = translatedRun(data, 'zh');
+  for (const text of [...limits, ...verdicts.map(({ scope }) => scope)]) expect(text).toMatch(/\p{Script=Han}/u);
+});
