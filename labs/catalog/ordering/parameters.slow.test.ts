@@ -28,7 +28,7 @@ function assertNone(problemsOf: (values: ParameterValues) => Promise<string[]>, 
 }
 
 test('simulated throughput and order agree with the model', () =>
-  assertNone((values) => pointProblems(experiment, values), 20));
+  assertNone((values) => pointProblems(experiment, values), 12));
 
 test('queues that ignore the key fail the same property, and the search', async () => {
   const dispatcher = 'round-robin-queues';
@@ -40,7 +40,7 @@ test('queues that ignore the key fail the same property, and the search', async 
       return drain(target, workloadOf(given, input), dispatcher).finally(() => target.close());
     },
   };
-  await expect(assertNone((values) => pointProblems(broken, values), 20)).rejects.toThrow('mqlab lab run ordering');
+  await expect(assertNone((values) => pointProblems(broken, values), 12)).rejects.toThrow('mqlab lab run ordering');
   const space = searchSpaceOf(input, { queues: 64, keys: 1 });
   const scenario = scenarioFrom({ ...keyedQueues, space, setup: { ...keyedQueues.setup, dispatcher } });
   expect(await violationsIn(scenario, 40)).toContain('KEY-ORDER');

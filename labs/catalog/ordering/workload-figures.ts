@@ -11,7 +11,7 @@ import { experiment } from './experiment.ts';
 import { highestCount, predict } from './model.ts';
 import { workloadOf } from './parameters.ts';
 import { KEYS_MAX, RECORDS_MAX } from './plan.ts';
-import { MODEL_CLAIM } from './verdicts.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 /** Empty without parameters and with the default records. */
 export async function workloadFigures({ parameters = {}, input, seed }: SimulateContext): Promise<LabFigures> {
@@ -48,7 +48,11 @@ export async function workloadFigures({ parameters = {}, input, seed }: Simulate
         Object.entries(slowdowns).map(([cause, factor]) => [`workload.slowdown.${cause}`, derived(factor, 'ratio')]),
       ),
     },
-    verdicts: judgeMeasured([MODEL_CLAIM], { ...drained, predicted: recordsPerSecond, isAsPredicted }, 'sim'),
+    verdicts: judgeMeasured(
+      MEASURED_CLAIMS,
+      { queues, workload: { ...drained, predicted: recordsPerSecond, isAsPredicted } },
+      'sim',
+    ),
     limits: [
       ...('keys' in parameters
         ? []

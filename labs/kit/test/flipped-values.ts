@@ -158,8 +158,12 @@ export const VALUES: Readonly<Record<string, LabValues>> = {
     },
   },
   ordering: {
-    passing: { queues: 8, speedUp: exact(6) },
-    flips: { C75: [{ speedUp: range(0.9, 1, 1.1) }] },
+    passing: {
+      queues: 8,
+      speedUp: exact(6),
+      workload: { throughput: 900, predicted: 900, outOfOrder: 0, isAsPredicted: true },
+    },
+    flips: { C75: [{ speedUp: range(0.9, 1, 1.1) }], 'C75 model': [{ 'workload/isAsPredicted': false }] },
     noisy: { C75: { speedUp: range(1, 1.5, 2) } },
   },
   'partition-growth': {
