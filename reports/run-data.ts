@@ -352,6 +352,8 @@ export const labRunShape = object({
   history: v.optional(historyExcerpt),
   /** The values of `--set`. Present, and possibly empty, only if the run had the user's parameters or records. */
   parameters: v.optional(strings),
+  /** Translations of sentences that the lab's dictionary does not have. */
+  chinese: v.optional(strings),
   /** Commands to try next. */
   next: v.optional(v.array(object({ question: bilingual, command: text }))),
 });

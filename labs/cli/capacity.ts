@@ -195,7 +195,7 @@ async function run(flags: Flags, args: readonly string[]): Promise<void> {
   if (flags.json) console.log(JSON.stringify(jsonOf(answer)));
   else {
     const { summaryText } = await import('./capacity-summary.ts');
-    const say = isChinese ? (await import('./capacity-chinese/chinese.ts')).inChinese : (text: string): string => text;
+    const say = isChinese ? (await import('../capacity/chinese/chinese.ts')).inChinese : (text: string): string => text;
     console.log(summaryText(answer, flags.explain ? Infinity : undefined, say));
     if (flags.explain) {
       const { planText } = await import('./capacity-print.ts');

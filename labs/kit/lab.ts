@@ -92,6 +92,8 @@ export interface Scenario<Plan = unknown> {
   readonly invariants?: readonly InvariantName[];
   /** Settings for every broker. */
   readonly broker?: Readonly<Record<string, string>> | ((plan: Plan) => Readonly<Record<string, string>>);
+  /** The time limit of one run. Default: the target's. */
+  readonly msMax?: number;
   /** The heading of the counterexample: the cause of the failure in one sentence. */
   readonly witnessTitle?: string;
 }
@@ -145,6 +147,8 @@ export interface LabFigures {
   /** @deprecated The rows of `judgeMeasured` carry their own conclusion. */
   readonly conclusions?: readonly Conclusion[];
   readonly limits?: readonly string[];
+  /** Translations of sentences that are composed during the run, and so are not in the lab's dictionary. */
+  readonly chinese?: Readonly<Record<string, string>>;
   /** Like `Lab.systems`, for systems that are known only after the run. These rules come first. */
   readonly systems?: SystemRules;
   /** The names of measurements and charts that were skipped, each with the reason. */

@@ -125,7 +125,8 @@ export function labelled<T extends ChartSpec | Table>(spec: T, labels: Labels): 
 export function translatedRun(run: LabRunData, language: Language): LabRunData {
   if (language === 'en') return run;
   const labels = labLabels(run.lab, language);
-  const translate = (text: string): string => translated(text.trim(), labels) ?? text;
+  const own = new Map(Object.entries(run.chinese ?? {}));
+  const translate = (text: string): string => translated(text.trim(), labels) ?? own.get(text) ?? text;
   const each = <T>(entries: Readonly<Record<string, T>>, change: (entry: T) => T): Record<string, T> =>
     Object.fromEntries(Object.entries(entries).map(([name, entry]) => [name, change(entry)]));
   return {

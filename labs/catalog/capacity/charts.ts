@@ -10,11 +10,15 @@ import type { ChartSpec, LineChart, LineSeries } from '@mqlab/reports/chart-spec
 import type { CapacityMeasured } from './measure.ts';
 import { figuresToPlanWith } from './recorded.ts';
 
-export function chartsOf(taken: CapacityMeasured, figures: Readonly<Figures>): Record<string, ChartSpec> {
+export function chartsOf(
+  taken: CapacityMeasured,
+  figures: Readonly<Figures>,
+  inputs = PLAN_INPUTS,
+): Record<string, ChartSpec> {
   const charts: Record<string, ChartSpec> = {};
   for (const size of taken.sizes)
     charts[`knee-${sizeTag(size.recordBytes)}`] = kneeChart(size, figures, taken.isExternal);
-  return { ...charts, ...sensitivityCharts(figuresToPlanWith(figures)) };
+  return { ...charts, ...sensitivityCharts(figuresToPlanWith(figures), inputs) };
 }
 
 function kneeChart(
@@ -64,17 +68,17 @@ const PEAK_FACTORS = Array.from({ length: 28 }, (_, i) => Number((10 ** (i / 10)
 const RECORD_SIZES = Array.from({ length: 24 }, (_, i) => Math.round(50 * 10 ** (i / 7)));
 
 /** Shows how the number of brokers depends on the two inputs that are least certain. */
-export function sensitivityCharts(loadTest: Readonly<Figures>): Record<string, LineChart> {
+export function sensitivityCharts(loadTest: Readonly<Figures>, workload = PLAN_INPUTS): Record<string, LineChart> {
   const chart = (input: keyof CapacityInputs, xs: readonly number[], name: string, unit: string): LineChart => {
     const points = (brokers: (inputs: CapacityInputs) => number): LineSeries['points'] =>
-      xs.map((x) => [x, brokers({ ...PLAN_INPUTS, [input]: x })] as const);
+      xs.map((x) => [x, brokers({ ...workload, [input]: x })] as const);
     const planned = points((inputs) => sizeCluster(questionOf(inputs, loadTest)).brokers);
     const [flatUntil, fewest] = planned.findLast(([, brokers]) => brokers === planned[0]![1])!;
     return {
       type: 'line',
       title: `Brokers by ${name}`,
       caption: `${fewest} brokers are still enough at a ${name} of ${`${flatUntil} ${unit}`.trim()}.`,
-      source: 'calculated by the capacity model for the default instance type; other inputs as in the example',
+      source: 'calculated by the capacity model for the default instance type; other inputs as in the plan',
       x: { name, unit, scale: 'log' },
       y: { name: 'brokers', unit: '', scale: 'log', min: 1 },
       series: [

@@ -1,6 +1,6 @@
-/** The figures of the classic example: its plan, and the results of a common rule of thumb. */
+/** The figures of a plan, for the classic example or the user's workload, and the results of a common rule of thumb. */
 import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
-import { EXAMPLE_INPUT_NAMES, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { type CapacityInputs, EXAMPLE_INPUT_NAMES, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { questionOf } from '@mqlab/bench/capacity/plan.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
@@ -13,16 +13,29 @@ export function examplePlan(loadTest: Readonly<Figures>): Plan {
   return planCapacity(PLAN_INPUTS, loadTest, said, EXAMPLE_INPUTS);
 }
 
-export function exampleFigures({ sections }: Plan): Figures {
-  const lines = sections.flatMap((section) => section.lines);
+export function exampleFigures(plan: Plan): Figures {
   const { partitions } = sizeCluster(questionOf({ ...PLAN_INPUTS, consumerMsPerRecord: SLOW_CONSUMER_MS }));
   const slow = `peak rate × ${SLOW_CONSUMER_MS} ms per record / target utilization, rounded up to a multiple of the brokers`;
   return {
     ...ruleFigures(),
+    ...planFigures(plan, EXAMPLE_INPUTS),
+    'plan-partitions-slow-consumer': derived(partitions, 'count', slow),
+  };
+}
+
+/** The figures of the user's workload. One that is given as a rate has no users. */
+export function ownFigures(plan: Plan, inputs: CapacityInputs, isRate: boolean): Figures {
+  const figures = planFigures(plan, inputs);
+  const { 'plan-users': _, 'plan-messagesPerUser': __, ...ofRate } = figures;
+  return isRate ? ofRate : figures;
+}
+
+function planFigures({ sections }: Plan, ruleInputs: CapacityInputs): Figures {
+  const lines = sections.flatMap((section) => section.lines);
+  return {
     ...Object.fromEntries(lines.flatMap(({ name, figure }) => (figure === null ? [] : [[`plan-${name}`, figure]]))),
     ...Object.fromEntries(lines.flatMap(({ name, notes }) => (notes === undefined ? [] : [[`rule-${name}`, notes]]))),
-    'rule-replicas': { value: EXAMPLE_INPUTS.replicas, unit: 'count', label: 'given' },
-    'plan-partitions-slow-consumer': derived(partitions, 'count', slow),
+    'rule-replicas': { value: ruleInputs.replicas, unit: 'count', label: 'given' },
   };
 }
 

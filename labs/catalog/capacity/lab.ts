@@ -1,19 +1,22 @@
 /**
  * The `capacity` lab. It plans the classic example with the capacity model, and compares the model's predictions with
  * measurements of Apache Kafka. It sends the example's peak load to a local broker.
- * With an external cluster, it also runs a load test and plans with its throughput.
+ * With an external cluster, it also runs a load test and plans with its throughput. `experiment.ts` has the idea.
  */
 import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, Lab, LabFigures } from '../../kit/lab.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
 import { allFrom } from '../../kit/systems.ts';
 import { chartsOf, sensitivityCharts } from './charts.ts';
-import { exampleFigures, examplePlan } from './example.ts';
+import { exampleFigures, examplePlan, ownFigures } from './example.ts';
 import { MEASURE_PLANS } from './measure-plans.ts';
 import { figuresOf } from './measured-figures.ts';
+import { hasRate, inputsOf, PARAMETERS } from './parameters.ts';
 import { peakHourFactor } from './peak-hour.ts';
+import { planCapacity } from './plan.ts';
 import { planTable, sweepTable } from './tables.ts';
 import { takeValidation } from './validation.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
@@ -23,19 +26,24 @@ const QUICK_MS = 5_000;
 
 async function takeFigures(context: FigureContext): Promise<LabFigures> {
   const isExternal = context.targets.includes('external');
-  const load: LabFigures = isExternal ? await loadTest(context) : { figures: {}, charts: sensitivityCharts({}) };
+  const { parameters } = context;
+  const inputs = inputsOf(parameters ?? {});
+  const load: LabFigures = isExternal
+    ? await loadTest(context, inputs)
+    : { figures: {}, charts: sensitivityCharts({}, inputs) };
   const validation = await takeValidation(context);
   const figures: Figures = { ...load.figures };
   const hour = peakHourFactor(context.input);
   if (hour !== null)
     figures['hour-peak-factor'] = derived(hour, 'ratio', 'busiest hour / average hour of the input records');
-  const plan = examplePlan(load.figures);
-  const example = exampleFigures(plan);
-  const peak = context.targets.includes('local')
+  const plan = parameters === undefined ? examplePlan(load.figures) : planCapacity(inputs, load.figures);
+  const example = parameters === undefined ? exampleFigures(plan) : ownFigures(plan, inputs, hasRate(parameters));
+  const peak: LabFigures = context.targets.includes('local')
     ? await (await import('./peak-load.ts')).measurePeak(context, example)
-    : {};
+    : { figures: {} };
+  const { inChinese } = await import('../../capacity/chinese/chinese.ts');
   return {
-    figures: { ...figures, ...validation.figures, ...example, ...peak },
+    figures: { ...figures, ...validation.figures, ...example, ...peak.figures },
     charts: { ...validation.charts, ...load.charts },
     tables: { ...validation.tables, plan: planTable(plan), ...load.tables },
     verdicts: [
@@ -44,16 +52,17 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
     ],
     systems: {
       ...allFrom(load, isExternal ? 'external' : 'capacity-model'),
-      ...allFrom({ figures: peak }, 'mqlab'),
+      ...allFrom(peak, 'mqlab'),
       ...allFrom(validation, 'Apache Kafka'),
       ...Object.fromEntries(['C85', 'C86', 'C87'].map((claim) => [claim, ['Apache Kafka']])),
       '*': ['capacity-model'],
     },
-    limits: [...(validation.limits ?? []), ...plan.limits, ...(load.limits ?? [])],
+    limits: [...(validation.limits ?? []), ...plan.limits, ...(load.limits ?? []), ...(peak.limits ?? [])],
+    chinese: Object.fromEntries(plan.limits.map((limit) => [limit, inChinese(limit)])),
   };
 }
 
-async function loadTest(context: FigureContext): Promise<LabFigures> {
+async function loadTest(context: FigureContext, inputs: CapacityInputs): Promise<LabFigures> {
   const { bootstrap, commandConfig, topicPrefix, profile, progress } = context;
   // Fails early if the cluster cannot be reached. The load itself bypasses the target's proxy.
   await (await context.open('external')).close();
@@ -69,7 +78,7 @@ async function loadTest(context: FigureContext): Promise<LabFigures> {
   const skipped = `Skipped because the time limit was reached: ${taken.leftOut.join('; ')}.`;
   return {
     figures,
-    charts: chartsOf(taken, figures),
+    charts: chartsOf(taken, figures, inputs),
     tables: { sweep: sweepTable(taken) },
     limits: [
       'The load test is too short to show sustained writeback, compaction or a full disk.',
@@ -84,6 +93,25 @@ export const lab: Lab = {
   question:
     'A million users each send a hundred messages per day. How many brokers, and how much disk and memory, do you need?',
   claims: ['C80', 'C81', 'C82', 'C83', 'C84', 'C85', 'C86', 'C87'],
+  parameters: PARAMETERS,
+  configure(given) {
+    // Rejects contradictory values before anything runs.
+    inputsOf(given);
+    return Object.keys(given).length === 0
+      ? {}
+      : { question: 'How many brokers, and how much disk and memory, does this workload need?' };
+  },
+  experiment: () => import('./experiment.ts'),
+  next: [
+    {
+      question: { en: 'At which load does the bottleneck change?', zh: '负载多大时瓶颈会变？' },
+      flags: '--sweep ingress=1MB/s,10MB/s,100MB/s,1GB/s --sweep retention=1h,7d',
+    },
+    {
+      question: { en: 'What does a workload of your own need?', zh: '你自己的业务量需要多少机器？' },
+      flags: '--set users=20M --set bytes=500 --set retention=7d',
+    },
+  ],
   scenarios: [],
   conclusions: [],
   measuredClaims: MEASURED_CLAIMS,

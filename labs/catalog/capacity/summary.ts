@@ -1,12 +1,18 @@
-/** The result of a run: the plan for the example, beside a common rule of thumb and the load on a real broker. */
+/** The result of a run: the plan, beside a common rule of thumb and the load on a real broker. */
 import { sizeTag } from '@mqlab/bench/capacity/figures.ts';
 import { all, type RunValues, type SummaryDraft } from '../../kit/summary.ts';
 
-export function summarize({ say, value, text }: RunValues): SummaryDraft {
+export function summarize({ say, figure, value, text }: RunValues): SummaryDraft {
   const plan = (name: string) => text(`plan-${name}`);
   const [peak, missed, p99] = [plan('peak-bytes-per-second'), text('peak-unacknowledged'), text('peak-p99')];
   const maximum = text(`max-${sizeTag(value('plan-recordBytes'))}`);
   const by = (constraint: string) => plan(`brokers-by-${constraint}`);
+  const senders =
+    say(
+      all`${plan('users')} users each send ${plan('messagesPerUser')}`,
+      all`${plan('users')} 个用户每人每天发 ${plan('messagesPerUser')}`,
+    ) ?? say(all`Producers send ${plan('records-per-day')}`, all`生产者每天发 ${plan('records-per-day')}`);
+  const isExample = figure('notes-brokers') !== undefined;
   return {
     headline: say(
       all`${plan('records-per-day')} messages a day take an estimated ${plan('brokers')} Kafka brokers and ${plan('disk')} of disk in all.`,
@@ -25,8 +31,8 @@ export function summarize({ say, value, text }: RunValues): SummaryDraft {
     },
     paragraphs: [
       say(
-        all`${plan('users')} users each send ${plan('messagesPerUser')} messages of ${plan('recordBytes')} a day, which are kept for ${plan('retentionSeconds')}. That is ${plan('records-per-second')} on average, and ${peak} at a ${plan('peakFactor')} peak. mqlab’s capacity model plans ${plan('brokers')} brokers with ${plan('cores')} cores each, ${plan('controllers')} separate controllers and ${plan('partitions')} partitions. Slow consumers need more partitions. The strictest constraint decides the brokers: availability needs ${by('safety')}, CPU ${by('cpu')}, network ${by('network')}, disk throughput ${by('disk-throughput')} and disk size ${by('disk-size')}.`,
-        all`${plan('users')} 个用户每人每天发 ${plan('messagesPerUser')} 条 ${plan('recordBytes')} 的消息，保留 ${plan('retentionSeconds')}。平均 ${plan('records-per-second')}，${plan('peakFactor')} 峰值时是 ${peak}。mqlab 的容量模型给出 ${plan('brokers')} 台 ${plan('cores')} 核的 broker、${plan('controllers')} 个独立的 controller 和 ${plan('partitions')} 个分区。消费慢时需要更多分区。broker 数取决于最紧的约束：可用性要 ${by('safety')} 台，CPU ${by('cpu')} 台，网络 ${by('network')} 台，磁盘吞吐 ${by('disk-throughput')} 台，磁盘容量 ${by('disk-size')} 台。`,
+        all`${senders} messages of ${plan('recordBytes')} a day, which are kept for ${plan('retentionSeconds')}. That is ${plan('records-per-second')} on average, and ${peak} at a ${plan('peakFactor')} peak. mqlab’s capacity model plans ${plan('brokers')} brokers with ${plan('cores')} cores each, ${plan('controllers')} separate controllers and ${plan('partitions')} partitions. Slow consumers need more partitions. The strictest constraint decides the brokers: availability needs ${by('safety')}, CPU ${by('cpu')}, network ${by('network')}, disk throughput ${by('disk-throughput')}, disk size ${by('disk-size')} and partitions ${by('partitions')}.`,
+        all`${senders} 条 ${plan('recordBytes')} 的消息，保留 ${plan('retentionSeconds')}。平均 ${plan('records-per-second')}，${plan('peakFactor')} 峰值时是 ${peak}。mqlab 的容量模型给出 ${plan('brokers')} 台 ${plan('cores')} 核的 broker、${plan('controllers')} 个独立的 controller 和 ${plan('partitions')} 个分区。消费慢时需要更多分区。broker 数取决于最紧的约束：可用性要 ${by('safety')} 台，CPU ${by('cpu')} 台，网络 ${by('network')} 台，磁盘吞吐 ${by('disk-throughput')} 台，磁盘容量 ${by('disk-size')} 台，分区数 ${by('partitions')} 台。`,
       ),
       say(
         all`For scale, this run sent that peak to one real mqlab broker for ${text('peak-duration')}, without replication. The p99 latency of a write was ${p99}, and ${missed} writes failed or timed out. The plan does not use this measurement.`,
@@ -36,6 +42,12 @@ export function summarize({ say, value, text }: RunValues): SummaryDraft {
         all`On your cluster, one producer wrote ${maximum} to one partition.`,
         all`在你的集群上，一个生产者向一个分区写入 ${maximum}。`,
       ),
+      isExample
+        ? undefined
+        : say(
+            'The claims below are about a classic example and the model, not about this workload.',
+            '下面的说法针对经典例题和模型本身，与这份负载无关。',
+          ),
     ],
     table: {
       title: say('The plan and a common rule of thumb', '规划结果与常见的经验公式'),

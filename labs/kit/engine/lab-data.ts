@@ -45,6 +45,7 @@ export async function labData(
     witnessesAbsent: lab.scenarios.map(({ id }) => id).filter((id) => witnesses[id] === undefined),
     cures: fixedRunsOf(lab, results, flags),
     ...(taken.notMeasured === undefined ? {} : { notMeasured: taken.notMeasured }),
+    ...(taken.chinese === undefined ? {} : { chinese: taken.chinese }),
     ...(taken.price === undefined ? {} : { price: taken.price }),
     ...(lab.clients === undefined ? {} : { clients: lab.clients }),
     ...(lab.code === undefined ? {} : { code: await lab.code() }),

@@ -1,8 +1,8 @@
 import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { capacity, file } from '../test/capacity.ts';
-import { anyFlags } from '../test/capacity-flags.ts';
+import { capacity, file } from '../../cli/test/capacity.ts';
+import { anyFlags } from '../../cli/test/capacity-flags.ts';
 import { inChinese } from './chinese.ts';
 
 const TOPICS = file(
