@@ -35,6 +35,10 @@ test.each([
   expect(renderReports([checkRunData(data, 'toy')]).get('toy.md')).toContain(`only 5 % of a core: ${text}`);
 });
 
+test.each(['after', 'figures'])('a busy machine does not excuse an error in %s that is not a timeout', async (step) => {
+  await expect(run(BUSY, { [step]: ['exception', 'exception'] })).rejects.toThrow('the addon did not load');
+});
+
 test('a redelivery fails a fix that assumes no crash only on an idle machine', async () => {
   expect((await run(BUSY, { after: ['duplicate'] })).after.measurement?.outcome).toBe('skipped');
   const { code, after } = await run(IDLE, { after: ['duplicate', 'duplicate'] });

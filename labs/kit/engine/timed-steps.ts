@@ -10,6 +10,7 @@
 import { messageOf } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { clientTitle } from '../drivers/versions.ts';
 import type { FigureVerdict, Lab, LabFigures } from '../lab.ts';
+import { isTimeout } from '../machine-load.ts';
 import { busyReason, measurementOf } from '../measured-claim.ts';
 import type { Job } from './jobs.ts';
 import type { ScenarioResult } from './run-scenario.ts';
@@ -37,6 +38,8 @@ export interface TimedStep<Result> {
 
 interface Attempt {
   readonly symptom: string | null;
+  /** It ended with an error that is not a timeout. The step may be repeated alone, but is never skipped. */
+  readonly isInexcusable?: boolean;
   /** Accepts the result, or throws the error. */
   readonly count: () => void | Promise<void>;
 }
@@ -54,11 +57,11 @@ export class TimedSteps {
 
   /** Runs a step. If the machine can explain its result, the step stays undecided until `decide`. */
   async run<Result>(step: TimedStep<Result>): Promise<void> {
-    const { symptom, count } = await attempt(step);
+    const { symptom, isInexcusable, count } = await attempt(step);
     const cpuShare = this.#cpuShare;
     if (symptom === null || cpuShare === undefined) return count();
     this.#undecided.push(async () => {
-      const reason = busyReason(cpuShare());
+      const reason = isInexcusable ? null : busyReason(cpuShare());
       if (reason !== null) return step.skip(`${reason}: ${symptom}`);
       if (!step.isConcurrent) return count();
       this.repeated.push(`Repeated alone: ${step.name}. Its result beside the other runs was: ${symptom}.`);
@@ -77,7 +80,11 @@ async function attempt<Result>(step: TimedStep<Result>): Promise<Attempt> {
     const result = await step.run();
     return { symptom: step.symptomOf?.(result) ?? null, count: () => step.accept(result) };
   } catch (error) {
-    return { symptom: step.isExternal ? null : messageOf(error), count: () => Promise.reject(error) };
+    return {
+      symptom: step.isExternal ? null : messageOf(error),
+      isInexcusable: !isTimeout(error),
+      count: () => Promise.reject(error),
+    };
   }
 }
 

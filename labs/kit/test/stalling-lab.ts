@@ -3,7 +3,7 @@ import { liveness } from '../checkers/liveness.ts';
 import type { Lab, Scenario } from '../lab.ts';
 import { lab as toy } from './toy-lab.ts';
 
-type Trouble = 'stall' | 'timeout' | 'background error' | 'duplicate';
+type Trouble = 'stall' | 'timeout' | 'exception' | 'background error' | 'duplicate';
 
 /** Each run of a step takes the first entry of its list. */
 const troubles: Record<'before' | 'after' | 'observe' | 'figures', Trouble[]> = {
@@ -16,6 +16,7 @@ const troubles: Record<'before' | 'after' | 'observe' | 'figures', Trouble[]> = 
 function nextTrouble(step: keyof typeof troubles): Trouble | undefined {
   const trouble = troubles[step].shift();
   if (trouble === 'timeout') throw new Error('the request timed out');
+  if (trouble === 'exception') throw new Error('the addon did not load');
   return trouble;
 }
 
@@ -30,7 +31,9 @@ function troubled(scenario: Scenario): Scenario {
       const trouble = context.target.kind === 'sim' ? undefined : nextTrouble(scenario.variant);
       context.recorder.note('kit', { type: 'heal' });
       if (trouble === 'background error')
-        context.target.app('c1').spawn(() => Promise.reject(new Error('joinGroup failed')));
+        context.target
+          .app('c1')
+          .spawn(() => Promise.reject(new Error('joinGroup failed', { cause: new Error('Request timed out') })));
       if (trouble !== 'stall') await scenario.run(plan, context);
       if (trouble === 'duplicate')
         context.recorder.note('c1', { type: 'effect', key: 'k0', value: 'v0', generation: -1 });
