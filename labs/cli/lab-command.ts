@@ -6,7 +6,7 @@ import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
-import { languageOf, RUN_RULES, type RunFlags } from './lab-flags.ts';
+import { checkFileFlags, languageOf, RUN_RULES, type RunFlags } from './lab-flags.ts';
 import { mutationsCommand } from './lab-mutations.ts';
 import { PLAYGROUND, replayLab, replayPlayground } from './lab-replay.ts';
 
@@ -23,6 +23,7 @@ Examples:
   mqlab lab run backlog --set factor=4 --set hot-key=30%
   mqlab lab run ordering --sweep queues=1,2,4,8,16,32 --sweep hot-key=0,50%
   mqlab lab run dedup --input orders.csv --key customer
+  mqlab lab run my-lab.mjs
   mqlab lab run --all --bootstrap-server localhost:9092`;
 
 const collected = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
@@ -43,9 +44,15 @@ export function labCommand(): Command {
     .option('--lang <lang>', 'The language of the descriptions: en or zh (default: en)')
     .action(async (name, flags) => (await import('./lab-show.ts')).showLab(name, flags));
   lab
+    .command('new')
+    .description('Write a short lab of your own, with a bug and its fix')
+    .argument('<file>', 'The file to create, such as my-lab.mjs')
+    .option('--from <starter>', 'dedup, ordering or backlog', 'dedup')
+    .action(async (file, flags) => (await import('./lab-new.ts')).newLab(file, flags));
+  lab
     .command('run')
     .description('Run labs and write their reports')
-    .argument('[names...]', 'Labs to run, as listed by "mqlab lab list"')
+    .argument('[names...]', 'Labs to run, as listed by "mqlab lab list", or the file of your own lab')
     .option('--all', 'Run every lab')
     .option(
       '--profile <profile>',
@@ -110,32 +117,41 @@ async function list(flags: { readonly json?: boolean; readonly lang?: string }):
 }
 
 async function run(names: string[], flags: RunFlags): Promise<void> {
-  const replay = names.includes(PLAYGROUND) ? replayPlayground : flags.replay === undefined ? null : replayLab;
-  const action = replay ?? (await actionOf(flags));
-  let hasUncaught = false;
+  const action = await actionOf(names, flags);
+  const uncaught: unknown[] = [];
   // An uncaught error cannot be traced to one run. The runs finish, and the command then fails.
   const onUncaught = (error: unknown): void => {
-    hasUncaught = true;
+    uncaught.push(error);
     note(`mqlab: uncaught error: ${error instanceof Error ? error.stack : error}`);
   };
-  const isLocal = replay === null && [flags.bootstrapServer, flags.redis, flags.postgres].every((each) => !each);
+  const isLocal = [flags.replay, flags.bootstrapServer, flags.redis, flags.postgres].every((each) => !each);
   const continues = isLocal || flags.all === true || names.length > 1;
   const ended = await withCleanup(() => action(names, flags), continues ? { onUncaught } : {});
-  const code = hasUncaught && !(isLocal && (await excusesUncaught())) ? EXIT_FAILED : ended;
+  const hasFailed = uncaught.length > 0 && !(isLocal && (await excusesUncaught(uncaught)));
+  if (hasFailed) note('mqlab: the run failed because of the uncaught error above.');
+  const code = hasFailed ? EXIT_FAILED : ended;
   // Connections that a fault has reset can leave pending requests that would keep the process alive.
   process.stdout.write('', () => process.exit(code));
 }
 
-async function actionOf(flags: RunFlags): Promise<(names: string[], flags: RunFlags) => Promise<number>> {
+async function actionOf(
+  names: string[],
+  flags: RunFlags,
+): Promise<(names: string[], flags: RunFlags) => Promise<number>> {
+  if (names.includes(PLAYGROUND)) return replayPlayground;
+  const { LAB_FILE } = await import('../kit/registry.ts');
+  const isFile = names.some((name) => LAB_FILE.test(name));
+  if (isFile) checkFileFlags(names, flags);
   if (flags.sweep !== undefined) return (await import('./lab-sweep.ts')).sweepLab;
-  return (await import('./lab-run.ts')).runAndReport;
+  if (isFile) return (await import('./lab-file.ts'))[flags.replay === undefined ? 'runLabFile' : 'replayLabFile'];
+  return flags.replay === undefined ? (await import('./lab-run.ts')).runAndReport : replayLab;
 }
 
 /** A client that gets no CPU time can time out in code that nothing awaits. */
-async function excusesUncaught(): Promise<boolean> {
-  const { bareLoopCpuShare } = await import('../kit/machine-load.ts');
+async function excusesUncaught(errors: readonly unknown[]): Promise<boolean> {
+  const { bareLoopCpuShare, isTimeout } = await import('../kit/machine-load.ts');
   const { busyReason } = await import('../kit/measured-claim.ts');
-  const reason = busyReason(bareLoopCpuShare());
+  const reason = errors.every((error) => isTimeout(error)) ? busyReason(bareLoopCpuShare()) : null;
   if (reason !== null) note(`mqlab: the uncaught error does not fail the run, because ${reason}.`);
   return reason !== null;
 }

@@ -22,6 +22,7 @@ export const labCommands: CommandSet = {
   },
   usageErrors: [
     'UnknownLabError',
+    'LabFileError',
     'InputError',
     'ReplayTokenError',
     'ExistingFileError',

@@ -107,13 +107,22 @@ function nodeCommandsOf(flags: RunFlags): NodeCommands | undefined {
   return { kill, start, pause, resume };
 }
 
+/** A user's lab always has mqlab's client and its own store. */
+export function checkFileFlags(names: readonly string[], flags: RunFlags): void {
+  if (names.length > 1) throw new UsageError(`A lab file runs alone, got ${names.join(', ')}`);
+  const { all, client, redis, postgres, verbose, killBroker, pauseBroker } = flags;
+  const unused = { all, client, redis, postgres, verbose, 'kill-broker': killBroker, 'pause-broker': pauseBroker };
+  for (const [flag, value] of Object.entries(unused))
+    if (value !== undefined) throw new UsageError(`--${flag} cannot be used with a lab file`);
+}
+
 export async function labNamesOf(names: readonly string[], flags: RunFlags): Promise<string[]> {
-  const { labModule, labNames } = await import('../kit/registry.ts');
+  const { labNames, moduleOf } = await import('../kit/registry.ts');
   if (flags.all) {
     if (names.length > 0) throw new UsageError('--all cannot be combined with lab names');
     return labNames();
   }
   if (names.length === 0) throw new UsageError(`Name a lab or pass --all. Available labs: ${labNames().join(', ')}`);
-  for (const name of names) labModule(name);
+  for (const name of names) moduleOf(name);
   return [...new Set(names)];
 }

@@ -13,7 +13,7 @@ import { wrapped } from '../check/service/report/wide-text.ts';
 import { SEED_DEFAULT } from '../kit/engine/lab-runner.ts';
 import { inputFlags, setFlags } from '../kit/engine/rows.ts';
 import { valueTexts } from '../kit/parameters/values.ts';
-import { labModule } from '../kit/registry.ts';
+import { moduleOf } from '../kit/registry.ts';
 import { resultsOf } from '../kit/sweep/results.ts';
 import { planSweep, runSweep, type Sweep } from '../kit/sweep/sweep.ts';
 import { sweepFiles, sweepPaths } from '../kit/sweep/sweep-files.ts';
@@ -34,7 +34,7 @@ export async function sweepLab(named: readonly string[], flags: RunFlags): Promi
   const { targets = options.bootstrap === undefined ? [] : ['external'], seed = SEED_DEFAULT } = options;
   if (others.length > 0 || targets.length > 1) throw new UsageError('--sweep takes one lab and one target');
   const lists = assignmentsOf('--sweep', flags.sweep!, 'queues=1,2,4');
-  const sweep = await planSweep({ ...options, module: labModule(name!), lists, target: targets[0], seed });
+  const sweep = await planSweep({ ...options, module: moduleOf(name!), lists, target: targets[0], seed });
   const paths = sweepPaths(sweep, language);
   checkReportPaths(flags.out, paths);
   announceCluster(options, language);

@@ -1,4 +1,4 @@
-/** The exports of the `mqlab` package: the clients, Kafka for tests, `checkService` and `checkConsumer`. */
+/** The exports of the `mqlab` package: the clients, Kafka for tests, `checkService`, `checkConsumer` and `defineLab`. */
 export * from '@mqlab/core';
 export type { Control } from '@mqlab/core/faults/control/control.ts';
 export type { RuleStatus } from '@mqlab/core/faults/fault-engine.ts';
@@ -33,4 +33,6 @@ export {
   type Violation,
   type Warning,
 } from '../check/service/result.ts';
+export type { LabParameters } from '../kit/parameters/parameter.ts';
+export * from '../kit/user-lab/define-lab.ts';
 export { Admin, Consumer, Producer, ShareConsumer } from './clients.ts';

@@ -52,6 +52,8 @@ export interface MemberSettings {
   readonly instead?: Partial<Readonly<Record<FaultKind, (fault: Fault) => void>>>;
   /** Whether a fault can harm the incarnation now. Default: whether it is busy. */
   readonly holds?: (life: Life, fault: Fault) => boolean;
+  /** Called at every fault point, for faults that the plan does not tie to a process. See `apply`. */
+  readonly onStep?: (life: Life) => void;
   /** Called when an incarnation has ended. */
   readonly ended?: (life: Life, how: 'crashed' | 'stopped' | 'run is over') => void;
 }
@@ -59,6 +61,7 @@ export interface MemberSettings {
 const RESTART_MS = 1;
 const EXIT_RESTART_MS = 5;
 const LOOK_MS = 25;
+const BUILT_IN: readonly FaultKind[] = ['crash-app', 'pause-app', 'stop-app', 'rebalance'];
 
 export class Members {
   readonly #context: RunContext;
@@ -100,11 +103,15 @@ export class Members {
       failure: null,
       rounds: 0,
       step: () => {
+        if (life.isCurrent) this.#settings.onStep?.(life);
         if (!isCounted) return member.step(life);
         void member.faults.step();
         return life.goOn();
       },
-      strike: () => (member.life === life ? member.faults.step() : Promise.resolve()),
+      strike: () => {
+        if (life.isCurrent) this.#settings.onStep?.(life);
+        return member.life === life ? member.faults.step() : Promise.resolve();
+      },
       goOn: () => (member.life === life ? Promise.resolve() : new Promise(() => {})),
       sleep: (ms) => member.sleep(life, ms),
       workFor: async (ms) => {
@@ -183,6 +190,17 @@ export class Members {
     void member?.faults.step();
   }
 
+  /** Applies a built-in fault now, without recording it. The second of two faults in one step may find the process down. */
+  apply({ kind, app, durationMs }: Omit<Fault, 'at'>): void {
+    const member = this.#of(app!);
+    const { life } = member;
+    if (kind === 'crash-app' && life !== null)
+      this.#crash(member, life, (durationMs ?? this.#restartMs) * (this.#settings.slower ?? 1));
+    else if (kind === 'pause-app') this.#pause(member, durationMs);
+    else if (kind === 'rebalance' && life === null) this.#startLater(member, 0);
+    else if (kind === 'rebalance' || kind === 'stop-app') this.#askToEnd(member, kind === 'stop-app');
+  }
+
   /** No process is starting, paused or busy. */
   get isQuiet(): boolean {
     return [...this.#members.values()].every(
@@ -244,24 +262,11 @@ export class Members {
   #scheduleOf(names: readonly string[], faults: readonly Fault[]): FaultSchedule {
     const { target, recorder } = this.#context;
     const { on = {}, instead, holds = ({ isBusy }: Life) => isBusy, stepsOf } = this.#settings;
-    const restartMs = ({ durationMs = this.#restartMs }: Fault): number => durationMs * (this.#settings.slower ?? 1);
-    // The second of two faults in one step may find the process down.
-    const byKit: Partial<Readonly<Record<FaultKind, (member: Member, fault: Fault) => void>>> = {
-      'crash-app': (member, fault) => {
-        if (member.life !== null) this.#crash(member, member.life, restartMs(fault));
-      },
-      'pause-app': (member, fault) => this.#pause(member, fault),
-      'stop-app': (member) => this.#askToEnd(member, true),
-      rebalance: (member) => {
-        if (member.life === null) this.#startLater(member, 0);
-        else this.#askToEnd(member, false);
-      },
-    };
-    const kinds = [...new Set([...Object.keys(byKit), ...Object.keys(on)])] as FaultKind[];
+    const kinds = [...new Set([...BUILT_IN, ...Object.keys(on)])] as FaultKind[];
     const strike = (kind: FaultKind) => (fault: Fault) => {
       const member = this.#of(fault.app!);
       const done = member.life === null ? undefined : on[kind]?.(member.life, fault);
-      byKit[kind]?.(member, fault);
+      this.apply(fault);
       return done;
     };
     return new FaultSchedule(faults, target, recorder, {
@@ -324,7 +329,7 @@ export class Members {
   }
 
   /** Pauses the process, like a long GC pause or a suspended VM. The supervisor starts its standby immediately. */
-  #pause(member: Member, { durationMs = 1 }: Fault): void {
+  #pause(member: Member, durationMs = 1): void {
     if (member.life === null || member.isPaused) return;
     this.pause(member.name, durationMs * (this.#settings.slower ?? 1));
     const standby = this.#settings.standbyOf?.(member.name) ?? null;

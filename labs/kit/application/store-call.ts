@@ -32,6 +32,8 @@ export interface StoreRequest<Result> {
   readonly perform: () => Promise<Result>;
   /** The response as a timeline shows it. */
   readonly answer?: (result: Result) => StoreAnswer | undefined;
+  /** The text of the completed request, if it should include the response. */
+  readonly told?: (result: Result) => string;
   /** Called when the store has executed the request, before the next fault point. */
   readonly onExecuted?: (result: Result) => void;
   /** Whether the store may have executed the request despite this error. Default: no. */
@@ -49,8 +51,9 @@ export async function storeCall<Result>(link: StoreLink, request: StoreRequest<R
   await sleep(clock, storeMs);
   try {
     const result = await request.perform();
-    const answer = written.length === 0 ? request.answer?.(result) : undefined;
-    for (const call of calls) recorder.ok(call, answer === undefined ? call.data : { ...plain, answer });
+    const answer = request.answer?.(result);
+    const completed = { ...plain, text: request.told?.(result) ?? text, ...(answer === undefined ? {} : { answer }) };
+    for (const call of calls) recorder.ok(call, written.length === 0 ? completed : call.data);
     request.onExecuted?.(result);
     return result;
   } catch (error) {

@@ -39,6 +39,7 @@ export const CHECKER_NAMES = [
   'LIVENESS',
   'REFUSED',
   'EXERCISED',
+  'USER-CHECK',
   ...INVARIANT_NAMES,
 ] as const;
 

@@ -18,6 +18,9 @@ import { outcomeOf, type RunOutcome } from '../verdict.ts';
 
 export type OpenTarget = (kind: TargetKind, settings: TargetSettings) => Promise<Target>;
 
+/** The part of a scenario that one run needs. */
+type Runnable<Plan> = Pick<Scenario<Plan>, 'checks' | 'run'> & Partial<Scenario<Plan>>;
+
 export interface RunSettings extends LoadedEnvironment {
   readonly target: TargetKind;
   readonly client: ClientName;
@@ -37,7 +40,7 @@ export interface PlanRun {
   readonly version: string;
 }
 
-export async function runPlan<Plan>(scenario: Scenario<Plan>, plan: Plan, settings: RunSettings): Promise<PlanRun> {
+export async function runPlan<Plan>(scenario: Runnable<Plan>, plan: Plan, settings: RunSettings): Promise<PlanRun> {
   const { target: kind, input, open = openTarget, ...given } = settings;
   const { client, seed, options } = given;
   let recorder: Recorder | null = null;
@@ -62,7 +65,10 @@ export async function runPlan<Plan>(scenario: Scenario<Plan>, plan: Plan, settin
     recorder = history;
     for (const violation of early) onInvariant(violation);
     try {
-      await target.run(() => scenario.run(plan, { target, client, recorder: history, seed, input, options }));
+      await target.run(
+        () => scenario.run(plan, { target, client, recorder: history, seed, input, options }),
+        scenario.msMax,
+      );
     } catch (error) {
       // An error is expected once the cluster has violated an invariant.
       if (!isBroken) throw error;
@@ -94,7 +100,7 @@ function judge(scenario: Pick<Scenario, 'checks'>, recorder: Recorder, version: 
 }
 
 /** The cluster that the scenario needs for this plan. */
-function clusterWishes<Plan>(scenario: Scenario<Plan>, plan: Plan): ClusterWishes {
+function clusterWishes<Plan>(scenario: Runnable<Plan>, plan: Plan): ClusterWishes {
   const { controllers, racks, diskBytes, withoutBroker, broker } = scenario;
   return {
     brokers: brokersOf(scenario, plan),
@@ -106,11 +112,11 @@ function clusterWishes<Plan>(scenario: Scenario<Plan>, plan: Plan): ClusterWishe
   };
 }
 
-function brokersOf<Plan>({ brokers = 1 }: Scenario<Plan>, plan: Plan): number {
+function brokersOf<Plan>({ brokers = 1 }: Runnable<Plan>, plan: Plan): number {
   return typeof brokers === 'function' ? brokers(plan) : brokers;
 }
 
-function watchedInvariants<Plan>(scenario: Scenario<Plan>, plan: Plan): readonly InvariantName[] {
+function watchedInvariants<Plan>(scenario: Runnable<Plan>, plan: Plan): readonly InvariantName[] {
   const isCluster = brokersOf(scenario, plan) > 1 || (scenario.controllers ?? 0) > 0;
   return scenario.invariants ?? (isCluster ? INVARIANT_NAMES : []);
 }

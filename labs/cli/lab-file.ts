@@ -1,0 +1,230 @@
+/** `mqlab lab run FILE`: runs a user's own lab, or replays one of its runs. Each function returns the exit code. */
+import { join, relative, resolve } from 'node:path';
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { called } from '@mqlab/core/cli/kit/called.ts';
+import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
+import type { Language } from '@mqlab/reports/language/languages.ts';
+import * as v from 'valibot';
+import { type RunLabOptions, SEED_DEFAULT } from '../kit/engine/lab-runner.ts';
+import { parseReplayToken, ReplayTokenError, replayToken, tokenOfRun } from '../kit/engine/replay-token.ts';
+import { inputFlags, setFlags } from '../kit/engine/rows.ts';
+import { historyText } from '../kit/history/history-text.ts';
+import type { ParameterValues } from '../kit/parameters/parameter.ts';
+import { parseValues, valueText, valueTexts } from '../kit/parameters/values.ts';
+import { nameInput, sharedInput } from '../kit/records-file/input.ts';
+import type { TargetKind } from '../kit/targets/target.ts';
+import { type Side, setupOf } from '../kit/user-lab/file/definition.ts';
+import { Program } from '../kit/user-lab/file/program.ts';
+import { reportFiles, reportPaths } from '../kit/user-lab/output/report.ts';
+import {
+  closingLines,
+  detailOf,
+  exitCodeOf,
+  failuresOf,
+  storyText,
+  type UserLabResult,
+  verdictText,
+} from '../kit/user-lab/output/result.ts';
+import { storyLines } from '../kit/user-lab/output/story.ts';
+import { USER_LAB_WORDS } from '../kit/user-lab/output/words.ts';
+import { planShape } from '../kit/user-lab/plan.ts';
+import { isRepeatable, repeatSide, replaySide, type SideResult } from '../kit/user-lab/search.ts';
+import { searchInThread } from '../kit/user-lab/search-thread.ts';
+import type { Trial } from '../kit/user-lab/trial.ts';
+import { userLab } from '../kit/user-lab/user-lab.ts';
+import { languageOf, type RunFlags } from './lab-flags.ts';
+import { announceCluster, clusterFlags, optionsOf } from './lab-options.ts';
+import { LAB_WORDS } from './lab-words.ts';
+import { outputFile } from './output-file.ts';
+
+/** Random plans per application, after the single faults. */
+const RUNS = { quick: 100, full: 1000 } as const;
+const REPLAY_STEPS = 500;
+const VARIANTS = { bug: 'before', fix: 'after' } as const;
+
+type Opened = Awaited<ReturnType<typeof open>>;
+type Result = UserLabResult['results'][number];
+
+async function open(file: string, options: RunLabOptions, given: ParameterValues | undefined) {
+  const program = new Program(resolve(file));
+  const lab = userLab(program.path, program);
+  const parameters = parseValues(lab, given);
+  const input = options.input?.file === undefined ? undefined : await sharedInput(options.input);
+  const setup = setupOf(program, parameters, input);
+  const command = (flags: string): string =>
+    called(`lab run ${shellWord(file)}${flags}${inputFlags(options.input ?? {})}`);
+  const inputName = input === undefined ? '' : nameInput(input);
+  const replayOf = (side: Side, target: TargetKind, run: Pick<Trial, 'plan' | 'seed'> & Partial<Trial>): string => {
+    const { plan, seed, historyHash } = run;
+    const replay = {
+      lab: lab.name,
+      scenario: side,
+      variant: VARIANTS[side],
+      target,
+      client: 'mqlab',
+      seed,
+      input: inputName,
+      plan,
+      parameters,
+    } as const;
+    const token = historyHash === undefined ? replayToken(replay) : tokenOfRun(replay, historyHash);
+    return command(` --replay ${token}${target === 'external' ? clusterFlags(options) : ''}`);
+  };
+  const withReplay = (result: SideResult): Result => ({
+    ...result,
+    replay: replayOf(result.side, result.target, result.shown),
+  });
+  return {
+    lab,
+    parameters,
+    input: input?.slice(0, setup.records.length),
+    inputName,
+    setup,
+    command,
+    replayOf,
+    withReplay,
+  };
+}
+
+export async function runLabFile([file]: readonly string[], flags: RunFlags): Promise<number> {
+  const language = languageOf(flags);
+  const words = USER_LAB_WORDS[language];
+  const options = await optionsOf(flags);
+  const opened = await open(file!, options, options.parameters);
+  const { lab, setup } = opened;
+  const paths = reportPaths(setup, language);
+  checkReportPaths(flags.out, Object.values(paths));
+  announceCluster(options, language);
+  const { targets = [options.bootstrap === undefined ? 'local' : 'external'] } = options;
+  const realTargets = [...new Set(targets)].filter((target) => target !== 'sim');
+  const results: Result[] = [];
+  const skipped: SideResult[] = [];
+  const needsReal = options.targets !== undefined || options.bootstrap !== undefined;
+  const result: UserLabResult = { title: lab.title, setup, results, skipped, needsReal };
+  const progress = new Progress(process.stderr, LAB_WORDS[language].counter);
+  const accept = (found: SideResult): void => {
+    results.push(opened.withReplay(found));
+    progress.clear();
+    if (flags.json) sayJson(jsonOf(opened, results.at(-1)!, language));
+    else if (!flags.brief && failuresOf(result).includes(results.at(-1)!))
+      say(`${storyText(results.at(-1)!, language)}\n`);
+  };
+  try {
+    for (const side of setup.sides) {
+      const onProgress = (done: number, of: number): void => progress.show(side, done, of, words.searching);
+      accept(await search(opened, side, options, results[0], onProgress));
+    }
+    const simulated = results.filter(isRepeatable);
+    if (realTargets.length > 0) skipped.push(...results.filter((each) => !isRepeatable(each)));
+    for (const target of realTargets) {
+      progress.show(words.targets[target], 0, 0, words.repeating);
+      // They mostly wait for session timeouts, and share no topic or group.
+      const repeated = await Promise.allSettled(
+        simulated.map((each) => repeatSide(setup, each, { ...options, target })),
+      );
+      for (const each of repeated) {
+        if (each.status === 'rejected') throw each.reason;
+        accept(each.value);
+      }
+    }
+  } finally {
+    progress.clear();
+  }
+  if (!flags.json) say(`${verdictText(result, language)}\n\n${closingLines(result, language).join('\n')}`);
+  writeReportFiles(flags.out, reportFiles(result, commandsOf(opened), language));
+  if (!flags.json) say(words.report(relative('.', join(flags.out, paths.report))));
+  return exitCodeOf(result);
+}
+
+/** An error that needs a fault comes with the command that replays it. */
+async function search(
+  { setup, parameters, input, replayOf }: Opened,
+  side: Side,
+  { seed = SEED_DEFAULT, profile, runs = RUNS[profile] }: RunLabOptions,
+  ofBug: SideResult | undefined,
+  onProgress: (done: number, of: number) => void,
+): Promise<SideResult> {
+  const first = ofBug?.found && { plan: ofBug.shown.plan, seed: ofBug.shown.seed };
+  let last: Pick<Trial, 'plan' | 'seed'> | undefined;
+  try {
+    return await searchInThread(
+      { path: setup.program.path, side, parameters, input, seed, runs, first },
+      (run, done, of) => {
+        last = run;
+        onProgress(done, of);
+      },
+    );
+  } catch (error) {
+    if (last === undefined) throw error;
+    const faults = last.plan.faults.map(({ kind }) => kind).join(', ') || 'none';
+    (error as Error).message +=
+      `\nThis happened in ${side}. Faults: ${faults}. To replay it with the output of console.log:\n  ${replayOf(side, 'sim', last)}`;
+    throw error;
+  }
+}
+
+export async function replayLabFile([file]: readonly string[], flags: RunFlags): Promise<number> {
+  const language = languageOf(flags);
+  const words = USER_LAB_WORDS[language];
+  const options = await optionsOf(flags);
+  const { lab, scenario, plan, target, seed, parameters, input, history } = parseReplayToken(flags.replay!);
+  if (!v.is(planShape, plan)) throw new ReplayTokenError(`it belongs to lab ${lab}, not ${file}`);
+  const opened = await open(file!, options, parameters);
+  const { setup } = opened;
+  const side = setup.sides.find((each) => each === scenario);
+  if (side === undefined) throw new ReplayTokenError(`it runs "${scenario}" of ${lab}, which ${file} does not have`);
+  if (input !== opened.inputName)
+    throw new UsageError('The token was created with different input records. Pass the same --input and --key');
+  if ((target === 'external') !== (options.bootstrap !== undefined))
+    throw new UsageError(
+      `The token is from target ${target}, so it ${target === 'external' ? 'requires' : 'cannot use'} --bootstrap-server`,
+    );
+  const writeHistory = flags.history === undefined ? undefined : outputFile(flags.history, 'history');
+  announceCluster(options, language);
+  const replayed = opened.withReplay(await replaySide(setup, side, plan, { ...options, target, seed, log: note }));
+  writeHistory?.(historyText(replayed.shown.history));
+  if (history !== undefined && !replayed.shown.historyHash.startsWith(history)) note(words.changed);
+  const result: UserLabResult = { title: opened.lab.title, setup, results: [replayed], skipped: [], needsReal: false };
+  if (flags.json) sayJson(jsonOf(opened, replayed, language));
+  else
+    say(
+      [
+        words.replayed,
+        ...storyLines(replayed.shown, language, REPLAY_STEPS),
+        words.legend,
+        '',
+        verdictText(result, language),
+      ].join('\n'),
+    );
+  return exitCodeOf(result);
+}
+
+/** The fields that a lab of the catalog also has mean the same. */
+function jsonOf({ lab, setup }: Opened, result: Result, language: Language): object {
+  const { side, target, verdict, runs, replay, drainMs, shown } = result;
+  const expected = { fail: 'violated', pass: 'holds', either: undefined }[setup.expect[side]];
+  return {
+    ...{ lab: lab.name, target, variant: VARIANTS[side], expected, verdict, runs, seed: String(shown.seed), replay },
+    ...{
+      historyHash: shown.historyHash,
+      findings: shown.outcome.violations,
+      detail: detailOf(result, language),
+      drainMs,
+    },
+  };
+}
+
+/** The command of this run, a longer search, and a sweep of the first parameter. */
+function commandsOf({ lab, parameters, command }: Opened): string[] {
+  const set = setFlags(valueTexts(lab, parameters));
+  const sweeps = Object.entries(lab.parameters!)
+    .slice(0, 1)
+    .map(([name, each]) => {
+      const values = 'choices' in each ? each.choices : [each.min, each.default ?? each.max, each.max];
+      return ` --sweep ${shellWord(`${name}=${[...new Set(values.map((value) => valueText(each, value)))]}`)}`;
+    });
+  return [set, `${set} --profile full`, ...sweeps, `${set} --bootstrap-server HOST:PORT`].map(command);
+}

@@ -1,0 +1,24 @@
+/** `mqlab lab new`: copies a starter. It never replaces a file. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { called } from '@mqlab/core/cli/kit/called.ts';
+import { say } from '@mqlab/core/cli/kit/output.ts';
+import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { LAB_FILE } from '../kit/registry.ts';
+
+const STARTERS = new URL('../kit/user-lab/starters/', import.meta.url);
+
+export function newLab(file: string, flags: { readonly from: string }): void {
+  const starter = oneOf('--from', flags.from, ['dedup', 'ordering', 'backlog']);
+  if (!LAB_FILE.test(file)) throw new UsageError(`${file}: expected a file name that ends with .mjs, .js or .ts`);
+  try {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, readUserFile(new URL(`${starter}.mjs`, STARTERS), 'source'), { flag: 'wx' });
+  } catch (error) {
+    const { code, path, message } = error as NodeJS.ErrnoException;
+    throw new UsageError(code === 'EEXIST' ? `${path} already exists. Choose another name` : `${file}: ${message}`);
+  }
+  say(`Wrote ${file}. It has a bug and its fix. Run it, then change it:\n  ${called(`lab run ${shellWord(file)}`)}`);
+}

@@ -1,0 +1,135 @@
+import { expect, test } from 'vitest';
+import { setupOf } from './file/definition.ts';
+import { Program } from './file/program.ts';
+import { searchInThread } from './search-thread.ts';
+import { labText, searched, written } from './test/lab-files.ts';
+
+const PACKAGE = {
+  'node_modules/delay/index.js': 'module.exports = (ms) => new Promise((done) => setTimeout(done, ms));',
+};
+
+test.each([
+  ['an exception', { each: 'record.nope.deeper;' }, 'lab.mjs:6: TypeError: Cannot read'],
+  ['a thrown string', { each: "throw 'no';" }, "lab.mjs:6: uncaught 'no'"],
+  [
+    'an exception in an imported file',
+    {
+      top: "import { f } from './f.ts';",
+      each: 'f(1);',
+      files: { 'f.ts': "\nexport function f(n: number) { throw new Error('x'); }" },
+    },
+    'f.ts:2: Error: x',
+  ],
+  [
+    'an unhandled rejection',
+    { each: "clock.sleep(1).then(() => { throw new Error('late'); });" },
+    'lab.mjs:6: Error: late',
+  ],
+  [
+    'an exception in a rebalance listener',
+    { start: 'consumer.configure({ onAssigned: () => nope });' },
+    'lab.mjs:4: ReferenceError',
+  ],
+  ['an exception in a check', { lab: 'checks: [({ store }) => store.a.b]' }, 'lab.mjs:3: TypeError'],
+  ['an async check', { lab: 'checks: [async () => false]' }, 'cannot be async'],
+  ['a syntax error', { each: 'const = 1;' }, 'lab.mjs:6: SyntaxError'],
+  ['a top-level await', { top: 'await 1;' }, 'lab.mjs:1: a lab file cannot use await outside a function'],
+  ['a missing import', { top: "import 'not-installed';" }, "lab.mjs:1: Error: Cannot find module 'not-installed'"],
+  [
+    'a real timer, also if it is caught',
+    { each: 'try { setTimeout(() => {}); } catch {} await store.apply(record);' },
+    'lab.mjs:6: setTimeout uses a real timer',
+  ],
+  [
+    'an imported timer',
+    { top: "import { setTimeout } from 'node:timers/promises';", each: 'await setTimeout(1);' },
+    'lab.mjs:6: setTimeout of node:timers/promises uses a real timer',
+  ],
+  [
+    'the timer of a package',
+    { top: "import delay from 'delay';", each: 'await delay(1);', files: PACKAGE },
+    'lab.mjs:6: this call uses a real timer',
+  ],
+  [
+    'a file read',
+    { top: "import * as fs from 'node:fs';", each: "fs.readFileSync('x');" },
+    'lab.mjs:6: readFileSync of node:fs is real I/O',
+  ],
+  ['a dynamic import of fs', { each: "await (await import('fs')).default.promises.readFile('x');" }, 'is real I/O'],
+  ['fetch', { each: "await globalThis.fetch('data:,');" }, 'lab.mjs:6: fetch is real I/O'],
+  ['process.exit', { each: 'process.exit(0);' }, 'lab.mjs:6: process.exit would end mqlab'],
+  [
+    'real randomness',
+    { top: "import { randomInt } from 'node:crypto';", each: "await store.set('k', randomInt(2 ** 40));" },
+    'fix is not deterministic',
+  ],
+  [
+    'a promise that never settles',
+    { each: 'await store.apply(record); await new Promise(() => {});' },
+    'lab.mjs:6: the application hangs',
+  ],
+  ['an endless loop', { each: 'for (;;) try { await null; } catch {}' }, 'lab.mjs:6: the code hangs in a loop'],
+  ['a loop without await', { each: 'for (;;) clock.sleep(1);' }, 'Is an await missing?'],
+  [
+    'a transaction without await',
+    { each: 'await store.transaction(async (tx) => { tx.apply(record); });' },
+    'Is an await missing?',
+  ],
+  ['an application that returns', { start: 'return;' }, 'fix returned. It must poll in a loop'],
+  [
+    'a misspelled option',
+    { each: "await store.set('k', 1, { ttl: 5 });" },
+    'lab.mjs:6: set: options.ttl: unknown property; allowed: ttlMs, ifAbsent',
+  ],
+  ['a value that JSON would empty', { each: "await store.set('k', new Set([1]));" }, 'must be JSON, got a Set'],
+  [
+    'an undeclared topic',
+    { each: "await producer.send('dlq', record);" },
+    'lab.mjs:6: send: topic: expected one of orders',
+  ],
+  ['an unknown fault', { lab: "faults: ['kill']" }, 'lab.faults[0]: expected one of crash | pause'],
+  ['an unknown field', { lab: 'fault: []' }, 'lab.fault: unknown property; allowed: title'],
+  [
+    'a default out of range',
+    { lab: 'parameters: { n: { min: 1, max: 2, default: 3 } }' },
+    'expected an integer from 1 to 2',
+  ],
+])('%s is an error, and not a verdict', async (_, parts, message) => {
+  await expect(searched(parts)).rejects.toMatchObject({
+    name: 'LabFileError',
+    message: expect.stringContaining(message),
+  });
+});
+
+test('a search whose thread is blocked outside the user’s code is ended', async () => {
+  const path = written({
+    'lab.mjs': labText({ each: 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);' }),
+  });
+  const search = searchInThread({ path, side: 'fix', parameters: {}, seed: 1, runs: 1 }, () => {}, 1500);
+  await expect(search).rejects.toThrow('fix hangs');
+});
+
+const TEXT = labText({ lab: "records: [{ key: '订单' }]" });
+
+test.each([
+  ['with a BOM and CRLF', 'lab.mjs', `\ufeff${TEXT.replaceAll('\n', '\r\n')}`],
+  ['in UTF-16', 'lab.js', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
+  ['with a shebang', 'my lab.mjs', `#!/usr/bin/env node\n${TEXT}`],
+  ['in TypeScript', 'lab.ts', `import type { LabRecord } from 'mqlab'; let last: LabRecord; ${TEXT}`],
+  [
+    'in CommonJS',
+    'lab.cjs',
+    TEXT.replace(/import.*/, "const { defineLab } = require('mqlab');").replace('export default', 'module.exports ='),
+  ],
+  [
+    'that reads its records from a file',
+    'lab.mjs',
+    labText({
+      top: "import fs from 'node:fs';",
+      lab: "records: JSON.parse(fs.readFileSync(new URL('r.json', import.meta.url)))",
+    }),
+  ],
+])('a lab file %s loads without an installed package', (_, name, content) => {
+  const path = written({ [name]: content, 'r.json': '[{ "key": "订单" }]' });
+  expect(setupOf(new Program(path), {}).records).toMatchObject([{ id: 'r1', key: '订单' }]);
+});

@@ -1,0 +1,183 @@
+/**
+ * The store of a user's lab: keys with expiry, effects, and optimistic serializable transactions. It is held in mqlab's
+ * memory on every target.
+ *
+ * Invariant: each call is one `storeCall`, with a fault point before and after it. A transaction changes nothing
+ * before its commit.
+ */
+import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
+import { expected, object, string } from '@mqlab/reports/schema.ts';
+import * as v from 'valibot';
+import { type StoreEffect, storeCall } from '../../application/store-call.ts';
+import type { LabStore, LabTransaction } from '../define-lab.ts';
+import { callable, jsonText, within } from '../file/definition.ts';
+import { RequestError, type UserProcess } from './process.ts';
+
+/** One-way latencies. They differ by more than the error of real timers, so that a race ends the same on all targets. */
+const LATENCIES_MS = [1, 1, 5, 12];
+const SHOWN_CHARACTERS_MAX = 40;
+const SET_OPTIONS = v.optional(
+  object({ ttlMs: v.optional(within(0, Number.POSITIVE_INFINITY)), ifAbsent: v.optional(v.boolean()) }),
+  {},
+);
+const WITH_ID = v.object({ id: string }, expected('a polled record'));
+
+interface Entry {
+  readonly json: string;
+  readonly expiresAtMs: number;
+}
+
+/** Undefined stands for a key that does not exist. */
+interface Keys {
+  read(key: string): Entry | undefined;
+  write(key: string, entry: Entry | undefined): void;
+}
+
+export class StoreData implements Keys {
+  readonly #entries = new Map<string, Entry | undefined>();
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  read(key: string): Entry | undefined {
+    const entry = this.#entries.get(key);
+    return entry !== undefined && entry.expiresAtMs > this.#clock.monotonic() ? entry : undefined;
+  }
+
+  write(key: string, entry: Entry | undefined): void {
+    this.#entries.set(key, entry);
+  }
+
+  toJSON(): Record<string, unknown> {
+    const keys = [...this.#entries.keys()].filter((key) => this.read(key) !== undefined);
+    return Object.fromEntries(keys.map((key) => [key, JSON.parse(this.#entries.get(key)!.json)]));
+  }
+}
+
+class Conflict extends Error {}
+
+class Transaction implements Keys {
+  readonly effects: StoreEffect[] = [];
+  calls = 0;
+  isOpen = true;
+  readonly #reads = new Map<string, Entry | undefined>();
+  readonly #writes = new Map<string, Entry | undefined>();
+  readonly #data: StoreData;
+
+  constructor(data: StoreData) {
+    this.#data = data;
+  }
+
+  read(key: string): Entry | undefined {
+    if (this.#writes.has(key)) return this.#writes.get(key);
+    if (!this.#reads.has(key)) this.#reads.set(key, this.#data.read(key));
+    return this.#reads.get(key);
+  }
+
+  write(key: string, entry: Entry | undefined): void {
+    this.#writes.set(key, entry);
+  }
+
+  commit(): void {
+    for (const [key, seen] of this.#reads) if (this.#data.read(key) !== seen) throw new Conflict(`conflict on ${key}`);
+    for (const [key, entry] of this.#writes) this.#data.write(key, entry);
+  }
+}
+
+const briefly = (json: string): string =>
+  json.length > SHOWN_CHARACTERS_MAX ? `${json.slice(0, SHOWN_CHARACTERS_MAX)}…` : json;
+
+/** `store-error` rejects the request if it is armed before it, and loses the response if it is armed during it. */
+function request<Result>(
+  process: UserProcess,
+  text: string,
+  execute: () => Result,
+  effects?: readonly StoreEffect[],
+): Promise<Result> {
+  const { life, run } = process;
+  const {
+    recorder,
+    target: { clock },
+  } = run;
+  const storeMs = LATENCIES_MS[process.random.integer(LATENCIES_MS.length)]!;
+  const failIfArmed = (): void => {
+    if (process.fire('store-error') !== undefined) throw new RequestError('the store timed out', process);
+  };
+  const perform = async (): Promise<Result> => {
+    const delayMs = process.fire('slow-store') ?? process.fire('rebalance');
+    if (delayMs !== undefined) await sleep(clock, delayMs);
+    failIfArmed();
+    const result = execute();
+    for (const { value } of effects ?? []) run.activity.handle(value);
+    return result;
+  };
+  const told = (result: Result): string =>
+    result === undefined ? text : `${text} → ${briefly(JSON.stringify(result))}`;
+  return process.call(async () => {
+    const result = await storeCall(
+      { life, recorder, clock, storeMs, generation: () => -1 },
+      { text, effects, perform, told },
+    );
+    failIfArmed();
+    return result;
+  });
+}
+
+function operationsOf(process: UserProcess, keys: StoreData | Transaction): LabTransaction {
+  const { setup, plan, target } = process.run;
+  const ask = <Result>(text: string, execute: () => Result): Promise<Result> => {
+    if (keys instanceof StoreData) return request(process, text, execute);
+    if (!keys.isOpen) process.instance.refuse('the transaction has ended. Is an await missing?');
+    keys.calls++;
+    return request(process, `tx.${text}`, execute).finally(() => keys.calls--);
+  };
+  return {
+    apply(record) {
+      const { id } = process.argument(WITH_ID, record, 'apply: record');
+      const sent = setup.records[Number(id.slice(1)) - 1];
+      if (sent?.id !== id)
+        return process.instance.refuse(`apply: expected a record with an id from r1 to r${plan.records}, got "${id}"`);
+      const effect = { key: sent.key, value: id };
+      if (keys instanceof StoreData) return request(process, `apply ${id}`, () => {}, [effect]);
+      return ask(`apply ${id}`, () => void keys.effects.push(effect));
+    },
+    get: (key) =>
+      ask(`get ${process.argument(string, key, 'get: key')}`, () => JSON.parse(keys.read(key)?.json ?? 'null')),
+    async set(key, value, options) {
+      const json = process.argument(jsonText, value, 'set: value');
+      const { ttlMs = Number.POSITIVE_INFINITY, ifAbsent } = process.argument(SET_OPTIONS, options, 'set: options');
+      const text = `set ${process.argument(string, key, 'set: key')} = ${briefly(json)}${ifAbsent ? ' ifAbsent' : ''}`;
+      const isSet = await ask(text, () => {
+        if (ifAbsent && keys.read(key) !== undefined) return false;
+        keys.write(key, { json, expiresAtMs: target.clock.monotonic() + ttlMs });
+        return ifAbsent || undefined;
+      });
+      return isSet ?? true;
+    },
+    delete: (key) => ask(`delete ${process.argument(string, key, 'delete: key')}`, () => keys.write(key, undefined)),
+  };
+}
+
+export function storeOf(process: UserProcess, data: StoreData): LabStore {
+  return {
+    ...operationsOf(process, data),
+    async transaction(body) {
+      process.argument(callable, body, 'transaction: body');
+      for (;;) {
+        const transaction = new Transaction(data);
+        const result = await body(operationsOf(process, transaction));
+        transaction.isOpen = false;
+        if (transaction.calls > 0)
+          process.instance.refuse('a transaction ended before its calls did. Is an await missing?');
+        try {
+          await request(process, 'tx.commit', () => transaction.commit(), transaction.effects);
+          return result;
+        } catch (error) {
+          if (!(error instanceof Conflict)) throw error;
+        }
+      }
+    },
+  };
+}

@@ -1,0 +1,169 @@
+import { expect, test } from 'vitest';
+import { FAULTS } from './file/definition.ts';
+import { searched } from './test/lab-files.ts';
+
+const TWO = "records: [{ key: 'a', value: 1 }, { key: 'a', value: 2 }]";
+const ONCE =
+  'await store.transaction(async (tx) => { if (await tx.set(record.id, 1, { ifAbsent: true })) await tx.apply(record); });';
+const FORWARD = "topics: { orders: {}, next: {} }, checks: ['no-loss']";
+const forwarding = (send: string) => `if (record.topic === 'orders') ${send}; else await store.apply(record);`;
+const TOTAL = `${TWO}, checks: [({ store }) => assert.equal(store.total, 3)]`;
+const ADD = "await store.set('total', (await store.get('total')) + record.value)";
+const ASSERT = "import assert from 'node:assert';";
+
+test.each([
+  [
+    'a set of ids in a module variable does not survive a crash',
+    'EFFECT-DUPLICATE',
+    {
+      top: 'const seen = new Set();',
+      lab: "faults: ['crash']",
+      each: 'if (!seen.has(record.id)) { seen.add(record.id); await store.apply(record); }',
+    },
+  ],
+  [
+    'neither does a property of globalThis',
+    'EFFECT-DUPLICATE',
+    { lab: "faults: ['crash']", each: 'if (!globalThis.seen) await store.apply(record); globalThis.seen = true;' },
+  ],
+  [
+    'SET NX before the effect loses a record in a crash',
+    'EFFECT-LOSS',
+    {
+      lab: "faults: ['crash']",
+      each: 'if (await store.set(record.id, 1, { ifAbsent: true })) await store.apply(record);',
+    },
+  ],
+  ['a paused consumer and its successor both apply a record', 'EFFECT-DUPLICATE', { lab: "faults: ['pause']" }],
+  [
+    'deduplication by offset misses a resent record',
+    'EFFECT-DUPLICATE',
+    { lab: "faults: ['resend']", each: ONCE.replace('record.id', 'String(record.offset)') },
+  ],
+  [
+    'a retry after a store timeout repeats the effect',
+    'EFFECT-DUPLICATE',
+    { lab: "faults: ['store-error']", each: 'await store.apply(record).catch(() => store.apply(record));' },
+  ],
+  [
+    'a swallowed send error loses a record',
+    'EFFECT-LOSS',
+    {
+      lab: `${FORWARD}, faults: ['send-error']`,
+      each: forwarding("await producer.send('next', record).catch(() => {})"),
+    },
+  ],
+  [
+    'an unhandled rejection crashes a consumer that has already committed',
+    'EFFECT-LOSS',
+    { lab: "faults: ['store-error']", each: 'clock.sleep(50).then(() => store.apply(record));' },
+  ],
+  [
+    'a slow call exceeds max.poll.interval.ms',
+    'EFFECT-DUPLICATE',
+    { lab: "faults: ['slow-store']", start: "consumer.configure({ 'max.poll.interval.ms': 3000 });" },
+  ],
+  [
+    'a graceful shutdown auto-commits work that is still in memory',
+    'EFFECT-LOSS',
+    {
+      lab: "faults: ['restart']",
+      start: "consumer.configure({ 'enable.auto.commit': true });",
+      batch: 'for (const record of records) clock.sleep(900).then(() => store.apply(record));',
+    },
+  ],
+  [
+    'a rebalance redelivers what a background task is still processing',
+    'EFFECT-DUPLICATE',
+    {
+      lab: "faults: ['rebalance']",
+      batch: 'for (const record of records) store.apply(record).then(() => consumer.commit(record));',
+    },
+  ],
+  [
+    'Promise.all reorders a key',
+    'KEY-ORDER',
+    {
+      lab: `${TWO}, checks: ['key-order']`,
+      batch: 'await Promise.all(records.map(store.apply)); await consumer.commit(records);',
+    },
+  ],
+  ['a poison record stalls its partition', 'LIVENESS', { each: 'await crash();' }],
+  [
+    'a loop that sleeps for ever is a stall, also after the last effect',
+    'LIVENESS',
+    { each: 'await store.apply(record); for (;;) await clock.sleep(100);' },
+  ],
+  [
+    'a check function sees a counter that a redelivery has incremented twice',
+    'USER-CHECK',
+    { top: ASSERT, lab: `${TOTAL}, faults: ['crash']`, each: ADD },
+  ],
+])('%s', async (_, finding, parts) => {
+  const { verdict, shown } = await searched(parts, 40);
+  expect([verdict, shown.outcome.violations[0]]).toEqual(['violated', finding]);
+  expect(shown.plan.faults).toHaveLength('lab' in parts && parts.lab.includes('faults') ? 1 : 0);
+});
+
+test.each([
+  [
+    'work that waits for minutes in the background after its commit',
+    { each: 'clock.sleep(60_000).then(() => clock.sleep(60_000)).then(() => store.apply(record));' },
+  ],
+  [
+    'a buffer that the poll loop flushes after some time',
+    {
+      start: 'const buffer = []; const due = Date.now() + 9000;',
+      batch:
+        'buffer.push(...records); await consumer.commit(records); if (Date.now() > due && buffer.length) await store.apply(buffer.pop());',
+    },
+  ],
+  ['a consumer with a periodic timer', { start: '(async () => { for (;;) await clock.sleep(1000); })();' }],
+  ['a record that arrives late', { lab: 'records: [{}, { delayMs: 60_000 }]' }],
+  [
+    'a dead-lettered record',
+    {
+      lab: "topics: { orders: {}, dlq: { deadLetters: true } }, faults: ['crash']",
+      each: "await producer.send('dlq', record);",
+    },
+  ],
+  [
+    'a retry by seeking back',
+    {
+      start: 'let tries = 0;',
+      batch:
+        'if (records.length && ++tries < 3) consumer.seek(records[0]); else if (records.length) { await store.apply(records[0]); await consumer.commit(records); }',
+    },
+  ],
+  [
+    'a consumer that uses UUIDs and dates',
+    { each: 'await store.set(crypto.randomUUID(), new Date()); await store.apply(record);' },
+  ],
+  ['a counter without faults', { top: ASSERT, lab: TOTAL, each: ADD }],
+])('%s passes', async (_, parts) => {
+  expect((await searched(parts, 1)).verdict).toBe('holds');
+});
+
+test('a mark in the same transaction as the effect survives every fault', async () => {
+  const { verdict, runs } = await searched(
+    {
+      lab: `topics: { orders: {}, next: {} }, faults: ${JSON.stringify(FAULTS)}`,
+      each: `if (record.topic === 'orders') await producer.send('next', record); else ${ONCE}`,
+    },
+    20,
+  );
+  expect([verdict, runs]).toEqual(['holds', 101]);
+});
+
+test.each([
+  ['send-error', { lab: "faults: ['send-error']" }],
+  ['effect', { lab: "checks: ['no-duplicates']", each: '' }],
+  ['same-key', { lab: "checks: ['key-order']" }],
+])('a lab that cannot fail is inconclusive, and names the goal %s', async (goal, parts) => {
+  expect(await searched(parts, 1)).toMatchObject({ verdict: 'inconclusive', missed: [goal] });
+});
+
+test('a failure shrinks to one record and one short fault', async () => {
+  const { shown } = await searched({ lab: "records: Array(9).fill({}), faults: ['crash']" }, 1);
+  expect(shown.plan).toMatchObject({ records: 1, faults: [{ kind: 'crash', ms: 100 }] });
+});
