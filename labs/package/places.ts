@@ -43,7 +43,8 @@ export function placesPlugin(top: string, format: 'esm' | 'cjs', modules: Set<st
         return code.replaceAll('import.meta.url', `__place("packages/${others[1]}")`);
       if (!OWN.test(path) || path.startsWith('labs/package/older-node/')) return null;
       if (COMPUTED_MODULE_URL.test(code)) throw new Error(`${path}: a computed module path cannot be bundled`);
-      const isProgram = format === 'esm' && (this.getModuleInfo(id)?.isEntry ?? false);
+      // Any module can become the entry of a thread after it has been transformed, so each loads the substitutes.
+      const isProgram = format === 'esm' && path.endsWith('.ts');
       if (!isProgram && !code.includes('import.meta')) return null;
       const placed = code
         .replace(MODULE_URL, (whole, isText: string | undefined, _quote, target: string) => {
