@@ -78,6 +78,7 @@ test('the summary table has one row per lab, and counts unexpected, inconclusive
   );
   expect(totalLine(odd.verdicts, 2.2)).toBe('3 verdicts in 2 s: at least one is unexpected.');
   expect(totalLine([broken], 0)).toBe('1 verdict in 0 s: all as expected.');
+  expect(totalLine([broken], 0, 'en', 3)).toBe('1 verdict in 0 s: INCOMPLETE, because 3 labs ended with an error.');
 });
 
 test('lessonOf() extracts the "Trap:" paragraph of a lab report as plain text, or returns null if there is none', () => {

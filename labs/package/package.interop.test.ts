@@ -140,6 +140,18 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     expect(existsSync(join(app, 'mqlab-reports/index.html'))).toBe(true);
   });
 
+  test('a lab file runs and sweeps in a directory where the package does not resolve', async ({ skip }) => {
+    if (problem !== null) skip(problem);
+    const cwd = mkdtempSync(join(tempDir, 'own-lab-'));
+    const lab = (flags: string) =>
+      run(node, [join(app, 'node_modules/.bin/mqlab'), 'lab', ...flags.split(' ')], node, cwd);
+    await lab('new mine.mjs --from ordering');
+    const ran = await lab('run mine.mjs --target sim --runs 3');
+    expect(ran.output, ran.errors).toMatch(/bug +simulator +FAIL.*\nfix +simulator +PASS/);
+    const swept = await lab('run mine.mjs --set orders=1 --sweep workers=1,2');
+    expect(swept.output, swept.errors).toMatch(/ 1 .* PASS +PASS\n +2 .* FAIL +PASS/);
+  });
+
   test('the first commands of the README check a service, run a lab and serve its report', {
     timeout: 600_000,
   }, async ({ skip, onTestFinished }) => {
@@ -273,6 +285,15 @@ test('the package type-checks in strict TypeScript, and works with vitest', asyn
     // @ts-expect-error
     await startCluster({ broker: 3 });
     export const verdict = await checkConsumer({ handle: ({ value }) => value.length, effects: () => [String(offset)] });
+    import { defineLab } from 'mqlab';
+    export default defineLab({
+      parameters: { size: { about: 'A size.', min: 1, max: 9, default: 2 } },
+      records: ({ size }) => [{ key: size.toFixed() }],
+      checks: ['no-loss', ({ applied }) => applied.length > 0],
+      // @ts-expect-error
+      bug: async ({ parameters }) => parameters.unknown,
+      fix: async ({ consumer }) => consumer.commit(await consumer.poll()),
+    });
     export { Admin };`;
   writeFileSync(join(app, 'strict.mts'), program);
   writeFileSync(join(app, 'strict.cts'), "import { startBroker } from 'mqlab'; export const start = startBroker;");

@@ -1,8 +1,3 @@
-/**
- * The idea of the lab: each resource needs some number of brokers, and the largest number wins. That resource is the
- * bottleneck. A sweep shows where it changes.
- */
-import { DEFAULT_INSTANCE } from '@mqlab/bench/capacity/model/catalog.ts';
 import { CONSTRAINT_NAMES } from '@mqlab/bench/capacity/model/constraints.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { questionOf } from '@mqlab/bench/capacity/plan.ts';
@@ -10,6 +5,7 @@ import { inChinese } from '../../capacity/chinese/chinese.ts';
 import type { LabText, Parameter } from '../../kit/parameters/parameter.ts';
 import { UNITS } from '../../kit/parameters/values.ts';
 import type { Experiment, Series } from '../../kit/sweep/experiment.ts';
+import { HARDWARE, PLANNER_FLAGS } from './hardware.ts';
 import { inputsOf, PARAMETERS } from './parameters.ts';
 
 /** The relative error of a threshold, and of a headroom, which the sweep does not show. */
@@ -18,9 +14,10 @@ const CHANGES_SHOWN_MAX = 3;
 
 export const experiment: Experiment = {
   method: {
-    en: `Each point is the plan of \`mqlab capacity\` for ${DEFAULT_INSTANCE} brokers in three zones. The bottleneck is the constraint that needs the most brokers. The model was validated only on three Apache Kafka brokers, so load-test a plan before you buy.`,
-    zh: `每个点都是 \`mqlab capacity\` 按 ${DEFAULT_INSTANCE} 机型、三个可用区给出的规划。瓶颈是需要 broker 最多的那项约束。模型只在三台 Apache Kafka broker 上验证过，采购前请先压测。`,
+    en: `Each point is the plan of \`mqlab capacity ${PLANNER_FLAGS}\`. The bottleneck is the constraint that needs the most brokers. The model was validated only on three Apache Kafka brokers, so load-test a plan before you buy.`,
+    zh: `每个点都是 \`mqlab capacity ${PLANNER_FLAGS}\` 给出的规划。瓶颈是需要 broker 最多的那项约束。模型只在三台 Apache Kafka broker 上验证过，采购前请先压测。`,
   },
+  assumption: HARDWARE,
   metrics: {
     brokers: { title: { en: 'brokers', zh: 'broker 数' }, unit: 'count' },
     bottleneck: {

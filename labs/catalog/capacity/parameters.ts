@@ -69,7 +69,7 @@ export const PARAMETERS = {
     },
     unit: 'ms',
     min: 0.01,
-    max: 60_000,
+    max: 30_000,
   },
   lag: {
     about: { en: 'The consumer lag that the page cache must cover.', zh: '页缓存需要覆盖的消费延迟。' },

@@ -67,7 +67,10 @@ function allowedText(parameter: Parameter): string {
 function numberOf(unit: ParameterUnit, given: ParameterValue): number {
   if (typeof given !== 'string') return given;
   try {
-    return isZero(given) ? 0 : rounded(UNITS[unit].parse(given.trim()));
+    const text = given.trim();
+    // The parsers of durations and rates reject zero, so they check only its unit.
+    if (isZero(text)) return 0 * UNITS[unit].parse(text.replace(/^[0.]+/, '1'));
+    return rounded(UNITS[unit].parse(text));
   } catch (error) {
     if (error instanceof UsageError) return Number.NaN;
     throw error;

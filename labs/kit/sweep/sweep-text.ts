@@ -43,7 +43,10 @@ export function sweepText(sweep: Sweep, language: Language): SweepText {
     ),
     columns: columnsOf(sweep, results, language),
     source: words.sources[experiment.measure === undefined ? 'model' : target],
-    notes: notesOf(sweep, results, language),
+    notes: [
+      ...(experiment.assumption === undefined ? [] : [textIn(language, experiment.assumption)]),
+      ...notesOf(sweep, results, language),
+    ],
   };
 }
 

@@ -1,0 +1,58 @@
+import { checkRunData } from '@mqlab/reports/load-run-data.ts';
+import { translatedRun } from '@mqlab/reports/study/labels.ts';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { experiment } from '../catalog/capacity/experiment.ts';
+import { PLANNER_FLAGS } from '../catalog/capacity/hardware.ts';
+import { lab } from '../catalog/capacity/lab.ts';
+import { PARAMETERS } from '../catalog/capacity/parameters.ts';
+import { runLab } from '../kit/engine/run-lab.ts';
+import { valueTexts } from '../kit/parameters/values.ts';
+import { labModule } from '../kit/registry.ts';
+import { findingsOf } from '../kit/sweep/results.ts';
+import { planSweep, runSweep } from '../kit/sweep/sweep.ts';
+import { valuesArbitrary } from '../kit/test/parameter-values.ts';
+import { exitCodeOf } from '../kit/verdict.ts';
+import { planOf } from './test/capacity.ts';
+
+const { users, 'messages-per-user': perUser, ingress, 'messages-per-second': perSecond, ...others } = PARAMETERS;
+const loads = [{ users, 'messages-per-user': perUser }, { ingress }, { 'messages-per-second': perSecond }];
+const workloads = fc
+  .sample(fc.oneof(...loads.map((load) => valuesArbitrary({ ...others, ...load } as never))), {
+    seed: 1,
+    numRuns: 12,
+  })
+  .map((parameters) => ({
+    parameters,
+    flags: Object.entries(valueTexts(lab, parameters))
+      .map(([name, text]) => `--${name} ${text}`)
+      .join(' '),
+  }));
+
+test.for(workloads)(
+  'the capacity lab plans $flags as the planner does, in both languages',
+  async ({ parameters, flags }) => {
+    const { brokers, bottleneck } = await planOf(`${PLANNER_FLAGS} ${flags}`);
+    expect(experiment.predict(parameters, [], 'sim'), flags).toMatchObject({ brokers, bottleneck });
+    const { data } = await runLab('capacity', { profile: 'quick', targets: ['sim'], workers: 1, parameters });
+    checkRunData(data, flags);
+    expect([exitCodeOf(data.verdicts), data.figures['plan-brokers']!.value]).toEqual([0, brokers]);
+    expect(data.summary!.en.paragraphs[0]).toContain(`plans ${brokers.toLocaleString('en')} brokers`);
+    expect(translatedRun(data, 'zh').limits.filter((limit) => /[a-z]+ [a-z]+ [a-z]+ [a-z]+/.test(limit))).toEqual([]);
+  },
+);
+
+test('a sweep names the load at which the planner’s bottleneck changes', async () => {
+  const sweep = await planSweep({ module: labModule('capacity'), lists: { ingress: '1MB/s,1GB/s' }, seed: 1 });
+  await runSweep(sweep);
+  const [, from, to, load] = /from (\S+) to (\S+) at about ingress=([\d.]+)MB/.exec(JSON.stringify(findingsOf(sweep)))!;
+  const at = async (factor: number) =>
+    (await planOf(`${PLANNER_FLAGS} --ingress ${Number(load) * factor}MB/s`)).bottleneck;
+  expect([await at(0.99), await at(1.01)]).toEqual([from, to]);
+});
+
+test('a load in both users and bytes is rejected', () => {
+  expect(() => experiment.predict({ users: 1, ingress: 1e6 }, [], 'sim')).toThrow(
+    'ingress and users both give the load',
+  );
+});

@@ -1,0 +1,40 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { labText } from '../kit/user-lab/test/lab-files.ts';
+import { directory, jsonLines, lab } from './test/lab.ts';
+
+const read = (file: string): string => readFileSync(join(directory, file), 'utf8');
+
+test.each([
+  ['dedup', 'ttl=2min', 'EFFECT-DUPLICATE'],
+  ['ordering', 'workers=2', 'KEY-ORDER'],
+  ['backlog', 'records=2', 'EFFECT-LOSS'],
+])('the %s starter has at most 100 lines, a bug whose token replays, and a fix', async (name, set, finding) => {
+  await lab(`new ${name}.mjs --from ${name}`);
+  expect(read(`${name}.mjs`).split('\n').length).toBeLessThanOrEqual(100);
+  const { code, output, errors } = await lab(`run ${name}.mjs --set ${set} --target sim --runs 5 --json --out out`);
+  expect(code, output + errors).toBe(0);
+  const [bug, fix] = jsonLines(output);
+  expect([bug.findings, fix.verdict]).toEqual([[finding], 'holds']);
+  const replayed = await lab(`${bug.replay.split('mqlab lab ')[1]} --json`);
+  expect(jsonLines(replayed.output)).toMatchObject([{ verdict: 'violated', historyHash: bug.historyHash }]);
+  expect(read(`out/my-labs/${name}.mjs.md`)).toMatch(/```diff\n.*^- .*^\+ /ms);
+});
+
+test('lab new does not replace a file', async () => {
+  writeFileSync(join(directory, 'taken.mjs'), 'mine');
+  expect(await lab('new taken.mjs')).toMatchObject({ code: 2, errors: expect.stringContaining('already exists') });
+  expect(read('taken.mjs')).toBe('mine');
+});
+
+test.each([
+  ['a fix that fails', 1, 'fix should pass, but fails', { each: '' }],
+  ['a bug that only stalls', 1, 'stalls', { lab: "expect: { fix: 'fail' }", batch: '' }],
+  ['an exception', 2, 'own.mjs:6: ReferenceError', { each: 'nope();' }],
+  ['a fault that never fires', 3, 'never took effect', { lab: "faults: ['send-error']" }],
+])('%s exits with %i', async (_, code, text, parts) => {
+  writeFileSync(join(directory, 'own.mjs'), labText(parts));
+  const ran = await lab('run own.mjs --target sim --runs 1 --out out');
+  expect([ran.code, ran.output + ran.errors]).toEqual([code, expect.stringContaining(text)]);
+});
