@@ -8,7 +8,6 @@ import { lab } from '../catalog/capacity/lab.ts';
 import { PARAMETERS } from '../catalog/capacity/parameters.ts';
 import { runLab } from '../kit/engine/run-lab.ts';
 import { valueTexts } from '../kit/parameters/values.ts';
-import { labModule } from '../kit/registry.ts';
 import { findingsOf } from '../kit/sweep/results.ts';
 import { planSweep, runSweep } from '../kit/sweep/sweep.ts';
 import { valuesArbitrary } from '../kit/test/parameter-values.ts';
@@ -43,7 +42,7 @@ test.for(workloads)(
 );
 
 test('a sweep names the load at which the planner’s bottleneck changes', async () => {
-  const sweep = await planSweep({ module: labModule('capacity'), lists: { ingress: '1MB/s,1GB/s' }, seed: 1 });
+  const sweep = await planSweep({ lab: 'capacity', lists: { ingress: '1MB/s,1GB/s' }, seed: 1 });
   await runSweep(sweep);
   const [, from, to, load] = /from (\S+) to (\S+) at about ingress=([\d.]+)MB/.exec(JSON.stringify(findingsOf(sweep)))!;
   const at = async (factor: number) =>

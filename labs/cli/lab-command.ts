@@ -139,7 +139,7 @@ async function actionOf(
   flags: RunFlags,
 ): Promise<(names: string[], flags: RunFlags) => Promise<number>> {
   if (names.includes(PLAYGROUND)) return replayPlayground;
-  const { LAB_FILE } = await import('../kit/registry.ts');
+  const { LAB_FILE } = await import('../kit/any-lab.ts');
   const isFile = names.some((name) => LAB_FILE.test(name));
   if (isFile) checkFileFlags(names, flags);
   if (flags.sweep !== undefined) return (await import('./lab-sweep.ts')).sweepLab;

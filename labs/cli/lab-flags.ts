@@ -117,12 +117,13 @@ export function checkFileFlags(names: readonly string[], flags: RunFlags): void 
 }
 
 export async function labNamesOf(names: readonly string[], flags: RunFlags): Promise<string[]> {
-  const { labNames, moduleOf } = await import('../kit/registry.ts');
+  const { labModule, labNames } = await import('../kit/registry.ts');
+  const { LAB_FILE } = await import('../kit/any-lab.ts');
   if (flags.all) {
     if (names.length > 0) throw new UsageError('--all cannot be combined with lab names');
     return labNames();
   }
   if (names.length === 0) throw new UsageError(`Name a lab or pass --all. Available labs: ${labNames().join(', ')}`);
-  for (const name of names) moduleOf(name);
+  for (const name of names) if (!LAB_FILE.test(name)) labModule(name);
   return [...new Set(names)];
 }

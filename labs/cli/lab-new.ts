@@ -6,7 +6,7 @@ import { called } from '@mqlab/core/cli/kit/called.ts';
 import { say } from '@mqlab/core/cli/kit/output.ts';
 import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
-import { LAB_FILE } from '../kit/registry.ts';
+import { LAB_FILE } from '../kit/any-lab.ts';
 
 const STARTERS = new URL('../kit/user-lab/starters/', import.meta.url);
 

@@ -65,7 +65,7 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     else if (early > 0) for (const section of sections({ ...data, verdicts }, language)) say(`${section}\n`);
     else if (isDetailed) say(`${labResult(data, language)}\n`);
   };
-  const hasLesson = !isSeveral && !isBrief && flags.json !== true;
+  const hasLesson = options.parameters === undefined && !isSeveral && !isBrief && flags.json !== true;
   const onScenarios = async ({ data }: LabRun): Promise<void> => {
     const lesson = hasLesson ? await lessonLines(data, language) : [];
     progress.clear();
@@ -77,6 +77,9 @@ export async function runAndReport(named: readonly string[], flags: RunFlags): P
     progress.clear();
     runs.push(data);
     printVerdicts(data);
+    // The user's numbers are what the run was for.
+    if (!isBrief && !flags.json && data.parameters !== undefined && data.summary !== undefined)
+      say(`${labBrief(data, language)}\n`);
     if (isBrief && hasCluster && !data.verdicts.some(({ target }) => target === 'external')) say(words.notExternal);
     // A scenario that needs an external cluster is not worth a line in every default run.
     const isNarrowed = hasCluster || flags.target !== undefined || flags.client !== undefined;

@@ -5,9 +5,9 @@ import { say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import { labLabels } from '@mqlab/reports/study/labels.ts';
+import { loadAnyLab } from '../kit/any-lab.ts';
 import { type Parameter, textIn } from '../kit/parameters/parameter.ts';
 import { valueText } from '../kit/parameters/values.ts';
-import { loadLabModule, moduleOf } from '../kit/registry.ts';
 import { languageOf } from './lab-flags.ts';
 import { paragraph } from './lab-result.ts';
 import { LAB_WORDS } from './lab-words.ts';
@@ -15,7 +15,7 @@ import { LAB_WORDS } from './lab-words.ts';
 export async function showLab(name: string, flags: { readonly json?: boolean; readonly lang?: string }): Promise<void> {
   const language = languageOf(flags);
   const words = LAB_WORDS[language];
-  const lab = await loadLabModule(moduleOf(name));
+  const lab = await loadAnyLab(name);
   const { title, question, next = [] } = lab;
   const declared = Object.entries(lab.parameters ?? {});
   if (flags.json) {

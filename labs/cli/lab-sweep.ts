@@ -13,7 +13,6 @@ import { wrapped } from '../check/service/report/wide-text.ts';
 import { SEED_DEFAULT } from '../kit/engine/lab-runner.ts';
 import { inputFlags, setFlags } from '../kit/engine/rows.ts';
 import { valueTexts } from '../kit/parameters/values.ts';
-import { moduleOf } from '../kit/registry.ts';
 import { resultsOf } from '../kit/sweep/results.ts';
 import { planSweep, runSweep, type Sweep } from '../kit/sweep/sweep.ts';
 import { sweepFiles, sweepPaths } from '../kit/sweep/sweep-files.ts';
@@ -34,7 +33,7 @@ export async function sweepLab(named: readonly string[], flags: RunFlags): Promi
   const { targets = options.bootstrap === undefined ? [] : ['external'], seed = SEED_DEFAULT } = options;
   if (others.length > 0 || targets.length > 1) throw new UsageError('--sweep takes one lab and one target');
   const lists = assignmentsOf('--sweep', flags.sweep!, 'queues=1,2,4');
-  const sweep = await planSweep({ ...options, module: moduleOf(name!), lists, target: targets[0], seed });
+  const sweep = await planSweep({ ...options, lab: name!, lists, target: targets[0], seed });
   const paths = sweepPaths(sweep, language);
   checkReportPaths(flags.out, paths);
   announceCluster(options, language);
@@ -44,7 +43,7 @@ export async function sweepLab(named: readonly string[], flags: RunFlags): Promi
     progress.clear();
     if (resultsOf(sweep).length === 0) return;
     say(flags.json ? jsonLines(sweep) : terminalText(sweep, language));
-    writeReportFiles(flags.out, sweepFiles(sweep, commandOf(name!, sweep), language));
+    writeReportFiles(flags.out, sweepFiles(sweep, commandOf(sweep), language));
     (flags.json ? note : say)(SWEEP_WORDS[language].files(relative('.', join(flags.out, paths[0]!))));
   };
   const onStop = (): void => {
@@ -88,7 +87,7 @@ function jsonLines(sweep: Sweep): string {
     .join('\n');
 }
 
-function commandOf(name: string, { lab, fixed, options, target }: Sweep): string {
+function commandOf({ lab, fixed, options, target }: Sweep): string {
   const flags = [
     ...Object.entries(options.lists).map(([swept, list]) => ` --sweep ${shellWord(`${swept}=${list}`)}`),
     setFlags(valueTexts(lab, fixed)),
@@ -96,5 +95,5 @@ function commandOf(name: string, { lab, fixed, options, target }: Sweep): string
     options.seed === SEED_DEFAULT ? '' : ` --seed ${options.seed}`,
     { sim: '', local: ' --target local', external: clusterFlags(options) }[target],
   ];
-  return called(`lab run ${shellWord(name)}${flags.join('')}`);
+  return called(`lab run ${shellWord(options.lab)}${flags.join('')}`);
 }

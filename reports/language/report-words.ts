@@ -50,7 +50,7 @@ const en = {
   verdicts: 'Verdicts',
   counterexamples: 'Counterexamples',
   counterexamplesLead:
-    'Each was found by random search and then shrunk. The decisive step is in bold. The steps call the records orders. Findings and timelines show their values, which are rows of the input file.',
+    'Each is the smallest failing run that the lab found. The decisive step is in bold. The steps call the records orders. Findings and timelines show their values, which are rows of the input file.',
   noCounterexample:
     'No run of this lab violated an invariant, so there is no counterexample. This is evidence, not proof.',
   measurements: 'Measurements',
@@ -131,7 +131,7 @@ const zh: typeof en = {
   otherLanguage: 'English',
   verdicts: '结论',
   counterexamples: '反例',
-  counterexamplesLead: '每个反例都由随机搜索发现，再缩减到最小。加粗的是关键一步。',
+  counterexamplesLead: '每个反例都是实验找到的最小出错过程。加粗的是关键一步。',
   noCounterexample: '这个实验没有任何一次运行违反不变量，所以没有反例。这是证据，不是证明。',
   measurements: '测量结果',
   cost: '修复的代价',

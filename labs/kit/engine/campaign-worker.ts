@@ -1,18 +1,16 @@
 /**
- * The worker thread of a campaign. It runs plans by number, a given plan, a lab's `simulate` step, or a point of a
- * sweep. Labs are loaded once.
+ * The worker thread of a campaign. It runs plans by number, a given plan, or a lab's `simulate` step. Labs are loaded
+ * once.
  */
 import { flushCompileCache } from 'node:module';
 import { isMainThread } from 'node:worker_threads';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, withRecords } from '../environment.ts';
 import type { Lab, Profile, Scenario } from '../lab.ts';
-import { configured } from '../parameters/configure.ts';
 import { loadLabModule, scenarioOf } from '../registry.ts';
-import type { Readings } from '../sweep/experiment.ts';
-import { measurePoint, type PointSettings } from '../sweep/measure-point.ts';
 import type { TargetKind } from '../targets/target.ts';
 import type { CountedRun } from '../verdict.ts';
+import { configured } from './configure.ts';
 import { type PlanRun, type RunSettings, runPlan } from './run-plan.ts';
 import { planOf, seedOf } from './search.ts';
 
@@ -57,11 +55,6 @@ export interface SimulateTask extends Environment {
   readonly module: string;
   readonly profile: Profile;
   readonly seed: number;
-}
-
-/** A request to measure one point of a sweep. */
-export interface PointTask extends PointSettings {
-  readonly module: string;
 }
 
 // Expected errors are created by the thousand and their stacks are never read. A failing plan is run again in the main
@@ -127,11 +120,6 @@ export async function runOne({ task, plan, planSeed }: OnePlan): Promise<PlanRun
 export async function simulate({ module, ...settings }: SimulateTask): Promise<unknown> {
   const loaded = await withRecords(settings);
   return configured(await labOf(module), loaded).simulate?.(loaded);
-}
-
-export async function measure({ module, ...settings }: PointTask): Promise<Readings> {
-  const { experiment } = await (await labOf(module)).experiment!();
-  return measurePoint(experiment, settings);
 }
 
 export default runBatch;

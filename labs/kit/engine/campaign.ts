@@ -5,13 +5,11 @@
  * numbered, and only the contiguous range of finished plans from 0 counts. A deadline can shorten that range.
  */
 import { Piscina } from 'piscina';
-import type { Readings } from '../sweep/experiment.ts';
 import { type Coverage, coverageOf, exampleOf } from '../verdict.ts';
 import {
   type CampaignBatch,
   type CampaignTask,
   type OnePlan,
-  type PointTask,
   type PrepareTask,
   type RunSummary,
   runBatch,
@@ -61,7 +59,7 @@ const SEARCHES_MAX = 8;
 
 export class CampaignPool {
   // biome-ignore lint/suspicious/noExplicitAny: each kind of task has another result
-  readonly #piscina: Piscina<CampaignBatch | OnePlan | PointTask | PrepareTask | SimulateTask, any>;
+  readonly #piscina: Piscina<CampaignBatch | OnePlan | PrepareTask | SimulateTask, any>;
   readonly workers: number;
 
   constructor(workers: number) {
@@ -86,10 +84,6 @@ export class CampaignPool {
 
   simulate(task: SimulateTask): Promise<unknown> {
     return this.#piscina.run(task, { name: 'simulate' });
-  }
-
-  measure(task: PointTask): Promise<Readings> {
-    return this.#piscina.run(task, { name: 'measure' });
   }
 
   /** Starts loading the lab, its input and the simulator in every worker. A failure shows in the first real task. */

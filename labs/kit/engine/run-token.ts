@@ -1,9 +1,9 @@
 /** Runs the plan of a replay token in the simulator, optionally with another scenario or plan. */
 
 import type { Lab } from '../lab.ts';
-import { configured } from '../parameters/configure.ts';
 import { nameInput, sharedInput } from '../records-file/input.ts';
 import { scenarioOf } from '../registry.ts';
+import { configured } from './configure.ts';
 import { parseReplayToken, type Replay, tokenOfRun } from './replay-token.ts';
 import { type OpenTarget, type PlanRun, runPlan } from './run-plan.ts';
 

@@ -6,10 +6,9 @@
  * differs from it.
  */
 import type { LoadedEnvironment } from '../environment.ts';
-import type { FigureContext } from '../lab.ts';
 import type { LabText, ParameterValue, ParameterValues } from '../parameters/parameter.ts';
 import type { InputRecord } from '../records-file/input.ts';
-import type { TargetKind } from '../targets/target.ts';
+import type { ClusterWishes, Target, TargetKind } from '../targets/target.ts';
 
 export interface Metric {
   /** A short column heading, such as `drain time`. */
@@ -28,7 +27,10 @@ export interface Metric {
 /** By metric. A metric may have only a prediction, or only a measurement. A time of `Infinity` means "never". */
 export type Readings = Readonly<Record<string, number | string | undefined>>;
 
-export interface PointContext extends LoadedEnvironment, Pick<FigureContext, 'open' | 'seed'> {
+export interface PointContext extends LoadedEnvironment {
+  /** Opens a target. The caller closes it. */
+  readonly open: (kind: TargetKind, broker?: ClusterWishes['broker'], cluster?: ClusterWishes) => Promise<Target>;
+  readonly seed: number;
   readonly target: TargetKind;
 }
 

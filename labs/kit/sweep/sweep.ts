@@ -8,30 +8,29 @@
 import os from 'node:os';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { CampaignPool } from '../engine/campaign.ts';
-import { Lanes } from '../engine/lanes.ts';
+import { Piscina } from 'piscina';
+import { loadAnyLab } from '../any-lab.ts';
 import { type Environment, environmentOf } from '../environment.ts';
 import type { Lab } from '../lab.ts';
 import type { ParameterValues } from '../parameters/parameter.ts';
 import { parameterOf, parseValues } from '../parameters/values.ts';
 import { type InputRecord, sharedInput } from '../records-file/input.ts';
-import { loadLabModule } from '../registry.ts';
 import type { TargetKind } from '../targets/target.ts';
 import type { Experiment, Readings } from './experiment.ts';
 import { type Axis, axesOf, gridOf, labelOf } from './grid.ts';
 import { measurePoint } from './measure-point.ts';
+import type { PointReply, PointTask } from './point-worker.ts';
 
 const REAL_ROUNDS = 3;
 
 export interface SweepOptions extends Environment {
-  /** The URL of the lab's module. */
-  readonly module: string;
+  /** A lab of the catalog, or the path of a user's lab. */
+  readonly lab: string;
   /** The comma-separated values by parameter. */
   readonly lists: Readonly<Record<string, string>>;
   /** Default: the experiment's first. */
   readonly target?: TargetKind;
   readonly seed: number;
-  readonly workers?: number;
 }
 
 export interface SweepPoint {
@@ -58,7 +57,7 @@ export interface Sweep {
 
 /** @throws UsageError if one of the points cannot run. */
 export async function planSweep(options: SweepOptions): Promise<Sweep> {
-  const lab = await loadLabModule(options.module);
+  const lab = await loadAnyLab(options.lab);
   const fixed = parseValues(lab, options.parameters);
   for (const name of Object.keys(options.lists)) {
     parameterOf(lab, name);
@@ -85,30 +84,29 @@ export async function runSweep(
   onPoint?: (done: number, of: number, label: string) => void,
 ): Promise<void> {
   const { experiment, options, target, points, rounds } = sweep;
-  const isParallel = target === 'sim' && experiment.measure !== undefined;
-  const workers = Math.min(points.length, options.workers ?? os.availableParallelism());
-  // Also for one worker: the simulator would keep this thread from handling Ctrl-C.
-  const pool = isParallel ? new CampaignPool(workers) : null;
   let done = 0;
-  const measure = async (point: SweepPoint): Promise<void> => {
-    const { module, seed } = options;
-    const task = { ...environmentOf(options), module, seed, target, parameters: point.given };
+  const take = async (point: SweepPoint, measure: (task: PointTask) => Promise<Readings>): Promise<void> => {
+    const { lab, seed } = options;
     const label = labelOf(sweep.axes, point.given);
     try {
-      point.rounds.push(await (pool?.measure(task) ?? measurePoint(experiment, task)));
+      point.rounds.push(await measure({ ...environmentOf(options), lab, seed, target, parameters: point.given }));
     } catch (error) {
       if (error instanceof Error) error.message = `With ${label}: ${error.message}`;
       throw error;
     }
     onPoint?.(++done, points.length * rounds, label);
   };
-  if (pool === null) return void (await measureRounds(points, { rounds }, measure));
-  const lanes = new Lanes(workers);
-  let isOver = false;
-  try {
-    await Promise.all(points.map((point) => lanes.run(async () => (isOver ? undefined : measure(point)))));
-  } finally {
-    isOver = true;
-    await pool.close();
+  if (target !== 'sim' || experiment.measure === undefined) {
+    await measureRounds(points, { rounds }, (point) => take(point, (task) => measurePoint(experiment, task)));
+    return;
   }
+  const threads = Math.min(points.length, os.availableParallelism());
+  const filename = new URL('./point-worker.ts', import.meta.url).href;
+  const pool = new Piscina<PointTask, PointReply>({ filename, minThreads: threads, maxThreads: threads });
+  const inPool = async (task: PointTask): Promise<Readings> => {
+    const reply = await pool.run(task);
+    if ('error' in reply) throw Object.assign(new Error(), reply.error);
+    return reply.readings;
+  };
+  await Promise.all(points.map((point) => take(point, inPool))).finally(() => pool.destroy());
 }

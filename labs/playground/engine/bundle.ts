@@ -29,9 +29,9 @@ const CARRIED = [
   'vega-datasets/data/flights-20k.json',
   'node-sqlite3-wasm/dist/node-sqlite3-wasm.wasm',
 ];
-/** Native modules, third-party clients, users' files and targets with real processes cannot run in a browser. */
+/** Native modules, third-party clients and targets with real processes cannot run in a browser. */
 const ABSENT =
-  /^(?:koffi|snappy|lz4-napi|rolldown|piscina|commander|ioredis|pg|kafkajs|@platformatic\/kafka|csv-parse|hdr-histogram-js|asn1js|pkijs|node-forge)(?:\/|$)|\/(?:(?:local|external)-target|user-lab)\.ts$/;
+  /^(?:koffi|snappy|lz4-napi|rolldown|piscina|commander|ioredis|pg|kafkajs|@platformatic\/kafka|csv-parse|hdr-histogram-js|asn1js|pkijs|node-forge)(?:\/|$)|\/(?:local|external)-target\.ts$/;
 
 /** @param modules Receives the path of every bundled module, for the license list. */
 export async function bundleEngine(modules = new Set<string>()): Promise<Buffer> {

@@ -1,7 +1,7 @@
 /** Applies the user's parameters and records to a lab. Every run and replay gets its lab from here. */
 import type { LoadedEnvironment } from '../environment.ts';
 import type { Lab } from '../lab.ts';
-import { parseValues } from './values.ts';
+import { parseValues } from '../parameters/values.ts';
 
 /** @throws UsageError if the lab does not allow the values. */
 export function configured(lab: Lab, { parameters, input }: Pick<LoadedEnvironment, 'parameters' | 'input'>): Lab {
