@@ -22,6 +22,7 @@ import { reportFiles, reportPaths } from '../kit/user-lab/output/report.ts';
 import {
   closingLines,
   detailOf,
+  exampleLines,
   exitCodeOf,
   failuresOf,
   storyText,
@@ -42,6 +43,8 @@ import { outputFile } from './output-file.ts';
 
 /** Random plans per application, after the single faults. */
 const RUNS = { quick: 100, full: 1000 } as const;
+/** The runs between two progress lines in a pipe. */
+const PIPE_RUNS = 100;
 const REPLAY_STEPS = 500;
 const VARIANTS = { bug: 'before', fix: 'after' } as const;
 
@@ -114,7 +117,9 @@ export async function runLabFile([file]: readonly string[], flags: RunFlags): Pr
   };
   try {
     for (const side of setup.sides) {
-      const onProgress = (done: number, of: number): void => progress.show(side, done, of, words.searching);
+      const onProgress = (done: number, of: number): void => {
+        if (process.stderr.isTTY || done % PIPE_RUNS === 0) progress.show(side, done, of, words.searching);
+      };
       accept(await search(opened, side, options, results[0], onProgress));
     }
     const simulated = results.filter(isRepeatable);
@@ -133,7 +138,10 @@ export async function runLabFile([file]: readonly string[], flags: RunFlags): Pr
   } finally {
     progress.clear();
   }
-  if (!flags.json) say(`${verdictText(result, language)}\n\n${closingLines(result, language).join('\n')}`);
+  if (!flags.json)
+    say(
+      `${verdictText(result, language)}\n\n${[...closingLines(result, language), ...exampleLines(result, language)].join('\n')}`,
+    );
   writeReportFiles(flags.out, reportFiles(result, commandsOf(opened), language));
   if (!flags.json) say(words.report(relative('.', join(flags.out, paths.report))));
   return exitCodeOf(result);
@@ -176,6 +184,9 @@ export async function replayLabFile([file]: readonly string[], flags: RunFlags):
   const { setup } = opened;
   const side = setup.sides.find((each) => each === scenario);
   if (side === undefined) throw new ReplayTokenError(`it runs "${scenario}" of ${lab}, which ${file} does not have`);
+  const other = plan.faults.find(({ kind }) => !setup.faults.includes(kind));
+  if (other !== undefined)
+    throw new ReplayTokenError(`it has the fault ${other.kind} of ${lab}, which ${file} does not list`);
   if (input !== opened.inputName)
     throw new UsageError('The token was created with different input records. Pass the same --input and --key');
   if ((target === 'external') !== (options.bootstrap !== undefined))
@@ -186,7 +197,8 @@ export async function replayLabFile([file]: readonly string[], flags: RunFlags):
   announceCluster(options, language);
   const replayed = opened.withReplay(await replaySide(setup, side, plan, { ...options, target, seed, log: note }));
   writeHistory?.(historyText(replayed.shown.history));
-  if (history !== undefined && !replayed.shown.historyHash.startsWith(history)) note(words.changed);
+  if (lab !== opened.lab.name) note(words.otherFile(lab));
+  else if (history !== undefined && !replayed.shown.historyHash.startsWith(history)) note(words.changed);
   const result: UserLabResult = { title: opened.lab.title, setup, results: [replayed], skipped: [], needsReal: false };
   if (flags.json) sayJson(jsonOf(opened, replayed, language));
   else
@@ -197,6 +209,7 @@ export async function replayLabFile([file]: readonly string[], flags: RunFlags):
         words.legend,
         '',
         verdictText(result, language),
+        ...closingLines(result, language),
       ].join('\n'),
     );
   return exitCodeOf(result);

@@ -2,6 +2,7 @@
 import { AssertionError } from 'node:assert';
 import { inspect } from 'node:util';
 import { type Check, oneCheck, only } from '../checkers/check.ts';
+import { commitOrder } from '../checkers/commit-order.ts';
 import { effectCount } from '../checkers/effect-count.ts';
 import { keyOrder } from '../checkers/key-order.ts';
 import type { History } from '../history/history.ts';
@@ -23,6 +24,7 @@ export function checksOf(setup: Setup): Check[] {
     'no-loss': whenDrained(only(effects, 'EFFECT-LOSS')),
     'no-duplicates': only(effects, 'EFFECT-DUPLICATE'),
     'key-order': keyOrder,
+    'no-rewind': only(commitOrder(), 'COMMIT-MONOTONIC'),
     'no-stall': noStall,
   };
   const listed = setup.checks.map((check, at) =>

@@ -41,7 +41,7 @@ export interface LabConsumerConfig {
   readonly 'max.poll.records'?: number;
   readonly 'max.poll.interval.ms'?: number;
   readonly 'partition.assignment.strategy'?: 'range' | 'roundrobin' | 'sticky' | 'cooperative-sticky';
-  /** Called and awaited inside `poll`. */
+  /** Called and awaited inside `poll`. A graceful shutdown also revokes. */
   readonly onAssigned?: (partitions: readonly LabPartition[]) => unknown;
   readonly onRevoked?: (partitions: readonly LabPartition[]) => unknown;
 }
@@ -56,11 +56,12 @@ export interface LabConsumer {
   /** @returns The next records, or none after `timeoutMs` (default: 200). */
   poll(timeoutMs?: number): Promise<LabRecord[]>;
   /**
-   * Commits the offset after the highest of these records in each partition.
+   * Commits the offset after the highest of these records in each partition. Without records, it commits the
+   * consumer's position, which is after everything that it has polled.
    *
    * @returns False if the commit failed, for example because the group has rebalanced.
    */
-  commit(records: LabPosition | readonly LabPosition[]): Promise<boolean>;
+  commit(records?: LabPosition | readonly LabPosition[]): Promise<boolean>;
   /** The next `poll` continues with this record. Like `pause` and `resume`, it ignores a partition that was revoked. */
   seek(record: LabPosition): void;
   /** Default: all assigned partitions. */
@@ -124,7 +125,8 @@ export type LabFault =
   | 'resend'
   | 'slow-store'
   | 'store-error'
-  | 'send-error';
+  | 'send-error'
+  | 'commit-error';
 
 /** The state at the end of a run. */
 export interface LabOutcome<Values = Json> {
@@ -144,6 +146,7 @@ export type LabCheck<Values = Json> =
   | 'no-loss'
   | 'no-duplicates'
   | 'key-order'
+  | 'no-rewind'
   | 'no-stall'
   | ((outcome: LabOutcome<Values>) => unknown);
 

@@ -88,6 +88,24 @@ test.each([
       batch: 'await Promise.all(records.map(store.apply)); await consumer.commit(records);',
     },
   ],
+  [
+    'retrying a failed commit after a newer one rewinds the group',
+    'COMMIT-MONOTONIC',
+    {
+      lab: `${TWO}, faults: ['commit-error'], checks: ['no-rewind']`,
+      start: 'const failed = [];',
+      batch:
+        'for (const record of records) { await store.apply(record); if (!(await consumer.commit(record))) failed.push(record); } await consumer.commit(failed.splice(0));',
+    },
+  ],
+  [
+    'committing the position after each record loses the rest of the poll',
+    'EFFECT-LOSS',
+    {
+      lab: `${TWO}, faults: ['crash'], checks: ['no-loss']`,
+      each: 'await store.apply(record); await consumer.commit();',
+    },
+  ],
   ['a poison record stalls its partition', 'LIVENESS', { each: 'await crash();' }],
   [
     'a loop that sleeps for ever is a stall, also after the last effect',
@@ -139,7 +157,7 @@ test.each([
     'a consumer that uses UUIDs and dates',
     { each: 'await store.set(crypto.randomUUID(), new Date()); await store.apply(record);' },
   ],
-  ['a counter without faults', { top: ASSERT, lab: TOTAL, each: ADD }],
+  ['a counter whose last commit fails', { top: ASSERT, lab: `${TOTAL}, faults: ['commit-error']`, each: ADD }],
 ])('%s passes', async (_, parts) => {
   expect((await searched(parts, 1)).verdict).toBe('holds');
 });

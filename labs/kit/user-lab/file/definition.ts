@@ -25,6 +25,7 @@ export const FAULTS = [
   'slow-store',
   'store-error',
   'send-error',
+  'commit-error',
 ] as const satisfies readonly LabFault[];
 /** Each simulated second costs heartbeats and fetches, in hundreds of runs. */
 export const DURATION_MS_MAX = 3_600_000;
@@ -94,7 +95,7 @@ const WORKLOAD = object({
 });
 const FIELDS = Object.keys(WORKLOAD.entries) as (keyof typeof WORKLOAD.entries)[];
 const check = v.lazy((given) =>
-  typeof given === 'function' ? callable : oneOf('no-loss', 'no-duplicates', 'key-order', 'no-stall'),
+  typeof given === 'function' ? callable : oneOf('no-loss', 'no-duplicates', 'key-order', 'no-rewind', 'no-stall'),
 );
 const DEFINITION = object({
   title: v.optional(text),

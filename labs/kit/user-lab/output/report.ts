@@ -64,6 +64,11 @@ export function reportFiles(
     `## ${words.method}`,
     markdownCode(command!),
     words.methodText(setup.records.length, setup.faults.join(', ') || '–'),
+    words.replay,
+    markdownFence(
+      result.results.map(({ side, target, replay }) => `# ${side}, ${words.targets[target]}\n${replay}`).join('\n'),
+      'sh',
+    ),
     `## ${words.next}`,
     markdownFence(next.join('\n'), 'sh'),
   ];

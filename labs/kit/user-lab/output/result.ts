@@ -8,7 +8,7 @@ import { verdictOf } from '../user-lab.ts';
 import { durationText, findingOf, storyLines } from './story.ts';
 import { USER_LAB_WORDS } from './words.ts';
 
-export const STORY_STEPS = 24;
+export const STORY_STEPS = 30;
 
 export interface UserLabResult {
   readonly title: string;
@@ -75,10 +75,19 @@ export function closingLines(result: UserLabResult, language: Language): string[
   const usual = exitCodeOf(result) === EXIT_AS_EXPECTED ? words.asExpected : words.inconclusive;
   return [
     ...(times.length === 0 ? [] : [words.times(times.join(', '))]),
-    ...(setup.faults.length === 0 ? [words.noFaults] : []),
+    ...(setup.faults.length === 0 && results.some(({ runs }) => runs > 1) ? [words.noFaults] : []),
     ...skipped.map(({ side, shown }) => words.tooLong(side, durationText(shown.history.operations.at(-1)!.time))),
     ...(surprises.length === 0 ? [usual] : new Set(surprises)),
   ];
+}
+
+/** A result that is not as expected and has no failing run, with the command that shows one of its runs. */
+export function exampleLines({ setup, results }: UserLabResult, language: Language): string[] {
+  return results
+    .filter(
+      (each) => each.target === 'sim' && (verdictOf(each) === 'inconclusive' || surpriseOf(setup, each) === 'fail'),
+    )
+    .flatMap(({ side, replay }) => [USER_LAB_WORDS[language].example(side), `  ${replay}`]);
 }
 
 export function storyText(result: UserLabResult['results'][number], language: Language): string {

@@ -19,7 +19,7 @@ export function findingOf({ results }: Trial): Finding | undefined {
   return results.flatMap(({ findings }) => findings).find(({ certain, legal }) => certain && !legal);
 }
 
-/** One line per step, in the order in which they took effect. A long run keeps the steps around the faults and the evidence. */
+/** One line per step, in the order in which they took effect. A long run keeps the most relevant. */
 export function storyLines(trial: Trial, language: Language, stepsMax: number): string[] {
   const { operations } = trial.history;
   const faults = trial.plan.faults.toSorted((a, b) => a.point - b.point);
@@ -34,17 +34,15 @@ export function storyLines(trial: Trial, language: Language, stepsMax: number): 
     .flatMap((call, at, calls) => {
       const before = calls[at - 1]?.data;
       const isEcho = call.data.type === 'crash' && before?.type === 'fault' && before.kind === 'crash';
-      const text = isEcho ? undefined : stepText(call, durationOf, language);
+      const text = isEcho ? undefined : stepText(call, operations[endOf(call)]!.error, durationOf, language);
       return text === undefined ? [] : { call, text };
     });
-  const evidence = new Set(findingOf(trial)?.operations);
-  const marks = [
-    0,
-    ...steps.flatMap(({ call }, at) => (call.data.type === 'fault' || evidence.has(endOf(call)) ? at : [])),
-  ];
-  const distance = (at: number): number => Math.min(...marks.map((mark) => Math.abs(mark - at)));
+  const finding = findingOf(trial);
+  const ranks = steps.map(({ call, text }) => rankOf(call, text, finding));
+  const marks = [0, ...[...ranks.keys()].filter((at) => ranks[at] === 0).slice(0, stepsMax)];
+  const distances = steps.map((_, at) => Math.min(...marks.map((mark) => Math.abs(mark - at))));
   const kept = [...steps.keys()]
-    .sort((a, b) => distance(a) - distance(b))
+    .sort((a, b) => ranks[a]! - ranks[b]! || distances[a]! - distances[b]!)
     .slice(0, stepsMax)
     .sort((a, b) => a - b);
   return [...kept, steps.length].flatMap((at, index) => {
@@ -58,14 +56,25 @@ export function storyLines(trial: Trial, language: Language, stepsMax: number): 
   });
 }
 
+/** A lower rank is more likely to explain the finding. */
+function rankOf({ data, outcome, start, end }: CompleteCall, text: string, finding: Finding | undefined): number {
+  const { operations = [], values = [], places = [] } = finding ?? {};
+  if (data.type === 'fault' || operations.includes(start) || operations.includes(end ?? start)) return 0;
+  if (outcome !== 'ok' || data.type === 'crash' || text.split(/\W/).some((word) => values.includes(word))) return 1;
+  if (data.type === 'assign' || data.type === 'revoke') return 2;
+  if (data.type !== 'commit' && data.type !== 'seek') return data.type === 'send' ? 5 : 4;
+  return places.some(({ topic, partition }) => topic === data.topic && partition === data.partition) ? 2 : 3;
+}
+
 /** Undefined for mqlab's own bookkeeping. */
 function stepText(
   { data, outcome, process }: CompleteCall,
+  error: string | undefined,
   durationOf: (kind: string) => number,
   language: Language,
 ): string | undefined {
   const words = USER_LAB_WORDS[language];
-  const result = words.outcomes[outcome];
+  const result = { ok: '', fail: words.failed(error ?? ''), info: words.unanswered }[outcome];
   switch (data.type) {
     case 'send': {
       const place = data.offset === undefined ? data.topic : `${data.topic}-${data.partition}@${data.offset}`;
@@ -86,7 +95,7 @@ function stepText(
     case 'store':
       return process === NOTES.store || process === NOTES.stall ? undefined : data.text + result;
     case 'fault':
-      return `${words.fault} ${data.kind}: ${words.faults[data.kind as LabFault](durationText(durationOf(data.kind)))}`;
+      return `${words.fault} ${data.kind}: ${words.faults[data.kind as LabFault](durationText(durationOf(data.kind)), data.role)}`;
     case 'crash':
       return words.exits;
     default:

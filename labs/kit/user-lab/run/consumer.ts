@@ -3,7 +3,7 @@ import { count, expected, object, oneOf, string } from '@mqlab/reports/schema.ts
 import * as v from 'valibot';
 import { joinGroup } from '../../application/linked-clients.ts';
 import { nextOffsets } from '../../application/next-offsets.ts';
-import type { ConsumerDriver } from '../../drivers/driver.ts';
+import type { CommitOffset, ConsumerDriver } from '../../drivers/driver.ts';
 import type { LabConsumer, LabPartition } from '../define-lab.ts';
 import { callable, DURATION_MS_MAX, integer, within } from '../file/definition.ts';
 import type { UserProcess } from './process.ts';
@@ -13,6 +13,8 @@ import { fromKafka } from './wire.ts';
 const SESSION_MS = 6000;
 export const HEARTBEAT_MS = 1000;
 const POLL_MS = 200;
+/** The error of a commit that the fault `commit-error` has dropped. */
+export const COMMIT_ERROR = 'the commit timed out';
 
 const duration = v.optional(integer(1, DURATION_MS_MAX));
 const CONFIG = object({
@@ -36,6 +38,8 @@ export function consumerOf(process: UserProcess, topic: string): { consumer: Lab
   const { life, run, instance } = process;
   const group = groupOf(topic);
   const assigned = new Set<number>();
+  /** The next offset of each assigned partition that has returned a record. */
+  const positions = new Map<number, CommitOffset>();
   let config: v.InferOutput<typeof CONFIG> = {};
   let handlesShutdown = false;
   let driver: ConsumerDriver | undefined;
@@ -54,7 +58,10 @@ export function consumerOf(process: UserProcess, topic: string): { consumer: Lab
       process.onUncaught(error);
     }
     process.polledAtMs = polledAtMs;
-    if (type === 'revoke') for (const { partition } of partitions) assigned.delete(partition);
+    for (const { partition } of type === 'revoke' ? partitions : []) {
+      assigned.delete(partition);
+      positions.delete(partition);
+    }
   };
   const join = (): Promise<ConsumerDriver> =>
     joinGroup(life, run, {
@@ -100,17 +107,28 @@ export function consumerOf(process: UserProcess, topic: string): { consumer: Lab
       const records = await driver.poll(waitMs);
       process.polledAtMs = run.target.clock.monotonic();
       if (records.length > 0) run.activity.call();
+      for (const at of nextOffsets(records)) positions.set(at.partition, at);
       return records.map(fromKafka);
     },
-    async commit(records) {
-      const positions = [records].flat().map((record) => process.argument(POSITION, record, 'commit: record'));
-      if (positions.length === 0) return true;
-      const offsets = nextOffsets(positions.sort((a, b) => a.offset - b.offset));
-      return (await process.call(() => joined().commit(offsets))).outcome === 'ok';
+    async commit(...given) {
+      // An undefined argument is a mistake, such as the last record of an empty poll.
+      const records = given.flat().map((record) => process.argument(POSITION, record, 'commit: record'));
+      const offsets =
+        given.length === 0 ? [...positions.values()] : nextOffsets(records.sort((a, b) => a.offset - b.offset));
+      if (offsets.length === 0) return true;
+      return process.call(async () => {
+        if (process.fire('commit-error') === undefined) return (await joined().commit(offsets)).outcome === 'ok';
+        for (const at of offsets)
+          run.recorder.fail(run.recorder.invoke(life.name, { type: 'commit', group, ...at }), COMMIT_ERROR);
+        await life.workFor(1);
+        return false;
+      });
     },
     seek(record) {
       const [member, at] = [joined(), process.argument(POSITION, record, 'seek: record')];
-      if (isOwn(at)) void member.seek(at);
+      if (!isOwn(at)) return;
+      positions.set(at.partition, at);
+      void member.seek(at);
     },
     pause: (partitions) => driver?.pause(owned('pause', partitions)),
     resume: (partitions) => driver?.resume(owned('resume', partitions)),

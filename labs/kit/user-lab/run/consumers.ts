@@ -89,15 +89,19 @@ export class Consumers {
   #inject(life: Life, { kind, ms }: PlannedFault): void {
     const { recorder, activity } = this.#run;
     const { armed } = this.#processes.get(life)!;
-    recorder.note('kit', { type: 'fault', kind, detail: life.name, inFlight: true });
+    const standby = this.#standbyOf(life.name);
+    const role = this.members.isRunning(standby) ? 'leaves' : 'joins';
+    const hit = kind === 'rebalance' ? { detail: standby, role } : { detail: life.name };
+    recorder.note('kit', { type: 'fault', kind, ...hit, inFlight: true });
     switch (kind) {
       case 'slow-store':
         return void armed.set(kind, ms);
       case 'store-error':
       case 'send-error':
+      case 'commit-error':
         return void armed.set(kind, 0);
       case 'rebalance':
-        this.members.apply({ kind, app: this.#standbyOf(life.name) });
+        this.members.apply({ kind, app: standby });
         return void armed.set(kind, REBALANCE_MS);
       case 'resend':
         this.#resend(ms);

@@ -10,7 +10,7 @@ import type { AdminDriver } from '../../drivers/driver.ts';
 import type { Encoded, Side } from '../file/definition.ts';
 import { LabFileError } from '../file/lab-error.ts';
 import { shown } from '../file/program.ts';
-import { groupOf } from './consumer.ts';
+import { COMMIT_ERROR, groupOf } from './consumer.ts';
 import { Consumers } from './consumers.ts';
 import type { Run } from './process.ts';
 import { StoreData } from './store.ts';
@@ -94,14 +94,19 @@ async function untilDone(
   return points ?? consumers.points;
 }
 
-/** One sentence for each partition that has lag. */
-async function lagging({ setup }: Run, admin: AdminDriver): Promise<string[]> {
+/** One sentence for each partition that has lag. A last commit that a fault has dropped counts as made. */
+async function lagging({ setup, recorder }: Run, admin: AdminDriver): Promise<string[]> {
   const found: string[] = [];
+  const dropped = recorder.operations.flatMap(({ data, error }) =>
+    data.type === 'commit' && error === COMMIT_ERROR ? data : [],
+  );
   for (const { name } of setup.topics.filter(({ consumers }) => consumers > 0)) {
     const committed = await admin.committed(groupOf(name), name);
     for (const { partition, end } of await admin.offsets(name)) {
       const offset = committed.find((each) => each.partition === partition)?.offset ?? 0;
-      if (offset < end) found.push(`The committed offset of ${name}-${partition} stays at ${offset} of ${end}.`);
+      const isDropped = dropped.some((at) => at.topic === name && at.partition === partition && at.offset === end);
+      if (offset < end && !isDropped)
+        found.push(`The committed offset of ${name}-${partition} stays at ${offset} of ${end}.`);
     }
   }
   return found;

@@ -27,7 +27,7 @@ export default defineLab({
     temporary: { partitions: factor, consumers: factor },
   }),
   records: ({ records }) => Array.from({ length: records }, (_, n) => ({ key: `user-${Math.floor(n / 2)}`, value: n })),
-  // Also available: pause, restart, rebalance, resend, slow-store, store-error, send-error.
+  // Also available: pause, restart, rebalance, resend, slow-store, store-error, send-error, commit-error.
   faults: ['crash'],
   // A crash causes duplicates, which this lab allows. Add 'no-duplicates' to see them.
   checks: ['no-loss', 'key-order'],

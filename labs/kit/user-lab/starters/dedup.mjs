@@ -12,9 +12,9 @@ export default defineLab({
     { key: 'alice', value: { amount: 10 } },
     { key: 'bob', value: { amount: 20 } },
   ],
-  // Also available: restart, rebalance, slow-store, store-error, send-error.
+  // Also available: restart, rebalance, slow-store, store-error, send-error, commit-error.
   faults: ['crash', 'pause', 'resend'],
-  // Also available: key-order, no-stall, or a function of the final state.
+  // Also available: key-order, no-rewind, no-stall, or a function of the final state.
   checks: ['no-duplicates', 'no-loss'],
 
   // The payment and its mark are two writes. A crash between them repeats the payment.

@@ -24,7 +24,7 @@ export default defineLab({
       { key: `order-${n}`, value: 'created' },
       { key: `order-${n}`, value: 'paid' },
     ]).flat(),
-  // Also available: pause, restart, resend, slow-store, store-error, send-error.
+  // Also available: pause, restart, resend, slow-store, store-error, send-error, commit-error.
   faults: ['crash', 'rebalance'],
   // A crash causes duplicates, which this lab allows. Add 'no-duplicates' to see them.
   checks: ['key-order', 'no-loss'],
