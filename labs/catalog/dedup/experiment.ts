@@ -14,7 +14,11 @@ export const experiment: Experiment = {
     zh: '消费者在故障点出故障，下一个消费者接手，最后在存储里统计业务生效的次数。重投延迟不会真的等待，而是每次故障把内嵌 Redis 的时钟拨快这么久。模型按方案的步骤逐步推演，去重标记写入满 TTL 即过期。“无此步骤”表示故障没有触发，这个点说明不了任何问题。',
   },
   metrics: {
-    outcome: { title: { en: 'outcome', zh: '结果' }, words: OUTCOMES },
+    outcome: {
+      title: { en: 'outcome', zh: '结果' },
+      words: OUTCOMES,
+      tones: { once: 'good', duplicate: 'warn', stale: 'warn', lost: 'bad' },
+    },
     duplicates: { title: { en: 'duplicates', zh: '重复次数' }, unit: 'count' },
     faults: { title: { en: 'faults', zh: '故障次数' }, unit: 'count' },
     irrelevant: {

@@ -112,9 +112,14 @@ function* handle({ strategy, ttl }: Values, world: World): Delivery {
         world.snapshot = { ...stored };
         break;
       case 'commit':
-        world.snapshot = null;
+        yield* commit(world);
     }
   }
+}
+
+function* commit(world: World): Delivery {
+  world.snapshot = null;
+  yield 'after-transaction';
 }
 
 /** The poll, the handler, the offset commit, and the outbox relay. */
@@ -122,7 +127,7 @@ function* deliver(values: Values, world: World): Delivery {
   yield 'after-poll';
   yield* handle(values, world);
   // A handler that skips the record also ends its transaction.
-  world.snapshot = null;
+  if (world.snapshot !== null) yield* commit(world);
   yield 'before-commit';
   if (!world.stored.isInOutbox) return;
   world.stored.effects++;

@@ -12,7 +12,7 @@ import { experiment } from './experiment.ts';
 import { lab } from './lab.ts';
 import { everyFault, predict } from './model.ts';
 import { PARAMETERS } from './parameters.ts';
-import { WAYS } from './scenarios.ts';
+import { SCENARIOS, WAYS } from './scenarios.ts';
 import { UNIQUE, UNIQUE_APART } from './strategies/unique-constraint.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -37,6 +37,14 @@ test.each(PARAMETERS.strategy.choices)('%s agrees with the model at every crash 
   for (const values of everyFault(withDefaults(PARAMETERS, { strategy, consumers: 3 }))) await expectAgreement(values);
 });
 
+test('each strategy that fails the search also fails at one of its named crash points', () => {
+  const failing = SCENARIOS.filter(({ id, expected }) => expected === 'violated' && id in WAYS).map(({ id }) => id);
+  const isSafe = (strategy: string) =>
+    everyFault(withDefaults(PARAMETERS, { strategy })).every((each) => predict(each).outcome === 'once');
+  expect(failing).toContain('inbox-then-outside');
+  expect(failing.filter(isSafe)).toEqual([]);
+});
+
 test('every strategy can be chosen', () => {
   expect(PARAMETERS.strategy.choices).toEqual(expect.arrayContaining(Object.keys(WAYS)));
 });
@@ -45,9 +53,7 @@ test('the property and the lab fail if the unique id is inserted outside the tra
   vi.spyOn(UNIQUE, 'handle').mockImplementation(UNIQUE_APART.handle);
   const withFix = anyValues.map((given) => ({ ...given, strategy: 'unique' }));
   await expect(assertAgreement(withFix)).rejects.toThrow('--set strategy=unique');
-  expect(await labProblems(lab, { strategy: 'unique' })).toContainEqual(
-    expect.stringContaining('crash after-mark: lost'),
-  );
+  await expect(labProblems(lab, { strategy: 'unique' })).rejects.toThrow('crash after-mark: lost');
 });
 
 test('the lab has no unexpected verdict for any values whose crash point exists', async () => {

@@ -32,10 +32,10 @@ export const PARAMETERS = {
   },
   'crash-at': {
     about: {
-      en: 'Where the consumer fails: after it polls, looks up the id, stores the id (the mark) or writes the effect, or before its offset commit.',
-      zh: '消费者在哪一步出故障：拉取后、查询 ID 后、写入 ID（去重标记）后、写入业务后，或提交 offset 前。',
+      en: 'Where the consumer fails: after it polls, looks up the id, stores the id (the mark), writes the effect or commits a database transaction, or before its offset commit.',
+      zh: '消费者在哪一步出故障：拉取后、查询 ID 后、写入 ID（去重标记）后、写入业务后、提交数据库事务后，或提交 offset 前。',
     },
-    choices: ['after-poll', 'after-check', 'after-mark', 'after-effect', 'before-commit'],
+    choices: ['after-poll', 'after-check', 'after-mark', 'after-effect', 'after-transaction', 'before-commit'],
     default: 'before-commit',
   },
   fault: {

@@ -7,9 +7,6 @@ import { irrelevantTo, type Outcome } from '../model.ts';
 import { PARAMETERS, type Values } from '../parameters.ts';
 import { irrelevantText, OUTCOMES } from './words.ts';
 
-/** More values than this are counted instead of named. */
-const NAMED_MAX = 3;
-
 export function answer(series: Series): Bilingual {
   const { parameter, points } = series;
   const values = withDefaults(PARAMETERS, points[0]!.given);
@@ -26,18 +23,21 @@ export function answer(series: Series): Bilingual {
   };
 }
 
-function outcomesOf({ points }: Series): Bilingual {
-  const groups = [...Map.groupBy(points, ({ readings }) => readings.outcome as Outcome)];
-  const parts = groups.map(([outcome, group]): Bilingual => {
-    const { en, zh } = OUTCOMES[outcome];
-    const names = group.map(({ value }) => value);
-    if (names.length <= NAMED_MAX) return { en: `${en} (${names.join(', ')})`, zh: `${zh}（${names.join('、')}）` };
-    return { en: `${en} (${names.length} of ${points.length})`, zh: `${zh}（${names.length}/${points.length}）` };
+const FAILURES = {
+  duplicate: { en: 'The record is duplicated', zh: '消息重复' },
+  lost: { en: 'The record is lost', zh: '消息丢失' },
+  stale: { en: 'A stale value remains', zh: '留下旧值' },
+} as const;
+
+function outcomesOf({ parameter, points }: Series): Bilingual {
+  const parts = Object.entries(FAILURES).flatMap(([outcome, { en, zh }]) => {
+    const values = points.filter(({ readings }) => readings.outcome === outcome).map(({ value }) => value);
+    const where = `${parameter}=${values.join(', ')}`;
+    return values.length === 0 ? [] : { en: `${en} with ${where}.`, zh: `${where} 时${zh}。` };
   });
-  return {
-    en: `The outcome is ${parts.map(({ en }) => en).join(', ')}.`,
-    zh: `结果是${parts.map(({ zh }) => zh).join('，')}。`,
-  };
+  if (parts.length === 0)
+    return { en: 'The record takes effect once after each of these faults.', zh: '在这些故障下，消息都只生效一次。' };
+  return { en: parts.map(({ en }) => en).join(' '), zh: parts.map(({ zh }) => zh).join('') };
 }
 
 /** Bisects the model for the millisecond at which the outcome of an expiring mark changes. */

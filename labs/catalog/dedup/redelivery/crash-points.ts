@@ -21,7 +21,14 @@ export function withCrashPoints({ database, redis, sleep }: Stores, reach: Reach
     query: (sql, values, purpose) => after(inner.query(sql, values, purpose), purpose, ({ changes }) => changes > 0),
   });
   return {
-    database: { ...sqlOf(database), transaction: (body) => database.transaction((inner) => body(sqlOf(inner))) },
+    database: {
+      ...sqlOf(database),
+      async transaction(body) {
+        const result = await database.transaction((inner) => body(sqlOf(inner)));
+        await reach('after-transaction');
+        return result;
+      },
+    },
     redis: {
       get: (key) => after(redis.get(key), { check: true }),
       set: (key, value, options) => after(redis.set(key, value, options), options),

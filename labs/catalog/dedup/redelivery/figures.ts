@@ -2,10 +2,10 @@
 import type { HeatCell, HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
-import type { FigureVerdict, LabFigures, SimulateContext } from '../../../kit/lab.ts';
+import type { LabFigures, SimulateContext } from '../../../kit/lab.ts';
 import { crashPointsOf, everyFault, predict, type Result } from '../model.ts';
 import { PARAMETERS, type Values } from '../parameters.ts';
-import { measureRedelivery, redeliveryScenario } from './scenario.ts';
+import { measureRedelivery } from './scenario.ts';
 import { OUTCOMES } from './words.ts';
 
 const LIMITS = [
@@ -28,10 +28,12 @@ export async function simulateRedelivery(compared: readonly Values[], context: S
   };
   const runs = await runAll(compared);
   const cells = await runAll(everyFault(compared[0]!));
+  const contradictions = [...runs.slice(1), ...cells].flatMap(contradictionOf);
+  // The headline states the model's result for every crash point.
+  if (contradictions.length > 0) throw new Error(`UNEXPECTED: ${contradictions.join('\n')}`);
   return {
     figures: Object.fromEntries(runs.flatMap(figuresOf)),
     charts: { 'crash-points': chartOf(cells) },
-    verdicts: [...runs.slice(1), ...cells].flatMap(contradictionOf),
     limits: LIMITS,
   };
 }
@@ -44,16 +46,12 @@ function figuresOf({ values, outcome, duplicates, faults }: Run): [string, Figur
   ]);
 }
 
-/** An unexpected verdict if the run differs from the model. */
-function contradictionOf({ values, ...found }: Run): FigureVerdict[] {
+function contradictionOf({ values, ...found }: Run): string[] {
   const textOf = ({ outcome, duplicates, faults }: Result): string =>
     `${outcome} (duplicates: ${duplicates}, faults: ${faults})`;
   const [actual, wanted] = [found, predict(values)].map(textOf);
   if (actual === wanted) return [];
-  const { claims, variant } = redeliveryScenario(values);
-  const scenario = `${values.strategy}, ${values.fault} ${values['crash-at']}: ${actual}, but the model predicts ${wanted}`;
-  const run = { claim: claims[0]!, target: 'sim', client: 'mqlab', variant, scenario, runs: 1 } as const;
-  return [{ ...run, expected: 'holds', verdict: 'violated' }];
+  return [`${values.strategy}, ${values.fault} ${values['crash-at']}: ${actual}, but the model predicts ${wanted}`];
 }
 
 function chartOf(runs: readonly Run[]): HeatMapChart {
