@@ -50,8 +50,8 @@ export type LineSeries = TypeOf<typeof lineSeries>;
 const lineSeries = object({
   name: text,
   points,
-  /** Use `dashed` for a prediction that is drawn next to a measurement. */
-  line: v.optional(oneOf('solid', 'dashed')),
+  /** Use `dashed` for a prediction that is drawn next to a measurement. `none` draws only the points. */
+  line: v.optional(oneOf('solid', 'dashed', 'none')),
   /** Series with the same number share a color, as a measurement and its prediction do. */
   pair: v.optional(count),
   /** Whether each value holds until the next point, as a queue depth or an ISR size does. */

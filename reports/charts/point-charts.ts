@@ -50,7 +50,10 @@ export function drawLine(id: string, chart: LineChart): string {
   const height = 330;
   const legend: LegendEntry[] = chart.series.map((series, index) => ({
     name: series.name,
-    symbol: swatch(seriesColor(series.pair ?? index), { line: true, dashed: series.line === 'dashed' }),
+    symbol:
+      series.line === 'none'
+        ? scatterSwatch(0, seriesColor(series.pair ?? index))
+        : swatch(seriesColor(series.pair ?? index), { line: true, dashed: series.line === 'dashed' }),
   }));
   const body = plot(chart, id, height, {
     grid: grid(chart),
@@ -60,10 +63,13 @@ export function drawLine(id: string, chart: LineChart): string {
       type: 'line',
       data: series.points,
       ...(series.step ? { step: 'end' } : {}),
-      showSymbol: series.points.length <= 40 && series.line !== 'dashed',
+      showSymbol: series.line === 'none' || (series.points.length <= 40 && series.line !== 'dashed'),
       symbol: 'circle',
-      symbolSize: 6,
-      lineStyle: { color: seriesColor(series.pair ?? index), width: 2.2, type: series.line ?? 'solid' },
+      symbolSize: series.line === 'none' ? 9 : 6,
+      lineStyle:
+        series.line === 'none'
+          ? { width: 0 }
+          : { color: seriesColor(series.pair ?? index), width: 2.2, type: series.line ?? 'solid' },
       itemStyle: { color: seriesColor(series.pair ?? index) },
       ...(index === 0 ? markLines(chart.marks, spanOf(chart)) : {}),
     })),

@@ -5,6 +5,7 @@
  * Invariant: a prediction depends only on the values and the input, never on a measurement. A broken fix therefore
  * differs from it.
  */
+import type { Tone } from '@mqlab/reports/chart-spec.ts';
 import type { LoadedEnvironment } from '../environment.ts';
 import type { LabText, ParameterValue, ParameterValues } from '../parameters/parameter.ts';
 import type { InputRecord } from '../records-file/input.ts';
@@ -17,6 +18,8 @@ export interface Metric {
   readonly unit?: string;
   /** For readings that are words: the text of each. */
   readonly words?: Readonly<Record<string, LabText>>;
+  /** For readings that are words: their colors in the chart. */
+  readonly tones?: Readonly<Record<string, Tone>>;
   /**
    * A time or a rate. In the simulator it must be within `TOLERANCE` of its prediction. On real processes it depends
    * on the machine, and is not judged. Any other reading must equal its prediction on every target.

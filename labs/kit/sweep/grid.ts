@@ -6,7 +6,7 @@ import { parameterOf, parseValue, valueText } from '../parameters/values.ts';
 
 const AXES_MAX = 2;
 /** Real points run one at a time, and several times each. */
-const POINTS_MAX = { simulated: 100, real: 16 } as const;
+const POINTS_MAX = { simulated: 120, real: 16 } as const;
 
 export interface Axis {
   readonly name: string;

@@ -1,10 +1,12 @@
 /** The chart of a sweep's first metric, with the prediction beside the measurement. Pure. */
-import type { Axis as ChartAxis, ChartSpec, LineSeries } from '@mqlab/reports/chart-spec.ts';
+import type { Axis as ChartAxis, ChartSpec, HeatMapChart, LineChart, LineSeries } from '@mqlab/reports/chart-spec.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { type NumberParameter, textIn } from '../parameters/parameter.ts';
 import { UNITS, valueText } from '../parameters/values.ts';
+import type { Metric } from './experiment.ts';
 import { readingText } from './reading-text.ts';
-import { type PointResult, seriesOf } from './results.ts';
+import { resultsOf, seriesOf } from './results.ts';
 import type { Sweep } from './sweep.ts';
 import type { SweepText } from './sweep-text.ts';
 import { SWEEP_WORDS } from './words.ts';
@@ -14,50 +16,107 @@ const SERIES_MAX = 6;
 /** Values that span this factor get a logarithmic axis. */
 const LOG_SPAN_MIN = 100;
 
+type Side = 'measured' | 'predicted';
+
+/** The first metric, which the chart shows. */
+interface Subject {
+  readonly name: string;
+  readonly metric: Metric;
+  readonly axis: ChartAxis;
+  /** The sides that have values, with their names. */
+  readonly sides: readonly (readonly [Side, string])[];
+}
+
 /** Lines if a number depends on a number, and otherwise a grid of cells. */
 export function sweepChart(sweep: Sweep, { title, source }: SweepText, language: Language): ChartSpec {
   const words = SWEEP_WORDS[language];
   const [name, metric] = Object.entries(sweep.experiment.metrics)[0]!;
+  const unit = readingText(metric, 1, language).replace(/^1 ?/, '');
+  const sides = (
+    [
+      ['measured', words.measured],
+      ['predicted', words.model],
+    ] as const
+  ).filter(([side]) => resultsOf(sweep).some((result) => result[side][name] !== undefined));
+  const subject = { name, metric, sides, axis: { name: textIn(language, metric.title), unit } };
+  const { parameter } = sweep.axes[0]!;
+  const isGrid = 'choices' in parameter || metric.unit === undefined || seriesOf(sweep).size > SERIES_MAX;
+  // A chart labels its source in English.
+  return {
+    title,
+    source: language === 'en' ? source : '',
+    ...(isGrid ? gridOf(sweep, subject, language) : linesOf(sweep, subject, parameter)),
+  };
+}
+
+/** With two parameters, a prediction appears in parentheses where it differs. */
+function gridOf(
+  sweep: Sweep,
+  { name, metric, axis, sides }: Subject,
+  language: Language,
+): Omit<HeatMapChart, 'title' | 'source'> {
   const { name: swept, parameter, values } = sweep.axes[0]!;
   const series = [...seriesOf(sweep)];
-  const unit = metric.unit === 'count' ? '' : readingText(metric, 1, language).replace(/^1 ?/, '');
-  const quantity = { name: textIn(language, metric.title), unit };
-  if ('choices' in parameter || metric.unit === undefined || series.length > SERIES_MAX) {
-    const cell = ({ given, measured, predicted }: PointResult, column: number) => {
-      const value = measured[name] ?? predicted[name];
-      const [found, wanted] = [value, predicted[name] ?? value].map((each) =>
-        readingText({ ...metric, unit: '' }, each, language),
+  const columns =
+    sweep.axes.length === 1 && sides.length > 0
+      ? sides.map(([side, label]) => ({ label, results: series[0]![1], shown: [side] }))
+      : series.map(([label, results]) => ({
+          label: label.replace(/^.*?=/, ''),
+          results,
+          shown: sides.map(([side]) => side),
+        }));
+  const cells = columns.flatMap(({ results, shown }, column) =>
+    results.map((result) => {
+      const [value, wanted = value] = shown.map((side) => result[side][name]);
+      const [text, other] = [value, wanted].map((each) =>
+        Number.isFinite(each) ? formatNumber(Number(each)) : readingText(metric, each, language),
       );
-      const text = found === wanted ? found : `${found} (${wanted})`;
-      return { column, row: values.indexOf(given[swept]!), value: Number.isFinite(value) ? Number(value) : null, text };
-    };
-    return {
-      type: 'heatmap',
-      title,
-      source,
-      x: { name: sweep.axes[1]?.name ?? quantity.name, unit: '' },
-      y: { name: swept, unit: '' },
-      value: quantity,
-      columns: series.map(([label]) => label.replace(/^.*?=/, '') || quantity.name),
-      rows: values.map((value) => valueText(parameter, value)),
-      cells: series.flatMap(([, results], column) => results.map((result) => cell(result, column))),
-    };
-  }
-  const { axis, scale } = numberAxis(swept, parameter, values.map(Number));
-  const lines = series.flatMap(([label, results], group) =>
-    (['measured', 'predicted'] as const).map(
-      (side): LineSeries => ({
-        name: `${label} ${side === 'measured' ? words.measured : words.model}`.trim(),
-        line: side === 'measured' || sweep.experiment.measure === undefined ? 'solid' : 'dashed',
-        pair: group,
+      return {
+        column,
+        row: values.indexOf(result.given[swept]!),
+        value: Number.isFinite(value) ? Number(value) : null,
+        text: result.differs.includes(name) && text !== other ? `${text} (${other})` : text,
+        tone: metric.tones?.[String(value)],
+      };
+    }),
+  );
+  return {
+    type: 'heatmap',
+    x: { name: sweep.axes[1]?.name ?? axis.name, unit: '' },
+    y: { name: swept, unit: '' },
+    value: axis,
+    columns: columns.map(({ label }) => label),
+    rows: values.map((value) => valueText(parameter, value)),
+    cells,
+  };
+}
+
+/** Beside a prediction, measurements are only dots, because their line would hide it. */
+function linesOf(
+  sweep: Sweep,
+  { name, axis, sides }: Subject,
+  parameter: NumberParameter,
+): Omit<LineChart, 'title' | 'source'> {
+  const { name: swept, values } = sweep.axes[0]!;
+  const { axis: x, scale } = numberAxis(swept, parameter, values.map(Number));
+  const series = [...seriesOf(sweep)].flatMap(([label, results], pair) =>
+    sides.map(
+      ([side, sideName]): LineSeries => ({
+        name: `${label} ${sideName}`.trim(),
+        line: sides.length === 1 ? 'solid' : side === 'measured' ? 'none' : 'dashed',
+        pair,
         points: results
           .filter((result) => Number.isFinite(result[side][name]))
           .map((result) => [Number(result.given[swept]) / scale, Number(result[side][name])]),
       }),
     ),
   );
-  const drawn = lines.filter(({ points }) => points.length > 0);
-  return { type: 'line', title, source, x: axis, y: { ...quantity, min: 0 }, series: drawn };
+  const heights = series.flatMap(({ points }) => points.map(([, y]) => y));
+  return { type: 'line', x, y: { ...axis, ...(isWide(heights) ? { scale: 'log' } : { min: 0 }) }, series };
+}
+
+function isWide(values: readonly number[]): boolean {
+  return Math.min(...values) > 0 && Math.max(...values) / Math.min(...values) >= LOG_SPAN_MIN;
 }
 
 /** `values` are in ascending order. The unit suits their median. */
@@ -68,6 +127,5 @@ function numberAxis(
 ): { axis: ChartAxis; scale: number } {
   const scales = Object.entries(UNITS[unit].scales);
   const [suffix, scale] = scales.find(([, each]) => each <= values[values.length >> 1]!) ?? scales.at(-1)!;
-  const isWide = values[0]! > 0 && values.at(-1)! / values[0]! >= LOG_SPAN_MIN;
-  return { axis: { name, unit: suffix, scale: isWide ? 'log' : 'linear' }, scale };
+  return { axis: { name, unit: suffix, scale: isWide(values) ? 'log' : 'linear' }, scale };
 }

@@ -23,7 +23,7 @@ function swept(target: string, rounds: Readings[][], lists: Record<string, strin
 }
 
 test.each([
-  [{ a: upTo(11), b: upTo(10) }, false, '110 points. At most 100'],
+  [{ a: upTo(11), b: upTo(11) }, false, '121 points. At most 120'],
   [{ a: upTo(17) }, true, 'At most 16 are allowed on real processes'],
   [{ a: '1', b: '1', mode: 'all' }, false, 'one or two parameters'],
   [{ a: '500,1,000' }, false, 'commas separate the values'],

@@ -181,6 +181,10 @@ test.each([
   expect(await searched(parts, 1)).toMatchObject({ verdict: 'inconclusive', missed: [goal] });
 });
 
+test('a run ends within two seconds of its last commit', async () => {
+  expect((await searched({}, 1)).shown.history.operations.at(-1)!.time).toBeLessThan(2500);
+});
+
 test('a failure shrinks to one record and one short fault', async () => {
   const { shown } = await searched({ lab: "records: Array(9).fill({}), faults: ['crash']" }, 1);
   expect(shown.plan).toMatchObject({ records: 1, faults: [{ kind: 'crash', ms: 100 }] });

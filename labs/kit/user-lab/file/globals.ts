@@ -37,7 +37,6 @@ function overlay(base: object, own: object): object {
 
 /** Has an entry for each of `GLOBAL_NAMES`. */
 export function globalsOf({ now, random, log }: Surroundings, refuse: Refuse): Record<string, unknown> {
-  const beganMs = now();
   const output = new Writable({
     write(chunk, _, done) {
       log?.(String(chunk).trimEnd());
@@ -58,7 +57,7 @@ export function globalsOf({ now, random, log }: Surroundings, refuse: Refuse): R
       randomUUID: () =>
         'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(random() * 16).toString(16)),
     },
-    performance: { now: () => now() - beganMs },
+    performance: { now },
     console: new Console(output),
     process: overlay(process, {
       stdout: output,
