@@ -1,5 +1,5 @@
 /**
- * Renders a lab's report. It starts with the finding, one story, the fix, one chart, the limits and what to try next.
+ * Renders a lab's report. It starts with the finding, the fix, one story, one chart, the limits and what to try next.
  * The appendix has every run with its replay command, the other results and the method. A recorded run has none.
  */
 import { markdownCode, markdownProse, markdownText } from './escape.ts';
@@ -90,8 +90,8 @@ export function renderEvidence(
     run.wasMachineBusy === true ? words.busyMachine : '',
     ...section(`## ${words.finding}`, findingBlocks(run, language)),
     ...section(`## ${words.pipeline}`, pipelineBlocks(run, language)),
-    ...section(`## ${words.story}`, storyBlocks(run, language, questions)),
     ...section(`## ${words.diff}`, diffBlocks(run, language)),
+    ...section(`## ${words.story}`, storyBlocks(run, language, questions)),
     ...section(`## ${words.result}`, leading === undefined ? [] : [resultBlock(leading)]),
     ...section(`## ${words.limits}`, [run.limits.map((limit) => `- ${markdownProse(limit)}`).join('\n')]),
     ...questionLinks(run, questions, language, fileOf),
