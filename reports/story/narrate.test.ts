@@ -65,3 +65,11 @@ test.each([
   expect(narrateStory(found, 'en')!.outcome).toMatch(en);
   expect(narrateStory(found, 'zh')!.outcome).toMatch(zh);
 });
+
+test('a record is received "again" only from the same topic', () => {
+  const polls = ['source', 'temporary', 'temporary'].map((topic, at) =>
+    step(`c${at + 1}`, 'poll', 'poll', { records: [value], topic }),
+  );
+  const told = narrateStory({ ...witness, steps: polls }, 'en')!;
+  expect(told.steps.map(({ text }) => text.includes('again'))).toEqual([false, false, true]);
+});

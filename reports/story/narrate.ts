@@ -100,8 +100,10 @@ export function narrateStory(story: Narratable, language: Language, cast: Cast =
   const seen = new Set<string>();
   const all = steps.map((step, at): NarratedStep => {
     const who = step.kind === 'fault' && isPerson(step.target) ? step.target : step.actor;
-    const isAgain = step.kind === 'poll' && (step.records ?? []).some((value) => seen.has(value));
-    if (step.kind === 'poll') for (const value of step.records ?? []) seen.add(value);
+    // A record that was forwarded to another topic is not a redelivery.
+    const polled = step.kind === 'poll' ? (step.records ?? []).map((value) => `${step.topic} ${value}`) : [];
+    const isAgain = polled.some((delivery) => seen.has(delivery));
+    for (const delivery of polled) seen.add(delivery);
     const template =
       own(labelOf(step)) ??
       own(step.label) ??
