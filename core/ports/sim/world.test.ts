@@ -365,3 +365,15 @@ describe('simulated network links', () => {
     server.destroy();
   });
 });
+
+test('a timer advances simulated time even if its delay is below the precision of the clock', async () => {
+  const world = new SimWorld({ seed: 1 });
+  let firedAtMs = 0;
+  world.process('a').spawn(async ({ clock }) => {
+    await sleep(clock, 3_000_000);
+    await sleep(clock, 1e-10);
+    firedAtMs = world.timeMs;
+  });
+  await world.run({ untilTimeMs: 4_000_000 });
+  expect(firedAtMs).toBeGreaterThan(3_000_000);
+});

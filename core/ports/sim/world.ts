@@ -155,8 +155,10 @@ export class SimWorld {
 
   schedule(delayMs: number, life: SimLife | null, kind: number, callback: () => void): SimEvent {
     this.#sequence += 1;
+    // A delay that is lost in rounding must still advance time, or a timer that waits for its remainder loops forever.
+    const isRoundedAway = delayMs > 0 && this.#timeMs + delayMs === this.#timeMs;
     const event: SimEvent = {
-      timeMs: this.#timeMs + delayMs,
+      timeMs: this.#timeMs + (isRoundedAway ? this.#timeMs * Number.EPSILON : delayMs),
       sequence: this.#sequence,
       life,
       kind,
