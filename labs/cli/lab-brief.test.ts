@@ -39,7 +39,7 @@ beforeAll(async () => {
   const table = await makeStateTable(context.input, context.seed, ['insert', 'unique']);
   runs.dedup = await dataOf('dedup', { figures: faultCounts(table) });
   runs.ordering = await dataOf('ordering', { figures: await reorderings(context, 5) });
-  runs.backlog = await dataOf('backlog', await simulateDrains(context, 360_000));
+  runs.backlog = await dataOf('backlog', await simulateDrains({ ...context, parameters: { records: 180 } }));
   runs.capacity = (await runLab('capacity', SETTINGS)).data;
 }, 300_000);
 

@@ -125,6 +125,8 @@ export interface Conclusion {
   readonly verdict: ClaimVerdict;
   /** The conditions under which it is true: versions, settings and faults. */
   readonly scope: string;
+  /** The claim has no scenarios, and this conclusion sums up its measurements. */
+  readonly isMeasured?: boolean;
 }
 
 /** The claim's verdict from the runs that bear on it. */
@@ -173,8 +175,10 @@ export function concludeRows(
   if (untried !== undefined) return concludeClaim({ claim, verdict: untried.found, scope: untried.detail }, rows);
   const none: Conclusion = { claim, verdict: 'inconclusive', scope: 'the lab has no conclusion for this claim' };
   const measured = first('as expected') ?? first('skipped') ?? none;
-  // The lab's conclusion describes its scenarios, so it does not apply if none of them ran.
-  return concludeClaim(measurements.length === rows.length ? measured : (conclusion ?? measured), rows);
+  // A conclusion does not apply if none of the scenarios or measurements that it describes have run.
+  const applies =
+    conclusion?.isMeasured === true ? measured.verdict === conclusion.verdict : measurements.length < rows.length;
+  return concludeClaim(applies ? (conclusion ?? measured) : measured, rows);
 }
 
 /** A replay that differs from the run that created its token. */

@@ -49,9 +49,14 @@ function shortfall(series: Series): Sentence | undefined {
   const worst = short.reduce((a, b) => (efficiencyOf(b) < efficiencyOf(a) ? b : a));
   const [label, factor, cause] = [series.label(worst.value), factorOf(worst), causeOf(worst)];
   const speedUp = formatQuantity(Number(worst.readings.speedUp), 'ratio');
+  const example: Sentence = {
+    en: `With ${label}, the speed-up is ${speedUp} instead of ${factor}×${cause.en}.`,
+    zh: `${label} 时，提速是 ${speedUp}，而不是 ${factor}×${cause.zh}。`,
+  };
+  if (short.length === 1) return example;
   return {
-    en: `${en}, the speed-up is below ${share} of the factor. With ${label}, it is ${speedUp} instead of ${factor}×${cause.en}.`,
-    zh: `${zh}，提速不到扩容倍数的 ${share}。${label} 时是 ${speedUp}，而不是 ${factor}×${cause.zh}。`,
+    en: `${en}, the fan-out reaches less than ${share} of its factor. ${example.en}`,
+    zh: `${zh}，提速不到扩容倍数的 ${share}。${example.zh}`,
   };
 }
 

@@ -1,16 +1,20 @@
 /**
  * The `backlog` lab (C76, C77): draining hours of backlog through a temporary topic with more partitions.
  *
+ * Start with `app/dispatcher.ts`, which has the bug and its fix. `model.ts` predicts a drain, and `drain/` times one.
+ *
  * Measurements decide the speed, and scenarios decide order, loss and duplicates. The verdict of C76 needs both.
  */
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
+import { type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
-import { PARAMETERS } from './parameters.ts';
+import { forecast } from './model.ts';
+import { PARAMETERS, workloadOf } from './parameters.ts';
 import { pipeline } from './pipeline.ts';
 import { SESSION_MS } from './run-drain.ts';
-import { SCENARIOS } from './scenarios.ts';
+import { planPartitions, SCENARIOS, scenariosFor } from './scenarios.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const CLIENTS: readonly ClientSettings[] = [
@@ -20,8 +24,12 @@ const CLIENTS: readonly ClientSettings[] = [
     'partition.assignment.strategy': 'roundrobin',
     'max.poll.records':
       'dispatcher: 2 in the search, the default (500) in measurements; consumers: the default, or 100 in drains',
-    'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes, the default in measurements`,
-    'heartbeat.interval.ms': '15000 in the simulated drains',
+    'session.timeout.ms': `${SESSION_MS.sim} in the simulator, ${SESSION_MS.local} on real processes, 1800000 in simulated drains, the default in other measurements`,
+    'heartbeat.interval.ms': '240000 in simulated drains, 250 in real ones',
+    'fetch.max.wait.ms': '240000 in simulated drains',
+    'request.timeout.ms': 'consumers: 300000 in simulated drains',
+    'max.poll.interval.ms': '1800000 in simulated drains',
+    'linger.ms': 'dispatcher: the default (5); producer of the drains: 0',
     acks: 'all',
     'enable.idempotence': 'true',
     'everything else': 'client defaults',
@@ -35,6 +43,15 @@ export const lab: Lab = {
   claims: ['C76', 'C77'],
   parameters: PARAMETERS,
   pipeline,
+  configure: (given, input) => ({
+    scenarios: scenariosFor(given),
+    limits: limitsFor(given),
+    summary: async () => {
+      const { summarize } = await import('./summary.ts');
+      const { bottleneck } = forecast(workloadOf(given, input), 'by-key');
+      return { summarize: (values) => summarize(values, bottleneck) };
+    },
+  }),
   experiment: () => import('./experiment.ts'),
   scenarios: SCENARIOS,
   conclusions: [
@@ -47,8 +64,9 @@ export const lab: Lab = {
     {
       claim: 'C77',
       verdict: 'conditional',
+      isMeasured: true,
       scope:
-        'more partitions with more consumers help, and more consumers alone do not. Larger polls help when round trips dominate, not when processing does. Neither helps once the CPU is saturated',
+        'true for more consumers only if each gets a partition with records. True for larger polls only if round trips take longer than processing. Neither helps once the CPU is saturated',
     },
   ],
   measuredClaims: MEASURED_CLAIMS,
@@ -65,12 +83,32 @@ export const lab: Lab = {
     'app/store.ts': ['apply-once'],
     'app/cut-back.ts': ['at-once', 'when-drained'],
   }),
-  limits: [
-    'The three hours are simulated, including network and disk. They show that the formula holds at that scale, and say nothing about the speed of this machine.',
-    'In the drains, processing is a fixed wait, like a database or service call. That service is assumed to handle ten times the load. If it cannot, it is the bottleneck and more partitions do not help.',
+  diff: { bug: 'round-robin', fix: 'by-key' },
+  next: [
+    {
+      question: { en: 'When is a tenfold fan-out not ten times as fast?', zh: '扩容十倍，什么时候快不了十倍？' },
+      flags: '--set keys=5000 --sweep hot-key=0,5%,10%,30%,100% --sweep produce-rate=0,0.5',
+    },
+    {
+      question: { en: 'How much does a larger fan-out gain?', zh: '扩容倍数再加大，还能快多少？' },
+      flags: '--sweep factor=1,2,5,10,20,50',
+    },
+    {
+      question: { en: 'At which produce rate does the backlog never drain?', zh: '生产速率多高时，积压永远消化不完？' },
+      flags: '--sweep produce-rate=0,1,2,5,10,20',
+    },
+  ],
+  limits: limitsFor({}),
+};
+
+function limitsFor(given: ParameterValues): string[] {
+  const { factor } = withDefaults(PARAMETERS, given);
+  return [
+    'The drains in simulated time have no network latency, and start after the consumers have joined. They test the formula, and say nothing about the speed of this machine.',
+    `In the drains, processing is a fixed wait, like a database or service call. That service is assumed to handle ${factor}× the load. If it cannot, it is the bottleneck and more partitions do not help.`,
     'The store is a substitute that writes the result and its source offset in one transaction. The dedup lab tests real stores.',
-    'Each plan has one source partition, four temporary partitions (ten in measurements), and up to four records and three crashes. Other labs cover broker failures.',
+    `The plans with crashes are small: one source partition, a ${planPartitions(given)}-partition temporary topic, and up to four backlog records, two keys of the input and three crashes. Other labs cover broker failures.`,
     'On real processes, the application runs in the lab’s process. A crash closes its connections and stops its code. A unit of work takes longer there than in the simulator, so that a plan has the same races.',
     'The dispatcher is idempotent but not transactional. The consumers deduplicate by source offset, which also removes its duplicates. The `eos` lab covers transactions over forwarded records and offsets.',
-  ],
-};
+  ];
+}

@@ -46,3 +46,12 @@ export function loadsOf(workload: Omit<Workload, 'handlerMs'>, layout: DrainLayo
 export function fullestOf(loads: readonly PartitionLoad[]): PartitionLoad {
   return maxBy(loads, ({ backlog }) => backlog.length);
 }
+
+export function layoutName(factor: number, layout: DrainLayout): string {
+  return {
+    unchanged: 'no change',
+    'more-consumers': `${factor}× consumers, same partitions`,
+    'round-robin': `${factor}× fan-out, round-robin`,
+    'by-key': `${factor}× fan-out, by key`,
+  }[layout];
+}

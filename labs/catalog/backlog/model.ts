@@ -13,6 +13,8 @@ import type { Workload } from './parameters.ts';
 const DISPATCH = { records: 500, ms: 5 } as const;
 /** A cause is the bottleneck if it slows the drain by this factor. */
 const SLOWDOWN_MIN = 1.2;
+/** A key stands out if it has this many times the records of an average key. */
+const HOT_KEY_MULTIPLE = 20;
 /** Rates that differ by less than this share are equal, apart from rounding. */
 const RATE_EPSILON = 1e-6;
 
@@ -77,5 +79,7 @@ function bottleneckOf(workload: Workload, loads: readonly PartitionLoad[], dispa
   if (dispatchSlowdown >= Math.max(SLOWDOWN_MIN, skew)) return 'dispatcher';
   if (skew < SLOWDOWN_MIN && fullest.produceRate < 1000 / handlerMs) return 'consumers';
   const hottest = largest([...Map.groupBy(fullest.backlog, ({ key }) => key).values()], ({ length }) => length);
-  return hottest > evenRecords ? 'hot key' : 'key skew';
+  const isOutlier = hottest >= (HOT_KEY_MULTIPLE * keys.length) / new Set(keys).size;
+  const explainsSkew = fullest.backlog.length - hottest < SLOWDOWN_MIN * evenRecords;
+  return hottest > evenRecords || (isOutlier && explainsSkew) ? 'hot key' : 'key skew';
 }

@@ -33,7 +33,7 @@ const LAYOUT: Layout = {
   temporary: { topic: TEMPORARY, group: 'billing-drain' },
 };
 const SOURCE_PARTITIONS = 1;
-/** Few, so that a plan takes milliseconds. The measurements use ten. */
+/** The most that a plan uses, so that it takes milliseconds. */
 export const TEMPORARY_PARTITIONS = 4;
 export const DISPATCHER = 'd1';
 export const WORKERS: readonly string[] = ['w1', 'w2'];
@@ -49,7 +49,12 @@ const POLL_RECORDS = 2;
 const DRAIN_MS_MAX = 30_000;
 const RESTART_MS = 20;
 
-export async function runDrain(plan: BacklogPlan, context: RunContext, strategy: Strategy): Promise<void> {
+export async function runDrain(
+  plan: BacklogPlan,
+  context: RunContext,
+  strategy: Strategy,
+  partitions = TEMPORARY_PARTITIONS,
+): Promise<void> {
   const { target, recorder, input } = context;
   const sessionTimeoutMs = SESSION_MS[target.kind];
   const backlog = flightsOf(plan.backlog, input, 0);
@@ -81,7 +86,7 @@ export async function runDrain(plan: BacklogPlan, context: RunContext, strategy:
   const wait = (ms: number): Promise<void> => sleep(target.clock, ms);
 
   await admin.createTopic(SOURCE, SOURCE_PARTITIONS);
-  await admin.createTopic(TEMPORARY, TEMPORARY_PARTITIONS);
+  await admin.createTopic(TEMPORARY, partitions);
   const producing = target.app('p1');
   const producer = await recordedClient(producing.client(context.client), { recorder, process: 'p1' }).producer();
   const produce = async (flights: readonly Flight[]): Promise<void> => {
@@ -100,14 +105,15 @@ export async function runDrain(plan: BacklogPlan, context: RunContext, strategy:
       }),
     );
   };
-  for (const worker of WORKERS) startConsumer(worker, LAYOUT.temporary);
-  const share = TEMPORARY_PARTITIONS / WORKERS.length;
-  await places.until(target.clock, () => WORKERS.every((worker) => places.of(worker) === share), POLL_MS / 2);
+  const workers = WORKERS.slice(0, partitions);
+  for (const worker of workers) startConsumer(worker, LAYOUT.temporary);
+  const hasShare = (worker: string): boolean => Math.abs(places.of(worker) - partitions / workers.length) < 1;
+  await places.until(target.clock, () => workers.every(hasShare), POLL_MS / 2);
   start(DISPATCHER, (env) =>
     strategy.dispatch(
       env,
       { ...settings, ...LAYOUT.source, maxPollRecords: POLL_RECORDS },
-      { topic: TEMPORARY, partitions: TEMPORARY_PARTITIONS },
+      { topic: TEMPORARY, partitions },
     ),
   );
 
@@ -120,7 +126,7 @@ export async function runDrain(plan: BacklogPlan, context: RunContext, strategy:
       checkMs,
       stopDispatcher: () => members.stop(DISPATCHER),
       stopWorkers: async () => {
-        await Promise.all(WORKERS.map((worker) => members.stop(worker)));
+        await Promise.all(workers.map((worker) => members.stop(worker)));
       },
       startOldConsumers: () => {
         startConsumer(OLD_CONSUMER, LAYOUT.source);

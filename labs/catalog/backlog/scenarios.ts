@@ -11,12 +11,14 @@ import { keyOrder } from '../../kit/checkers/key-order.ts';
 import { liveness } from '../../kit/checkers/liveness.ts';
 import { lostWrite } from '../../kit/checkers/lost-write.ts';
 import type { Scenario, Variant } from '../../kit/lab.ts';
+import { type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';
 import { type OwnParts, scenario } from '../../kit/scenario.ts';
 import { cutBackAtOnce, cutBackWhenDrained } from './app/cut-back.ts';
 import { dispatchByKey, dispatchRoundRobin } from './app/dispatcher.ts';
 import { dispatchHastily } from './app/hasty-dispatcher.ts';
+import { PARAMETERS } from './parameters.ts';
 import { type BacklogPlan, backlogPlan, describePlan, type PlanLimits } from './plan.ts';
-import { DISPATCHER, runDrain, type Strategy, WORKERS } from './run-drain.ts';
+import { DISPATCHER, runDrain, type Strategy, TEMPORARY_PARTITIONS, WORKERS } from './run-drain.ts';
 
 export const FIX: Strategy = { dispatch: dispatchByKey, repeats: 'dropped', cutBack: cutBackWhenDrained };
 
@@ -66,6 +68,8 @@ type Parts = Omit<OwnParts<BacklogPlan>, 'claims'> & {
   readonly variant: Variant;
   readonly strategy: Strategy;
   readonly plans: PlanLimits;
+  /** Of the temporary topic. */
+  readonly partitions?: number;
   readonly claims?: readonly string[];
 };
 
@@ -75,7 +79,7 @@ const BEFORE_RUNS: Scenario['runs'] = { quick: { local: 8 }, full: { local: 20 }
 const AFTER_RUNS: Scenario['runs'] = { quick: { local: 2 }, full: { local: 10 } };
 
 /** Creates a scenario of this lab. Tests also use it to build broken variants. */
-export function drainScenario({ variant, strategy, plans, ...parts }: Parts): Scenario<BacklogPlan> {
+export function drainScenario({ variant, strategy, plans, partitions, ...parts }: Parts): Scenario<BacklogPlan> {
   return scenario(variant, {
     claims: ['C76'],
     runs: variant === 'before' ? BEFORE_RUNS : AFTER_RUNS,
@@ -84,12 +88,12 @@ export function drainScenario({ variant, strategy, plans, ...parts }: Parts): Sc
     plan: backlogPlan(plans),
     describe: describePlan,
     broker: QUICK_GROUPS,
-    run: (plan, context) => runDrain(plan, context, strategy),
+    run: (plan, context) => runDrain(plan, context, strategy, partitions),
   });
 }
 
-export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
-  drainScenario({
+const PARTS: readonly Parts[] = [
+  {
     id: 'round-robin',
     title: 'ten times the partitions, with round-robin dispatch',
     variant: 'before',
@@ -98,8 +102,8 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     checks: [keyOrder],
     exercised: ['one key in two partitions'],
     witnessTitle: 'Two records with one key went to different partitions and raced',
-  }),
-  drainScenario({
+  },
+  {
     id: 'killed-dispatcher',
     title: 'the dispatcher is killed between forwarding and committing',
     variant: 'before',
@@ -108,8 +112,8 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     checks: [effectCount()],
     exercised: ['fault:crash-app'],
     witnessTitle: 'Records that were forwarded but not committed were forwarded again',
-  }),
-  drainScenario({
+  },
+  {
     id: 'commit-first',
     title: 'the dispatcher commits before its records are acknowledged',
     variant: 'before',
@@ -118,8 +122,8 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     checks: [effectCount(), conservation()],
     exercised: ['fault:crash-app'],
     witnessTitle: 'Records that were committed but not yet forwarded were lost',
-  }),
-  drainScenario({
+  },
+  {
     id: 'early-return',
     title: 'the original consumers resume before the temporary topic is drained',
     variant: 'before',
@@ -128,8 +132,8 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     checks: [keyOrder],
     exercised: ['late record of a key of the backlog'],
     witnessTitle: 'A new record overtook an older one with the same key that was still in the temporary topic',
-  }),
-  drainScenario({
+  },
+  {
     id: 'by-key',
     title: 'dispatch by key, commit after the acknowledgement, deduplicate by source offset, switch back when drained',
     variant: 'after',
@@ -139,10 +143,40 @@ export const SCENARIOS: readonly Scenario<BacklogPlan>[] = [
     exercised: ['fault:crash-app', 'repeat dropped', 'late record of a key of the backlog'],
     fixes: 'killed-dispatcher',
     fixesAlso: ['early-return', 'round-robin', 'commit-first'],
-  }),
+  },
 ];
 
+export const SCENARIOS: readonly Scenario<BacklogPlan>[] = PARTS.map((parts) => drainScenario(parts));
+
+/** The partitions of the temporary topic in a plan. */
+export function planPartitions(given?: ParameterValues): number {
+  const { factor, partitions } = withDefaults(PARAMETERS, given);
+  return Math.min(TEMPORARY_PARTITIONS, factor * partitions);
+}
+
+/** The scenarios for the user's fan-out. Round-robin is the first, and the fix is the last. */
+export function scenariosFor(given?: ParameterValues): readonly Scenario<BacklogPlan>[] {
+  if (given?.factor === undefined) return SCENARIOS;
+  const partitions = planPartitions(given);
+  const roundRobin: Partial<Scenario<BacklogPlan>> =
+    partitions > 1
+      ? { title: `round-robin dispatch to ${partitions} partitions` }
+      : {
+          title: 'round-robin dispatch to a single partition, which cannot reorder records',
+          expected: 'holds',
+          exercised: ['one key twice in the backlog'],
+        };
+  const unused = WORKERS.slice(partitions);
+  return PARTS.map(({ plans, ...parts }) => {
+    const killed = plans.killed.filter((name) => !unused.includes(name));
+    const scaled = drainScenario({ ...parts, plans: { ...plans, killed }, partitions });
+    return parts.id === 'round-robin' ? { ...scaled, ...roundRobin } : scaled;
+  });
+}
+
+/** @deprecated Use `scenariosFor`. */
 export const IN_TURN = SCENARIOS[0]!;
+/** @deprecated Use `scenariosFor`. */
 export const BY_KEY = SCENARIOS.find(({ id }) => id === 'by-key')!;
 
 /** @deprecated Use `FIX`. */

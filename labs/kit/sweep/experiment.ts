@@ -71,7 +71,7 @@ export interface Experiment {
   readonly answer?: (series: Series) => LabText | undefined;
 }
 
-const TOLERANCE = 0.1;
+export const TOLERANCE = 0.1;
 
 /** The metrics whose measurement contradicts the prediction. */
 export function differences(

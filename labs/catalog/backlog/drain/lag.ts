@@ -10,6 +10,7 @@ export class PartitionLag {
   readonly #load: PartitionLoad;
   /** At index n, the time by which n records were processed. */
   readonly #times: number[] = [0];
+  #lastHandlerMs = 0;
 
   constructor(load: PartitionLoad) {
     this.#load = load;
@@ -19,9 +20,11 @@ export class PartitionLag {
     return this.#lagAfter(this.#times.length - 1) <= 0;
   }
 
-  /** @param ms The time since the restart. */
-  processed(ms: number): void {
-    if (!this.hasCaughtUp) this.#times.push(ms);
+  /** The times are since the restart. */
+  processed(beganMs: number, endedMs: number): void {
+    if (this.hasCaughtUp) return;
+    this.#times.push(endedMs);
+    this.#lastHandlerMs = endedMs - beganMs;
   }
 
   /** When the lag reached zero. If it has not, this extrapolates the recent consume rate, and may be Infinity. */
@@ -29,7 +32,10 @@ export class PartitionLag {
     const count = this.#times.length - 1;
     if (count === 0) return this.hasCaughtUp ? 0 : Infinity;
     const from = this.hasCaughtUp ? count - 1 : Math.floor(count / 2);
-    const consumeRate = (1000 * (count - from)) / (this.#times[count]! - this.#times[from]!);
+    // A fraction of a record is not due yet, so the wait for it does not count.
+    const isFraction = this.hasCaughtUp && this.#lagAfter(from) < 1;
+    const spanMs = isFraction ? this.#lastHandlerMs : this.#times[count]! - this.#times[from]!;
+    const consumeRate = (1000 * (count - from)) / spanMs;
     return this.#times[from]! + catchUpMs(this.#lagAfter(from), consumeRate, this.#load.produceRate);
   }
 

@@ -47,8 +47,8 @@ export interface ObservedDrain {
 }
 
 const POLL_RECORDS = 100;
-/** New records are sent this much early, so that they have passed the dispatcher when they are due. */
-const LEAD_MS = 10;
+/** New records are sent this much early. The dispatcher delays them by a few rounds, even without a backlog. */
+const LEAD_MS = 30;
 /** The remaining records are lost if none is processed for this long. It exceeds the longest handler time. */
 const SILENCE_MS = 15_000;
 const CHECK_MS = 10;
@@ -66,14 +66,13 @@ export async function observeDrain(target: Target, run: DrainRun): Promise<Obser
   let restartedAt = 0;
   let isTiming = true;
   const elapsedMs = (): number => clock.monotonic() - restartedAt;
-  const store = new Store((_, record) => {
-    traffic.audit(record);
-    if (isTiming) lags[record.partition]!.processed(elapsedMs());
-  });
+  const store = new Store((_, record) => traffic.audit(record));
   const groups = startGroups(target, run, async (record) => {
+    const beganMs = elapsedMs();
     // After the timing, the remaining records are only audited.
     if (isTiming) await run.work();
     store.applyOnce('', record);
+    if (isTiming) lags[record.partition]!.processed(beganMs, elapsedMs());
   });
   const exited = Promise.all(groups.map((group) => group.exited));
   const until = (ms: number): Promise<unknown> => Promise.race([exited, sleep(clock, Math.max(0, ms - elapsedMs()))]);
@@ -81,6 +80,7 @@ export async function observeDrain(target: Target, run: DrainRun): Promise<Obser
   const points: [number, number][] = [[0, traffic.lag]];
   try {
     await Promise.race([exited, Promise.all(groups.map(({ joined }) => joined))]);
+    await traffic.sendUntil(LEAD_MS);
     restartedAt = clock.monotonic();
     for (const group of groups) group.resume();
     for (let dueMs = run.tickMs; !isDrained() && dueMs <= run.produceMsMax; dueMs += run.tickMs) {

@@ -8,7 +8,7 @@ import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { dispatchByKey, dispatchRoundRobin } from '../app/dispatcher.ts';
-import { FACTOR } from './drain-curve.ts';
+import { PARAMETERS } from '../parameters.ts';
 
 export interface DispatchCost {
   readonly recordsPerSecond: number;
@@ -22,14 +22,16 @@ export async function measureDispatch(
     readonly records: number;
     readonly input: readonly InputRecord[];
     readonly name: string;
+    /** Of the temporary topic. */
+    readonly partitions?: number;
   },
 ): Promise<DispatchCost> {
-  const { isByKey, records, input, name } = settings;
+  const { isByKey, records, input, name, partitions = PARAMETERS.factor.default } = settings;
   const { clock } = target;
   const [source, temporary] = [`${name}-source`, `${name}-drain`];
   const admin = await target.app('operator').client('mqlab').admin();
   await admin.createTopic(source, 1);
-  await admin.createTopic(temporary, FACTOR);
+  await admin.createTopic(temporary, partitions);
   await admin.close();
   const producer = await target.app('p1').client('mqlab').producer();
   await Promise.all(
@@ -65,7 +67,7 @@ export async function measureDispatch(
     },
   };
   const from = { topic: source, group: `${name}-group`, pollMs: 50 };
-  const to = { topic: temporary, partitions: FACTOR };
+  const to = { topic: temporary, partitions };
   await (isByKey ? dispatchByKey : dispatchRoundRobin)(env, from, to);
   return {
     recordsPerSecond: (records / Math.max(1e-3, last - first)) * 1000,

@@ -1,0 +1,154 @@
+/** Simulated drains, verdicts and report texts follow the parameters, and a broken fix contradicts the model. */
+import { parseRunData, runDataText } from '@mqlab/reports/load-run-data.ts';
+import type { LabRunData } from '@mqlab/reports/run-data.ts';
+import { labLabels, missingLabels, translatedRun } from '@mqlab/reports/study/labels.ts';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { inSimulator } from '../../kit/application/in-simulator.ts';
+import { configured } from '../../kit/engine/configure.ts';
+import { labData } from '../../kit/engine/lab-data.ts';
+import { setFlags } from '../../kit/engine/rows.ts';
+import { judgeMeasured } from '../../kit/figures.ts';
+import { type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';
+import { valueTexts } from '../../kit/parameters/values.ts';
+import { type InputRecord, sharedInput } from '../../kit/records-file/input.ts';
+import type { Experiment } from '../../kit/sweep/experiment.ts';
+import { labProblems, pointProblems, valuesArbitrary } from '../../kit/test/parameter-values.ts';
+import { type Dispatch, dispatchByKey, dispatchRoundRobin } from './app/dispatcher.ts';
+import { QUIET_BROKER, simulateDrain } from './drain/targets.ts';
+import { experiment, measureFanOut } from './experiment.ts';
+import { measureDrain, predictDrain } from './figures/drain-curve.ts';
+import { drainResults } from './figures/drain-results.ts';
+import { lab } from './lab.ts';
+import { PARAMETERS, workloadOf } from './parameters.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
+
+const TIMEOUT_MS = 300_000;
+const flights = await sharedInput();
+
+/** Roughly the seconds of CPU time that a point takes. */
+function costOf(values: ParameterValues): number {
+  const { records, factor, partitions } = withDefaults(PARAMETERS, values);
+  return records / 8000 + (factor * partitions) / 80;
+}
+
+/** Leaves out the largest workloads, which take up to a minute each. The smallest run first. */
+const DRAWS = fc
+  .sample(
+    valuesArbitrary(PARAMETERS).filter((values) => costOf(values) < 3),
+    { seed: 1, numRuns: 10 },
+  )
+  .sort((a, b) => costOf(a) - costOf(b));
+
+async function checkPoints(tested: Experiment): Promise<void> {
+  for (const values of DRAWS) {
+    const command = `mqlab lab run backlog${setFlags(valueTexts(lab, values))}`;
+    const problems = await pointProblems(tested, values);
+    if (problems.length > 0) throw new Error(`${command}\n${problems.join('\n')}`);
+  }
+}
+
+/** The run data of the simulated drains alone. */
+async function drainData(
+  given: ParameterValues,
+  input: readonly InputRecord[],
+  dispatch?: Dispatch,
+): Promise<LabRunData> {
+  const parameters = { records: 200, factor: 4, ...given };
+  const workload = workloadOf(parameters, input);
+  const results = await drainResults('sim', workload, (layout) => simulateDrain(1, workload, layout, { dispatch }));
+  const round = { roundRobin: 0, byKey: 0, moreConsumers: 0, largerPolls: 40, drains: results.drains };
+  const taken = { ...results, verdicts: judgeMeasured(MEASURED_CLAIMS, [round], 'sim') };
+  const facts = { profile: 'quick', seed: 1, targets: ['sim'], workers: 1, flags: '', input: 'test' } as const;
+  const startedAt = '2026-01-01T00:00:00Z';
+  const data = await labData(configured(lab, { parameters, input }), [], taken, { ...facts, startedAt });
+  return parseRunData(runDataText(data), lab.name) as LabRunData;
+}
+
+const toOnePartition: Dispatch = (env, from, to) => dispatchRoundRobin(env, from, { ...to, partitions: 1 });
+
+const losingOneRecord: Dispatch = (env, from, to) => {
+  const { producer: open } = env.client;
+  env.client.producer = async (settings) => {
+    const producer = await open(settings);
+    return {
+      ...producer,
+      send: async (record) => (record.value === '7' ? { outcome: 'ok', partition: 0 } : producer.send(record)),
+    };
+  };
+  return dispatchByKey(env, from, to);
+};
+
+test('simulated drains agree with the model for random parameters', () => checkPoints(experiment), TIMEOUT_MS);
+
+test('new records that wait for the dispatcher do not prolong a drain of milliseconds', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const values = { records: 500, 'handler-time': 1, factor: 100, 'produce-rate': 10_000 };
+  expect(await pointProblems(experiment, values)).toEqual([]);
+});
+
+test.each([
+  ['ignores the key', dispatchRoundRobin, /--set.*errors: predicted 0/s],
+  ['uses one partition', toOnePartition, /--set.*drain: predicted/s],
+  ['loses a record', losingOneRecord, /--set.*errors: predicted 0, measured 1$/s],
+])(
+  'a dispatcher that %s fails that property, and refutes C76',
+  { timeout: TIMEOUT_MS },
+  async (_, dispatch, problem) => {
+    const measure: Experiment['measure'] = (given, context) =>
+      measureFanOut(workloadOf(given, context.input), context, dispatch);
+    await expect(checkPoints({ ...experiment, measure })).rejects.toThrow(problem);
+    const { verdicts } = await drainData({}, flights, dispatch);
+    expect(verdicts[1]).toMatchObject({ claim: 'C76', verdict: 'violated', claimVerdict: 'refuted' });
+  },
+);
+
+test.each<ParameterValues>([
+  { records: 100, factor: 1 },
+  { records: 100, factor: 3, 'hot-key': 1, 'produce-rate': 10_000 },
+])('every verdict of the lab is as expected with %o', { timeout: TIMEOUT_MS }, async (values) => {
+  expect(await labProblems(lab, values)).toEqual([]);
+});
+
+test.each<[ParameterValues, RegExp, (readonly InputRecord[])?]>([
+  [{ keys: 200, partitions: 2 }, /^More consumers do not drain 2 partitions faster. Forwarding to 8 partitions/],
+  [{ 'hot-key': 0.3 }, /^A hot key limits the fan-out: 4× the consumers/],
+  [{}, /^A hot key limits .* speed-up of 1×/, [{ key: 'customer', value: '{}' }]],
+  [{ factor: 1 }, /^A factor of 1/],
+  [{ 'produce-rate': 1.25 }, /^With 1 partition, the backlog never drains. Forwarded to 4 partitions, it does/],
+  [{ 'produce-rate': 2, 'hot-key': 0.9 }, /^A hot key defeats the fan-out/],
+  [{ 'produce-rate': 50 }, /^The produce rate defeats the fan-out/],
+])(
+  'with %o, the report has the finding %s, is translated, and has no default value',
+  async (given, headline, input = flights) => {
+    const data = await drainData(given, input);
+    const { summary, charts, tables, limits } = data;
+    expect(summary!.en.headline).toMatch(headline);
+    expect(JSON.stringify([summary, charts, tables, limits])).not.toMatch(
+      /\bten\b|十|\b10(×| (cons|part|个|倍))|5,400|three hours|NaN|Infinity|undefined|not run/i,
+    );
+    const labels = labLabels(lab.name, 'zh');
+    expect(Object.values({ ...charts, ...tables }).flatMap((spec) => missingLabels(spec, labels))).toEqual([]);
+    const chinese = translatedRun(data, 'zh');
+    for (const text of [...chinese.limits, chinese.verdicts.at(-1)!.scope]) expect(text).toMatch(/\p{Script=Han}/u);
+  },
+);
+
+test('the deprecated measureDrain() agrees with predictDrain()', async () => {
+  const curve = await inSimulator({ seed: 1, broker: QUIET_BROKER }, (target) => {
+    const work = (): Promise<void> => new Promise((resolve) => target.clock.setTimer(100, resolve));
+    const times = { awayMs: 50_000, tickMs: 100, pollMs: 100, drainMsMax: 60_000 };
+    return measureDrain(target, {
+      ...times,
+      layout: 'by-key',
+      work,
+      arrivalsPerSecond: 2,
+      startRecords: 50,
+      input: flights,
+      name: 'a',
+    });
+  });
+  expect(curve.backlog).toBe(150);
+  expect(curve.drainMs / predictDrain(curve, 100, 2).drainMs).toBeCloseTo(1, 1);
+});
