@@ -39,17 +39,19 @@ export function throughputCharts(
       };
     }),
   });
-  const speed = (spread: KeySpread): LineChart['series'] => {
+  const speed = (spread: KeySpread, pair: number): LineChart['series'] => {
     const one = medianOf(cells, { kind: 'wait', spread, lanes: 1 });
     const keys = keysOf(spread, records.wait);
     return [
       {
         name: legends[spread],
+        pair,
         points: counts.map((lanes) => [lanes, medianOf(cells, { kind: 'wait', spread, lanes }) / one] as const),
       },
       {
         name: `limit: ${legends[spread]}`,
         line: 'dashed',
+        pair,
         points: counts.map((lanes) => [lanes, speedUpBound(keys, lanes)] as const),
       },
     ];
@@ -65,7 +67,7 @@ export function throughputCharts(
       source: 'measured (I/O-bound work, medians) and derived (dashed)',
       x: { name: 'queues, one worker each', unit: '' },
       y: { name: 'speed-up over one queue', unit: '', min: 0 },
-      series: [...speed('even'), ...speed('input'), ...speed('hot')],
+      series: (['even', 'input', 'hot'] as const).flatMap(speed),
     },
   };
 }

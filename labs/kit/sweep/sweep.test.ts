@@ -33,7 +33,7 @@ test.each([
 });
 
 test.each([
-  ['sim', [{ time: 109, lost: 0 }], 'Every point agrees', 1],
+  ['sim', [{ time: 109, lost: 0 }], 'Every point is as predicted', 1],
   ['sim', [{ time: 111, lost: 0 }], 'UNEXPECTED with a=2: time is 111 s', 0],
   ['sim', [{ time: Number.POSITIVE_INFINITY }], 'time is never', 0],
   ['sim', [], 'Stopped after 1 of 2', 0],

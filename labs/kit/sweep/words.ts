@@ -13,11 +13,11 @@ const en = {
     external: 'Measured on your cluster: the median and range of interleaved rounds.',
   },
   differs: (point: string, metric: string, found: string, wanted: string) =>
-    `UNEXPECTED with ${point}: ${metric} is ${found}, and the model predicts ${wanted}.`,
+    `UNEXPECTED with ${point}: ${metric} is ${found}, but the prediction is ${wanted}.`,
   offModel: (count: number, of: number) =>
     `At ${count} of ${of} points, the real time or rate is more than 10 % from the model. It leaves out CPU time and other load, so no finding is drawn from those series.`,
   incomplete: (done: number, of: number) => `Stopped after ${done} of ${of} measurements.`,
-  agrees: 'Every point agrees with the model.',
+  agrees: 'Every point is as predicted.',
   method: 'Method',
   fixed: 'The other parameters:',
   columns: ['Parameter', 'Value', 'Meaning'],
@@ -37,11 +37,11 @@ const zh: typeof en = {
     local: '在真实进程上交替测量多轮，给出中位数和范围。',
     external: '在你的集群上交替测量多轮，给出中位数和范围。',
   },
-  differs: (point, metric, found, wanted) => `不符合预期：${point} 时，${metric}是 ${found}，模型预测 ${wanted}。`,
+  differs: (point, metric, found, wanted) => `不符合预期：${point} 时，${metric}是 ${found}，预测是 ${wanted}。`,
   offModel: (count, of) =>
     `${of} 个点中有 ${count} 个的真实耗时或吞吐与模型相差超过 10%。模型不计 CPU 时间和其他负载，所以不对这几组数据下结论。`,
   incomplete: (done, of) => `已中止，完成了 ${of} 次测量中的 ${done} 次。`,
-  agrees: '每个点都与模型一致。',
+  agrees: '每个点都与预测一致。',
   method: '方法',
   fixed: '其余参数：',
   columns: ['参数', '取值', '含义'],

@@ -18,7 +18,7 @@ export default defineLab({
   title: 'Draining a backlog through a temporary topic',
   parameters: {
     factor: { about: 'The partitions and consumers of the temporary topic.', min: 1, max: 12, default: 3 },
-    records: { about: 'The size of the backlog.', min: 2, max: 100, default: 12 },
+    records: { about: 'The size of the backlog.', min: 11, max: 100, default: 12 },
     'handler-time': { about: 'The time to process one record.', unit: 'ms', min: 1, max: 2000, default: 200 },
   },
   // The first topic receives the records. Every consumer runs the application, and `consumer.topic` tells it its role.
@@ -26,7 +26,7 @@ export default defineLab({
     orders: { partitions: 1, consumers: 1 },
     temporary: { partitions: factor, consumers: factor },
   }),
-  records: ({ records }) => Array.from({ length: records }, (_, n) => ({ key: `user-${Math.floor(n / 2)}`, value: n })),
+  records: ({ records }) => Array.from({ length: records }, (_, n) => ({ key: `user-${n % 10}`, value: n })),
   // Also available: pause, restart, rebalance, resend, slow-store, store-error, send-error, commit-error.
   faults: ['crash'],
   // A crash causes duplicates, which this lab allows. Add 'no-duplicates' to see them.
