@@ -1,7 +1,7 @@
 /** Answers "When is a tenfold fan-out not ten times as fast?" from the points of a sweep. Pure. */
 import { formatQuantity } from '@mqlab/reports/format.ts';
+import type { Series, SeriesPoint } from '../../kit/experiment/experiment.ts';
 import { type LabText, withDefaults } from '../../kit/parameters/parameter.ts';
-import type { Series, SeriesPoint } from '../../kit/sweep/experiment.ts';
 import type { Bottleneck } from './model.ts';
 import { PARAMETERS } from './parameters.ts';
 

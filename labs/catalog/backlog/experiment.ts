@@ -2,8 +2,8 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
+import type { Experiment, PointContext, Readings } from '../../kit/experiment/experiment.ts';
 import type { LabText } from '../../kit/parameters/parameter.ts';
-import type { Experiment, PointContext, Readings } from '../../kit/sweep/experiment.ts';
 import { answer } from './answer.ts';
 import type { Dispatch } from './app/dispatcher.ts';
 import type { ObservedDrain } from './drain/observe.ts';

@@ -4,9 +4,9 @@
  * Invariant: the model sets the expectation. A fan-out that gains nothing is as expected if the model predicts it.
  */
 import { formatQuantity } from '@mqlab/reports/format.ts';
+import { TOLERANCE } from '../../kit/experiment/experiment.ts';
 import { type Judgement, type MeasuredClaim, sampled, sampledText, verdictIf } from '../../kit/measured-claim.ts';
 import { atLeast, atMost } from '../../kit/noise.ts';
-import { TOLERANCE } from '../../kit/sweep/experiment.ts';
 import { type DrainLayout, layoutName } from './layouts.ts';
 import { speedUpOf } from './model.ts';
 import { PARAMETERS } from './parameters.ts';

@@ -1,7 +1,7 @@
 /** What `--sweep` measures: the outcome of one redelivery, beside the model's prediction. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import type { Experiment } from '../../kit/experiment/experiment.ts';
 import { withDefaults } from '../../kit/parameters/parameter.ts';
-import type { Experiment } from '../../kit/sweep/experiment.ts';
 import { irrelevantTo, predict } from './model.ts';
 import { PARAMETERS } from './parameters.ts';
 import { answer } from './redelivery/answer.ts';

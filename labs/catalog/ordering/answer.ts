@@ -5,7 +5,7 @@
  * the limit of the hottest key shows that more queues cannot help.
  */
 import { formatNumber } from '@mqlab/reports/format.ts';
-import type { Series } from '../../kit/sweep/experiment.ts';
+import type { Series } from '../../kit/experiment/experiment.ts';
 import { PARAMETERS } from './parameters.ts';
 
 type Sentence = { readonly en: string; readonly zh: string };

@@ -1,7 +1,7 @@
 /** The worker thread that measures simulated points. */
 import { loadAnyLab } from '../any-lab.ts';
-import type { Readings } from './experiment.ts';
-import { measurePoint, type PointSettings } from './measure-point.ts';
+import type { Readings } from '../experiment/experiment.ts';
+import { measurePoint, type PointSettings } from '../experiment/measure-point.ts';
 
 export interface PointTask extends PointSettings {
   readonly lab: string;

@@ -1,7 +1,7 @@
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
+import type { Metric, Readings } from '../experiment/experiment.ts';
 import { textIn } from '../parameters/parameter.ts';
-import type { Metric, Readings } from './experiment.ts';
 import { SWEEP_WORDS } from './words.ts';
 
 /** A measurement or a prediction with its unit. */

@@ -4,8 +4,8 @@
  * Invariant: a series has a finding only if it is complete and agrees with the model.
  */
 import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { differences, type Readings } from '../experiment/experiment.ts';
 import type { LabText, ParameterValues } from '../parameters/parameter.ts';
-import { differences, type Readings } from './experiment.ts';
 import { labelOf } from './grid.ts';
 import type { Sweep } from './sweep.ts';
 

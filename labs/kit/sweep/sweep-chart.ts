@@ -2,9 +2,9 @@
 import type { Axis as ChartAxis, ChartSpec, HeatMapChart, LineChart, LineSeries } from '@mqlab/reports/chart-spec.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
+import type { Metric } from '../experiment/experiment.ts';
 import { type NumberParameter, textIn } from '../parameters/parameter.ts';
 import { UNITS, valueText } from '../parameters/values.ts';
-import type { Metric } from './experiment.ts';
 import { readingText } from './reading-text.ts';
 import { resultsOf, seriesOf } from './results.ts';
 import type { Sweep } from './sweep.ts';

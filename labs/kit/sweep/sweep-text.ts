@@ -2,9 +2,9 @@
 import { formatSpread } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
+import type { Metric } from '../experiment/experiment.ts';
 import { textIn } from '../parameters/parameter.ts';
 import { valueText } from '../parameters/values.ts';
-import type { Metric } from './experiment.ts';
 import { labelOf } from './grid.ts';
 import { readingText } from './reading-text.ts';
 import { findingsOf, followsModel, type PointResult, resultsOf } from './results.ts';

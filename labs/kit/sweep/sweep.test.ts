@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Readings } from './experiment.ts';
+import type { Readings } from '../experiment/experiment.ts';
 import { axesOf, gridOf } from './grid.ts';
 import type { Sweep } from './sweep.ts';
 import { sweepFiles } from './sweep-files.ts';

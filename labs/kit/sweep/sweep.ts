@@ -11,14 +11,14 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { Piscina } from 'piscina';
 import { loadAnyLab } from '../any-lab.ts';
 import { type Environment, environmentOf } from '../environment.ts';
+import type { Experiment, Readings } from '../experiment/experiment.ts';
+import { measurePoint } from '../experiment/measure-point.ts';
 import type { Lab } from '../lab.ts';
 import type { ParameterValues } from '../parameters/parameter.ts';
 import { parameterOf, parseValues } from '../parameters/values.ts';
 import { type InputRecord, sharedInput } from '../records-file/input.ts';
 import type { TargetKind } from '../targets/target.ts';
-import type { Experiment, Readings } from './experiment.ts';
 import { type Axis, axesOf, gridOf, labelOf } from './grid.ts';
-import { measurePoint } from './measure-point.ts';
 import type { PointReply, PointTask } from './point-worker.ts';
 
 const REAL_ROUNDS = 3;

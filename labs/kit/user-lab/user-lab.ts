@@ -1,9 +1,9 @@
 /** A user's lab file as a `Lab`, for `lab show` and `--sweep`. */
 import { basename } from 'node:path';
+import type { Experiment, Metric } from '../experiment/experiment.ts';
 import type { Lab } from '../lab.ts';
 import type { ParameterValues } from '../parameters/parameter.ts';
 import { type InputRecord, sharedInput } from '../records-file/input.ts';
-import type { Experiment, Metric } from '../sweep/experiment.ts';
 import { definitionOf, SIDES, setupOf } from './file/definition.ts';
 import { Program } from './file/program.ts';
 import { planWithoutFaults } from './plan.ts';

@@ -2,11 +2,12 @@
  * The worker program behind a report's controls. It runs a lab's experiment as `--sweep` does, on the default records.
  * Each request gets one response, and the page waits for it before it sends the next (`latest-request.ts`).
  */
+
+import type { Experiment, Readings } from '../../kit/experiment/experiment.ts';
+import { measurePoint } from '../../kit/experiment/measure-point.ts';
 import type { LabParameters, ParameterValues } from '../../kit/parameters/parameter.ts';
 import { parseValues } from '../../kit/parameters/values.ts';
 import { sharedInput } from '../../kit/records-file/input.ts';
-import type { Experiment, Readings } from '../../kit/sweep/experiment.ts';
-import { measurePoint } from '../../kit/sweep/measure-point.ts';
 import type { ProgramContext, Receive } from './program.ts';
 
 export interface PointRequest {

@@ -9,8 +9,8 @@ import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { writeReports } from '../../cli/write-reports.ts';
+import { measurePoint } from '../../kit/experiment/measure-point.ts';
 import { loadLab } from '../../kit/registry.ts';
-import { measurePoint } from '../../kit/sweep/measure-point.ts';
 import { readingText } from '../../kit/sweep/reading-text.ts';
 
 describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the study guide', () => {
