@@ -1,5 +1,3 @@
-/** A sweep's table and sentences, for the terminal and the report. Pure. */
-import { formatSpread } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import type { Metric } from '../experiment/experiment.ts';
@@ -65,11 +63,9 @@ function columnsOf({ axes, experiment }: Sweep, results: readonly PointResult[],
     const has = (side: 'measured' | 'predicted'): boolean => results.some((result) => result[side][name] !== undefined);
     const prediction = ({ predicted }: PointResult): string => readingText(metric, predicted[name], language);
     if (!has('measured')) return has('predicted') ? [column(title, isText, prediction)] : [];
-    const measurement = column(title, isText, ({ measured: { [name]: value }, ranges: { [name]: range } }) => {
-      const text = readingText(metric, value, language);
-      if (range === undefined || range.min === range.max) return text;
-      return `${text} ${formatSpread({ ...range, value: Number(value), unit: metric.unit! })}`;
-    });
+    const measurement = column(title, isText, ({ measured, ranges }) =>
+      readingText(metric, measured[name], language, ranges[name]),
+    );
     return at === 0 && has('predicted')
       ? [measurement, column(SWEEP_WORDS[language].model, isText, prediction)]
       : [measurement];
