@@ -73,7 +73,7 @@ function judgeLoad(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
     claim: 'C80',
     verdict,
     ...DERIVED,
-    scope: `The average is ${formatNumber(Math.round(exact.recordsPerSecond))} records/s (${percentOff(exact.recordsPerSecond, CLAIMED.recordsPerSecond)} from the claim). With ${inputs.recordBytes} B records, that is ${formatQuantity(exact.bytesPerSecond, 'bytes/s')} on average and ${formatQuantity(exact.peakBytesPerSecond, 'bytes/s')} at peak (${percentOff(exact.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)}, or ${percentOff(decimal.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)} with 1,000 B). A ${inputs.peakFactor}× peak that lasted an hour would carry ${formatNumber(Number(share.toPrecision(2)))} % of the day's traffic.${hour === undefined ? '' : ` The busiest hour of the input records is ${formatFigure(hour)} the average hour.`} The peak factor is an assumption, so measure yours.`,
+    scope: `The average is ${formatNumber(Math.round(exact.recordsPerSecond))} records/s (${percentOff(exact.recordsPerSecond, CLAIMED.recordsPerSecond)} from the claim). With ${inputs.recordBytes} B records, that is ${formatQuantity(exact.bytesPerSecond, 'bytes/s')} on average and ${formatQuantity(exact.peakBytesPerSecond, 'bytes/s')} at peak (${percentOff(exact.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)}, or ${percentOff(decimal.peakBytesPerSecond, CLAIMED.peakBytesPerSecond)} with 1,000 B). A ${inputs.peakFactor}× peak that lasted an hour would carry ${formatNumber(Number(share.toPrecision(2)))} % of the day's traffic.${hour === undefined ? '' : ` The busiest hour of the input records is ${formatFigure(hour)} the average hour.`} The claim holds only for that record size and peak factor, so measure yours.`,
   };
 }
 
@@ -107,7 +107,7 @@ function judgeDisk(inputs: CapacityInputs): Judged {
     scope:
       `The formula gives ${formatQuantity(formula, 'bytes')}. The model adds Kafka's record overhead and the segments ` +
       `that await deletion, and gives ${formatQuantity(needed, 'bytes')} for ${inputs.recordBytes} B records ` +
-      `(${percentOff(needed, CLAIMED.diskBytes)} from the claim). Three replicas need 50 % more than two.`,
+      `(${percentOff(needed, CLAIMED.diskBytes)} from the claim). The claim holds only for two replicas. Three need 50 % more.`,
   };
 }
 

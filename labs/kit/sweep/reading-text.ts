@@ -15,7 +15,7 @@ export function readingText(
   if (typeof value === 'string') return textIn(language, words?.[value] ?? value);
   if (value === Number.POSITIVE_INFINITY) return unit === 's' || unit === 'ms' ? SWEEP_WORDS[language].never : '∞';
   // Most drain times are in minutes, and a column is easier to read in one unit.
-  const [divisor, shown] = unit === 's' && value >= 120 && value <= 7200 ? [60, 'min'] : [1, unit];
+  const [divisor, shown] = unit === 's' && value >= 120 && value < 10_000 ? [60, 'min'] : [1, unit];
   const spread =
     range === undefined || range.min === range.max
       ? ''

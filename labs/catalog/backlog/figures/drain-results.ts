@@ -112,14 +112,15 @@ function lagChart(kind: Kind, { factor, keys }: Workload, drains: Drains): Chart
     source: SOURCES[kind],
     x: { name: 'time since the consumers restarted', unit },
     y: { name: 'backlog', unit: 'records', min: 0 },
-    series: shown.flatMap((layout) => {
+    series: shown.flatMap((layout, pair) => {
       const { points, model } = drains[layout];
       const name = layoutName(factor, layout);
       return [
-        { name, points: points.map(([ms, lag]) => [ms / UNIT_MS[unit], lag] as const) },
+        { name, pair, points: points.map(([ms, lag]) => [ms / UNIT_MS[unit], lag] as const) },
         {
           name: `${name}, predicted`,
           line: 'dashed' as const,
+          pair,
           points: points.map(([ms]) => [ms / UNIT_MS[unit], model.lagAt(ms)] as const),
         },
       ];
