@@ -47,6 +47,8 @@ test('a sweep names the load at which the planner’s bottleneck changes', async
   const [, from, to, load] = /from (\S+) to (\S+) at about ingress=([\d.]+)MB/.exec(JSON.stringify(findingsOf(sweep)))!;
   const at = async (factor: number) =>
     (await planOf(`${PLANNER_FLAGS} --ingress ${Number(load) * factor}MB/s`)).bottleneck;
+  // 3 × 4 TB × 70 % holds three days of three replicas of 10.8 MB/s, less the overhead.
+  expect(JSON.stringify(findingsOf(sweep))).toMatch(/from 3 to 6 brokers at about ingress=10\.[5-8]MB/);
   expect([await at(0.99), await at(1.01)]).toEqual([from, to]);
 });
 

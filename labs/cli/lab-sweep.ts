@@ -65,14 +65,14 @@ export async function sweepLab(named: readonly string[], flags: RunFlags): Promi
 }
 
 function terminalText(sweep: Sweep, language: Language): string {
-  const { findings, columns, source, notes } = sweepText(sweep, language);
+  const { findings, columns, source, assumptions, notes } = sweepText(sweep, language);
   const lines = (texts: readonly string[]): string => texts.flatMap((text) => wrapped(text, COLUMNS)).join('\n');
   const cells = table(
     columns.map(({ name }) => name),
     rowsOf(columns),
     columns.map(({ align }) => align === 'right'),
   );
-  return [lines(findings), cells, lines([source, ...notes])]
+  return [lines(findings), cells, lines([...assumptions, source, ...notes])]
     .filter((block) => block !== '')
     .join('\n\n')
     .replaceAll('\u00a0', ' ');

@@ -170,6 +170,8 @@ export interface Lab {
    * parameters and with the default records, it changes nothing.
    */
   readonly configure?: (given: ParameterValues, input: readonly InputRecord[]) => Partial<Lab>;
+  /** What a result for the user's parameters rests on, although the user did not choose it. */
+  readonly assumption?: (given: ParameterValues, hasInputFile: boolean) => LabText | undefined;
   /** Loads what `--sweep` measures. */
   readonly experiment?: () => Promise<{ readonly experiment: Experiment }>;
   /** The report's whiteboard diagram. */

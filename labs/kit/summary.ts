@@ -7,6 +7,7 @@
 import { formatNumber, formatQuantity, formatSpread } from '@mqlab/reports/format.ts';
 import { type Language, perLanguage } from '@mqlab/reports/language/languages.ts';
 import type { Figure, LabRunData, RunSummary, Table } from '@mqlab/reports/run-data.ts';
+import { type LabText, textIn } from './parameters/parameter.ts';
 
 type Text = string | undefined;
 
@@ -19,6 +20,7 @@ const SOURCES = {
   broker: { en: 'real broker', zh: '真实 broker' },
   threads: { en: 'real threads', zh: '真实线程' },
   model: { en: 'model', zh: '容量模型' },
+  assumption: { en: 'assumption', zh: '假设' },
   external: { en: 'your cluster', zh: '你的集群' },
 } as const;
 
@@ -65,8 +67,8 @@ export class RunValues {
     const figure = this.figure(name);
     if (figure === undefined || !Number.isFinite(figure.value)) return undefined;
     this.quoted.add(name);
-    const text = formatQuantity(figure.value, figure.unit);
-    return this.say(text, text.replace('records/s', '条/秒').replace('days', '天').replace('min', '分钟'));
+    const text = formatQuantity(figure.value, figure.unit).replace(/^(1.day)s$/, '$1');
+    return this.say(text, text.replace('records/s', '条/秒').replace(/days?/, '天').replace('min', '分钟'));
   };
 
   /** The same with the range of its rounds. */
@@ -96,17 +98,18 @@ export class RunValues {
 
 export type Summarize = (values: RunValues) => SummaryDraft;
 
-export function summaryOf(run: LabRunData, summarize: Summarize): Record<Language, RunSummary> {
+export function summaryOf(run: LabRunData, summarize: Summarize, assumption?: LabText): Record<Language, RunSummary> {
   const isAsExpected = run.verdicts.every(({ verdict, expected }) => verdict === expected);
   return perLanguage((language) => {
     const values = new RunValues(run, language);
     const { headline, results, paragraphs, table } = summarize(values);
+    const assumed = assumption && textIn(language, assumption);
     return {
       headline: isAsExpected ? headline : undefined,
-      results: Object.entries(results).flatMap(([source, text]) =>
+      results: Object.entries({ ...results, assumption: assumed }).flatMap(([source, text]) =>
         text === undefined ? [] : { source: SOURCES[source as keyof typeof SOURCES][language], text },
       ),
-      paragraphs: paragraphs.filter((text) => text !== undefined),
+      paragraphs: [...paragraphs, assumed].filter((text) => text !== undefined),
       table: tableOf(table, values.say('not run', '未运行')),
       quoted: [...values.quoted],
     };

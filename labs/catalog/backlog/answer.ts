@@ -40,9 +40,14 @@ function shortfall(series: Series): Sentence | undefined {
   const share = formatQuantity(100 * REACHED, '%');
   if (short.length === 0) {
     const { en, zh } = where(series, compared);
+    const speedUps = compared.map(({ readings }) => Number(readings.speedUp));
+    const range = [
+      ...new Set([Math.min(...speedUps), Math.max(...speedUps)].map((each) => formatQuantity(each, 'ratio'))),
+    ];
+    const exceeds = compared.some((point) => efficiencyOf(point) > 1 / REACHED);
     return {
-      en: `${en}, the speed-up is at least ${share} of the factor.`,
-      zh: `${zh}，提速不低于扩容倍数的 ${share}。`,
+      en: `${en}, the speed-up is ${range.join(' to ')}, which is at least ${share} of the factor.${exceeds ? ' It can exceed the factor, because new records take up much of the original capacity.' : ''}`,
+      zh: `${zh}，提速是 ${range.join(' 到 ')}，不低于扩容倍数的 ${share}。${exceeds ? '新消息占去了原有消费能力的不少部分，所以提速可以超过扩容倍数。' : ''}`,
     };
   }
   const { en, zh } = where(series, short);

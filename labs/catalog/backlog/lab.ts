@@ -8,6 +8,7 @@
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
+import { sampleKeysNote } from '../../kit/parameters/keys.ts';
 import { type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
 import { forecast } from './model.ts';
@@ -42,6 +43,7 @@ export const lab: Lab = {
   question: 'Millions of messages have been waiting for hours. How do you drain the backlog?',
   claims: ['C76', 'C77'],
   parameters: PARAMETERS,
+  assumption: sampleKeysNote,
   pipeline,
   configure: (given, input) => ({
     scenarios: scenariosFor(given),

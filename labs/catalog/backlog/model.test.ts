@@ -28,7 +28,11 @@ test.each<[ParameterValues, DrainLayout, number, Bottleneck]>([
 
 test.each<[string, number[], RegExp]>([
   ['hot-key', [0, 0.3, 0.5, 1], /^From hot-key=0.3 to hot-key=1, .* less than .* 1× instead of 10×, because a hot key/],
-  ['factor', [1, 2], /^With factor=1 and factor=2, the speed-up is at least 80.% of the factor\.$/],
+  [
+    'factor',
+    [1, 2],
+    /^With factor=1 and factor=2, the speed-up is 1× to [\d.]+×, which is at least 80.% of the factor\.$/,
+  ],
   ['produce-rate', [2, 20], /^With produce-rate=2, only the fan-out .*=20, the fan-out never .* than the producer\.$/],
 ])('a sweep of %s over %o says where the fan-out falls short', (parameter, values, sentence) => {
   const givenAt = (value: number | string): ParameterValues => ({ keys: 5000, [parameter]: value });

@@ -23,7 +23,10 @@ export const PARAMETERS = {
     default: 1,
   },
   records: {
-    about: { en: 'The backlog when the consumers restart.', zh: '消费者恢复时积压的消息条数。' },
+    about: {
+      en: 'The backlog when the consumers restart. For a larger one, "mqlab backlog" calculates the drain.',
+      zh: '消费者恢复时积压的消息条数。更大的积压可以用 mqlab backlog 计算。',
+    },
     min: 100,
     max: 200_000,
     default: 5400,

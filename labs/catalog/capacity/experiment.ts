@@ -5,8 +5,8 @@ import { inChinese } from '../../capacity/chinese/chinese.ts';
 import type { Experiment, Series } from '../../kit/experiment/experiment.ts';
 import type { LabText, Parameter } from '../../kit/parameters/parameter.ts';
 import { UNITS } from '../../kit/parameters/values.ts';
-import { HARDWARE, PLANNER_FLAGS } from './hardware.ts';
-import { inputsOf, PARAMETERS } from './parameters.ts';
+import { PLANNER_FLAGS } from './hardware.ts';
+import { hasRate, inputsOf, PARAMETERS } from './parameters.ts';
 
 /** The relative error of a threshold, and of a headroom, which the sweep does not show. */
 const PRECISION = 1e-4;
@@ -17,7 +17,6 @@ export const experiment: Experiment = {
     en: `Each point is the plan of \`mqlab capacity ${PLANNER_FLAGS}\`. The bottleneck is the constraint that needs the most brokers. The model was validated only on three Apache Kafka brokers, so load-test a plan before you buy.`,
     zh: `每个点都是 \`mqlab capacity ${PLANNER_FLAGS}\` 给出的规划。瓶颈是需要 broker 最多的那项约束。模型只在三台 Apache Kafka broker 上验证过，采购前请先压测。`,
   },
-  assumption: HARDWARE,
   metrics: {
     brokers: { title: { en: 'brokers', zh: 'broker 数' }, unit: 'count' },
     bottleneck: {
@@ -28,6 +27,7 @@ export const experiment: Experiment = {
     disk: { title: { en: 'disk', zh: '磁盘总量' }, unit: 'bytes' },
     partitions: { title: { en: 'partitions', zh: '分区数' }, unit: 'count' },
   },
+  unused: (given) => (hasRate(given) ? ['users', 'messages-per-user'] : []),
   targets: [],
   predict(given) {
     const question = questionOf(inputsOf(given));
@@ -45,35 +45,49 @@ interface Change {
   readonly to: string;
 }
 
+/** A resource becomes the bottleneck when it needs as many brokers as any other, which is before it needs more. */
 function answer(series: Series): LabText | undefined {
   const parameter: Parameter = PARAMETERS[series.parameter as keyof typeof PARAMETERS];
   if ('choices' in parameter) return undefined;
   const { unit = 'count' } = parameter;
-  const values = series.points.map(({ value }) => Number(value));
-  const changes = values.slice(1).flatMap((high, at) => changesBetween(series, values[at]!, high, unit === 'count'));
-  if (changes.length === 0) {
-    const only = String(series.points[0]!.readings.bottleneck);
-    return { en: `The bottleneck is ${only} at every point.`, zh: `每个点的瓶颈都是${inChinese(only)}。` };
-  }
   const label = ({ at }: Change): string => {
-    const [suffix, scale] = Object.entries(UNITS[unit].scales).find(
-      ([, each], index, all) => each <= at || index === all.length - 1,
-    )!;
+    const scales = Object.entries(UNITS[unit].scales);
+    const [suffix, scale] = scales.find(([, each]) => each <= at) ?? scales.at(-1)!;
     return `${series.parameter}=${Number((at / scale).toPrecision(3))}${suffix}`;
   };
+  const changes = changesOf(series, 'bottleneck', unit === 'count', CHANGES_SHOWN_MAX + 1);
   const shown = changes.slice(0, CHANGES_SHOWN_MAX);
   const hasMore = changes.length > shown.length;
+  const first = String(series.points[0]!.readings.bottleneck);
+  const en =
+    shown.map((each) => `to ${each.to} at about ${label(each)}`).join(', then ') + (hasMore ? ', and again later' : '');
+  const zh =
+    shown.map((each) => `约在 ${label(each)} 时变为${inChinese(each.to)}`).join('，') +
+    (hasMore ? '，之后还有变化' : '');
+  const bottleneck =
+    changes.length === 0
+      ? { en: `The bottleneck is ${first} at every point.`, zh: `每个点的瓶颈都是${inChinese(first)}。` }
+      : { en: `The bottleneck changes from ${first} ${en}.`, zh: `瓶颈起初是${inChinese(first)}，${zh}。` };
+  const [step] = changesOf(series, 'brokers', unit === 'count', 1);
+  if (step === undefined) return bottleneck;
   return {
-    en: `The bottleneck changes from ${shown[0]!.from} ${shown.map((each) => `to ${each.to} at about ${label(each)}`).join(', then ')}${hasMore ? ', and again later' : ''}.`,
-    zh: `瓶颈起初是${inChinese(shown[0]!.from)}，${shown.map((each) => `约在 ${label(each)} 时变为${inChinese(each.to)}`).join('，')}${hasMore ? '，之后还有变化' : ''}。`,
+    en: `${bottleneck.en} The plan goes from ${step.from} to ${step.to} brokers at about ${label(step)}.`,
+    zh: `${bottleneck.zh}约在 ${label(step)} 时，broker 从 ${step.from} 台变为 ${step.to} 台。`,
   };
 }
 
-/** Bisects the model. It does not see a bottleneck that comes and goes between two values that it tries. */
-function changesBetween(series: Series, low: number, high: number, isWhole: boolean): Change[] {
-  const [from, to] = [low, high].map((value) => String(series.predictAt(value).bottleneck));
-  if (from === to) return [];
-  const middle = isWhole ? Math.floor((low + high) / 2) : (low + high) / 2;
-  if (middle - low <= PRECISION * high) return [{ at: high, from: from!, to: to! }];
-  return [...changesBetween(series, low, middle, isWhole), ...changesBetween(series, middle, high, isWhole)];
+/** The first changes of a reading, by bisecting the model. It misses one that comes and goes between two tries. */
+function changesOf({ points, predictAt }: Series, metric: string, isWhole: boolean, countMax: number): Change[] {
+  const changes: Change[] = [];
+  const bisect = (low: number, high: number): void => {
+    if (changes.length === countMax) return;
+    const [from, to] = [String(predictAt(low)[metric]), String(predictAt(high)[metric])];
+    if (from === to) return;
+    const middle = isWhole ? Math.floor((low + high) / 2) : (low + high) / 2;
+    if (middle - low <= PRECISION * high) return void changes.push({ at: high, from, to });
+    bisect(low, middle);
+    bisect(middle, high);
+  };
+  for (let at = 1; at < points.length; at++) bisect(Number(points[at - 1]!.value), Number(points[at]!.value));
+  return changes;
 }

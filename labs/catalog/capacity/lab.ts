@@ -12,6 +12,7 @@ import { quotedCode } from '../../kit/quoted-code.ts';
 import { allFrom } from '../../kit/systems.ts';
 import { chartsOf, sensitivityCharts } from './charts.ts';
 import { exampleFigures, examplePlan, ownFigures } from './example.ts';
+import { HARDWARE } from './hardware.ts';
 import { MEASURE_PLANS } from './measure-plans.ts';
 import { figuresOf } from './measured-figures.ts';
 import { hasRate, inputsOf, PARAMETERS } from './parameters.ts';
@@ -33,7 +34,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
     : { figures: {}, charts: sensitivityCharts({}, inputs) };
   const validation = await takeValidation(context);
   const figures: Figures = { ...load.figures };
-  const hour = peakHourFactor(context.input);
+  const hour = parameters === undefined ? peakHourFactor(context.input) : null;
   if (hour !== null)
     figures['hour-peak-factor'] = derived(hour, 'ratio', 'busiest hour / average hour of the input records');
   const plan = parameters === undefined ? examplePlan(load.figures) : planCapacity(inputs, load.figures);
@@ -41,11 +42,16 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
   const peak: LabFigures = context.targets.includes('local')
     ? await (await import('./peak-load.ts')).measurePeak(context, example)
     : { figures: {} };
+  // That chart keeps the number of messages, which a load in bytes does not.
+  const { 'sensitivity-size': _, ...withoutSize } = load.charts ?? {};
+  const ownCharts = parameters?.ingress === undefined ? load.charts : withoutSize;
+  // The validation would lead the report, as if it were a result for the user's workload.
+  const shown = parameters === undefined ? validation : undefined;
   const { inChinese } = await import('../../capacity/chinese/chinese.ts');
   return {
     figures: { ...figures, ...validation.figures, ...example, ...peak.figures },
-    charts: { ...validation.charts, ...load.charts },
-    tables: { ...validation.tables, plan: planTable(plan), ...load.tables },
+    charts: { ...shown?.charts, ...ownCharts },
+    tables: { ...shown?.tables, plan: planTable(plan), ...load.tables },
     verdicts: [
       ...judgeMeasured(MEASURED_CLAIMS, { figures }, isExternal ? 'external' : 'local'),
       ...judgeMeasured(MEASURED_CLAIMS, { validation }, 'local'),
@@ -94,6 +100,7 @@ export const lab: Lab = {
     'A million users each send a hundred messages per day. How many brokers, and how much disk and memory, do you need?',
   claims: ['C80', 'C81', 'C82', 'C83', 'C84', 'C85', 'C86', 'C87'],
   parameters: PARAMETERS,
+  assumption: () => HARDWARE,
   configure(given) {
     // Rejects contradictory values before anything runs.
     inputsOf(given);

@@ -1,7 +1,6 @@
 /** The result of a run: the plan, beside a common rule of thumb and the load on a real broker. */
 import { sizeTag } from '@mqlab/bench/capacity/figures.ts';
 import { all, type RunValues, type SummaryDraft } from '../../kit/summary.ts';
-import { HARDWARE } from './hardware.ts';
 
 export function summarize({ say, figure, value, text }: RunValues): SummaryDraft {
   const plan = (name: string) => text(`plan-${name}`);
@@ -13,8 +12,7 @@ export function summarize({ say, figure, value, text }: RunValues): SummaryDraft
       all`${plan('users')} users each send ${plan('messagesPerUser')}`,
       all`${plan('users')} 个用户每人每天发 ${plan('messagesPerUser')}`,
     ) ?? say(all`Producers send ${plan('records-per-day')}`, all`生产者每天发 ${plan('records-per-day')}`);
-  const isExample = figure('notes-brokers') !== undefined;
-  const hardware = isExample ? '' : say(`. ${HARDWARE.en}`, `。${HARDWARE.zh}`);
+  const isOwn = senders !== undefined && figure('notes-brokers') === undefined;
   return {
     headline: say(
       all`${plan('records-per-day')} messages a day take an estimated ${plan('brokers')} Kafka brokers and ${plan('disk')} of disk in all.`,
@@ -22,8 +20,8 @@ export function summarize({ say, figure, value, text }: RunValues): SummaryDraft
     ),
     results: {
       model: say(
-        all`${plan('recordBytes')} each, ${plan('replicas')} replicas, kept ${plan('retentionSeconds')}, peak ${peak} (${plan('peakFactor')} the average)${hardware}`,
-        all`每条 ${plan('recordBytes')}，${plan('replicas')} 副本，保留 ${plan('retentionSeconds')}，峰值 ${peak}（均值的 ${plan('peakFactor')}）${hardware}`,
+        all`${plan('recordBytes')} each, ${plan('replicas')} replicas, kept ${plan('retentionSeconds')}, peak ${peak} (${plan('peakFactor')} the average)`,
+        all`每条 ${plan('recordBytes')}，${plan('replicas')} 副本，保留 ${plan('retentionSeconds')}，峰值 ${peak}（均值的 ${plan('peakFactor')}）`,
       ),
       broker: say(
         all`${text('peak-duration')} of that peak, unreplicated: produce p99 ${p99}, ${missed} failed writes`,
@@ -33,10 +31,9 @@ export function summarize({ say, figure, value, text }: RunValues): SummaryDraft
     },
     paragraphs: [
       say(
-        all`${senders} messages of ${plan('recordBytes')} a day, which are kept for ${plan('retentionSeconds')}. That is ${plan('records-per-second')} on average, and ${peak} at a ${plan('peakFactor')} peak. mqlab’s capacity model plans ${plan('brokers')} brokers with ${plan('cores')} cores each, ${plan('controllers')} separate controllers and ${plan('partitions')} partitions. Slow consumers need more partitions. The strictest constraint decides the brokers: availability needs ${by('safety')}, CPU ${by('cpu')}, network ${by('network')}, disk throughput ${by('disk-throughput')}, disk size ${by('disk-size')} and partitions ${by('partitions')}.`,
-        all`${senders} 条 ${plan('recordBytes')} 的消息，保留 ${plan('retentionSeconds')}。平均 ${plan('records-per-second')}，${plan('peakFactor')} 峰值时是 ${peak}。mqlab 的容量模型给出 ${plan('brokers')} 台 ${plan('cores')} 核的 broker、${plan('controllers')} 个独立的 controller 和 ${plan('partitions')} 个分区。消费慢时需要更多分区。broker 数取决于最紧的约束：可用性要 ${by('safety')} 台，CPU ${by('cpu')} 台，网络 ${by('network')} 台，磁盘吞吐 ${by('disk-throughput')} 台，磁盘容量 ${by('disk-size')} 台，分区数 ${by('partitions')} 台。`,
+        all`${senders} messages of ${plan('recordBytes')} a day, which are kept for ${plan('retentionSeconds')}. That is ${plan('records-per-second')} on average, and ${peak} at a ${plan('peakFactor')} peak. mqlab’s capacity model plans ${plan('brokers')} brokers with ${plan('cores')} cores each, ${plan('controllers')} separate controllers and ${plan('partitions')} partitions. Slow consumers need more partitions. The strictest constraint decides the brokers: availability needs ${by('safety')}, CPU ${by('cpu')}, network ${by('network')}, disk throughput ${by('disk-throughput')}, disk size ${by('disk-size')} and partitions ${by('partitions')}. The count is rounded up to a multiple of the zones.`,
+        all`${senders} 条 ${plan('recordBytes')} 的消息，保留 ${plan('retentionSeconds')}。平均 ${plan('records-per-second')}，${plan('peakFactor')} 峰值时是 ${peak}。mqlab 的容量模型给出 ${plan('brokers')} 台 ${plan('cores')} 核的 broker、${plan('controllers')} 个独立的 controller 和 ${plan('partitions')} 个分区。消费慢时需要更多分区。broker 数取决于最紧的约束：可用性要 ${by('safety')} 台，CPU ${by('cpu')} 台，网络 ${by('network')} 台，磁盘吞吐 ${by('disk-throughput')} 台，磁盘容量 ${by('disk-size')} 台，分区数 ${by('partitions')} 台，再向上取整到可用区数的倍数。`,
       ),
-      say(HARDWARE.en, HARDWARE.zh),
       say(
         all`For scale, this run sent that peak to one real mqlab broker for ${text('peak-duration')}, without replication. The p99 latency of a write was ${p99}, and ${missed} writes failed or timed out. The plan does not use this measurement.`,
         all`作为参照，本次运行按这个峰值向一台真实的 mqlab broker 发送了 ${text('peak-duration')}，没有副本复制。写入的 p99 延迟是 ${p99}，失败或超时 ${missed} 条。规划没有用到这项测量。`,
@@ -45,7 +42,7 @@ export function summarize({ say, figure, value, text }: RunValues): SummaryDraft
         all`On your cluster, one producer wrote ${maximum} to one partition.`,
         all`在你的集群上，一个生产者向一个分区写入 ${maximum}。`,
       ),
-      isExample
+      !isOwn
         ? undefined
         : say(
             'The claims below are about a classic example and the model, not about this workload.',

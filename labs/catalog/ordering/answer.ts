@@ -12,13 +12,12 @@ type Sentence = { readonly en: string; readonly zh: string };
 
 /** A prediction. Measurements on real threads are too noisy to locate a threshold. */
 interface Point {
-  readonly value: number;
   readonly label: string;
   readonly rate: number;
 }
 
 /** A gain of at most this much counts as none. */
-const GAIN_PERCENT = 5;
+const GAIN_PERCENT = 10;
 
 const isNear = ({ rate }: Point, limit: number): boolean => rate * (1 + GAIN_PERCENT / 100) >= limit;
 const fastest = (points: readonly Point[]): Point => points.reduce((a, b) => (b.rate > a.rate ? b : a));
@@ -27,42 +26,36 @@ export function answer(series: Series): Sentence | undefined {
   const points = series.points.map(({ value }) => pointAt(series, Number(value)));
   if (series.parameter === 'queue-size') return enoughCapacity(series, points);
   if (series.parameter !== 'queues') return undefined;
-  const [enough, first] = enoughQueues(series);
-  const second = dip([...points, enough].sort((a, b) => a.value - b.value));
+  const first = enoughQueues(series, points);
+  const second = dip(points);
   return second === undefined ? first : { en: `${first.en} ${second.en}`, zh: first.zh + second.zh };
 }
 
 function pointAt({ label, predictAt }: Series, value: number): Point {
-  return { value, label: label(value), rate: Number(predictAt(value).throughput) };
+  return { label: label(value), rate: Number(predictAt(value).throughput) };
 }
 
-/** Tries every count, because the answer is often between or beyond the swept values. */
-function enoughQueues(series: Series): [Point, Sentence] {
+/** Names only a swept count. A count in between may be faster, but only by the luck of its hash values. */
+function enoughQueues(series: Series, points: readonly Point[]): Sentence {
   const limit = Number(series.predictAt(1).keyLimit);
   const cap: Sentence = {
-    en: `the hottest key limits any number of queues to ${formatNumber(limit)} records/s`,
-    zh: `无论多少个队列，最热的 key 都把吞吐限制在 ${formatNumber(limit)} 条/秒以内`,
+    en: `The hottest key limits any number of queues to ${formatNumber(limit)} records/s.`,
+    zh: `无论多少个队列，最热的 key 都把吞吐限制在 ${formatNumber(limit)} 条/秒以内。`,
   };
-  const { max } = PARAMETERS.queues;
-  const scanned: Point[] = [];
-  for (let queues = 1; queues <= max; queues++) {
-    const point = pointAt(series, queues);
-    if (isNear(point, limit)) {
-      const percent = Math.ceil((100 * limit) / point.rate - 100 - 1e-9);
-      const finding: Sentence = {
-        en: `Beyond ${point.label}, more queues gain ${percent > 0 ? `at most ${percent}%` : 'nothing'} in the model: ${cap.en}.`,
-        zh: `按模型，超过 ${point.label} 后再加队列${percent > 0 ? `最多提升 ${percent}%` : '没有收益'}：${cap.zh}。`,
-      };
-      return [point, finding];
-    }
-    scanned.push(point);
+  const enough = points.find((point) => isNear(point, limit));
+  if (enough === undefined) {
+    const { label, rate } = fastest(points);
+    const percent = Math.round((100 * rate) / limit);
+    return {
+      en: `More queues can still help. ${cap.en} The best point, ${label}, reaches ${percent}% of that.`,
+      zh: `再加队列仍可能提速。${cap.zh}最快的 ${label} 达到了它的 ${percent}%。`,
+    };
   }
-  const best = fastest(scanned);
-  const finding: Sentence = {
-    en: `In the model, ${cap.en}, but no count up to ${max} reaches that. The fastest is ${best.label}, with ${formatNumber(best.rate)} records/s.`,
-    zh: `按模型，${cap.zh}，但 ${max} 个队列以内都达不到。最快的是 ${best.label}，${formatNumber(best.rate)} 条/秒。`,
+  const percent = Math.ceil((100 * limit) / enough.rate - 100 - 1e-9);
+  return {
+    en: `Beyond ${enough.label}, more queues gain ${percent > 0 ? `at most ${percent}%` : 'nothing'}. ${cap.en}`,
+    zh: `超过 ${enough.label} 后再加队列${percent > 0 ? `最多提升 ${percent}%` : '没有收益'}。${cap.zh}`,
   };
-  return [best, finding];
 }
 
 /** The first point that is clearly slower than one with fewer queues. */

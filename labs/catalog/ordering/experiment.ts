@@ -17,7 +17,7 @@ export const experiment: Experiment = {
   },
   metrics: {
     throughput: { title: { en: 'throughput', zh: '吞吐' }, unit: 'records/s', isTimed: true },
-    fullestQueue: { title: { en: 'fullest queue', zh: '最满队列' }, unit: 'count' },
+    fullestQueue: { title: { en: 'busiest worker', zh: '最忙线程' }, unit: 'records' },
     bottleneck: {
       title: { en: 'limited by', zh: '瓶颈' },
       words: {

@@ -6,6 +6,7 @@
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import type { Lab } from '../../kit/lab.ts';
+import { sampleKeysNote } from '../../kit/parameters/keys.ts';
 import { quotedCode } from '../../kit/quoted-code.ts';
 import { conclusionsIn, scenariosIn } from './expectations.ts';
 import { PARAMETERS } from './parameters.ts';
@@ -48,6 +49,7 @@ export const lab: Lab = {
     'How do parallel workers share one partition without losing per-key order, and which offset can you commit?',
   claims: ['C74', 'C75'],
   parameters: PARAMETERS,
+  assumption: sampleKeysNote,
   pipeline,
   experiment: () => import('./experiment.ts'),
   next: [

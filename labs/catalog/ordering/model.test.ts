@@ -39,7 +39,13 @@ test.each([1, 2, 3, 5, 8, 12])('with %d keys, the answer is the first queue coun
   const used = (queues: number) => new Set(Array.from({ length: keys }, (_, at) => laneByHash(`key-${at}`, queues)));
   let queues = 1;
   while (used(queues).size < keys) queues++;
-  expect(answerTo({ keys }, 'queues', [1, 2, 4])).toContain(`Beyond queues=${queues}, more queues gain nothing`);
+  expect(
+    answerTo(
+      { keys },
+      'queues',
+      Array.from({ length: queues + 2 }, (_, at) => at + 1),
+    ),
+  ).toContain(`Beyond queues=${queues}, more queues gain nothing`);
 });
 
 test('the answer reports a larger queue count that is slower, and a limit that no count reaches', () => {
@@ -48,7 +54,7 @@ test('the answer reports a larger queue count that is slower, and a limit that n
   const rate = (queues?: string) => Number(predictAt({ keys: 4, queues: Number(queues) }).throughput);
   expect(Number(more)).toBeGreaterThan(Number(fewer));
   expect(rate(more)).toBeLessThan(rate(fewer));
-  expect(answerTo({ keys: 120 }, 'queues', counts)).toContain('60,000 records/s, but no count up to 256');
+  expect(answerTo({ keys: 120 }, 'queues', counts)).toMatch(/^More queues can still help.* 60,000 records/);
   expect(answerTo({ keys: 4 }, 'records', [10, 20])).toBeUndefined();
 });
 

@@ -69,7 +69,9 @@ export async function labData(
     tables: taken.tables ?? {},
     limits: [...lab.limits, ...(taken.limits ?? []), ...(targets.includes('external') ? [PROXY_LIMIT] : [])],
   };
-  const summary = lab.summary === undefined ? {} : { summary: summaryOf(data, (await lab.summary()).summarize) };
+  const assumption = facts.parameters && lab.assumption?.(facts.parameters, flags !== '');
+  const summary =
+    lab.summary === undefined ? {} : { summary: summaryOf(data, (await lab.summary()).summarize, assumption) };
   return withSystems({ ...data, ...summary }, { ...taken.systems, ...lab.systems }, targets);
 }
 

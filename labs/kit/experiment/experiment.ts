@@ -57,10 +57,10 @@ export interface SeriesPoint {
 export interface Experiment {
   /** What one point does, and the model's formula. It must be true for all values. */
   readonly method: LabText;
-  /** What a reader of the table alone must know. */
-  readonly assumption?: LabText;
   /** In the order of the columns. The chart shows the first. */
   readonly metrics: Readonly<Record<string, Metric>>;
+  /** The parameters whose defaults do not apply beside the given ones. */
+  readonly unused?: (given: ParameterValues) => readonly string[];
   /** The first is the default. Empty if the lab has only a model. */
   readonly targets: readonly TargetKind[];
   /** Throws a UsageError if the point cannot run, for example because it would take hours in real time. */

@@ -1,5 +1,6 @@
 /** The keys of a workload, from the parameters `keys` and `hot-key`. A lab's model and its run use the same list. */
 import type { InputRecord } from '../records-file/input.ts';
+import type { LabText, ParameterValues } from './parameter.ts';
 
 export const HOT_KEY = 'hot-key';
 
@@ -17,4 +18,13 @@ export function keysOf(count: number, input: readonly InputRecord[], { keys, hot
     if (Math.round((at + 1) * hotShare) > Math.round(at * hotShare)) return HOT_KEY;
     return keys === undefined ? input[others++ % input.length]!.key : `key-${others++ % keys}`;
   });
+}
+
+/** A lab's `assumption`. The skew of the default records can double a drain time. */
+export function sampleKeysNote(given: ParameterValues, hasInputFile: boolean): LabText | undefined {
+  if (hasInputFile || given.keys !== undefined) return undefined;
+  return {
+    en: 'The keys are from sample data, and are skewed. Use --set keys=N for even keys, or --input for yours.',
+    zh: 'key 来自示例数据，分布不均。用 --set keys=N 生成均匀的 key，或用 --input 换成你自己的。',
+  };
 }

@@ -25,7 +25,7 @@ test.each([
   ['count', '-1'],
   ['count', ''],
   ['count', 'Infinity'],
-  ['count', '0x'],
+  ['count', '0 apples'],
   ['share', '30'],
   ['ms', '5 parsecs'],
   ['bytes/s', '100'],

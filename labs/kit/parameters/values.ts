@@ -21,11 +21,11 @@ interface UnitSyntax {
 }
 
 const ANY = { min: 0, max: Number.MAX_SAFE_INTEGER };
-const plain = (text: string): number => numberWithin('', text, ANY);
+const plain = (text: string): number => numberWithin('', text, { ...ANY, unit: 'factor' });
 
 export const UNITS: Readonly<Record<ParameterUnit, UnitSyntax>> = {
   count: { kind: 'an integer', parse: plain, scales: { '': 1 } },
-  number: { kind: 'a number', parse: (text) => numberWithin('', text, { ...ANY, unit: 'factor' }), scales: { '': 1 } },
+  number: { kind: 'a number', parse: plain, scales: { '': 1 } },
   share: { kind: 'a share', parse: (text) => numberWithin('', text, { ...ANY, unit: 'share' }), scales: { '%': 0.01 } },
   ms: {
     kind: 'a duration',

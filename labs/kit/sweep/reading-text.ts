@@ -21,5 +21,5 @@ export function readingText(
       ? ''
       : formatSpread({ value: value / divisor, unit: shown, min: range.min / divisor, max: range.max / divisor });
   const text = `${formatQuantity(value / divisor, shown).replace('\u00a0', ' ')} ${spread}`.trim();
-  return language === 'zh' ? text.replace('records/s', '条/秒').replace('min', '分钟') : text;
+  return language === 'zh' ? text.replace('records/s', '条/秒').replace('records', '条').replace('min', '分钟') : text;
 }

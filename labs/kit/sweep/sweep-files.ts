@@ -36,8 +36,9 @@ export function sweepFiles(sweep: Sweep, command: string, language: Language): M
 
 function report(sweep: Sweep, text: SweepText, command: string, language: Language): string {
   const words = SWEEP_WORDS[language];
+  const unused = sweep.experiment.unused?.(sweep.points[0]!.given) ?? [];
   const others = Object.entries(sweep.lab.parameters!)
-    .filter(([name]) => !sweep.axes.some((axis) => axis.name === name))
+    .filter(([name]) => !sweep.axes.some((axis) => axis.name === name) && !unused.includes(name))
     .map(([name, parameter]) => {
       const value = sweep.fixed[name] ?? parameter.default;
       const shown = value === undefined ? words.unset : valueText(parameter, value);
@@ -51,7 +52,7 @@ function report(sweep: Sweep, text: SweepText, command: string, language: Langua
       text.columns.map(({ name, align }) => ({ name: markdownText(name), align })),
       rowsOf(text.columns).map((row) => row.map(markdownText)),
     ),
-    ...[text.source, ...text.notes].map(markdownText),
+    ...[text.source, ...text.assumptions, ...text.notes].map(markdownText),
     `## ${words.method}`,
     markdownProse(textIn(language, sweep.experiment.method)),
     ...(others.length === 0

@@ -21,6 +21,8 @@ export interface SweepText {
   readonly columns: readonly SweepColumn[];
   /** Where the numbers come from. */
   readonly source: string;
+  /** What the user did not choose. */
+  readonly assumptions: readonly string[];
   /** Whether they agree with the model, and whether some are missing. */
   readonly notes: readonly string[];
 }
@@ -30,6 +32,13 @@ export function sweepText(sweep: Sweep, language: Language): SweepText {
   const { lab, experiment, axes, target } = sweep;
   const results = resultsOf(sweep);
   const [first] = Object.values(experiment.metrics);
+  const { given } = sweep.points[0]!;
+  const assumption = lab.assumption?.(given, sweep.options.input?.file !== undefined);
+  const defaults = Object.entries(lab.parameters!).flatMap(([name, each]) =>
+    name in given || experiment.unused?.(given).includes(name) || each.default === undefined
+      ? []
+      : `${name}=${valueText(each, each.default)}`,
+  );
   return {
     title: words.title(
       lab.name,
@@ -41,10 +50,11 @@ export function sweepText(sweep: Sweep, language: Language): SweepText {
     ),
     columns: columnsOf(sweep, results, language),
     source: words.sources[experiment.measure === undefined ? 'model' : target],
-    notes: [
-      ...(experiment.assumption === undefined ? [] : [textIn(language, experiment.assumption)]),
-      ...notesOf(sweep, results, language),
+    assumptions: [
+      ...(defaults.length === 0 ? [] : [words.defaults(defaults.join(' '))]),
+      ...(assumption === undefined ? [] : [textIn(language, assumption)]),
     ],
+    notes: notesOf(sweep, results, language),
   };
 }
 

@@ -19,7 +19,7 @@ function swept(target: string, rounds: Readings[][], lists: Record<string, strin
     rounds: rounds[at],
   }));
   const experiment = { method: '', metrics, measure: () => {}, answer: () => 'The finding.' };
-  return { lab, axes, target, points, experiment, fixed: {}, rounds: rounds[0]!.length } as never;
+  return { lab, axes, target, points, experiment, fixed: {}, options: {}, rounds: rounds[0]!.length } as never;
 }
 
 test.each([

@@ -40,6 +40,12 @@ function outcomesOf({ parameter, points }: Series): Bilingual {
   return { en: parts.map(({ en }) => en).join(' '), zh: parts.map(({ zh }) => zh).join('') };
 }
 
+/** A threshold must not suggest that the other side of it is safe. */
+const ANY_TTL: Bilingual = {
+  en: 'A crash between the effect and the mark (crash-at=after-effect) causes a duplicate with any TTL.',
+  zh: '如果在业务生效后、写入标记前宕机（crash-at=after-effect），TTL 再长也会重复。',
+};
+
 /** Bisects the model for the millisecond at which the outcome of an expiring mark changes. */
 function thresholdOf(name: 'ttl' | 'redelivery-delay', { predictAt, label }: Series, values: Values): Bilingual {
   const other = name === 'ttl' ? 'redelivery-delay' : 'ttl';
@@ -60,11 +66,11 @@ function thresholdOf(name: 'ttl' | 'redelivery-delay', { predictAt, label }: Ser
   }
   if (name === 'ttl')
     return {
-      en: `With ${fixed}, a duplicate gets through up to ${label(low)} (model). The mark must outlive the last redelivery.`,
-      zh: `${fixed} 时，${label(low)} 及以下都会重复处理（模型）。去重标记必须保留到最后一次重投之后。`,
+      en: `With ${fixed}, a duplicate gets through up to ${label(low)} (model). The mark must outlive the last redelivery. ${ANY_TTL.en}`,
+      zh: `${fixed} 时，${label(low)} 及以下都会重复处理（模型）。去重标记必须保留到最后一次重投之后。${ANY_TTL.zh}`,
     };
   return {
-    en: `With ${fixed}, a duplicate gets through from ${label(high)} (model). The mark has expired by the last redelivery.`,
-    zh: `${fixed} 时，从 ${label(high)} 起会重复处理（模型）：最后一次重投时，去重标记已经过期。`,
+    en: `With ${fixed}, a duplicate gets through from ${label(high)} (model). The mark has expired by the last redelivery. ${ANY_TTL.en}`,
+    zh: `${fixed} 时，从 ${label(high)} 起会重复处理（模型）：最后一次重投时，去重标记已经过期。${ANY_TTL.zh}`,
   };
 }
