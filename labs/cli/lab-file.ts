@@ -169,7 +169,7 @@ async function search(
     if (last === undefined) throw error;
     const faults = last.plan.faults.map(({ kind }) => kind).join(', ') || 'none';
     (error as Error).message +=
-      `\nThis happened in ${side}. Faults: ${faults}. To replay it with the output of console.log:\n  ${replayOf(side, 'sim', last)}`;
+      `\nThis happened in ${side}. Faults: ${faults}. To see its steps and the output of console.log:\n  ${replayOf(side, 'sim', last)}`;
     throw error;
   }
 }
@@ -195,7 +195,11 @@ export async function replayLabFile([file]: readonly string[], flags: RunFlags):
     );
   const writeHistory = flags.history === undefined ? undefined : outputFile(flags.history, 'history');
   announceCluster(options, language);
-  const replayed = opened.withReplay(await replaySide(setup, side, plan, { ...options, target, seed, log: note }));
+  const onError = (steps: Trial['history']): void =>
+    note(storyLines({ history: steps, plan, results: [] }, language, REPLAY_STEPS).join('\n'));
+  const replayed = opened.withReplay(
+    await replaySide(setup, side, plan, { ...options, target, seed, log: note, onError }),
+  );
   writeHistory?.(historyText(replayed.shown.history));
   if (lab !== opened.lab.name) note(words.otherFile(lab));
   else if (history !== undefined && !replayed.shown.historyHash.startsWith(history)) note(words.changed);

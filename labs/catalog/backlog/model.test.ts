@@ -31,7 +31,7 @@ test.each<[string, number[], RegExp]>([
   [
     'factor',
     [1, 2],
-    /^With factor=1 and factor=2, the speed-up is 1× to [\d.]+×, which is at least 80.% of the factor\.$/,
+    /^With factor=1 and factor=2, the speed-up is 1× to [\d.]+×, which is at least 80.% of the factor\. It can exceed/,
   ],
   ['produce-rate', [2, 20], /^With produce-rate=2, only the fan-out .*=20, the fan-out never .* than the producer\.$/],
 ])('a sweep of %s over %o says where the fan-out falls short', (parameter, values, sentence) => {

@@ -49,12 +49,12 @@ function ownCheck(setup: Setup, at: number): Check {
     const problem = instance.attempt(() => {
       try {
         const result = check(outcomeOf(setup, history));
-        if (result === undefined || result === null || result === true) return undefined;
+        if (result === true) return undefined;
         if (result === false) return `${instance.place}: the check returned false.`;
         if (typeof result === 'string' && result !== '') return result;
         if (result instanceof Promise) result.catch(() => {});
         return instance.refuse(
-          `a check must return true, false, a message or nothing, and cannot be async. Got ${inspect(result, { depth: 0 })}`,
+          `a check must return true if it holds, or else false or a message. ${result instanceof Promise ? 'It cannot be async' : `Got ${inspect(result, { depth: 0 })}`}`,
         );
       } catch (error) {
         if (!(error instanceof AssertionError)) throw error;

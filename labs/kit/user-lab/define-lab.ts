@@ -141,14 +141,14 @@ export interface LabOutcome<Values = Json> {
   readonly parameters: Values;
 }
 
-/** A function reports a violation by returning false or a message, or by failing an assertion of `node:assert`. */
+/** A function returns true if it holds. False, a message or a failed assertion of `node:assert` is a violation. */
 export type LabCheck<Values = Json> =
   | 'no-loss'
   | 'no-duplicates'
   | 'key-order'
   | 'no-rewind'
   | 'no-stall'
-  | ((outcome: LabOutcome<Values>) => unknown);
+  | ((outcome: LabOutcome<Values>) => boolean | string);
 
 type Given<Values, Field> = Field | ((parameters: Values) => Field);
 

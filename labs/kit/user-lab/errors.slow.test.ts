@@ -31,6 +31,11 @@ test.each([
     'lab.mjs:4: ReferenceError',
   ],
   ['an exception in a check', { lab: 'checks: [({ store }) => store.a.b]' }, 'lab.mjs:3: TypeError'],
+  [
+    'a check that returns nothing',
+    { lab: 'checks: [({ store }) => store.total && store.total === 3]' },
+    'Got undefined',
+  ],
   ['an async check', { lab: 'checks: [async () => false]' }, 'cannot be async'],
   ['a syntax error', { each: 'const = 1;' }, 'lab.mjs:6: SyntaxError'],
   ['a top-level await', { top: 'await 1;' }, 'lab.mjs:1: a lab file cannot use await outside a function'],

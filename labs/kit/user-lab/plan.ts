@@ -33,27 +33,39 @@ export function planWithoutFaults({ records }: Setup): UserPlan {
   return { records: records.length, pollRecords: WHOLE_POLL, faults: [] };
 }
 
-/** Each fault alone, at each point. */
-export function singleFaultPlans(setup: Setup, points: number): UserPlan[] {
+/** Each fault alone, at `tried` of the points. */
+export function singleFaultPlans(setup: Setup, points: number, tried: number): fc.Arbitrary<UserPlan[]> {
   const plan = planWithoutFaults(setup);
-  return setup.faults.flatMap((kind) =>
-    Array.from({ length: points }, (_, point) => ({ ...plan, faults: [{ kind, point, ms: setup.faultMs }] })),
+  const some = fc.subarray([...Array(points).keys()], { minLength: tried, maxLength: tried });
+  const ofKinds = setup.faults.map((kind) =>
+    some.map((chosen) => chosen.map((point) => ({ ...plan, faults: [{ kind, point, ms: setup.faultMs }] }))),
   );
+  return fc.noBias(fc.tuple(...ofKinds)).map((plans) => plans.flat());
 }
 
-/** Several faults, short ones, and smaller polls. Redeliveries and more commits add points. */
+/** Several faults, short ones, and smaller polls. A further fault mostly follows soon, while the first has its effect. */
 export function planArbitrary({ records, faults, faultMs }: Setup, points: number): fc.Arbitrary<UserPlan> {
-  const fault = () =>
+  const fault = (gap: fc.Arbitrary<number>) =>
     fc.record({
       kind: fc.constantFrom(...faults),
-      point: fc.nat(Math.ceil(points * 1.5)),
-      ms: fc.constantFrom(Math.min(SHORT_MS, faultMs), faultMs),
+      gap,
+      ms: fc.constantFrom(Math.min(SHORT_MS, faultMs), faultMs, faultMs),
     });
+  const sequence = () =>
+    fc
+      .tuple(
+        fault(fc.nat(Math.ceil(points * 1.25))),
+        fc.array(fault(fc.oneof(fc.nat(4), fc.nat(16), fc.nat(points))), { maxLength: FAULTS_MAX - 1 }),
+      )
+      .map(([first, more]) => {
+        let point = 0;
+        return [first, ...more].map(({ gap, ...rest }) => ({ ...rest, point: (point += gap) }));
+      });
   return fc.noBias(
     fc.record({
       records: fc.constant(records.length),
       pollRecords: fc.constantFrom(WHOLE_POLL, 2, 1),
-      faults: faults.length === 0 ? fc.constant([]) : fc.array(fault(), { minLength: 1, maxLength: FAULTS_MAX }),
+      faults: faults.length === 0 ? fc.constant([]) : sequence(),
     }),
   );
 }

@@ -36,6 +36,8 @@ export interface SideResult {
   readonly shown: Trial;
   /** Simulator only: the failing run before shrinking. */
   readonly found?: Pick<Trial, 'plan' | 'seed'>;
+  /** Simulator only, without a failure: how many of the plans with one fault have run. */
+  readonly singles?: { readonly tried: number; readonly of: number };
   /** Simulator only: the time from the first poll to the last effect, without faults. */
   readonly drainMs?: number;
 }
@@ -83,7 +85,9 @@ export async function searchSide(
     target: 'sim',
     drainMs: drainMsOf(baseline),
   } as const;
-  if (!isBroken(example)) return { ...result, shown: example };
+  const kinds = setup.faults.length;
+  const singles = { tried: kinds * pointsTried(setup, baseline.points, runs), of: kinds * baseline.points };
+  if (!isBroken(example)) return { ...result, singles, shown: example };
   const found = { plan: example.plan, seed: example.seed };
   const shrunk = await shrink({
     arbitrary: fc.constant(found.plan),
@@ -96,10 +100,13 @@ export async function searchSide(
   return { ...result, found, shown: await runTwice({ ...found, plan: shrunk.plan }) };
 }
 
+/** Every kind of fault gets the same share of the runs. */
+function pointsTried({ faults }: Setup, points: number, runs: number): number {
+  return Math.min(points, Math.ceil((runs * SINGLES_PER_RANDOM) / faults.length));
+}
+
 function plansOf(setup: Setup, points: number, seed: number, runs: number): Pick<Trial, 'plan' | 'seed'>[] {
-  const all = singleFaultPlans(setup, points);
-  const size = Math.min(all.length, runs * SINGLES_PER_RANDOM);
-  const singles = planOf(fc.noBias(fc.subarray(all, { minLength: size, maxLength: size })), seed);
+  const singles = planOf(singleFaultPlans(setup, points, pointsTried(setup, points, runs)), seed);
   const arbitrary = planArbitrary(setup, points);
   const random = Array.from({ length: runs }, (_, at) => planOf(arbitrary, seedOf(seed, at)));
   return [...singles, ...random].map((plan, at) => ({ plan, seed: seedOf(seed, at) }));

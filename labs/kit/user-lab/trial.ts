@@ -9,6 +9,7 @@ import { SimRunError } from '@mqlab/core/ports/sim/world.ts';
 import { QUICK_GROUPS } from '../application/group-settings.ts';
 import { type PlanRun, runPlan } from '../engine/run-plan.ts';
 import type { Environment } from '../environment.ts';
+import type { History } from '../history/history.ts';
 import type { TargetKind } from '../targets/target.ts';
 import { checksOf } from './checks.ts';
 import { outsideRun, type Setup, type Side } from './file/definition.ts';
@@ -33,6 +34,8 @@ export interface TrialSettings extends Omit<Environment, 'input'> {
   readonly seed: number;
   /** Also detects the real timers and I/O of packages. It slows the run, and works only in the simulator. */
   readonly watchesPackages?: boolean;
+  /** Receives the steps so far if the run ends with an error. */
+  readonly onError?: (history: History) => void;
   /** Receives the output of `console`. */
   readonly log?: (line: string) => void;
 }
@@ -67,6 +70,7 @@ export async function runTrial(setup: Setup, side: Side, plan: UserPlan, setting
   });
   Error.stackTraceLimit = Math.max(Error.stackTraceLimit, STACK_FRAMES);
   let points = 0;
+  let history: History | undefined;
   try {
     const made = await runPlan(
       {
@@ -77,6 +81,7 @@ export async function runTrial(setup: Setup, side: Side, plan: UserPlan, setting
           // Here, because the simulator detaches the listeners that exist when it starts.
           process.on('unhandledRejection', onRejection);
           if (settings.watchesPackages) resources.enable();
+          history = context.recorder;
           const activity = new Activity(context.target.clock, setup.idleMs, plan.records);
           points = await Promise.race([
             failed,
@@ -89,6 +94,7 @@ export async function runTrial(setup: Setup, side: Side, plan: UserPlan, setting
     );
     return { ...made, plan, seed: settings.seed, points };
   } catch (error) {
+    if (history !== undefined) settings.onError?.(history);
     if (failure !== undefined || !(error instanceof SimRunError)) throw failure ?? error;
     throw outsideRun(program).located(error.cause ?? error);
   } finally {

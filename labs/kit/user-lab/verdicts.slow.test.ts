@@ -7,7 +7,7 @@ const ONCE =
   'await store.transaction(async (tx) => { if (await tx.set(record.id, 1, { ifAbsent: true })) await tx.apply(record); });';
 const FORWARD = "topics: { orders: {}, next: {} }, checks: ['no-loss']";
 const forwarding = (send: string) => `if (record.topic === 'orders') ${send}; else await store.apply(record);`;
-const TOTAL = `${TWO}, checks: [({ store }) => assert.equal(store.total, 3)]`;
+const TOTAL = `${TWO}, checks: [({ store }) => { assert.equal(store.total, 3); return true; }]`;
 const ADD = "await store.set('total', (await store.get('total')) + record.value)";
 const ASSERT = "import assert from 'node:assert';";
 
@@ -137,6 +137,14 @@ test.each([
     },
   ],
   ['a consumer with a periodic timer', { start: '(async () => { for (;;) await clock.sleep(1000); })();' }],
+  [
+    'a consumer that a store error kills in its rebalance listeners',
+    {
+      lab: "faults: ['store-error', 'restart']",
+      start: "const read = () => store.get('offset'); consumer.configure({ onAssigned: read, onRevoked: read });",
+      each: ONCE,
+    },
+  ],
   ['a record that arrives late', { lab: 'records: [{}, { delayMs: 60_000 }]' }],
   [
     'a dead-lettered record',
@@ -159,18 +167,18 @@ test.each([
   ],
   ['a counter whose last commit fails', { top: ASSERT, lab: `${TOTAL}, faults: ['commit-error']`, each: ADD }],
 ])('%s passes', async (_, parts) => {
-  expect((await searched(parts, 1)).verdict).toBe('holds');
+  expect((await searched(parts, 2)).verdict).toBe('holds');
 });
 
 test('a mark in the same transaction as the effect survives every fault', async () => {
-  const { verdict, runs } = await searched(
+  const { verdict, singles } = await searched(
     {
       lab: `topics: { orders: {}, next: {} }, faults: ${JSON.stringify(FAULTS)}`,
       each: `if (record.topic === 'orders') await producer.send('next', record); else ${ONCE}`,
     },
     20,
   );
-  expect([verdict, runs]).toEqual(['holds', 101]);
+  expect([verdict, singles]).toEqual(['holds', { tried: 81, of: expect.toSatisfy((all) => all > 81) }]);
 });
 
 test.each([

@@ -76,6 +76,9 @@ export function closingLines(result: UserLabResult, language: Language): string[
   return [
     ...(times.length === 0 ? [] : [words.times(times.join(', '))]),
     ...(setup.faults.length === 0 && results.some(({ runs }) => runs > 1) ? [words.noFaults] : []),
+    ...results.flatMap(({ side, singles }) =>
+      singles && singles.tried < singles.of ? words.sampled(side, singles.tried, singles.of) : [],
+    ),
     ...skipped.map(({ side, shown }) => words.tooLong(side, durationText(shown.history.operations.at(-1)!.time))),
     ...(surprises.length === 0 ? [usual] : new Set(surprises)),
   ];

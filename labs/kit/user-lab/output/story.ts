@@ -15,12 +15,16 @@ export const durationText = (ms: number): string =>
   (ms < 1000 ? formatQuantity(Math.round(ms), 'ms') : formatQuantity(ms / 1000, 's')).replace('\u00a0', ' ');
 
 /** The finding of the first check that failed. */
-export function findingOf({ results }: Trial): Finding | undefined {
+export function findingOf({ results }: Pick<Trial, 'results'>): Finding | undefined {
   return results.flatMap(({ findings }) => findings).find(({ certain, legal }) => certain && !legal);
 }
 
 /** One line per step, in the order in which they took effect. A long run keeps the most relevant. */
-export function storyLines(trial: Trial, language: Language, stepsMax: number): string[] {
+export function storyLines(
+  trial: Pick<Trial, 'history' | 'plan' | 'results'>,
+  language: Language,
+  stepsMax: number,
+): string[] {
   const { operations } = trial.history;
   const faults = trial.plan.faults.toSorted((a, b) => a.point - b.point);
   const durationOf = (kind: string): number =>

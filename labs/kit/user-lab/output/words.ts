@@ -28,13 +28,14 @@ const en = {
   } as Readonly<Record<string, (ids: readonly string[]) => string>>,
   stalled: (detail: string) => `The application stalls. ${detail}`,
   held: (runs: number) => `No violation in ${runs} ${runs === 1 ? 'run' : 'runs'}.`,
+  sampled: (side: string, tried: number, of: number) =>
+    `${side} got only ${tried} of its ${of} single faults. List fewer faults, or raise --runs.`,
   missed: {
     effect: 'The application never calls store.apply, so there is nothing to check.',
     'same-key': 'No two records have the same key, so key-order cannot fail.',
     failure: "The simulator's failure did not recur with real timing.",
   } as Readonly<Record<string, string>>,
-  notFired: (fault: string) =>
-    `The fault ${fault} never took effect, because the application made no call that it applies to.`,
+  notFired: (fault: string) => `The fault ${fault} never took effect: no run made a call that it applies to.`,
   unjudged: 'A call was still in flight at the end of a run.',
   smallest: (side: string, where: string) => `The failing run of ${side} (${where}):`,
   replayed: 'The replayed run:',
@@ -47,7 +48,7 @@ const en = {
   inconclusive: 'INCONCLUSIVE: see above.',
   unexpected: {
     fail: (side: string) =>
-      `UNEXPECTED: ${side} should fail, but passes. Try other faults or records, or a higher --runs.`,
+      `UNEXPECTED: ${side} should fail, but passes. List only the faults that it needs, or raise --runs.`,
     pass: (side: string) => `UNEXPECTED: ${side} should pass, but fails.`,
     stall: (side: string) => `UNEXPECTED: ${side} stalls. If that is the bug, add 'no-stall' to the checks.`,
   },
@@ -91,12 +92,13 @@ const zh: typeof en = {
   },
   stalled: (detail) => `消费停滞。${detail}`,
   held: (runs) => `运行 ${runs} 次，未发现问题。`,
+  sampled: (side, tried, of) => `${side} 的 ${of} 个单故障计划只试了 ${tried} 个。可以少列几种故障，或调大 --runs。`,
   missed: {
     effect: '应用从未调用 store.apply，没有可检查的内容。',
     'same-key': '没有 key 相同的消息，key-order 不可能失败。',
     failure: '模拟器里的故障在真实时序下没有复现。',
   },
-  notFired: (fault) => `故障 ${fault} 从未生效，因为应用没有发起会受它影响的调用。`,
+  notFired: (fault) => `故障 ${fault} 从未生效，没有哪次运行发起了会受它影响的调用。`,
   unjudged: '运行结束时仍有调用没有返回。',
   smallest: (side, where) => `${side} 出错的过程（${where}）：`,
   replayed: '重放的过程：',
@@ -108,7 +110,7 @@ const zh: typeof en = {
   asExpected: '符合预期。',
   inconclusive: '无法判定，原因见上。',
   unexpected: {
-    fail: (side) => `不符合预期：${side} 本该出错，却通过了。可以换其他故障或消息，或调大 --runs。`,
+    fail: (side) => `不符合预期：${side} 本该出错，却通过了。可以只列出它需要的故障，或调大 --runs。`,
     pass: (side) => `不符合预期：${side} 本该通过，却出错了。`,
     stall: (side) => `不符合预期：${side} 消费停滞。如果这正是要复现的问题，请在 checks 里加上 'no-stall'。`,
   },

@@ -11,6 +11,8 @@ import { type StoreData, storeOf } from './store.ts';
 import { toKafka } from './wire.ts';
 
 const MESSAGE = v.object({ id: string, key: recordKey, value: jsonText }, expected('a record, or { id, key, value }'));
+const SEND_ERROR = 'the send timed out';
+const FAILING: Pick<ProducerDriver, 'send'> = { send: async () => ({ outcome: 'fail', error: SEND_ERROR }) };
 const SLEEP = within(0, DURATION_MS_MAX);
 
 /** Resolves after a graceful shutdown, and rejects with `Exit` if the process crashes. */
@@ -30,8 +32,7 @@ export async function runApplication(process: UserProcess, side: Side, topic: st
     if (!life.isStopping) instance.refuse(`${side} returned. It must poll in a loop: while (consumer.running) { … }`);
   };
   main().then(exit.resolve, (error) => process.onUncaught(error));
-  await exit.promise;
-  await close();
+  await Promise.race([process.crashed.promise, exit.promise.then(close)]);
 }
 
 /** `send-error` rejects the record if it is armed before the request, and loses the acknowledgement otherwise. */
@@ -40,9 +41,6 @@ function producerOf(process: UserProcess): LabProducer {
   const { topics } = run.setup;
   const topicName = oneOf(...topics.map(({ name }) => name));
   let opened: Promise<ProducerDriver> | undefined;
-  const failIfArmed = (): void => {
-    if (process.fire('send-error') !== undefined) throw new RequestError('the send timed out', process);
-  };
   return {
     send(topic, message, options = {}) {
       process.argument(topicName, topic, 'send: topic');
@@ -57,14 +55,18 @@ function producerOf(process: UserProcess): LabProducer {
         opened ??= life.app.client(run.client).producer();
         const producer = await opened;
         await life.step();
-        failIfArmed();
-        const answer = await sendRecorded(producer, run.recorder, life.name, record);
+        const answer = await sendRecorded(
+          process.fire('send-error') === undefined ? producer : FAILING,
+          run.recorder,
+          life.name,
+          record,
+        );
         if (answer.outcome !== 'ok') throw new RequestError(answer.error, process);
         if (deadLetters) run.activity.handle(record.value);
         await life.step();
         const delayMs = process.fire('rebalance');
         if (delayMs !== undefined) await life.sleep(delayMs);
-        failIfArmed();
+        if (process.fire('send-error') !== undefined) throw new RequestError(SEND_ERROR, process);
       });
     },
   };

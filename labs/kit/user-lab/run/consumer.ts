@@ -55,7 +55,8 @@ export function consumerOf(process: UserProcess, topic: string): { consumer: Lab
     try {
       await config[type === 'assign' ? 'onAssigned' : 'onRevoked']?.(structuredClone(partitions));
     } catch (error) {
-      process.onUncaught(error);
+      // The process or the run ends here, so the client must not continue.
+      await new Promise(() => process.onUncaught(error));
     }
     process.polledAtMs = polledAtMs;
     for (const { partition } of type === 'revoke' ? partitions : []) {

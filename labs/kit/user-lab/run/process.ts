@@ -44,7 +44,9 @@ export class UserProcess {
   readonly random: SimRandom;
   /** The faults that wait for the next suitable call, with their durations. */
   readonly armed = new Map<LabFault, number>();
-  /** Resolves when the process ends without returning from the application, and rejects if it crashes. */
+  /** Rejects when the process crashes by its own doing. */
+  readonly crashed = Promise.withResolvers<never>();
+  /** Resolves when the application has finished its graceful shutdown. */
   readonly exit = Promise.withResolvers<void>();
   /** The calls in flight, without `poll`. */
   calls = 0;
@@ -64,7 +66,7 @@ export class UserProcess {
     const random = new SimRandom(run.seed, `user ${timing} ${number}`);
     const log = (text: string): void => run.log?.(`${life.name}: ${text}`);
     this.instance = new Instance(run.setup.program, { now: this.now, random: () => random.float(), log }, run.fail);
-    this.exit.promise.catch(() => {});
+    this.crashed.promise.catch(() => {});
   }
 
   readonly now = (): number => {
@@ -73,11 +75,12 @@ export class UserProcess {
   };
 
   crash(): void {
-    this.exit.reject(new Exit());
+    this.crashed.reject(new Exit());
   }
 
   /** Handles an exception that the user's code did not catch. */
   onUncaught(error: unknown): void {
+    if (!this.life.isCurrent) return;
     const cause = requestErrorIn(error);
     if (cause === undefined) this.run.fail(this.instance.located(error));
     else this.crash();

@@ -6,7 +6,7 @@
  * before its commit.
  */
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
-import { expected, object, string } from '@mqlab/reports/schema.ts';
+import { object, string } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
 import { type StoreEffect, storeCall } from '../../application/store-call.ts';
 import type { LabStore, LabTransaction } from '../define-lab.ts';
@@ -20,7 +20,7 @@ const SET_OPTIONS = v.optional(
   object({ ttlMs: v.optional(within(0, Number.POSITIVE_INFINITY)), ifAbsent: v.optional(v.boolean()) }),
   {},
 );
-const WITH_ID = v.object({ id: string }, expected('a polled record'));
+const WITH_ID = v.object({ id: string }, 'missing. Pass the whole record');
 
 interface Entry {
   readonly json: string;
