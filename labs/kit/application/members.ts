@@ -190,7 +190,7 @@ export class Members {
     void member?.faults.step();
   }
 
-  /** Applies a built-in fault now, without recording it. The second of two faults in one step may find the process down. */
+  /** Applies a built-in fault now, without recording it. An earlier fault may have left the process down. */
   apply({ kind, app, durationMs }: Omit<Fault, 'at'>): void {
     const member = this.#of(app!);
     const { life } = member;

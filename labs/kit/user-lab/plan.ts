@@ -70,7 +70,7 @@ export function planArbitrary({ records, faults, faultMs }: Setup, points: numbe
   );
 }
 
-/** Fewer faults, fewer records, then shorter faults. A check function may rely on all records, so then none is removed. */
+/** Fewer faults, fewer records, then shorter faults. A check function may rely on all records, so it keeps them. */
 export function* smallerUserPlans({ checks }: Setup, plan: UserPlan): Generator<UserPlan> {
   const { records, faults } = plan;
   for (const at of faults.keys()) yield { ...plan, faults: faults.toSpliced(at, 1) };
