@@ -89,7 +89,8 @@ const FILE_NAMES: Readonly<Record<string, string>> = {
   'dump-log --files': '00000000000000000000.index',
 };
 /** Outputs, a store, a directory, and commands that are not supported. */
-const NOT_READ = /^(check --junit|lab run --history|check --sqlite|course serve --data-dir|quorum \w+-controller .*)$/;
+const NOT_READ =
+  /^(check --junit|lab new |lab run --history|check --sqlite|course serve --data-dir|quorum \w+-controller .*)$/;
 
 const cases = everyCommand(await quietProgram(undefined, allCommands)).flatMap((command) => {
   const path = pathOf(command).replace('mqlab ', '');
@@ -123,6 +124,9 @@ test.for(['ssl.truststore.location=', 'ssl.key.location=', 'sasl.oauthbearer.tok
     await expectRejected(['topics', '--list', ...wordsOf(SERVER), '--command-config', config], 'big.pem');
   },
 );
+
+test('an oversized lab file is rejected with exit code 2', () =>
+  expectRejected(['lab', 'show', oversized('big.mjs')], 'big.mjs'));
 
 test('an oversized file at the path of an output is left alone', () => {
   expect(() => outputFile(oversized('big.xml'), 'junit')).toThrow('big.xml');
