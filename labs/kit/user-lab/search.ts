@@ -12,7 +12,7 @@ import type { Setup, Side } from './file/definition.ts';
 import { LabFileError } from './file/lab-error.ts';
 import { shown } from './file/program.ts';
 import { planArbitrary, planWithoutFaults, singleFaultPlans, smallerUserPlans, type UserPlan } from './plan.ts';
-import { HAS_EFFECT } from './run/run.ts';
+import { HAS_COMMIT, HAS_EFFECT } from './run/run.ts';
 import { REAL_MS_MAX, runTrial, type Trial, type TrialSettings } from './trial.ts';
 
 const SHRINK_RUNS_MAX = 150;
@@ -122,7 +122,8 @@ function judged(
 ): Pick<SideResult, 'verdict' | 'runs' | 'missed' | 'isOnlyStalled'> {
   const keys = setup.records.flatMap(({ key }) => key ?? []);
   const isVacuous = setup.checks.includes('key-order') && new Set(keys).size === keys.length;
-  const coverage = coverageOf(runs, [...new Set(faults), HAS_EFFECT, ...(isVacuous ? [SAME_KEY] : [])]);
+  const ofChecks = [...(isVacuous ? [SAME_KEY] : []), ...(setup.checks.includes('no-rewind') ? [HAS_COMMIT] : [])];
+  const coverage = coverageOf(runs, [...new Set(faults), HAS_EFFECT, ...ofChecks]);
   const { verdict } = decide(coverage, 1);
   const missed =
     verdict === 'violated' ? [] : coverage.exercised.flatMap(({ goal, reached }) => (reached === 0 ? goal : []));

@@ -145,6 +145,7 @@ test.each([
       each: ONCE,
     },
   ],
+  ['a consumer whose commits only advance', { lab: `${TWO}, checks: ['no-rewind']` }],
   ['a record that arrives late', { lab: 'records: [{}, { delayMs: 60_000 }]' }],
   [
     'a dead-lettered record',
@@ -184,6 +185,7 @@ test('a mark in the same transaction as the effect survives every fault', async 
 test.each([
   ['send-error', { lab: "faults: ['send-error']" }],
   ['effect', { lab: "checks: ['no-duplicates']", each: '' }],
+  ['commit', { lab: "checks: ['no-rewind']", batch: 'for (const record of records) await store.apply(record);' }],
   ['same-key', { lab: "checks: ['key-order']" }],
 ])('a lab that cannot fail is inconclusive, and names the goal %s', async (goal, parts) => {
   expect(await searched(parts, 1)).toMatchObject({ verdict: 'inconclusive', missed: [goal] });

@@ -32,6 +32,7 @@ const en = {
     `${side} got only ${tried} of its ${of} single faults. List fewer faults, or raise --runs.`,
   missed: {
     effect: 'The application never calls store.apply, so there is nothing to check.',
+    commit: 'The application never calls consumer.commit, so no-rewind cannot fail.',
     'same-key': 'No two records have the same key, so key-order cannot fail.',
     failure: "The simulator's failure did not recur with real timing.",
   } as Readonly<Record<string, string>>,
@@ -95,6 +96,7 @@ const zh: typeof en = {
   sampled: (side, tried, of) => `${side} 的 ${of} 个单故障计划只试了 ${tried} 个。可以少列几种故障，或调大 --runs。`,
   missed: {
     effect: '应用从未调用 store.apply，没有可检查的内容。',
+    commit: '应用从未调用 consumer.commit，no-rewind 不可能失败。',
     'same-key': '没有 key 相同的消息，key-order 不可能失败。',
     failure: '模拟器里的故障在真实时序下没有复现。',
   },

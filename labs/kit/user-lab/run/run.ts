@@ -20,6 +20,8 @@ import { toKafka } from './wire.ts';
 export const NOTES = { store: 'final-store', stall: 'stall', autoCommit: 'auto' } as const;
 /** The goal of every run: a lab whose application does nothing proves nothing. */
 export const HAS_EFFECT = 'effect';
+/** The goal of `no-rewind`, which sees only the application's own commits. */
+export const HAS_COMMIT = 'commit';
 const LOOK_MS = 250;
 
 /** @returns The number of fault points until the work was done. */
@@ -154,6 +156,7 @@ async function readResults({ setup, target, recorder, activity, client }: Run, d
       continue;
     for (const { value } of read.records) recorder.note('kit', { type: 'dead-letter', value });
   }
+  if (recorder.operations.some(({ data: { type } }) => type === 'commit')) recorder.reach(HAS_COMMIT);
   const countsEffects = checks.some((check) => typeof check === 'string' && check !== 'no-stall');
   if (activity.handled.size > 0 || !countsEffects) recorder.reach(HAS_EFFECT);
 }
