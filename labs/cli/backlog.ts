@@ -1,7 +1,7 @@
 /** The flags of `mqlab backlog`. Those that `mqlab capacity` also has mean the same. */
 import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
 import type { Command } from 'commander';
-import type { BacklogFlags } from './backlog-inputs.ts';
+import type { BacklogFlags } from '../backlog/inputs.ts';
 import { langFlag } from './learner-flags.ts';
 
 export function backlogCommand(): Command {
@@ -57,5 +57,5 @@ export function backlogCommand(): Command {
       langFlag('en'),
       flag('--json', 'Print the result as one JSON object'),
     ],
-  }).action(async (flags: BacklogFlags) => (await import('./backlog-run.ts')).runBacklog(flags));
+  }).action(async (flags: BacklogFlags) => (await import('../backlog/run.ts')).runBacklog(flags));
 }

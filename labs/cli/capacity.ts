@@ -1,16 +1,8 @@
 import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
-import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { languages } from '@mqlab/reports/language/languages.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Command } from 'commander';
-import { type LoadTestFlags, loadTestFlags } from './capacity-load-test/flags.ts';
-import type { QuestionFlags } from './capacity-question.ts';
-
-interface Flags extends QuestionFlags, LoadTestFlags {
-  readonly explain?: boolean;
-  readonly json?: boolean;
-  readonly lang?: string;
-  readonly out?: string;
-}
+import { loadTestFlags } from '../capacity/load-test/flags.ts';
+import type { CapacityFlags } from '../capacity/run.ts';
 
 const BY_USERS = ['--users', '--messages-per-user'];
 const BY_MESSAGES = ['--messages-per-second', '--messages-per-day'];
@@ -138,10 +130,10 @@ export function capacityCommand(): Command {
     flags: [...loadFlags(), ...topicFlags(), ...clusterFlags(), ...loadTestFlags(), ...otherFlags()],
   })
     .allowExcessArguments()
-    .action(async (flags: Flags, command: Command) => {
+    .action(async (flags: CapacityFlags, command: Command) => {
       rejectArguments(command);
       rejectLoadOfLiveCluster(flags, command);
-      await run(flags, argumentsOf(command));
+      await (await import('../capacity/run.ts')).runCapacity(flags, argumentsOf(command));
     });
 }
 
@@ -166,7 +158,10 @@ function rejectArguments({ args: [first], parent }: Command): void {
 }
 
 /** With `--measure` and `--load-test`, the cluster is only measured, and the flags describe the load. */
-function rejectLoadOfLiveCluster({ bootstrapServer, measure, loadTest, topicPrefix }: Flags, command: Command): void {
+function rejectLoadOfLiveCluster(
+  { bootstrapServer, measure, loadTest, topicPrefix }: CapacityFlags,
+  command: Command,
+): void {
   if (bootstrapServer === undefined && topicPrefix !== undefined)
     throw new UsageError('--topic-prefix requires --bootstrap-server');
   if (bootstrapServer === undefined || measure || loadTest) return;
@@ -185,27 +180,4 @@ function argumentsOf(command: Command): string[] {
     if (option.hidden || command.getOptionValueSource(option.attributeName()) !== 'cli') return [];
     return typeof value === 'string' ? [option.long!, value] : [option.long!];
   });
-}
-
-async function run(flags: Flags, args: readonly string[]): Promise<void> {
-  if (flags.loadTest) return (await import('./capacity-load-test/command.ts')).loadTest(flags, args);
-  const isChinese = oneOf('--lang', flags.lang ?? 'en', languages) === 'zh';
-  const { answerOf, jsonOf } = await import('./capacity-answer.ts');
-  const answer = await answerOf(flags);
-  if (flags.json) console.log(JSON.stringify(jsonOf(answer)));
-  else {
-    const { summaryText } = await import('./capacity-summary.ts');
-    const say = isChinese ? (await import('../capacity/chinese/chinese.ts')).inChinese : (text: string): string => text;
-    console.log(summaryText(answer, flags.explain ? Infinity : undefined, say));
-    if (flags.explain) {
-      const { planText } = await import('./capacity-print.ts');
-      const { inputTablesText, shownSections } = await import('./capacity-topics.ts');
-      console.log(`\n${inputTablesText(answer).trimEnd()}`);
-      const { isTTY, columns = 100 } = process.stdout;
-      const sections = shownSections(answer);
-      const color = isTTY === true && process.env.NO_COLOR === undefined;
-      process.stdout.write(`\n${planText({ ...answer, sections }, answer.question.constants, { columns, color })}`);
-    } else console.log(say('Use --explain for the topics and formulas, or --out DIR for a report with charts.'));
-  }
-  if (flags.out !== undefined) (await import('./capacity-report.ts')).writeCapacityReport(flags.out, answer, args);
 }

@@ -3,7 +3,7 @@ import type { Language } from '@mqlab/reports/language/languages.ts';
 import { reportWords } from '@mqlab/reports/language/report-words.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
-import { padded, wrapped } from '../check/service/report/wide-text.ts';
+import { padded, wrapped } from '../kit/wide-text.ts';
 import { type Section, sectionOf } from './lab-result.ts';
 import { resultOf } from './lab-summary.ts';
 import { LAB_WORDS } from './lab-words.ts';

@@ -2,6 +2,7 @@ import { checkRunData } from '@mqlab/reports/load-run-data.ts';
 import { translatedRun } from '@mqlab/reports/study/labels.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { planOf } from '../capacity/test/command.ts';
 import { experiment } from '../catalog/capacity/experiment.ts';
 import { PLANNER_FLAGS } from '../catalog/capacity/hardware.ts';
 import { lab } from '../catalog/capacity/lab.ts';
@@ -12,7 +13,6 @@ import { findingsOf } from '../kit/sweep/results.ts';
 import { planSweep, runSweep } from '../kit/sweep/sweep.ts';
 import { valuesArbitrary } from '../kit/test/parameter-values.ts';
 import { exitCodeOf } from '../kit/verdict.ts';
-import { planOf } from './test/capacity.ts';
 
 const { users, 'messages-per-user': perUser, ingress, 'messages-per-second': perSecond, ...others } = PARAMETERS;
 const loads = [{ users, 'messages-per-user': perUser }, { ingress }, { 'messages-per-second': perSecond }];

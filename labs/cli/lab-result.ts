@@ -7,7 +7,7 @@ import type { Language } from '@mqlab/reports/language/languages.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import { isSkippedScenario, type LabRunData, type VerdictRow } from '@mqlab/reports/run-data.ts';
 import { translatedRun } from '@mqlab/reports/study/labels.ts';
-import { wrapped } from '../check/service/report/wide-text.ts';
+import { wrapped } from '../kit/wide-text.ts';
 import { LAB_WORDS } from './lab-words.ts';
 
 const COLUMNS = 80;

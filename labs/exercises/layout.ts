@@ -1,7 +1,7 @@
 /** Lays out English and Chinese text for a terminal. */
 
 import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
-import { padded, wrapped } from '../check/service/report/wide-text.ts';
+import { padded, wrapped } from '../kit/wide-text.ts';
 
 const WIDTH_MAX = 100;
 

@@ -39,6 +39,8 @@ export type Attempt<Result> =
 /** The export `recorder` of a lab's `record.ts`. */
 export interface LabRecorder<Result = unknown> {
   readonly systems: readonly string[];
+  /** Default: `recorded.json` in the lab's directory. */
+  readonly file?: URL;
   measure(system: string, progress: (text: string) => void): Promise<Attempt<Result>>;
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { answerOf } from '../cli/capacity-answer.ts';
-import { hardwareOf } from '../cli/capacity-hardware.ts';
+import { answerOf } from '../capacity/answer.ts';
+import { hardwareOf } from '../capacity/input/hardware.ts';
 import { adviceTexts, dollars } from './page/planner-advice.ts';
 import { PLANNER_WORDS } from './page/planner-words.ts';
 

@@ -7,8 +7,8 @@ import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { questionOf } from '@mqlab/bench/capacity/plan.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import type { ChartSpec, LineChart, LineSeries } from '@mqlab/reports/chart-spec.ts';
-import type { CapacityMeasured } from './measure.ts';
-import { figuresToPlanWith } from './recorded.ts';
+import type { CapacityMeasured } from '../../capacity/measurement/measure.ts';
+import { figuresToPlanWith } from '../../capacity/measurement/recorded.ts';
 
 export function chartsOf(
   taken: CapacityMeasured,

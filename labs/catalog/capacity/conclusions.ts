@@ -7,10 +7,10 @@ import { questionOf } from '@mqlab/bench/capacity/plan.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { formatFigure, formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { ClaimVerdict, Measurement } from '@mqlab/reports/run-data.ts';
+import { isDisturbed } from '../../capacity/measurement/recorded.ts';
 import { verdictIf } from '../../kit/measured-claim.ts';
 import { atLeast } from '../../kit/noise.ts';
 import type { Conclusion } from '../../kit/verdict.ts';
-import { isDisturbed } from './recorded.ts';
 
 /** The results that the claims state. */
 export const CLAIMED = {

@@ -1,7 +1,7 @@
 import { CONSTRAINT_NAMES } from '@mqlab/bench/capacity/model/constraints.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { questionOf } from '@mqlab/bench/capacity/plan.ts';
-import { inChinese } from '../../capacity/chinese/chinese.ts';
+import { inChinese } from '../../capacity/output/chinese/chinese.ts';
 import type { Experiment, Series } from '../../kit/experiment/experiment.ts';
 import type { LabText, Parameter } from '../../kit/parameters/parameter.ts';
 import { UNITS } from '../../kit/parameters/values.ts';

@@ -5,6 +5,8 @@
  */
 import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
+import { MEASURE_PLANS } from '../../capacity/measurement/measure-plans.ts';
+import { figuresOf } from '../../capacity/measurement/measured-figures.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, Lab, LabFigures } from '../../kit/lab.ts';
@@ -13,8 +15,6 @@ import { allFrom } from '../../kit/systems.ts';
 import { chartsOf, sensitivityCharts } from './charts.ts';
 import { exampleFigures, examplePlan, ownFigures } from './example.ts';
 import { HARDWARE } from './hardware.ts';
-import { MEASURE_PLANS } from './measure-plans.ts';
-import { figuresOf } from './measured-figures.ts';
 import { hasRate, inputsOf, PARAMETERS } from './parameters.ts';
 import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
@@ -47,7 +47,7 @@ async function takeFigures(context: FigureContext): Promise<LabFigures> {
   const ownCharts = parameters?.ingress === undefined ? load.charts : withoutSize;
   // The validation would lead the report, as if it were a result for the user's workload.
   const shown = parameters === undefined ? validation : undefined;
-  const { inChinese } = await import('../../capacity/chinese/chinese.ts');
+  const { inChinese } = await import('../../capacity/output/chinese/chinese.ts');
   return {
     figures: { ...figures, ...validation.figures, ...example, ...peak.figures },
     charts: { ...shown?.charts, ...ownCharts },
@@ -72,7 +72,7 @@ async function loadTest(context: FigureContext, inputs: CapacityInputs): Promise
   const { bootstrap, commandConfig, topicPrefix, profile, progress } = context;
   // Fails early if the cluster cannot be reached. The load itself bypasses the target's proxy.
   await (await context.open('external')).close();
-  const { measureCapacity } = await import('./measure.ts');
+  const { measureCapacity } = await import('../../capacity/measurement/measure.ts');
   const taken = await measureCapacity({
     ...{ bootstrap, commandConfig, topicPrefix, progress },
     plan: MEASURE_PLANS[profile],

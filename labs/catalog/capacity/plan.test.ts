@@ -4,13 +4,13 @@ import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { measuredSizes, writeRecordsPerSecond } from '@mqlab/bench/capacity/write-model.ts';
 import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
 import { expect, test } from 'vitest';
+import type { SizeMeasured } from '../../capacity/measurement/measure.ts';
+import { kneeOf } from '../../capacity/measurement/measured-figures.ts';
+import { RECORDED_FIGURES } from '../../capacity/measurement/recorded.ts';
 import { judgeClaims } from './conclusions.ts';
 import { brokersOf } from './deprecated.ts';
-import type { SizeMeasured } from './measure.ts';
-import { kneeOf } from './measured-figures.ts';
 import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
-import { RECORDED_FIGURES } from './recorded.ts';
 
 /** Invented results for a broker that accepts 200,000 records/s of 1 KiB and 1,000,000 of 100 B. */
 const figures: Figures = {

@@ -2,7 +2,7 @@
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { type Plan, planCapacity as plan } from '@mqlab/bench/capacity/plan.ts';
-import { RECORDED_FIGURES } from './recorded.ts';
+import { RECORDED_FIGURES } from '../../capacity/measurement/recorded.ts';
 
 export { HEAP_BYTES as KAFKA_HEAP_BYTES } from '@mqlab/bench/capacity/model/constraints.ts';
 export type { Plan, PlanSection } from '@mqlab/bench/capacity/plan.ts';

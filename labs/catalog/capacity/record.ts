@@ -1,15 +1,16 @@
 /** Records one broker's throughput, for plans that are computed on a busy machine. A disturbed run is rejected. */
 
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
+import { measureCapacity } from '../../capacity/measurement/measure.ts';
+import { MEASURE_PLANS } from '../../capacity/measurement/measure-plans.ts';
+import { figuresOf } from '../../capacity/measurement/measured-figures.ts';
+import { isDisturbed } from '../../capacity/measurement/recorded.ts';
 import type { LabRecorder } from '../../kit/recording.ts';
 import { readInput } from '../../kit/records-file/input.ts';
-import { measureCapacity } from './measure.ts';
-import { MEASURE_PLANS } from './measure-plans.ts';
-import { figuresOf } from './measured-figures.ts';
-import { isDisturbed } from './recorded.ts';
 
 export const recorder: LabRecorder<Figures> = {
   systems: ['mqlab'],
+  file: new URL('../../capacity/measurement/recorded.json', import.meta.url),
   async measure(_system, progress) {
     const { quick } = MEASURE_PLANS;
     const taken = await measureCapacity({

@@ -3,7 +3,7 @@
 import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
 import { formatFigure } from '@mqlab/reports/format.ts';
 import type { Table, TableCell } from '@mqlab/reports/run-data.ts';
-import type { CapacityMeasured } from './measure.ts';
+import type { CapacityMeasured } from '../../capacity/measurement/measure.ts';
 import type { Plan } from './plan.ts';
 
 /** `mqlab capacity --explain` prints all lines. */

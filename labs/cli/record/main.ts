@@ -4,6 +4,7 @@
  * `npm run record [DIRECTORY]` stores the run data that the study guide quotes, and the shrunk counterexamples.
  */
 import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { readRunDataDir } from '@mqlab/reports/load-run-data.ts';
 import { labRunSchema } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';
@@ -59,9 +60,9 @@ if (lab === undefined) {
   if (unknown !== undefined) program.error(`Unknown system "${unknown}". Allowed: ${recorder.systems.join(', ')}`);
   let code = 0;
   for (const name of system ?? recorder.systems) {
-    const file = fileOf(lab, fileName);
+    const file = recorder.file ?? fileOf(lab, fileName);
     const reason = await recordSystem(recorder, { lab, system: name, file, note, progress: console.error });
-    console.log(reason === null ? `Recorded ${name} in labs/catalog/${lab}/${fileName}` : `Skipped ${name}: ${reason}`);
+    console.log(reason === null ? `Recorded ${name} in ${fileURLToPath(file)}` : `Skipped ${name}: ${reason}`);
     if (reason !== null) code = EXIT_INCONCLUSIVE;
   }
   // Clients of killed servers can leave handles open.

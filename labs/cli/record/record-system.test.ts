@@ -33,7 +33,7 @@ test.each(labNames().filter((lab) => existsSync(fileOf(lab, 'record.ts'))))(
   'recorded.json of the %s lab lists every compared system as unavailable or with its date, machine, version and command',
   async (lab) => {
     const { recorder } = (await import(fileOf(lab, 'record.ts').href)) as { readonly recorder: LabRecorder };
-    const { systems, unavailable } = read(fileOf(lab, 'recorded.json'));
+    const { systems, unavailable } = read(recorder.file ?? fileOf(lab, 'recorded.json'));
     expect([...Object.keys(systems), ...Object.keys(unavailable)].sort()).toEqual(recorder.systems.toSorted());
     for (const [name, { recordedAt, machine, versions, command }] of Object.entries(systems)) {
       expect(Date.parse(recordedAt)).toBeGreaterThan(0);

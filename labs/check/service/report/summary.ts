@@ -5,6 +5,7 @@
  */
 
 import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
+import { padded, wrapped } from '../../../kit/wide-text.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { channelOf } from '../plan/fault.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';
@@ -16,7 +17,6 @@ import { kindRows, leftOutHeading, outOfReachOf } from './fault-words.ts';
 import { essenceOf } from './log-excerpt.ts';
 import { networkLines } from './network.ts';
 import { alsoLines, gapLines, whatToDo } from './opening.ts';
-import { padded, wrapped } from './wide-text.ts';
 import {
   commandName,
   completed,

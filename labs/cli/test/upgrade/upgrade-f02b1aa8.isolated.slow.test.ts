@@ -4,11 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { savedTestOf } from '../../../capacity/input/calibration.ts';
+import { planOf } from '../../../capacity/test/command.ts';
 import { checkService } from '../../../check/service/check-service.ts';
 import { directoryFor } from '../../../check/service/test/checks.ts';
-import { savedTestOf } from '../../capacity-calibration.ts';
 import { optionsOf } from '../../check-options.ts';
-import { planOf } from '../capacity.ts';
 import { decisionsOf, missingFields } from './fields.ts';
 import { gateBilling } from './program-f02b1aa8.ts';
 

@@ -1,0 +1,97 @@
+/** Runs `mqlab backlog`. It checks all flags and the report's paths first, and prints the forecast before it rehearses. */
+import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
+import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
+import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
+import { forecastOf } from './forecast.ts';
+import { type BacklogFlags, givenOf, goalOf, numbersOf, sampleSecondsOf } from './inputs.ts';
+import { situationOfNumbers } from './numbers.ts';
+import { answerJson } from './output/json.ts';
+import type { View } from './output/steps.ts';
+import { rehearsalFact } from './output/summary.ts';
+import { answerText, factsText, stepsText } from './output/terminal.ts';
+import { en, type Words } from './output/words.en.ts';
+import { zh } from './output/words.zh.ts';
+import type { Rehearsal } from './rehearsal/rehearse.ts';
+import { scaled } from './rehearsal/scale.ts';
+import type { Given, Situation } from './situation.ts';
+
+const REHEARSAL_SECONDS = 40;
+const PIPE_LINES = 4;
+const EXIT = { ok: 0, failed: 1, inconclusive: 3 } as const;
+
+export async function runBacklog(flags: BacklogFlags): Promise<void> {
+  // Thousands of partitions create much short-lived garbage, for which V8 would grow the heap by about 100 MB.
+  setFlagsFromString('--semi-space-growth-factor=1');
+  const words = { en, zh }[oneOf('--lang', flags.lang ?? 'en', ['en', 'zh'])];
+  const [goal, given] = [goalOf(flags), await givenOf(flags)];
+  const report = flags.out === undefined ? null : await import('./output/report.ts');
+  if (report !== null) checkReportPaths(flags.out!, report.REPORT_PATHS);
+
+  const situation =
+    flags.group === undefined ? situationOfNumbers(numbersOf(flags, given)) : await measured(flags, given, words);
+  const view = { forecast: forecastOf(situation, goal), words, connection: flags };
+  if (!flags.json) {
+    const answer = answerText(view, !flags.steps && !flags.rehearse && report === null);
+    say([answer, flags.steps && stepsText(view)].filter(Boolean).join('\n\n'));
+  }
+  const rehearsal = flags.rehearse ? await rehearsed(view) : null;
+  if (flags.json) sayJson(answerJson(view, rehearsal));
+  else if (flags.rehearse) say(`\n${factsText([rehearsalFact(view.forecast, rehearsal, words)], words)}`);
+  if (report !== null) {
+    writeReportFiles(flags.out!, report.backlogReport(view, rehearsal));
+    note(words.report.wrote(join(flags.out!, report.REPORT_PATHS[0])));
+  }
+  if (view.forecast.status === 'unknown') process.exitCode = EXIT.inconclusive;
+  else if (flags.rehearse) process.exitCode = exitCodeOf(rehearsal);
+}
+
+function exitCodeOf(rehearsal: Rehearsal | null): number {
+  if (rehearsal === null) return EXIT.inconclusive;
+  const { lost, reordered, run, measuredSeconds, kills } = rehearsal;
+  if (lost > 0 || (reordered > 0 && run.remedy !== 'round-robin')) return EXIT.failed;
+  return measuredSeconds === null || kills.length === 0 ? EXIT.inconclusive : EXIT.ok;
+}
+
+type Show = (elapsedSeconds: number, ofSeconds: number, text: string) => void;
+
+/** Shows a bar on a terminal, and a few lines in a pipe. */
+async function withProgress<T>(title: string, task: (show: Show) => Promise<T>): Promise<T> {
+  const progress = new Progress(process.stderr, () => '');
+  let shown = -1;
+  const show: Show = (elapsed, seconds, text) => {
+    const part = Math.floor((PIPE_LINES * elapsed) / seconds);
+    if (process.stderr.isTTY || part !== shown) progress.show(title, elapsed, seconds, text);
+    shown = part;
+  };
+  return task(show).finally(() => progress.clear());
+}
+
+async function measured(flags: BacklogFlags, given: Given, words: Words): Promise<Situation> {
+  const sampleSeconds = sampleSecondsOf(flags);
+  const { readGroup } = await import('./live/read-group.ts');
+  const { clock } = (await import('@mqlab/core/ports/real/ports.ts')).realPorts();
+  return withAdmin('backlog', flags, (admin) =>
+    withProgress(words.sampling, (show) => {
+      const onProgress = (elapsed: number, of: number): void =>
+        show(elapsed, of, words.elapsed(elapsed, of) + (of >= sampleSeconds + 1 ? words.extended : ''));
+      const mayExtend = flags.sample === undefined && given.consumeRate === null;
+      return readGroup({ admin, clock }, { ...given, group: flags.group!, sampleSeconds, mayExtend, onProgress });
+    }),
+  );
+}
+
+async function rehearsed({ forecast: { backlog, plan }, words }: View): Promise<Rehearsal | null> {
+  if (plan === null || plan.seconds === 0 || plan.seconds === Infinity) return null;
+  const run = scaled(backlog, plan, REHEARSAL_SECONDS);
+  const { rehearse } = await import('./rehearsal/rehearse.ts');
+  return withProgress(words.rehearsing, (show) =>
+    rehearse(run, {
+      target: 'local',
+      onProgress: (seconds, lag) => show(seconds, run.predictedSeconds, words.left(lag)),
+    }),
+  );
+}

@@ -1,0 +1,97 @@
+/** Finds the values of a plan that were assumed, and says so if one of them is the bottleneck. */
+
+import type { Hardware } from '@mqlab/bench/capacity/model/question.ts';
+import { isTopicConstraint, type LimitName } from '@mqlab/bench/capacity/model/topic-constraints.ts';
+import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
+import { throughputMax } from '@mqlab/bench/capacity/providers/volume.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
+import type { ChosenHardware } from './input/hardware.ts';
+import { hasTopics } from './input/load.ts';
+import type { QuestionFlags } from './input/question.ts';
+import type { Answer, Assumed } from './result.ts';
+import { counted, perDisk, rate, size, time } from './text.ts';
+
+const FIELDS = ['cores', 'diskBytes', 'diskBytesPerSecond', 'networkBytesPerSecond', 'partitionsMax'] as const;
+
+function assumedOfMachine({ instance }: QuestionFlags, { type, hardware }: ChosenHardware): Assumed[] {
+  if (hardware.name === 'custom' && instance === undefined) return [...FIELDS];
+  const volume = type.hasLocalDisk ? null : providerOfHardware({ ...type, disks: hardware.disks })?.volume;
+  const canBeFaster = volume && throughputMax(type, volume, hardware.diskBytes) > hardware.diskBytesPerSecond;
+  return [
+    ...(instance === undefined ? (['instance'] as const) : []),
+    ...(volume ? (['diskBytes'] as const) : []),
+    ...(canBeFaster ? (['diskBytesPerSecond'] as const) : []),
+  ];
+}
+
+/** @param known The fields of the hardware that come from flags or from a live cluster. */
+export function assumedOf(
+  flags: QuestionFlags,
+  chosen: ChosenHardware,
+  known: readonly string[],
+  isOptimized: boolean,
+): Assumed[] {
+  const isChosen = (name: Assumed): boolean =>
+    isOptimized && chosen.hardware.name !== 'custom' && (name !== 'instance' || flags.brokerPrice === undefined);
+  const { retention, retentionBytes, localRetention, keys, compactedSize } = flags;
+  const mayFixPartitions = hasTopics(flags) || flags.partitions !== undefined;
+  const hasRetention =
+    hasTopics(flags) || (retention ?? retentionBytes ?? localRetention ?? keys ?? compactedSize) !== undefined;
+  return [
+    ...assumedOfMachine(flags, chosen).filter((name) => !known.includes(name) && !isChosen(name)),
+    ...(hasRetention ? [] : (['retention'] as const)),
+    ...(mayFixPartitions && flags.partitionThroughput === undefined ? (['partitionBytesPerSecond'] as const) : []),
+    ...((flags.tls ?? flags.noTls) === undefined ? (['tls'] as const) : []),
+  ];
+}
+
+interface Assumption {
+  readonly text: string;
+  readonly flag: string;
+}
+
+function capacityOf(constraint: Answer['sizedBy'], hardware: Hardware): (Assumption & { field: Assumed }) | null {
+  const { diskBytes, diskBytesPerSecond, networkBytesPerSecond, cores, partitionsMax } = hardware;
+  switch (constraint) {
+    case 'disk-size':
+      return { field: 'diskBytes', flag: '--disk-size', text: `a disk size of ${perDisk(hardware, diskBytes, size)}` };
+    case 'disk-throughput':
+      return {
+        field: 'diskBytesPerSecond',
+        flag: '--disk-throughput',
+        text: `a disk throughput of ${perDisk(hardware, diskBytesPerSecond, rate)}`,
+      };
+    case 'network':
+      return {
+        field: 'networkBytesPerSecond',
+        flag: '--network',
+        text: `a network of ${formatNumber((networkBytesPerSecond * 8) / 1e9)} Gbit/s`,
+      };
+    case 'cpu':
+      return { field: 'cores', flag: '--cores', text: counted(cores, 'core') };
+    case 'partitions':
+      return {
+        field: 'partitionsMax',
+        flag: '--instances',
+        text: `${counted(partitionsMax, 'partition replica')} per broker`,
+      };
+    case 'availability':
+      return null;
+  }
+}
+
+/** Returns the assumed values on which this constraint depends. */
+export function assumptionsOf(constraint: LimitName, { question, assumed }: Answer): Assumption[] {
+  const { hardware, topics } = question;
+  if (constraint === 'partition-throughput' && assumed.includes('partitionBytesPerSecond'))
+    return [{ text: `${rate(question.partitionBytesPerSecond)} per partition`, flag: '--partition-throughput' }];
+  const capacity = isTopicConstraint(constraint) ? null : capacityOf(constraint, hardware);
+  if (capacity === null) return [];
+  const found: Assumption[] = [];
+  if (assumed.includes(capacity.field)) found.push(capacity);
+  else if (assumed.includes('instance') && (constraint !== 'disk-size' || hardware.provider === undefined))
+    found.push({ text: `${hardware.name} brokers`, flag: '--instance' });
+  if (constraint === 'disk-size' && assumed.includes('retention'))
+    found.push({ text: `a retention of ${time(topics[0]!.retentionSeconds)}`, flag: '--retention' });
+  return found;
+}

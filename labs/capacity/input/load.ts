@@ -1,0 +1,125 @@
+/** Finds the topics of a plan: in the flags, in a workload file, on a running cluster or in Prometheus. */
+import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
+import type { Hardware, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
+import { connect, withoutCredentials } from '@mqlab/bench/capacity/prometheus/query.ts';
+import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
+import { type ObservedTopic, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
+import { withTieredStorage } from '@mqlab/bench/capacity/providers/limits.ts';
+import { batchingOf, topicOf } from '@mqlab/bench/capacity/topic-fields.ts';
+import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { time } from '../text.ts';
+import { durationSeconds } from './inputs.ts';
+import { inputsOf, type QuestionFlags } from './question.ts';
+import { readWorkload } from './workload/workload.ts';
+
+export interface Load {
+  readonly topics: readonly TopicLoad[];
+  /** What was left out or assumed. */
+  readonly notes: readonly string[];
+  /** What may make the load wrong by a large factor. */
+  readonly doubts?: readonly string[];
+  /** The warnings that were already written to stderr. */
+  readonly reported?: readonly string[];
+  readonly cluster?: LiveCluster | undefined;
+  /** The cluster's own CPU usage and request rates, from Prometheus. */
+  readonly cpu?: ObservedCpu | null;
+}
+
+const SAMPLE_SECONDS_MAX = 3600;
+
+export function isLive({ bootstrapServer, measure }: QuestionFlags): boolean {
+  return bootstrapServer !== undefined && !measure;
+}
+
+export function hasTopics(flags: QuestionFlags): boolean {
+  return isLive(flags) || (flags.workload ?? flags.prometheus) !== undefined;
+}
+
+/** Of several topics, `--local-retention` applies to those that can be tiered. */
+export async function loadOf(flags: QuestionFlags, hardware: Hardware): Promise<Load> {
+  if (!hasTopics(flags)) {
+    const isPeakOnly = flags.peak !== undefined && flags.peakFactor === undefined;
+    const topic = topicOf('topic', flags);
+    const notes =
+      isPeakOnly && topic.peakFactor === 1 ? ['The peak counts as the average too. Give that with --ingress.'] : [];
+    return { topics: [topic], notes };
+  }
+  const { localRetention, ...others } = flags;
+  const seconds = localRetention === undefined ? undefined : durationSeconds('--local-retention', localRetention);
+  const load = await topicsOf(others);
+  if (seconds === undefined) return load;
+  const topics = withTieredStorage(load.topics, seconds, hardware);
+  const kept = topics.filter((each) => each.localRetentionSeconds === undefined && seconds < each.retentionSeconds);
+  const more = kept.length > 1 ? ` (and ${kept.length - 1} more)` : '';
+  const notes = kept
+    .slice(0, 1)
+    .map(({ name }) => `Topic ${name}${more} cannot be tiered: it is compacted, or its retention is too short.`);
+  return { ...load, topics, notes: [...load.notes, ...notes] };
+}
+
+async function topicsOf(flags: QuestionFlags): Promise<Load> {
+  if (flags.prometheus !== undefined) return fromPrometheus(flags, flags.prometheus);
+  if (flags.workload === undefined) return fromCluster(flags);
+  const workload = readWorkload(flags.workload, flags, flags.encoding);
+  // The summary may have no room for them, and they must not be missed.
+  const { topics, notes, assumptions, doubts } = workload;
+  for (const each of [...doubts, ...notes]) note(each);
+  return { topics, notes: [...notes, ...assumptions], doubts, reported: notes };
+}
+
+async function fromCluster(flags: QuestionFlags): Promise<Load> {
+  const seconds = durationSeconds('--sample', flags.sample ?? '10s');
+  if (seconds > SAMPLE_SECONDS_MAX) throw new UsageError(`--sample ${flags.sample}: expected at most 1h, such as 30s`);
+  const given = { ...batchingOf(flags), peakFactor: flags.peakFactor === undefined ? 1 : inputsOf(flags).peakFactor };
+  const cluster = await withAdmin('capacity', flags, (admin) => {
+    note(`Watching ${flags.bootstrapServer} for ${seconds} s`);
+    return readLiveCluster(admin, seconds);
+  });
+  if (cluster.topics.length === 0)
+    throw new UsageError(`--bootstrap-server ${flags.bootstrapServer}: the cluster has no topics`);
+  const sampled = `The load is that of a ${seconds} s sample. Use --peak-factor or --prometheus for your peak.`;
+  return {
+    topics: cluster.topics.map((each) => ({ ...each, ...given })),
+    notes: [sampled, ...cluster.warnings],
+    cluster,
+  };
+}
+
+/** A flag replaces what the metrics say. */
+async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Load> {
+  const defaults = topicOf('', { ...flags, ingress: '1MB/s' });
+  const [query, period] = [connect(address), durationSeconds('--period', flags.period ?? '7d')];
+  note(`Querying ${withoutCredentials(address)}`);
+  const observed = await readLoad(query, period, flags.selector);
+  const topics = observed.topics.map((each): TopicLoad => {
+    const { name, bytesIn, messagesIn = 0 } = each;
+    const seen = (field: 'peakFactor' | 'replicas' | 'consumerGroups' | 'partitions'): number | undefined =>
+      flags[field] === undefined ? (each[field] ?? defaults[field]) : defaults[field];
+    return {
+      ...defaults,
+      name,
+      bytesPerSecond: bytesIn ?? messagesIn * defaults.recordBytes,
+      ...(bytesIn !== undefined && { diskRatio: 1, compressionRatio: undefined }),
+      ...(bytesIn && messagesIn ? { recordBytes: bytesIn / messagesIn } : {}),
+      ...{ peakFactor: seen('peakFactor')!, replicas: seen('replicas')!, consumerGroups: seen('consumerGroups')! },
+      partitions: seen('partitions'),
+    };
+  });
+  const lacks = (field: keyof ObservedTopic): boolean => observed.topics.some((each) => each[field] === undefined);
+  const assumed = [
+    lacks('bytesIn') && flags.bytes === undefined && `--bytes ${defaults.recordBytes}`,
+    flags.retention === undefined && '--retention 3d',
+    lacks('replicas') && flags.replicas === undefined && `--replicas ${defaults.replicas}`,
+    lacks('consumerGroups') && flags.consumerGroups === undefined && `--consumer-groups ${defaults.consumerGroups}`,
+  ].filter((each) => each !== false);
+  const notes = [
+    ...(assumed.length === 0 ? [] : [`Assumed, because the metrics do not say: ${assumed.join(', ')}.`]),
+    ...observed.warnings,
+  ];
+  for (const each of notes) note(each);
+  const source = `The load is that of ${time(observed.seconds)} in Prometheus. The peak is the busiest ${time(observed.windowSeconds)}.`;
+  const { cpu, cpuNote } = observed;
+  return { topics, notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])], cpu };
+}

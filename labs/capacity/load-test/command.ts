@@ -1,0 +1,178 @@
+/** `mqlab capacity --load-test`: plans the cluster, runs the plan's workload, and reports whether the peak held. */
+import { fitSchedule, logBytesOf } from '@mqlab/bench/capacity/load-test/estimate.ts';
+import type { OpenGenerator } from '@mqlab/bench/capacity/load-test/generator.ts';
+import { openLocalGenerator } from '@mqlab/bench/capacity/load-test/local/local-generator.ts';
+import {
+  LOAD_TEST_SCHEMA,
+  type LoadTestResult,
+  predictionOf,
+  questionOfTest,
+  type TestedCluster,
+} from '@mqlab/bench/capacity/load-test/result.ts';
+import { runLoadTest } from '@mqlab/bench/capacity/load-test/run.ts';
+import { outcomeOf, type Schedule, type StepObserver, secondsOf } from '@mqlab/bench/capacity/load-test/steps.ts';
+import { bytesPerSecondOf, recordsPerSecondOf, workloadOf } from '@mqlab/bench/capacity/load-test/workload.ts';
+import { survivorsOf } from '@mqlab/bench/capacity/model/constraints.ts';
+import { P99_MS_DEFAULT } from '@mqlab/bench/capacity/model/question.ts';
+import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { boundText, limitOf, plannedNeeds } from '@mqlab/bench/write-limit/limit.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visible } from '@mqlab/core/cli/kit/visible.ts';
+import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
+import { type Answer, answerOf } from '../answer.ts';
+import { hasRate, type QuestionFlags } from '../input/question.ts';
+import { counted, percent, rate, size, time } from '../text.ts';
+import { localCluster, usersCluster } from './clusters.ts';
+import type { LoadTestFlags } from './flags.ts';
+import { checkLoadTestReport, writeLoadTestReport } from './report.ts';
+import { maxBytesOf, scheduleOf } from './schedule.ts';
+import { stepLine, summaryText } from './summary.ts';
+
+type Flags = QuestionFlags & LoadTestFlags & { readonly json?: boolean; readonly out?: string };
+
+const EXIT_CODES = { held: 0, 'not-held': 1, inconclusive: 3 } as const;
+/** With fewer records in the peak's step, its 99th percentile is that of a single record or of none. */
+const RECORDS_MIN = 10;
+/** Kafka enforces quotas over a window of 11 s, and lets a shorter burst through. */
+const STEP_SECONDS_TRUSTED = 30;
+
+function planOf({ bootstrapServer, commandConfig: _config, topicPrefix: _prefix, ...flags }: Flags): Promise<Answer> {
+  const { workload, prometheus, brokers, users, messagesPerUser } = flags;
+  const hasLoad = hasRate(flags) || (workload ?? prometheus ?? brokers ?? users ?? messagesPerUser) !== undefined;
+  if (bootstrapServer !== undefined && !hasLoad)
+    throw new UsageError('--load-test needs the load to test, such as --workload topics.csv or --ingress 10MB/s');
+  return answerOf(flags);
+}
+
+async function generatorOf({ trogdor }: Flags): Promise<OpenGenerator> {
+  if (trogdor === undefined) return openLocalGenerator;
+  return (await import('@mqlab/bench/capacity/load-test/trogdor/trogdor.ts')).trogdorGenerator(trogdor);
+}
+
+/** A terminal shows a progress bar. Every finished step gets a line, also in a pipe. */
+function observerOf(
+  display: Progress,
+  { factors, warmUps }: Schedule,
+  peakBytes: number,
+  onWarm?: () => void,
+): StepObserver {
+  let warmUp = 0;
+  return {
+    onStart(index, factor) {
+      const load = `${percent(factor)} of the peak, ${rate(peakBytes * factor)}`;
+      if (index === 0) onWarm?.();
+      const { isTTY } = process.stderr;
+      if (index >= 0 && isTTY) display.show(`step ${index + 1} of ${factors.length}`, index, factors.length, load);
+      if (index < 0 && (isTTY || warmUp === 0)) display.show('warming up', warmUp++, isTTY ? warmUps : 0, load);
+    },
+    onEnd(step) {
+      display.clear();
+      note(stepLine(step));
+    },
+  };
+}
+
+function differencesFromPlan(
+  { question, plan }: Answer,
+  { brokers, tls, bootstrap, system }: TestedCluster,
+  { stepSeconds }: Schedule,
+): string[] {
+  const differences = [
+    bootstrap === null && "This machine is not the plan's hardware, so the verdict does not apply to the plan.",
+    system?.startsWith('Apache Kafka') === true &&
+      'Apache Kafka is slower than predicted in the first minutes after its start.',
+    bootstrap !== null &&
+      brokers !== plan.brokers &&
+      `The plan has ${counted(plan.brokers, 'broker')}, and this cluster has ${brokers}.`,
+    stepSeconds < STEP_SECONDS_TRUSTED && `Steps of ${time(stepSeconds)} are too short to order hardware by.`,
+    tls !== question.tls &&
+      `The plan is for clients ${tls ? 'without' : 'with'} TLS, and the test ran ${tls ? 'with' : 'without'}.`,
+  ];
+  return differences.filter((each) => each !== false);
+}
+
+async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResult) => void): Promise<void> {
+  const { question, plan } = answer;
+  const { topics, differences } = workloadOf(plan.demand, plan.brokers);
+  const peak = { bytesPerSecond: bytesPerSecondOf(topics), recordsPerSecond: recordsPerSecondOf(topics) };
+  const wanted = scheduleOf(flags, question.p99Ms ?? P99_MS_DEFAULT);
+  if (peak.recordsPerSecond * wanted.stepSeconds < RECORDS_MIN)
+    throw new UsageError(`The peak has fewer than ${RECORDS_MIN} records in a step. Raise the load or --step-time`);
+  const openGenerator = await generatorOf(flags);
+  const cluster = await (flags.bootstrapServer === undefined ? localCluster(question) : usersCluster(flags, question));
+  const tooWide = topics.find(({ replicas }) => replicas > cluster.brokers);
+  if (tooWide !== undefined)
+    throw new UsageError(
+      `${tooWide.replicas} replicas do not fit on ${cluster.title}. Use a larger cluster, or --replicas ${cluster.brokers}`,
+    );
+  const [maxBytes, generatorKind] = [maxBytesOf(flags), flags.trogdor === undefined ? 'local' : 'trogdor'] as const;
+  const limit = limitOf(cluster.space, maxBytes);
+  const warmUps = cluster.warmUpsOf(wanted.stepSeconds);
+  const { schedule, needs, omission } = fitSchedule({ ...wanted, warmUps }, (steps) => {
+    const planned = topics.map((each) => ({ ...each, logBytes: logBytesOf(each, steps, generatorKind) }));
+    return plannedNeeds(limit, cluster.brokers, planned);
+  });
+  const highest = schedule.factors.at(-1)!;
+  note(
+    `This writes up to ${size(needs[0]!.bytes)} with all replicas to ${cluster.title}, in ${counted(topics.length, 'topic')}.\n` +
+      `It stops before it exceeds ${boundText(limit.total)}.\n` +
+      `The warm-up and the steps run for up to ${time(secondsOf(schedule))}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
+  );
+  if (omission !== null) note(visible(omission));
+
+  const { access, tested, hardware, onWarm, close } = await cluster.open();
+  const display = new Progress();
+  try {
+    const at = new Date().toISOString();
+    display.show('starting', 0, 0, 'creating topics and clients');
+    const run = await runLoadTest({
+      access,
+      topics,
+      schedule,
+      openGenerator,
+      generatorKind,
+      maxBytes,
+      observerOf(placed) {
+        display.clear();
+        if (placed.omission !== null) note(visible(placed.omission));
+        return observerOf(display, placed.schedule, peak.bytesPerSecond, onWarm);
+      },
+      keepsTopics: tested.bootstrap === null,
+    });
+    publish({
+      schema: LOAD_TEST_SCHEMA,
+      ...outcomeOf(run.steps),
+      ...{ at, cluster: tested, generator: run.generator, schedule: run.schedule, peak, steps: run.steps, topics },
+      stopReason: run.stopReason,
+      prediction: predictionOf(questionOfTest(question, topics, hardware, tested.tls), tested.brokers),
+      reserveFactor: tested.brokers / survivorsOf(question, tested.brokers) / question.targetUtilization,
+      differences: [...differencesFromPlan(answer, tested, schedule), ...differences, ...run.differences],
+    });
+    await run.cleanUp();
+  } finally {
+    display.clear();
+    await close();
+  }
+}
+
+/** @param args The arguments of the command, for the report. */
+export async function loadTest(flags: Flags, args: readonly string[]): Promise<void> {
+  const answer = await planOf(flags);
+  const out = flags.out ?? REPORTS_OUT;
+  checkLoadTestReport(out);
+  const publish = (result: LoadTestResult): void => {
+    process.exitCode = EXIT_CODES[result.verdict];
+    console.log(flags.json ? JSON.stringify(result) : summaryText(result));
+    writeLoadTestReport(out, result, answer, args);
+  };
+  try {
+    await withCleanup(() => test(flags, answer, publish));
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    note(`mqlab: ${visible(messageOf(error))}`);
+    // Exit code 1 would say that the peak did not hold. A failed cleanup does not change a verdict.
+    process.exitCode ??= EXIT_CODES.inconclusive;
+  }
+}

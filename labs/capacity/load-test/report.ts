@@ -1,0 +1,141 @@
+/** The Markdown report of a load test, with the latency curve next to the prediction. The plan's report goes with it. */
+import { join } from 'node:path';
+import type { LoadTestResult } from '@mqlab/bench/capacity/load-test/result.ts';
+import type { Step } from '@mqlab/bench/capacity/load-test/steps.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import type { AxisMark, ChartSpec, LineSeries } from '@mqlab/reports/chart-spec.ts';
+import { drawChart } from '@mqlab/reports/charts/draw.ts';
+import { markdownText } from '@mqlab/reports/escape.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
+import { checkReportPaths, withMark, writeReportFiles } from '@mqlab/reports/generated-files.ts';
+import { chartBlock, chartPath } from '@mqlab/reports/markdown-blocks.ts';
+import { headline } from '../output/headline.ts';
+import { capacityReport, commandBlocks, REPORT_PATHS, tableOf } from '../output/report.ts';
+import type { Answer } from '../result.ts';
+import { rate, size } from '../text.ts';
+import { factsOf, headlineOf, STEP_COLUMNS, stepRow } from './summary.ts';
+
+const REPORT = 'capacity-load-test';
+const CHARTS = ['latency', 'throughput'] as const;
+const DATA = `data/${REPORT}.json`;
+/** A prediction further beyond the last step would squeeze the curve into a corner. */
+const MARK_DISTANCE_MAX = 4;
+
+const LIMITS = [
+  'All brokers were up. The test does not fail a broker or a zone.',
+  'Consumers read the newest records, so the disks serve no reads. They do not process the records.',
+  'Short steps do not fill the page cache or use up the burst credits of a volume or a link. Use a longer --step-time.',
+];
+
+function chartsOf(result: LoadTestResult): Record<(typeof CHARTS)[number], ChartSpec> {
+  const { peak, prediction, schedule, cluster } = result;
+  // A repeated step is drawn once, with the run that decided.
+  const steps = [...new Map(result.steps.map((step) => [step.factor, step])).values()];
+  const [unit, bytes] = peak.bytesPerSecond < 1e6 ? ['KB/s', 1e3] : ['MB/s', 1e6];
+  const loadAt = (factor: number): number => Number(((factor * peak.bytesPerSecond) / bytes).toPrecision(4));
+  const last = steps.at(-1)?.factor ?? 1;
+  const isDrawn = prediction !== null && prediction.factor <= Math.max(1, last) * MARK_DISTANCE_MAX;
+  const end = loadAt(Math.max(1, last, isDrawn ? prediction.factor : 0) * 1.1);
+  const marks: AxisMark[] = [{ at: loadAt(1), label: 'peak', tone: 'neutral' }];
+  if (isDrawn) marks.push({ at: loadAt(prediction.factor), label: 'predicted limit', tone: 'accent' });
+  const series = (name: string, of: (step: Step) => number | null): LineSeries => ({
+    name,
+    points: steps.flatMap((step) => (of(step) === null ? [] : [[loadAt(step.factor), of(step)!] as [number, number]])),
+  });
+  const shared = {
+    type: 'line' as const,
+    source: `measured on ${cluster.system ?? cluster.bootstrap}, ${schedule.stepSeconds} s per step`,
+    x: { name: 'offered load', unit, min: 0, max: end },
+    marks,
+    ...(prediction !== null &&
+      !isDrawn && {
+        caption: `The predicted limit is off the chart, at ${rate(prediction.factor * peak.bytesPerSecond)}.`,
+      }),
+  };
+  const limit = Math.min(end, loadAt(prediction?.factor ?? Infinity));
+  return {
+    latency: {
+      ...shared,
+      title: 'Produce latency as the load rises',
+      y: { name: 'latency', unit: 'ms', scale: 'log' },
+      series: [
+        series('p99', ({ p99Ms }) => p99Ms && Math.max(0.1, p99Ms)),
+        series('p50', ({ p50Ms }) => p50Ms && Math.max(0.1, p50Ms)),
+        {
+          name: `goal for p99 (${formatNumber(schedule.p99Ms)} ms)`,
+          line: 'dashed',
+          points: [0, end].map((x) => [x, schedule.p99Ms]),
+        },
+      ],
+    },
+    throughput: {
+      ...shared,
+      title: 'Acknowledged load as the load rises',
+      y: { name: 'acknowledged', unit, min: 0 },
+      series: [
+        series('measured', (step) => loadAt(step.acknowledgedPerSecond / peak.recordsPerSecond)),
+        { name: 'predicted', line: 'dashed', points: [0, limit, end].map((x) => [x, Math.min(x, limit)]) },
+      ],
+    },
+  };
+}
+
+function topicsTable({ topics }: LoadTestResult): string {
+  const head = ['Topic', 'Peak', 'Record', 'Partitions', 'Replicas', 'Producers', 'Keys', 'Compression', 'Groups'];
+  return tableOf(
+    head,
+    topics.map((each) => [
+      each.name,
+      rate(each.recordsPerSecond * each.recordBytes),
+      size(each.recordBytes),
+      ...[each.partitions, each.replicas, each.producers].map((count) => formatNumber(count)),
+      each.isKeyed ? 'yes' : 'no',
+      each.compression,
+      formatNumber(each.consumerGroups),
+    ]),
+  );
+}
+
+export function loadTestReport(result: LoadTestResult, answer: Answer, args: readonly string[]): Map<string, string> {
+  const charts = chartsOf(result);
+  const blocks = [
+    '# Load test',
+    `**${markdownText(headlineOf(result))}**`,
+    factsOf(result)
+      .map(([label, text]) => `- **${label}:** ${markdownText(text)}`)
+      .join('\n'),
+    ...commandBlocks(args),
+    '## Steps',
+    'Latency runs from the time when a record was due until its acknowledgement with `acks=all`. Lag is in seconds ' +
+      'of the step’s load. Records that are in flight at the end of a step do not count as acknowledged.',
+    ...CHARTS.map((name) => chartBlock(REPORT, name, charts[name])),
+    tableOf(STEP_COLUMNS, result.steps.map(stepRow)),
+    '## Workload',
+    `It is that of [the plan](capacity-plan.md): ${markdownText(headline(answer))}`,
+    topicsTable(result),
+    '## What the test does not show',
+    [...result.differences, ...LIMITS].map((each) => `- ${markdownText(each)}`).join('\n'),
+    `To plan with this result, give \`${DATA}\` to \`--measured\`.`,
+  ];
+  return new Map([
+    [`${REPORT}.md`, withMark(`${blocks.join('\n\n')}\n`)],
+    [DATA, `${JSON.stringify(result, null, 2)}\n`],
+    ...CHARTS.map((name) => [chartPath(REPORT, name), drawChart(`${REPORT}-${name}`, charts[name])] as const),
+  ]);
+}
+
+/** @throws ExistingFileError if a file of the user's is in the way. That must be known before the test runs. */
+export function checkLoadTestReport(directory: string): void {
+  const own = [`${REPORT}.md`, DATA, ...CHARTS.map((name) => chartPath(REPORT, name))];
+  checkReportPaths(directory, [...own, ...REPORT_PATHS]);
+}
+
+export function writeLoadTestReport(
+  directory: string,
+  result: LoadTestResult,
+  answer: Answer,
+  args: readonly string[],
+): void {
+  writeReportFiles(directory, new Map([...capacityReport(answer, args), ...loadTestReport(result, answer, args)]));
+  note(`Wrote ${join(directory, `${REPORT}.md`)}`);
+}

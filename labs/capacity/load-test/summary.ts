@@ -1,0 +1,159 @@
+/** The verdict of a load test in words, for the terminal and the report. */
+import type { LoadTestResult } from '@mqlab/bench/capacity/load-test/result.ts';
+import { lagSecondsMax, type Step } from '@mqlab/bench/capacity/load-test/steps.ts';
+import { sum } from '@mqlab/bench/capacity/model/demand.ts';
+import { table } from '@mqlab/core/cli/kit/table.ts';
+import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
+import { counted, percent, rate, time } from '../text.ts';
+
+const WIDTH = 100;
+const LABEL_WIDTH = 12;
+
+const ms = (value: number | null): string => (value === null ? '–' : `${formatNumber(Math.round(value))} ms`);
+const loadText = (step: Step): string => `${rate(step.bytesPerSecond)} (${percent(step.factor)} of the peak)`;
+const lagText = ({ lagSeconds }: Step): string => `${lagSeconds.toFixed(1)} s`;
+const acknowledgedOf = (step: Step): number =>
+  (step.bytesPerSecond * step.acknowledgedPerSecond) / step.recordsPerSecond;
+
+function resultText({ shortfall, overload }: Step): string {
+  if (shortfall === null) return 'sustained';
+  if (overload !== null) return 'limited by the generator';
+  return { error: 'errors', throughput: 'producers fell behind', lag: 'consumers fell behind', latency: 'too slow' }[
+    shortfall
+  ];
+}
+
+export const STEP_COLUMNS = ['Step', 'Offered', 'Acknowledged', 'p50', 'p99', 'Lag', 'Result'];
+
+export function stepRow(step: Step): string[] {
+  const rates = [rate(step.bytesPerSecond), rate(acknowledgedOf(step))];
+  return [percent(step.factor), ...rates, ms(step.p50Ms), ms(step.p99Ms), lagText(step), resultText(step)];
+}
+
+export function stepLine(step: Step): string {
+  return `${loadText(step)}: ${resultText(step)}, p99 ${ms(step.p99Ms)}, lag ${lagText(step)}`;
+}
+
+function shortfallText(step: Step, p99Ms: number): string {
+  switch (step.shortfall!) {
+    case 'error':
+      return `a client failed: ${step.error}`;
+    case 'throughput':
+      return `only ${rate(acknowledgedOf(step))} were acknowledged`;
+    case 'lag':
+      return `consumers were ${lagText(step)} behind, and ${lagSecondsMax(p99Ms)} s are allowed`;
+    case 'latency':
+      return `p99 was ${ms(step.p99Ms)}, and the goal is ${ms(p99Ms)}`;
+  }
+}
+
+export function headlineOf({ verdict, peak, cluster, steps, stopReason }: LoadTestResult): string {
+  const where = cluster.bootstrap ?? `this machine, with ${cluster.system}`;
+  const load = `peak of ${rate(peak.bytesPerSecond)}`;
+  const cold = cluster.system?.startsWith('Apache Kafka') ? ' Its JVMs may still have been warming up.' : '';
+  if (verdict === 'not-held') return `The ${load} did not hold on ${where}.${cold}`;
+  if (verdict === 'inconclusive' && stopReason)
+    return `Inconclusive: the test stopped before it had measured the ${load}, because ${stopReason}.`;
+  if (verdict === 'inconclusive') return `Inconclusive: the load generator could not offer the ${load} to ${where}.`;
+  const missed = steps.filter(({ factor, shortfall }) => factor <= 1 && shortfall !== null).at(-1);
+  const repeat =
+    missed === undefined ? '' : ` The step at ${percent(missed.factor)} met the latency goal only when repeated.`;
+  return `The ${load} held on ${where}.${repeat}`;
+}
+
+function limitText({ failed, limitedBy, schedule, cluster, stopReason }: LoadTestResult): string {
+  if (stopReason)
+    return `not reached: the test stopped, because ${stopReason}. Use a shorter --step-time, or allow more bytes`;
+  if (failed === null)
+    return 'not reached: every step was sustained. To find it, add higher --steps, within --max-bytes';
+  const what = `at ${loadText(failed)}, ${shortfallText(failed, schedule.p99Ms)}`;
+  if (limitedBy === 'generator')
+    return `the load generator, so the cluster may sustain more: ${what}, while ${failed.overload}. Use more cores, or more machines with --trogdor`;
+  const hint =
+    failed.shortfall === 'throughput' && cluster.bootstrap !== null
+      ? ". Check the brokers, their quotas, and the generator's network link"
+      : '';
+  return what + hint;
+}
+
+function predictionText({ prediction, peak, cluster, sustained, failed, limitedBy }: LoadTestResult): string {
+  if (prediction === null) return 'no limit is known';
+  const predicted = `${rate(prediction.factor * peak.bytesPerSecond)} (${percent(prediction.factor)} of the peak), limited by ${prediction.limitedBy}`;
+  const isAbove = limitedBy === 'cluster' && prediction.factor > failed!.factor;
+  const isBelow = sustained !== null && prediction.factor < sustained.factor;
+  const times = (a: number, b: number): string => formatNumber(Number((a / b).toPrecision(2)));
+  const error = isAbove
+    ? `. That is at least ${times(prediction.factor, failed!.factor)} times what the cluster sustains`
+    : isBelow && prediction.factor > 0
+      ? `. The cluster sustained ${times(sustained.factor, prediction.factor)} times that`
+      : '';
+  const whose = cluster.system?.startsWith('Apache Kafka') ? '' : ', for Apache Kafka on the hardware below';
+  return predicted + whose + error;
+}
+
+function reserveText({ verdict, reserveFactor, sustained, failed, limitedBy }: LoadTestResult): string | null {
+  if (verdict !== 'held' || reserveFactor <= 1) return null;
+  const needs = `the plan's reserve for a failure and its target utilization need ${percent(reserveFactor)} of the peak`;
+  if (sustained!.factor >= reserveFactor * (1 - 1e-9)) return `enough: ${needs}`;
+  return `${limitedBy === 'cluster' && failed!.factor <= reserveFactor ? 'not enough' : 'not shown'}: ${needs}`;
+}
+
+function clusterText({ cluster: { brokers, cores, coresAre, tls } }: LoadTestResult): string {
+  const all = counted(Math.round((cores ?? 0) * brokers), 'core');
+  const each = `assumed to have ${counted(cores ?? 0, 'core')} each`;
+  const hardware = {
+    given: `${each} (from your flags)`,
+    assumed: `${each} (from the plan, else give --instance or --cores)`,
+    confined: `on ${all}, apart from the load generator`,
+    shared: 'on the same cores as the load generator',
+  }[coresAre];
+  return `${counted(brokers, 'broker')}${cores === null ? '' : ` ${hardware}`}, ${tls ? 'with' : 'without'} TLS, all up`;
+}
+
+export function factsOf(result: LoadTestResult): (readonly [label: string, text: string])[] {
+  const { sustained, topics, schedule, generator } = result;
+  const counts = [
+    counted(topics.length, 'topic'),
+    counted(
+      sum(topics, (each) => each.partitions),
+      'partition',
+    ),
+    counted(
+      sum(topics, (each) => each.producers),
+      'producer',
+    ),
+    counted(
+      sum(topics, (each) => each.consumerGroups),
+      'consumer group',
+    ),
+  ];
+  const facts = [
+    [
+      'Sustained',
+      sustained === null ? 'no step' : `${loadText(sustained)}, p99 ${ms(sustained.p99Ms)}, lag ${lagText(sustained)}`,
+    ],
+    ['Limit', limitText(result)],
+    ['Predicted', predictionText(result)],
+    ['Reserve', reserveText(result)],
+    ['Cluster', clusterText(result)],
+    ['Workload', `${counts.join(', ')}, from ${generator}`],
+    ['Goal', `p99 of the produce latency at most ${ms(schedule.p99Ms)}, in steps of ${time(schedule.stepSeconds)}`],
+  ] as const;
+  return facts.flatMap(([label, text]) => (text === null ? [] : [[label, text] as const]));
+}
+
+function hanging(label: string, text: string, indent: number): string {
+  return label.padEnd(indent) + wrap(visibleName(text), ' '.repeat(indent), WIDTH).trimStart();
+}
+
+export function summaryText(result: LoadTestResult): string {
+  const blocks = [
+    [hanging('', headlineOf(result), 0)],
+    factsOf(result).map(([label, text]) => hanging(label, text, LABEL_WIDTH)),
+    result.steps.length === 0 ? [] : [table(STEP_COLUMNS, result.steps.map(stepRow))],
+    result.differences.map((each) => hanging('-', each, 2)),
+  ];
+  return blocks.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n');
+}

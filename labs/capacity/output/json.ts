@@ -1,0 +1,80 @@
+/** The output of `mqlab capacity --json`. Its fields are a public interface. */
+
+import { withLoadTestLines } from '@mqlab/bench/capacity/load-test.ts';
+import type { Alternative } from '@mqlab/bench/capacity/model/alternatives.ts';
+import { partitionsOf } from '@mqlab/bench/capacity/model/demand.ts';
+import { brokersForLoad } from '@mqlab/bench/capacity/model/explain-brokers.ts';
+import type { Question } from '@mqlab/bench/capacity/model/question.ts';
+import { groupOf } from '@mqlab/bench/capacity/model/recovery.ts';
+import { sizeCluster, unmetOf } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import { alternativeFlags, hardwareFlags, orderOf } from '@mqlab/bench/capacity/providers/order.ts';
+import { RECORDED_LOAD_TEST } from '../measurement/recorded.ts';
+import type { Answer } from '../result.ts';
+import { cpuJson, cpuWarning } from './cpu.ts';
+import { carriesLoad, isSold, tradeOffText } from './order.ts';
+import { advisedTopics } from './partitions.ts';
+
+function alternativeJson(each: Alternative): object {
+  const { changes, question } = each;
+  const { demand: _, ...results } = each.plan;
+  return {
+    ...results,
+    hardware: question.hardware,
+    order: orderOf(question, results.brokers),
+    changes,
+    tradeOff: tradeOffText(each),
+    flags: alternativeFlags(each),
+  };
+}
+
+/** Disks with room for uneven partitions would also hold the data on fewer brokers, so the count is given then. */
+function flagsOf(question: Question, brokers: number): string[] {
+  const isImplied = sizeCluster(question, 1).brokers === brokers;
+  return [...hardwareFlags(question), ...(isImplied ? [] : ['--brokers', String(brokers)])];
+}
+
+export function jsonOf(answer: Answer): object {
+  const { mode, question, plan, inputs, sections, loadTest, limits, violations, alternatives, cheapest } = answer;
+  const { topics, hardware, prices, constants, ...policy } = question;
+  const { demand, ...results } = plan;
+  const { machine, at, command } = constants;
+  return {
+    ...results,
+    brokersByThroughput: brokersForLoad(plan),
+    mode,
+    sizedBy: answer.sizedBy,
+    assumed: answer.assumed,
+    order: isSold(answer) && carriesLoad(answer) ? orderOf(question, plan.brokers) : null,
+    violations,
+    unmet: unmetOf(plan),
+    advisedPartitions: advisedTopics(answer).map(({ name, partitions, retentionBytes }) => ({
+      name,
+      partitions,
+      retentionBytes,
+    })),
+    cpu: cpuJson(answer),
+    ...(alternatives !== null && { alternatives: alternatives.map(alternativeJson) }),
+    cheapest: cheapest && {
+      brokers: cheapest.brokers,
+      dollarsPerMonth: cheapest.dollarsPerMonth,
+      flags: flagsOf({ ...question, hardware: cheapest.hardware }, cheapest.brokers),
+    },
+    safer: answer.advice.safer && alternativeFlags(answer.advice.safer),
+    growth: answer.outlook,
+    inputs,
+    topics: demand.topics.map((each) => ({
+      ...each.topic,
+      diskRatio: each.diskRatio,
+      partitions: partitionsOf(each, plan.brokers),
+      consumers: each.topic.consumerGroups > 0 ? groupOf(each, question, plan.brokers).consumers : 0,
+    })),
+    traffic: { average: demand.average, peak: demand.peak },
+    hardware,
+    policy,
+    prices,
+    constants,
+    measured: { machine, at, command },
+    sections: withLoadTestLines(sections, { ...RECORDED_LOAD_TEST, ...loadTest }),
+    limits: [...limits, cpuWarning(answer)].filter((each) => each !== null),
+  };
+}
