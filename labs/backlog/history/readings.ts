@@ -1,0 +1,42 @@
+/** The lag of one consumer group over time. Pasted output, exported tables and Prometheus all become this. */
+
+/** The arrays are in the order of `Readings.times`. NaN is a missing value. */
+export interface Series {
+  /** Null if the source does not name it. */
+  readonly topic: string | null;
+  /** Null for the sum of a topic's partitions, or of the whole group. */
+  readonly partition: number | null;
+  /** Its name in the source, if that is not `topic-partition`. RocketMQ numbers the queues of each broker. */
+  readonly label?: string;
+  /** Its owner in the last reading. Null if it has none, and undefined if the source does not say. */
+  readonly member?: string | null;
+  /** In offsets. NaN also stands for a partition without a committed offset. */
+  readonly lags: Float64Array;
+  /** The log end offsets, or null if the source has none. The committed offset is this minus the lag. */
+  readonly ends: Float64Array | null;
+}
+
+/** Invariant: no record counts in two series. */
+export interface Readings {
+  readonly system: 'kafka' | 'rocketmq';
+  readonly group: string | null;
+  /** In seconds, strictly ascending. There is at least one. */
+  readonly times: Float64Array;
+  /** The time of the last reading, if the source has both a date and a time zone. */
+  readonly endedAtMs: number | null;
+  readonly series: readonly Series[];
+  /** What was left out or assumed while reading, as sentences. */
+  readonly remarks: readonly Readonly<Record<'en' | 'zh', string>>[];
+}
+
+/** The flags of `mqlab backlog` that name a history, as the user typed them. */
+export interface HistoryFlags {
+  readonly from?: readonly string[];
+  readonly interval?: string;
+  readonly encoding?: string;
+  readonly prometheus?: string;
+  readonly period?: string;
+  readonly selector?: string;
+  readonly group?: string;
+  readonly topic?: string;
+}
