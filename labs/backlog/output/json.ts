@@ -6,8 +6,9 @@ import { usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Loss } from '@mqlab/bench/capacity/drain/retention.ts';
 import { memberOf } from '../forecast.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
+import { headline, noteText } from './state.ts';
 import { planSteps, type View } from './steps.ts';
-import { EFFECTS, headline, noteText } from './summary.ts';
+import { EFFECTS } from './summary.ts';
 
 const finite = (value: number): number | null => (Number.isFinite(value) ? Math.round(value * 1000) / 1000 : null);
 

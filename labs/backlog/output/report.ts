@@ -10,18 +10,11 @@ import { formatInstant } from '@mqlab/reports/format.ts';
 import { withMark } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath, markdownTable } from '@mqlab/reports/markdown-blocks.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
+import type { Fact } from './facts.ts';
 import { timeUnitOf } from './quantities.ts';
+import { headline, missingFacts, noteTexts, stateFacts } from './state.ts';
 import { planSteps, remedySteps, type Step, type View } from './steps.ts';
-import {
-  adviceFacts,
-  type Fact,
-  headline,
-  missingFacts,
-  noteTexts,
-  rehearsalFact,
-  remedyRows,
-  stateFacts,
-} from './summary.ts';
+import { adviceFacts, rehearsalFact, remedyRows } from './summary.ts';
 
 /** `backlog.md` is the report of the lab. */
 const REPORT = 'backlog-plan';

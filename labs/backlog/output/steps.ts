@@ -11,7 +11,8 @@ import type { LongerRetention } from '@mqlab/bench/capacity/drain/retention.ts';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import type { Forecast } from '../forecast.ts';
-import { raiseText, relapseText, sentences } from './summary.ts';
+import { sentences } from './facts.ts';
+import { raiseText, relapseText } from './summary.ts';
 import type { Words } from './words.en.ts';
 
 export interface Step {

@@ -2,17 +2,10 @@
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { paragraph } from '../../exercises/layout.ts';
+import { type Fact, sentences } from './facts.ts';
+import { headline, missingFacts, noteTexts, stateFacts } from './state.ts';
 import { planSteps, type View } from './steps.ts';
-import {
-  adviceFacts,
-  type Fact,
-  headline,
-  missingFacts,
-  noteTexts,
-  remedyRows,
-  sentences,
-  stateFacts,
-} from './summary.ts';
+import { adviceFacts, remedyRows } from './summary.ts';
 import type { Words } from './words.en.ts';
 
 export function factsText(facts: readonly Fact[], words: Words): string {

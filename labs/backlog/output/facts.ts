@@ -1,0 +1,14 @@
+import { nameOf, type Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
+import type { Forecast } from '../forecast.ts';
+import type { Words } from './words.en.ts';
+
+/** A label with its paragraphs. */
+export type Fact = readonly [label: string, ...paragraphs: string[]];
+
+export function sentences(words: Words, ...parts: readonly (string | false | null)[]): string {
+  return parts.filter(Boolean).join(words.space);
+}
+
+export function partitionText({ sampled }: Forecast, partition: Partition, words: Words): string {
+  return sampled === null ? words.partition(partition.index) : nameOf(partition);
+}
