@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { planSteps } from '../output/steps.ts';
-import { headline } from '../output/summary.ts';
+import { headline } from '../output/state.ts';
 import { en } from '../output/words.en.ts';
 import { noteKinds, withGroup } from '../test/simulated-group.ts';
 

@@ -1,3 +1,4 @@
+/** The parts that every section of the answer is made from. */
 import { nameOf, type Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import type { Forecast } from '../forecast.ts';
 import type { Words } from './words.en.ts';
