@@ -3,6 +3,7 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { DAY_SECONDS, PLAN_INPUTS } from './inputs.ts';
 import { COMPRESSIONS, type Compression } from './model/constants.ts';
 import { CENTURY_SECONDS } from './model/growth.ts';
+import { inDigits } from './model/numerals.ts';
 import type { TopicLoad } from './model/question.ts';
 import {
   durationSeconds,
@@ -94,7 +95,7 @@ export function hasRate(texts: TopicTexts): boolean {
 }
 
 /** A number without a unit, and its period if it has one. */
-const COUNT = /^([\d.,_ ]+(?:e\d+)?(?:[kmw千亿]|[百千]?万)?)((?:\/|每)\p{L}+)?$/iu;
+const COUNT = /^([\d.,_ ]+(?:e\d+)?(?:[kmw千亿]|[mb]il|[百千]?万)?)((?:\/|每)\p{L}+)?$/iu;
 
 /** A rate in bytes, or in messages if it names them. The error lists every form that the flag accepts. */
 function rateOf(flag: string, text: string, recordBytes: number): number {
@@ -112,7 +113,7 @@ function rateOf(flag: string, text: string, recordBytes: number): number {
 
 /** Beside an average in messages, `80k/s` counts messages too, and so does `80k` beside one per second. */
 function peakOf({ messagesPerSecond, messagesPerDay }: TopicTexts, peak: string, recordBytes: number): number {
-  const [isCount, , period] = COUNT.exec(peak) ?? [];
+  const [isCount, , period] = COUNT.exec(inDigits(peak)) ?? [];
   const inMessages = isCount && (messagesPerSecond ?? (period && messagesPerDay)) !== undefined;
   return inMessages ? parseMessageRate('--peak', peak, 1) * recordBytes : rateOf('--peak', peak, recordBytes);
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import {
   durationSeconds,
   isUnlimited,
+  namesMessages,
   numberWithin,
   parseGrowth,
   parseLinkSpeed,
@@ -83,6 +84,19 @@ test.each([
   ['1B', undefined, 1e9],
   ['2 million', undefined, 2e6],
   ['1 000 000', undefined, 1e6],
+  ['500万条', undefined, 5e6],
+  ['5M records', undefined, 5e6],
+  ['2.15 Mil', undefined, 2.15e6],
+  ['1.2 Bil', undefined, 1.2e9],
+  ['3千万', undefined, 3e7],
+  ['1亿2千万条消息', undefined, 1.2e8],
+  ['一万五', undefined, 15_000],
+  ['一万零五', undefined, 10_005],
+  ['十二个', undefined, 12],
+  ['两倍', 'factor', 2],
+  ['半秒', 'ms', 500],
+  ['每条20毫秒', 'ms', 20],
+  ['1.5 min', 'ms', 90_000],
   ['1B', 'bytes', 1],
   ['20x', 'factor', 20],
   ['$0.42', 'dollars', 0.42],
@@ -128,3 +142,32 @@ test.each([
 ])('parseLinkSpeed() reads %s as %d Gbit/s', (text, gbit) =>
   expect(parseLinkSpeed('--network', text)).toBe((gbit * 1e9) / 8),
 );
+
+test.each([
+  ['半小时', 1800],
+  ['半个小时', 1800],
+  ['half an hour', 1800],
+  ['一个半小时', 5400],
+  ['一小时三十分钟', 5400],
+  ['1 hour, 30 minutes', 5400],
+  ['01:30:00', 5400],
+  ['两天', 2 * DAY],
+  ['两天半', 2.5 * DAY],
+  ['一刻钟', 900],
+])('durationSeconds() reads %s as %d s', (text, seconds) => expect(durationSeconds('-', text)).toBe(seconds));
+
+test.each([
+  ...['1.2K ops/s', '1.2K req/s', '1.20 K c/s', '1.2K rec/s', '1.2K rps', '1.2K mps', '1200 TPS', 'QPS 1200'],
+  ...['72K ops/m', '72K rpm', '每秒1200条', '每秒一千二百条', '每5分钟36万条', '1200次/秒', '日均1.0368亿条'],
+])('parseMessageRate() reads %s as 1,200 per second', (text) => {
+  expect([namesMessages(text), parseMessageRate('-', text, DAY)]).toEqual([true, 1200]);
+});
+
+test('ranges, vague numbers and units with two readings are rejected', () => {
+  for (const text of ['两三天', '十几分钟', '三四十分钟', '1:30', '半', '500万条'])
+    expect(() => durationSeconds('-', text)).toThrow('expected');
+  for (const text of ['几百万', '500多万', '1万2万', '5 ops/s'])
+    expect(() => numberWithin('-', text, { min: 0, max: 1e12 })).toThrow('expected');
+  expect(() => parseMessageRate('-', '5k/m', 1)).toThrow('minute or month');
+  expect(['100MBps', '100 Mbps', '100 MB/sec', '每天2TB'].some(namesMessages)).toBe(false);
+});

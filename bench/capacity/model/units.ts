@@ -4,6 +4,7 @@
  * Invariant: a text with two readings, such as `100Mb/s` or the time `1M`, is an error that names both.
  */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { inDigits } from './numerals.ts';
 
 const QUANTITY_MAX = 1e18;
 const DAY = 86_400;
@@ -13,9 +14,9 @@ export const YEAR_SECONDS = 365 * DAY;
 
 const NUMBER = /^((?:[1-9]\d{0,2}(?:[,_' ]\d{3})+(?!\d)|\d+)(?:\.\d+)?|\.\d+)(e[+-]?\d+)?\s*(.*)$/i;
 
-/** Replaces full-width characters and unusual spaces. */
+/** Replaces full-width characters, unusual spaces and Chinese numerals. */
 function normalized(text: string): string {
-  return text.normalize('NFKC').replaceAll('’', "'").replace(/\s+/g, ' ').trim();
+  return inDigits(text.normalize('NFKC').replaceAll('’', "'").replace(/\s+/g, ' ').trim());
 }
 
 /** Returns the leading number, which is NaN if there is none, and the rest. */
@@ -94,10 +95,12 @@ function sizeOf(name: string, text: string, bytesPerUnit: (unit: string) => numb
 }
 
 const TIME_UNITS: readonly (readonly [name: RegExp, seconds: number])[] = [
+  [/^([uμ]s|micros(econds?)?|微秒)$/, 1e-6],
   [/^(ms|msecs?|millis(econds?)?|毫秒)$/, 0.001],
   [/^(s(ec(ond)?s?)?|秒钟?)$/, 1],
   [/^(m(in(ute)?s?)?|分钟?)$/, 60],
-  [/^(h((ou)?rs?)?|hourly|个?小时|时)$/, 3600],
+  [/^刻钟$/, 900],
+  [/^(h((ou)?rs?)?|hourly|个?(小时|钟头)|时)$/, 3600],
   [/^(d(ays?)?|daily|天|日)$/, DAY],
   [/^(w(ee)?ks?|w|weekly|周|个?星期)$/, 7 * DAY],
   [/^(mos?|mon(ths?)?|monthly|个?月)$/, MONTH_SECONDS],
@@ -120,7 +123,8 @@ function periodOf(name: string, text: string, unit: string): readonly [amount: s
   const word = match[2] ?? match[3]!;
   if (/^m$/i.test(word))
     throw new UsageError(`${name} ${text}: ${word} could mean minute or month. Write /min or /month`);
-  return [match[1]!, secondsPer(word)];
+  const [, count = 1, each = word] = /^([1-9]\d*)(?!M$)(\D+)$/.exec(word) ?? [];
+  return [match[1]!, Number(count) * secondsPer(each)];
 }
 
 /** Parses `100MB/s`, `100 MBps`, `10Gbps`, `10GbE`, `12x200MB/s` or `500 GB per day` into bytes per second. */
@@ -161,11 +165,18 @@ export function parseLinkSpeed(name: string, text: string): number {
 
 const ISO_DURATION = /^P(?:([\d.]+)Y)?(?:([\d.]+)M)?(?:([\d.]+)W)?(?:([\d.]+)D)?(?:T(\d[\d.HMS]*))?$/;
 
-/** Parses `3d`, `1.5 days`, `1d12h`, `604800000ms`, `6months`, `7天` or `P7D` into seconds. Rejects `1M`. */
+/** Grafana shows durations as `1 hour, 30 minutes` and as `01:30:00`. */
+function withTimeUnits(text: string): string {
+  return normalized(text)
+    .replace(/(\d+):([0-5]\d):([0-5]\d)$/, '$1h$2m$3s')
+    .replace(/(?<=[a-z])(,| and) (?=\d)/gi, ' ');
+}
+
+/** Parses `3d`, `1.5 days`, `1d12h`, `604800000ms`, `6months`, `半小时` or `P7D` into seconds. Rejects `1M`. */
 export function durationSeconds(flag: string, text: string): number {
   const iso = ISO_DURATION.exec(text.trim());
   const date = ['y', 'mo', 'w', 'd'].map((unit, i) => (iso?.[i + 1] === undefined ? '' : iso[i + 1] + unit));
-  let rest = iso === null ? text : date.join('') + (iso[5]?.toLowerCase() ?? '');
+  let rest = iso === null ? withTimeUnits(text) : date.join('') + (iso[5]?.toLowerCase() ?? '');
   let seconds = 0;
   do {
     const [value, after] = split(rest);
@@ -204,11 +215,11 @@ const MULTIPLES: readonly (readonly [name: RegExp, multiple: number])[] = [
   [/^$/, 1],
   [/^(k|thousand|千)$/, 1e3],
   [/^(w|万)$/, 1e4],
-  [/^(m|mm|mn|million|百万)$/, 1e6],
+  [/^(m|mm|mn|mil|million|百万)$/, 1e6],
   [/^千万$/, 1e7],
   [/^亿$/, 1e8],
-  [/^(g|b|bn|billion)$/, 1e9],
-  [/^(t|trillion|万亿)$/, 1e12],
+  [/^(g|b|bn|bil|billion)$/, 1e9],
+  [/^(t|tri|trillion|万亿)$/, 1e12],
 ];
 
 function multipleOf(suffix: string, unit: Limits['unit']): number {
@@ -222,10 +233,23 @@ function multipleOf(suffix: string, unit: Limits['unit']): number {
     case 'dollars':
       return /^(usd|\$)? ?((\/|per )h((ou)?r)?)?$/i.test(suffix) ? 1 : multipleOf(suffix, undefined);
     case 'ms':
-      return /^(ms|s|sec|毫秒|秒)$/i.test(suffix) ? secondsPer(suffix) * 1000 : multipleOf(suffix, undefined);
+      return multipleOf(suffix, undefined) || secondsPer(suffix) * 1000;
     case undefined:
       return MULTIPLES.find(([name]) => name.test(suffix.toLowerCase()))?.[1] ?? Number.NaN;
   }
+}
+
+/** What a count or a rate may count, with Grafana's abbreviations. */
+const ABBREVIATIONS = 'msg|rec|evt|req|ops|rows|rd|wr|c';
+const MESSAGES = new RegExp(
+  ` ?(${ABBREVIATIONS}|(msg|rec|req|op|message|record|event|request|call|read|write)s?|[条个次笔](消息|记录|数据|请求)?|消息)$`,
+  'i',
+);
+
+/** Removes what is counted from `万条`, and the record from `ms/条`. */
+function withoutNoun(suffix: string, unit: Limits['unit']): string {
+  if (unit === undefined) return suffix.replace(MESSAGES, '').replace(/[台人]$/, '');
+  return unit === 'ms' || unit === 'bytes' ? suffix.replace(/ ?(\/|每|per )(条|msg|message|record|op)$/i, '') : suffix;
 }
 
 const EXAMPLES = { bytes: '1024, 100KB or 64KiB', share: '0.6 or 60%', factor: '3 or 3x', dollars: '0.42', ms: '5ms' };
@@ -234,7 +258,7 @@ const EXAMPLES = { bytes: '1024, 100KB or 64KiB', share: '0.6 or 60%', factor: '
 export function numberWithin(flag: string, text: string, { min, max, whole = false, unit }: Limits): number {
   const prefix = unit === 'dollars' ? /^\s*(us)?\$/i : unit === 'factor' ? /^\s*[x×]/i : /^/;
   const [number, suffix] = split(text.replace(prefix, ''));
-  const times = multipleOf(suffix, unit);
+  const times = multipleOf(withoutNoun(suffix, unit), unit);
   // Rounds away binary floating-point error, so that 1.1M is exactly 1,100,000.
   const exact = times > 1 ? Number((number * times).toPrecision(12)) : number * times;
   // A mean size, such as 1.2KiB, is rarely a whole number of bytes.
@@ -245,12 +269,19 @@ export function numberWithin(flag: string, text: string, { min, max, whole = fal
   throw new UsageError(`${flag} ${text}: expected ${kind} from ${min} to ${max.toLocaleString('en-US')}${example}`);
 }
 
-const MESSAGES = / ?(msgs?|messages?|records?|events?|条(消息)?)$/i;
-const MESSAGES_PER_SECOND = / ?[rqte]ps$/i;
+/** Expands `qps`, `rpm` and Grafana's `ops/m`, in which m is always a minute. */
+function withPeriod(text: string): string {
+  return normalized(text)
+    .replace(/^([rqt]ps)[ :=]*(\d.*)$/i, '$2 $1')
+    .replace(/ ?[rqteoc]ps$/i, ' msg/s')
+    .replace(/ [mw]ps$/, ' msg/s')
+    .replace(/( ?[rqteoc]| w)pm$/i, ' msg/min')
+    .replace(new RegExp(`(${ABBREVIATIONS})/m$`), '$1/min');
+}
 
 /** Whether a rate names messages, as `50k msg/s` and `50000 qps` do. */
 export function namesMessages(text: string): boolean {
-  return MESSAGES_PER_SECOND.test(text) || MESSAGES.test(PERIOD.exec(normalized(text))?.[1] ?? '');
+  return MESSAGES.test(PERIOD.exec(withPeriod(text))?.[1] ?? '');
 }
 
 /**
@@ -259,7 +290,7 @@ export function namesMessages(text: string): boolean {
  * @param seconds The period of a number without one.
  */
 export function parseMessageRate(name: string, text: string, seconds: number): number {
-  const written = normalized(text).replace(MESSAGES_PER_SECOND, '/s');
+  const written = withPeriod(text);
   const [amount, period] = periodOf(name, text, written) ?? [written, seconds];
   const [value, suffix] = split(amount.replace(MESSAGES, ''));
   const rate = Number((value * multipleOf(suffix, undefined)).toPrecision(12)) / period;
