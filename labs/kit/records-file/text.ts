@@ -19,11 +19,14 @@ const NO_TEXT: readonly (readonly [start: string, what: string])[] = [
   ['50415231', 'a Parquet file: export it as CSV or NDJSON first'],
 ];
 
-export async function* textOf(file: string, encoding?: string): AsyncGenerator<string> {
-  const name = basename(file);
+export function textOf(file: string, encoding?: string): AsyncGenerator<string> {
+  return decoded(basename(file), bytesOf(file), encoding);
+}
+
+export async function* decoded(name: string, bytes: AsyncIterable<Buffer>, encoding?: string): AsyncGenerator<string> {
   let decoder: TextDecoder | undefined;
   let line = 1;
-  for await (const piece of bytesOf(file)) {
+  for await (const piece of bytes) {
     decoder ??= decoderFor(name, piece, encoding);
     let text: string;
     try {

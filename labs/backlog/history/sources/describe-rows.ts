@@ -1,0 +1,149 @@
+/**
+ * Parses the headers and rows of `kafka-consumer-groups --describe` and `mqadmin consumerProgress`.
+ *
+ * A paste loses its alignment, so a row is split into words and verified by lag = log end offset − committed offset.
+ */
+import type { Identity } from './sheet.ts';
+
+/** Without spaces and punctuation, because a header can wrap anywhere. */
+const NAMES = {
+  group: '(?:consumer)?group(?:id)?',
+  topic: 'topic',
+  broker: 'brokername',
+  partition: 'partition|pid|qid',
+  other: 'leaderepoch|logstartoffset|inflight',
+  committed: '(?:current|consumer|committed)?offset',
+  end: '(?:logend|end|broker)offset|logsize',
+  lag: 'lag|diff',
+  member: 'consumerid|memberid',
+  owner: 'owner',
+  host: 'host|clientid|instanceid',
+  client: 'clientip',
+  lastTime: 'lasttime',
+} as const;
+type Column = keyof typeof NAMES;
+export type Layout = readonly Column[];
+
+const COLUMNS = Object.keys(NAMES) as Column[];
+const NAME = new RegExp(COLUMNS.map((column) => `(${NAMES[column]})`).join('|'), 'gy');
+
+const HEADERLESS: readonly Layout[] = [
+  ['group', 'topic', 'partition', 'committed', 'end', 'lag', 'member'],
+  ['topic', 'partition', 'committed', 'end', 'lag', 'member'],
+  ['group', 'topic', 'partition', 'other', 'committed', 'end', 'lag', 'member'],
+  ['topic', 'broker', 'partition', 'end', 'committed', 'lag'],
+  ['topic', 'broker', 'partition', 'end', 'committed', 'client', 'lag'],
+];
+
+export interface Row extends Identity {
+  readonly lag: number;
+  readonly end: number;
+  readonly member: string | null | undefined;
+  /** False if a column that matters is cut off, or continues on the next line. */
+  readonly isWhole: boolean;
+}
+
+const ABSENT = /^(-|–|—|unknown|none|n\/a|null)$/i;
+const INTEGER = /^-?\d+(,\d{3})*$/;
+const TOPIC = /^[\p{L}\d_.%<>*…-]+$/u;
+const LAST_TIME = /(\d\d:\d\d:\d\d|N\/A)[\s|]*$/;
+
+export function wordsOf(line: string): string[] {
+  const text = line.trim();
+  return (/\s/.test(text) ? text.split(/,?[\s|│]+/) : text.split(/[,;|]/)).filter(Boolean);
+}
+
+/** The columns that the text names from its start, or null if it is not a header. */
+export function headerOf(text: string): Layout | null {
+  const names = [
+    ...text
+      .toLowerCase()
+      .replace(/[^a-z]/g, '')
+      .matchAll(NAME),
+  ];
+  const layout = names.map((match) => COLUMNS[match.indexOf(match[0], 1) - 1]!);
+  const hasLag = layout.includes('lag') || (layout.includes('end') && layout.includes('committed'));
+  return hasLag && layout.includes('partition') ? layout : null;
+}
+
+/** For output whose header was removed: the layout that verifies the most lines. */
+export function likeliestLayout(lines: readonly string[]): Layout | null {
+  const scores = HEADERLESS.map((layout) =>
+    lines.reduce((score, line) => {
+      const row = rowOf(line, layout);
+      if (row === null || Number.isNaN(row.end) || INTEGER.test(row.topic!)) return score;
+      return score + (row.lag >= 0 ? 2 : 1) + Number(layout.includes('broker') && LAST_TIME.test(line));
+    }, 0),
+  );
+  const best = Math.max(...scores);
+  return best === 0 ? null : HEADERLESS[scores.indexOf(best)]!;
+}
+
+/** Whether the line starts as a row does, so that skipping it would lose a partition. */
+export function resemblesRow(line: string, layout: Layout): boolean {
+  const words = wordsOf(line);
+  const at = layout.indexOf('partition');
+  if (!TOPIC.test(words[0] ?? '')) return false;
+  const startsAt = (first: number, count: number): boolean =>
+    /^\d+$/.test(words[first] ?? '') &&
+    words.slice(first, first + count).filter((word) => /^(-$|\d[^:]*$)/.test(word)).length === count;
+  return startsAt(at, 2) || startsAt(1, 4) || startsAt(2, 4);
+}
+
+export function rowOf(line: string, layout: Layout): Row | null {
+  const words = wordsOf(line);
+  const row = rowOfWords(words, layout, line);
+  if (row !== null || layout[0] !== 'group') return row;
+  // A group's name may contain spaces.
+  const topicAt = words.findIndex((word) => INTEGER.test(word)) - 1;
+  return topicAt > 1 ? rowOfWords([words.slice(0, topicAt).join(' '), ...words.slice(topicAt)], layout, line) : null;
+}
+
+/** NaN for a dash, and undefined for anything that is not an offset. */
+function offsetOf(word: string | undefined): number | undefined {
+  if (word === undefined) return undefined;
+  return INTEGER.test(word) ? Number(word.replaceAll(',', '')) : ABSENT.test(word) ? Number.NaN : undefined;
+}
+
+function rowOfWords(words: string[], layout: Layout, line: string): Row | null {
+  const cell = (column: Column): string | undefined =>
+    layout.includes(column) ? words[layout.indexOf(column)] : undefined;
+  const topic = cell('topic') ?? null;
+  if (!/^\d{1,6}$/.test(cell('partition') ?? '') || (topic !== null && !TOPIC.test(topic))) return null;
+  // RocketMQ leaves the client of an unassigned queue blank.
+  if (INTEGER.test(cell('client') ?? '')) words.splice(layout.indexOf('client'), 0, '-');
+  const committed = layout.includes('committed') ? offsetOf(cell('committed')) : Number.NaN;
+  const end = layout.includes('end') ? offsetOf(cell('end')) : Number.NaN;
+  if (committed === undefined || end === undefined) return null;
+  let lag = offsetOf(cell('lag'));
+  let isWhole = !layout.includes('lastTime') || LAST_TIME.test(line);
+  if (committed < 0) lag = Number.NaN;
+  else if (!Number.isNaN(end - committed) && lag !== end - committed && !(lag === 0 && end < committed)) {
+    const isCut =
+      words.length === layout.indexOf('lag') + 1 &&
+      String(end - committed).startsWith(cell('lag')!.replace(/[>$…]$/, ''));
+    if (layout.includes('lag') ? !isCut : end < committed) return null;
+    lag = end - committed;
+    isWhole &&= !isCut;
+  }
+  if (lag === undefined && layout.includes('lag')) return null;
+  let member = cell('member') ?? cell('owner') ?? cell('client');
+  if (layout.includes('member') && !isWholeMember(member, words[layout.indexOf('member') + 1])) member = undefined;
+  if (member === undefined && (layout.includes('member') || layout.includes('owner'))) isWhole = false;
+  return {
+    group: cell('group') ?? null,
+    topic,
+    partition: Number(cell('partition')),
+    rest: cell('broker') ?? '',
+    lag: Math.max(0, lag ?? Number.NaN),
+    end,
+    member: member !== undefined && ABSENT.test(member) ? null : member,
+    isWhole,
+  };
+}
+
+/** Member ids differ only in the UUID at their end, so ids that are cut would look like one member. */
+function isWholeMember(id: string | undefined, host: string | undefined): boolean {
+  if (id === undefined || /(\.\.\.|…)$/.test(id)) return false;
+  return /^(\/|-$|\d+\.)/.test(host ?? '') || ABSENT.test(id) || /-[\da-f]{12}$/.test(id);
+}
