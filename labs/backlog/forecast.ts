@@ -1,20 +1,23 @@
 /** Applies the drain model to a situation. Everything that `mqlab backlog` prints comes from this result. */
 import { type Advice, adviceFor, type Goal, longerRetention, type Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
-import { atSpeed, type Consumer, secondsOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
+import { type Consumer, secondsOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { isPredictable, loadOf } from '@mqlab/bench/capacity/drain/layouts.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { type HotKey, hottestKey, type Outcome, outcomeOf } from '@mqlab/bench/capacity/drain/remedies.ts';
 import { type LongerRetention, type Loss, lossOf } from '@mqlab/bench/capacity/drain/retention.ts';
-import type { Note, Situation } from './situation.ts';
+import { type Range, rangeOf } from './range.ts';
+import { type Note, noteOn, type Situation } from './situation.ts';
+import { type Repair, repairOf } from './slow-members.ts';
 
-export type Status = 'caught-up' | 'draining' | 'never' | 'stuck' | 'no-members' | 'unknown';
+export type Status = 'caught-up' | 'delayed' | 'draining' | 'never' | 'stuck' | 'no-members' | 'unknown';
 
 export interface Forecast extends Situation {
   readonly status: Status;
   readonly goal: Goal;
   readonly current: Outcome;
   /** The drain times that the errors of the sample allow. Null for given numbers. */
-  readonly range: readonly [least: number, most: number] | null;
+  readonly range: Range | null;
+  /** Null unless a member is much slower than the others. */
+  readonly repair: Repair | null;
   /** The member that catches up last, without the stalled partitions. Null if none is behind at a known rate. */
   readonly slowest: Consumer | null;
   /** The fewest consumers that keep up with the producers. Null if their speed is unknown. */
@@ -31,7 +34,8 @@ export interface Forecast extends Situation {
 
 export const memberOf = (consumer: Consumer): string | null => consumer[0]!.partition!.member;
 
-export function forecastOf(situation: Situation, wanted: Omit<Goal, 'freeDiskBytes'>): Forecast {
+export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskBytes'>): Forecast {
+  const situation = wanted.chosen === null ? withoutDelays(observed) : observed;
   const { backlog, sampled } = situation;
   const goal = { ...wanted, freeDiskBytes: sampled?.freeDiskBytes ?? Infinity };
   // A measured rate already includes any limit.
@@ -43,37 +47,63 @@ export function forecastOf(situation: Situation, wanted: Omit<Goal, 'freeDiskByt
   );
   const status = statusOf(situation, current);
   const isBehind = status === 'draining' || status === 'never';
+  const repair = isBehind ? repairOf(situation, goal.withinSeconds) : null;
   const canScale =
-    (isBehind || status === 'no-members') && backlog.partitions.every(({ consumeRate }) => consumeRate > 0);
-  const advice = canScale ? adviceFor(backlog, current, goal) : null;
+    isComplete(situation) &&
+    (isBehind || status === 'no-members') &&
+    backlog.partitions.every(({ consumeRate }) => consumeRate > 0);
+  const advice = canScale && (goal.chosen !== null || !repair?.isEnough) ? adviceFor(backlog, current, goal) : null;
   const plan =
     advice && (advice.remedies.find(({ name }) => name === goal.chosen?.name) ?? advice.recommended ?? advice.fastest);
-  const loss = advice === null ? lossOf(current.readers) : advice.remedies[0]!.loss;
+  const loss = advice === null ? lossOf(showsLoss(situation) ? current.readers : []) : advice.remedies[0]!.loss;
   const behind = current.consumers.filter((each) => each[0]!.consumeRate > 0 && secondsOf(each) > 0);
-  const secondsAt = (sign: number): number =>
-    largest(behind, (each) => secondsOf(atSpeed(each, Math.max(0, 1 + sign * sampled!.errors.get(memberOf(each)!)!))));
-  const ifConcurrent = situation.notes.find(({ kind }) => kind === 'concurrent')?.value ?? 0;
   return {
     ...situation,
     notes: [...situation.notes, ...(advice === null ? [] : adviceNotes(situation, advice, goal))],
+    ...(status === 'delayed' && observed),
     status,
+    repair,
     goal,
     current,
-    range: sampled !== null && isBehind ? [secondsAt(1), Math.max(secondsAt(-1), ifConcurrent)] : null,
+    range: sampled !== null && isBehind ? rangeOf(situation, behind) : null,
     slowest: behind.length === 0 || status === 'unknown' ? null : slowestOf(behind),
-    consumersNeeded: canScale ? Math.max(1, Math.ceil(utilizationOf(backlog.partitions.map(loadOf)) - 1e-9)) : null,
+    consumersNeeded:
+      advice !== null ? Math.max(1, Math.ceil(utilizationOf(backlog.partitions.map(loadOf)) - 1e-9)) : null,
     loss,
     retention: longerRetention(backlog, loss, plan),
     advice,
     plan,
-    hotKey: canScale ? hottestKey(backlog) : null,
+    hotKey: advice !== null ? hottestKey(backlog) : null,
   };
 }
 
-function statusOf({ backlog, sampled }: Situation, { seconds }: Outcome): Status {
+/** Saved readings may lack what the remedies and the retention depend on. */
+const isComplete = ({ history }: Situation): boolean =>
+  !history?.saved || (history.saved.hasRates && history.saved.hasPartitions);
+
+export const showsLoss = (situation: Situation): boolean =>
+  isComplete(situation) && situation.history?.saved?.lags.length !== 1;
+
+/** The lag of a delay topic is no work for the consumers, and their waiting says nothing about their speed. */
+function withoutDelays(situation: Situation): Situation {
+  const { backlog, history, notes } = situation;
+  const delayed = new Set(backlog.partitions.filter(({ topic, member }) => member && history?.delays.has(topic.name)));
+  if (![...delayed].some(({ lag }) => lag > 0)) return situation;
+  const partitions = backlog.partitions.map((each) =>
+    delayed.has(each) ? { ...each, lag: 0, produceRate: 0, written: [] } : each,
+  );
+  return {
+    ...situation,
+    backlog: { ...backlog, partitions },
+    notes: [...notes, ...noteOn('delay-topic', history!.delays.keys())],
+  };
+}
+
+function statusOf({ backlog, sampled, notes }: Situation, { seconds }: Outcome): Status {
   if (sampled?.doubt) return 'unknown';
   if (sampled !== null && sampled.stalls.length > 0) return 'stuck';
-  if (seconds === 0) return 'caught-up';
+  if (seconds === 0) return notes.some(({ kind }) => kind === 'delay-topic') ? 'delayed' : 'caught-up';
+  if (notes.some(({ kind }) => kind === 'not-consuming')) return 'stuck';
   if (backlog.consumers === 0) return 'no-members';
   return seconds < Infinity ? 'draining' : 'never';
 }

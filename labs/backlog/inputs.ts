@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Goal, QUEUES_MAX } from '@mqlab/bench/capacity/drain/advice.ts';
 import type { FrequentKey } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { KeyCounts } from '@mqlab/bench/capacity/drain/keys.ts';
+import { currentLayout } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { SCALING_REMEDIES } from '@mqlab/bench/capacity/drain/remedies.ts';
 import { durationSeconds, isUnlimited, numberWithin, parseMessageRate } from '@mqlab/bench/capacity/model/units.ts';
@@ -10,9 +11,11 @@ import { flagOf, loadOf, numberOf, RATE_FIELDS, withMessageSize } from '@mqlab/b
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { type Numbers, rateOfOneConsumer } from './numbers.ts';
+import type { Additions } from './history/from-readings.ts';
+import type { HistoryFlags } from './history/readings.ts';
+import { type Numbers, rateOfOneConsumer, situationOfNumbers } from './numbers.ts';
 import { about, size } from './output/quantities.ts';
-import type { Given } from './situation.ts';
+import type { Given, Note } from './situation.ts';
 
 type TextFlag =
   | 'group'
@@ -46,6 +49,7 @@ type TextFlag =
   | 'lang';
 
 export type BacklogFlags = ClientFlags &
+  HistoryFlags &
   Readonly<Partial<Record<TextFlag, string> & Record<'cpuBound' | 'steps' | 'rehearse' | 'json', boolean>>>;
 
 const PARTITIONS_MAX = 100_000;
@@ -72,6 +76,9 @@ const orUnlimited =
   (flag, text) =>
     isUnlimited(text) ? Infinity : parse(flag, text);
 const perSecond: Parser = (flag, text) => parseMessageRate(flag, text, 1);
+
+const groupRateOf = (flags: BacklogFlags): number | null =>
+  parsed(flags, 'consumeRate', (flag, text) => (/^0+(\.0+)?(?![\d.,])/.test(text) ? 0 : perSecond(flag, text)));
 
 export function sampleSecondsOf(flags: BacklogFlags): number {
   const seconds = parsed(flags, 'sample', durationSeconds) ?? 30;
@@ -124,6 +131,27 @@ async function keysOf(flags: BacklogFlags): Promise<readonly FrequentKey[] | nul
   return counts.frequent().get(0) ?? [];
 }
 
+export function additionsOf(flags: BacklogFlags, given: Given): Additions {
+  return {
+    ...given,
+    produceRate: produceRatesOf(flags, given.recordBytes).produceRate,
+    groupRate: groupRateOf(flags),
+    partitions: parsed(flags, 'partitions', whole(1, PARTITIONS_MAX)),
+    consumers: parsed(flags, 'consumers', whole(0, PARTITIONS_MAX)),
+    replicas: numberOf(flags, 'replicas') ?? 3,
+  };
+}
+
+/** In `--records`, `m` means millions, so the answer says that it means minutes in `--lag`. */
+function flagNotes(flags: BacklogFlags, consumers: number): Note[] {
+  const { lag = '', records, partitionLags } = flags;
+  const mayBeMillions = /^[\d.]+ ?m$/.test(lag) && (lag.includes('.') || (records ?? partitionLags) === undefined);
+  return [
+    ...(mayBeMillions ? [{ kind: 'age-in-minutes', names: [lag], value: Number.parseFloat(lag) } as const] : []),
+    ...(groupRateOf(flags) === 0 && consumers > 0 ? [{ kind: 'not-consuming' } as const] : []),
+  ];
+}
+
 export function numbersOf(flags: BacklogFlags, given: Given): Numbers {
   const { produceRate, peakRate } = produceRatesOf(flags, given.recordBytes);
   if (/^[\d.,]+ ?[kMB万亿]?$/.test(flags.lag ?? ''))
@@ -138,13 +166,13 @@ export function numbersOf(flags: BacklogFlags, given: Given): Numbers {
   if (lags !== undefined && lags.length !== partitions)
     throw new UsageError(`--partition-lags has ${lags.length} values, which contradicts --partitions ${partitions}`);
   const missing = [
-    records === null && '--records',
+    records === null && (ageSeconds === null ? '--records' : `--records (--lag ${flags.lag} is a time)`),
     partitions === null && '--partitions',
     given.consumeRate === null && flags.consumeRate === undefined && '--consumer-ms-per-record (or --consume-rate)',
   ].filter(Boolean);
   if (missing.length > 0)
     throw new UsageError(
-      `Missing ${missing.join(', ')}. To measure a live group instead, use --bootstrap-server and --group`,
+      `Missing ${missing.join(', ')}. Or give lag readings with --from, or a live group with --bootstrap-server and --group`,
     );
   const consumers = parsed(flags, 'consumers', whole(0, PARTITIONS_MAX)) ?? partitions!;
   const numbers = {
@@ -156,6 +184,7 @@ export function numbersOf(flags: BacklogFlags, given: Given): Numbers {
     ageSeconds,
     lags,
     peakRate,
+    notes: flagNotes(flags, consumers),
     replicas: numberOf(flags, 'replicas') ?? 3,
   };
   checkRetention(flags, numbers);
@@ -195,13 +224,16 @@ function lagsOf({ records, partitionLags, partitions }: BacklogFlags): number[] 
 }
 
 function consumeRateOf(flags: BacklogFlags, numbers: Omit<Numbers, 'consumeRate'>, consumeRate: number | null): number {
-  const ofGroup = parsed(flags, 'consumeRate', perSecond);
-  if (ofGroup === null) return consumeRate!;
+  const ofGroup = groupRateOf(flags);
+  if (!ofGroup) return consumeRate ?? 0;
   const start = `--consume-rate ${flags.consumeRate} contradicts`;
   if (numbers.consumers === 0) throw new UsageError(`${start} --consumers 0. Use --consumer-ms-per-record`);
   if (ofGroup > (parsed(flags, 'downstreamLimit', perSecond) ?? Infinity))
     throw new UsageError(`${start} --downstream-limit ${flags.downstreamLimit}: the group already exceeds that limit`);
-  const ofOne = rateOfOneConsumer(numbers, ofGroup);
+  const ofOne = rateOfOneConsumer(
+    currentLayout(situationOfNumbers({ ...numbers, consumeRate: ofGroup }).backlog),
+    ofGroup,
+  );
   if (consumeRate !== null && Math.max(consumeRate / ofOne, ofOne / consumeRate) > ROUNDING)
     throw new UsageError(
       `${start} --consumer-ms-per-record ${flags.consumerMsPerRecord}: that rate means ${about(1000 / ofOne)} ms per record. Give only one of them`,

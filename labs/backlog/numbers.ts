@@ -1,8 +1,8 @@
 /** Describes a backlog from the user's numbers, and notes what they leave open. */
-import type { Partition, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
+import type { FrequentKey, Partition, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
-import { currentLayout, rangeOwner } from '@mqlab/bench/capacity/drain/layouts.ts';
+import { rangeOwner } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { type Given, type Note, RETENTION_SECONDS_DEFAULT, type Situation } from './situation.ts';
 
@@ -18,47 +18,70 @@ export interface Numbers extends Given {
   readonly peakRate?: number;
   /** The age of the oldest unread record. */
   readonly ageSeconds: number | null;
+  /** How the flags were read. */
+  readonly notes?: readonly Note[];
 }
 
 /** As in the capacity planner. */
 const RECORD_BYTES_DEFAULT = 1024;
+/** Of the largest lag of a consumer. */
+const LITTLE_LAG_SHARE = 0.02;
+
+/** A topic whose settings cannot be read. It adds its assumptions to the notes. */
+export function assumedTopic(
+  given: Given & Pick<Numbers, 'partitions' | 'replicas'>,
+  ageSeconds: number,
+  notes: Note[],
+): Topic {
+  const { retentionSeconds, retentionBytes, recordBytes, replicas } = given;
+  const seconds = retentionSeconds ?? (ageSeconds < RETENTION_SECONDS_DEFAULT ? RETENTION_SECONDS_DEFAULT : Infinity);
+  if (retentionBytes !== null && recordBytes === null) notes.push({ kind: 'default-bytes' });
+  if (retentionSeconds === null) notes.push({ kind: seconds < Infinity ? 'default-retention' : 'retention-unchecked' });
+  return {
+    name: 'TOPIC',
+    retention: { seconds, bytes: retentionBytes ?? Infinity },
+    recordBytes: recordBytes ?? (retentionBytes === null ? null : RECORD_BYTES_DEFAULT),
+    replicas,
+    hashModulus: given.partitions,
+  };
+}
+
+/** The key of `--hot-key` has no name. It belongs to the partition with the most lag. */
+export function placedKeys(keys: Given['keys'], lags: readonly number[] = [0]): FrequentKey[] {
+  const hash = lags.indexOf(largest(lags, (lag) => lag));
+  return (keys ?? []).map((key) => (key.hash === 0 && key.label === '' ? { ...key, hash } : key));
+}
 
 export function situationOfNumbers(numbers: Numbers): Situation {
-  const { records, consumers, consumeRate, retentionSeconds, replicas } = numbers;
-  const produceRate = numbers.produceRate ?? 0;
-  const notes: Note[] = [];
-  if (numbers.produceRate === null) notes.push({ kind: 'no-producers' });
+  const { records, consumers, consumeRate, ageSeconds } = numbers;
+  const produceRate = numbers.produceRate ?? (ageSeconds ? records / ageSeconds : 0);
+  const notes = [...(numbers.notes ?? [])];
+  if (numbers.produceRate === null)
+    notes.push(produceRate > 0 ? { kind: 'rate-from-age', value: produceRate } : { kind: 'no-producers' });
+  const isStopped = consumers === 0 || notes.some(({ kind }) => kind === 'not-consuming');
   if (numbers.keys === null) notes.push({ kind: 'even-keys', value: Number(numbers.lags === undefined) });
-  if (numbers.peakRate !== undefined)
+  if (numbers.peakRate !== undefined && consumeRate > 0)
     notes.push({ kind: 'peak', value: Math.ceil(numbers.peakRate / consumeRate - 1e-9) });
-  if (numbers.retentionBytes !== null && numbers.recordBytes === null) notes.push({ kind: 'default-bytes' });
 
-  const parts = partitioned(numbers.keys ?? [], numbers.partitions);
+  const parts = partitioned(placedKeys(numbers.keys, numbers.lags), numbers.partitions);
   const lags = numbers.lags ?? parts.map(({ share }) => records * share);
   const spans = parts.map(
     ({ share }, index) => numbers.ageSeconds ?? (produceRate * share > 0 ? lags[index]! / (produceRate * share) : 0),
   );
   const span = largest(spans, (each) => each);
-  const seconds = retentionSeconds ?? (span < RETENTION_SECONDS_DEFAULT ? RETENTION_SECONDS_DEFAULT : Infinity);
-  if (retentionSeconds === null) notes.push({ kind: seconds < Infinity ? 'default-retention' : 'retention-unchecked' });
+  const topic = assumedTopic(numbers, span, notes);
+  const { seconds } = topic.retention;
   if (numbers.ageSeconds === null && seconds < Infinity && records > 0)
     notes.push({
       kind: span === 0 ? 'age-unknown' : span > seconds ? 'age-at-retention' : 'age-from-rate',
       value: span,
     });
 
-  const topic: Topic = {
-    name: 'TOPIC',
-    retention: { seconds, bytes: numbers.retentionBytes ?? Infinity },
-    recordBytes: numbers.recordBytes ?? (numbers.retentionBytes === null ? null : RECORD_BYTES_DEFAULT),
-    replicas,
-    hashModulus: numbers.partitions,
-  };
   const partitions = parts.map(
     ({ share, keys }, index): Partition => ({
       topic,
       index,
-      member: consumers === 0 ? null : `consumer-${rangeOwner(index, numbers.partitions, consumers) + 1}`,
+      member: isStopped ? null : `consumer-${rangeOwner(index, numbers.partitions, consumers) + 1}`,
       lag: lags[index]!,
       produceRate: produceRate * share,
       consumeRate,
@@ -72,10 +95,13 @@ export function situationOfNumbers(numbers: Numbers): Situation {
   return { backlog: { partitions, consumers, assignor: 'range' }, notes, sampled: null };
 }
 
-/** A consumer without lag processes only what arrives, so the others account for the rest of the group's rate. */
-export function rateOfOneConsumer(numbers: Omit<Numbers, 'consumeRate'>, groupRate: number): number {
-  const consumers = currentLayout(situationOfNumbers({ ...numbers, consumeRate: groupRate }).backlog);
-  const arrivals = numbers.records === 0 ? [] : consumers.filter((each) => lagOf(each) === 0).map(produceRateOf);
+/** A consumer with little lag processes only what arrives, so the others account for the rest of the group's rate. */
+export function rateOfOneConsumer(
+  consumers: readonly (readonly Pick<Partition, 'lag' | 'produceRate'>[])[],
+  groupRate: number,
+): number {
+  const little = LITTLE_LAG_SHARE * largest(consumers, lagOf);
+  const arrivals = consumers.filter((each) => lagOf(each) < little).map(produceRateOf);
   let [rest, busy] = [groupRate, consumers.length];
   for (const rate of arrivals.sort((a, b) => a - b)) if (rate < rest / busy) [rest, busy] = [rest - rate, busy - 1];
   return rest / busy;

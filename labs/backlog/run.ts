@@ -7,7 +7,7 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { forecastOf } from './forecast.ts';
-import { type BacklogFlags, givenOf, goalOf, numbersOf, sampleSecondsOf } from './inputs.ts';
+import { additionsOf, type BacklogFlags, givenOf, goalOf, numbersOf, sampleSecondsOf } from './inputs.ts';
 import { situationOfNumbers } from './numbers.ts';
 import { answerJson } from './output/json.ts';
 import type { View } from './output/steps.ts';
@@ -31,8 +31,7 @@ export async function runBacklog(flags: BacklogFlags): Promise<void> {
   const report = flags.out === undefined ? null : await import('./output/report.ts');
   if (report !== null) checkReportPaths(flags.out!, report.REPORT_PATHS);
 
-  const situation =
-    flags.group === undefined ? situationOfNumbers(numbersOf(flags, given)) : await measured(flags, given, words);
+  const situation = await situationOf(flags, given, words);
   const view = { forecast: forecastOf(situation, goal), words, connection: flags };
   if (!flags.json) {
     const answer = answerText(view, !flags.steps && !flags.rehearse && report === null);
@@ -47,6 +46,15 @@ export async function runBacklog(flags: BacklogFlags): Promise<void> {
   }
   if (view.forecast.status === 'unknown') process.exitCode = EXIT.inconclusive;
   else if (flags.rehearse) process.exitCode = exitCodeOf(rehearsal);
+}
+
+async function situationOf(flags: BacklogFlags, given: Given, words: Words): Promise<Situation> {
+  if (flags.from === undefined && flags.prometheus === undefined)
+    return flags.group === undefined ? situationOfNumbers(numbersOf(flags, given)) : measured(flags, given, words);
+  const additions = additionsOf(flags, given);
+  const { readHistory } = await import('./history/sources/read-history.ts');
+  const { situationOfReadings } = await import('./history/from-readings.ts');
+  return situationOfReadings(await readHistory(flags), additions);
 }
 
 function exitCodeOf(rehearsal: Rehearsal | null): number {

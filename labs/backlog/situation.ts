@@ -1,5 +1,7 @@
-/** What is known about a backlog, from the user's numbers or from a sample of a live group. */
+/** What is known about a backlog, from the user's numbers, saved readings or a sample of a live group. */
 import type { Backlog, FrequentKey } from '@mqlab/bench/capacity/drain/backlog.ts';
+import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import type { History, HistoryNoteKind } from './history/findings.ts';
 
 /** Kafka's default. */
 export const RETENTION_SECONDS_DEFAULT = 7 * 86_400;
@@ -16,6 +18,10 @@ export interface Given {
 }
 
 export type NoteKind =
+  | HistoryNoteKind
+  | 'rate-from-age'
+  | 'age-in-minutes'
+  | 'not-consuming'
   | 'even-keys'
   | 'no-producers'
   | 'default-retention'
@@ -58,6 +64,8 @@ export interface Note {
 export interface Stall {
   readonly topic: string;
   readonly partition: number;
+  /** Default: `topic-partition`. */
+  readonly label?: string;
   readonly offset: number;
   readonly member: string | null;
   readonly seconds: number;
@@ -77,7 +85,7 @@ export interface Sampled {
   readonly freeDiskBytes: number;
   readonly stalls: readonly Stall[];
   /** Why the sample does not show when the group catches up. */
-  readonly doubt: 'no-commits' | 'few-commits' | 'rebalancing' | null;
+  readonly doubt: 'no-commits' | 'few-commits' | 'rebalancing' | 'one-reading' | 'no-progress' | null;
   /** The relative error of each member's consume rate. */
   readonly errors: ReadonlyMap<string, number>;
   /** The topics whose retention is the one that the cluster reported. */
@@ -89,10 +97,20 @@ export interface Situation {
   readonly backlog: Backlog;
   readonly notes: readonly Note[];
   readonly sampled: Sampled | null;
+  readonly history?: History;
 }
 
 /** A note about these names, or none if there are no names. */
 export function noteOn(kind: NoteKind, names: Iterable<string>): Note[] {
   const distinct = [...new Set(names)];
   return distinct.length === 0 ? [] : [{ kind, names: distinct }];
+}
+
+/** One note of each kind, with all names and the largest value. */
+export function mergedNotes(notes: readonly Note[]): Note[] {
+  return [...Map.groupBy(notes, ({ kind }) => kind)].map(([kind, own]) => ({
+    kind,
+    names: [...new Set(own.flatMap(({ names = [] }) => names))],
+    value: largest(own, ({ value = 0 }) => value),
+  }));
 }

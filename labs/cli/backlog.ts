@@ -5,37 +5,56 @@ import type { BacklogFlags } from '../backlog/inputs.ts';
 import { langFlag } from './learner-flags.ts';
 
 export function backlogCommand(): Command {
-  const number = (flags: string, about: string): Flag => flag(flags, about).not('--group');
+  const number = (flags: string, about: string): Flag => flag(flags, about).not('--bootstrap-server');
+  const state = (flags: string, about: string): Flag => flag(flags, about).not('--group', '--from', '--prometheus');
   return command({
     name: 'backlog',
     about: 'Predict when a consumer group catches up, compare the remedies, and rehearse one',
     examples: [
       'mqlab backlog --records 14.5M --messages-per-second 110 --consumer-ms-per-record 180 --partitions 3',
+      'mqlab backlog --from before.txt --from after.txt --interval 5m',
+      'mqlab backlog --prometheus http://prometheus:9090 --group billing',
       'mqlab backlog --bootstrap-server kafka:9092 --group billing --within 2h',
       'mqlab backlog --bootstrap-server kafka:9092 --group billing --rehearse --out reports',
     ],
     flags: [
-      flag('--group <id>', 'Measure this consumer group (read-only)'),
+      flag(
+        '--from <file>',
+        'Saved output of --describe or consumerProgress, or a CSV of lags. Repeatable, and - is stdin',
+      )
+        .many()
+        .not('--bootstrap-server', '--prometheus'),
+      flag('--interval <time>', 'Time between readings that have no time of their own, such as 5m').with('--from'),
+      flag('--prometheus <url>', 'Read the lag history from the metrics of kafka_exporter or kafka-lag-exporter').not(
+        '--bootstrap-server',
+      ),
+      flag('--period <time>', 'Time to read from Prometheus (default: 7d)').with('--prometheus'),
+      flag('--selector <labels>', 'Label matchers of one cluster, such as job="kafka"').with('--prometheus'),
+      flag('--topic <name>', 'Use only the readings of this topic').with('--from', '--prometheus'),
+      flag('--group <id>', 'The consumer group to measure (read-only), or to select from the readings'),
       flag('--bootstrap-server <servers>', 'Comma-separated HOST:PORT addresses of brokers').with('--group'),
       flag('--command-config <file>', 'Properties file with client settings, such as those for TLS and SASL').with(
-        '--group',
+        '--bootstrap-server',
       ),
       flag('--sample <time>', 'How long to watch the group (default: 30s, or up to 2m if it commits rarely)').with(
-        '--group',
+        '--bootstrap-server',
       ),
-      number('--records <n>', 'Lag of the whole group, such as 14.5M (default: the records produced in --lag)'),
-      number('--partition-lags <list>', 'Lag of each partition in order, such as 0,12.8M,3400000').not('--records'),
-      number('--lag <time>', 'Age of the oldest unread record (default: --records at the produce rate)').also(
+      state('--records <n>', 'Lag of the whole group, such as 14.5M (default: the records produced in --lag)'),
+      state('--partition-lags <list>', 'Lag of each partition in order, such as 0,12.8M,3400000').not('--records'),
+      state('--lag <time>', 'Age of the oldest unread record (default: --records at the produce rate)').also(
         '--outage',
       ),
-      number('--messages-per-second <n>', 'Rate at which new records arrive (default: 0)'),
+      number(
+        '--messages-per-second <n>',
+        'Rate at which new records arrive (default: measured, --records per --lag, or 0)',
+      ),
       number('--messages-per-day <n>', 'The same rate per day').not('--messages-per-second'),
       number('--ingress <rate>', 'The same rate in bytes, such as 5MB/s. With a rate in records, it gives --bytes'),
-      number('--peak <rate>', 'Rate at peak, such as 450 or 3x. The answer says how many consumers keep up with it'),
-      number('--peak-factor <x>', 'Ratio of the peak rate to the average'),
+      state('--peak <rate>', 'Rate at peak, such as 450 or 3x. The answer says how many consumers keep up with it'),
+      state('--peak-factor <x>', 'Ratio of the peak rate to the average'),
       number('--partitions <n>', 'Partitions of the topic'),
       number('--consumers <n>', 'Consumers in the group, with one thread each (default: one per partition)'),
-      flag('--consumer-ms-per-record <ms>', 'Processing time per record (default with --group: measured)'),
+      flag('--consumer-ms-per-record <ms>', 'Processing time per record (default: measured, if there are offsets)'),
       number('--consume-rate <n>', 'Records per second that the whole group processes now, in place of that time'),
       flag('--retention <time>', "Retention time, such as 3d or -1 for unlimited (default: the topic's, or 7d)"),
       flag('--retention-bytes <size>', "Retention size of each partition (default: the topic's, or unlimited)"),
@@ -43,7 +62,10 @@ export function backlogCommand(): Command {
       number('--replicas <n>', 'Replication factor (default: 3)').also('--replication-factor'),
       flag('--input <file>', 'Take the keys from the first 20,000 records of a CSV, JSON or NDJSON file'),
       flag('--key <field>', 'Field that is the record key (default: the first)').with('--input'),
-      flag('--encoding <name>', 'Encoding of the file, such as gb18030 (default: UTF-8 or UTF-16)').with('--input'),
+      flag('--encoding <name>', 'Encoding of the file, such as gb18030 (default: UTF-8 or UTF-16)').with(
+        '--input',
+        '--from',
+      ),
       number('--hot-key <share>', 'Share of all records that have the most frequent key, such as 20%').not('--input'),
       flag('--within <time>', 'Deadline for catching up, such as 2h (default: any time within the retention)'),
       flag('--downstream-limit <n>', 'Most records per second that the database or API behind the group accepts'),

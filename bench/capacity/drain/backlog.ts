@@ -30,13 +30,27 @@ export interface Topic {
 /** A point of a piecewise linear function. */
 export type Point = readonly [x: number, y: number];
 
+/** Traffic that repeats, such as a daily peak or a batch job. It is counted in seconds at the mean produce rate. */
+export interface Cycle {
+  readonly seconds: number;
+  /** The traffic from now until each of evenly spaced times. The first is 0, and the last is `seconds`. */
+  readonly traffic: readonly number[];
+  /** The most that the traffic is behind its mean, and ahead of it. */
+  readonly behind: number;
+  readonly ahead: number;
+}
+
 export interface Partition {
   readonly topic: Topic;
   readonly index: number;
+  /** Default: `topic-index`. */
+  readonly label?: string;
   /** Null if no member reads it. */
   readonly member: string | null;
   readonly lag: number;
+  /** With a cycle, this is the mean over its period. */
   readonly produceRate: number;
+  readonly cycle?: Cycle;
   /** The rate of a consumer while it processes this partition. */
   readonly consumeRate: number;
   /** All other keys spread evenly. */
@@ -54,6 +68,6 @@ export interface Backlog {
   readonly assignor: string;
 }
 
-export function nameOf({ topic, index }: Partition): string {
-  return `${topic.name}-${index}`;
+export function nameOf({ topic, index, label }: Partition): string {
+  return label ?? `${topic.name}-${index}`;
 }

@@ -3,7 +3,8 @@
  *
  * A group has caught up when its slowest consumer has. Spare time of another consumer does not help that one.
  */
-import type { Partition } from './backlog.ts';
+import type { Cycle, Partition } from './backlog.ts';
+import { firstIdleSeconds, trafficUntil } from './cycle.ts';
 import { drainSeconds } from './drain.ts';
 import { largest, maxBy, sum } from './lists.ts';
 
@@ -13,6 +14,7 @@ export interface Load {
   readonly partition: Partition | null;
   readonly lag: number;
   readonly produceRate: number;
+  readonly cycle?: Cycle;
   /** Zero if the partition is not read. */
   readonly consumeRate: number;
 }
@@ -26,6 +28,14 @@ const THROTTLE_STEPS = 50;
 export const lagOf = (loads: readonly Pick<Load, 'lag'>[]): number => sum(loads, ({ lag }) => lag);
 export const produceRateOf = (loads: readonly Pick<Load, 'produceRate'>[]): number =>
   sum(loads, ({ produceRate }) => produceRate);
+
+/** The lag, and the records that arrive until this time. */
+export function recordsUntil(
+  { lag, produceRate, cycle }: Pick<Load, 'lag' | 'produceRate' | 'cycle'>,
+  seconds: number,
+): number {
+  return lag + produceRate * trafficUntil(cycle, seconds);
+}
 
 /** The seconds of work in the lag. */
 export function workOf(consumer: Consumer): number {
@@ -41,7 +51,13 @@ export function utilizationOf(consumer: Consumer): number {
 export function secondsOf(consumer: Consumer): number {
   const utilization = utilizationOf(consumer);
   if (utilization > 1 + SPARE_MIN) return Infinity;
-  return drainSeconds(workOf(consumer), 1, utilization > 1 - SPARE_MIN ? 1 : utilization);
+  const seconds = drainSeconds(workOf(consumer), 1, utilization > 1 - SPARE_MIN ? 1 : utilization);
+  if (seconds === 0 || seconds === Infinity || !consumer.some(({ cycle }) => cycle)) return seconds;
+  const byCycle = [...Map.groupBy(consumer, ({ cycle }) => cycle)];
+  return firstIdleSeconds(
+    workOf(consumer),
+    byCycle.map(([cycle, own]) => ({ cycle, utilization: utilizationOf(own) })),
+  );
 }
 
 export function slowestOf(consumers: readonly Consumer[]): Consumer {
@@ -62,9 +78,9 @@ export function peakRateOf(consumer: Consumer): number {
 export function progressAt(consumer: Consumer, seconds: number): number {
   for (let progress = 0, left = seconds, behind = consumer; ; ) {
     progress = Math.max(progress, left / sum(behind, ({ consumeRate }) => 1 / consumeRate));
-    const rest = behind.filter(({ lag, produceRate, consumeRate }) => {
-      const records = lag + produceRate * seconds;
-      if (records <= progress) left -= records && records / consumeRate;
+    const rest = behind.filter((load) => {
+      const records = recordsUntil(load, seconds);
+      if (records <= progress) left -= records && records / load.consumeRate;
       return records > progress;
     });
     if (rest.length === 0 || rest.length === behind.length) return progress;
@@ -75,7 +91,7 @@ export function progressAt(consumer: Consumer, seconds: number): number {
 export function lagAt(consumers: readonly Consumer[], seconds: number): number {
   return sum(consumers, (consumer) => {
     const progress = progressAt(consumer, seconds);
-    return sum(consumer, ({ lag, produceRate }) => Math.max(0, lag + produceRate * seconds - progress));
+    return sum(consumer, (load) => Math.max(0, recordsUntil(load, seconds) - progress));
   });
 }
 
@@ -85,8 +101,11 @@ export function atSpeed(consumer: Consumer, factor: number): Consumer {
 
 /** Slows the consumer down, so that it catches up no earlier than this. */
 export function endingAt(consumer: Consumer, seconds: number): Consumer {
-  const factor = utilizationOf(consumer) + workOf(consumer) / seconds;
-  return factor > 0 && factor < 1 ? atSpeed(consumer, factor) : consumer;
+  const work = workOf(consumer.map((load) => ({ ...load, lag: recordsUntil(load, seconds) })));
+  const factor = seconds === Infinity ? utilizationOf(consumer) : work / seconds;
+  // In a quiet part of a cycle, a speed below the mean traffic would be enough, but not for long.
+  const least = consumer.some(({ cycle }) => cycle) ? utilizationOf(consumer) * (1 + 2 * SPARE_MIN) : 0;
+  return factor > 0 && factor < 1 ? atSpeed(consumer, Math.min(1, Math.max(factor, least))) : consumer;
 }
 
 /**
@@ -99,6 +118,11 @@ export function throttled(consumers: readonly Consumer[], limit: number): readon
   const spare = limit - sum(consumers, produceRateOf);
   if (spare <= limit * SPARE_MIN || largest(consumers, secondsOf) === Infinity)
     return consumers.map((each) => atSpeed(each, limit / peak));
+  if (consumers.some((each) => each.some(({ cycle }) => cycle))) {
+    // The limit acts as one consumer of all partitions.
+    const seconds = secondsOf(consumers.flat().map((load) => ({ ...load, consumeRate: limit })));
+    return consumers.map((each) => endingAt(each, seconds));
+  }
   const states = consumers.map((each) => {
     const [lag, produceRate] = [lagOf(each), produceRateOf(each)];
     return { lag, produceRate, rate: lag && produceRate + lag / secondsOf(each), end: 0 };

@@ -2,11 +2,11 @@
 import type { Backlog, Partition, Topic } from './backlog.ts';
 import { type Consumer, type Load, lagOf, produceRateOf } from './consumer.ts';
 import { evenShareOf, fullestQueueShare } from './keys.ts';
-import { largest, sum } from './lists.ts';
+import { largest, maxBy, sum } from './lists.ts';
 
 export function loadOf(partition: Partition): Load {
-  const { lag, produceRate, consumeRate } = partition;
-  return { partition, lag, produceRate, consumeRate };
+  const { lag, produceRate, cycle, consumeRate } = partition;
+  return { partition, lag, produceRate, cycle, consumeRate };
 }
 
 export function currentLayout({ partitions }: Backlog): Consumer[] {
@@ -95,9 +95,10 @@ export function fanOutLayout({ partitions }: Backlog, count: number, isByKey: bo
     for (const each of partitions)
       for (const { hash, share } of each.keys) add(hash % count, count, [each], () => share);
   } else add(0, 1, partitions, () => 1);
+  const { cycle } = maxBy(partitions, ({ produceRate }) => produceRate);
   return targets.map(({ lag, produceRate, work }) => {
     const consumeRate = work > 0 ? (hasLag ? lag : produceRate) / work : partitions[0]!.consumeRate;
-    return [{ partition: null, lag, produceRate, consumeRate }];
+    return [{ partition: null, lag, produceRate, cycle, consumeRate }];
   });
 }
 

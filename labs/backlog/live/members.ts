@@ -32,6 +32,8 @@ export interface MemberState {
 interface Group {
   readonly sample: Sample;
   readonly records: Pick<Records, 'density' | 'firstOffsets'>;
+  /** In offsets per second, where the log's history replaces the sample. */
+  readonly produceRates: ReadonlyMap<number, number>;
   readonly speeds: Speeds;
   readonly givenRate: number | null;
   /** For the topics of which a busy member has processed records. */
@@ -53,6 +55,7 @@ const NOISE = 0.05;
 export function membersOf(
   sample: Sample,
   records: Group['records'],
+  produceRates: Group['produceRates'],
   givenRate: number | null,
 ): { readonly members: readonly MemberState[]; readonly notes: readonly Note[] } {
   const { assignment, notes } = assignmentOf(sample);
@@ -68,6 +71,7 @@ export function membersOf(
   const group = {
     sample,
     records,
+    produceRates,
     speeds,
     givenRate,
     silenceLimits: new Map(
@@ -157,7 +161,7 @@ function memberOf(
   commits: Commits,
   speed: Speed | null,
 ): MemberState {
-  const { sample, speeds, givenRate } = group;
+  const { sample, records, produceRates, speeds, givenRate } = group;
   const span = spanOf(sample);
   const weightOf = (at: number): number =>
     givenRate === null ? (speeds.weights.get(sample.places[at]!.topic) ?? 1) : 1;
@@ -185,17 +189,27 @@ function memberOf(
   const atMost =
     (commits.count === 1 && commits.records / Math.max(commits.gapSeconds, commits.silentSeconds)) || Infinity;
   const estimate = givenRate ?? speed?.rate ?? Math.min(speeds.typicalRate, keepsUp ? Infinity : atMost);
-  const rate = keepsUp ? Math.max(estimate, load) : estimate;
+  const expectedOf = ({ at, produceRate }: (typeof found)[number]): number =>
+    produceRates.has(at) ? produceRates.get(at)! * records.density('unread', at) : produceRate;
+  const rate = keepsUp
+    ? Math.max(
+        estimate,
+        load,
+        sum(moving, (each) => expectedOf(each) * weightOf(each.at)),
+      )
+    : estimate;
   const uncommitted = speed === null ? 0 : rate * Math.min(commits.silentSeconds, commits.gapSeconds);
   const left = keepsUp ? 0 : Math.max(0, 1 - uncommitted / (work || 1));
   const partitions = found.map((each) => ({
     ...each,
     lag: each.stall === null ? each.lag * left : each.lag,
+    produceRate: expectedOf(each),
     consumeRate: rate / weightOf(each.at),
   }));
 
   const rateError = commits.count === 0 ? 1 : givenRate === null ? (speed?.error ?? BORROWED_ERROR) : 0;
-  const error = keepsUp || rate === 0 ? 0 : rateError + loadError / rate;
+  const error =
+    keepsUp || rate === 0 ? 0 : rateError + (own.every((at) => produceRates.has(at)) ? 0 : loadError / rate);
   const notes = partitionNotes(group, partitions, name === null || rate === 0 ? null : commits);
   if (name !== null && givenRate === null && rate > 0) {
     if (keepsUp && speed === null && load > 0) notes.push({ kind: 'lower-bound', names: [name] });

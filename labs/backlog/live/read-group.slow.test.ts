@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { headline } from '../output/headline.ts';
 import { planSteps } from '../output/steps.ts';
-import { headline } from '../output/state.ts';
 import { en } from '../output/words.en.ts';
 import { noteKinds, withGroup } from '../test/simulated-group.ts';
 

@@ -5,11 +5,12 @@
  */
 import type { Partition, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import {
   type Given,
+  mergedNotes,
   type Note,
   noteOn,
   RETENTION_SECONDS_DEFAULT,
@@ -17,6 +18,7 @@ import {
   type Situation,
   type Stall,
 } from '../situation.ts';
+import { type LogHistory, readLogHistory } from './log-history.ts';
 import { type MemberState, membersOf, type PartitionState } from './members.ts';
 import { isBehind, positionOf, type Sample, spanOf } from './sample.ts';
 import { type Source, sampleOffsets, type Watch } from './sample-offsets.ts';
@@ -38,13 +40,25 @@ export async function readGroup(source: Source, reading: Reading): Promise<Situa
     throw new Error(`You lack the DESCRIBE permission on ${resource} (${(error as Error).message})`, { cause: error });
   });
   const storage = await readStorage(source, sample);
-  return situationOfSample(sample, await sampleRecords(source, sample), storage, reading);
+  return situationOfSample(
+    sample,
+    await sampleRecords(source, sample),
+    storage,
+    await readLogHistory(source, sample),
+    reading,
+  );
 }
 
-function situationOfSample(sample: Sample, records: Records, storage: Storage, given: Reading): Situation {
+function situationOfSample(
+  sample: Sample,
+  records: Records,
+  storage: Storage,
+  past: LogHistory,
+  given: Reading,
+): Situation {
   const { places, rebalances, endedAtMs } = sample;
   const last = sample.polls.at(-1)!;
-  const { members, notes } = membersOf(sample, records, given.consumeRate);
+  const { members, notes } = membersOf(sample, records, past.produceRates, given.consumeRate);
   const states = members
     .flatMap(({ name, partitions }) => partitions.map((each) => ({ ...each, member: name })))
     .sort((a, b) => a.at - b.at);
@@ -63,6 +77,7 @@ function situationOfSample(sample: Sample, records: Records, storage: Storage, g
       member: stall === null ? member : null,
       lag,
       produceRate,
+      cycle: past.history.arrivals.get(topic)?.cycle,
       consumeRate,
       keys: givenKeys.get(topic)?.[index]?.keys ?? records.keys.get(at) ?? [],
       written: (storage.written.get(at) ?? []).map(([seconds, share]) => [seconds, share * lag]),
@@ -77,13 +92,15 @@ function situationOfSample(sample: Sample, records: Records, storage: Storage, g
   const consumers = Math.max(sample.members, members.filter(({ name }) => name !== null).length);
   return {
     backlog: { partitions, consumers, assignor: sample.assignor || 'range' },
-    notes: merged([
+    notes: mergedNotes([
       ...(rebalances > 0 ? [{ kind: 'rebalanced', value: spanOf(sample) } as const] : []),
       ...notes,
+      ...past.notes,
       ...members.flatMap((member) => member.notes),
       ...recordNotes(sample, records, states, given),
       ...storageNotes(partitions, storage, given),
     ]),
+    history: past.history,
     sampled: {
       group: given.group,
       seconds: spanOf(sample),
@@ -177,13 +194,4 @@ function storageNotes(partitions: readonly Partition[], storage: Storage, given:
       topicsWith(({ topic, written }) => topic.retention.seconds < Infinity && written.length === 0),
     ),
   ];
-}
-
-/** One note of each kind, with all names and the largest value. */
-function merged(notes: readonly Note[]): Note[] {
-  return [...Map.groupBy(notes, ({ kind }) => kind)].map(([kind, own]) => ({
-    kind,
-    names: [...new Set(own.flatMap(({ names = [] }) => names))],
-    value: largest(own, ({ value = 0 }) => value),
-  }));
 }

@@ -13,11 +13,11 @@ import { hasMoved, type Poll, positionOf, type Sample } from './sample.ts';
 export const COMMIT_SECONDS = 6;
 /** The defaults of `max.poll.records` and `max.poll.interval.ms`. */
 export const POLL_RECORDS = 500;
-const POLL_INTERVAL_SECONDS = 300;
+export const POLL_INTERVAL_SECONDS = 300;
 /** Few working consumers commit less often. Kafka Connect commits once a minute. An extended sample is longer. */
 export const RARE_COMMIT_SECONDS = 100;
 /** A silence is a stall if it lasts this many times the usual time between commits. */
-const GAPS = 3;
+export const GAPS = 3;
 const STALL_SECONDS_MIN = 4;
 
 export interface Wait {

@@ -1,15 +1,19 @@
 /** The parts that every section of the answer is made from. */
 import { nameOf, type Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import type { Forecast } from '../forecast.ts';
+import type { Note } from '../situation.ts';
 import type { Words } from './words.en.ts';
 
 /** A label with its paragraphs. */
 export type Fact = readonly [label: string, ...paragraphs: string[]];
 
-export function sentences(words: Words, ...parts: readonly (string | false | null)[]): string {
+export function sentences(words: Words, ...parts: readonly (string | false | null | undefined)[]): string {
   return parts.filter(Boolean).join(words.space);
 }
 
 export function partitionText({ sampled }: Forecast, partition: Partition, words: Words): string {
   return sampled === null ? words.partition(partition.index) : nameOf(partition);
 }
+
+export const noteText = ({ kind, names = [], value = 0 }: Note, words: Words): string =>
+  words.notes[kind](words.list(names), value);

@@ -1,14 +1,18 @@
 /** The `--json` output. Its fields are public. A time or a count without an end is null. */
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { lagOf, produceRateOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
+import { lagOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Loss } from '@mqlab/bench/capacity/drain/retention.ts';
 import { memberOf } from '../forecast.ts';
+import type { History } from '../history/findings.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
-import { headline, noteText } from './state.ts';
+import { noteText } from './facts.ts';
+import { headline } from './headline.ts';
+import { ratesOf } from './history.ts';
 import { planSteps, type View } from './steps.ts';
 import { EFFECTS } from './summary.ts';
+import type { Words } from './words.en.ts';
 
 const finite = (value: number): number | null => (Number.isFinite(value) ? Math.round(value * 1000) / 1000 : null);
 
@@ -37,19 +41,35 @@ function rehearsalJson({ run, points: _, measuredSeconds, kills, ...counts }: Re
   };
 }
 
+function historyJson({ seconds, arrivals, error, saved }: History, words: Words): object {
+  return {
+    seconds: finite(seconds),
+    readings: saved?.lags.length ?? null,
+    backtestErrorPerSecond: error && finite(error),
+    traffic: [...arrivals].map(([topic, { pattern, cycle }]) => ({
+      topic,
+      pattern,
+      periodSeconds: cycle ? finite(cycle.seconds) : null,
+    })),
+    remarks: saved?.remarks.map((each) => each[words.language]) ?? [],
+  };
+}
+
 export function answerJson(view: View, rehearsal: Rehearsal | null): object {
   const { forecast, words } = view;
-  const { status, backlog, sampled, current, slowest, advice, hotKey } = forecast;
+  const { status, backlog, sampled, current, slowest, advice, hotKey, history, repair } = forecast;
+  const { produced, consumed } = ratesOf(forecast);
   return {
     status,
     headline: headline(forecast, words),
-    drainSeconds: status === 'unknown' ? null : finite(current.seconds),
+    drainSeconds: status === 'unknown' || status === 'delayed' ? null : finite(current.seconds),
     drainSecondsRange: forecast.range?.map(finite) ?? null,
-    lag: Math.round(lagOf(backlog.partitions)),
-    producedPerSecond: finite(produceRateOf(backlog.partitions)),
-    consumedPerSecond: status === 'unknown' ? null : finite(current.callsPerSecond),
-    partitions: backlog.partitions.length,
-    consumers: backlog.consumers,
+    delaySeconds: status === 'delayed' ? finite(Math.max(...history!.delays.values())) : null,
+    lag: history?.saved ? sampled!.offsetLag : Math.round(lagOf(backlog.partitions)),
+    producedPerSecond: produced && finite(produced),
+    consumedPerSecond: consumed && finite(consumed),
+    partitions: history?.saved?.hasPartitions === false ? null : backlog.partitions.length,
+    consumers: history?.saved?.hasMembers === false && advice === null ? null : backlog.consumers,
     consumersToKeepUp: forecast.consumersNeeded,
     slowest: slowest && {
       member: memberOf(slowest),
@@ -57,6 +77,11 @@ export function answerJson(view: View, rehearsal: Rehearsal | null): object {
       lag: Math.round(lagOf(slowest)),
       drainSeconds: finite(secondsOf(slowest)),
     },
+    slowMembers: (repair?.members ?? []).map(({ member, rate, peerRate }) => ({
+      member,
+      consumedPerSecond: finite(rate),
+      othersPerSecond: finite(peerRate),
+    })),
     stalls: sampled?.stalls.map((each) => ({ ...each, seconds: finite(each.seconds) })) ?? [],
     hottestKey: hotKey && {
       key: hotKey.label,
@@ -89,14 +114,17 @@ export function answerJson(view: View, rehearsal: Rehearsal | null): object {
     recommended: advice?.recommended?.name ?? null,
     steps: planSteps(view),
     notes: forecast.notes.map((note) => ({ kind: note.kind, text: noteText(note, words) })),
-    sample: sampled && {
-      group: sampled.group,
-      seconds: finite(sampled.seconds),
-      endedAt: new Date(sampled.endedAtMs).toISOString(),
-      offsetLag: sampled.offsetLag,
-      deletedOffsets: sampled.deletedOffsets,
-      fetchedBytes: sampled.fetchedBytes,
-    },
+    history: history ? historyJson(history, words) : null,
+    sample: history?.saved
+      ? null
+      : sampled && {
+          group: sampled.group,
+          seconds: finite(sampled.seconds),
+          endedAt: new Date(sampled.endedAtMs).toISOString(),
+          offsetLag: sampled.offsetLag,
+          deletedOffsets: sampled.deletedOffsets,
+          fetchedBytes: sampled.fetchedBytes,
+        },
     rehearsal: rehearsal && rehearsalJson(rehearsal),
   };
 }

@@ -4,6 +4,8 @@ import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 export const count = (value: number): string => formatNumber(Math.round(value));
 /** An estimate has three significant digits. */
 export const about = (value: number): string => formatNumber(Number(value.toPrecision(3)));
+/** The size of a rate that was fitted, without its rounding errors. */
+export const perSecond = (rate: number): string => about(Math.round(Math.abs(rate) * 1000) / 1000);
 export const size = (bytes: number): string => formatQuantity(bytes, 'bytes').replace('\u00a0', ' ');
 export const percent = (share: number): string => `${about(share * 100)}%`;
 

@@ -11,16 +11,24 @@ import { withMark } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath, markdownTable } from '@mqlab/reports/markdown-blocks.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
 import type { Fact } from './facts.ts';
+import { headline } from './headline.ts';
+import { repairFacts } from './history.ts';
 import { timeUnitOf } from './quantities.ts';
-import { headline, missingFacts, noteTexts, stateFacts } from './state.ts';
+import { missingFacts, noteTexts, stateFacts } from './state.ts';
 import { planSteps, remedySteps, type Step, type View } from './steps.ts';
 import { adviceFacts, rehearsalFact, remedyRows } from './summary.ts';
 
 /** `backlog.md` is the report of the lab. */
 const REPORT = 'backlog-plan';
 /** Every file that the report can have. The first is the Markdown. */
-export const REPORT_PATHS = [`${REPORT}.md`, chartPath(REPORT, 'lag'), chartPath(REPORT, 'rehearsal')] as const;
+export const REPORT_PATHS = [
+  `${REPORT}.md`,
+  chartPath(REPORT, 'lag'),
+  chartPath(REPORT, 'rehearsal'),
+  chartPath(REPORT, 'history'),
+] as const;
 const CHART_POINTS = 80;
+const HISTORY_POINTS = 500;
 /** A remedy that takes this many times as long as the plan runs off the chart. */
 const CHART_SPAN_MAX = 4;
 
@@ -57,6 +65,21 @@ function lagChart({ forecast, words }: View): ChartSpec {
       line: usesTemporaryTopic(name) ? 'dashed' : 'solid',
       points: curve(consumers, seconds, each),
     })),
+  };
+}
+
+function historyChart({ words }: View, lags: readonly Point[]): ChartSpec {
+  const { report, history } = words;
+  const [unit, each] = timeUnitOf(-lags[0]![0]);
+  const stride = Math.ceil(lags.length / HISTORY_POINTS);
+  const shown = lags.filter((_, at) => (lags.length - 1 - at) % stride === 0);
+  return {
+    type: 'line',
+    title: history.chart,
+    source: history.chartSource,
+    x: { name: report.timeAxis, unit: words.units[unit] },
+    y: { name: report.lagAxis, unit: report.records, min: 0 },
+    series: [{ name: report.lagAxis, points: shown.map(([time, lag]) => [time / each, Math.round(lag)]) }],
   };
 }
 
@@ -104,11 +127,18 @@ export function backlogReport(view: View, rehearsal: Rehearsal | null): Map<stri
   const blocks = [
     `# ${report.title}`,
     `**${markdownText(headline(forecast, words))}**`,
-    factList([...stateFacts(forecast, words), ...adviceFacts(forecast, words), ...missingFacts(forecast, words)]),
+    factList([
+      ...stateFacts(forecast, words),
+      ...repairFacts(forecast, words),
+      ...adviceFacts(forecast, words),
+      ...missingFacts(forecast, words),
+    ]),
   ];
-  if (sampled !== null)
+  const saved = forecast.history?.saved;
+  if (sampled !== null && saved?.endedAtMs !== null)
     blocks.push(report.sampled(formatInstant(new Date(sampled.endedAtMs).toISOString()), sampled.seconds));
-  if (status !== 'unknown' && status !== 'caught-up') blocks.push(chart('lag', lagChart(view)));
+  if (saved && saved.lags.length > 1) blocks.push(chart('history', historyChart(view, saved.lags)));
+  if (status !== 'unknown' && status !== 'caught-up' && status !== 'delayed') blocks.push(chart('lag', lagChart(view)));
   if (advice !== null)
     blocks.push(
       `## ${report.remedies}`,

@@ -3,7 +3,9 @@ import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
 import { paragraph } from '../../exercises/layout.ts';
 import { type Fact, sentences } from './facts.ts';
-import { headline, missingFacts, noteTexts, stateFacts } from './state.ts';
+import { headline } from './headline.ts';
+import { repairFacts } from './history.ts';
+import { missingFacts, noteTexts, stateFacts } from './state.ts';
 import { planSteps, type View } from './steps.ts';
 import { adviceFacts, remedyRows } from './summary.ts';
 import type { Words } from './words.en.ts';
@@ -19,7 +21,7 @@ export function factsText(facts: readonly Fact[], words: Words): string {
 export function answerText(view: View, showsFlags: boolean): string {
   const { forecast, words } = view;
   const notes = noteTexts(forecast, words);
-  const closing = [...adviceFacts(forecast, words), ...missingFacts(forecast, words)];
+  const closing = [...repairFacts(forecast, words), ...adviceFacts(forecast, words), ...missingFacts(forecast, words)];
   if (notes.length > 0) closing.push([words.labels.notes, sentences(words, ...notes)]);
   if (showsFlags && forecast.plan !== null) closing.push([words.labels.next, words.next]);
   return [

@@ -1,9 +1,16 @@
 import type { NoteKind } from '../situation.ts';
+import { historyEn } from './history-words.en.ts';
 import { about, count, NAMES_SHOWN_MAX, percent } from './quantities.ts';
 import { remedyEn } from './remedy-words.en.ts';
 import { counted, time, units } from './units.en.ts';
 
 const notes: Readonly<Record<NoteKind, (names: string, value: number) => string>> = {
+  ...historyEn.notes,
+  'rate-from-age': (_, rate) =>
+    `Assumed that ${about(rate)} records/s keep arriving, as during --lag (--messages-per-second).`,
+  'age-in-minutes': (text, n) => `Read --lag ${text} as ${n} minutes. For ${n} million records, use --records ${n}M.`,
+  'not-consuming': () =>
+    'It processes nothing. Look for a poison message, a hung call or a rebalance that does not end.',
   'even-keys': (_, lacksLags) =>
     `Assumed even keys (--input, --hot-key)${lacksLags ? ' and partitions (--partition-lags)' : ', and the range assignor'}.`,
   'no-producers': () => 'Assumed that no new records arrive (--messages-per-second).',
@@ -49,6 +56,8 @@ const notes: Readonly<Record<NoteKind, (names: string, value: number) => string>
 
 export const en = {
   ...remedyEn,
+  language: 'en' as 'en' | 'zh',
+  history: historyEn,
   units,
   time,
   notes,
@@ -76,15 +85,24 @@ export const en = {
       `${group} is stuck, or a sample of ${time(seconds)} is too short to see its commits.`,
     'few-commits': (group: string, seconds: number) =>
       `${group} committed too rarely in ${time(seconds)} to measure its speed.`,
+    'one-reading': (group: string, _: number) => `${group} has only one reading, which shows the lag but no rate.`,
+    'no-progress': (group: string, _: number) =>
+      `${group} shows too little progress to measure its speed. It may be stuck, or its offsets were reset.`,
     rebalancing: (group: string, _: number) =>
       `${group} is rebalancing, or has unassigned partitions. If that continues, look for a crashing consumer, or polls that exceed max.poll.interval.ms.`,
   },
   unlessStuck: (offsets: string) =>
     `That assumes that the partitions which did not move are only waiting for their turn: ${offsets}.`,
+  neverFrom: (rate: number) => `If ${about(rate)} or more arrive per second, it never catches up.`,
+  ifStopped: (seconds: number) => `If the producers have stopped, it takes ${time(seconds)}.`,
+  ifEven: 'That assumes even partitions, and one hot partition can prevent it.',
   losesFirst: 'Retention can delete unread records first.',
 
   labels: {
     lag: 'Lag',
+    observed: 'Observed',
+    traffic: 'Traffic',
+    skew: 'Skew',
     slowest: 'Slowest',
     stuck: 'Not moving',
     retention: 'Retention',

@@ -1,4 +1,6 @@
 /** The Chinese text of `mqlab backlog`. */
+
+import { historyZh } from './history-words.zh.ts';
 import { about, count, NAMES_SHOWN_MAX, percent } from './quantities.ts';
 import { remedyZh } from './remedy-words.zh.ts';
 import { messages, time, units } from './units.zh.ts';
@@ -6,9 +8,15 @@ import type { Words } from './words.en.ts';
 
 export const zh: Words = {
   ...remedyZh,
+  language: 'zh',
+  history: historyZh,
   units,
   time,
   notes: {
+    ...historyZh.notes,
+    'rate-from-age': (_, rate) => `假设每秒仍有 ${about(rate)} 条写入，与 --lag 期间相同（--messages-per-second）。`,
+    'age-in-minutes': (text, n) => `--lag ${text} 按 ${n} 分钟理解。如果指的是条数，请用 --records ${n}M。`,
+    'not-consuming': () => '消费速率为 0，请排查毒消息、一直不返回的调用或反复再平衡。',
     'even-keys': (_, lacksLags) =>
       `假设 key 没有倾斜（--input、--hot-key）${lacksLags ? '，各分区积压相同（--partition-lags）' : '，分配策略是 range'}。`,
     'no-producers': () => '假设没有新消息写入（--messages-per-second）。',
@@ -67,14 +75,22 @@ export const zh: Words = {
   doubts: {
     'no-commits': (group, seconds) => `${group}可能卡住了，也可能是采样 ${time(seconds)}太短，没等到提交。`,
     'few-commits': (group, seconds) => `${group}在 ${time(seconds)}内提交次数太少，测不出速度。`,
+    'one-reading': (group) => `${group}只有一次读数，能看出积压量，算不出速率。`,
+    'no-progress': (group) => `${group}几乎没有进展，测不出速度。可能是卡住了，也可能 offset 被重置过。`,
     rebalancing: (group) =>
       `${group}正在再平衡，或有分区没分配出去。如果一直如此，检查消费者是否反复崩溃，或处理时间是否超过 max.poll.interval.ms。`,
   },
   unlessStuck: (offsets) => `前提是采样期间没有动的分区只是还没轮到：${offsets}。`,
+  neverFrom: (rate) => `如果每秒写入达到 ${about(rate)} 条，就永远追不上。`,
+  ifStopped: (seconds) => `如果生产者已经停了，需要 ${time(seconds)}。`,
+  ifEven: '前提是各分区负载均匀，有热点分区就可能追不上。',
   losesFirst: '有消息可能来不及消费就被删除。',
 
   labels: {
     lag: '积压',
+    observed: '观测',
+    traffic: '流量',
+    skew: '倾斜',
     slowest: '最慢消费者',
     stuck: '没有进展',
     retention: '过期风险',

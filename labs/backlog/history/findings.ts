@@ -1,0 +1,40 @@
+/** What the past shows about a group, from the timestamps in its logs or from saved readings. */
+import type { Arrivals } from './arrivals.ts';
+import type { Curve } from './curve.ts';
+import type { Readings } from './readings.ts';
+
+export type HistoryNoteKind =
+  | 'event-times'
+  | 'no-history'
+  | 'no-lag'
+  | 'even-partitions'
+  | 'no-assignment'
+  | 'given-traffic'
+  | 'measured-rate'
+  | 'age-unread'
+  | 'age-before-readings'
+  | 'delay-topic';
+
+export interface History {
+  /** How far back it reaches. */
+  readonly seconds: number;
+  /** By topic. */
+  readonly arrivals: ReadonlyMap<string, Arrivals>;
+  /** The topics whose lag has a constant age, with that age. */
+  readonly delays: ReadonlyMap<string, number>;
+  /** In records per second, by how much the earlier part mispredicts the last part. Null if it is too short. */
+  readonly error: number | null;
+  /** Null for a live group. */
+  readonly saved: Saved | null;
+}
+
+export interface Saved extends Pick<Readings, 'system' | 'group' | 'endedAtMs' | 'remarks'> {
+  /** The lag of the whole group at each reading. */
+  readonly lags: Curve;
+  /** Without them, the backlog's rates are placeholders, and only their difference is real. */
+  readonly hasRates: boolean;
+  /** Without them, a partition of the backlog stands for a whole topic or group. */
+  readonly hasPartitions: boolean;
+  /** Without them, the assignment is assumed. */
+  readonly hasMembers: boolean;
+}

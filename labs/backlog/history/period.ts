@@ -1,0 +1,85 @@
+/** Finds the period with which arrivals repeat, by the correlation of their rate with the rate one period earlier. */
+import type { Cycle, Point } from '@mqlab/bench/capacity/drain/backlog.ts';
+import { cycleOf } from '@mqlab/bench/capacity/drain/cycle.ts';
+import { indexAfter, largest, maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
+import { type Curve, fitOf, geometric, increaseOf, listOf, meanOf, medianOf, spanOf } from './curve.ts';
+
+export interface Repetition {
+  readonly cycle: Cycle;
+  /** The mean over a period. */
+  readonly rate: number;
+  /** The history that it comes from. */
+  readonly seconds: number;
+}
+
+export const DAY_SECONDS = 86_400;
+const PERIOD_SECONDS_MIN = 4;
+/** A day is expected, so it needs less evidence than a period that was searched for. */
+const PERIODS = { min: 2.3, max: 5, ofDayMin: 1.5, ofDayMax: 7 } as const;
+const CORRELATION_MIN = 0.6;
+/** In standard errors. About a thousand periods are tried, and noise must pass with none of them. */
+const SIGNIFICANCE_MIN = 4.5;
+const READINGS_PER_PERIOD_MIN = 3;
+/** Rates are compared over this share of a period, at `STEPS` times in each period. */
+const SLICE = 1 / 8;
+const STEPS = 32;
+/** The mean deviation of the rate, relative to its mean. With less, the traffic is steady. */
+const VARIATION_MIN = 0.1;
+const PROFILE_POINTS = 192;
+/** Each multiple of a period repeats too, with about the same swing. */
+const SWING_SHARE_MIN = 0.7;
+
+/** Of several periods, it returns the one that moves the lag most. */
+export function repetitionOf(curve: Curve): Repetition | null {
+  const span = spanOf(curve);
+  const tried = geometric(PERIOD_SECONDS_MIN, Math.min(span / PERIODS.min, 0.8 * DAY_SECONDS), 1.01);
+  const scores = tried.map((period) => correlationAt(curve, period));
+  const periods = tried
+    .filter((_, at) => scores[at]! >= Math.max(CORRELATION_MIN, scores[at - 1] ?? 1, scores[at + 1] ?? 1))
+    .map((period) => maxBy(geometric(period / 1.01, period * 1.01, 1.001), (each) => correlationAt(curve, each)))
+    .filter((period) => isSignificant(curve, period));
+  if (span >= PERIODS.ofDayMin * DAY_SECONDS && correlationAt(curve, DAY_SECONDS) >= CORRELATION_MIN)
+    periods.push(DAY_SECONDS);
+  const found = periods.map((period) => folded(curve, period)).filter(({ rate }) => rate > 0);
+  const swingOf = ({ cycle, rate }: Repetition): number => rate * (cycle.ahead + cycle.behind);
+  return found.find((each) => swingOf(each) >= SWING_SHARE_MIN * largest(found, swingOf)) ?? null;
+}
+
+const periodsIn = (curve: Curve, period: number): number =>
+  Math.min(spanOf(curve) / period, period === DAY_SECONDS ? PERIODS.ofDayMax : PERIODS.max);
+
+const readingsIn = (curve: Curve, seconds: number): number => curve.length - indexAfter(curve, -seconds);
+
+function isSignificant(curve: Curve, period: number): boolean {
+  const compared = periodsIn(curve, period) - 1;
+  const pairs = Math.min(compared / SLICE, readingsIn(curve, compared * period));
+  return Math.atanh(Math.min(0.999, correlationAt(curve, period))) * Math.sqrt(pairs - 3) >= SIGNIFICANCE_MIN;
+}
+
+/** Zero if the rate hardly varies, or only has a trend. */
+function correlationAt(curve: Curve, period: number): number {
+  const periods = periodsIn(curve, period);
+  if (readingsIn(curve, periods * period) < READINGS_PER_PERIOD_MIN * periods) return 0;
+  const counts = listOf(Math.floor((periods - SLICE) * STEPS), (at) =>
+    increaseOf(curve, SLICE * period, (-at * period) / STEPS),
+  );
+  // A single surge, such as the one that caused the backlog, must not outweigh the usual peaks.
+  const peaks = listOf(Math.floor(periods), (at) => Math.max(...counts.slice(at * STEPS, (at + 1) * STEPS)));
+  const peak = peaks.sort((a, b) => a - b)[(peaks.length - 1) >> 1]!;
+  const usual = counts.map((count) => Math.min(count, peak));
+  const mean = meanOf(usual);
+  if (!(meanOf(usual.map((count) => Math.abs(count - mean))) > VARIATION_MIN * mean)) return 0;
+  const shifted = (steps: number): number =>
+    fitOf(usual.slice(steps).map((count, at): Point => [count, usual[at]!])).correlation;
+  return shifted(STEPS) - Math.max(0, Math.min(shifted(STEPS / 2), shifted(STEPS / 4)));
+}
+
+/** The median of the past periods, so that an unusual one does not count. */
+function folded(curve: Curve, period: number): Repetition {
+  const periods = Math.floor(periodsIn(curve, period));
+  const records = listOf(PROFILE_POINTS + 1, (at) => {
+    const seconds = (at * period) / PROFILE_POINTS;
+    return medianOf(listOf(periods, (ago) => increaseOf(curve, seconds, seconds - (ago + 1) * period)));
+  });
+  return { cycle: cycleOf(period, records), rate: records.at(-1)! / period, seconds: periods * period };
+}

@@ -1,0 +1,65 @@
+/** What saved readings show about one topic: its arrivals, and the age of its lag. */
+import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
+import { indexAfter, sum, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { type Arrivals, arrivalsOf } from './arrivals.ts';
+import { type Curve, fitOf, increaseOf, listOf, spanOf } from './curve.ts';
+import { delayOf } from './delay.ts';
+import { committedAt, curveOf, type Track } from './tracks.ts';
+
+export interface Traffic {
+  readonly arrivals: Arrivals;
+  readonly delay: number | null;
+  /** In the order of the tracks. */
+  readonly partitions: readonly { readonly produceRate: number; readonly written: readonly Point[] }[];
+}
+
+const AGE_POINTS = 16;
+const DELAY_READINGS = 60;
+
+/** Needs two readings. */
+export function trafficOf(times: Float64Array, own: readonly Track[], horizonSeconds: number): Traffic {
+  const arrivals = arrivalsOf(
+    curveOf(
+      times,
+      own.map(({ ends }) => ends),
+    ),
+    null,
+    horizonSeconds,
+  );
+  const found = own.map((track) => {
+    const ends = curveOf(times, [track.ends]);
+    const weight =
+      arrivals.pattern === 'steady'
+        ? fitOf(ends.slice(Math.max(0, indexAfter(ends, -arrivals.seconds + 1e-6) - 1))).slope
+        : increaseOf(ends, arrivals.seconds);
+    return { weight: Math.max(0, weight), ...agesOf(track, ends) };
+  });
+  const total = sum(found, ({ weight }) => weight);
+  return {
+    arrivals,
+    delay: delayOf(found.flatMap(({ ages }) => ages)),
+    partitions: found.map(({ weight, written }) => ({
+      produceRate: weight && (arrivals.rate * weight) / total,
+      written,
+    })),
+  };
+}
+
+/** Before the first reading, records are assumed to have arrived at the mean rate of the readings. */
+function agesOf(track: Track, ends: Curve): { readonly written: Point[]; readonly ages: Point[] } {
+  const last = ends.length - 1;
+  const [lag, [start, firstEnd]] = [track.lags[last]!, ends[0]!];
+  if (lag <= 1) return { written: [], ages: [] };
+  const rate = increaseOf(ends, spanOf(ends)) / spanOf(ends);
+  const byOffset = ends.map(([time, offset]): Point => [offset, time]);
+  const timeOf = (offset: number): number =>
+    offset >= firstEnd ? valueAt(byOffset, offset) : start - (rate > 0 ? (firstEnd - offset) / rate : 0);
+  const recent = listOf(Math.min(DELAY_READINGS, Math.max(3, ends.length >> 1), ends.length), (ago) => last - ago);
+  return {
+    written: listOf(AGE_POINTS + 1, (at) => (lag * at) / AGE_POINTS).map((n) => [
+      timeOf(committedAt(track, last) + n),
+      n,
+    ]),
+    ages: recent.map((at) => [ends[at]![0], ends[at]![0] - timeOf(committedAt(track, at))]),
+  };
+}

@@ -1,0 +1,90 @@
+/** The first paragraph of the answer: the status, and every assumption or error that can reverse it. */
+import { produceRateOf, utilizationOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
+import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import type { Forecast } from '../forecast.ts';
+import type { Note, NoteKind } from '../situation.ts';
+import { noteText, sentences } from './facts.ts';
+import { trafficCaveats } from './history.ts';
+import type { Words } from './words.en.ts';
+
+/** These notes are not repeated below the answer. */
+export const IN_HEADLINE: readonly NoteKind[] = [
+  'not-consuming',
+  'age-in-minutes',
+  'rate-from-age',
+  'no-producers',
+  'delay-topic',
+];
+
+/** A narrower range is within the accuracy of the model. */
+const RANGE_RATIO_MIN = 1.25;
+
+export function headline(forecast: Forecast, words: Words): string {
+  const { status, loss, notes, repair } = forecast;
+  const waiting = noteOf(forecast, 'waiting')?.names ?? [];
+  const ignored = (noteOf(forecast, 'ignored') ?? noteOf(forecast, 'no-lag'))?.names?.length ?? 0;
+  return sentences(
+    words,
+    statusText(forecast, words),
+    repair && words.history.slow(words.list(repair.members.map(({ member }) => member))),
+    ...notes.filter(({ kind }) => IN_HEADLINE.includes(kind)).map((note) => noteText(note, words)),
+    reversalText(forecast, words),
+    ...trafficCaveats(forecast, words),
+    status === 'draining' && waiting.length > 0 && words.unlessStuck(words.list(waiting)),
+    ignored > 0 && words.without(ignored),
+    status === 'draining' && loss && words.losesFirst,
+    rangeText(forecast, words),
+  );
+}
+
+const noteOf = ({ notes }: Forecast, kind: NoteKind): Note | undefined => notes.find((each) => each.kind === kind);
+
+/** What happens if a missing number is not as assumed. */
+function reversalText(forecast: Forecast, words: Words): string | false {
+  const { status, current, slowest, backlog } = forecast;
+  if (slowest === null) return false;
+  if (noteOf(forecast, 'rate-from-age')) return words.ifStopped(largest(current.consumers, workOf));
+  if (status !== 'draining') return false;
+  if (noteOf(forecast, 'no-producers')) {
+    const produceRate = 1 / backlog.partitions.length;
+    const most = largest(current.consumers, (each) => utilizationOf(each.map((load) => ({ ...load, produceRate }))));
+    return words.neverFrom(1 / most);
+  }
+  const isEven = noteOf(forecast, 'even-keys')?.value === 1 || noteOf(forecast, 'even-partitions') !== undefined;
+  return isEven && produceRateOf(backlog.partitions) >= slowest[0]!.consumeRate && words.ifEven;
+}
+
+function rangeText(forecast: Forecast, words: Words): string | false {
+  const { range, history } = forecast;
+  if (range === null || range[1] <= range[0] * RANGE_RATIO_MIN) return false;
+  if (noteOf(forecast, 'concurrent')) return sentences(words, words.range(...range), words.seeNotes);
+  const isUnsteady = [...(history?.arrivals.values() ?? [])].some(
+    (each) => each.pattern !== 'steady' || each.usualRate,
+  );
+  return history?.saved || isUnsteady
+    ? words.history.range(...range)
+    : sentences(words, words.range(...range), words.narrower);
+}
+
+function statusText({ status, sampled, current, history }: Forecast, words: Words): string {
+  const group = words.group((history?.saved ?? sampled)?.group ?? null);
+  switch (status) {
+    case 'caught-up':
+      return words.caughtUp(group);
+    case 'delayed':
+      return words.history.delayed(group, Math.max(...history!.delays.values()));
+    case 'draining':
+      return words.draining(group, current.seconds);
+    case 'never':
+      return words.never(group);
+    case 'stuck': {
+      const causes = new Set(sampled?.stalls.map(({ cause }) => cause) ?? ['stuck']);
+      if (causes.has('stuck') || causes.has('open-transaction')) return words.stuck(group);
+      return causes.has('member-left') ? words.crashing(group) : words.probablyStuck(group);
+    }
+    case 'no-members':
+      return words.noMembers(group);
+    case 'unknown':
+      return words.doubts[sampled!.doubt!](group, sampled!.seconds);
+  }
+}

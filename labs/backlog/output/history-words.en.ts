@@ -1,0 +1,73 @@
+/** The English text about a group's history. */
+import type { Arrivals } from '../history/arrivals.ts';
+import type { HistoryNoteKind } from '../history/findings.ts';
+import type { SlowMember } from '../slow-members.ts';
+import { about, percent, perSecond } from './quantities.ts';
+import { counted, time } from './units.en.ts';
+
+const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => string>> = {
+  'event-times': (topics) =>
+    `The timestamps in ${topics} are not arrival times, so bursts and cycles were not checked.`,
+  'no-history': (topics) => `Did not read the history of ${topics}, so bursts and cycles were not checked.`,
+  'no-lag': (partitions) => `Left out ${partitions}, for lack of a committed offset or of current readings.`,
+  'even-partitions': () => 'Assumed that the lag is spread evenly over the partitions.',
+  'no-assignment': () => 'The readings name no members. Assumed one consumer per partition (--consumers).',
+  'given-traffic': (_, rate) => `Used the given produce rate. The readings show ${about(rate)}/s.`,
+  'measured-rate': (_, rate) =>
+    `Used the speed in the readings where they show it: ${about(1000 / rate)} ms per record.`,
+  'age-unread': () => 'One reading does not show the age of the records.',
+  'age-before-readings': () => 'For the age of older records, assumed the same produce rate before the first reading.',
+  'delay-topic': (topics) => `That leaves out ${topics}, whose lag has a constant age, as on a delay topic.`,
+};
+
+export const historyEn = {
+  notes,
+  delayed: (group: string, seconds: number) =>
+    `${group} stays ${time(seconds)} behind. That is a constant delay, and no emergency if its consumers wait on purpose.`,
+  notOnPurpose: 'If they do not, they have no spare capacity. --remedy consumers then compares the remedies.',
+  slow: (members: string) => `Much slower than the other members: ${members}.`,
+  level: 'The lag is about level, which is normal on a delay topic.',
+  short: (seconds: number) => `That extrapolates from only ${time(seconds)}.`,
+  range: (least: number, most: number) => `The history allows anything from ${time(least)} to ${time(most)}.`,
+  assumes: ({ pattern, cycle, seconds }: Arrivals): string => {
+    if (cycle !== undefined)
+      return `The forecast assumes that the traffic keeps repeating every ${time(cycle.seconds)}.`;
+    return pattern === 'irregular'
+      ? `The traffic varies, so the forecast uses the average rate of the last ${time(seconds)}.`
+      : 'The forecast assumes that the latest traffic continues, although it differs from the average rate.';
+  },
+
+  lag: (records: number, partitions: number | null) =>
+    `${counted(records, 'record')}${partitions === null ? '' : ` in ${counted(partitions, 'partition')}`}.`,
+  change: (rate: number): string =>
+    perSecond(rate) === '0' ? 'It does not change.' : `It ${rate > 0 ? 'grows' : 'falls'} by ${perSecond(rate)}/s.`,
+  sampled: (seconds: number, ofLog: number) =>
+    `The group for ${time(seconds)}${ofLog > seconds ? `, and ${time(ofLog)} of timestamps in the log` : ''}.`,
+  read: (readings: number, seconds: number) => `${counted(readings, 'reading')} over ${time(seconds)}.`,
+  since: (seconds: number) => `The current speed has held for ${time(seconds)}.`,
+  backtest: (error: number) => `The earlier part predicts the last part to within ${perSecond(error)} records/s.`,
+  traffic: (topic: string, { pattern, rate, latestRate, usualRate }: Arrivals): string =>
+    `${topic} gets ${perSecond(latestRate)}/s now` +
+    (pattern === 'steady' ? '.' : `, and ${perSecond(rate)}/s on average.`) +
+    (usualRate === undefined ? '' : ` Its earlier average was ${perSecond(usualRate)}/s.`),
+  skew: (partition: string, lag: number, share: number, ratio: number | null) =>
+    `${partition} has the most lag: ${counted(lag, 'record')}, or ${percent(share)}. That is ${ratio === null ? 'close to' : `${about(ratio)} times`} an even share.`,
+  memberShare: (member: string, share: number) => `The member ${member} has ${percent(share)}.`,
+  decidedBy: (partition: string) => `The slowest is ${partition}.`,
+  noRetention: 'Not checked, because these readings do not show when records expire.',
+
+  compared: ({ member, rate, peerRate, peersKeepUp }: SlowMember) =>
+    `Repair or replace ${member}. It processes ${about(rate)}/s, and the others ${peersKeepUp ? 'at least ' : ''}${about(peerRate)}/s each.`,
+  repair: 'Check its host, GC pauses and connections. If a replacement is as slow, the cause is in its records.',
+  repaired: (seconds: number | null): string =>
+    seconds === null ? 'Then run this again for the drain time.' : `Drain time at the others' speed: ${time(seconds)}.`,
+  scaleAnyway: 'To scale instead, add --remedy consumers.',
+  unrepaired: 'The table assumes no repair.',
+
+  secondReading:
+    'A second reading, five minutes later, adds both rates, stuck partitions, the drain time and the remedies: --from FIRST --from SECOND --interval 5m.',
+  laterReading: 'Add a reading at least five minutes later. A working consumer commits within that time.',
+  needs: (flags: readonly string[]) => `To check the retention and size the remedies, add ${flags.join(' and ')}.`,
+  chart: 'Lag until the last reading',
+  chartSource: 'from your readings',
+};

@@ -1,0 +1,65 @@
+/** The Chinese text about a group's history. */
+import type { historyEn } from './history-words.en.ts';
+import { about, count, percent, perSecond } from './quantities.ts';
+import { messages, time } from './units.zh.ts';
+
+export const historyZh: typeof historyEn = {
+  notes: {
+    'event-times': (topics) => `${topics} 的时间戳不是写入时间，因此没有检查突发流量和周期。`,
+    'no-history': (topics) => `没有读取 ${topics} 的历史，因此没有检查突发流量和周期。`,
+    'no-lag': (partitions) => `以下分区没有提交过 offset 或缺少最新读数，未计入：${partitions}。`,
+    'even-partitions': () => '假设积压均匀分布在各分区。',
+    'no-assignment': () => '读数里没有成员信息，假设每个分区一个消费者（--consumers）。',
+    'given-traffic': (_, rate) => `按给出的生产速率计算。读数显示每秒 ${about(rate)} 条。`,
+    'measured-rate': (_, rate) => `能从读数算出速度的成员以读数为准：每条 ${about(1000 / rate)} ms。`,
+    'age-unread': () => '只有一次读数，看不出消息等了多久。',
+    'age-before-readings': () => '推算消息等了多久时，假设第一次读数之前的生产速率也一样。',
+    'delay-topic': (topics) => `${topics} 的消费延迟固定不变，像是延迟队列，未计入。`,
+  },
+  delayed: (group, seconds) => `${group}始终落后 ${time(seconds)}，属于固定延迟。如果本来就是延迟消费，不用处理。`,
+  notOnPurpose: '如果不是有意延迟，说明消费能力已经没有余量，加 --remedy consumers 可以对比各方案。',
+  slow: (members) => `${members} 明显比其他成员慢。`,
+  level: '积压基本持平，如果是延迟队列则属正常。',
+  short: (seconds) => `这只是根据 ${time(seconds)}的数据推算的。`,
+  range: (least, most) =>
+    `从历史看，最快 ${time(least)}，${most === Infinity ? '也可能追不上' : `最慢 ${time(most)}`}。`,
+  assumes: ({ pattern, cycle, seconds }) => {
+    if (cycle !== undefined) return `前提是流量继续按 ${time(cycle.seconds)}的周期变化。`;
+    return pattern === 'irregular'
+      ? `流量有波动，按最近 ${time(seconds)}的平均速率计算。`
+      : '当前流量与之前的平均值不同，这里假设它保持不变。';
+  },
+
+  lag: (records, partitions) => `${messages(records)}${partitions === null ? '' : `，${count(partitions)} 个分区`}。`,
+  change: (rate) =>
+    perSecond(rate) === '0' ? '没有变化。' : `每秒${rate > 0 ? '增加' : '减少'} ${perSecond(rate)} 条。`,
+  sampled: (seconds, ofLog) =>
+    `采样 ${time(seconds)}${ofLog > seconds ? `，另外查了日志里最近 ${time(ofLog)}的时间戳` : ''}。`,
+  read: (readings, seconds) => `${time(seconds)}内的 ${count(readings)} 次读数。`,
+  since: (seconds) => `当前速度已保持 ${time(seconds)}。`,
+  backtest: (error) => `用前段数据回测后段，误差为每秒 ${perSecond(error)} 条。`,
+  traffic: (topic, { pattern, rate, latestRate, usualRate }) =>
+    `${topic} 当前每秒 ${perSecond(latestRate)} 条` +
+    (pattern === 'steady' ? '。' : `，平均 ${perSecond(rate)} 条。`) +
+    (usualRate === undefined ? '' : `之前平均 ${perSecond(usualRate)} 条。`),
+  skew: (partition, lag, share, ratio) =>
+    `${partition} 积压最多，有 ${messages(lag)}，占 ${percent(share)}，${ratio === null ? '接近平均值' : `是平均值的 ${about(ratio)} 倍`}。`,
+  memberShare: (member, share) => `成员 ${member} 占 ${percent(share)}。`,
+  decidedBy: (partition) => `最慢的是 ${partition}。`,
+  noRetention: '未检查，这些读数不足以判断消息何时过期。',
+
+  compared: ({ member, rate, peerRate, peersKeepUp }) =>
+    `修复或替换 ${member}：它每秒只处理 ${about(rate)} 条，其他成员${peersKeepUp ? '至少' : '是'} ${about(peerRate)} 条。`,
+  repair: '排查它所在的机器、GC 停顿和连接。如果换了实例还是慢，问题就在它分到的消息上。',
+  repaired: (seconds) =>
+    seconds === null ? '修好后重新运行，即可得到消化时间。' : `恢复到其他成员的速度后，消化时间：${time(seconds)}。`,
+  scaleAnyway: '如果仍想扩容，加 --remedy consumers。',
+  unrepaired: '表里的方案按未修复计算。',
+
+  secondReading:
+    '五分钟后再取一次读数，就能得到生产和消费速率、卡住的分区、消化时间和处理方案：--from 第一次 --from 第二次 --interval 5m。',
+  laterReading: '至少隔五分钟再补一次读数，正常的消费者在这段时间内会提交。',
+  needs: (flags) => `要检查过期风险并估算各方案，请加上 ${flags.join(' 和 ')}。`,
+  chart: '最后一次读数之前的积压',
+  chartSource: '来自你提供的读数',
+};

@@ -1,0 +1,125 @@
+/** The parts of the answer that come from history: what was observed, the traffic, the skew and slow members. */
+import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
+import { lagOf, produceRateOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
+import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
+import type { Forecast } from '../forecast.ts';
+import type { Arrivals } from '../history/arrivals.ts';
+import { trendOf } from '../history/trend.ts';
+import { type Fact, sentences } from './facts.ts';
+import { NAMES_SHOWN_MAX } from './quantities.ts';
+import type { Words } from './words.en.ts';
+
+/** Of the consume rate. */
+const LEVEL_SHARE = 0.02;
+/** A forecast that is this many times as long as the history says so. */
+const EXTRAPOLATION_MAX = 10;
+const SKEW_RATIO_MIN = 1.5;
+
+/** Of the whole group, per second. Null if unknown. */
+export function ratesOf({
+  status,
+  backlog,
+  current,
+  history,
+  sampled,
+}: Forecast): Record<'produced' | 'consumed', number | null> {
+  if (history?.saved?.hasRates === false || sampled?.doubt === 'one-reading') return { produced: null, consumed: null };
+  const produced = produceRateOf(backlog.partitions);
+  return { produced, consumed: status === 'unknown' ? null : status === 'delayed' ? produced : current.callsPerSecond };
+}
+
+export function ratesText(forecast: Forecast, words: Words): string | false {
+  const { produced, consumed } = ratesOf(forecast);
+  if (produced !== null) return words.rates(produced, forecast.status === 'stuck' ? null : consumed);
+  const { lags } = forecast.history!.saved!;
+  return lags.length > 1 && words.history.change(trendOf(lags).rate);
+}
+
+/** The busiest topics whose history says more than their latest rate. */
+function unsteadyTopics({ history }: Forecast): [string, Arrivals][] {
+  return [...(history?.arrivals ?? [])]
+    .filter(([, { pattern, usualRate }]) => pattern !== 'steady' || usualRate !== undefined)
+    .sort(([, a], [, b]) => b.rate - a.rate)
+    .slice(0, NAMES_SHOWN_MAX);
+}
+
+export function trafficCaveats(forecast: Forecast, words: Words): (string | false)[] {
+  const { status, history, slowest, current, sampled } = forecast;
+  if (history === undefined || !['draining', 'never', 'no-members'].includes(status)) return [];
+  const arrivals = unsteadyTopics(forecast)[0]?.[1];
+  const observed = Math.max(history.seconds, sampled!.seconds);
+  const isLevel = slowest !== null && Math.abs(utilizationOf(slowest) - 1) < LEVEL_SHARE;
+  return [
+    arrivals !== undefined && words.history.assumes(arrivals),
+    isLevel && forecast.range?.[1] === Infinity && words.history.level,
+    status === 'draining' &&
+      observed > 0 &&
+      current.seconds > EXTRAPOLATION_MAX * observed &&
+      words.history.short(observed),
+  ];
+}
+
+export function historyFacts(forecast: Forecast, words: Words): Fact[] {
+  const { history, sampled, range } = forecast;
+  if (history === undefined) return [];
+  const { saved, seconds, error } = history;
+  const observed = sentences(
+    words,
+    saved === null && words.history.sampled(sampled!.seconds, seconds),
+    saved !== null && seconds > 0 && words.history.read(saved.lags.length, seconds),
+    saved !== null && sampled!.seconds < 0.8 * seconds && words.history.since(sampled!.seconds),
+    error !== null && range !== null && words.history.backtest(error),
+  );
+  const topics = saved?.hasRates === false ? [] : unsteadyTopics(forecast);
+  const facts: Fact[] = [
+    [words.labels.observed, observed],
+    [words.labels.traffic, ...topics.map(([topic, arrivals]) => words.history.traffic(topic, arrivals))],
+    [words.labels.skew, skewText(forecast, words)],
+  ];
+  return facts.filter(([, text]) => text);
+}
+
+/** Where there are rates, the slowest member says more. */
+function skewText({ backlog: { partitions }, history, slowest }: Forecast, words: Words): string {
+  const { saved } = history!;
+  const lag = lagOf(partitions);
+  if (!saved || (saved.hasRates && slowest !== null) || partitions.length < 2 || lag === 0) return '';
+  const most = maxBy(partitions, (each) => each.lag);
+  const ratio = (most.lag * partitions.length) / lag;
+  const members = [...Map.groupBy(partitions, ({ member }) => member)];
+  const [member, own] = maxBy(members, ([, each]) => lagOf(each));
+  const last = slowest?.[0]?.partition;
+  return sentences(
+    words,
+    words.history.skew(nameOf(most), most.lag, most.lag / lag, ratio < SKEW_RATIO_MIN ? null : ratio),
+    saved.hasMembers && member !== null && members.length > 1 && words.history.memberShare(member, lagOf(own) / lag),
+    last && last !== most && words.history.decidedBy(nameOf(last)),
+  );
+}
+
+export function repairFacts({ repair, advice }: Forecast, words: Words): Fact[] {
+  if (repair === null) return [];
+  const text = sentences(
+    words,
+    ...repair.members.slice(0, NAMES_SHOWN_MAX).map(words.history.compared),
+    words.history.repair,
+    words.history.repaired(repair.seconds),
+    advice === null ? words.history.scaleAnyway : words.history.unrepaired,
+  );
+  return [[advice === null ? words.labels.recommended : words.labels.first, text]];
+}
+
+/** What would make the answer complete. */
+export function missingInput({ history, status, sampled, advice }: Forecast, words: Words): string | null {
+  const saved = history?.saved;
+  if (status === 'delayed') return words.history.notOnPurpose;
+  if (!saved || status === 'caught-up') return null;
+  if (saved.lags.length === 1 && advice === null) return words.history.secondReading;
+  if (status === 'unknown' || sampled!.stalls.some(({ cause }) => cause === 'no-commit'))
+    return words.history.laterReading;
+  const flags = [
+    ...(saved.hasRates ? [] : ['--messages-per-second']),
+    ...(saved.hasPartitions ? [] : ['--partitions']),
+  ];
+  return flags.length === 0 || status === 'stuck' ? null : words.history.needs(flags);
+}
