@@ -61,7 +61,7 @@ export async function runCleanups(): Promise<readonly unknown[]> {
   return errors;
 }
 
-function printLeftovers(): void {
+export function printLeftovers(): void {
   for (const cleanup of [...registered.values()].reverse()) {
     const text = cleanup.leftovers();
     if (text !== null) process.stderr.write(`mqlab: cleanup is incomplete. ${text}\n`);

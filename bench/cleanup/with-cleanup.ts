@@ -2,7 +2,7 @@
 import { constants } from 'node:os';
 import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { hasCleanups, runCleanups } from './cleanups.ts';
+import { hasCleanups, printLeftovers, runCleanups } from './cleanups.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 type Signal = (typeof SIGNALS)[number];
@@ -15,6 +15,8 @@ export interface CleanupOptions {
   readonly onUncaught?: (error: unknown) => void;
   /** The exit code after a signal. Default: 128 plus the signal's number. */
   readonly interruptedExitCode?: number;
+  /** A second Ctrl-C prints what is left, but does not exit. For a command that must not leave a broker down. */
+  readonly finishesCleanup?: boolean;
 }
 
 const stopper = new AbortController();
@@ -46,16 +48,22 @@ export function cleanUpOnSignals(options: CleanupOptions = {}): void {
   const stop = (exitCode: number): void => {
     stoppedAtMs = performance.now();
     stopper.abort();
-    if (hasCleanups()) note('\nmqlab: cleaning up. Press Ctrl-C again to exit immediately.');
+    const hint = options.finishesCleanup ? '' : ' Press Ctrl-C again to exit immediately.';
+    if (hasCleanups()) note(`\nmqlab: cleaning up.${hint}`);
     void runCleanups().then((errors) => {
       for (const error of errors) note(`mqlab: ${messageOf(error)}`);
+      if (options.finishesCleanup && !hasCleanups()) note('mqlab: cleanup is complete.');
       process.exit(exitCode);
     });
   };
   const onSignal = (signal: Signal): void => {
     const exitCode = options.interruptedExitCode ?? 128 + constants.signals[signal];
     if (stoppedAtMs === null) stop(exitCode);
-    else if (signal === 'SIGINT' && performance.now() - stoppedAtMs > REPEAT_MS_MIN) process.exit(exitCode);
+    else if (signal === 'SIGINT' && performance.now() - stoppedAtMs > REPEAT_MS_MIN) {
+      if (!options.finishesCleanup) process.exit(exitCode);
+      printLeftovers();
+      note(`mqlab: still cleaning up. To do the above yourself, first run: kill -9 ${process.pid}`);
+    }
   };
   for (const signal of SIGNALS) process.on(signal, () => onSignal(signal));
   onNpxEnd(() => onSignal('SIGTERM'));

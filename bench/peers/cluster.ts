@@ -36,13 +36,12 @@ export async function startCluster(peer: Peer, dataDir: string, { brokers, tls }
     'offsets.topic.num.partitions': '3',
     ...security.broker,
   };
+  const launch = async (id: number) => {
+    const own = Object.entries(nodeSettings(nodes[id - 1]!, nodes, join(dataDir, `${id}`)));
+    return startNode({ ...Object.fromEntries(own.map(([name, value]) => [name, String(value)])), ...shared });
+  };
   // No node becomes ready without a majority, so they start together.
-  const starts = await Promise.allSettled(
-    nodes.map(async (node) => {
-      const own = Object.entries(nodeSettings(node, nodes, join(dataDir, `${node.id}`)));
-      return startNode({ ...Object.fromEntries(own.map(([name, value]) => [name, String(value)])), ...shared });
-    }),
-  );
+  const starts = await Promise.allSettled(nodes.map(({ id }) => launch(id)));
   const servers = starts.flatMap((start) => (start.status === 'fulfilled' ? [start.value] : []));
   const stop = async (): Promise<void> => void (await Promise.all(servers.map((server) => server.kill())));
   const failed = starts.find((start) => start.status === 'rejected');
@@ -53,7 +52,15 @@ export async function startCluster(peer: Peer, dataDir: string, { brokers, tls }
   return {
     address: nodes.map(({ port }) => `127.0.0.1:${port}`).join(','),
     clientSettings: security.client,
-    pids: servers.map(({ pid }) => pid),
+    get pids() {
+      return servers.map(({ pid }) => pid);
+    },
+    nodes: {
+      kill: (id) => servers[id - 1]!.kill(),
+      async start(id) {
+        servers[id - 1] = await launch(id);
+      },
+    },
     startMs: Math.max(...servers.map(({ startMs }) => startMs)),
     stop,
   };

@@ -34,6 +34,8 @@ export interface RunningPeer {
   stop(): Promise<void>;
   /** Stops without a clean shutdown, which flushes every partition. `transfer` is then unavailable. */
   kill?(): Promise<void>;
+  /** For a cluster: sends SIGKILL to one node, and starts it again. */
+  readonly nodes?: { kill(id: number): Promise<void>; start(id: number): Promise<void> };
   /** The bytes of log data sent by sendfile and by copying. Available after `stop`, if the server counts them. */
   transfer?(): { readonly bytesBySendfile: number; readonly bytesByCopy: number } | null;
 }

@@ -1,10 +1,10 @@
 /** Draws line and scatter charts, with lettered marks on the x axis. */
 import type { AxisMark, LineChart, ScatterChart } from '../chart-spec.ts';
 import { type Option, plot, valueAxis } from './echarts-plot.ts';
-import { framed, type LegendEntry, markColor, markLetter, markLevels, swatch } from './svg.ts';
+import { element, framed, type LegendEntry, markColor, markLetter, markLevels, swatch } from './svg.ts';
 import { color, seriesColor, toneColor } from './theme.ts';
 
-function markLines(marks: readonly AxisMark[] | undefined, span: number): Option {
+function markLines(marks: readonly AxisMark[] | undefined, span: number, hasLetters = true): Option {
   if (marks === undefined || marks.length === 0) return {};
   const levels = markLevels(marks, span);
   return {
@@ -16,6 +16,7 @@ function markLines(marks: readonly AxisMark[] | undefined, span: number): Option
         xAxis: mark.at,
         lineStyle: { color: markColor(mark), type: 'dashed', width: 1.5 },
         label: {
+          show: hasLetters,
           formatter: markLetter(index),
           position: 'end',
           distance: 4 + 18 * (levels[index] ?? 0),
@@ -46,35 +47,77 @@ function spanOf(chart: LineChart | ScatterChart): number {
   return (chart.x.max ?? values.reduce((a, b) => Math.max(a, b), low)) - low;
 }
 
-export function drawLine(id: string, chart: LineChart): string {
-  const height = 330;
-  const legend: LegendEntry[] = chart.series.map((series, index) => ({
+function lineLegend(chart: LineChart): LegendEntry[] {
+  return chart.series.map((series, index) => ({
     name: series.name,
     symbol:
       series.line === 'none'
         ? scatterSwatch(0, seriesColor(series.pair ?? index))
         : swatch(seriesColor(series.pair ?? index), { line: true, dashed: series.line === 'dashed' }),
   }));
+}
+
+function lines(chart: LineChart, hasLetters = true): Option[] {
+  return chart.series.map((series, index) => ({
+    type: 'line',
+    data: series.points,
+    ...(series.step ? { step: 'end' } : {}),
+    showSymbol: series.line === 'none' || (series.points.length <= 40 && series.line !== 'dashed'),
+    symbol: 'circle',
+    symbolSize: series.line === 'none' ? 9 : 6,
+    lineStyle:
+      series.line === 'none'
+        ? { width: 0 }
+        : { color: seriesColor(series.pair ?? index), width: 2.2, type: series.line ?? 'solid' },
+    itemStyle: { color: seriesColor(series.pair ?? index) },
+    ...(index === 0 ? markLines(chart.marks, spanOf(chart), hasLetters) : {}),
+  }));
+}
+
+export function drawLine(id: string, chart: LineChart): string {
+  const height = 330;
   const body = plot(chart, id, height, {
     grid: grid(chart),
     xAxis: valueAxis(chart.x, 'x'),
     yAxis: yAxisOf(chart),
-    series: chart.series.map((series, index) => ({
-      type: 'line',
-      data: series.points,
-      ...(series.step ? { step: 'end' } : {}),
-      showSymbol: series.line === 'none' || (series.points.length <= 40 && series.line !== 'dashed'),
-      symbol: 'circle',
-      symbolSize: series.line === 'none' ? 9 : 6,
-      lineStyle:
-        series.line === 'none'
-          ? { width: 0 }
-          : { color: seriesColor(series.pair ?? index), width: 2.2, type: series.line ?? 'solid' },
-      itemStyle: { color: seriesColor(series.pair ?? index) },
-      ...(index === 0 ? markLines(chart.marks, spanOf(chart)) : {}),
-    })),
+    series: lines(chart),
   });
-  return framed({ ...chart, legend, marks: chart.marks ?? [], bodyHeight: height, body });
+  return framed({ ...chart, legend: lineLegend(chart), marks: chart.marks ?? [], bodyHeight: height, body });
+}
+
+/** Line charts below each other, with one x axis and one set of marks. Each panel has one color. */
+export interface PanelChart extends Pick<LineChart, 'title' | 'source' | 'marks'> {
+  readonly x: LineChart['x'] & { readonly min: number; readonly max: number };
+  readonly panels: readonly Pick<LineChart, 'y' | 'series'>[];
+}
+
+const PANEL_HEIGHT = 105;
+
+export function drawPanels(id: string, { panels, ...shared }: PanelChart): string {
+  const charts = panels.map(
+    ({ y, series }, pair): LineChart => ({
+      ...shared,
+      type: 'line',
+      y,
+      series: series.map((each) => ({ ...each, pair })),
+    }),
+  );
+  let [body, bodyHeight] = ['', 0];
+  for (const [index, panel] of charts.entries()) {
+    const [isFirst, isLast] = [index === 0, index === charts.length - 1];
+    const chart = isLast ? panel : { ...panel, x: { ...panel.x, name: '', unit: '' } };
+    const [top, bottom] = [isFirst ? Number(grid(chart).top) : 34, isLast ? 52 : 26];
+    const height = top + PANEL_HEIGHT + bottom;
+    const svg = plot(chart, `${id}-${index}`, height, {
+      grid: { ...grid(chart), top, bottom },
+      xAxis: valueAxis(chart.x, 'x'),
+      yAxis: { ...valueAxis(chart.y, 'y'), nameGap: top - 20, splitNumber: 3 },
+      series: lines(chart, isFirst),
+    });
+    body += element('g', { transform: `translate(0 ${bodyHeight})` }, svg);
+    bodyHeight += height;
+  }
+  return framed({ ...shared, legend: charts.flatMap(lineLegend), marks: shared.marks ?? [], bodyHeight, body });
 }
 
 export function drawScatter(id: string, chart: ScatterChart): string {

@@ -65,8 +65,10 @@ export function logBytesOf(
   };
   const steps = sum(runsOf(schedule), (factor) => Math.ceil(recordsPerSecond * factor * seconds) * bytesAt(factor));
   const margin = kind === 'trogdor' ? recordsPerSecond * schedule.factors.at(-1)! * TROGDOR_MARGIN_SECONDS : 0;
-  // Each producer writes one record when it starts.
-  return steps + (margin + (recordsPerSecond > 0 ? producers : 0)) * recordBytesMax(planned);
+  const phases = Math.ceil(recordsPerSecond * (schedule.phaseSeconds ?? 0)) * bytesAt(1);
+  // Each producer writes one record when it starts. The phases start their own.
+  const starts = recordsPerSecond > 0 ? producers * (phases > 0 ? 2 : 1) : 0;
+  return steps + phases + (margin + starts) * recordBytesMax(planned);
 }
 
 export interface FittedSchedule {
@@ -92,7 +94,7 @@ export function fitSchedule(wanted: Schedule, needsOf: (schedule: Schedule) => N
     if (schedule.factors.at(-1)! > 1) continue;
     const isTotal = excess === needs[0];
     throw new UsageError(
-      `The steps up to 100 % of the peak would write up to ${sizeText(excess.bytes)}${isTotal ? '' : ' to one disk'}, ` +
+      `The steps up to 100 % of the peak${schedule.phaseSeconds ? ' and the phases' : ''} would write up to ${sizeText(excess.bytes)}${isTotal ? '' : ' to one disk'}, ` +
         `and the limit is ${boundText(excess.bound)}. Use a shorter --step-time, fewer --steps, or ` +
         `${isTotal ? 'a higher --max-bytes' : 'more --partitions. With --max-bytes, 90 % of a disk may be used'}${advice}`,
     );

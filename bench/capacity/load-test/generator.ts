@@ -73,8 +73,22 @@ export interface Generator {
    * @throws Error if the generator itself fails.
    */
   runStep(factor: number, seconds: number): Promise<Measurement>;
+  /** Waits up to `seconds` for the records that the last step left in flight. */
+  settle?(seconds: number): Promise<void>;
   /** Stops all clients. It is also registered as a cleanup, so it runs before the topics are deleted after Ctrl-C. */
   close(): Promise<void>;
 }
 
 export type OpenGenerator = (target: Target) => Promise<Generator>;
+
+/** From this utilization on, a thread's own queue adds latency. */
+const BUSY_MAX = 0.9;
+
+/** Returns why the generator may be the cause of a shortfall, or null if it cannot be. */
+export function overloadOf(reports: readonly { busy: number; pauseMs: number }[], p99Ms: number): string | null {
+  const busy = Math.max(...reports.map((each) => each.busy));
+  if (busy >= BUSY_MAX) return `a thread was ${Math.round(busy * 100)} % busy`;
+  const pauseMs = Math.max(...reports.map((each) => each.pauseMs));
+  // Short pauses are normal. They do not explain a missed goal, however strict it is.
+  return pauseMs > Math.max(p99Ms / 2, 100) ? `a thread was paused for ${Math.round(pauseMs)} ms` : null;
+}

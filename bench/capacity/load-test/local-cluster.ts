@@ -4,11 +4,13 @@
  * Where `taskset` exists, the brokers get one half of the cores and this process the other. A shortfall then has one
  * cause, and the prediction is for a known number of cores.
  */
+
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { findSystems, Session, type System } from '../../compare/session.ts';
 import { kafka } from '../../peers/kafka/kafka.ts';
 import { mqlabBroker } from '../../peers/mqlab/mqlab.ts';
+import type { BrokerControl } from './phases/broker-loss.ts';
 
 export const LOCAL_BROKERS = 3;
 
@@ -20,6 +22,8 @@ export interface LocalCluster {
   confine(): number | null;
   /** Gives the brokers all cores again, so that their JIT compilers finish sooner. */
   release(): void;
+  /** Controls the last broker. Use it after `confine`. */
+  readonly broker: BrokerControl;
   close(): Promise<void>;
 }
 
@@ -48,12 +52,28 @@ function pin(pid: number, cores: readonly number[]): boolean {
 
 export async function startLocalCluster(system: System, brokers: number, tls: boolean): Promise<LocalCluster> {
   const session = await Session.openCluster(system, { brokers, tls });
-  const { address, clientSettings = {}, pids } = session.running;
+  const { address, clientSettings = {}, pids, nodes } = session.running;
   const cores = allowedCores();
   // A container's CPU quota can be lower than the number of cores that it sees.
   const canConfine = cores.length >= 2 && availableParallelism() >= cores.length;
   const half = Math.ceil(cores.length / 2);
+  let starting: Promise<void> | undefined;
+  const broker: BrokerControl = {
+    id: brokers,
+    kill: () => nodes!.kill(brokers),
+    start() {
+      // A process inherits the cores of the thread that starts it.
+      if (canConfine) taskset('-cp', cores.slice(0, half).join(','), process.pid);
+      starting = nodes!.start(brokers);
+      if (canConfine) taskset('-cp', cores.slice(half).join(','), process.pid);
+      return starting;
+    },
+    // The whole cluster is deleted after the test.
+    restore: async () => {},
+    leftovers: () => null,
+  };
   return {
+    broker,
     bootstrap: address,
     security: clientSettings,
     pids,
@@ -66,6 +86,7 @@ export async function startLocalCluster(system: System, brokers: number, tls: bo
     },
     async close() {
       if (cores.length > 0) pin(process.pid, cores);
+      await starting?.catch(() => {});
       await session.close();
     },
   };

@@ -1,9 +1,12 @@
 /** The result of a load test, as `--json` prints it and `--measured` reads it. Its fields are a public interface. */
+
 import { firstFailing } from '../model/constraints.ts';
 import type { Hardware, Question, TopicLoad } from '../model/question.ts';
 import { scaled } from '../model/question.ts';
+import type { Recovery } from '../model/recovery.ts';
 import { boundaryOf } from '../model/search.ts';
 import type { TestTopic } from './generator.ts';
+import type { Drain, Outage, Phase, Timeline } from './phases/result.ts';
 import type { Outcome, Schedule, Step } from './steps.ts';
 
 export const LOAD_TEST_SCHEMA = 'mqlab.capacity-load-test/1';
@@ -27,6 +30,19 @@ export interface Prediction {
   readonly limitedBy: string;
 }
 
+export interface CatchUp extends Phase<Drain> {
+  /** `seconds` is what the brokers allow, as the test's consumers do no work. Null seconds mean never. */
+  readonly predicted: (Omit<Recovery, 'bytes'> & { readonly secondsWithConsumers: number | null }) | null;
+  /** Per broker: the log bytes that were written during the pause, and the assumed size of the cache. */
+  readonly pageCache: { readonly writtenBytes: number; readonly cacheBytes: number; readonly fits: boolean } | null;
+}
+
+export interface BrokerLoss extends Phase<Outage> {
+  /** The load that the other brokers sustain, and the copy of what the broker missed. */
+  readonly predicted: { readonly survivors: Prediction | null; readonly copy: Recovery | null } | null;
+}
+
+/** `verdict` includes the phases. The other fields of `Outcome` are of the steps alone, and calibrate a plan. */
 export interface LoadTestResult extends Outcome {
   readonly schema: typeof LOAD_TEST_SCHEMA;
   /** ISO 8601. */
@@ -37,12 +53,16 @@ export interface LoadTestResult extends Outcome {
   readonly topics: readonly TestTopic[];
   readonly peak: { readonly bytesPerSecond: number; readonly recordsPerSecond: number };
   readonly steps: readonly Step[];
-  /** Why the write limit ended the test, as a clause. Null if it did not. */
+  /** Why the write limit ended the steps, as a clause. Null if it did not. */
   readonly stopReason: string | null;
   readonly prediction: Prediction | null;
   /** The multiple of the peak that leaves the plan's reserve for a failure and for its target utilization. */
   readonly reserveFactor: number;
   readonly differences: readonly string[];
+  /** Null if the phase was not requested. */
+  readonly catchUp: CatchUp | null;
+  readonly brokerLoss: BrokerLoss | null;
+  readonly timeline: Timeline | null;
 }
 
 /** Returns a broker whose only limit is CPU, as on loopback with writes that stay in the page cache. */

@@ -1,11 +1,14 @@
-/** Runs a load test on a cluster: creates its topics, runs the steps, and deletes the topics. */
+/** Runs a load test on a cluster: creates its topics, runs the steps and the phases, and deletes the topics. */
+
 import { type ClusterAccess, ClusterResources, connectTo } from '../../cleanup/cluster-resources.ts';
 import type { Budget } from '../../write-limit/budget.ts';
 import { type Bound, limitOf, type Need, placedNeeds } from '../../write-limit/limit.ts';
 import { WriteGuard } from '../../write-limit/write-guard.ts';
 import { type FittedSchedule, fitSchedule, type GeneratorKind, logBytesOf } from './estimate.ts';
 import { CLIENT_ID, type CreatedTopic, type OpenGenerator, type TestTopic } from './generator.ts';
-import { runSteps, type Schedule, type Step, type StepObserver } from './steps.ts';
+import { checkPlacement } from './phases/broker-watch.ts';
+import { type PhaseOptions, type PhasesRun, runPhases, skippedPhases } from './phases/run-phases.ts';
+import { outcomeOf, runSteps, type Schedule, type Step, type StepObserver } from './steps.ts';
 
 export interface LoadTestOptions {
   readonly access: ClusterAccess & { readonly security: Readonly<Record<string, string>> };
@@ -19,9 +22,10 @@ export interface LoadTestOptions {
   readonly observerOf: (fitted: FittedSchedule) => StepObserver;
   /** For a cluster that is deleted after the test. Ctrl-C may already have stopped its brokers. */
   readonly keepsTopics?: boolean;
+  readonly phases?: PhaseOptions | null;
 }
 
-export interface LoadTestRun {
+export interface LoadTestRun extends PhasesRun {
   readonly generator: string;
   readonly differences: readonly string[];
   readonly schedule: Schedule;
@@ -36,15 +40,21 @@ const MESSAGE_BYTES = 1_000_000;
 /** If mqlab is killed, the brokers still delete the data. */
 const RETENTION_MS = 24 * 3_600_000;
 
-function configsOf({ recordBytes, batchBytes }: TestTopic): Record<string, string> {
+function configsOf({ recordBytes, batchBytes }: TestTopic, hasBacklog: boolean): Record<string, string> {
   const messageBytes = 2 * Math.max(recordBytes, batchBytes);
   return {
     'retention.ms': String(RETENTION_MS),
+    // The brokers' default might delete the backlog before it is read.
+    ...(hasBacklog && { 'retention.bytes': '-1' }),
     ...(messageBytes > MESSAGE_BYTES && { 'max.message.bytes': String(Math.max(messageBytes, 2 ** 21)) }),
   };
 }
 
-async function createTopics(resources: ClusterResources, topics: readonly CreatedTopic[]): Promise<void> {
+async function createTopics(
+  resources: ClusterResources,
+  topics: readonly CreatedTopic[],
+  hasBacklog: boolean,
+): Promise<void> {
   for (let next = 0; next < topics.length; ) {
     const some: CreatedTopic[] = [];
     for (let partitions = 0; next < topics.length && partitions < PARTITIONS_PER_REQUEST; next++) {
@@ -56,7 +66,7 @@ async function createTopics(resources: ClusterResources, topics: readonly Create
         name: each.topic,
         partitions: each.partitions,
         replicationFactor: each.replicas,
-        configs: configsOf(each),
+        configs: configsOf(each, hasBacklog),
       })),
     );
   }
@@ -87,28 +97,36 @@ export async function runLoadTest(options: LoadTestOptions): Promise<LoadTestRun
   const guard = await WriteGuard.open(connectTo(access), (space) => limitOf(space, options.maxBytes));
   // The plan's names may be too long, or have characters that Kafka rejects.
   const topics = options.topics.map((each, index) => ({ ...each, topic: `${resources.prefix}${index}` }));
-  await createTopics(resources, topics);
-  const fitted = fitToPlacement(options, topics, await guard.place(topics.map(({ topic }) => topic)));
+  const [{ phases }, names] = [options, topics.map(({ topic }) => topic)];
+  await createTopics(resources, topics, Boolean(phases?.backlogSeconds));
+  const fitted = fitToPlacement(options, topics, await guard.place(names));
+  if (phases?.broker) {
+    const calls = connectTo(access);
+    await checkPlacement(calls, phases.broker.id, names).finally(() => calls.close());
+  }
   const { schedule } = fitted;
   const observer = options.observerOf(fitted);
   const { bootstrap, security } = access;
-  const generator = await options.openGenerator({
-    bootstrap,
-    security,
-    resources,
-    topics,
-    guard,
-    p99Ms: schedule.p99Ms,
-  });
+  const target = { bootstrap, security, resources, topics, guard, p99Ms: schedule.p99Ms };
+  const generator = await options.openGenerator(target);
   let stopReason: string | null = null;
   const steps = await runSteps(generator, topics, schedule, observer, () => {
     stopReason = guard.stopReason;
     return stopReason !== null;
   });
+  const afterSteps = async (): Promise<PhasesRun> => {
+    if (!phases) return { catchUp: null, brokerLoss: null, timeline: null };
+    if (stopReason !== null) return skippedPhases(phases, 'the byte limit had stopped the test');
+    if (outcomeOf(steps).verdict !== 'held') return skippedPhases(phases, 'no step had sustained the peak');
+    await generator.settle?.(schedule.stepSeconds);
+    await generator.close();
+    return runPhases(phases, target, schedule, connectTo(access));
+  };
   const cleanUp = async (): Promise<void> => {
     await generator.close();
     await guard.close();
     await resources.remove();
   };
-  return { generator: generator.name, differences: generator.differences, schedule, steps, stopReason, cleanUp };
+  const { name, differences } = generator;
+  return { generator: name, differences, schedule, steps, stopReason, ...(await afterSteps()), cleanUp };
 }

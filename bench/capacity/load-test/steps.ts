@@ -16,6 +16,8 @@ export interface Schedule {
   readonly warmUps: number;
   /** How long a generator that starts its clients for each step also writes before and after it. */
   readonly overheadSeconds?: number;
+  /** The longest time for which the phases run the peak after the steps. */
+  readonly phaseSeconds?: number;
 }
 
 export type Shortfall = 'error' | 'throughput' | 'lag' | 'latency';
@@ -85,7 +87,7 @@ export function runsOf({ factors, warmUps }: Schedule): number[] {
   return [...Array(warmUps).fill(factors[0]), ...factors, ...factors.slice(-REPEATS_MAX)];
 }
 
-/** The most that the schedule can take. */
+/** The most that the warm-up and the steps can take. */
 export function secondsOf(schedule: Schedule): number {
   return runsOf(schedule).length * (schedule.stepSeconds + (schedule.overheadSeconds ?? 0));
 }

@@ -1,12 +1,17 @@
 /** The two kinds of cluster that a load test runs on: the user's, and one that it starts on this machine. */
+
 import { statfsSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { createInterface } from 'node:readline/promises';
 import { CLIENT_ID } from '@mqlab/bench/capacity/load-test/generator.ts';
 import { LOCAL_BROKERS, localSystem, startLocalCluster } from '@mqlab/bench/capacity/load-test/local-cluster.ts';
+import type { BrokerControl } from '@mqlab/bench/capacity/load-test/phases/broker-loss.ts';
+import { readReplication } from '@mqlab/bench/capacity/load-test/phases/kill-safety.ts';
 import { cpuBoundBroker, type TestedCluster } from '@mqlab/bench/capacity/load-test/result.ts';
 import type { LoadTestOptions } from '@mqlab/bench/capacity/load-test/run.ts';
+import { cacheBytes } from '@mqlab/bench/capacity/model/constraints.ts';
 import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
+import { connectTo } from '@mqlab/bench/cleanup/cluster-resources.ts';
 import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { readSpace } from '@mqlab/bench/write-limit/cluster-disks.ts';
 import type { ClusterSpace } from '@mqlab/bench/write-limit/limit.ts';
@@ -17,16 +22,23 @@ import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visible } from '@mqlab/core/cli/kit/visible.ts';
 import { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
+import { securedPorts } from '@mqlab/core/client/client-security.ts';
+import { addressText } from '@mqlab/core/ports/address.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { QuestionFlags } from '../input/question.ts';
 import { counted } from '../text.ts';
 import type { LoadTestFlags } from './flags.ts';
+import { brokerToKill, killNotice, usersBroker } from './users-broker.ts';
 
 export interface OpenCluster {
   readonly access: LoadTestOptions['access'];
   readonly tested: TestedCluster;
   /** One broker, for the prediction. */
   readonly hardware: Hardware;
+  /** The page cache of one broker. */
+  readonly cacheBytes: number;
+  /** The broker that `--kill-broker` kills. */
+  readonly broker: BrokerControl | null;
   /** Called when the warm-up is over. */
   readonly onWarm?: () => void;
   close(): Promise<void>;
@@ -73,6 +85,24 @@ async function spaceOf(flags: Flags): Promise<ClusterSpace> {
   }
 }
 
+/** @throws UsageError if no broker can be killed without harm. */
+async function announceKill(
+  access: OpenCluster['access'],
+  { killBroker: kill, startBroker: start }: Flags,
+): Promise<Pick<OpenCluster, 'access' | 'broker'>> {
+  if (typeof kill !== 'string' || start === undefined) return { access, broker: null };
+  const calls = connectTo({ ...access, clientId: CLIENT_ID });
+  const replication = await readReplication(calls).finally(() => calls.close());
+  const chosen = brokerToKill(replication);
+  note(killNotice(chosen, { kill, start }, replication));
+  // The topics must be deleted even if the only bootstrap server does not come back.
+  const survivor = addressText(replication.brokers.find((each) => each !== chosen)!);
+  return {
+    access: { ...access, bootstrap: [...new Set([...access.bootstrap.split(','), survivor])].join(',') },
+    broker: usersBroker(securedPorts(realPorts(), access.security), chosen, { kill, start }),
+  };
+}
+
 export async function usersCluster(flags: Flags, { hardware }: Question): Promise<Cluster> {
   const bootstrap = flags.bootstrapServer!;
   const commandConfig = flags.commandConfig === undefined ? undefined : checkedCommandConfig(flags.commandConfig);
@@ -92,8 +122,9 @@ export async function usersCluster(flags: Flags, { hardware }: Question): Promis
     warmUpsOf: () => 1,
     async open() {
       note(`It can slow down other clients of this cluster. Its topics start with ${topicPrefix}, and are deleted.`);
+      const { access, broker } = await announceKill({ bootstrap, commandConfig, topicPrefix, security }, flags);
       if (!flags.yes) await confirm(bootstrap);
-      return { access: { bootstrap, commandConfig, topicPrefix, security }, tested, hardware, close: async () => {} };
+      return { access, broker, tested, hardware, cacheBytes: cacheBytes(hardware), close: async () => {} };
     },
   };
 }
@@ -131,6 +162,8 @@ export async function localCluster({ topics, tls }: Question): Promise<Cluster> 
         access: { bootstrap, security },
         tested,
         hardware: cpuBoundBroker(cores),
+        cacheBytes: totalmem() / brokers,
+        broker: cluster.broker,
         onWarm: cluster.confine,
         close,
       };

@@ -1,7 +1,11 @@
 /** `mqlab capacity --load-test`: plans the cluster, runs the plan's workload, and reports whether the peak held. */
+
 import { fitSchedule, logBytesOf } from '@mqlab/bench/capacity/load-test/estimate.ts';
 import type { OpenGenerator } from '@mqlab/bench/capacity/load-test/generator.ts';
 import { openLocalGenerator } from '@mqlab/bench/capacity/load-test/local/local-generator.ts';
+import { phaseSecondsOf } from '@mqlab/bench/capacity/load-test/phases/plan.ts';
+import { predictedBrokerLoss, predictedCatchUp } from '@mqlab/bench/capacity/load-test/phases/predict.ts';
+import { worstOf } from '@mqlab/bench/capacity/load-test/phases/result.ts';
 import {
   LOAD_TEST_SCHEMA,
   type LoadTestResult,
@@ -9,9 +13,14 @@ import {
   questionOfTest,
   type TestedCluster,
 } from '@mqlab/bench/capacity/load-test/result.ts';
-import { runLoadTest } from '@mqlab/bench/capacity/load-test/run.ts';
+import { type LoadTestRun, runLoadTest } from '@mqlab/bench/capacity/load-test/run.ts';
 import { outcomeOf, type Schedule, type StepObserver, secondsOf } from '@mqlab/bench/capacity/load-test/steps.ts';
-import { bytesPerSecondOf, recordsPerSecondOf, workloadOf } from '@mqlab/bench/capacity/load-test/workload.ts';
+import {
+  bytesPerSecondOf,
+  recordsPerSecondOf,
+  type TestWorkload,
+  workloadOf,
+} from '@mqlab/bench/capacity/load-test/workload.ts';
 import { survivorsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { P99_MS_DEFAULT } from '@mqlab/bench/capacity/model/question.ts';
 import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
@@ -24,8 +33,10 @@ import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { type Answer, answerOf } from '../answer.ts';
 import { hasRate, type QuestionFlags } from '../input/question.ts';
 import { counted, percent, rate, size, time } from '../text.ts';
-import { localCluster, usersCluster } from './clusters.ts';
+import { localCluster, type OpenCluster, usersCluster } from './clusters.ts';
 import type { LoadTestFlags } from './flags.ts';
+import { phaseNotice, phasePlanOf } from './phase-plan.ts';
+import { STAGE_TITLES } from './phase-summary.ts';
 import { checkLoadTestReport, writeLoadTestReport } from './report.ts';
 import { maxBytesOf, scheduleOf } from './schedule.ts';
 import { stepLine, summaryText } from './summary.ts';
@@ -77,10 +88,13 @@ function observerOf(
 function differencesFromPlan(
   { question, plan }: Answer,
   { brokers, tls, bootstrap, system }: TestedCluster,
-  { stepSeconds }: Schedule,
+  { schedule: { stepSeconds }, brokerLoss }: LoadTestRun,
 ): string[] {
   const differences = [
     bootstrap === null && "This machine is not the plan's hardware, so the verdict does not apply to the plan.",
+    bootstrap === null &&
+      brokerLoss !== null &&
+      'The brokers share their cores, so a kill frees CPU time for the others, and a start takes it.',
     system?.startsWith('Apache Kafka') === true &&
       'Apache Kafka is slower than predicted in the first minutes after its start.',
     bootstrap !== null &&
@@ -93,13 +107,49 @@ function differencesFromPlan(
   return differences.filter((each) => each !== false);
 }
 
+function peakOf({ topics }: TestWorkload): LoadTestResult['peak'] {
+  return { bytesPerSecond: bytesPerSecondOf(topics), recordsPerSecond: recordsPerSecondOf(topics) };
+}
+
+function resultOf(
+  answer: Answer,
+  workload: TestWorkload,
+  opened: OpenCluster,
+  run: LoadTestRun,
+  at: string,
+): LoadTestResult {
+  const { question: planned } = answer;
+  const { topics } = workload;
+  const { tested: cluster, hardware, cacheBytes } = opened;
+  const { generator, schedule, steps, stopReason, catchUp, brokerLoss, timeline } = run;
+  const { brokers } = cluster;
+  const tested = questionOfTest(planned, topics, hardware, cluster.tls);
+  const setting = { planned, tested, topics, brokers, cacheBytes };
+  const outcome = outcomeOf(steps);
+  return {
+    schema: LOAD_TEST_SCHEMA,
+    ...outcome,
+    verdict: worstOf([outcome, catchUp, brokerLoss].flatMap((each) => each?.verdict ?? [])),
+    ...{ at, cluster, generator, schedule, peak: peakOf(workload), steps, topics, stopReason },
+    prediction: predictionOf(tested, brokers),
+    reserveFactor: brokers / survivorsOf(planned, brokers) / planned.targetUtilization,
+    differences: [...differencesFromPlan(answer, cluster, run), ...workload.differences, ...run.differences],
+    catchUp: catchUp && predictedCatchUp(catchUp, setting),
+    brokerLoss: brokerLoss && predictedBrokerLoss(brokerLoss, setting),
+    timeline,
+  };
+}
+
 async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResult) => void): Promise<void> {
   const { question, plan } = answer;
-  const { topics, differences } = workloadOf(plan.demand, plan.brokers);
-  const peak = { bytesPerSecond: bytesPerSecondOf(topics), recordsPerSecond: recordsPerSecondOf(topics) };
+  const workload = workloadOf(plan.demand, plan.brokers);
+  const { topics } = workload;
+  const peak = peakOf(workload);
   const wanted = scheduleOf(flags, question.p99Ms ?? P99_MS_DEFAULT);
   if (peak.recordsPerSecond * wanted.stepSeconds < RECORDS_MIN)
     throw new UsageError(`The peak has fewer than ${RECORDS_MIN} records in a step. Raise the load or --step-time`);
+  const phases = phasePlanOf(flags, topics);
+  const extra = phases && { phaseSeconds: phaseSecondsOf(phases, wanted.stepSeconds, wanted.p99Ms) };
   const openGenerator = await generatorOf(flags);
   const cluster = await (flags.bootstrapServer === undefined ? localCluster(question) : usersCluster(flags, question));
   const tooWide = topics.find(({ replicas }) => replicas > cluster.brokers);
@@ -110,7 +160,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
   const [maxBytes, generatorKind] = [maxBytesOf(flags), flags.trogdor === undefined ? 'local' : 'trogdor'] as const;
   const limit = limitOf(cluster.space, maxBytes);
   const warmUps = cluster.warmUpsOf(wanted.stepSeconds);
-  const { schedule, needs, omission } = fitSchedule({ ...wanted, warmUps }, (steps) => {
+  const { schedule, needs, omission } = fitSchedule({ ...wanted, ...extra, warmUps }, (steps) => {
     const planned = topics.map((each) => ({ ...each, logBytes: logBytesOf(each, steps, generatorKind) }));
     return plannedNeeds(limit, cluster.brokers, planned);
   });
@@ -120,9 +170,11 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
       `It stops before it exceeds ${boundText(limit.total)}.\n` +
       `The warm-up and the steps run for up to ${time(secondsOf(schedule))}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
   );
+  if (phases !== null) note(phaseNotice(phases, schedule.phaseSeconds!));
   if (omission !== null) note(visible(omission));
 
-  const { access, tested, hardware, onWarm, close } = await cluster.open();
+  const opened = await cluster.open();
+  const { access, tested, broker, onWarm, close } = opened;
   const display = new Progress();
   try {
     const at = new Date().toISOString();
@@ -140,16 +192,17 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
         return observerOf(display, placed.schedule, peak.bytesPerSecond, onWarm);
       },
       keepsTopics: tested.bootstrap === null,
+      phases: phases && {
+        backlogSeconds: phases.backlogSeconds,
+        broker: phases.losesBroker ? broker : null,
+        onStage(name) {
+          if (process.stderr.isTTY) display.show('at the peak', 0, 0, STAGE_TITLES[name]);
+          else note(`at the peak: ${STAGE_TITLES[name]}`);
+        },
+      },
     });
-    publish({
-      schema: LOAD_TEST_SCHEMA,
-      ...outcomeOf(run.steps),
-      ...{ at, cluster: tested, generator: run.generator, schedule: run.schedule, peak, steps: run.steps, topics },
-      stopReason: run.stopReason,
-      prediction: predictionOf(questionOfTest(question, topics, hardware, tested.tls), tested.brokers),
-      reserveFactor: tested.brokers / survivorsOf(question, tested.brokers) / question.targetUtilization,
-      differences: [...differencesFromPlan(answer, tested, schedule), ...differences, ...run.differences],
-    });
+    display.clear();
+    publish(resultOf(answer, workload, opened, run, at));
     await run.cleanUp();
   } finally {
     display.clear();
@@ -168,7 +221,8 @@ export async function loadTest(flags: Flags, args: readonly string[]): Promise<v
     writeLoadTestReport(out, result, answer, args);
   };
   try {
-    await withCleanup(() => test(flags, answer, publish));
+    const finishesCleanup = (flags.catchUp ?? flags.killBroker) !== undefined;
+    await withCleanup(() => test(flags, answer, publish), { finishesCleanup });
   } catch (error) {
     if (error instanceof UsageError) throw error;
     note(`mqlab: ${visible(messageOf(error))}`);

@@ -7,6 +7,10 @@ export interface LoadTestFlags {
   readonly stepTime?: string;
   readonly maxBytes?: string;
   readonly trogdor?: string;
+  readonly catchUp?: string;
+  /** True without a command. */
+  readonly killBroker?: string | true;
+  readonly startBroker?: string;
   readonly yes?: boolean;
 }
 
@@ -19,6 +23,13 @@ export function loadTestFlags(): Flag[] {
     flag('--step-time <time>', `Duration of each step (default: ${STEP_TIME_DEFAULT})`),
     flag('--max-bytes <size>', "Most bytes to write, with all replicas (default: half of each broker's free space)"),
     flag('--trogdor <url>', "Generate the load on the agents of this coordinator of Apache Kafka's Trogdor"),
+    flag('--catch-up <size>', 'After the steps, build a backlog of this size and drain it at the peak').not(
+      '--trogdor',
+    ),
+    flag(
+      '--kill-broker [command]',
+      'After the steps, kill broker {id} at the peak with this shell command. A local cluster needs no command',
+    ).not('--trogdor'),
     flag('--yes', 'Write to --bootstrap-server without a confirmation'),
   ];
   return [
@@ -28,5 +39,6 @@ export function loadTestFlags(): Flag[] {
       '--explain',
     ),
     ...parts.map((each) => each.with('--load-test')),
+    flag('--start-broker <command>', 'Shell command that starts broker {id}').with('--kill-broker'),
   ];
 }

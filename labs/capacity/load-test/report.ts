@@ -1,10 +1,12 @@
 /** The Markdown report of a load test, with the latency curve next to the prediction. The plan's report goes with it. */
+
 import { join } from 'node:path';
 import type { LoadTestResult } from '@mqlab/bench/capacity/load-test/result.ts';
 import type { Step } from '@mqlab/bench/capacity/load-test/steps.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import type { AxisMark, ChartSpec, LineSeries } from '@mqlab/reports/chart-spec.ts';
 import { drawChart } from '@mqlab/reports/charts/draw.ts';
+import { drawPanels } from '@mqlab/reports/charts/point-charts.ts';
 import { markdownText } from '@mqlab/reports/escape.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { checkReportPaths, withMark, writeReportFiles } from '@mqlab/reports/generated-files.ts';
@@ -13,17 +15,24 @@ import { headline } from '../output/headline.ts';
 import { capacityReport, commandBlocks, REPORT_PATHS, tableOf } from '../output/report.ts';
 import type { Answer } from '../result.ts';
 import { rate, size } from '../text.ts';
-import { factsOf, headlineOf, STEP_COLUMNS, stepRow } from './summary.ts';
+import { phaseFacts } from './phase-summary.ts';
+import { factsOf, headlineOf, STAGE_COLUMNS, STEP_COLUMNS, stageRow, stepRow } from './summary.ts';
+import { timelineChart } from './timeline-chart.ts';
 
 const REPORT = 'capacity-load-test';
 const CHARTS = ['latency', 'throughput'] as const;
+const TIMELINE = chartPath(REPORT, 'timeline');
 const DATA = `data/${REPORT}.json`;
 /** A prediction further beyond the last step would squeeze the curve into a corner. */
 const MARK_DISTANCE_MAX = 4;
 
-const LIMITS = [
-  'All brokers were up. The test does not fail a broker or a zone.',
-  'Consumers read the newest records, so the disks serve no reads. They do not process the records.',
+const limitsOf = ({ catchUp, brokerLoss }: LoadTestResult): string[] => [
+  brokerLoss
+    ? 'A killed broker keeps its data. The test does not replace a disk or fail a zone.'
+    : 'All brokers were up. To lose one, add --kill-broker.',
+  catchUp
+    ? 'Consumers do not process the records.'
+    : 'Consumers read the newest records, and do not process them. To read older ones, add --catch-up.',
   'Short steps do not fill the page cache or use up the burst credits of a volume or a link. Use a longer --step-time.',
 ];
 
@@ -96,15 +105,38 @@ function topicsTable({ topics }: LoadTestResult): string {
   );
 }
 
+function phaseBlocks(result: LoadTestResult): string[] {
+  const stages = [result.catchUp, result.brokerLoss].flatMap((phase) => phase?.stages ?? []);
+  return [
+    '## Phases',
+    'The peak runs without a break. A record’s latency is drawn at its acknowledgement, so a stall shows first as ' +
+      'missing throughput, and then as a high p99.',
+    `![Throughput, p99 and lag over time](${TIMELINE})`,
+    tableOf(
+      STAGE_COLUMNS,
+      stages.map((stage) => stageRow(stage, result)),
+    ),
+  ];
+}
+
+/** A report is shared, and a shell command may hold credentials. */
+function withoutCommands(args: readonly string[]): string[] {
+  return args.map((word, i) =>
+    /^--(kill|start)-broker$/.test(args[i - 1] ?? '') && word.includes('{id}') ? 'COMMAND' : word,
+  );
+}
+
 export function loadTestReport(result: LoadTestResult, answer: Answer, args: readonly string[]): Map<string, string> {
   const charts = chartsOf(result);
+  const { timeline } = result;
   const blocks = [
     '# Load test',
     `**${markdownText(headlineOf(result))}**`,
-    factsOf(result)
-      .map(([label, text]) => `- **${label}:** ${markdownText(text)}`)
+    [...phaseFacts(result), ...factsOf(result)]
+      .map(([label, text]) => `${label.replace(/^ */, '$&- **')}:** ${markdownText(text)}`)
       .join('\n'),
     ...commandBlocks(args),
+    ...(timeline ? phaseBlocks(result) : []),
     '## Steps',
     'Latency runs from the time when a record was due until its acknowledgement with `acks=all`. Lag is in seconds ' +
       'of the step’s load. Records that are in flight at the end of a step do not count as acknowledged.',
@@ -114,19 +146,20 @@ export function loadTestReport(result: LoadTestResult, answer: Answer, args: rea
     `It is that of [the plan](capacity-plan.md): ${markdownText(headline(answer))}`,
     topicsTable(result),
     '## What the test does not show',
-    [...result.differences, ...LIMITS].map((each) => `- ${markdownText(each)}`).join('\n'),
+    [...result.differences, ...limitsOf(result)].map((each) => `- ${markdownText(each)}`).join('\n'),
     `To plan with this result, give \`${DATA}\` to \`--measured\`.`,
   ];
   return new Map([
     [`${REPORT}.md`, withMark(`${blocks.join('\n\n')}\n`)],
     [DATA, `${JSON.stringify(result, null, 2)}\n`],
     ...CHARTS.map((name) => [chartPath(REPORT, name), drawChart(`${REPORT}-${name}`, charts[name])] as const),
+    ...(timeline ? [[TIMELINE, drawPanels(`${REPORT}-timeline`, timelineChart(result, timeline))] as const] : []),
   ]);
 }
 
 /** @throws ExistingFileError if a file of the user's is in the way. That must be known before the test runs. */
 export function checkLoadTestReport(directory: string): void {
-  const own = [`${REPORT}.md`, DATA, ...CHARTS.map((name) => chartPath(REPORT, name))];
+  const own = [`${REPORT}.md`, DATA, TIMELINE, ...CHARTS.map((name) => chartPath(REPORT, name))];
   checkReportPaths(directory, [...own, ...REPORT_PATHS]);
 }
 
@@ -134,8 +167,9 @@ export function writeLoadTestReport(
   directory: string,
   result: LoadTestResult,
   answer: Answer,
-  args: readonly string[],
+  given: readonly string[],
 ): void {
+  const args = withoutCommands(given);
   writeReportFiles(directory, new Map([...capacityReport(answer, args), ...loadTestReport(result, answer, args)]));
   note(`Wrote ${join(directory, `${REPORT}.md`)}`);
 }

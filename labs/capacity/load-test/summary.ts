@@ -1,23 +1,24 @@
 /** The verdict of a load test in words, for the terminal and the report. */
+import type { Stage } from '@mqlab/bench/capacity/load-test/phases/result.ts';
 import type { LoadTestResult } from '@mqlab/bench/capacity/load-test/result.ts';
-import { lagSecondsMax, type Step } from '@mqlab/bench/capacity/load-test/steps.ts';
+import { lagSecondsMax, outcomeOf, type Step } from '@mqlab/bench/capacity/load-test/steps.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { counted, percent, rate, time } from '../text.ts';
+import { type Fact, ms, phaseFacts, phaseHeadline, STAGE_TITLES } from './phase-summary.ts';
 
 const WIDTH = 100;
 const LABEL_WIDTH = 12;
 
-const ms = (value: number | null): string => (value === null ? '–' : `${formatNumber(Math.round(value))} ms`);
 const loadText = (step: Step): string => `${rate(step.bytesPerSecond)} (${percent(step.factor)} of the peak)`;
-const lagText = ({ lagSeconds }: Step): string => `${lagSeconds.toFixed(1)} s`;
+const lagText = ({ lagSeconds }: Step | Stage): string => `${lagSeconds.toFixed(1)} s`;
 const acknowledgedOf = (step: Step): number =>
   (step.bytesPerSecond * step.acknowledgedPerSecond) / step.recordsPerSecond;
 
-function resultText({ shortfall, overload }: Step): string {
+function resultText({ shortfall, overload }: Step | Stage): string {
   if (shortfall === null) return 'sustained';
   if (overload !== null) return 'limited by the generator';
   return { error: 'errors', throughput: 'producers fell behind', lag: 'consumers fell behind', latency: 'too slow' }[
@@ -30,6 +31,15 @@ export const STEP_COLUMNS = ['Step', 'Offered', 'Acknowledged', 'p50', 'p99', 'L
 export function stepRow(step: Step): string[] {
   const rates = [rate(step.bytesPerSecond), rate(acknowledgedOf(step))];
   return [percent(step.factor), ...rates, ms(step.p50Ms), ms(step.p99Ms), lagText(step), resultText(step)];
+}
+
+export const STAGE_COLUMNS = ['Stage', 'Duration', ...STEP_COLUMNS.slice(2)];
+
+export function stageRow(stage: Stage, { peak }: LoadTestResult): string[] {
+  const { name, seconds, p50Ms, p99Ms, shortfall } = stage;
+  const acknowledged = rate((peak.bytesPerSecond * stage.acknowledgedPerSecond) / peak.recordsPerSecond);
+  const result = name === 'failover' && shortfall === null ? 'clients caught up' : resultText(stage);
+  return [STAGE_TITLES[name], time(seconds), acknowledged, ms(p50Ms), ms(p99Ms), lagText(stage), result];
 }
 
 export function stepLine(step: Step): string {
@@ -49,7 +59,9 @@ function shortfallText(step: Step, p99Ms: number): string {
   }
 }
 
-export function headlineOf({ verdict, peak, cluster, steps, stopReason }: LoadTestResult): string {
+export function headlineOf(result: LoadTestResult): string {
+  const { peak, cluster, steps, stopReason } = result;
+  const { verdict } = outcomeOf(steps);
   const where = cluster.bootstrap ?? `this machine, with ${cluster.system}`;
   const load = `peak of ${rate(peak.bytesPerSecond)}`;
   const cold = cluster.system?.startsWith('Apache Kafka') ? ' Its JVMs may still have been warming up.' : '';
@@ -60,7 +72,7 @@ export function headlineOf({ verdict, peak, cluster, steps, stopReason }: LoadTe
   const missed = steps.filter(({ factor, shortfall }) => factor <= 1 && shortfall !== null).at(-1);
   const repeat =
     missed === undefined ? '' : ` The step at ${percent(missed.factor)} met the latency goal only when repeated.`;
-  return `The ${load} held on ${where}.${repeat}`;
+  return (phaseHeadline(result, load, where) ?? `The ${load} held on ${where}.`) + repeat;
 }
 
 function limitText({ failed, limitedBy, schedule, cluster, stopReason }: LoadTestResult): string {
@@ -93,14 +105,14 @@ function predictionText({ prediction, peak, cluster, sustained, failed, limitedB
   return predicted + whose + error;
 }
 
-function reserveText({ verdict, reserveFactor, sustained, failed, limitedBy }: LoadTestResult): string | null {
-  if (verdict !== 'held' || reserveFactor <= 1) return null;
+function reserveText({ steps, reserveFactor, sustained, failed, limitedBy }: LoadTestResult): string | null {
+  if (outcomeOf(steps).verdict !== 'held' || reserveFactor <= 1) return null;
   const needs = `the plan's reserve for a failure and its target utilization need ${percent(reserveFactor)} of the peak`;
   if (sustained!.factor >= reserveFactor * (1 - 1e-9)) return `enough: ${needs}`;
   return `${limitedBy === 'cluster' && failed!.factor <= reserveFactor ? 'not enough' : 'not shown'}: ${needs}`;
 }
 
-function clusterText({ cluster: { brokers, cores, coresAre, tls } }: LoadTestResult): string {
+function clusterText({ cluster: { brokers, cores, coresAre, tls }, brokerLoss }: LoadTestResult): string {
   const all = counted(Math.round((cores ?? 0) * brokers), 'core');
   const each = `assumed to have ${counted(cores ?? 0, 'core')} each`;
   const hardware = {
@@ -109,10 +121,10 @@ function clusterText({ cluster: { brokers, cores, coresAre, tls } }: LoadTestRes
     confined: `on ${all}, apart from the load generator`,
     shared: 'on the same cores as the load generator',
   }[coresAre];
-  return `${counted(brokers, 'broker')}${cores === null ? '' : ` ${hardware}`}, ${tls ? 'with' : 'without'} TLS, all up`;
+  return `${counted(brokers, 'broker')}${cores === null ? '' : ` ${hardware}`}, ${tls ? 'with' : 'without'} TLS${brokerLoss ? '' : ', all up'}`;
 }
 
-export function factsOf(result: LoadTestResult): (readonly [label: string, text: string])[] {
+export function factsOf(result: LoadTestResult): Fact[] {
   const { sustained, topics, schedule, generator } = result;
   const counts = [
     counted(topics.length, 'topic'),
@@ -151,7 +163,9 @@ function hanging(label: string, text: string, indent: number): string {
 export function summaryText(result: LoadTestResult): string {
   const blocks = [
     [hanging('', headlineOf(result), 0)],
-    factsOf(result).map(([label, text]) => hanging(label, text, LABEL_WIDTH)),
+    ...[phaseFacts(result), factsOf(result)].map((facts) =>
+      facts.map(([label, text]) => hanging(label, text, LABEL_WIDTH)),
+    ),
     result.steps.length === 0 ? [] : [table(STEP_COLUMNS, result.steps.map(stepRow))],
     result.differences.map((each) => hanging('-', each, 2)),
   ];

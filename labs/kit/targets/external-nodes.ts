@@ -10,7 +10,7 @@ import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { ClusterView } from './cluster-view.ts';
-import { nodeCommandText, runNodeCommand } from './node-command.ts';
+import { type CommandOptions, nodeCommandText, runNodeCommand } from './node-command.ts';
 import type { NodeCommands, TargetNode } from './target.ts';
 
 const LIVE_MS_MAX = 60_000;
@@ -24,16 +24,21 @@ export interface ExternalNode extends TargetNode {
   isPaused: boolean;
 }
 
+/** The start command succeeded, but the broker is not back yet. */
+export class NotJoinedError extends Error {}
+
 export class ExternalNodes {
   readonly all: readonly ExternalNode[];
   /** Connects to the brokers directly, so topic names need the run's prefix. */
   readonly view: ClusterView;
   readonly #clock: Clock;
   readonly #commands: NodeCommands;
+  readonly #options: CommandOptions;
   readonly #lastCommand = new Map<number, Promise<unknown>>();
   #isClosed = false;
 
-  constructor(ports: Ports, all: readonly ExternalNode[], commands: NodeCommands) {
+  constructor(ports: Ports, all: readonly ExternalNode[], commands: NodeCommands, options: CommandOptions = {}) {
+    this.#options = options;
     this.all = all;
     this.#clock = ports.clock;
     this.#commands = commands;
@@ -48,7 +53,7 @@ export class ExternalNodes {
     return this.#inTurn(node, async () => {
       if (this.#isClosed || node.isDown) return;
       node.isDown = true;
-      await runNodeCommand(this.#commands.kill!, node.id);
+      await runNodeCommand(this.#commands.kill!, node.id, this.#options);
     });
   }
 
@@ -56,7 +61,7 @@ export class ExternalNodes {
     return this.#inTurn(node, async () => {
       if (this.#isClosed || node.isDown) return;
       node.isPaused = true;
-      await runNodeCommand(this.#commands.pause!, node.id);
+      await runNodeCommand(this.#commands.pause!, node.id, this.#options);
     });
   }
 
@@ -116,7 +121,7 @@ export class ExternalNodes {
   /** A start or resume command may fail because the broker is already running. That is not an error. */
   async #undo(command: string, { id }: ExternalNode): Promise<void> {
     try {
-      await runNodeCommand(command, id);
+      await runNodeCommand(command, id, { ...this.#options, mayKeepRunning: true });
     } catch (error) {
       if (!(await this.view.isLive(id))) throw error;
     }
@@ -127,7 +132,7 @@ export class ExternalNodes {
     const began = this.#clock.monotonic();
     while (!(await this.view.isLive(id))) {
       if (this.#clock.monotonic() - began > LIVE_MS_MAX) {
-        throw new Error(`Broker ${id} was started, but has not joined the cluster after ${LIVE_MS_MAX} ms`);
+        throw new NotJoinedError(`Broker ${id} was started, but has not joined the cluster after ${LIVE_MS_MAX} ms`);
       }
       await sleep(this.#clock, POLL_MS);
     }

@@ -46,8 +46,11 @@ export class Clients {
   private readonly senders: ((settled: Settled) => void)[] = [];
   /** The running total of the senders' rates. */
   private readonly totals: number[] = [];
+  private readonly consumers: Consumer[] = [];
+  private readonly readsFrom: 'earliest' | 'latest';
 
-  constructor({ bootstrap, security, budget }: Connection) {
+  constructor({ bootstrap, security, budget }: Connection, readsFrom: 'earliest' | 'latest' = 'earliest') {
+    this.readsFrom = readsFrom;
     this.budget = budget;
     this.bootstrap = bootstrap;
     this.ports = securedPorts(realPorts(), security);
@@ -76,6 +79,10 @@ export class Clients {
       else high = middle;
     }
     this.senders[low]!(settled);
+  }
+
+  pauseConsumers(isPaused: boolean): void {
+    for (const consumer of this.consumers) consumer[isPaused ? 'pause' : 'resume'](consumer.assignment());
   }
 
   private async openProducer({ topic: load, recordsPerSecond }: ProducerShare): Promise<void> {
@@ -122,6 +129,8 @@ export class Clients {
     });
     const assigned = partitions.map((partition) => ({ topic, partition }));
     consumer.assign(assigned);
+    if (this.readsFrom === 'latest') consumer.seekToEnd(assigned);
+    this.consumers.push(consumer);
     for (const each of assigned) await consumer.position(each);
     void this.consume(consumer);
   }

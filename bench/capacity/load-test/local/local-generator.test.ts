@@ -1,7 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { CreatedTopic } from '../generator.ts';
-import { overloadOf } from './local-generator.ts';
+import { type CreatedTopic, overloadOf } from '../generator.ts';
 import { sharesOf } from './shares.ts';
 import { valueSource } from './values.ts';
 

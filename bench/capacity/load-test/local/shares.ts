@@ -1,4 +1,5 @@
 /** Divides the producers and consumers of a load test among threads. */
+import { sum } from '../../model/demand.ts';
 import type { CreatedTopic } from '../generator.ts';
 
 export interface ProducerShare {
@@ -56,4 +57,13 @@ export function sharesOf(topics: readonly CreatedTopic[], threads: number): Shar
     else share.producers.push(client);
   }
   return shares.map(({ producers, consumers }) => ({ producers, consumers }));
+}
+
+const OUTSTANDING = { bytesMax: 128 * 2 ** 20, recordsMax: 200_000 } as const;
+
+/** The most records of a thread that may wait for an acknowledgement. */
+export function outstandingMaxOf({ producers }: Share): number {
+  const bytesPerSecond = sum(producers, (each) => each.recordsPerSecond * each.topic.recordBytes);
+  const meanBytes = bytesPerSecond / sum(producers, (each) => each.recordsPerSecond);
+  return Math.ceil(Math.min(OUTSTANDING.recordsMax, OUTSTANDING.bytesMax / meanBytes));
 }

@@ -11,12 +11,9 @@ import { monotonicMs } from '../../../load/monotonic.ts';
 import { OpenLoop } from '../../../load/open-loop.ts';
 import { isOpen } from '../../../write-limit/budget.ts';
 import { sum } from '../../model/demand.ts';
-import { Clients, type Connection } from './clients.ts';
-import type { Share } from './shares.ts';
-
-export interface ThreadTask extends Connection {
-  readonly share: Share;
-}
+import { Clients } from './clients.ts';
+import { outstandingMaxOf } from './shares.ts';
+import type { ThreadTask } from './threads.ts';
 
 /** `settle` waits for the backlog of the last step. Times are those of `monotonicMs`. */
 export type ThreadCommand =
@@ -43,7 +40,6 @@ export interface ThreadReport {
   readonly pauseMs: number;
 }
 
-const OUTSTANDING = { bytesMax: 128 * 2 ** 20, recordsMax: 200_000 } as const;
 const TICK_MS = 1;
 
 const task = workerData as ThreadTask;
@@ -51,8 +47,7 @@ const { producers } = task.share;
 const clients = new Clients(task);
 const { counts } = clients;
 const recordsPerSecond = sum(producers, (each) => each.recordsPerSecond);
-const meanBytes = sum(producers, (each) => each.recordsPerSecond * each.topic.recordBytes) / recordsPerSecond;
-const outstandingMax = Math.ceil(Math.min(OUTSTANDING.recordsMax, OUTSTANDING.bytesMax / meanBytes));
+const outstandingMax = outstandingMaxOf(task.share);
 
 async function until(isDone: () => boolean, endMs: number, tick: () => number = () => TICK_MS): Promise<void> {
   while (!isDone() && monotonicMs() < endMs && isOpen(task.budget)) {
