@@ -1,12 +1,15 @@
 /** Reads the load of a running cluster. It sends only describe and list requests, and joins no consumer group. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
-import { availableDiskBytes, spacesOf } from './live-disks.ts';
+import { availableDiskBytes, type LogDirectorySpace, spacesOf } from './live-disks.ts';
+import type { Broker, PlacedPartition, Placement } from './model/balance/placement.ts';
 import { sum } from './model/demand.ts';
 import type { TopicLoad } from './model/question.ts';
 
 export interface LiveCluster {
+  /** Includes those that are down, but still have replicas. */
   readonly brokers: number;
   /** The number of distinct `broker.rack` values, and at least 1. */
   readonly zones: number;
@@ -14,6 +17,9 @@ export interface LiveCluster {
   readonly diskBytes: number | null;
   /** The rates are log bytes, so compression is already included. */
   readonly topics: readonly TopicLoad[];
+  /** Without the disks, because flags can replace the sizes in `directories`. */
+  readonly placement: Omit<Placement, 'brokers'> & { readonly brokers: readonly Omit<Broker, 'disks'>[] };
+  readonly directories: readonly LogDirectorySpace[];
   /** What could not be read, and what was assumed instead. */
   readonly warnings: readonly string[];
 }
@@ -38,7 +44,10 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     const found = await admin.listOffsetsEach(
       topics.flatMap(({ name, partitions }) => {
         const at = end === 'last' ? 'latest' : isTiered(name) ? 'earliest-local' : 'earliest';
-        return partitions.map(({ index }) => ({ topic: name, partition: index, at }) as const);
+        // A request for a partition without a leader would be retried until it times out.
+        return partitions
+          .filter(({ leader }) => leader >= 0)
+          .map(({ index }) => ({ topic: name, partition: index, at }) as const);
       }),
     );
     return new Map([...found].flatMap(([key, each]) => (each instanceof Error ? [] : [[key, each.offset] as const])));
@@ -52,15 +61,15 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
   const seconds = (performance.now() - began) / 1000;
   const after = await offsets('last');
   const byBroker = await admin.describeLogDirs(brokers.map(({ nodeId }) => nodeId));
-  const directories = [...byBroker.values()];
   const starts = await offsets('first');
-  const sizes = new Map<string, number>();
-  for (const { topic, partition, sizeBytes } of directories.flat().flatMap(({ replicas }) => replicas))
-    sizes.set(`${topic}-${partition}`, Math.max(sizeBytes, sizes.get(`${topic}-${partition}`) ?? 0));
+  const { sizes, paths, offline, hasFutureReplicas } = replicasIn(byBroker);
+  // Some providers do not allow this request.
+  const moving = await admin.listPartitionReassignments().catch(() => null);
   const { groups, unreadGroups } = await groupsByTopic(admin);
 
   let unreadPartitions = 0;
   const unbounded: string[] = [];
+  const placed: PlacedPartition[] = [];
   const loadOf = ({ name, partitions, isInternal }: TopicMetadata): TopicLoad => {
     const all = partitions.map(({ index }) => `${name}-${index}`);
     const keys = all.filter((key) => before.has(key) && after.has(key) && starts.has(key));
@@ -69,8 +78,12 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     const records = sum(keys, (key) => after.get(key)! - starts.get(key)!);
     const recordBytes =
       records > 0 && logBytes > 0 ? sum(keys, (key) => sizes.get(key) ?? 0) / records : RECORD_BYTES_UNKNOWN;
-    const appended = sum(keys, (key) => Math.max(0, after.get(key)! - before.get(key)!));
-    const bytesPerSecond = (appended * recordBytes) / seconds;
+    const sampledBytes = (key: string): number => {
+      const stored = after.get(key)! - starts.get(key)!;
+      const meanBytes = (stored > 0 && sizes.get(key)! / stored) || recordBytes;
+      return Math.max(0, after.get(key)! - before.get(key)! || 0) * meanBytes;
+    };
+    const bytesPerSecond = sum(keys, sampledBytes) / seconds;
     const retained = (timeKey: string, sizeKey: string): number => {
       const [ms, bytes] = [Number(setting(name, timeKey) ?? -1), Number(setting(name, sizeKey) ?? -1)];
       const bySize = bytes >= 0 && bytesPerSecond > 0 ? (bytes * all.length) / bytesPerSecond : Infinity;
@@ -80,12 +93,20 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     const retention = deletes ? retained('retention.ms', 'retention.bytes') : Infinity;
     const local = isTiered(name) ? retained('local.retention.ms', 'local.retention.bytes') : Infinity;
     if (retention === Infinity && !isInternal) unbounded.push(name);
+    const limits = ['retention.bytes', ...(isTiered(name) ? ['local.retention.bytes'] : [])];
+    const retentionBytes = Math.min(...limits.map((key) => Number(setting(name, key))).filter((bytes) => bytes >= 0));
+    for (const { index, leader, isr, replicas: ids } of partitions) {
+      const key = `${name}-${index}`;
+      const replicas = ids.map((broker) => ({ broker, directory: paths.get(`${key}@${broker}`) ?? null }));
+      const bytes = { logBytes: sizes.get(key) ?? 0, sampledBytes: sampledBytes(key), retentionBytes };
+      placed.push({ topic: name, index, leader, isr, replicas, ...bytes });
+    }
     return {
       name,
       bytesPerSecond,
       recordBytes,
       peakFactor: 1,
-      replicas: partitions[0]?.replicas.length ?? 1,
+      replicas: (partitions[0]?.replicas.length ?? 1) - (moving?.get(`${name}-0`)?.removingReplicas.length ?? 0),
       retentionSeconds: retention === Infinity ? 0 : retention,
       localRetentionSeconds: local === Infinity ? undefined : local,
       consumerGroups: groups.get(name) ?? 0,
@@ -97,14 +118,24 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     };
   };
   const loads = topics.map(loadOf);
-  const diskBytes = availableDiskBytes(spacesOf(brokers, byBroker));
+  const online = new Map([...byBroker].map(([id, all]) => [id, all.filter(({ error }) => error === null)]));
+  const directories = spacesOf(brokers, online);
+  const up = brokers.map(({ nodeId, rack }) => ({ id: nodeId, rack })).sort((a, b) => a.id - b.id);
+  const assigned = new Set(placed.flatMap(({ replicas }) => replicas.map(({ broker }) => broker)));
+  const down = [...assigned].filter((broker) => !up.some(({ id }) => id === broker)).sort((a, b) => a - b);
   const named = `${unbounded.slice(0, 3).join(', ')}${unbounded.length > 3 ? ` and ${unbounded.length - 3} more` : ''}`;
   return {
-    brokers: brokers.length,
-    zones: new Set(brokers.map(({ rack }) => rack)).size,
-    diskBytes,
+    brokers: up.length + down.length,
+    zones: zonesOf(
+      up.map(({ rack }) => rack),
+      down.length,
+    ),
+    diskBytes: availableDiskBytes(directories),
+    placement: { brokers: up, down, partitions: placed, isReassigning: Boolean(moving?.size) || hasFutureReplicas },
+    directories,
     topics: loads,
     warnings: [
+      ...offline,
       ...(unbounded.length > 0
         ? [`Topics without a known retention limit count at their current size: ${named}.`]
         : []),
@@ -112,6 +143,32 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
       ...(unreadGroups > 0 ? [`The offsets of ${unreadGroups} groups could not be read, so reads are missing.`] : []),
     ],
   };
+}
+
+/** A broker that is down reports no rack. If the others fill their racks equally, whole racks are taken to be down. */
+function zonesOf(racks: readonly (string | null)[], down: number): number {
+  const known = new Set(racks).size;
+  const perRack = racks.length / known;
+  return racks.includes(null) || !Number.isInteger(perRack) || down % perRack !== 0 ? known : known + down / perRack;
+}
+
+/** Returns the largest size of each partition, the directory of each replica, and a warning per offline directory. */
+function replicasIn(byBroker: ReadonlyMap<string, readonly LogDirDescription[]>) {
+  const [sizes, paths] = [new Map<string, number>(), new Map<string, string>()];
+  const offline: string[] = [];
+  let hasFutureReplicas = false;
+  for (const [broker, directories] of byBroker) {
+    for (const { path, error, replicas } of directories) {
+      if (error !== null) offline.push(`Log directory ${path} of broker ${broker} is offline.`);
+      for (const { topic, partition, sizeBytes, isFuture } of replicas) {
+        const key = `${topic}-${partition}`;
+        sizes.set(key, Math.max(sizeBytes, sizes.get(key) ?? 0));
+        if (isFuture) hasFutureReplicas = true;
+        else paths.set(`${key}@${broker}`, path);
+      }
+    }
+  }
+  return { sizes, paths, offline, hasFutureReplicas };
 }
 
 /** Counts the groups that have committed an offset for each topic. */

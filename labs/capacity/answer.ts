@@ -2,13 +2,15 @@
 
 import { type CapacityInputs, DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
+import { meanDiskBytes } from '@mqlab/bench/capacity/live-disks.ts';
+import { assessFullest } from '@mqlab/bench/capacity/model/balance/fullest.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import { explainPlan } from '@mqlab/bench/capacity/model/explain.ts';
 import { exhaustionOf, growsForever, questionAt } from '@mqlab/bench/capacity/model/growth.ts';
 import { optimize } from '@mqlab/bench/capacity/model/optimize.ts';
 import { DEFAULT_POLICY, type Hardware, type Question, type TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { parseGrowth, YEAR_SECONDS } from '@mqlab/bench/capacity/model/units.ts';
-import { MODEL_LIMITS, validationNote, warningsOf } from '@mqlab/bench/capacity/model/warnings.ts';
+import { EVEN_SPREAD, MODEL_LIMITS, validationNote, warningsOf } from '@mqlab/bench/capacity/model/warnings.ts';
 import { quotaNotes, violationsOf } from '@mqlab/bench/capacity/providers/limits.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
 import { namesFactor } from '@mqlab/bench/capacity/topic-fields.ts';
@@ -19,6 +21,7 @@ import { assumedBatching, assumedHardware, assumedPrices, cpuNotes } from './inp
 import { calibratedByMetrics, calibratedByTest } from './input/calibration.ts';
 import { chooseConstants } from './input/constants.ts';
 import { diskDoubts } from './input/disks.ts';
+import { distributionNotes, distributionOf } from './input/distribution.ts';
 import { type ChosenHardware, hardwareOf } from './input/hardware.ts';
 import { countOf, defined, durationSeconds, parseCapacityFlags, parsed } from './input/inputs.ts';
 import { hasTopics, isLive, type Load, loadOf } from './input/load.ts';
@@ -30,6 +33,9 @@ import { atMaximum, type Sizing, sizingOf, withEnoughPartitions, withoutPartitio
 export { jsonOf } from './output/json.ts';
 
 export type { Answer };
+
+const SMALLEST_DISK = 'The disk size is the logs plus the free space of the broker that has the least.';
+const OWN_DISKS = "Each broker's disk size is its logs plus its free space.";
 
 export async function answerOf(given: QuestionFlags): Promise<Answer> {
   const flags = withPeakFactor(given);
@@ -47,7 +53,9 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
   const cluster = keepsCluster ? load.cluster : undefined;
   const brokers = askedBrokers ?? cluster?.brokers;
   const liveDisk = flags.diskSize === undefined && !chosen.hardware.rated ? (cluster?.diskBytes ?? null) : null;
-  const hardware = liveDisk === null ? chosen.hardware : { ...chosen.hardware, diskBytes: liveDisk };
+  const distribution = distributionOf(load, flags.optimize ? undefined : brokers, chosen.hardware, liveDisk !== null);
+  const diskBytes = liveDisk !== null && distribution !== null ? meanDiskBytes(cluster!.directories) : liveDisk;
+  const hardware = diskBytes === null ? chosen.hardware : { ...chosen.hardware, diskBytes };
   const settings = settingsOf(flags, { ...load, cluster }, chosen, askedBrokers);
   const horizonSeconds = horizonOf(flags, load.topics);
   const choice = await chooseConstants(flags, equivalentInputs(flags, load.topics), hardware.cores);
@@ -69,7 +77,9 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
   const isBetter = best !== undefined && (violations.length > 0 || best.dollarsPerMonth < plan.cost.total! * 0.99);
   const isCheapest = optimized !== null && !flags.optimize && space === asked && violations.length === 0;
   const grows = !isMaximum && (growth !== undefined || horizonSeconds > 0);
-  const exhaustion = grows ? exhaustionOf({ ...today, hardware: question.hardware }, plan.brokers, growth ?? 1) : null;
+  const exhaustion = grows
+    ? exhaustionOf({ ...today, hardware: question.hardware }, plan.brokers, growth ?? 1, distribution ?? undefined)
+    : null;
 
   const inputs = { ...equivalentInputs(flags, question.topics), targetUtilization: question.targetUtilization };
   const implied = defined({
@@ -107,7 +117,8 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
     ...load.notes,
     ...chosen.notes,
     ...(choice.warnings ?? []),
-    ...(liveDisk === null ? [] : ['The disk size is the logs plus the free space of the broker that has the least.']),
+    ...(liveDisk === null ? [] : [distribution === null ? SMALLEST_DISK : OWN_DISKS]),
+    ...distributionNotes(load, distribution),
     (isAssumed ? assumedHardware(hardware, known, source) : `Values and prices: ${listed?.source ?? source}.`) +
       unpriced,
     ...(isCheapest
@@ -135,6 +146,7 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
   } as const;
   const answer: Answer = {
     ...result,
+    balance: null,
     repartitioned: null,
     advice: adviceOf(result, today, space, optimized?.alternatives ?? []),
     inputs,
@@ -146,7 +158,26 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
     reported: load.reported ?? [],
     limits: [...violations.map(({ message }) => message), ...notes, ...MODEL_LIMITS, ...cpu.method],
   };
-  return { ...answer, repartitioned: enough && withSizing(answer, enough, cluster !== undefined) };
+  const even = { ...answer, repartitioned: enough && withSizing(answer, enough, cluster !== undefined) };
+  return distribution === null ? even : withFullest(even, assessFullest(question, plan, distribution, today));
+}
+
+/** Advice on machines and partitions stays that for an even spread. */
+function withFullest(even: Answer, { plan, balance }: ReturnType<typeof assessFullest>): Answer {
+  const keepsPartitionAdvice = balance.fullest === null || plan.topicConstraints.some(({ holds }) => !holds);
+  const { moreBrokers } = even.advice;
+  const isTooFew = plan.constraints.some(({ brokers }) => brokers > (moreBrokers?.brokers ?? 0));
+  return {
+    ...even,
+    plan,
+    balance,
+    limits: even.limits.map((each) =>
+      each === EVEN_SPREAD ? 'All topics are assumed to peak at the same time.' : each,
+    ),
+    sizedBy: balance.holdsIfEven ? plan.bottleneck : even.sizedBy,
+    advice: { ...even.advice, moreBrokers: isTooFew ? null : moreBrokers },
+    repartitioned: keepsPartitionAdvice ? even.repartitioned : null,
+  };
 }
 
 /** @param isRunning Whether the cluster exists, so that the limits of an order do not apply. */

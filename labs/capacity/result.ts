@@ -3,6 +3,7 @@ import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import type { Proposal } from '@mqlab/bench/capacity/model/advice.ts';
 import type { Alternative } from '@mqlab/bench/capacity/model/alternatives.ts';
+import type { Balance } from '@mqlab/bench/capacity/model/balance/fullest.ts';
 import type { Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
 import type { ConstraintName } from '@mqlab/bench/capacity/model/constraints.ts';
 import type { Exhaustion } from '@mqlab/bench/capacity/model/growth.ts';
@@ -62,6 +63,8 @@ export interface Answer {
   readonly mode: 'size' | 'maximum' | 'headroom';
   readonly question: Question;
   readonly plan: ClusterPlan;
+  /** Null if the plan assumes an even spread. Otherwise, its constraints and headroom are the fullest broker's. */
+  readonly balance: Balance | null;
   /** The constraint that sets the number of brokers. It differs from the bottleneck if a disk was sized to fit. */
   readonly sizedBy: ConstraintName;
   /** The limits of the provider that the plan breaks. */

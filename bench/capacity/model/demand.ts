@@ -71,7 +71,7 @@ export interface Demand {
 }
 
 /** Kafka's default `segment.ms`. */
-const SEGMENT_SECONDS = 7 * 86_400;
+export const SEGMENT_SECONDS = 7 * 86_400;
 /** With the default `min.cleanable.dirty.ratio` of 0.5, a log reaches twice its compacted size before it is cleaned. */
 const DIRTY_FACTOR = 2;
 /** A cleaning then reads the new half, reads the whole log, and writes the compacted half. */

@@ -1,5 +1,6 @@
 /** The load at a later time: traffic that grows, and topics that keep their records forever. */
 
+import { type Distribution, firstOverloaded } from './balance/fullest.ts';
 import { type Question, scaled, type TopicLoad } from './question.ts';
 import { boundaryOf } from './search.ts';
 import { firstUnmet, type LimitName } from './topic-constraints.ts';
@@ -25,10 +26,21 @@ export function questionAt(today: Question, factorPerYear: number, seconds: numb
   return scaled({ ...today, topics }, Math.min(1e15, factorPerYear ** (seconds / YEAR_SECONDS)));
 }
 
-/** Returns when the first constraint reaches its limit, or null if none does within a century. */
-export function exhaustionOf(today: Question, brokers: number, factorPerYear: number): Exhaustion | null {
-  const failing = (years: number): LimitName | undefined =>
-    firstUnmet(questionAt(today, factorPerYear, years * YEAR_SECONDS), brokers);
+/**
+ * Returns when the first constraint reaches its limit, or null if none does within a century.
+ *
+ * @param distribution Default: an even spread.
+ */
+export function exhaustionOf(
+  today: Question,
+  brokers: number,
+  factorPerYear: number,
+  distribution?: Distribution,
+): Exhaustion | null {
+  const failing = (years: number): LimitName | undefined => {
+    const question = questionAt(today, factorPerYear, years * YEAR_SECONDS);
+    return firstUnmet(question, brokers) ?? (distribution && firstOverloaded(question, distribution));
+  };
   const now = failing(0);
   if (now !== undefined) return { seconds: 0, limitedBy: now };
   if (failing(CENTURY_SECONDS / YEAR_SECONDS) === undefined) return null;

@@ -128,7 +128,7 @@ function fewestBrokers(name: ConstraintName, question: Question, demand: Demand)
   return fewest;
 }
 
-function headroomOf<Name extends LimitName>(
+export function headroomOf<Name extends LimitName>(
   failing: (factor: number) => Name | undefined,
   precision: number,
 ): Headroom<Name> | null {

@@ -20,10 +20,13 @@ const BROKERS_USUAL_MAX = 200;
 /** The cluster of the validation. Links of 16 Mbit/s keep three brokers network-bound on two shared cores. */
 export const VALIDATED = { brokers: 3, linkBytesPerSecond: 2e6 } as const;
 
+export const EVEN_SPREAD =
+  'Load is assumed to be spread evenly over partitions and brokers, and all topics to peak at the same time.';
+
 export const MODEL_LIMITS = [
   'CPU time depends on the number of requests, and so on the producers, batch.size, keys and the latency goal.',
   'The latency goal sets only how far requests can merge. The latency of disks and networks is not modeled.',
-  'Load is assumed to be spread evenly over partitions and brokers, and all topics to peak at the same time.',
+  EVEN_SPREAD,
   'Rebuild and drain times assume the average load, no throttling and enough fetcher threads.',
   'Transactions, connection counts, IOPS and fsync before the acknowledgement are not modeled.',
 ];

@@ -8,6 +8,7 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { shellQuoted } from '../../cleanup/shell-word.ts';
+import type { BrokerShares } from '../model/balance/shares.ts';
 import { sum } from '../model/demand.ts';
 import { type TopicRates, withoutDeleted } from './deleted-topics.ts';
 import { findTargets } from './duplicates.ts';
@@ -15,6 +16,7 @@ import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } f
 import type { Labels, Query } from './query.ts';
 import { type BrokerMetrics, type CpuReading, readCpu, withoutCpu } from './read-cpu.ts';
 import { readLayout } from './read-layout.ts';
+import { readShares } from './read-shares.ts';
 import { named, Reader } from './reader.ts';
 import { type Coverage, coverageOf, findWindow, type Window } from './windows.ts';
 
@@ -37,6 +39,8 @@ export interface Observed extends CpuReading {
   readonly seconds: number;
   /** A peak is the highest average over this time. */
   readonly windowSeconds: number;
+  /** Empty without metrics per broker. */
+  readonly shares: readonly BrokerShares[];
   readonly warnings: readonly string[];
 }
 
@@ -237,6 +241,7 @@ export async function readLoad(query: Query, seconds: number, selector = ''): Pr
     topics,
     seconds: Math.min(seconds, coverage.scrapedSeconds),
     windowSeconds: window.seconds,
+    shares: brokers === undefined ? [] : await readShares(brokers),
     warnings: warningsOf(source, seconds, growth),
     ...(brokers === undefined
       ? withoutCpu('Prometheus has no BytesInPerSec from the JMX exporter')

@@ -1,5 +1,6 @@
 /** Finds the topics of a plan: in the flags, in a workload file, on a running cluster or in Prometheus. */
 import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
+import type { BrokerShares } from '@mqlab/bench/capacity/model/balance/shares.ts';
 import type { Hardware, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { connect, withoutCredentials } from '@mqlab/bench/capacity/prometheus/query.ts';
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
@@ -25,6 +26,7 @@ export interface Load {
   readonly cluster?: LiveCluster | undefined;
   /** The cluster's own CPU usage and request rates, from Prometheus. */
   readonly cpu?: ObservedCpu | null;
+  readonly shares?: readonly BrokerShares[];
 }
 
 const SAMPLE_SECONDS_MAX = 3600;
@@ -120,6 +122,6 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
   ];
   for (const each of notes) note(each);
   const source = `The load is that of ${time(observed.seconds)} in Prometheus. The peak is the busiest ${time(observed.windowSeconds)}.`;
-  const { cpu, cpuNote } = observed;
-  return { topics, notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])], cpu };
+  const { cpu, cpuNote, shares } = observed;
+  return { topics, notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])], cpu, shares };
 }

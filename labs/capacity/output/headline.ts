@@ -15,6 +15,7 @@ import { assumptionsOf } from '../assumed.ts';
 import { findInstance } from '../input/instance.ts';
 import type { Answer, Outcome } from '../result.ts';
 import { counted, dollars, perDisk, rate, sizeAtLeast } from '../text.ts';
+import { balanceRemedy, downText, fullestText, isMisplaced } from './balance.ts';
 import { bottleneckText, hasFittedDisks, storageWarning } from './caveats.ts';
 import { cpuWarning, rangeText } from './cpu.ts';
 import { carriesLoad, cheaperDesignText, isSold, outgrownText, remedyText, violationsText } from './order.ts';
@@ -68,6 +69,7 @@ function resultText(answer: Answer): string {
     }
     return `${given} ${given === '1 partition' ? 'is' : 'are'} not enough${assuming}. You need ${needed}. ${bottleneck}`;
   }
+  if (isMisplaced(answer)) return `The fullest of ${cluster} is over its limit${assuming}. ${bottleneck}`;
   if (mode === 'size')
     return `You need ${cluster}${assuming}${rangeText(answer)}. ${bottleneck}${hasFittedDisks(answer) ? ' The disks are sized to fit.' : ''}`;
   if (advice.otherDisks !== null && failed.every(({ name }) => name.startsWith('disk')))
@@ -88,7 +90,7 @@ function resultText(answer: Answer): string {
 export function headline(answer: Answer): string {
   const [unmet, outcome] = [unmetOf(answer.plan), advisedOutcome(answer)];
   const sentences = isSold(answer)
-    ? [resultText(answer), consumersText(outcome), cheaperDesignText(outcome)]
+    ? [downText(answer), resultText(answer), fullestText(answer), consumersText(outcome), cheaperDesignText(outcome)]
     : [violationsText(answer), unmet.length > 0 ? `Not met: ${unmet.join(', ')}.` : null];
   return sentences.filter((text) => text !== null).join(' ');
 }
@@ -115,7 +117,7 @@ function machinesRemedy(answer: Outcome, isRepartitioned: boolean): string | nul
   if (proposal === null) {
     const [failed, ...others] = plan.constraints.filter(({ holds }) => !holds);
     if (question.hardware.provider !== undefined || failed?.name !== 'disk-size' || others.length > 0) return null;
-    return `Or keep ${counted(plan.brokers, 'broker')}, with at least ${perDisk(question.hardware, failed.demand / failed.limit, sizeAtLeast)} of disk each.`;
+    return `Or keep ${counted(plan.brokers, 'broker')}, with at least ${perDisk(question.hardware, (question.hardware.diskBytes * failed.utilization) / failed.limit, sizeAtLeast)} of disk each.`;
   }
   const all = replacementFlags(proposal.question, question.hardware);
   const { name } = proposal.question.hardware;
@@ -150,13 +152,16 @@ export function remedies(answer: Answer): string[] {
     ? violationsText(outcome)
     : `${remedyText(answer.question, answer.violations)} If it were sold, ${result}`;
   const partitions = partitionsRemedy(answer);
+  const machines = isMisplaced(answer) ? [] : [machinesRemedy(outcome, outcome !== answer), keptDisksRemedy(outcome)];
+  const isUneven = Boolean(answer.balance?.fullest) && machines.some((text) => text !== null);
   return [
     limits,
+    balanceRemedy(answer),
     ...unmetWarnings(answer.question, answer.plan),
     partitions,
     ...(partitions === null ? [] : repartitionWarnings(answer.question, answer.repartitioned!.question.topics)),
-    machinesRemedy(outcome, outcome !== answer),
-    keptDisksRemedy(outcome),
+    isUneven ? 'The following alternatives assume an even spread.' : null,
+    ...machines,
   ].filter((text) => text !== null);
 }
 

@@ -10,6 +10,7 @@ import { sizeCluster, unmetOf } from '@mqlab/bench/capacity/model/size-cluster.t
 import { alternativeFlags, hardwareFlags, orderOf } from '@mqlab/bench/capacity/providers/order.ts';
 import { RECORDED_LOAD_TEST } from '../measurement/recorded.ts';
 import type { Answer } from '../result.ts';
+import { balanceJson } from './balance.ts';
 import { cpuJson, cpuWarning } from './cpu.ts';
 import { carriesLoad, isSold, tradeOffText } from './order.ts';
 import { advisedTopics } from './partitions.ts';
@@ -52,6 +53,7 @@ export function jsonOf(answer: Answer): object {
       partitions,
       retentionBytes,
     })),
+    balance: answer.balance && balanceJson(answer.balance),
     cpu: cpuJson(answer),
     ...(alternatives !== null && { alternatives: alternatives.map(alternativeJson) }),
     cheapest: cheapest && {

@@ -17,11 +17,12 @@ import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import { withMark, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath, markdownTable } from '@mqlab/reports/markdown-blocks.ts';
 import type { Answer } from '../result.ts';
+import { brokerRows, REASSIGNMENT_FILE, reassignmentCommands, reassignmentJson, rebalanceOf } from './balance.ts';
 import { caveats, headline, remedies } from './headline.ts';
 import { ALTERNATIVE_COLUMNS, alternativeRow, isSold } from './order.ts';
 import { labelText } from './print.ts';
 import {
-  CONSTRAINT_COLUMNS,
+  constraintColumns,
   constraintRow,
   constraintsHeading,
   dollars,
@@ -39,6 +40,7 @@ const REPORT = 'capacity-plan';
 /** Every file that the report can have. */
 export const REPORT_PATHS = [
   `${REPORT}.md`,
+  REASSIGNMENT_FILE,
   ...['utilization', 'brokers', 'cost', 'instances'].map((name) => chartPath(REPORT, name)),
 ];
 const SOURCE = 'calculated by the capacity model';
@@ -142,6 +144,24 @@ function alternativeBlocks({ alternatives, question, plan }: Answer): string[] {
   ];
 }
 
+function balanceBlocks(answer: Answer): string[] {
+  if (answer.balance === null) return [];
+  const [head, ...rows] = brokerRows(answer.balance);
+  const brokers = [
+    '## Brokers',
+    'The utilization of each broker at peak. Constraints shows the highest, or that of an even spread if it is higher.',
+    tableOf(head!, rows),
+  ];
+  const rebalance = rebalanceOf(answer);
+  if (rebalance === null) return brokers;
+  return [
+    ...brokers,
+    '## Reassignment',
+    'Set `BROKERS` to your bootstrap servers, and run this in the directory of the report. `kafka-reassign-partitions.sh` accepts the same file and flags.',
+    markdownFence(reassignmentCommands(rebalance), 'sh'),
+  ];
+}
+
 /** With different disks, the comparison would mostly be one of disk sizes. A cluster that is not sold has no price. */
 function instanceOptions({ question, catalog }: Answer) {
   const { diskBytes, provider } = question.hardware;
@@ -195,7 +215,8 @@ export function capacityReport(answer: Answer, args?: readonly string[]): Map<st
     '## Constraints',
     `${constraintsHeading(answer)}.${question.tolerate === 0 ? '' : ` ${REPLICAS_STAY}`}`,
     chart('utilization'),
-    tableOf(CONSTRAINT_COLUMNS, shownConstraints(plan).map(constraintRow)),
+    tableOf(constraintColumns(answer), shownConstraints(plan).map(constraintRow)),
+    ...balanceBlocks(answer),
     ...(Object.keys(growth).length === 0 ? [] : ['## Growth', ...Object.keys(growth).map(chart)]),
     '## Instance types',
     ...(isOwnMachine
@@ -237,7 +258,9 @@ export function capacityReport(answer: Answer, args?: readonly string[]): Map<st
       ),
     ]),
   ];
+  const rebalance = rebalanceOf(answer);
   return new Map([
+    ...(rebalance === null ? [] : [[REASSIGNMENT_FILE, `${JSON.stringify(reassignmentJson(rebalance))}\n`] as const]),
     [`${REPORT}.md`, withMark(`${blocks.join('\n\n')}\n`)],
     ...Object.entries(charts).map(
       ([name, spec]) => [chartPath(REPORT, name), drawChart(`${REPORT}-${name}`, spec)] as const,

@@ -17,6 +17,7 @@ import { formatNumber } from '@mqlab/reports/format.ts';
 import { padded, wrapped } from '../../kit/wide-text.ts';
 import type { Answer } from '../result.ts';
 import { counted, dollars, percent, perDisk, quantity, rate, size, time } from '../text.ts';
+import { isMisplaced } from './balance.ts';
 import { failureText, hasFittedDisks, sizedForText, zoneLossText } from './caveats.ts';
 import { cpuUseText, cpuWarning } from './cpu.ts';
 import { headline, headlineNotes, isIdle, isNoHeadroom, shownBottleneck } from './headline.ts';
@@ -64,6 +65,10 @@ export function compressionText({ compression, compressionRatio }: TopicLoad): s
 }
 
 export const CONSTRAINT_COLUMNS = ['Constraint', 'Per broker', 'Capacity', 'Used', 'Limit', 'Brokers needed'];
+
+export function constraintColumns({ balance }: Answer): string[] {
+  return balance?.fullest ? CONSTRAINT_COLUMNS.with(1, 'Fullest broker') : CONSTRAINT_COLUMNS;
+}
 
 /** The demand of these constraints is not that of a broker. */
 const SCOPES: Readonly<Record<string, string>> = {
@@ -183,7 +188,10 @@ export type Fact = readonly [label: string, text: string];
 export function setupFacts(answer: Answer): Fact[] {
   const { question } = answer;
   const facts: (readonly [string, string | null])[] = [
-    [carriesLoad(answer) && !lacksPartitions(answer) ? 'Order' : 'Too small', orderText(answer)],
+    [
+      carriesLoad(answer) && !lacksPartitions(answer) ? 'Order' : 'Too small',
+      isMisplaced(answer) ? null : orderText(answer),
+    ],
     ['Safer', lacksPartitions(answer) ? null : saferText(answer)],
     ['Broker', `${question.hardware.name}: ${hardwareText(question.hardware)}`],
     ['Load', loadText(answer)],
@@ -316,7 +324,7 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX, say: T
     '',
     say(`${constraintsHeading(answer)}:`),
     ...table(
-      [...CONSTRAINT_COLUMNS, ''].map(say),
+      [...constraintColumns(answer), ''].map(say),
       rows.map((row) => row.map(say)),
     ).split('\n'),
     '',
@@ -327,7 +335,7 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX, say: T
   ];
   // A warning matters more than these, which `--explain` has too.
   const optional =
-    !answer.isOptimized && cpuWarning(answer) === null
+    !answer.isOptimized && cpuWarning(answer) === null && !answer.balance?.remedy
       ? []
       : ['Rebuild', 'Drain', ...(answer.outlook ? ['Headroom'] : [])];
   const details = ['Compare', 'Memory', 'Cross-zone', 'Storage', ...reported, ...optional, 'CPU use'];

@@ -216,8 +216,20 @@ function ratesOf({ topics }: Observed): { average: number; peak: number } {
   };
 }
 
+/** One broker has most of the load, and one is empty. */
+function skewed(): void {
+  for (const [instance, share] of Object.entries({ 'a:9404': 0.8, 'b:9404': 0.2, 'c:9404': 0 })) {
+    const labels = `job="skewed",instance="${instance}"`;
+    sampled(`kafka_server_replicamanager_partitioncount{${labels}}`, () => 10 * share, RECENT);
+    if (share === 0) continue;
+    counter(`${IN}{${labels},topic="t"}`, () => 1e6 * share, RECENT);
+    sampled(`kafka_log_log_size{${labels},topic="t",partition="0"}`, () => 1e12 * share, RECENT);
+  }
+  sampled('kafka_log_log_size{job="skewed",instance="controller",topic="__cluster_metadata"}', () => 1e6, RECENT);
+}
+
 function backfill(): void {
-  for (const add of [changingTopics, offsets, duplicates, clusters]) add();
+  for (const add of [changingTopics, offsets, duplicates, clusters, skewed]) add();
   for (const instance of ['a', 'b']) {
     for (const [topic, rateAt] of Object.entries({ orders: busyAt(5), logs: busyAt(15) })) {
       const labels = `{job="jmx",instance="${instance}",topic="${topic}"}`;
@@ -276,6 +288,16 @@ describe.skipIf(isMissing)('--prometheus', () => {
     // One topic peaks at a time.
     expect(traffic.peak.ingress / 12e6).toBeCloseTo(1, 3);
     expect(limits.join()).not.toMatch(/gaps|scraped|mix/);
+  });
+
+  test('with the observed number of brokers the plan is for the fullest, and otherwise it says what it assumes', async () => {
+    const flags = `${flagsOf('skewed')} --replicas 1 --retention 1000000s --disk-size 1TB`;
+    const { balance, unmet } = await planOf(`${flags} --brokers 3`);
+    expect(unmet).toEqual(['disk-size']);
+    expect(balance.fullest).toMatchObject({ broker: 'a:9404', utilization: near(0.81) });
+    expect(await capacity(`${flags} --brokers 3 --lang zh`)).toContain('a:9404 负载最高');
+    expect((await planOf(flags)).limits.join()).toContain('a:9404 has 80 % of the data. Use --brokers 3');
+    expect(await capacity(`${flagsOf('exporter')} --brokers 3`)).toContain('assumes an even spread');
   });
 
   test('gaps in the scraped metrics do not lower the average rate, and produce a warning', async () => {

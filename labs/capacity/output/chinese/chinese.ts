@@ -1,4 +1,5 @@
 /** The summary of `mqlab capacity` in Chinese. To add or reword a sentence of the summary, also edit its catalog. */
+import { BALANCE } from './balance.ts';
 import { FACTS } from './facts.ts';
 import { HEADLINES } from './headlines.ts';
 import { LOAD_NOTES } from './load-notes.ts';
@@ -18,6 +19,6 @@ const CONNECTORS: Messages = {
 };
 
 export const inChinese: (english: string) => string = translator(
-  { ...TERMS, ...HEADLINES, ...FACTS, ...NOTES, ...LOAD_NOTES },
+  { ...TERMS, ...HEADLINES, ...FACTS, ...NOTES, ...LOAD_NOTES, ...BALANCE },
   CONNECTORS,
 );

@@ -1,0 +1,145 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { clusterOf, type Layout } from '../../test/placements.ts';
+import { between } from '../../test/questions.ts';
+import { sum } from '../demand.ts';
+import { assessCluster } from '../size-cluster.ts';
+import { assessFullest, firstOverloaded } from './fullest.ts';
+import type { Replica } from './placement.ts';
+
+function assess(...args: Parameters<typeof clusterOf>) {
+  const [question, placement] = clusterOf(...args);
+  const even = assessCluster(question, args[0].disks.length, 1e-4);
+  const { plan, balance } = assessFullest(question, even, placement);
+  return { question, placement, even, plan, ...balance };
+}
+
+const disks = [[100], [100], [100]];
+/** Twelve partitions, with the assignments of `kafka-topics --replica-assignment` in turn. */
+function twelve(assignment: string, each: Omit<Layout['partitions'][number], 'on'>): Layout['partitions'] {
+  const lists = assignment.split(',').map((list) => list.split(':').map(Number));
+  return Array.from({ length: 12 }, (_, at) => ({ on: lists[at % lists.length]!, ...each }));
+}
+const EVEN = '1:2:3,2:3:1,3:1:2,1:3:2,2:1:3,3:2:1';
+
+test('after an expansion, the headroom is that of the full brokers, and the move must outrun its own ingress', () => {
+  const { plan, fullest, remedy } = assess({ disks, partitions: twelve('1:2,2:1', { gb: 7.5, mbps: 1 }) });
+  expect(plan.headroom).toEqual({ factor: expect.closeTo(70 / 90), limitedBy: 'disk-size' });
+  expect(fullest).toMatchObject({ broker: 1, demand: 90e9, evenUtilization: 0.6 });
+  // Each leader has 88 MB/s free, and its throttle also carries 4 MB/s to the old followers.
+  const seconds = expect.closeTo(60e9 / (48e6 - 8e6));
+  expect(remedy).toMatchObject({ action: 'move-replicas', replicas: 8, bytes: 60e9, throttle: 48e6, seconds });
+});
+
+test.each<[string, Layout]>([
+  ['a balanced cluster', { disks, partitions: twelve(EVEN, { gb: 5, mbps: 3 }) }],
+  ['an almost empty cluster', { disks, partitions: twelve('1:2', { gb: 0.1, mbps: 0.1 }) }],
+  ['data in proportion to unequal disks', { disks: [[200], [100], [100]], partitions: twelve('1:2,3:1', { gb: 10 }) }],
+])('%s gets no warning and no remedy', (_, layout) => {
+  expect(assess(layout)).toMatchObject({ fullest: null, remedy: null });
+});
+
+test.each<[string, Layout, object | null, object]>([
+  [
+    'a smaller disk',
+    { disks: [[100], [100], [50]], partitions: twelve('1:2,2:3,3:1', { gb: 5 }) },
+    { broker: 3 },
+    { action: 'move-replicas' },
+  ],
+  [
+    'one full log directory',
+    { disks: [[100, 100], [200], [200]], partitions: twelve(EVEN, { gb: 8 }) },
+    { directory: '/d0' },
+    { replicasWithinBrokers: 6, bytes: 48e9 },
+  ],
+  [
+    'leaders that did not return after a restart',
+    { disks, partitions: twelve(EVEN, { mbps: 2, leader: 2 }) },
+    { name: 'network', broker: 2 },
+    { action: 'elect-leaders', bytes: 0 },
+  ],
+  [
+    'one preferred leader for all partitions',
+    { disks, partitions: twelve('1:2:3', { mbps: 2 }) },
+    { name: 'network', broker: 1 },
+    { action: 'reorder-replicas', bytes: 0 },
+  ],
+  [
+    'evenly full disks',
+    { disks, partitions: twelve(EVEN, { gb: 7 }) },
+    null,
+    { action: 'add-brokers', addedBrokers: [{ id: 4 }], bytes: 63e9 },
+  ],
+  [
+    'a rack with one broker',
+    { disks: [...disks, [100]], racks: [...'abca'], partitions: twelve('1:2:3,4:3:2', { gb: 7 }) },
+    { broker: 2 },
+    { addedBrokers: [{ rack: 'b' }, { rack: 'c' }] },
+  ],
+  [
+    'a huge partition',
+    { disks, partitions: [...twelve('2:3', {}), { on: [1, 2], gb: 75 }] },
+    { broker: 2 },
+    { action: 'split-partition', partition: 12, name: 'disk-size' },
+  ],
+  [
+    'a hot partition',
+    { disks, partitions: [...twelve('2:3', {}), { on: [1, 2], mbps: 35 }] },
+    { broker: 1 },
+    { action: 'split-partition', name: 'network' },
+  ],
+  ['a broker that is down', { disks, down: [3], partitions: twelve(EVEN, {}) }, null, { action: 'restart-brokers' }],
+])('%s gets its own remedy', (_, layout, fullest, remedy) => {
+  expect(assess(layout)).toMatchObject({ fullest, remedy });
+});
+
+test.each([
+  ['partitions', { partitionsMax: 10 }],
+  ['disk-throughput', { diskBytesPerSecond: 18e6 }],
+  ['cpu', { cores: 0.01 }],
+])('%s is that of the fullest broker', (name, hardware) => {
+  const { plan, even } = assess({ disks, partitions: twelve('1:2,2:1', { mbps: 1 }) }, hardware, { tolerate: 0 });
+  const [actual, mean] = [plan, even].map(({ constraints }) => constraints.find((each) => each.name === name)!);
+  expect(actual).toMatchObject({ holds: false, demand: expect.closeTo(1.5 * mean!.demand) });
+});
+
+test('no throttle is proposed if the free bandwidth is below the ingress of the moving partitions', () => {
+  const partitions = twelve('1:2,2:1', { mbps: 7 });
+  expect(assess({ disks, partitions }, {}, { tolerate: 0 }).remedy).toMatchObject({ throttle: null, seconds: null });
+});
+
+const anyLayout = fc.tuple(between(3, 7), between(1, 3)).chain(([brokers, replicas]) => {
+  const ids = Array.from({ length: brokers }, (_, at) => at + 1);
+  const on = fc.shuffledSubarray(ids, { minLength: replicas, maxLength: replicas });
+  return fc.record({
+    disks: fc.array(fc.constantFrom([100], [200], [80, 80]), { minLength: brokers, maxLength: brokers }),
+    racks: fc.constantFrom([...'a'], [...'ab'], [...'abc']),
+    partitions: fc.array(fc.record({ on, gb: between(1, 20), mbps: between(0, 6) }), { minLength: 12, maxLength: 30 }),
+  });
+});
+
+test('following a remedy brings every broker within its limits, and keeps replicas on distinct brokers and racks', () => {
+  const actions = new Set<string>();
+  const property = fc.property(anyLayout, (layout) => {
+    const { question, placement, even, plan, remedy } = assess(layout);
+    expect(plan.headroom!.factor).toBeLessThanOrEqual(even.headroom!.factor);
+    if (remedy === null) expect(firstOverloaded(question, placement)).toBeUndefined();
+    if (remedy === null || !('moves' in remedy)) return;
+    actions.add(remedy.action);
+    const brokers = [...placement.brokers, ...remedy.addedBrokers];
+    const racksOf = (all: readonly Replica[]): number =>
+      new Set(all.map(({ broker }) => brokers[broker - 1]!.rack)).size;
+    let bytes = 0;
+    const partitions = placement.partitions.map((old) => {
+      const { replicas } = remedy.moves.find(({ partition }) => partition === old) ?? old;
+      expect(new Set(replicas.map(({ broker }) => broker)).size).toBe(old.replicas.length);
+      expect(racksOf(replicas)).toBeGreaterThanOrEqual(racksOf(old.replicas));
+      bytes += sum(replicas, (each) => (old.isr.includes(each.broker) && each.directory !== '/d1' ? 0 : old.logBytes));
+      return { ...old, replicas, leader: replicas[0]!.broker };
+    });
+    expect(remedy.bytes).toBe(bytes);
+    expect(firstOverloaded(question, { ...placement, brokers, partitions })).toBeUndefined();
+  });
+  fc.assert(property, { seed: 103, numRuns: 150 });
+  expect([...actions]).toEqual(expect.arrayContaining(['add-brokers', 'move-replicas']));
+});

@@ -1,0 +1,49 @@
+/** Decides whether a plan is for the observed brokers, and so for the fullest of them, or assumes an even spread. */
+import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
+import { disksOf } from '@mqlab/bench/capacity/live-disks.ts';
+import type { Distribution } from '@mqlab/bench/capacity/model/balance/fullest.ts';
+import type { BrokerShares } from '@mqlab/bench/capacity/model/balance/shares.ts';
+import type { Hardware } from '@mqlab/bench/capacity/model/question.ts';
+import { percent } from '../text.ts';
+import type { Load } from './load.ts';
+
+const EVEN = 'The plan assumes an even spread over the brokers.';
+const SKEW_REPORTED = 1.2;
+
+/**
+ * @param brokers The given count, unless the optimizer chooses the machines.
+ * @param isDiskReported Whether the size of the disks is the one that the brokers report.
+ */
+export function distributionOf(
+  { cluster, shares }: Load,
+  brokers: number | undefined,
+  hardware: Hardware,
+  isDiskReported: boolean,
+): Distribution | null {
+  if (shares !== undefined) return shares.length === brokers ? { shares } : null;
+  if (cluster === undefined || cluster.brokers !== brokers) return null;
+  const { placement, directories } = cluster;
+  const given = isDiskReported ? null : hardware;
+  return {
+    ...placement,
+    brokers: placement.brokers.map((each) => ({ ...each, disks: disksOf(each.id, directories, given) })),
+  };
+}
+
+function skewText(shares: readonly BrokerShares[]): string {
+  const parts = shares.flatMap(({ broker, ingress = 0, logBytes = 0 }) => [
+    { broker, share: logBytes, of: 'data' },
+    { broker, share: ingress, of: 'ingress' },
+  ]);
+  const { broker, share, of } = maxBy(parts, (each) => each.share);
+  if (share * shares.length <= SKEW_REPORTED) return '';
+  return ` Broker ${broker} has ${percent(share)} of the ${of}. Use --brokers ${shares.length} to judge the fullest broker.`;
+}
+
+export function distributionNotes({ cluster, shares }: Load, distribution: Distribution | null): string[] {
+  if (shares === undefined) return cluster !== undefined && distribution === null ? [EVEN] : [];
+  if (distribution === null) return [EVEN + (shares.length === 0 ? '' : skewText(shares))];
+  return shares.length > 1 && shares[0]!.logBytes === undefined
+    ? ['The plan assumes an even spread of the data, because the metrics have no log sizes.']
+    : [];
+}
