@@ -10,7 +10,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Each line of stdin starts a consumer: "TOPICS MODE SETTING=VALUE ...". The line "stop" stops all of them. MODE is
- * "plain", "queues:N" or "forward:TOPIC". A value starts with its id and its work in ms. Processed ids go to stdout.
+ * "plain", "slow:FACTOR", "queues:N" or "forward:TOPIC". A value starts with its id and its work in ms.
+ * Processed ids go to stdout.
  */
 public class Consumers {
   static volatile boolean stopping;
@@ -40,18 +41,19 @@ public class Consumers {
         mode[0].equals("forward") ? new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer()) : null;
     var queues = new ExecutorService[mode[0].equals("queues") ? Integer.parseInt(mode[1]) : 0];
     Arrays.setAll(queues, i -> Executors.newSingleThreadExecutor());
+    int slowdown = mode[0].equals("slow") ? Integer.parseInt(mode[1]) : 1;
     var room = new Semaphore(1000);
     try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(List.of(words[0].split(",")));
       while (!stopping) {
         for (var record : consumer.poll(Duration.ofMillis(200))) {
           if (producer != null) producer.send(new ProducerRecord<>(mode[1], record.key(), record.value()));
-          else if (queues.length == 0) handle(record.value());
+          else if (queues.length == 0) handle(record.value(), slowdown);
           else {
             long hash = Utils.toPositive(Utils.murmur2(record.key().getBytes()));
             room.acquireUninterruptibly();
             queues[(int) ((hash * queues.length) >> 31)].execute(() -> {
-              handle(record.value());
+              handle(record.value(), slowdown);
               room.release();
             });
           }
@@ -61,9 +63,9 @@ public class Consumers {
     }
   }
 
-  static void handle(String value) {
+  static void handle(String value, int slowdown) {
     var fields = value.split(" ");
-    Utils.sleep(Long.parseLong(fields[1]));
+    Utils.sleep(slowdown * Long.parseLong(fields[1]));
     System.out.println(fields[0]);
   }
 }

@@ -3,6 +3,8 @@ export interface Traffic {
   readonly partitions: number;
   readonly records: number;
   readonly perSecond: number;
+  /** Makes the traffic uneven: the seconds of average traffic that have been sent by a time. */
+  readonly shape?: (seconds: number) => number;
   readonly ms: number;
   /** The share of the backlog whose keys belong to partition 0, beyond its even share. */
   readonly skew?: number;
@@ -23,10 +25,40 @@ export interface Case {
   readonly settings?: readonly string[];
   /** It is applied as soon as the forecast is printed. */
   readonly remedy?: readonly [name: 'consumers' | 'queues' | 'fan-out', size: number];
+  /** The first consumer takes this many times as long per record. Only for Java. */
+  readonly slowdown?: number;
+  /** The consumers wait until each record is this old. Only for librdkafka. */
+  readonly delaySeconds?: number;
+  /** For a case that a short sample cannot predict. Times are in seconds from the start of the traffic. */
+  readonly history?: {
+    readonly status: 'draining' | 'never' | 'delayed';
+    readonly consumersAt: number;
+    /** The start of the command, which then samples for 30 s. */
+    readonly forecastAt: number;
+    readonly endsBy: number;
+  };
 }
 
 const SEGMENTS = { 'segment.bytes': '1048576' };
 const SMALL_POLLS = ['max.poll.records=50'];
+
+const BURST_SECONDS = 3;
+
+function bursts(period: number): Traffic['shape'] {
+  return (seconds) => period * (Math.floor(seconds / period) + Math.min(1, (seconds % period) / BURST_SECONDS));
+}
+
+/** A day lasts 80 s, with its peak of 27 records per second at 20 s, and 3 at 60 s. The consumers process 20. */
+function daily(forecastAt: number): Case {
+  const radian = 80 / (2 * Math.PI);
+  const shape = (seconds: number): number => seconds + 0.8 * radian * (1 - Math.cos(seconds / radian));
+  return {
+    client: 'librdkafka',
+    consumers: 2,
+    topics: [{ partitions: 2, records: 0, perSecond: 15, shape, ms: 100 }],
+    history: { status: 'draining', consumersAt: 105, forecastAt, endsBy: 570 },
+  };
+}
 
 export const CASES: Readonly<Record<string, Case>> = {
   'rare-commits': { client: 'java', consumers: 2, topics: [{ partitions: 4, records: 9000, perSecond: 8, ms: 45 }] },
@@ -114,5 +146,35 @@ export const CASES: Readonly<Record<string, Case>> = {
     client: 'librdkafka',
     consumers: 3,
     topics: [{ partitions: 3, records: 9000, perSecond: 30, ms: 20, poison: 60 }],
+  },
+  'daily-peak': daily(245),
+  'daily-trough': daily(285),
+  'bursts-drain': {
+    client: 'librdkafka',
+    consumers: 2,
+    topics: [{ partitions: 2, records: 0, perSecond: 14, shape: bursts(45), ms: 100 }],
+    history: { status: 'draining', consumersAt: 105, forecastAt: 186, endsBy: 500 },
+  },
+  'bursts-never': {
+    client: 'java',
+    consumers: 2,
+    settings: SMALL_POLLS,
+    topics: [{ partitions: 2, records: 0, perSecond: 24, shape: bursts(50), ms: 100 }],
+    history: { status: 'never', consumersAt: 0, forecastAt: 208, endsBy: 440 },
+  },
+  'slow-member': {
+    client: 'java',
+    consumers: 4,
+    settings: ['max.poll.records=10'],
+    slowdown: 3,
+    topics: [{ partitions: 4, records: 3400, perSecond: 4, ms: 100 }],
+    history: { status: 'draining', consumersAt: 0, forecastAt: 45, endsBy: 500 },
+  },
+  delay: {
+    client: 'librdkafka',
+    consumers: 2,
+    delaySeconds: 60,
+    topics: [{ partitions: 2, records: 0, perSecond: 10, ms: 5 }],
+    history: { status: 'delayed', consumersAt: 0, forecastAt: 150, endsBy: 300 },
   },
 };

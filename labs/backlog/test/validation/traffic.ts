@@ -50,9 +50,10 @@ export class Ledger {
 
   keepProducing(topic: string, traffic: Traffic): void {
     const began = Date.now();
+    const { perSecond, shape = (seconds) => seconds } = traffic;
     let sent = 0;
     const sendDue = (): void => {
-      for (; sent < (traffic.perSecond * (Date.now() - began)) / 1000; sent++)
+      for (; sent < perSecond * shape((Date.now() - began) / 1000); sent++)
         void this.#producer.send(this.#next(topic, { ...traffic, skew: 0 }));
     };
     this.#timers.push(setInterval(sendDue, 200));
