@@ -58,7 +58,7 @@ export function headerOf(text: string): Layout | null {
   const names = [
     ...text
       .toLowerCase()
-      .replace(/[^a-z]/g, '')
+      .replace(/[^\p{L}:]/gu, '')
       .matchAll(NAME),
   ];
   const layout = names.map((match) => COLUMNS[match.indexOf(match[0], 1) - 1]!);
@@ -90,10 +90,11 @@ export function resemblesRow(line: string, layout: Layout): boolean {
   return startsAt(at, 2) || startsAt(1, 4) || startsAt(2, 4);
 }
 
-export function rowOf(line: string, layout: Layout): Row | null {
+/** @param isJoined Whether the line is several lines, whose first words could be the end of another row. */
+export function rowOf(line: string, layout: Layout, isJoined = false): Row | null {
   const words = wordsOf(line);
   const row = rowOfWords(words, layout, line);
-  if (row !== null || layout[0] !== 'group') return row;
+  if (row !== null || isJoined || layout[0] !== 'group') return row;
   // A group's name may contain spaces.
   const topicAt = words.findIndex((word) => INTEGER.test(word)) - 1;
   return topicAt > 1 ? rowOfWords([words.slice(0, topicAt).join(' '), ...words.slice(topicAt)], layout, line) : null;
@@ -127,7 +128,11 @@ function rowOfWords(words: string[], layout: Layout, line: string): Row | null {
     isWhole &&= !isCut;
   }
   if (lag === undefined && layout.includes('lag')) return null;
-  let member = cell('member') ?? cell('owner') ?? cell('client');
+  // Old versions print no space between a long member id and its host.
+  const glued = /^(.+)(\/\d+\.[\d.]+)$/.exec(cell('member') ?? '');
+  if (glued !== null) words.splice(layout.indexOf('member'), 1, glued[1]!, glued[2]!);
+  // RocketMQ prints N/A for every client unless it runs with `-s true`.
+  let member = cell('member') ?? cell('owner') ?? (ABSENT.test(cell('client') ?? '') ? undefined : cell('client'));
   if (layout.includes('member') && !isWholeMember(member, words[layout.indexOf('member') + 1])) member = undefined;
   if (member === undefined && (layout.includes('member') || layout.includes('owner'))) isWhole = false;
   return {

@@ -17,9 +17,12 @@ interface Line {
   readonly time: string | undefined;
 }
 
-/** Removes the marks of quotes, comments and code. */
+/** Removes the marks of quotes, comments and code, and the prefix of `docker compose logs`. */
 function lineOf(written: string): Line {
-  const text = written.replace(/^(?:\s*(?:[>#]|\/\/|\* |`+))+ ?/, '').replace(/`{1,3}$/, '');
+  const text = written
+    .replace(/^[\w.-]+ +\| (?!.*\|)/, '')
+    .replace(/^(?:\s*(?:[>#]|\/\/|\* |`+))+ ?/, '')
+    .replace(/`{1,3}$/, '');
   const [time, rest = ''] = leadingStamp(text) ?? [];
   return wordsOf(rest).length >= 5 ? { text: rest, time } : { text, time: undefined };
 }
@@ -41,6 +44,9 @@ export class DescribeReader {
   #layout: Layout | 'totals' | null;
   #lines: Line[] = [];
   #line = 1;
+  #hasHeader = false;
+  /** A failed run since the last reading. */
+  #failure: Place | null = null;
   #group: string | null = null;
   /** The last time that no reading has used yet. */
   #stamp: Stamp | null = null;
@@ -93,7 +99,18 @@ export class DescribeReader {
     if (layout === 'totals' || row.rest !== '') this.#sheet.system = 'rocketmq';
     const track = this.#sheet.track(row.group === null ? { ...row, group: this.#group } : row);
     if (track === null) return count;
-    if (this.#table?.rows.has(track)) this.#endTable();
+    const earlier = this.#table?.rows.get(track);
+    // During a rebalance, two members can list the same partition.
+    if (
+      earlier?.member &&
+      row.member &&
+      earlier.member !== row.member &&
+      earlier.end === row.end &&
+      earlier.lag === row.lag &&
+      this.#hasHeader
+    )
+      return count;
+    if (earlier !== undefined) this.#endTable();
     const { time } = this.#lines[at]!;
     if (this.#table === null && time !== undefined) this.#stamp = stampOf(time);
     this.#table ??= { place: this.#place, rows: new Map() };
@@ -112,7 +129,7 @@ export class DescribeReader {
       if (looksAhead && this.#unwrap(at + count, layout, false)[0] !== null) break;
       hard += (this.#lines[at + count - 1]!.text.length < Math.max(first.length, next.length) ? ' ' : '') + next;
       soft += ` ${next}`;
-      for (const row of [rowOf(hard, layout), rowOf(soft, layout)])
+      for (const row of [rowOf(hard, layout, true), rowOf(soft, layout, true)])
         if (row !== null && (best === null || (row.isWhole && !best.isWhole))) [best, bestCount] = [row, count + 1];
     }
     return [best, bestCount];
@@ -131,6 +148,7 @@ export class DescribeReader {
     if (layout === null) return 0;
     this.#endTable();
     this.#layout = layout;
+    this.#hasHeader = true;
     return count;
   }
 
@@ -145,10 +163,13 @@ export class DescribeReader {
       this.#stamp = stamp;
     } else if (GROUP_TOTALS.test(text)) this.#layout = 'totals';
     else if (/#PARTITIONS|#MEMBERS|NEW-OFFSET/.test(text)) this.#layout = null;
-    else if (/^(\.{3,}|…+)$/.test(text) && this.#table !== null)
+    else if (/^Error(: Executing| while)/.test(text)) {
+      this.#endTable();
+      this.#failure = this.#place;
+    } else if (this.#showsOmission(text))
       this.#sheet.remark(
-        'The paste omits lines ("..."), so the lag may be larger.',
-        '粘贴内容省略了部分行（"..."），实际积压可能更大。',
+        'The paste lacks rows, as its "..." or its Diff Total shows. The lag may be larger.',
+        '从 "..." 或 Diff Total 可以看出粘贴内容缺少部分行，实际积压可能更大。',
       );
     else if (this.#layout !== null && this.#layout !== 'totals' && resemblesRow(text, this.#layout)) {
       throw errorAt(
@@ -160,12 +181,25 @@ export class DescribeReader {
     return 1;
   }
 
+  #showsOmission(text: string): boolean {
+    if (this.#table === null) return false;
+    const total = /Diff Total: (\d+)$/.exec(text)?.[1];
+    if (total === undefined || this.#sheet.flags.topic !== undefined) return /^(\.{3,}|…+)$/.test(text);
+    return [...this.#table.rows.values()].reduce((sum, { lag }) => sum + lag, 0) < Number(total);
+  }
+
   /** A table starts a new reading if it has a time, or repeats a partition. */
   #endTable(): void {
     if (this.#table === null) return;
     const { place, rows } = this.#table;
     let at = this.#sheet.moments.length - 1;
     const repeats = [...rows.keys()].some(({ owners }) => owners.at(-1)?.row === at);
+    if (this.#failure !== null && this.#stamp === null && repeats && at >= this.#firstRow)
+      throw errorAt(
+        this.#failure,
+        'a run failed between two readings, so they may not be evenly spaced. Keep only the readings after it',
+      );
+    this.#failure = null;
     if (at < this.#firstRow || this.#stamp !== null || repeats) at = this.#sheet.addMoment(place, this.#stamp);
     for (const [track, { lag, end, member }] of rows) {
       track.lag.set(at, lag);

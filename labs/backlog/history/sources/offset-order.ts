@@ -9,6 +9,12 @@ const DIP_READINGS_MAX = 10;
 export function checkOrder(series: readonly Candidate[], places: readonly Place[], isTimed: boolean): void {
   const backward: (readonly [at: number, offsets: string])[] = [];
   for (let at = 1; at < places.length; at++) {
+    const has = ({ lags, ends }: Candidate, row: number): boolean => lags[row]! >= 0 || (ends?.[row] ?? -1) >= 0;
+    if (!isTimed && !series.some((each) => has(each, at) && has(each, at - 1)))
+      throw errorAt(
+        places[at]!,
+        `this reading has no series in common with that at ${where(places[at - 1]!)}. Give the same partitions in each`,
+      );
     let [produced, consumed] = [0, 0];
     for (const { ends, lags } of series) {
       if (ends === null) continue;

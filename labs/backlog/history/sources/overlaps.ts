@@ -37,7 +37,8 @@ export function withoutOverlaps(all: readonly Candidate[], sheet: Sheet): Candid
       `${namesOf(series)} are added up as parts of one group's lag. To read only one, name it with --group or --topic.`,
       `${namesOf(series)} 按同一个消费组的积压相加。如果只需要其中一个，请用 --group 或 --topic 指定。`,
     );
-  }
+  } else if (unknown.length > 0 && !/lag/i.test(unknown[0]!.name))
+    sheet.remark(`${namesOf(series)} is read as a lag in records.`, `${namesOf(series)} 按积压条数读取。`);
   return series;
 }
 

@@ -5,6 +5,7 @@ import { InputError } from '../../../kit/records-file/input-error.ts';
 import { decoded, textOf } from '../../../kit/records-file/text.ts';
 import { DescribeReader, guessLayout, hasOffsetsHeader } from './describe.ts';
 import { errorAt, quoted } from './messages.ts';
+import { labelOf } from './series-names.ts';
 import type { Sheet } from './sheet.ts';
 import { TableReader } from './table.ts';
 import { shapeOf } from './table-shape.ts';
@@ -35,7 +36,11 @@ async function* linesOf(file: string, text: AsyncIterable<string>): AsyncGenerat
 function readerFor(sheet: Sheet, file: string, head: readonly string[]): DescribeReader | TableReader {
   if (hasOffsetsHeader(head)) return new DescribeReader(sheet, file, head);
   let shape = shapeOf(head, 'delimited');
-  if (!shape?.timeColumns.length) shape = guessLayout(head) === null ? (shape ?? shapeOf(head, 'spaces')) : null;
+  if (!shape?.timeColumns.length) {
+    shape ??= shapeOf(head, 'spaces');
+    // The names in a header are more reliable than a guess from the rows.
+    if (!shape?.header.some((name) => labelOf(name) === 'partition') && guessLayout(head) !== null) shape = null;
+  }
   return shape === null ? new DescribeReader(sheet, file, head) : new TableReader(sheet, file, shape);
 }
 

@@ -34,6 +34,8 @@ export function labelOf(name: string): Label | undefined {
 const LAG = /lags?\b(?<!flags?)|\b(backlog|diff|behind|pending)\b|积压|堆积/;
 const OTHER_UNIT =
   /\b(s|secs?|seconds?|ms|millis\w*|minutes?|hours?|time|age|latency|delay|i?rate|per (s|m|h)\w*|[a-z]ps|throughput|delta|deriv|increase|change|growth|[kmg]i?b|bytes|percent|pct|ratio|threshold|limit|cpu|memory|replicas|consumers|members|pods)\b|\/(s|sec|min)\b|%|秒|速率|耗时|时间|时长/;
+const TRAFFIC =
+  /\b(produced|consumed|processed|sent|received|incoming|outgoing|errors|partitions|threads|workers)$|^(messages )?(in|out)$/;
 const STATISTIC = /\b(max|min|avg|mean|median|average|maximum|minimum|p9\d)\b|最大|平均/;
 const END =
   /\b((log )?end|latest|newest|broker|max|topic partition current) offsets?\b|\b(high ?water ?mark|log size|log end|leo)\b|^end$/;
@@ -61,6 +63,8 @@ export function meaningOf(name: string, given: Partial<Record<Label, string>> = 
   text = text.replace(/[{(][\s,]*[})]/g, '').trim();
   // The legend of kafka_exporter's dashboard.
   if (/^\S+ \(topic: \S+\)$/.test(name) && !LAG.test(spaced(text))) [labels.group, text] = [text, ''];
+  const path = /^([\w.-]+)( - | ?[/|:] ?)([\w.-]+)\2(\d+)$/.exec(text);
+  if (path !== null) [labels.group, labels.topic, labels.partition, text] = [path[1]!, path[3]!, path[4]!, ''];
   if (labels.partition === undefined && !/\bp9\d\b.*lag|lag.*\bp9\d\b/.test(spaced(text).replace(/^lag p/, ''))) {
     const withoutLag = text.replace(/^lag[\s_:-]+|[\s_]\(?lag\)?$/i, '');
     const [, topic, partition] =
@@ -77,12 +81,17 @@ export function meaningOf(name: string, given: Partial<Record<Label, string>> = 
     }
   }
   const words = spaced(text);
+  // `rate-limiter` is the name of a group or a topic, and `consume-rate` is a unit.
+  const isName =
+    /^[a-z\d]+([.-][a-z\d]+)+$/.test(text) &&
+    !LAG.test(words) &&
+    measureOf(words.split(' ').at(-1)!, false) === 'unnamed';
   const partition = /^\d+(\.0+)?$/.test(labels.partition ?? '') ? Number(labels.partition) : null;
   const specific = words.replace(END, '').replace(COMMITTED, '').replace(GENERAL, '').trim();
   const isTotal = (value = ''): boolean => /^(|-1?|\*|_*(total|all|sum)_*|[合总]计)$/i.test(value);
   const rest = partition === null ? [specific && text, !isTotal(labels.partition) && labels.partition, ...unknown] : [];
   return {
-    measure: measureOf(words, partition !== null),
+    measure: isName && !END.test(words) ? 'unnamed' : measureOf(words, partition !== null),
     group: labels.group || null,
     topic: partition === null && isTotal(labels.topic) ? null : labels.topic || null,
     partition,
@@ -98,5 +107,5 @@ function measureOf(words: string, isPartition: boolean): Meaning['measure'] {
   if (LAG.test(words)) return isStatistic ? 'other' : 'lag';
   if (END.test(words)) return 'end';
   if (COMMITTED.test(words)) return 'committed';
-  return isStatistic || /\boffsets?\b/.test(words) ? 'other' : 'unnamed';
+  return isStatistic || TRAFFIC.test(words) || /\boffsets?\b/.test(words) ? 'other' : 'unnamed';
 }

@@ -59,7 +59,7 @@ function epochOf(value: number): Stamp | null {
 }
 
 function daysOf(date: string): { readonly days: readonly number[]; readonly hasYear: boolean } {
-  const month = MONTHS.indexOf(MONTH.exec(date)?.[1]!.toLowerCase() ?? '') + 1;
+  const month = MONTHS.indexOf(MONTH.exec(date)?.[1]?.toLowerCase() ?? '') + 1;
   const digits = date.replace(MONTH, ' ').replace(/(?<=\d)(st|nd|rd|th)\b/, '');
   const parts = (digits.match(/\d+/g) ?? []).map(Number);
   const count = parts.length + Math.sign(month);
@@ -108,6 +108,8 @@ function stampAtEnd(words: readonly string[], skippedMax: number): Stamp | null 
   for (let at = Math.max(0, words.length - STAMP_WORDS_MAX); at < words.length && at <= skippedMax; at++) {
     const stamp = stampOf(words.slice(at).join(' ').replace(/:$/, ''));
     if (stamp !== null) return stamp;
+    // The time of day of a date in an unknown language could be that of any day.
+    if (skippedMax < STAMP_WORDS_MAX && /\b20\d\d\b/.test(words[at]!)) break;
   }
   return null;
 }

@@ -27,7 +27,7 @@ const SERIAL_1970 = 25_569;
 
 export const isBlank = (cells: Cells): boolean => cells.every((cell) => /^([-=+:\s]*|```\w*)$/.test(cell));
 
-/** Returns one row per line. */
+/** Returns one row per line. Empty rows follow a row with a line break in a cell. */
 export function cellsOf(lines: readonly string[], delimiter: string): Cells[] {
   if (delimiter === ' ') return lines.map(splitAtSpaces);
   if (lines.some((line) => line.includes('"'))) {
@@ -35,7 +35,16 @@ export function cellsOf(lines: readonly string[], delimiter: string): Cells[] {
       try {
         const options = { delimiter, trim, relax_column_count: true, relax_quotes: true, record_delimiter: '\n' };
         const rows: string[][] = parse(`${lines.join('\n')}\n`, options);
-        if (rows.length === lines.length) return rows.map((row) => row.map((cell) => cell.trim()));
+        const padded =
+          rows.length === lines.length
+            ? rows
+            : rows.flatMap((row) =>
+                row
+                  .join()
+                  .split('\n')
+                  .map((_, at) => (at === 0 ? row : [])),
+              );
+        if (padded.length === lines.length) return padded.map((row) => row.map((cell) => cell.trim()));
       } catch {
         // A stray quote must affect only its own line.
       }
@@ -91,7 +100,7 @@ function shapeWith(head: readonly string[], delimiter: string): Shape | null {
     const values = cells.filter((_, at) => !timeColumns.includes(at));
     const continues = timeColumnsOf(header, shape.sample[1] ?? []).length > 0;
     if (timeColumns.length > 0 && (values.some(isQuantity) || (continues && values.some(isMissing))))
-      return { ...shape, timeColumns };
+      return { ...shape, start: untimed?.header === header ? untimed.start : start, timeColumns };
     const hasLag = header.some((name, at) => isCount(cells[at] ?? '') && meaningOf(name).measure === 'lag');
     if (hasLag && header.length === cells.length) untimed ??= { ...shape, timeColumns: [] };
     // A row of units or a comment may follow the header.

@@ -36,6 +36,11 @@ export class TableReader {
     this.#file = file;
     this.#shape = shape;
     this.#classifyColumns();
+    if (this.#valueColumns.length > 1 && !shape.header.some(Boolean))
+      throw errorAt(
+        { file, line: shape.start + 1 },
+        'several numbers and no header. Add a line that names the columns, such as time,partition,lag',
+      );
     const rows = this.#labels.length === 0 ? [[]] : shape.sample;
     this.#namesLag = rows.some((cells) => this.#seriesOf(cells).some(({ measure }) => measure === 'lag'));
   }
@@ -97,7 +102,7 @@ export class TableReader {
     const given: Partial<Record<Label, string>> = {};
     for (const [column, label] of this.#labels) given[label] = `${given[label] ?? ''} ${cells[column] ?? ''}`.trim();
     return this.#valueColumns.map((column) => {
-      const title = this.#shape.header[column] || (this.#valueColumns.length > 1 ? `column #${column + 1}` : 'value');
+      const title = this.#shape.header[column] || 'value';
       const name = given.name === undefined ? title : `${given.name} ${title.replace(/^_?value$/i, '')}`.trim();
       return { ...meaningOf(name, given), column, name };
     });
@@ -148,6 +153,11 @@ export class TableReader {
         `${cells.length} fields where the table has ${header.length}. Remove ${JSON.stringify(delimiter)} from the values, or quote them`,
       );
     }
+    if (cells.length > this.#shape.timeColumns.length && cells.length <= this.#valueColumns.at(-1)!)
+      throw errorAt(
+        place,
+        `${cells.length} fields where the table has ${header.length}. Complete the line, or delete it`,
+      );
     const targets = this.#targetsOf(cells, place);
     if (targets.cells.length === 0) return;
     this.#row = this.#rowOf(time, targets, place);

@@ -1,0 +1,111 @@
+// Each group is one case. In all of them, 100 records per second arrive and the lag shrinks by 10.
+import { beforeAll, describe, expect, test } from 'vitest';
+import { isMissing, startPrometheus } from '../../../kit/test/prometheus-server.ts';
+import { remarksOf } from '../../test/history-files.ts';
+import type { HistoryFlags, Readings } from '../readings.ts';
+import { readHistory } from './read-history.ts';
+
+const NOW = Math.floor(Date.now() / 1000) - 1.377;
+const ODD_NAME = 'a"b\\c.* 组';
+const lines: string[] = [];
+
+function scrape(
+  group: string,
+  { from = 900, to = 0, every = 15, target = 'instance="a"', topic = group, end = 1e8, isNew = false } = {},
+): void {
+  for (const partition of [0, 1]) {
+    const labels = `${target},topic="${topic}",partition="${partition}"`;
+    for (let ago = from; ago >= to; ago -= every) {
+      const lag = isNew && partition === 1 ? -1 : 5000 + 10 * ago;
+      lines.push(`kafka_consumergroup_lag{consumergroup=${JSON.stringify(group)},${labels}} ${lag} ${NOW - ago}`);
+      lines.push(`kafka_topic_partition_current_offset{${labels}} ${end - 100 * ago} ${NOW - ago}`);
+    }
+  }
+}
+
+function backfill(): void {
+  scrape('days', { from: 2 * 86_400, every: 30 });
+  scrape('young', { from: 180, every: 5 });
+  scrape('twice');
+  scrape('twice', { from: 907, target: 'instance="b"' });
+  scrape('restarted', { to: 120 });
+  scrape('restarted', { from: 90, target: 'instance="b"' });
+  scrape('mirrored');
+  scrape('mirrored', { target: 'instance="b"', end: 5e7 });
+  scrape('stale', { from: 9000, to: 7200 });
+  scrape('moved');
+  scrape('moved', { from: 3000, to: 1500, topic: 'retired' });
+  scrape('new', { isNew: true });
+  lines.push(`kafka_consumergroup_members{consumergroup="new"} 0 ${NOW}`);
+  scrape(ODD_NAME, { topic: 'odd' });
+  for (let ago = 240; ago >= 0; ago -= 10) {
+    const [labels, polled] = ['cluster_name="c",topic="t",partition="0"', 30 * Math.ceil(ago / 30)];
+    const member = `consumer_id="${ago > 60 ? 'old' : 'new'}",client_id="c",member_host="/10.0.0.1"`;
+    lines.push(`kafka_consumergroup_group_lag{group="polled",${labels},${member}} ${5000 + 10 * polled} ${NOW - ago}`);
+    lines.push(`kafka_partition_latest_offset{${labels}} ${1e8 - 100 * polled} ${NOW - ago}`);
+  }
+}
+
+function expectExact({ times, series }: Readings, partitions = 2): void {
+  const ages = [...times].map((time) => Math.round(NOW - time));
+  const expected = [ages.map((ago) => 5000 + 10 * ago), ages.map((ago) => 1e8 - 100 * ago)];
+  expect(series.map(({ lags, ends }) => [[...lags], [...ends!]])).toEqual(Array(partitions).fill(expected));
+}
+
+describe.skipIf(isMissing)('--prometheus', () => {
+  let prometheus: string;
+  const read = (group: string, flags: HistoryFlags = {}) => readHistory({ prometheus, group, ...flags });
+
+  beforeAll(async () => {
+    backfill();
+    const server = await startPrometheus(lines);
+    prometheus = server.url;
+    return server.stop;
+  });
+
+  test('reads days at one reading per minute, and every scrape of the last hour', async () => {
+    const readings = await read('days');
+    expectExact(readings);
+    expect(NOW - readings.times[0]!).toBeGreaterThan(2 * 86_400 - 61);
+    expect(readings.times.filter((time) => time > NOW - 3590)).toHaveLength(120);
+    expect(readings.endedAtMs).toBeCloseTo(1000 * NOW, -1);
+    expect(NOW - (await read('days', { period: '2h' })).times[0]!).toBeLessThan(7300);
+  });
+
+  test('three minutes of data give one reading per scrape', async () => {
+    expect((await read('young')).times).toHaveLength(37);
+  });
+
+  test.each(['twice', 'restarted', ODD_NAME])('counts each partition of the group %s once', async (group) => {
+    expectExact(await read(group));
+  });
+
+  test('a group in two clusters requires --selector', async () => {
+    await expect(read('mirrored')).rejects.toThrow(`--selector 'instance="a"'`);
+    expectExact(await read('mirrored', { selector: '{instance="a"}' }));
+  });
+
+  test('follows kafka-lag-exporter through a rebalance, with one reading per poll', async () => {
+    const readings = await read('polled');
+    expectExact(readings, 1);
+    expect([readings.times.length, readings.series[0]!.member]).toEqual([9, 'new']);
+  });
+
+  test('a lag of -1 is missing, and an empty group has no owners', async () => {
+    const { series } = await read('new');
+    expect(series.map(({ lags, member }) => `${lags.at(-1)} ${member}`)).toEqual(['5000 null', 'NaN null']);
+  });
+
+  test('stale data and a topic that is no longer consumed get a remark', async () => {
+    expect(remarksOf(await read('stale'))).toContain('no reading of this group since');
+    const moved = await read('moved');
+    expectExact(moved);
+    expect(remarksOf(moved)).toContain('retired-0');
+  });
+
+  test('an unknown group or topic is an error that lists the known ones', async () => {
+    await expect(read('day')).rejects.toThrow(/no lag in the last 7d.*"days"/);
+    await expect(read('moved', { topic: 'x' })).rejects.toThrow('"retired"');
+    await expect(readHistory({ prometheus })).rejects.toThrow('requires --group');
+  });
+});
