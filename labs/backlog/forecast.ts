@@ -1,5 +1,6 @@
 /** Applies the drain model to a situation. Everything that `mqlab backlog` prints comes from this result. */
 import { type Advice, adviceFor, type Goal, longerRetention, type Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import { type CompactionRisk, compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { type Consumer, secondsOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { isPredictable, loadOf } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { type HotKey, hottestKey, type Outcome, outcomeOf } from '@mqlab/bench/capacity/drain/remedies.ts';
@@ -24,6 +25,8 @@ export interface Forecast extends Situation {
   readonly consumersNeeded: number | null;
   /** If the status is `unknown`, this assumes that the members without a known rate process nothing. */
   readonly loss: Loss | null;
+  /** For the group as it is. */
+  readonly compaction: readonly CompactionRisk[];
   readonly retention: readonly LongerRetention[];
   /** Null if scaling is not the answer, or the speed of a consumer is unknown. */
   readonly advice: Advice | null;
@@ -55,11 +58,11 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
   const advice = canScale && (goal.chosen !== null || !repair?.isEnough) ? adviceFor(backlog, current, goal) : null;
   const plan =
     advice && (advice.remedies.find(({ name }) => name === goal.chosen?.name) ?? advice.recommended ?? advice.fastest);
-  const loss = advice === null ? lossOf(showsLoss(situation) ? current.readers : []) : advice.remedies[0]!.loss;
+  const loss = lossOf(showsLoss(situation) ? current.readers : []);
   const behind = current.consumers.filter((each) => each[0]!.consumeRate > 0 && secondsOf(each) > 0);
   return {
     ...situation,
-    notes: [...situation.notes, ...(advice === null ? [] : adviceNotes(situation, advice, goal))],
+    notes: [...situation.notes, ...(advice === null ? [] : adviceNotes(situation, current, advice, goal))],
     ...(status === 'delayed' && observed),
     status,
     repair,
@@ -70,6 +73,7 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
     consumersNeeded:
       advice !== null ? Math.max(1, Math.ceil(utilizationOf(backlog.partitions.map(loadOf)) - 1e-9)) : null,
     loss,
+    compaction: compactionRisks(backlog, current.readers, 0, 0),
     retention: longerRetention(backlog, loss, plan),
     advice,
     plan,
@@ -108,8 +112,8 @@ function statusOf({ backlog, sampled, notes }: Situation, { seconds }: Outcome):
   return seconds < Infinity ? 'draining' : 'never';
 }
 
-function adviceNotes({ backlog }: Situation, { remedies }: Advice, goal: Goal): Note[] {
-  const [current, more] = remedies as [Remedy, Remedy];
+function adviceNotes({ backlog }: Situation, current: Outcome, { remedies }: Advice, goal: Goal): Note[] {
+  const more = remedies[1]!;
   const notes: Note[] = [];
   if (goal.downstreamRate === Infinity) notes.push({ kind: 'no-downstream-limit' });
   if (!isPredictable(backlog.assignor) && more.size < backlog.partitions.length)

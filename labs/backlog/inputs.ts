@@ -1,8 +1,8 @@
 /** Parses the values of the flags of `mqlab backlog`, and rejects numbers that contradict each other. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Goal, QUEUES_MAX } from '@mqlab/bench/capacity/drain/advice.ts';
-import type { FrequentKey } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { KeyCounts } from '@mqlab/bench/capacity/drain/keys.ts';
+import { NO_KEY } from '@mqlab/bench/capacity/drain/backlog.ts';
+import { hashOf, KeyCounts } from '@mqlab/bench/capacity/drain/keys.ts';
 import { currentLayout } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { SCALING_REMEDIES } from '@mqlab/bench/capacity/drain/remedies.ts';
@@ -43,6 +43,7 @@ type TextFlag =
   | 'within'
   | 'downstreamLimit'
   | 'dispatcherRate'
+  | 'queueCapacity'
   | 'remedy'
   | 'size'
   | 'out'
@@ -50,7 +51,9 @@ type TextFlag =
 
 export type BacklogFlags = ClientFlags &
   HistoryFlags &
-  Readonly<Partial<Record<TextFlag, string> & Record<'cpuBound' | 'steps' | 'rehearse' | 'json', boolean>>>;
+  Readonly<
+    Partial<Record<TextFlag, string> & Record<'cpuBound' | 'anyOrder' | 'steps' | 'rehearse' | 'json', boolean>>
+  >;
 
 const PARTITIONS_MAX = 100_000;
 /** The dispatcher of the backlog lab forwards about as many small records per second. */
@@ -95,6 +98,8 @@ export function goalOf(flags: BacklogFlags): Omit<Goal, 'freeDiskBytes'> {
     withinSeconds: parsed(flags, 'within', durationSeconds),
     downstreamRate: parsed(flags, 'downstreamLimit', perSecond) ?? Infinity,
     dispatcherRate: parsed(flags, 'dispatcherRate', perSecond) ?? DISPATCHER_RATE,
+    queueCapacity: parsed(flags, 'queueCapacity', whole(1, 1e6)) ?? undefined,
+    isUnordered: flags.anyOrder === true,
     isCpuBound: flags.cpuBound === true,
     chosen: name && { name, size: parsed(flags, 'size', sizes) },
   };
@@ -111,24 +116,25 @@ export async function givenOf(flags: BacklogFlags): Promise<Given> {
       orUnlimited(() => numberOf(flags, 'retentionBytes')!),
     ),
     recordBytes: numberOf(withMessageSize(flags), 'bytes') ?? null,
-    keys: await keysOf(flags),
+    ...(await keysOf(flags)),
   };
 }
 
-async function keysOf(flags: BacklogFlags): Promise<readonly FrequentKey[] | null> {
+async function keysOf(flags: BacklogFlags): Promise<Pick<Given, 'keys' | 'sequence'>> {
   const share = parsed(flags, 'hotKey', (flag, text) => numberWithin(flag, text, { min: 0, max: 1, unit: 'share' }));
-  if (share !== null) return share === 0 ? [] : [{ hash: 0, label: '', share }];
-  if (flags.input === undefined) return null;
+  if (share !== null) return { keys: share === 0 ? [] : [{ hash: 0, label: '', share }] };
+  if (flags.input === undefined) return { keys: null };
   const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
   const { records, notes } = await sharedInputWithNotes({
     file: flags.input,
     key: flags.key,
     encoding: flags.encoding,
   });
-  for (const text of notes) note(text);
+  for (const text of notes) note(text.replace(/share one key$/, 'count as records without a key'));
+  const keys = records.map(({ key }) => (key.trim() === '' || key === 'null' ? null : Buffer.from(key)));
   const counts = new KeyCounts();
-  for (const { key } of records) counts.add(0, Buffer.from(key));
-  return counts.frequent().get(0) ?? [];
+  for (const key of keys) counts.add(0, key);
+  return { keys: counts.frequent().get(0) ?? [], sequence: keys.map((key) => (key === null ? NO_KEY : hashOf(key))) };
 }
 
 export function additionsOf(flags: BacklogFlags, given: Given): Additions {

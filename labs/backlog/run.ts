@@ -1,6 +1,7 @@
 /** Runs `mqlab backlog`. It checks all flags and the report's paths first, and prints the forecast before it rehearses. */
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
+import { withSequence } from '@mqlab/bench/capacity/drain/keys.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
@@ -32,7 +33,8 @@ export async function runBacklog(flags: BacklogFlags): Promise<void> {
   if (report !== null) checkReportPaths(flags.out!, report.REPORT_PATHS);
 
   const situation = await situationOf(flags, given, words);
-  const view = { forecast: forecastOf(situation, goal), words, connection: flags };
+  const backlog = given.sequence ? withSequence(situation.backlog, given.sequence) : situation.backlog;
+  const view = { forecast: forecastOf({ ...situation, backlog }, goal), words, connection: flags };
   if (!flags.json) {
     const answer = answerText(view, !flags.steps && !flags.rehearse && report === null);
     say([answer, flags.steps && stepsText(view)].filter(Boolean).join('\n\n'));
@@ -59,8 +61,8 @@ async function situationOf(flags: BacklogFlags, given: Given, words: Words): Pro
 
 function exitCodeOf(rehearsal: Rehearsal | null): number {
   if (rehearsal === null) return EXIT.inconclusive;
-  const { lost, reordered, run, measuredSeconds, kills } = rehearsal;
-  if (lost > 0 || (reordered > 0 && run.remedy !== 'round-robin')) return EXIT.failed;
+  const { failures, measuredSeconds, kills } = rehearsal;
+  if (failures.length > 0) return EXIT.failed;
   return measuredSeconds === null || kills.length === 0 ? EXIT.inconclusive : EXIT.ok;
 }
 
@@ -92,9 +94,10 @@ async function measured(flags: BacklogFlags, given: Given, words: Words): Promis
   );
 }
 
-async function rehearsed({ forecast: { backlog, plan }, words }: View): Promise<Rehearsal | null> {
+async function rehearsed({ forecast, words }: View): Promise<Rehearsal | null> {
+  const { plan } = forecast;
   if (plan === null || plan.seconds === 0 || plan.seconds === Infinity) return null;
-  const run = scaled(backlog, plan, REHEARSAL_SECONDS);
+  const run = scaled(forecast, REHEARSAL_SECONDS);
   const { rehearse } = await import('./rehearsal/rehearse.ts');
   return withProgress(words.rehearsing, (show) =>
     rehearse(run, {

@@ -15,6 +15,8 @@ export interface Given {
   readonly recordBytes: number | null;
   /** With their shares of a whole topic. */
   readonly keys: readonly FrequentKey[] | null;
+  /** The hashes of the keys of `--input`, in order. */
+  readonly sequence?: readonly number[];
 }
 
 export type NoteKind =

@@ -30,7 +30,9 @@ test.each([
 ])('%s has a drain time of %s seconds, and a readable answer in both languages', async (flags, seconds) => {
   expect((await answerOf(flags)).drainSeconds).toBe(seconds);
   for (const lang of ['en', 'zh'])
-    expect((await backlog(`${flags} --steps --lang ${lang}`)).stdout).not.toMatch(/NaN|Infinity|∞|undefined|null/);
+    expect((await backlog(`${flags} --steps --lang ${lang}`)).stdout).not.toMatch(
+      /NaN|Infinity|∞|undefined|(?<!!= )null/,
+    );
 });
 
 test.each([

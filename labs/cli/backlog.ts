@@ -70,6 +70,8 @@ export function backlogCommand(): Command {
       flag('--within <time>', 'Deadline for catching up, such as 2h (default: any time within the retention)'),
       flag('--downstream-limit <n>', 'Most records per second that the database or API behind the group accepts'),
       flag('--cpu-bound', 'The handler computes rather than waits, so in-memory queues do not help'),
+      flag('--any-order', 'The handler accepts records in any order, so a remedy may reorder them'),
+      flag('--queue-capacity <n>', 'Records that each in-memory queue holds (default: 100)').not('--cpu-bound'),
       flag('--dispatcher-rate <n>', 'Records per second that one thread polls and forwards (default: 25k)'),
       flag('--remedy <name>', 'Use consumers, queues, fan-out or round-robin in place of the recommended remedy'),
       flag('--size <n>', 'Its consumers, queues per consumer, or temporary partitions').with('--remedy'),

@@ -35,7 +35,7 @@ export interface Advice {
 const DAY_SECONDS = 86_400;
 const DEADLINE_SECONDS_MAX = 7 * DAY_SECONDS;
 /** The consumers may be stopped for this long while a remedy is deployed. */
-const DEPLOY_SECONDS = 3600;
+export const DEPLOY_SECONDS = 3600;
 export const QUEUES_MAX = 256;
 const FACTOR_MAX = 100;
 const TEMPORARY_PARTITIONS_MAX = 4000;
@@ -44,7 +44,7 @@ const SCANNED_PARTITIONS_MAX = 200;
 /** If no size meets the target, a larger one must gain this much to be worth it. */
 const GAIN_MIN = 1.1;
 
-/** @param current The outcome of `wait`. */
+/** @param current The group as it is. The remedy `wait` differs from that if it needs a rate limit. */
 export function adviceFor(backlog: Backlog, current: Outcome, goal: Goal): Advice {
   const deadlineSeconds =
     goal.withinSeconds ??
@@ -52,8 +52,10 @@ export function adviceFor(backlog: Backlog, current: Outcome, goal: Goal): Advic
       (least, { topic, lag }) => (lag > 0 ? Math.min(least, topic.retention.seconds) : least),
       DEADLINE_SECONDS_MAX,
     );
-  const targetSeconds = goal.withinSeconds ?? Math.min(deadlineSeconds, DAY_SECONDS, current.seconds / 2);
-  const names: ScalingRemedy[] = goal.isCpuBound ? ['consumers', 'fan-out'] : ['consumers', 'queues', 'fan-out'];
+  const wait = current.callsPerSecond > goal.downstreamRate ? outcomeOf(backlog, 'wait', current.size, goal) : current;
+  const targetSeconds = goal.withinSeconds ?? Math.min(deadlineSeconds, DAY_SECONDS, wait.seconds / 2);
+  const forward = goal.isUnordered && goal.chosen?.name !== 'fan-out' ? 'round-robin' : 'fan-out';
+  const names: ScalingRemedy[] = goal.isCpuBound ? ['consumers', forward] : ['consumers', 'queues', forward];
   const scaled = names.flatMap((name) => {
     const outcome = sized(backlog, name, targetSeconds, goal);
     if (goal.chosen?.name !== name || isWithin(outcome, deadlineSeconds)) return outcome;
@@ -61,13 +63,16 @@ export function adviceFor(backlog: Backlog, current: Outcome, goal: Goal): Advic
     const better = sized(backlog, name, targetSeconds, { ...goal, chosen: null });
     return better.seconds < outcome.seconds ? [outcome, better] : outcome;
   });
-  if (goal.chosen?.name === 'round-robin' || scaled.at(-1)!.limit === 'hot-key')
+  const { limit } = scaled.at(-1)!;
+  if (forward === 'fan-out' && (goal.chosen?.name === 'round-robin' || limit === 'hot-key' || limit === 'no-key'))
     scaled.push(sized(backlog, 'round-robin', targetSeconds, goal));
   const skip = outcomeOf(backlog, 'skip', backlog.consumers || consumersMax(backlog), goal);
-  const remedies = [current, ...scaled, skip].map(
+  const remedies = [wait, ...scaled, skip].map(
     (each): Remedy => ({ ...each, loss: lossOf(each.readers), meetsDeadline: isWithin(each, deadlineSeconds) }),
   );
-  const safe = remedies.filter(({ name, limit }) => name !== 'round-robin' && name !== 'skip' && limit !== 'disk');
+  const safe = remedies.filter(
+    (each) => (each.name !== 'round-robin' || goal.isUnordered) && each.name !== 'skip' && each.limit !== 'disk',
+  );
   const inTime = safe.filter(({ meetsDeadline }) => meetsDeadline);
   // More consumers are simpler than a longer retention, which is simpler than new code.
   const withoutCode = inTime.find(({ name, loss }) => loss === null && (name === 'wait' || name === 'consumers'));
@@ -152,14 +157,15 @@ function stepsBetween(from: number, to: number): number[] {
   return [...steps, to];
 }
 
-/**
- * Raises the limits of the topics that lose records as the group is, with the plan, or while that is deployed. They keep
- * the records for a quarter longer than the drain takes, or for a day if it has no end.
- */
+/** Records are kept for a quarter longer than the drain takes, or for a day if it has no end. */
+export const keepSecondsOf = (plan: Remedy | null): number =>
+  plan !== null && plan.seconds < Infinity ? 1.25 * plan.seconds + DEPLOY_SECONDS : DAY_SECONDS;
+
+/** Raises the limits of the topics that lose records as the group is, with the plan, or while that is deployed. */
 export function longerRetention(backlog: Backlog, loss: Loss | null, plan: Remedy | null): LongerRetention[] {
-  const seconds = plan !== null && plan.seconds < Infinity ? 1.25 * plan.seconds + DEPLOY_SECONDS : DAY_SECONDS;
+  const seconds = keepSecondsOf(plan);
   const losing = new Set([...(loss?.topics ?? []), ...(plan?.loss?.topics ?? [])]);
-  const isDeployed = plan !== null && plan.name !== 'wait';
+  const isDeployed = plan !== null && (plan.name !== 'wait' || plan.rateLimit !== null);
   return [...Map.groupBy(backlog.partitions, ({ topic }) => topic)]
     .filter(
       ([topic, own]) =>

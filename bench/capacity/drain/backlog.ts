@@ -17,9 +17,23 @@ export interface Retention {
   readonly bytes: number;
 }
 
+export interface Compaction {
+  /** `min.compaction.lag.ms` and `max.compaction.lag.ms`. */
+  readonly lagSecondsMin: number;
+  readonly lagSecondsMax: number;
+  /** `delete.retention.ms`. */
+  readonly tombstoneSeconds: number;
+}
+
+/** Stands for a record without a key, among the hashes of keys. */
+export const NO_KEY = -1;
+
 export interface Topic {
   readonly name: string;
   readonly retention: Retention;
+  /** Null if the topic is not compacted, and missing if its settings were not read. */
+  readonly compaction?: Compaction | null;
+  readonly isTiered?: boolean;
   /** On disk, or null if unknown. */
   readonly recordBytes: number | null;
   readonly replicas: number;
@@ -55,6 +69,12 @@ export interface Partition {
   readonly consumeRate: number;
   /** All other keys spread evenly. */
   readonly keys: readonly FrequentKey[];
+  /** The share of the records without a key. Missing if no record was seen. */
+  readonly keyless?: number;
+  /** The hashes of sampled keys, in log order. */
+  readonly sequence?: Int32Array;
+  /** `deleted` is below the log start offset. Missing if that is unknown, or the log is empty. */
+  readonly committed?: 'valid' | 'deleted' | 'none';
   /** How many of the unread records had been written by each time. Times are seconds from now, so they are negative. */
   readonly written: readonly Point[];
 }

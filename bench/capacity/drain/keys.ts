@@ -1,7 +1,7 @@
 /** Finds the frequent keys in a sample, and spreads a partition's records over queues or partitions by key. */
 import { isUtf8 } from 'node:buffer';
 import { murmur2 } from '@mqlab/core/client/murmur2.ts';
-import type { FrequentKey } from './backlog.ts';
+import { type Backlog, type FrequentKey, NO_KEY, nameOf, type Partition } from './backlog.ts';
 import { largest, sum } from './lists.ts';
 
 const FREQUENT_KEYS_MAX = 2000;
@@ -15,6 +15,15 @@ export const queueOf = (hash: number, queues: number): number => Math.floor((has
 /** The share of the records that have no frequent key. */
 export function evenShareOf(keys: readonly FrequentKey[]): number {
   return Math.max(0, 1 - sum(keys, ({ share }) => share));
+}
+
+/** Records without a key have only their partition's order, so the partition's name is their key. */
+export const keylessHashOf = (partition: Partition): number => hashOf(Buffer.from(nameOf(partition)));
+
+/** The frequent keys, and the records without a key as one more. */
+export function orderedKeysOf(partition: Partition): readonly FrequentKey[] {
+  const { keys, keyless } = partition;
+  return keyless ? [...keys, { hash: keylessHashOf(partition), label: '', share: keyless }] : keys;
 }
 
 export function fullestQueueShare(keys: readonly FrequentKey[], queues: number): number {
@@ -77,4 +86,24 @@ export function partitioned(
     const share = even + sum(own, (key) => key.share);
     return { share, keys: own.map((key) => ({ ...key, share: key.share / share })) };
   });
+}
+
+export const keylessShareOf = (hashes: readonly number[]): number =>
+  sum(hashes, (hash) => Number(hash === NO_KEY)) / hashes.length;
+
+/** Divides the keys of a whole topic among its partitions. A partition whose own records were seen to lack keys stays. */
+export function withSequence(backlog: Backlog, hashes: readonly number[]): Backlog {
+  const overall = keylessShareOf(hashes);
+  const partitions = [...Map.groupBy(backlog.partitions, ({ topic }) => topic).values()].flatMap((own) => {
+    const count = largest(own, ({ index }) => index + 1);
+    let turn = 0;
+    const parts = Map.groupBy(hashes, (hash) => (hash === NO_KEY ? turn++ : hash) % count);
+    return own.map((each) => {
+      if (each.keyless) return each;
+      const part = parts.get(each.index) ?? [];
+      const keyless = Math.min(evenShareOf(each.keys), part.length > 0 ? keylessShareOf(part) : overall);
+      return { ...each, keyless, sequence: Int32Array.from(part) };
+    });
+  });
+  return { ...backlog, partitions };
 }

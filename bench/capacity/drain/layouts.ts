@@ -1,7 +1,7 @@
 /** Who processes which records, as the group is and with each remedy. */
 import type { Backlog, Partition, Topic } from './backlog.ts';
 import { type Consumer, type Load, lagOf, produceRateOf } from './consumer.ts';
-import { evenShareOf, fullestQueueShare } from './keys.ts';
+import { evenShareOf, orderedKeysOf } from './keys.ts';
 import { largest, maxBy, sum } from './lists.ts';
 
 export function loadOf(partition: Partition): Load {
@@ -45,14 +45,19 @@ export function consumersLayout(backlog: Backlog, count: number): Consumer[] {
 
 /**
  * A consumer fetches one partition at a time, and a full queue blocks it. So each partition moves as fast as its own
- * fullest queue allows.
+ * keys allow.
  *
+ * @param busyOf The queues that a partition keeps busy.
  * @param pollRate The most records per second that one thread polls and hands over.
  */
-export function queuesLayout(consumers: readonly Consumer[], queues: number, pollRate: number): Consumer[] {
+export function queuesLayout(
+  consumers: readonly Consumer[],
+  busyOf: (partition: Partition) => number,
+  pollRate: number,
+): Consumer[] {
   return consumers.map((consumer) =>
     consumer.map((load) => {
-      const rate = load.consumeRate / fullestQueueShare(load.partition!.keys, queues);
+      const rate = load.consumeRate * busyOf(load.partition!);
       return { ...load, consumeRate: Math.max(load.consumeRate, Math.min(rate, pollRate)) };
     }),
   );
@@ -91,9 +96,9 @@ export function fanOutLayout({ partitions }: Backlog, count: number, isByKey: bo
   if (isByKey) {
     for (const [stride, own] of Map.groupBy(partitions, ({ topic }) => strideOf(topic, count)))
       for (const [first, sources] of Map.groupBy(own, ({ index }) => index % stride))
-        add(first, stride, sources, ({ keys }) => evenShareOf(keys));
+        add(first, stride, sources, (each) => evenShareOf(orderedKeysOf(each)));
     for (const each of partitions)
-      for (const { hash, share } of each.keys) add(hash % count, count, [each], () => share);
+      for (const { hash, share } of orderedKeysOf(each)) add(hash % count, count, [each], () => share);
   } else add(0, 1, partitions, () => 1);
   const { cycle } = maxBy(partitions, ({ produceRate }) => produceRate);
   return targets.map(({ lag, produceRate, work }) => {

@@ -101,13 +101,17 @@ export interface LongerRetention extends Retention {
   readonly diskBytes: number | null;
 }
 
+/** The age of the oldest unread record after this time, rounded up to hours. */
+export function ageAfter(partitions: readonly Partition[], seconds: number): number {
+  return Math.ceil((largest(partitions, ({ written }) => -(written[0]?.[0] ?? 0)) + seconds) / 3600) * 3600;
+}
+
 /** The limits with which a topic deletes no unread record for this time. They are never below the current ones. */
 export function retentionFor(partitions: readonly Partition[], seconds: number): LongerRetention {
   const { topic } = partitions[0]!;
   const { retention, recordBytes, replicas } = topic;
-  const age = largest(partitions, ({ written }) => -(written[0]?.[0] ?? 0));
   const bytes = (recordBytes ?? 0) * largest(partitions, ({ lag, produceRate }) => lag + produceRate * seconds);
-  const longer = Math.max(retention.seconds, Math.ceil((age + seconds) / 3600) * 3600);
+  const longer = Math.max(retention.seconds, ageAfter(partitions, seconds));
   return {
     topic,
     seconds: longer,

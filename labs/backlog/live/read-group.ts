@@ -20,7 +20,7 @@ import {
 } from '../situation.ts';
 import { type LogHistory, readLogHistory } from './log-history.ts';
 import { type MemberState, membersOf, type PartitionState } from './members.ts';
-import { isBehind, positionOf, type Sample, spanOf } from './sample.ts';
+import { isBehind, type Poll, positionOf, type Sample, spanOf } from './sample.ts';
 import { type Source, sampleOffsets, type Watch } from './sample-offsets.ts';
 import { type Records, sampleRecords } from './sample-records.ts';
 import { COMMIT_SECONDS, mayBeDone, RARE_COMMIT_SECONDS } from './stalls.ts';
@@ -71,6 +71,7 @@ function situationOfSample(
   );
   const partitions = states.map(({ at, member, lag, produceRate, consumeRate, stall }): Partition => {
     const { topic, partition: index } = places[at]!;
+    const keyless = records.keyless(at);
     return {
       topic: topics.get(topic)!,
       index,
@@ -79,7 +80,10 @@ function situationOfSample(
       produceRate,
       cycle: past.history.arrivals.get(topic)?.cycle,
       consumeRate,
-      keys: givenKeys.get(topic)?.[index]?.keys ?? records.keys.get(at) ?? [],
+      keys: (keyless ? null : givenKeys.get(topic)?.[index]?.keys) ?? records.keys.get(at) ?? [],
+      keyless,
+      sequence: records.sequences.get(at),
+      committed: committedOf(last, at),
       written: (storage.written.get(at) ?? []).map(([seconds, share]) => [seconds, share * lag]),
     };
   });
@@ -115,23 +119,32 @@ function situationOfSample(
       stalls,
       doubt: doubtOf(sample, members),
       errors: new Map(members.map(({ name, error }) => [name ?? '', error])),
-      knownRetention: new Set(isOverridden ? [] : storage.retention.keys()),
+      knownRetention: new Set(isOverridden ? [] : storage.cleanup.keys()),
     },
   };
+}
+
+function committedOf({ committed, starts, ends }: Poll, at: number): Partition['committed'] {
+  if (starts[at] === ends[at]) return undefined;
+  return Number.isNaN(committed[at]) ? 'none' : committed[at]! < starts[at]! ? 'deleted' : 'valid';
 }
 
 function topicsOf(sample: Sample, records: Records, storage: Storage, given: Given): Map<string, Topic> {
   return new Map(
     [...sample.topics].map(([name, { partitions }]) => {
-      const read = storage.retention.get(name);
+      const read = storage.cleanup.get(name);
       const retention = {
-        seconds: given.retentionSeconds ?? read?.seconds ?? RETENTION_SECONDS_DEFAULT,
-        bytes: given.retentionBytes ?? read?.bytes ?? Infinity,
+        seconds: given.retentionSeconds ?? read?.retention.seconds ?? RETENTION_SECONDS_DEFAULT,
+        bytes: given.retentionBytes ?? read?.retention.bytes ?? Infinity,
       };
-      const recordBytes =
-        given.recordBytes ?? records.recordBytes.get(name) ?? storage.bytesPerOffset.get(name) ?? null;
+      // The disks hold only a part of a tiered topic.
+      const stored = read?.isTiered ? null : storage.bytesPerOffset.get(name);
+      const recordBytes = given.recordBytes ?? records.recordBytes.get(name) ?? stored ?? null;
       const hashModulus = records.unhashed.has(name) ? 1 : partitions.length;
-      return [name, { name, retention, recordBytes, hashModulus, replicas: partitions[0]?.replicas.length ?? 1 }];
+      return [
+        name,
+        { ...read, name, retention, recordBytes, hashModulus, replicas: partitions[0]?.replicas.length ?? 1 },
+      ];
     }),
   );
 }
@@ -183,7 +196,7 @@ function storageNotes(partitions: readonly Partition[], storage: Storage, given:
   return [
     ...noteOn(
       'no-configs',
-      topicsWith(({ topic }) => !storage.retention.has(topic.name) && given.retentionSeconds === null),
+      topicsWith(({ topic }) => !storage.cleanup.has(topic.name) && given.retentionSeconds === null),
     ),
     ...noteOn(
       'no-sizes',
@@ -191,7 +204,10 @@ function storageNotes(partitions: readonly Partition[], storage: Storage, given:
     ),
     ...noteOn(
       'no-timestamps',
-      topicsWith(({ topic, written }) => topic.retention.seconds < Infinity && written.length === 0),
+      topicsWith(
+        ({ topic, written }) =>
+          (topic.retention.seconds < Infinity || Boolean(topic.compaction)) && written.length === 0,
+      ),
     ),
   ];
 }

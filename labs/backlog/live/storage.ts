@@ -1,15 +1,17 @@
 /** Reads what decides when records are deleted: the topics' settings, their sizes, and the age of the unread records. */
-import type { Point, Retention } from '@mqlab/bench/capacity/drain/backlog.ts';
+import type { Point, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { maxBy, sum, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { positionOf, type Sample } from './sample.ts';
 import { type Source, TIMEOUT_MS } from './sample-offsets.ts';
 
+type Cleanup = Pick<Topic, 'retention' | 'compaction' | 'isTiered'>;
+
 /** Whatever could not be read is missing. */
 export interface Storage {
   /** By topic. */
-  readonly retention: ReadonlyMap<string, Retention>;
+  readonly cleanup: ReadonlyMap<string, Cleanup>;
   readonly bytesPerOffset: ReadonlyMap<string, number>;
   /** Infinity if unknown. */
   readonly freeDiskBytes: number;
@@ -23,28 +25,62 @@ const ROUNDS = { min: 4, max: 24 } as const;
 
 export async function readStorage(source: Source, sample: Sample): Promise<Storage> {
   return {
-    retention: await readRetention(source, sample),
+    cleanup: await readCleanup(source, sample),
     ...(await readDisks(source, sample)),
     written: await readAges(source, sample),
   };
 }
 
+/** Every setting that deletes. `local.retention.*` removes only what tiered storage has copied. */
+const SETTINGS = [
+  'cleanup.policy',
+  'retention.ms',
+  'retention.bytes',
+  'delete.retention.ms',
+  'min.compaction.lag.ms',
+  'max.compaction.lag.ms',
+  'remote.storage.enable',
+] as const;
+
 /** Needs DESCRIBE_CONFIGS on the topics. */
-async function readRetention({ admin }: Source, { topics }: Sample): Promise<Map<string, Retention>> {
+async function readCleanup({ admin }: Source, { topics }: Sample): Promise<Map<string, Cleanup>> {
   const resources = [...topics.keys()].map((name) => ({ type: 'topic', name }) as const);
-  const names = ['cleanup.policy', 'retention.ms', 'retention.bytes'];
-  const found = await admin.describeConfigsEach(resources, { names, timeoutMs: TIMEOUT_MS });
-  const retention = new Map<string, Retention>();
+  const found = await admin.describeConfigsEach(resources, { names: SETTINGS, timeoutMs: TIMEOUT_MS });
+  const cleanup = new Map<string, Cleanup>();
   for (const topic of topics.keys()) {
     const entries = found.get(`topic:${topic}`)!;
     if (entries instanceof ClientError) continue;
-    const [policy, ms, bytes] = names.map((name) => entries.find((each) => each.name === name)?.value ?? undefined);
-    const deletes = policy?.includes('delete') ?? true;
-    // Long.MAX_VALUE is a common way to write "no limit".
-    const limit = (value: number): number => (deletes && value >= 0 && Number.isSafeInteger(value) ? value : Infinity);
-    if (ms !== undefined) retention.set(topic, { seconds: limit(Number(ms)) / 1000, bytes: limit(Number(bytes)) });
+    const own = cleanupOf((name) => entries.find((each) => each.name === name)?.value ?? undefined);
+    if (own !== null) cleanup.set(topic, own);
   }
-  return retention;
+  return cleanup;
+}
+
+/** A broker that is only compatible with Kafka may not report every setting. */
+export function cleanupOf(read: (name: (typeof SETTINGS)[number]) => string | undefined): Cleanup | null {
+  if (read('retention.ms') === undefined) return null;
+  const limit = (name: (typeof SETTINGS)[number]): number => {
+    const value = Number(read(name));
+    // Long.MAX_VALUE is a common way to write "no limit".
+    return value >= 0 && Number.isSafeInteger(value) ? value : Infinity;
+  };
+  const policy = read('cleanup.policy');
+  const [deletes, compacts] = [policy?.includes('delete') ?? true, policy?.includes('compact')];
+  const needed = compacts
+    ? (['delete.retention.ms', 'min.compaction.lag.ms'] as const)
+    : (['cleanup.policy', 'retention.bytes'] as const);
+  const compaction = {
+    lagSecondsMin: limit('min.compaction.lag.ms') / 1000,
+    lagSecondsMax: limit('max.compaction.lag.ms') / 1000,
+    tombstoneSeconds: limit('delete.retention.ms') / 1000,
+  };
+  return {
+    retention: deletes
+      ? { seconds: limit('retention.ms') / 1000, bytes: limit('retention.bytes') }
+      : { seconds: Infinity, bytes: Infinity },
+    ...(needed.every((name) => read(name) !== undefined) && { compaction: compacts ? compaction : null }),
+    isTiered: read('remote.storage.enable') === 'true',
+  };
 }
 
 /** Needs DESCRIBE on the cluster. */

@@ -1,4 +1,5 @@
 /** The first paragraph of the answer: the status, and every assumption or error that can reverse it. */
+import { losesTombstones } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { produceRateOf, utilizationOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Forecast } from '../forecast.ts';
@@ -33,6 +34,8 @@ export function headline(forecast: Forecast, words: Words): string {
     status === 'draining' && waiting.length > 0 && words.unlessStuck(words.list(waiting)),
     ignored > 0 && words.without(ignored),
     status === 'draining' && loss && words.losesFirst,
+    status === 'draining' && forecast.compaction.some(losesTombstones) && words.losesTombstones,
+    status === 'draining' && forecast.current.rateLimit !== null && words.withRateLimit,
     rangeText(forecast, words),
   );
 }

@@ -1,17 +1,19 @@
 /** The `--json` output. Its fields are public. A time or a count without an end is null. */
+
+import type { Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
-import { usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
+import { keylessLagShare, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Loss } from '@mqlab/bench/capacity/drain/retention.ts';
 import { memberOf } from '../forecast.ts';
 import type { History } from '../history/findings.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
+import { procedureOf } from '../remedy/procedure.ts';
 import { noteText } from './facts.ts';
 import { headline } from './headline.ts';
 import { ratesOf } from './history.ts';
-import { planSteps, type View } from './steps.ts';
-import { EFFECTS } from './summary.ts';
+import { planSteps, remedySteps, type View } from './steps.ts';
 import type { Words } from './words.en.ts';
 
 const finite = (value: number): number | null => (Number.isFinite(value) ? Math.round(value * 1000) / 1000 : null);
@@ -34,6 +36,7 @@ function rehearsalJson({ run, points: _, measuredSeconds, kills, ...counts }: Re
     predictedSeconds: finite(run.predictedSeconds),
     measuredSeconds: measuredSeconds && finite(measuredSeconds),
     ...counts,
+    callsPerSecond: finite(counts.callsPerSecond),
     killed: kills.map(({ role }) => role),
     lag: run.records,
     consumers: run.consumers,
@@ -52,6 +55,22 @@ function historyJson({ seconds, arrivals, error, saved }: History, words: Words)
       periodSeconds: cycle ? finite(cycle.seconds) : null,
     })),
     remarks: saved?.remarks.map((each) => each[words.language]) ?? [],
+  };
+}
+
+function remedyJson(view: View, remedy: Remedy): object {
+  const { name, size, seconds, callsPerSecond, limit, meetsDeadline, loss, readers, diskBytes } = remedy;
+  return {
+    name,
+    size,
+    drainSeconds: finite(seconds),
+    meetsDeadline,
+    callsPerSecond: finite(callsPerSecond),
+    limit,
+    loss: lossJson(loss),
+    ...(usesTemporaryTopic(name) && { dispatchers: readers.length, diskBytes: diskBytes && Math.round(diskBytes) }),
+    ...procedureOf(view.forecast, remedy),
+    steps: remedySteps(view, remedy),
   };
 }
 
@@ -96,21 +115,15 @@ export function answerJson(view: View, rehearsal: Rehearsal | null): object {
       bytes: finite(bytes),
       diskBytes: diskBytes && Math.round(diskBytes),
     })),
-    remedies: (advice?.remedies ?? []).map(
-      ({ name, size, seconds, callsPerSecond, limit, meetsDeadline, loss, readers, diskBytes }) => ({
-        name,
-        size,
-        drainSeconds: finite(seconds),
-        meetsDeadline,
-        callsPerSecond: finite(callsPerSecond),
-        ...EFFECTS[name],
-        limit,
-        loss: lossJson(loss),
-        ...(usesTemporaryTopic(name)
-          ? { dispatchers: readers.length, diskBytes: diskBytes && Math.round(diskBytes) }
-          : {}),
-      }),
-    ),
+    compaction: forecast.compaction.map(({ topic, valueSeconds, tombstoneSeconds }) => ({
+      topic: topic.name,
+      valueSeconds: finite(valueSeconds),
+      tombstoneSeconds: finite(tombstoneSeconds),
+    })),
+    keylessShare: backlog.partitions.some(({ keyless }) => keyless !== undefined)
+      ? finite(keylessLagShare(backlog))
+      : null,
+    remedies: (advice?.remedies ?? []).map((remedy) => remedyJson(view, remedy)),
     recommended: advice?.recommended?.name ?? null,
     steps: planSteps(view),
     notes: forecast.notes.map((note) => ({ kind: note.kind, text: noteText(note, words) })),

@@ -6,6 +6,11 @@ export const count = (value: number): string => formatNumber(Math.round(value));
 export const about = (value: number): string => formatNumber(Number(value.toPrecision(3)));
 /** The size of a rate that was fitted, without its rounding errors. */
 export const perSecond = (rate: number): string => about(Math.round(Math.abs(rate) * 1000) / 1000);
+/** A limit must not be rounded up. */
+export const atMost = (value: number): string => {
+  const unit = Math.min(1, 10 ** (Math.floor(Math.log10(value)) - 2));
+  return formatNumber(Math.floor(value / unit + 1e-9) * unit);
+};
 export const size = (bytes: number): string => formatQuantity(bytes, 'bytes').replace('\u00a0', ' ');
 export const percent = (share: number): string => `${about(share * 100)}%`;
 

@@ -16,7 +16,7 @@ import { repairFacts } from './history.ts';
 import { timeUnitOf } from './quantities.ts';
 import { missingFacts, noteTexts, stateFacts } from './state.ts';
 import { planSteps, remedySteps, type Step, type View } from './steps.ts';
-import { adviceFacts, rehearsalFact, remedyRows } from './summary.ts';
+import { adviceFacts, rehearsalFact, remedyRows, remedyTitle } from './summary.ts';
 
 /** `backlog.md` is the report of the lab. */
 const REPORT = 'backlog-plan';
@@ -59,8 +59,8 @@ function lagChart({ forecast, words }: View): ChartSpec {
     x: { name: report.timeAxis, unit: words.units[unit] },
     y: { name: report.lagAxis, unit: report.records, min: 0 },
     marks: marks.filter(({ at }) => at * each <= seconds),
-    series: shown.map(({ name, size, consumers }) => ({
-      name: words.remedies[name](size),
+    series: shown.map(({ name, size, rateLimit, consumers }) => ({
+      name: remedyTitle({ name, size, rateLimit }, words),
       // Remedies that are sized for the same time would hide each other.
       line: usesTemporaryTopic(name) ? 'dashed' : 'solid',
       points: curve(consumers, seconds, each),
@@ -144,7 +144,7 @@ export function backlogReport(view: View, rehearsal: Rehearsal | null): Map<stri
       `## ${report.remedies}`,
       markdownTable(
         words.columns.map((name) => ({ name })),
-        remedyRows(advice, words),
+        remedyRows(forecast, words),
       ),
       report.legend,
     );
@@ -159,6 +159,6 @@ export function backlogReport(view: View, rehearsal: Rehearsal | null): Map<stri
     blocks.push(`## ${report.steps}`, ...(sampled === null ? [report.placeholders] : []), stepList(steps));
   for (const each of advice?.remedies ?? [])
     if (each !== plan && each.seconds < (each.name === 'skip' ? Infinity : forecast.current.seconds))
-      blocks.push(`## ${report.alternative(words.remedies[each.name](each.size))}`, stepList(remedySteps(view, each)));
+      blocks.push(`## ${report.alternative(remedyTitle(each, words))}`, stepList(remedySteps(view, each)));
   return files.set(REPORT_PATHS[0], withMark(`${blocks.join('\n\n')}\n`));
 }

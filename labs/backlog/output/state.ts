@@ -5,7 +5,7 @@ import { type Forecast, memberOf, showsLoss } from '../forecast.ts';
 import { type Fact, noteText, partitionText, sentences } from './facts.ts';
 import { IN_HEADLINE } from './headline.ts';
 import { historyFacts, missingInput, ratesText } from './history.ts';
-import { lossText } from './summary.ts';
+import { lossText } from './loss.ts';
 import type { Words } from './words.en.ts';
 
 export function stateFacts(forecast: Forecast, words: Words): Fact[] {

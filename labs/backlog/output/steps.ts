@@ -1,22 +1,20 @@
-/**
- * The steps of a remedy, with the commands for Kafka's scripts. mqlab never runs them.
- *
- * Invariant: a command sets a retention only if the current one was read from the cluster. A value that was computed
- * from an assumption could be lower than the real one, and would then delete records.
- */
-import type { Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
-import type { Retention } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
-import type { LongerRetention } from '@mqlab/bench/capacity/drain/retention.ts';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+/** Puts the actions of a remedy into words. */
+import { longerRetention, type Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import type { Forecast } from '../forecast.ts';
+import type { Action, Routing, Start } from '../remedy/actions.ts';
+import { procedureOf } from '../remedy/procedure.ts';
+import { compactionDuring, isEmpty } from '../remedy/safeguards.ts';
+import { kafkaCommands, pairsOf } from './commands.ts';
 import { sentences } from './facts.ts';
-import { raiseText, relapseText } from './summary.ts';
+import { delayText, raiseText } from './loss.ts';
+import { relapseText } from './summary.ts';
 import type { Words } from './words.en.ts';
 
 export interface Step {
   readonly text: string;
+  /** Shell commands, lines of code or client settings. */
   readonly commands: readonly string[];
 }
 
@@ -29,135 +27,95 @@ export interface View {
 
 const step = (text: string, ...commands: string[]): Step => ({ text, commands });
 
-function script({ connection }: View, name: string, ...args: readonly (string | number)[]): string {
-  const { bootstrapServer, commandConfig } = connection;
-  const server = ['--bootstrap-server', bootstrapServer?.replace(/[^,]*@/g, '') ?? 'HOST:PORT'];
-  const config = commandConfig === undefined ? [] : ['--command-config', commandConfig];
-  return [`kafka-${name}.sh`, ...server, ...config, ...args].map((word) => shellWord(String(word))).join(' ');
-}
+export const planSteps = (view: View): Step[] => remedySteps(view, view.forecast.plan);
 
-const groupOf = ({ forecast }: View): string => forecast.sampled?.group ?? 'GROUP';
-const describe = (view: View, group: string): string => script(view, 'consumer-groups', '--describe', '--group', group);
-
-function retentionCommand(view: View, longer: LongerRetention, to: Retention): string {
-  const { name, retention } = longer.topic;
-  const entity = ['--entity-type', 'topics', '--entity-name', name];
-  if (!view.forecast.sampled?.knownRetention.has(name))
-    return script(view, 'configs', '--describe', '--all', ...entity);
-  const settings = [
-    ...(longer.seconds > retention.seconds ? [`retention.ms=${Math.round(to.seconds * 1000)}`] : []),
-    ...(longer.bytes > retention.bytes ? [`retention.bytes=${to.bytes}`] : []),
-  ];
-  return script(view, 'configs', '--alter', ...entity, '--add-config', settings.join());
-}
-
-/** The steps of the forecast's plan, between raising the retention and restoring it. */
-export function planSteps(view: View): Step[] {
-  const { forecast, words } = view;
-  const { retention, plan, sampled } = forecast;
-  const own = plan === null ? [] : remedySteps(view, plan);
-  if (retention.length === 0) return own;
-  const known = retention.filter(({ topic }) => sampled?.knownRetention.has(topic.name));
-  const text = sentences(
-    words,
-    raiseText(forecast, words),
-    known.length < retention.length && words.steps.checkRetention,
+export function remedySteps(view: View, remedy: Remedy | null): Step[] {
+  return procedureOf(view.forecast, remedy).actions.flatMap((action) =>
+    action.kind === 'start'
+      ? startSteps(view, action, remedy)
+      : step(textOf(view, action, remedy), ...kafkaCommands(action, view.connection)),
   );
-  return [
-    step(text, ...retention.map((each) => retentionCommand(view, each, each))),
-    ...own,
-    step(words.steps.restoreRetention, ...known.map((each) => retentionCommand(view, each, each.topic.retention))),
-  ];
 }
 
-export function remedySteps(view: View, remedy: Remedy): Step[] {
-  const { steps } = view.words;
-  const { goal, status } = view.forecast;
-  const watch = step(steps.watch, describe(view, groupOf(view)));
-  const before = [
-    step(steps.idempotent),
-    ...(remedy.callsPerSecond >= goal.downstreamRate ? [step(steps.throttle(goal.downstreamRate))] : []),
-  ];
-  const after =
-    status === 'no-members' ? [watch] : [watch, step(status === 'draining' ? steps.scaleBack : steps.keepScaled)];
-  switch (remedy.name) {
-    case 'wait':
-      return [watch];
-    case 'consumers':
-      return [...before, step(steps.startConsumers(remedy.size)), ...after];
-    case 'queues':
-      return [
-        ...before,
-        step(
-          steps.queues(remedy.size),
-          `int queue = (int) ((Utils.toPositive(Utils.murmur2(key)) * ${remedy.size}L) >> 31);`,
-        ),
-        step(steps.watermark),
-        step(steps.backpressure),
-        ...(status === 'no-members' ? [step(steps.startConsumers(remedy.consumers.length))] : []),
-        ...after,
-      ];
-    case 'fan-out':
-    case 'round-robin':
-      return [...before, ...fanOutSteps(view, remedy)];
-    case 'skip':
-      return [...before, ...skipSteps(view)];
+function textOf({ forecast, words }: View, action: Exclude<Action, Start>, remedy: Remedy | null): string {
+  const { steps } = words;
+  switch (action.kind) {
+    case 'raise-retention':
+      return sentences(
+        words,
+        raiseText(forecast, longerRetention(forecast.backlog, forecast.loss, remedy), words),
+        action.changes.some(isEmpty) && steps.checkRetention,
+      );
+    case 'delay-compaction':
+      return sentences(
+        words,
+        delayText(compactionDuring(forecast, remedy), words),
+        steps.logGrows,
+        action.changes.some(({ to }) => 'max.compaction.lag.ms' in to) && steps.compactionDeadline,
+      );
+    case 'limit-rate':
+      return steps.throttle(action.callsPerSecond);
+    case 'save-offsets':
+      return action.copyTo === null ? steps.saveOffsets : steps.copyOffsets;
+    case 'stop':
+      return sentences(
+        words,
+        steps.stop[action.role],
+        action.role === 'workers' && relapseText(forecast, words),
+        ['wait', 'consumers', 'queues'].includes(remedy?.name ?? 'wait') && steps.notRolling,
+      );
+    default:
+      return steps.plain[action.kind];
   }
 }
 
-function fanOutSteps(view: View, { name, size, readers }: Remedy): Step[] {
-  const { words, forecast } = view;
+/** The Java code that chooses a queue or a partition, as the forecast does. */
+function routingCode({ keyed, keyless }: Routing, name: string, count: string, ofHash: string): string[] {
+  const inTurn = `Math.floorMod(turn++, ${count})`;
+  if (keyed === 'in-turn') return [`int ${name} = ${inTurn};`];
+  return [
+    'byte[] key = record.key() != null ? record.key() : (record.topic() + "-" + record.partition()).getBytes();',
+    `int ${name} = ${keyless === 'in-turn' ? `record.key() == null ? ${inTurn} : ` : ''}${ofHash};`,
+  ];
+}
+
+/** The code comes first, and then the deployment with its settings. */
+function startSteps({ forecast, words }: View, start: Start, remedy: Remedy | null): Step[] {
+  const { role, group, topics, count, settings, commit, queues, forwards, deduplicates } = start;
   const { steps } = words;
   const { partitions } = forecast.backlog;
-  const group = groupOf(view);
-  const [topic, workers] = [`${partitions[0]!.topic.name}-drain${suffixOf(view)}`, `${group}-drain${suffixOf(view)}`];
-  const shape = ['--partitions', size, '--replication-factor', largest(partitions, (each) => each.topic.replicas)];
-  // Forwarded records may keep their old timestamps.
-  const configs = ['cleanup.policy=delete', 'retention.ms=-1', 'retention.bytes=-1'].flatMap((each) => [
-    '--config',
-    each,
-  ]);
-  return [
-    step(steps.createTopic, script(view, 'topics', '--create', '--topic', topic, ...shape, ...configs)),
-    step(steps.startWorkers(size, workers)),
-    step(steps.stopConsumers, `${describe(view, group)} --state`),
-    step(
-      sentences(
-        words,
-        steps.startDispatchers(readers.length, group),
-        name === 'fan-out' ? steps.byKey : steps.roundRobin,
-        steps.origin,
+  const hash = 'Utils.toPositive(Utils.murmur2(key))';
+  const routed = (text: string, { keyed, keyless }: Routing, byKey: string): string =>
+    sentences(words, text, keyed === 'by-key' ? byKey : steps.inTurn, keyless === 'by-partition' && steps.byPartition);
+  const code: Step[] = [];
+  if (queues !== undefined)
+    code.push(
+      step(
+        routed(steps.queues(queues.count, queues.capacity), queues.routing, steps.queueByKey),
+        ...routingCode(queues.routing, 'queue', String(queues.count), `(int) ((${hash} * ${queues.count}L) >> 31)`),
       ),
-    ),
-    step(steps.watch, describe(view, group), describe(view, workers)),
-    step(steps.stopDispatchers),
-    step(sentences(words, steps.restart, relapseText(forecast, words))),
-    // Here the topic is a regular expression.
-    step(steps.deleteTopic, script(view, 'topics', '--delete', '--topic', topic.replaceAll('.', '\\.'))),
-  ];
-}
-
-/** The time of the sample makes new names differ from those of an earlier incident. */
-function suffixOf({ forecast: { sampled } }: View): string {
-  return sampled === null ? '' : `-${new Date(sampled.endedAtMs).toISOString().slice(0, 16).replace(/\D/g, '')}`;
-}
-
-function skipSteps(view: View): Step[] {
-  const { steps } = view.words;
-  const group = groupOf(view);
-  const [replay, file] = [`${group}-replay${suffixOf(view)}`, `skipped-offsets${suffixOf(view)}.csv`];
-  const reset = (of: string, ...args: string[]): string =>
-    script(view, 'consumer-groups', '--reset-offsets', '--group', of, ...args);
-  return [
-    step(steps.stopConsumers, `${describe(view, group)} --state`),
-    step(
-      steps.saveOffsets,
-      // A second run after the skip must not replace the saved offsets.
-      `(set -C; ${reset(group, '--all-topics', '--to-current', '--dry-run', '--export')} > ${file}) &&`,
-      reset(replay, '--from-file', file, '--execute'),
-      describe(view, replay),
-    ),
-    step(steps.skipToEnd, reset(group, '--all-topics', '--to-latest', '--execute')),
-    step(steps.replay(replay)),
-  ];
+      step(sentences(words, commit === 'watermark' && steps.watermark, steps.backpressure)),
+    );
+  if (forwards !== undefined)
+    code.push(
+      step(
+        routed(steps.dispatcher(forwards.topic), forwards.routing, steps.partitionByKey),
+        ...routingCode(forwards.routing, 'partition', String(remedy!.size), `${hash} % ${remedy!.size}`),
+      ),
+    );
+  // After a fan-out or a skip, every partition of the group has a commit.
+  const isFirst =
+    role === 'consumers' ? !['fan-out', 'round-robin', 'skip'].includes(remedy?.name ?? '') : role !== 'workers';
+  const uncommitted = isFirst ? partitions.filter(({ committed }) => committed === 'none').map(nameOf) : [];
+  const text = sentences(
+    words,
+    steps.start[role](count, group, words.list(topics)),
+    deduplicates === true && steps.deduplicate,
+    role === 'workers' && partitions.some(({ topic }) => topic !== partitions[0]!.topic) && steps.severalTopics,
+    remedy?.name === 'consumers' && steps.noPartitions,
+    uncommitted.length > 0 && steps.uncommitted(words.list(uncommitted)),
+    'max.poll.records' in settings && steps.smallPolls,
+    steps.settings,
+  );
+  return [...code, step(text, ...pairsOf(settings))];
 }

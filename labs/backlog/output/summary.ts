@@ -1,98 +1,115 @@
-/** Chooses the sentences about loss, remedies and the rehearsal. The terminal and the report lay them out. */
+/** Chooses the sentences about the remedies and the rehearsal. The terminal and the report lay them out. */
 import type { Advice, Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import { compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { type Consumer, lagOf, produceRateOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { consumeRateFor } from '@mqlab/bench/capacity/drain/drain.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
-import { type RemedyName, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
+import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { keylessLagShare, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Forecast } from '../forecast.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
-import type { NoteKind } from '../situation.ts';
-import { type Fact, partitionText, sentences } from './facts.ts';
+import { startsOf } from '../remedy/actions.ts';
+import { procedureOf } from '../remedy/procedure.ts';
+import { pairsOf } from './commands.ts';
+import { type Fact, sentences } from './facts.ts';
+import { firstText } from './loss.ts';
 import { about } from './quantities.ts';
 import type { Words } from './words.en.ts';
-
-export const EFFECTS: Readonly<
-  Record<RemedyName, { order: keyof Words['orders']; duplicates: keyof Words['duplicates'] }>
-> = {
-  wait: { order: 'kept', duplicates: 'unchanged' },
-  consumers: { order: 'kept', duplicates: 'rebalance' },
-  queues: { order: 'per-key', duplicates: 'rebalance' },
-  'fan-out': { order: 'per-key', duplicates: 'crash' },
-  'round-robin': { order: 'lost', duplicates: 'crash' },
-  skip: { order: 'lost', duplicates: 'replay' },
-};
 
 /** With less spare capacity, a small error in a rate changes the drain time a lot. */
 const SPARE_MIN = 0.1;
 
 const spareOf = (consumers: readonly Consumer[]): number => 1 - utilizationOf(slowestOf(consumers));
 
-export function lossText(forecast: Forecast, words: Words): string {
-  const { loss, notes, status } = forecast;
-  const has = (...kinds: NoteKind[]): boolean => notes.some(({ kind }) => kinds.includes(kind));
-  const isUnchecked = has('retention-unchecked', 'no-sizes', 'no-configs', 'no-timestamps');
-  if (loss === null) {
-    if (isUnchecked) return words.lossUnchecked;
-    return words.noLoss(has('default-retention', 'age-from-rate', 'age-at-retention', 'age-unknown', 'default-bytes'));
-  }
+export const remedyTitle = (
+  { name, size, rateLimit }: Pick<Remedy, 'name' | 'size' | 'rateLimit'>,
+  words: Words,
+): string => (name === 'wait' && rateLimit !== null ? words.rateLimitOnly : words.remedies[name](size));
+
+export function remedyRows(forecast: Forecast, words: Words): string[][] {
+  const { remedies } = forecast.advice!;
+  return remedies.map((remedy) => {
+    const { name, size, seconds, loss, callsPerSecond, limit } = remedy;
+    const { order, duplicates } = procedureOf(forecast, remedy);
+    const isCompacted = compactionRisks(forecast.backlog, remedy.readers, 0, 0).length > 0;
+    const expired = loss?.records === Infinity ? words.endless : words.estimate(Math.round(loss?.records ?? 0));
+    return [
+      name === 'consumers' && size === remedies[0]!.size ? words.moreConsumers : remedyTitle(remedy, words),
+      words.time(seconds),
+      loss === null && isCompacted ? words.compacted : expired,
+      about(callsPerSecond),
+      words.orders[order],
+      words.duplicates[duplicates],
+      limit === null ? '' : words.limits[limit],
+    ];
+  });
+}
+
+/** What a remedy needs besides its size, for a reader who does not ask for the steps. */
+function conditionsText(forecast: Forecast, remedy: Remedy | null, words: Words): string {
+  const { actions } = procedureOf(forecast, remedy);
+  const limit = actions.find((action) => action.kind === 'limit-rate');
+  const polls = pairsOf(startsOf(actions)[0]?.settings ?? {}).filter((pair) => pair.startsWith('max.poll.'));
   return sentences(
     words,
-    isUnchecked && words.lossUnchecked,
-    status === 'unknown' && words.ifStill,
-    words.loss(loss, partitionText(forecast, loss.partition, words)),
-    (status === 'draining' || status === 'never') && words.lossIfLatest(loss.recordsIfLatest),
+    limit !== undefined && words.needsRateLimit(limit.callsPerSecond),
+    polls.length > 0 && words.needsPolls(words.list(polls)),
   );
 }
 
-export function remedyRows({ remedies }: Advice, words: Words): string[][] {
-  return remedies.map(({ name, size, seconds, loss, callsPerSecond, limit }) => [
-    name === 'consumers' && size === remedies[0]!.size ? words.moreConsumers : words.remedies[name](size),
-    words.time(seconds),
-    loss?.records === Infinity ? words.endless : words.estimate(Math.round(loss?.records ?? 0)),
-    about(callsPerSecond),
-    words.orders[EFFECTS[name].order],
-    words.duplicates[EFFECTS[name].duplicates],
-    limit === null ? '' : words.limits[limit],
-  ]);
-}
-
-export function raiseText({ retention, sampled, goal }: Forecast, words: Words): string {
-  const raised = (limit: 'seconds' | 'bytes'): number | null =>
-    largest(retention, (each) => (each[limit] > each.topic.retention[limit] ? each[limit] : 0)) || null;
-  const topics = sampled === null ? words.theTopic : words.list(retention.map(({ topic }) => topic.name));
-  const bytes = sum(retention, ({ diskBytes }) => diskBytes ?? Number.NaN);
+function remedyText(forecast: Forecast, remedy: Remedy, words: Words): string {
+  const { name, size, seconds, callsPerSecond, diskBytes, consumers } = remedy;
+  const { actions, order } = procedureOf(forecast, remedy);
   return sentences(
     words,
-    words.raise(topics, raised('seconds'), raised('bytes')),
-    bytes > 0 && words.disk(bytes, goal.freeDiskBytes),
+    name === 'wait' && startsOf(actions).length > 0
+      ? words.sameConsumers
+      : words.explained[name](size, order !== 'lost'),
+    conditionsText(forecast, remedy, words),
+    diskBytes !== null && words.disk(diskBytes, forecast.goal.freeDiskBytes),
+    words.takes(seconds, callsPerSecond),
+    seconds < Infinity && spareOf(consumers) < SPARE_MIN && words.tight(spareOf(consumers)),
+  );
+}
+
+/** What the promised order rests on, and what it costs. */
+function orderText(forecast: Forecast, { remedies }: Advice, words: Words): string {
+  const { backlog, plan, goal } = forecast;
+  if (goal.isUnordered) return '';
+  const keyless = keylessLagShare(backlog);
+  const isUnseen = backlog.partitions.some((each) => each.lag > 0 && each.keyless === undefined);
+  const unordered = remedies.find(
+    ({ name, seconds }) => name === 'round-robin' && seconds < (plan?.seconds ?? Infinity),
+  );
+  return sentences(
+    words,
+    keyless > 0 && (keyless > 1 - 1e-9 ? words.allKeyless : words.partlyKeyless(keyless)),
+    isUnseen && procedureOf(forecast, plan).order === 'per-key' && words.keysUnseen,
+    remedies.some(({ limit }) => limit === 'key-runs') && words.keyRuns,
+    unordered !== undefined && words.ifAnyOrder(unordered.seconds),
   );
 }
 
 export function adviceFacts(forecast: Forecast, words: Words): Fact[] {
-  const { advice, plan, goal, retention, backlog } = forecast;
+  const { advice, plan, goal, backlog } = forecast;
   const { labels } = words;
-  const facts: Fact[] = retention.length > 0 ? [[labels.first, raiseText(forecast, words)]] : [];
+  const first = sentences(words, firstText(forecast, words), plan === null && conditionsText(forecast, null, words));
+  const facts: Fact[] = first === '' ? [] : [[labels.first, first]];
   if (advice === null) return facts;
   const { recommended, fastest, deadlineSeconds } = advice;
-  const textOf = ({ name, size, seconds, callsPerSecond, diskBytes, consumers }: Remedy): string =>
-    sentences(
-      words,
-      words.explained[name](size),
-      diskBytes !== null && words.disk(diskBytes, goal.freeDiskBytes),
-      words.takes(seconds, callsPerSecond),
-      seconds < Infinity && spareOf(consumers) < SPARE_MIN && words.tight(spareOf(consumers)),
-    );
+  const textOf = (remedy: Remedy): string => remedyText(forecast, remedy, words);
   if (goal.chosen !== null && plan !== recommended) facts.push([labels.chosen, textOf(plan!)]);
   if (recommended !== null) facts.push([labels.recommended, textOf(recommended)]);
   else {
     const calls = consumeRateFor(lagOf(backlog.partitions), produceRateOf(backlog.partitions), deadlineSeconds);
     const why = sentences(
       words,
-      words.missed(deadlineSeconds),
+      words.missed(deadlineSeconds, !goal.isUnordered),
       calls > goal.downstreamRate ? words.downstreamNeeded(calls) : words.otherwise,
     );
     facts.push([labels.missed, sentences(words, why, fastest && words.fastest, fastest && textOf(fastest))]);
   }
+  const order = orderText(forecast, advice, words);
+  if (order !== '') facts.push([words.orderLabel, order]);
   const relapse = plan !== null && usesTemporaryTopic(plan.name) && relapseText(forecast, words);
   return relapse ? [...facts, [labels.afterward, relapse]] : facts;
 }
@@ -106,11 +123,16 @@ export function relapseText({ status, consumersNeeded, backlog }: Forecast, word
 
 export function rehearsalFact({ plan }: Forecast, rehearsal: Rehearsal | null, words: Words): Fact {
   if (rehearsal === null) return [words.labels.rehearsal, words.nothingToRehearse];
-  const { run, kills, duplicated, deduplicated } = rehearsal;
+  const { run, kills, duplicated, deduplicated, failures, keyless, callsPerSecond } = rehearsal;
   return [
     words.labels.rehearsal,
-    words.remedies[plan!.name](plan!.size),
-    words.rehearsed(rehearsal),
+    remedyTitle(plan!, words),
+    sentences(
+      words,
+      failures.length > 0 && words.failed,
+      words.rehearsed(rehearsal),
+      run.downstreamRate < Infinity && words.calls(callsPerSecond, run.downstreamRate),
+    ),
     sentences(
       words,
       words.killed(kills),
@@ -125,6 +147,10 @@ export function rehearsalFact({ plan }: Forecast, rehearsal: Rehearsal | null, w
         plan!.consumers.length,
         largest(run.handlerMs, (ms) => ms),
       ),
+      run.replay !== null && words.replayed,
+      keyless > 0 && words.hadKeyless(keyless),
+      run.invalidOffsets.size > 0 && words.hadInvalidOffsets(run.invalidOffsets.size),
+      run.procedure.actions.some(({ kind }) => kind === 'restore') && words.expiryUntested,
       Math.abs(run.timeFactor - 1) > 0.01 && words.timeScaled(run.timeFactor),
       run.hasFewerArrivals && words.fewerArrivals,
     ),

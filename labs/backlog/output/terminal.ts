@@ -26,7 +26,7 @@ export function answerText(view: View, showsFlags: boolean): string {
   if (showsFlags && forecast.plan !== null) closing.push([words.labels.next, words.next]);
   return [
     `${paragraph(visibleName(headline(forecast, words)))}\n${factsText(stateFacts(forecast, words), words)}`,
-    forecast.advice && table(words.columns, remedyRows(forecast.advice, words)),
+    forecast.advice && table(words.columns, remedyRows(forecast, words)),
     factsText(closing, words),
   ]
     .filter(Boolean)
