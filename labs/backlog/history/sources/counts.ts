@@ -42,8 +42,9 @@ export class Counts {
   readonly #decimalMarks = new Set<Mark>();
   readonly #unclear = new Map<Mark, Unclear>();
   #largestPlain = -1;
+  #negative: string | undefined;
 
-  /** A negative value is missing: exporters write -1 for a partition without a committed offset. */
+  /** Exporters write -1 without a committed offset, and less if a commit follows their reading of the log end offset. */
   store(cell: string, values: Values, row: number, place: Place): void {
     if (/^\d{1,16}$/.test(cell)) {
       values.set(row, Number(cell));
@@ -61,7 +62,12 @@ export class Counts {
     const value = Number((Number(plain + exponent) * multipleOf(suffix)).toPrecision(15));
     if (!(value <= Number.MAX_SAFE_INTEGER))
       throw errorAt(place, `${quoted(cell)} is not a number of records. Expected a value such as 2150000 or 2.15 Mil`);
-    if (sign !== '') return;
+    if (sign !== '') {
+      if (value === 1) return;
+      values.set(row, 0);
+      this.#negative ??= cell;
+      return;
+    }
     values.set(row, value);
     if (isUnclear) {
       const unclear = this.#unclear.get(mark) ?? { place, cell, rows: new Map(), endsInZero: false };
@@ -73,6 +79,11 @@ export class Counts {
   }
 
   end(delimiter: string, remark: Remark): void {
+    if (this.#negative !== undefined)
+      remark(
+        `Negative lags, such as ${quoted(this.#negative)}, are read as 0.`,
+        `负的积压值（如 ${quoted(this.#negative)}）按 0 处理。`,
+      );
     for (const [mark, { place, cell, rows, endsInZero }] of this.#unclear) {
       if (this.#decimalMarks.size === 1) {
         if (!this.#decimalMarks.has(mark)) continue;

@@ -28,8 +28,9 @@ function lineOf(written: string): Line {
 }
 
 export function hasOffsetsHeader(head: readonly string[]): boolean {
-  return head.some((line) => {
-    const { text } = lineOf(line);
+  return head.some((line, at) => {
+    const rest = head.slice(at + 1, at + 3).filter((next) => !/\d/.test(next));
+    const text = lineOf(line).text + rest.join('');
     return GROUP_TOTALS.test(text.trim()) || (headerOf(text)?.includes('end') && !/(?<!last)time|date|"/i.test(text));
   });
 }
