@@ -22,6 +22,10 @@ test.each([
   ['--records 900万 --ingress 1MB/s --bytes 1KB --consumer-ms-per-record 4ms --partitions 5', 36_000],
   [`${SMALL} --downstream-limit 1100`, 90_000],
   [`${SMALL} --hot-key 5%`, 216_000],
+  ['--partition-lags 900000,8,3,5 --messages-per-second 400 --consume-rate 500', 9000],
+  ['--partition-lags 0,5.7M,0,0 --messages-per-second 400 --hot-key 70% --consumer-ms-per-record 2', 30_000],
+  ['--records 5M --lag 60h --partitions 3 --consumer-ms-per-record 150', null],
+  ['--records 5M --partitions 3 --consume-rate 0 --messages-per-second 5 --peak 3x', null],
   ['--records 1B --messages-per-second 0 --consumer-ms-per-record 1 --partitions 10', 100_000],
   ['--records 0 --messages-per-second 5 --consumer-ms-per-record 1 --partitions 1', 0],
   ['--records 0 --messages-per-second 5 --consumer-ms-per-record 1s --partitions 1', null],
@@ -46,6 +50,19 @@ test.each([
 ])('with %s, the simplest remedy is %s', async (flags, name, size) => {
   const { recommended, remedies } = await answerOf(`${SMALL} ${flags}`);
   expect([recommended, remedies.find((each: { name: string }) => each.name === name)?.size]).toEqual([name, size]);
+});
+
+test.each([
+  [
+    '--records 5M --lag 60h --consumer-ms-per-record 150',
+    /never.*23.1 records.s keep arriving.*stopped, it takes 2.89 days/,
+  ],
+  ['--records 5M --consumer-ms-per-record 150', /2.89 days.*no new records.*If 20 or more arrive/],
+  ['--records 5M --consume-rate 20 --messages-per-second 10', /assumes even partitions/],
+  ['--lag 2.4m --consume-rate 20 --messages-per-second 10', /as 2.4 minutes.*--records 2.4M/],
+  ['--records 5M --consume-rate 0', /is stuck/],
+])('the headline for %s states what can reverse it', async (flags, expected) => {
+  expect((await answerOf(`${flags} --partitions 3`)).headline).toMatch(expected);
 });
 
 test('the retention is raised before the consumers stop, if records would expire meanwhile', async () => {

@@ -37,7 +37,7 @@ export const RESOLUTION = 1 / 64;
 const MEAN = { horizons: 10, secondsMin: 6 * 3600 } as const;
 /** A burst and the pause after it are two swings. */
 const SWINGS = { recurring: 6, suspect: 4 } as const;
-const SWING_SHARE_MIN = 1 / 3;
+const SWING_SHARE_MIN = 1 / 5;
 /** Closer rates count as equal. */
 const RATIO_MIN = 1.1;
 const UNPRECEDENTED_RATIO = 1.3;
@@ -54,20 +54,30 @@ export function arrivalsOf(curve: Curve, sampleSeconds: number | null, horizonSe
       ? trendOf(known)
       : { rate: increaseOf(known, sampleSeconds) / sampleSeconds, seconds: sampleSeconds, error: null };
   const latest = latestOf(curve);
-  const prediction = predicted(curve, latest, horizonSeconds);
-  // Each test must leave enough history for the pattern.
-  const spare = Math.min(spanOf(curve) / 2, spanOf(curve) - 2.5 * (prediction.cycle?.seconds ?? 0));
-  const seconds = Math.min(horizonSeconds, spare / BACKTESTS);
-  if (curve.length < BACKTEST_READINGS_MIN || seconds <= 0)
-    return { ...prediction, latestRate: latest.rate, error: prediction.pattern === 'steady' ? latest.error : null };
+  const prediction = predicted(curve, latest, repetitionOf(curve), horizonSeconds);
+  const { cycle, pattern } = prediction;
+  const withError = (error: number | null): Arrivals => ({ ...prediction, latestRate: latest.rate, error });
+  if (cycle !== undefined) return withError(cycleError(curve, cycle, horizonSeconds));
+  const seconds = Math.min(horizonSeconds, spanOf(curve) / 2 / BACKTESTS);
+  if (curve.length < BACKTEST_READINGS_MIN || seconds <= 0) return withError(latest.error);
   const errors = listOf(BACKTESTS, (at) => {
     const known = before(curve, (at + 1) * seconds);
-    const { rate, cycle } = predicted(known, latestOf(known), horizonSeconds);
-    return Math.abs(rate * trafficUntil(cycle, seconds) - increaseOf(curve, seconds, -at * seconds));
+    const { rate } = predicted(known, latestOf(known), null, horizonSeconds);
+    return Math.abs(rate - increaseOf(curve, seconds, -at * seconds) / seconds);
   });
-  // An error in the timing of a cycle happens once per period, and not once per test.
-  const per = Math.max(seconds, Math.min(horizonSeconds, prediction.cycle?.seconds ?? 0));
-  return { ...prediction, latestRate: latest.rate, error: medianOf(errors) / per };
+  // The start and the end of a single surge spoil two of the tests.
+  return withError(Math.min(medianOf(errors), pattern === 'steady' ? BACKTESTS * Math.min(...errors) : Infinity));
+}
+
+/** Predicts each of the last periods from the one before it. */
+function cycleError(curve: Curve, { seconds: period }: Cycle, horizonSeconds: number): number | null {
+  const seconds = Math.min(period, spanOf(curve) - period);
+  if (seconds < period / 8) return null;
+  const errors = listOf(Math.max(1, Math.min(BACKTESTS, Math.floor(spanOf(curve) / period) - 1)), (at) =>
+    Math.abs(increaseOf(curve, seconds, -at * period) - increaseOf(curve, seconds, -(at + 1) * period)),
+  );
+  // Over many periods, their differences partly cancel.
+  return medianOf(errors) / seconds / Math.sqrt(Math.min(BACKTESTS, Math.max(1, horizonSeconds / period)));
 }
 
 export function scaledBy(arrivals: Arrivals, factor: number): Arrivals {
@@ -83,14 +93,13 @@ export function errorOf(parts: readonly { readonly error: number | null }[]): nu
 
 const differ = (a: number, b: number): boolean => Math.max(a, b) > RATIO_MIN * Math.min(a, b);
 
-function predicted(curve: Curve, latest: Rate, horizonSeconds: number): Prediction {
+function predicted(curve: Curve, latest: Rate, repetition: Repetition | null, horizonSeconds: number): Prediction {
   const steady = (usualRate = latest.rate): Prediction => ({
     pattern: 'steady',
     rate: Math.max(0, latest.rate),
     seconds: latest.seconds,
     ...(differ(usualRate, latest.rate) && { usualRate }),
   });
-  const repetition = repetitionOf(curve);
   if (repetition !== null) {
     const { rate, cycle } = repetition;
     const level = levelOf(curve, repetition);

@@ -24,7 +24,12 @@ export function medianOf(values: readonly number[]): number {
   return (sorted[sorted.length >> 1]! + sorted[(sorted.length - 1) >> 1]!) / 2;
 }
 
-export const listOf = <T>(length: number, of: (at: number) => T): T[] => Array.from({ length }, (_, at) => of(at));
+/** Several times as fast as `Array.from`, which matters in the search for a period. */
+export function listOf<T>(length: number, of: (at: number) => T): T[] {
+  const list: T[] = [];
+  for (let at = 0; at < length; at++) list.push(of(at));
+  return list;
+}
 
 /** From `from` up to `to`, each larger by this factor. */
 export const geometric = (from: number, to: number, factor: number): number[] =>

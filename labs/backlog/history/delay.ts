@@ -11,7 +11,8 @@ const AGE_PER_OBSERVED_MAX = 200;
 /** In seconds of age per second. */
 const DRIFT_MAX = 0.03;
 const JITTER_SECONDS = 2.5;
-const SCATTER_SHARE_MAX = 0.15;
+/** An age that rose and then fell also fits a level line, but it scatters more. */
+const SCATTER_MAX = { ofAge: 0.15, ofSpan: 0.01 } as const;
 
 /**
  * The age of a topic's lag, if it is the same at all times and in all partitions. Otherwise null.
@@ -25,6 +26,7 @@ export function delayOf(ages: readonly Point[]): number | null {
   const age = medianOf(ages.map(([, each]) => each));
   const { slope, slopeError, residual } = fitOf(ages);
   const isLevel = Math.abs(slope) <= Math.min(DRIFT_MAX, Math.max(JITTER_SECONDS / span, 3 * slopeError));
-  const isCertain = slopeError <= DRIFT_MAX && residual <= Math.max(JITTER_SECONDS, SCATTER_SHARE_MAX * age);
+  const scatter = Math.min(SCATTER_MAX.ofAge * age, SCATTER_MAX.ofSpan * span);
+  const isCertain = slopeError <= DRIFT_MAX && residual <= Math.max(JITTER_SECONDS, scatter);
   return isLevel && isCertain && age >= DELAY_SECONDS_MIN && age <= AGE_PER_OBSERVED_MAX * span ? age : null;
 }

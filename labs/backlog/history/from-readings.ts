@@ -162,7 +162,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
   const waiting: string[] = [];
   const partitions = found.map((each, at): Partition => {
     const { member, topic, index } = each;
-    const [track, { rate, keepsUp, still }] = [tracks[at]!, members.get(member)!];
+    const [track, { rate, keepsUp, isLevel, still }] = [tracks[at]!, members.get(member)!];
     const [silence, offset] = [still.get(track), Math.round(committedAt(track, times.length - 1))];
     if (silence?.cause) {
       // Without the assignment, a partition may be waiting for its consumer's other partitions.
@@ -179,7 +179,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
       return { ...each, member: null };
     }
     if (silence !== undefined) waiting.push(`${track.name}@${offset}`);
-    if (!keepsUp) return { ...each, consumeRate: rate || givenRate };
+    if (!keepsUp) return { ...each, consumeRate: (isLevel && loads.get(member)) || rate || givenRate };
     return { ...each, lag: 0, written: [], consumeRate: Math.max(rate, givenRate || typicalRate, loads.get(member)!) };
   });
 

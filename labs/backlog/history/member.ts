@@ -1,9 +1,9 @@
 /** The state of one member in saved readings: its speed, whether it keeps up, and its partitions that do not move. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { COMMIT_SECONDS, GAPS, POLL_INTERVAL_SECONDS, POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Stall } from '../situation.ts';
-import { medianOf } from './curve.ts';
+import { type Curve, fitOf, meanOf, medianOf, spanOf } from './curve.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
 import { trendOf } from './trend.ts';
 
@@ -16,6 +16,8 @@ export interface Member {
   /** For how long the rate has held. */
   readonly seconds: number;
   readonly keepsUp: boolean;
+  /** The lag only varies around one value. */
+  readonly isLevel?: boolean;
   /** A partition without a cause may be waiting for its turn. */
   readonly still: ReadonlyMap<Track, { readonly seconds: number; readonly cause: Stall['cause'] | null }>;
 }
@@ -31,6 +33,9 @@ export const UNKNOWN_MEMBER: Member = {
 
 /** Offsets that were calculated have rounding errors. */
 const MOVE_MIN = 1e-3;
+const LEVEL_READINGS_MIN = 6;
+/** The variation of a level lag, relative to its mean. */
+const LEVEL_SHARE_MAX = 0.15;
 
 /** Needs two readings. */
 export function memberOfOffsets(times: Float64Array, own: readonly Track[]): Member {
@@ -43,7 +48,8 @@ export function memberOfOffsets(times: Float64Array, own: readonly Track[]): Mem
   const still = new Map(silences.map(({ track, seconds }) => [track, { seconds, cause: causeOf(seconds) }]));
   if (processed.length < 2) return { ...UNKNOWN_MEMBER, keepsUp: !isRestBehind, still };
   const { rate, seconds, error } = trendOf(processed);
-  const commitError = (rate * COMMIT_SECONDS) / 2 / seconds;
+  const commitsWholePolls = processed.at(-1)![1] % POLL_RECORDS === 0;
+  const commitError = Math.max(rate * COMMIT_SECONDS, commitsWholePolls ? POLL_RECORDS : 0) / 2 / seconds;
   return { rate: Math.max(0, rate), error, commitError, seconds, keepsUp: !isRestBehind, still };
 }
 
@@ -55,7 +61,8 @@ function busyTime(times: Float64Array, own: readonly Track[]): { processed: Poin
     const seconds = times[at]! - times[at - 1]!;
     const records = sum(own, (track) => committedAt(track, at) - committedAt(track, at - 1));
     // A member that keeps up still shows the records since its last commit, and a transaction marker in each partition.
-    const allowance = own.length + (2 * COMMIT_SECONDS * Math.max(0, records)) / (seconds + silent);
+    const uncommittedSeconds = 2 * COMMIT_SECONDS + (silent > 0 ? seconds : 0);
+    const allowance = own.length + (uncommittedSeconds * Math.max(0, records)) / (seconds + silent);
     const wasBehind = sum(own, ({ lags }) => lags[at - 1]!) > allowance;
     const lag = sum(own, ({ lags }) => lags[at]!);
     if (Math.abs(records) < MOVE_MIN) {
@@ -92,13 +99,23 @@ export function memberOfLags(times: Float64Array, own: readonly Track[], negligi
     times,
     own.map((track) => track.lags),
   );
-  const { rate: growth, seconds, noise, error } = trendOf(lags);
+  const { seconds, noise, error } = trendOf(lags);
   const last = times.length - 1;
   const rate =
     sum(own, (each) => committedAt(each, last) - committedAt(each, last - 1)) / (times[last]! - times[last - 1]!);
-  const isLevel = Math.abs(growth) * seconds <= noise;
-  const recent = lags.filter(([time]) => time >= -seconds / 3);
-  const returnsToZero = recent.some(([, lag]) => lag <= 0.1 * largest(recent.slice(-GAPS), ([, each]) => each));
-  const keepsUp = lags[last]![1] <= (isLevel ? POLL_RECORDS : negligible) * own.length || (isLevel && returnsToZero);
-  return { ...UNKNOWN_MEMBER, rate: rate < MOVE_MIN ? 0 : rate, error, seconds, keepsUp };
+  const later = lags.slice(last >> 1);
+  const isLevel = lags.length >= LEVEL_READINGS_MIN && [lags, later].every((each) => hasLevel(each, noise));
+  const least = isLevel ? later.reduce((low, [, lag]) => Math.min(low, lag), Infinity) : lags[last]![1];
+  const keepsUp = least <= (isLevel ? Math.max(POLL_RECORDS * own.length, noise / 4) : negligible * own.length);
+  return { ...UNKNOWN_MEMBER, rate: rate < MOVE_MIN ? 0 : rate, error, seconds, keepsUp, isLevel };
+}
+
+function hasLevel(lags: Curve, noise: number): boolean {
+  const { slope, slopeError, residual } = fitOf(lags);
+  const mean = meanOf(lags.map(([, lag]) => lag));
+  const change = Math.max(Math.abs(slope) * spanOf(lags), Math.abs(lags.at(-1)![1] - mean));
+  const hasTrend = Math.abs(slope) > Math.max(3 * slopeError, residual / spanOf(lags));
+  return (
+    !hasTrend && change <= 3 * residual && residual <= Math.max(noise, Math.min(LEVEL_SHARE_MAX * mean, 3 * noise))
+  );
 }

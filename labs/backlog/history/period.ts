@@ -17,6 +17,7 @@ const PERIOD_SECONDS_MIN = 4;
 /** A day is expected, so it needs less evidence than a period that was searched for. */
 const PERIODS = { min: 2.3, max: 5, ofDayMin: 1.5, ofDayMax: 7 } as const;
 const CORRELATION_MIN = 0.6;
+const ONE_DAY = { share: 0.98, step: 0.45, correlation: 0.8 } as const;
 /** In standard errors. About a thousand periods are tried, and noise must pass with none of them. */
 const SIGNIFICANCE_MIN = 4.5;
 const READINGS_PER_PERIOD_MIN = 3;
@@ -38,7 +39,7 @@ export function repetitionOf(curve: Curve): Repetition | null {
     .filter((_, at) => scores[at]! >= Math.max(CORRELATION_MIN, scores[at - 1] ?? 1, scores[at + 1] ?? 1))
     .map((period) => maxBy(geometric(period / 1.01, period * 1.01, 1.001), (each) => correlationAt(curve, each)))
     .filter((period) => isSignificant(curve, period));
-  if (span >= PERIODS.ofDayMin * DAY_SECONDS && correlationAt(curve, DAY_SECONDS) >= CORRELATION_MIN)
+  if (span >= PERIODS.ofDayMin * DAY_SECONDS ? correlationAt(curve, DAY_SECONDS) >= CORRELATION_MIN : isOneDay(curve))
     periods.push(DAY_SECONDS);
   const found = periods.map((period) => folded(curve, period)).filter(({ rate }) => rate > 0);
   const swingOf = ({ cycle, rate }: Repetition): number => rate * (cycle.ahead + cycle.behind);
@@ -49,6 +50,24 @@ const periodsIn = (curve: Curve, period: number): number =>
   Math.min(spanOf(curve) / period, period === DAY_SECONDS ? PERIODS.ofDayMax : PERIODS.max);
 
 const readingsIn = (curve: Curve, seconds: number): number => curve.length - indexAfter(curve, -seconds);
+
+/** A single day shows no repetition. It counts if its traffic is one smooth wave that ends where it began. */
+function isOneDay(curve: Curve): boolean {
+  if (spanOf(curve) < ONE_DAY.share * DAY_SECONDS || readingsIn(curve, DAY_SECONDS) < 24) return false;
+  const hour = Math.min(spanOf(curve), DAY_SECONDS) / 24;
+  const counts = listOf(24, (at) => increaseOf(curve, hour, -at * hour));
+  const [sine, cosine] = [Math.sin, Math.cos].map(
+    (wave) => fitOf(counts.map((count, at): Point => [count, wave((at * Math.PI) / 12)])).correlation,
+  );
+  const stepMax = (Math.max(...counts) - Math.min(...counts)) * ONE_DAY.step;
+  const isSmooth = counts.every((count, at) => Math.abs(count - counts.at(at - 1)!) < stepMax);
+  return varies(counts) && isSmooth && Math.hypot(sine!, cosine!) >= ONE_DAY.correlation;
+}
+
+function varies(counts: readonly number[]): boolean {
+  const mean = meanOf(counts);
+  return meanOf(counts.map((count) => Math.abs(count - mean))) > VARIATION_MIN * mean;
+}
 
 function isSignificant(curve: Curve, period: number): boolean {
   const compared = periodsIn(curve, period) - 1;
@@ -67,16 +86,17 @@ function correlationAt(curve: Curve, period: number): number {
   const peaks = listOf(Math.floor(periods), (at) => Math.max(...counts.slice(at * STEPS, (at + 1) * STEPS)));
   const peak = peaks.sort((a, b) => a - b)[(peaks.length - 1) >> 1]!;
   const usual = counts.map((count) => Math.min(count, peak));
-  const mean = meanOf(usual);
-  if (!(meanOf(usual.map((count) => Math.abs(count - mean))) > VARIATION_MIN * mean)) return 0;
+  if (!varies(usual)) return 0;
   const shifted = (steps: number): number =>
     fitOf(usual.slice(steps).map((count, at): Point => [count, usual[at]!])).correlation;
-  return shifted(STEPS) - Math.max(0, Math.min(shifted(STEPS / 2), shifted(STEPS / 4)));
+  const correlation = shifted(STEPS);
+  if (correlation < CORRELATION_MIN) return 0;
+  return correlation - Math.max(0, Math.min(shifted(STEPS / 2), shifted(STEPS / 4)));
 }
 
 /** The median of the past periods, so that an unusual one does not count. */
 function folded(curve: Curve, period: number): Repetition {
-  const periods = Math.floor(periodsIn(curve, period));
+  const periods = Math.max(1, Math.floor(periodsIn(curve, period)));
   const records = listOf(PROFILE_POINTS + 1, (at) => {
     const seconds = (at * period) / PROFILE_POINTS;
     return medianOf(listOf(periods, (ago) => increaseOf(curve, seconds, seconds - (ago + 1) * period)));

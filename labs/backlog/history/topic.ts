@@ -54,7 +54,11 @@ function agesOf(track: Track, ends: Curve): { readonly written: Point[]; readonl
   const byOffset = ends.map(([time, offset]): Point => [offset, time]);
   const timeOf = (offset: number): number =>
     offset >= firstEnd ? valueAt(byOffset, offset) : start - (rate > 0 ? (firstEnd - offset) / rate : 0);
-  const recent = listOf(Math.min(DELAY_READINGS, Math.max(3, ends.length >> 1), ends.length), (ago) => last - ago);
+  // A delay must have held for twice its length, as far as the later half of the readings shows.
+  const needed = Math.max(DELAY_READINGS, ends.length - indexAfter(ends, 2 * timeOf(committedAt(track, last))));
+  const count = Math.min(needed, Math.max(3, ends.length >> 1), ends.length);
+  const stride = Math.ceil(count / DELAY_READINGS);
+  const recent = listOf(Math.floor(count / stride), (ago) => last - ago * stride);
   return {
     written: listOf(AGE_POINTS + 1, (at) => (lag * at) / AGE_POINTS).map((n) => [
       timeOf(committedAt(track, last) + n),

@@ -18,6 +18,8 @@ export interface Trend {
 
 /** A smaller relative change is not a new rate. */
 const TOLERANCE = 0.03;
+/** Few readings do not show their noise, so the tolerance must cover it. */
+const FEW = { readings: 8, tolerance: 0.07 } as const;
 const NOISE_READINGS = 200;
 const NOISE_QUANTILE = 0.9;
 /** Noise hides the first readings beyond a change, so the window keeps only this share. */
@@ -26,13 +28,14 @@ const KEPT_SHARE = 0.85;
 /** The curve needs two points. */
 export function trendOf(curve: Curve): Trend {
   const noise = noiseOf(curve.slice(-NOISE_READINGS));
+  const tolerance = curve.length < FEW.readings ? FEW.tolerance : TOLERANCE;
   const [now, latest] = curve.at(-1)!;
   let [low, high, intervals] = [-Infinity, Infinity, 0];
   for (; intervals < curve.length - 1; intervals++) {
     const [time, value] = curve.at(-2 - intervals)!;
     const rate = (latest - value) / (now - time);
     // The noise of a count adds up over its intervals.
-    const margin = TOLERANCE * Math.abs(rate) + (noise * Math.max(1, Math.sqrt(intervals) / 3)) / (now - time);
+    const margin = tolerance * Math.abs(rate) + (noise * Math.max(1, Math.sqrt(intervals) / 3)) / (now - time);
     [low, high] = [Math.max(low, rate - margin), Math.min(high, rate + margin)];
     if (low > high) break;
   }

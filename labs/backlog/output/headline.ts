@@ -5,7 +5,7 @@ import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Forecast } from '../forecast.ts';
 import type { Note, NoteKind } from '../situation.ts';
 import { noteText, sentences } from './facts.ts';
-import { trafficCaveats } from './history.ts';
+import { isLevel, trafficCaveats } from './history.ts';
 import type { Words } from './words.en.ts';
 
 /** These notes are not repeated below the answer. */
@@ -19,6 +19,7 @@ export const IN_HEADLINE: readonly NoteKind[] = [
 
 /** A narrower range is within the accuracy of the model. */
 const RANGE_RATIO_MIN = 1.25;
+const EQUAL_SHARE = 1e-6;
 
 export function headline(forecast: Forecast, words: Words): string {
   const { status, loss, notes, repair } = forecast;
@@ -59,7 +60,7 @@ function reversalText(forecast: Forecast, words: Words): string | false {
 
 function rangeText(forecast: Forecast, words: Words): string | false {
   const { range, history } = forecast;
-  if (range === null || range[1] <= range[0] * RANGE_RATIO_MIN) return false;
+  if (range === null || range[1] <= range[0] * RANGE_RATIO_MIN || isLevel(forecast, EQUAL_SHARE)) return false;
   if (noteOf(forecast, 'concurrent')) return sentences(words, words.range(...range), words.seeNotes);
   const isUnsteady = [...(history?.arrivals.values() ?? [])].some(
     (each) => each.pattern !== 'steady' || each.usualRate,
@@ -69,7 +70,8 @@ function rangeText(forecast: Forecast, words: Words): string | false {
     : sentences(words, words.range(...range), words.narrower);
 }
 
-function statusText({ status, sampled, current, history }: Forecast, words: Words): string {
+function statusText(forecast: Forecast, words: Words): string {
+  const { status, sampled, current, history } = forecast;
   const group = words.group((history?.saved ?? sampled)?.group ?? null);
   switch (status) {
     case 'caught-up':
@@ -79,7 +81,7 @@ function statusText({ status, sampled, current, history }: Forecast, words: Word
     case 'draining':
       return words.draining(group, current.seconds);
     case 'never':
-      return words.never(group);
+      return isLevel(forecast, EQUAL_SHARE) ? words.history.keepsPace(group) : words.never(group);
     case 'stuck': {
       const causes = new Set(sampled?.stalls.map(({ cause }) => cause) ?? ['stuck']);
       if (causes.has('stuck') || causes.has('open-transaction')) return words.stuck(group);

@@ -24,10 +24,13 @@ export const historyEn = {
   notes,
   delayed: (group: string, seconds: number) =>
     `${group} stays ${time(seconds)} behind. That is a constant delay, and no emergency if its consumers wait on purpose.`,
-  notOnPurpose: 'If they do not, they have no spare capacity. --remedy consumers then compares the remedies.',
+  notOnPurpose:
+    'If the consumers do not wait on purpose, they have no spare capacity. --remedy consumers then compares the remedies.',
   slow: (members: string) => `Much slower than the other members: ${members}.`,
-  level: 'The lag is about level, which is normal on a delay topic.',
-  short: (seconds: number) => `That extrapolates from only ${time(seconds)}.`,
+  level: 'The lag is about level. That is normal on a delay topic, or if it equals a few seconds of traffic.',
+  short: (seconds: number) => `The history of ${time(seconds)} is too short to show a daily cycle.`,
+  lagAlone: 'The lag alone does not show all of the traffic, so a quieter or busier time can change that.',
+  keepsPace: (group: string) => `${group} keeps pace, but never catches up at these rates.`,
   range: (least: number, most: number) => `The history allows anything from ${time(least)} to ${time(most)}.`,
   assumes: ({ pattern, cycle, seconds }: Arrivals): string => {
     if (cycle !== undefined)
@@ -40,11 +43,11 @@ export const historyEn = {
   lag: (records: number, partitions: number | null) =>
     `${counted(records, 'record')}${partitions === null ? '' : ` in ${counted(partitions, 'partition')}`}.`,
   change: (rate: number): string =>
-    perSecond(rate) === '0' ? 'It does not change.' : `It ${rate > 0 ? 'grows' : 'falls'} by ${perSecond(rate)}/s.`,
+    perSecond(rate) === '0' ? 'It does not change.' : `It ${rate > 0 ? 'grows' : 'falls'} by ${perSecond(rate)}/s now.`,
   sampled: (seconds: number, ofLog: number) =>
     `The group for ${time(seconds)}${ofLog > seconds ? `, and ${time(ofLog)} of timestamps in the log` : ''}.`,
   read: (readings: number, seconds: number) => `${counted(readings, 'reading')} over ${time(seconds)}.`,
-  since: (seconds: number) => `The current speed has held for ${time(seconds)}.`,
+  since: (seconds: number) => `The current speed comes from the last ${time(seconds)}.`,
   backtest: (error: number) => `The earlier part predicts the last part to within ${perSecond(error)} records/s.`,
   traffic: (topic: string, { pattern, rate, latestRate, usualRate }: Arrivals): string =>
     `${topic} gets ${perSecond(latestRate)}/s now` +

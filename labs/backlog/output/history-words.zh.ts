@@ -19,8 +19,10 @@ export const historyZh: typeof historyEn = {
   delayed: (group, seconds) => `${group}始终落后 ${time(seconds)}，属于固定延迟。如果本来就是延迟消费，不用处理。`,
   notOnPurpose: '如果不是有意延迟，说明消费能力已经没有余量，加 --remedy consumers 可以对比各方案。',
   slow: (members) => `${members} 明显比其他成员慢。`,
-  level: '积压基本持平，如果是延迟队列则属正常。',
-  short: (seconds) => `这只是根据 ${time(seconds)}的数据推算的。`,
+  level: '积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则属正常。',
+  short: (seconds) => `历史只有 ${time(seconds)}，看不出每天的高峰和低谷。`,
+  lagAlone: '只看积压量还原不出完整的流量，遇到高峰或低谷时结论可能会变。',
+  keepsPace: (group) => `${group}跟得上新消息，但按目前的速率消化不了积压。`,
   range: (least, most) =>
     `从历史看，最快 ${time(least)}，${most === Infinity ? '也可能追不上' : `最慢 ${time(most)}`}。`,
   assumes: ({ pattern, cycle, seconds }) => {
@@ -36,7 +38,7 @@ export const historyZh: typeof historyEn = {
   sampled: (seconds, ofLog) =>
     `采样 ${time(seconds)}${ofLog > seconds ? `，另外查了日志里最近 ${time(ofLog)}的时间戳` : ''}。`,
   read: (readings, seconds) => `${time(seconds)}内的 ${count(readings)} 次读数。`,
-  since: (seconds) => `当前速度已保持 ${time(seconds)}。`,
+  since: (seconds) => `当前速度取自最近 ${time(seconds)}。`,
   backtest: (error) => `用前段数据回测后段，误差为每秒 ${perSecond(error)} 条。`,
   traffic: (topic, { pattern, rate, latestRate, usualRate }) =>
     `${topic} 当前每秒 ${perSecond(latestRate)} 条` +

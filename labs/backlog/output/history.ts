@@ -4,6 +4,7 @@ import { lagOf, produceRateOf, utilizationOf } from '@mqlab/bench/capacity/drain
 import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Forecast } from '../forecast.ts';
 import type { Arrivals } from '../history/arrivals.ts';
+import { DAY_SECONDS } from '../history/period.ts';
 import { trendOf } from '../history/trend.ts';
 import { type Fact, sentences } from './facts.ts';
 import { NAMES_SHOWN_MAX } from './quantities.ts';
@@ -11,8 +12,8 @@ import type { Words } from './words.en.ts';
 
 /** Of the consume rate. */
 const LEVEL_SHARE = 0.02;
-/** A forecast that is this many times as long as the history says so. */
-const EXTRAPOLATION_MAX = 10;
+/** A longer drain depends on the time of day. */
+const LONG_SECONDS = 2 * 3600;
 const SKEW_RATIO_MIN = 1.5;
 
 /** Of the whole group, per second. Null if unknown. */
@@ -43,19 +44,22 @@ function unsteadyTopics({ history }: Forecast): [string, Arrivals][] {
     .slice(0, NAMES_SHOWN_MAX);
 }
 
+/** Whether the group processes as much as arrives, within this share of its speed. */
+export function isLevel({ slowest, range }: Forecast, share: number): boolean {
+  return slowest !== null && range?.[1] === Infinity && Math.abs(utilizationOf(slowest) - 1) < share;
+}
+
 export function trafficCaveats(forecast: Forecast, words: Words): (string | false)[] {
-  const { status, history, slowest, current, sampled } = forecast;
+  const { status, history, current, sampled } = forecast;
   if (history === undefined || !['draining', 'never', 'no-members'].includes(status)) return [];
+  if (isLevel(forecast, LEVEL_SHARE)) return [words.history.level];
   const arrivals = unsteadyTopics(forecast)[0]?.[1];
   const observed = Math.max(history.seconds, sampled!.seconds);
-  const isLevel = slowest !== null && Math.abs(utilizationOf(slowest) - 1) < LEVEL_SHARE;
+  const isLong = observed > 0 && status !== 'no-members' && current.seconds > LONG_SECONDS;
+  const hasDay = observed >= DAY_SECONDS || arrivals?.cycle?.seconds === DAY_SECONDS;
   return [
     arrivals !== undefined && words.history.assumes(arrivals),
-    isLevel && forecast.range?.[1] === Infinity && words.history.level,
-    status === 'draining' &&
-      observed > 0 &&
-      current.seconds > EXTRAPOLATION_MAX * observed &&
-      words.history.short(observed),
+    isLong && (hasDay ? history.saved?.hasRates === false && words.history.lagAlone : words.history.short(observed)),
   ];
 }
 
@@ -67,7 +71,11 @@ export function historyFacts(forecast: Forecast, words: Words): Fact[] {
     words,
     saved === null && words.history.sampled(sampled!.seconds, seconds),
     saved !== null && seconds > 0 && words.history.read(saved.lags.length, seconds),
-    saved !== null && sampled!.seconds < 0.8 * seconds && words.history.since(sampled!.seconds),
+    saved !== null &&
+      range !== null &&
+      unsteadyTopics(forecast).length === 0 &&
+      sampled!.seconds < 0.8 * seconds &&
+      words.history.since(sampled!.seconds),
     error !== null && range !== null && words.history.backtest(error),
   );
   const topics = saved?.hasRates === false ? [] : unsteadyTopics(forecast);
@@ -80,10 +88,11 @@ export function historyFacts(forecast: Forecast, words: Words): Fact[] {
 }
 
 /** Where there are rates, the slowest member says more. */
-function skewText({ backlog: { partitions }, history, slowest }: Forecast, words: Words): string {
+function skewText({ backlog: { partitions }, history, slowest, status }: Forecast, words: Words): string {
   const { saved } = history!;
   const lag = lagOf(partitions);
-  if (!saved || (saved.hasRates && slowest !== null) || partitions.length < 2 || lag === 0) return '';
+  const hasNoRates = saved?.hasRates === false || status === 'unknown' || status === 'no-members';
+  if (!saved || !hasNoRates || partitions.length < 2 || lag === 0) return '';
   const most = maxBy(partitions, (each) => each.lag);
   const ratio = (most.lag * partitions.length) / lag;
   const members = [...Map.groupBy(partitions, ({ member }) => member)];

@@ -15,6 +15,8 @@ interface Behavior {
   readonly settings?: Readonly<Record<string, string | number>>;
   /** What it does with the key `poison`. Default: it hangs. */
   readonly pausesAtPoison?: boolean;
+  /** It processes no record before it has this age. */
+  readonly delayMs?: number;
   readonly restartsAtPoison?: boolean;
   readonly assigned?: readonly number[];
 }
@@ -100,6 +102,10 @@ export class SimulatedGroup {
         ({ partition, offset }) => partition !== poison?.partition || offset < poison.offset,
       );
       await this.cluster.wait(records.reduce((all, { topic }) => all + ms[topic]!, 0));
+      if (behavior.delayMs !== undefined && records.length > 0)
+        await this.cluster.wait(
+          Math.max(0, records.at(-1)!.timestamp + behavior.delayMs - this.cluster.ports.clock.now()),
+        );
       this.processed += records.length;
       if (records.length > 0) await consumer.commitSync(nextOffsets(records)).catch(() => {});
       if (poison !== undefined && restartsAtPoison) {

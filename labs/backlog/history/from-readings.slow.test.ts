@@ -1,0 +1,125 @@
+import { describe, expect, test } from 'vitest';
+import { headline } from '../output/headline.ts';
+import { answerJson } from '../output/json.ts';
+import { backlogReport } from '../output/report.ts';
+import { answerText } from '../output/terminal.ts';
+import { en } from '../output/words.en.ts';
+import { zh } from '../output/words.zh.ts';
+import { NO_GOAL } from '../test/inputs.ts';
+import { forecastFrom, type Incident, simulate, totalLag } from '../test/simulated-readings.ts';
+
+const [HOUR, DAY] = [3600, 86_400];
+/** Changes by up to 20 % every ten seconds, without a period. */
+const noisy = (rate: number, time: number) => rate * (1 + 0.2 * ((Math.sin(Math.floor(time / 10) ** 2) * 1e4) % 1));
+const daily = (time: number) => noisy(100 + 80 * Math.sin((2 * Math.PI * time) / DAY), time);
+const STEADY: Incident = { seconds: 2.5 * HOUR, interval: 60, produced: (time) => noisy(100, time), speed: () => 160 };
+const readingsOf = (incident: Partial<Incident>) => simulate({ ...STEADY, ...incident }).readings;
+
+describe.each<[string, Partial<Incident>]>([
+  ['two readings', { seconds: 300, interval: 300, lag: 1e5 }],
+  ['the recovery from an outage', { speed: (time) => (time > HOUR && time < 2 * HOUR ? 0 : 160) }],
+  ['a group that was scaled up', { speed: (time) => (time < 2.25 * HOUR ? 60 : 140) }],
+  ['a surge that has ended', { produced: (time) => noisy(time > 6000 && time < 7200 ? 600 : 100, time) }],
+  ['a surge that continues', { produced: (time) => noisy(time > 8000 ? 600 : 100, time) }],
+  ['producers that have stopped', { produced: (time) => noisy(time > 8500 ? 0 : 300, time) }],
+  ['commits that are rarer than the readings', { interval: 15, seconds: 1500, lag: 3e5, commitSeconds: 90 }],
+  [
+    'the pause of an hourly job',
+    { seconds: 4.5 * HOUR, lag: 2e6, produced: (time) => (time % HOUR < 300 ? 1000 : 10) },
+  ],
+  ['a job that writes too much', { seconds: 4.5 * HOUR, produced: (time) => (time % HOUR < 300 ? 3000 : 10) }],
+  ['the daily peak', { seconds: 3.25 * DAY, interval: 300, produced: daily, speed: () => 120 }],
+  ['the night of an overloaded group', { seconds: 2.75 * DAY, interval: 300, produced: daily, speed: () => 80 }],
+  ['a single day', { seconds: DAY, interval: 300, lag: 5e6, produced: daily, speed: () => 140 }],
+])('after %s, the forecast is within a tenth of the drain time', (_, incident) => {
+  const { readings, drainSeconds } = simulate({ ...STEADY, ...incident });
+  test.each([
+    ['offsets', readings],
+    ['total lag', totalLag(readings)],
+  ])('from the %s', (_, source) => {
+    const { status, current, repair } = forecastFrom(source);
+    expect([status, repair]).toEqual([drainSeconds === Infinity ? 'never' : 'draining', null]);
+    if (status === 'draining') expect(Math.abs(current.seconds / drainSeconds - 1)).toBeLessThan(0.1);
+  });
+});
+
+test('a remedy that is sized at the daily peak meets its deadline', () => {
+  const incident = { ...STEADY, seconds: 3.25 * DAY, interval: 300, produced: daily, speed: () => 110 };
+  const { plan } = forecastFrom(readingsOf(incident), {}, { ...NO_GOAL, withinSeconds: 3 * HOUR });
+  const scaled = simulate({ ...incident, speed: (time) => (time < incident.seconds ? 110 : plan!.callsPerSecond / 3) });
+  expect(scaled.drainSeconds).toBeLessThan(3 * HOUR);
+  expect(Math.abs(plan!.seconds / scaled.drainSeconds - 1)).toBeLessThan(0.05);
+});
+
+test('a daily cycle does not hide that the producers have stopped, and the range covers their return', () => {
+  const produced = (time: number) => (time < 3.2 * DAY ? daily(time) : 0);
+  const forecast = forecastFrom(readingsOf({ seconds: 3.25 * DAY, interval: 300, produced, speed: () => 80 }));
+  expect(headline(forecast, en)).toMatch(/catches up in .*differs from the average.* to never/);
+});
+
+test('the error of the backtest widens the range', () => {
+  const widthOf = (produced: Incident['produced']) => {
+    const [least, most] = forecastFrom(readingsOf({ lag: 2e6, produced })).range!;
+    return most / least;
+  };
+  expect(widthOf(() => 100)).toBeLessThan(1.02);
+  expect(widthOf((time) => 40 + time / 100)).toBeGreaterThan(1.5);
+});
+
+test.each<[string, Partial<Incident>, object]>([
+  ['commits every five seconds', {}, { status: 'caught-up' }],
+  ['commits every minute', { interval: 15, commitSeconds: 61 }, { status: 'caught-up' }],
+  ['waits ten minutes for each record', { delaySeconds: 600 }, { status: 'delayed', advice: null, loss: null }],
+  ['is 2 % too slow', { lag: 6e4, produced: () => 163 }, { status: 'never' }],
+  ['is 2 % faster than needed', { lag: 6e4, produced: () => 157 }, { status: 'draining' }],
+  ['has a hot partition', { produced: (_, at) => (at === 1 ? 200 : 20) }, { status: 'never', repair: null }],
+  [
+    'has a slow member',
+    { speed: (_, at) => (at === 1 ? 40 : 160) },
+    { status: 'never', advice: null, repair: { members: [{ member: 'worker-1' }] } },
+  ],
+  [
+    'has a slow member, and is too slow anyway',
+    { speed: (_, at) => (at === 1 ? 20 : 80) },
+    { advice: expect.any(Object), repair: { isEnough: false } },
+  ],
+  [
+    'has a hung member',
+    { speed: (time, at) => (at === 1 && time > 8000 ? 0 : 160) },
+    { status: 'stuck', sampled: { stalls: [{ partition: 1, cause: 'stuck' }] } },
+  ],
+  ['does not commit for ten seconds', { seconds: 10, interval: 10, lag: 1e4, speed: () => 0 }, { status: 'unknown' }],
+  ['has one reading', { seconds: 0, lag: 1e4 }, { status: 'unknown', loss: null }],
+])('a group that %s gets its status, and a readable answer', (_, incident, expected) => {
+  const readings = readingsOf(incident);
+  expect(forecastFrom(readings)).toMatchObject(expected);
+  for (const forecast of [forecastFrom(readings), forecastFrom(totalLag(readings))])
+    for (const words of [en, zh]) {
+      const view = { forecast, words, connection: {} };
+      expect([answerText(view, true), ...backlogReport(view, null).values()].join()).not.toMatch(
+        /NaN|Infinity|∞|undefined/,
+      );
+    }
+});
+
+describe('with only the total lag', () => {
+  const readings = totalLag(readingsOf({ lag: 1e6, produced: () => 100 }));
+
+  test('the answer has no rates and no remedies', () => {
+    const answer = answerJson({ forecast: forecastFrom(readings), words: en, connection: {} }, null);
+    expect(answer).toMatchObject({ producedPerSecond: null, consumedPerSecond: null, partitions: null, remedies: [] });
+  });
+
+  test.each([{ produceRate: 300 }, { groupRate: 480 }, { consumeRate: 160 }])('%o settles both rates', (given) => {
+    const { backlog, advice } = forecastFrom(readings, { ...given, partitions: 3 });
+    expect(backlog.partitions[0]).toMatchObject({
+      produceRate: expect.closeTo(100, 0),
+      consumeRate: expect.closeTo(160, 0),
+    });
+    expect(advice).not.toBeNull();
+  });
+
+  test('a consume rate below the fall of the lag is rejected', () => {
+    expect(() => forecastFrom(readings, { groupRate: 50 })).toThrow('the lag falls by 180 records per second');
+  });
+});
