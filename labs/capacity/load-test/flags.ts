@@ -23,6 +23,7 @@ export function loadTestFlags(): Flag[] {
     flag('--step-time <time>', `Duration of each step (default: ${STEP_TIME_DEFAULT})`),
     flag('--max-bytes <size>', "Most bytes to write, with all replicas (default: half of each broker's free space)"),
     flag('--trogdor <url>', "Generate the load on the agents of this coordinator of Apache Kafka's Trogdor"),
+    flag('--yes', 'Write to --bootstrap-server without a confirmation'),
     flag('--catch-up <size>', 'After the steps, build a backlog of this size and drain it at the peak').not(
       '--trogdor',
     ),
@@ -30,7 +31,6 @@ export function loadTestFlags(): Flag[] {
       '--kill-broker [command]',
       'After the steps, kill broker {id} at the peak with this shell command. A local cluster needs no command',
     ).not('--trogdor'),
-    flag('--yes', 'Write to --bootstrap-server without a confirmation'),
   ];
   return [
     flag('--load-test', "Run the plan's workload in rising steps, on --bootstrap-server or on a local cluster").not(

@@ -166,7 +166,8 @@ export function summaryText(result: LoadTestResult): string {
     ...[phaseFacts(result), factsOf(result)].map((facts) =>
       facts.map(([label, text]) => hanging(label, text, LABEL_WIDTH)),
     ),
-    result.steps.length === 0 ? [] : [table(STEP_COLUMNS, result.steps.map(stepRow))],
+    // With the phases, the table would not fit the screen. It is in the report.
+    result.steps.length === 0 || result.timeline ? [] : [table(STEP_COLUMNS, result.steps.map(stepRow))],
     result.differences.map((each) => hanging('-', each, 2)),
   ];
   return blocks.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n');

@@ -57,7 +57,9 @@ async function takeDown(recorder: Recorder, broker: BrokerControl, watch: Broker
   const observe = (): false => {
     const { isListed, inSync, othersMissing } = watch.state();
     if (othersMissing.length > 0)
-      throw new Error(`broker ${othersMissing[0]} left the cluster, and only broker ${broker.id} was to be killed`);
+      throw new Error(
+        `broker ${othersMissing[0]} left the cluster, and only broker ${broker.id} was to be killed. Check that it runs again`,
+      );
     if (kill.failure !== null) throw new Error(kill.failure);
     if (isListed && goneAt !== null) throw new Error(`broker ${broker.id} came back before the test started it`);
     if (!isListed && inSync === 0) goneAt ??= recorder.mark('failover');

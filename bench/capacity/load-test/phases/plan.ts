@@ -12,6 +12,7 @@ export interface PhasePlan {
 export const BASELINES_MAX = 1 + REPEATS_MAX;
 /** From the start of the kill command until the clients have caught up. It is the default `delivery.timeout.ms`. */
 export const FAILOVER_SECONDS_MAX = 120;
+export const TAIL_SECONDS = 2;
 
 export const warmUpSeconds = (stepSeconds: number): number => Math.min(5, stepSeconds);
 export const recoverySecondsMax = (stepSeconds: number): number => Math.max(180, 4 * stepSeconds);
@@ -35,5 +36,5 @@ export function phaseSecondsOf({ backlogSeconds, losesBroker }: PhasePlan, stepS
     ...(backlogSeconds === null ? [] : [...baselines, backlogSeconds, drainSecondsMax(backlogSeconds, stepSeconds)]),
     ...(losesBroker ? [...baselines, FAILOVER_SECONDS_MAX, stepSeconds, recoverySecondsMax(stepSeconds)] : []),
   ];
-  return stages.reduce((total, seconds) => total + seconds + flushSecondsMax(p99Ms), 0);
+  return stages.reduce((total, seconds) => total + seconds + flushSecondsMax(p99Ms), TAIL_SECONDS);
 }

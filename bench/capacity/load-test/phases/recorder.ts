@@ -4,7 +4,7 @@ import { overloadOf, type TestTopic } from '../generator.ts';
 import { lagSecondsMax, type Schedule, type Shortfall } from '../steps.ts';
 import { readsPerSecondOf, recordsPerSecondOf } from '../workload.ts';
 import type { Interval, PeakLoad, Reading, ThreadUsage } from './peak-load.ts';
-import { BASELINES_MAX, flushSecondsMax } from './plan.ts';
+import { BASELINES_MAX, flushSecondsMax, TAIL_SECONDS } from './plan.ts';
 import type { EventName, Point, Stage, Timeline } from './result.ts';
 
 /** It is also the resolution of a drain time. */
@@ -66,7 +66,9 @@ export class Recorder {
     this.#onStage = onStage;
   }
 
-  get timeline(): Timeline {
+  /** Runs a little longer, so that the timeline shows the end of the last stage. */
+  async finish(): Promise<Timeline> {
+    await this.#run(new Window(this.now), TAIL_SECONDS, undefined, 1).catch(() => {});
     return { points: this.#points, events: this.#events };
   }
 
@@ -111,9 +113,13 @@ export class Recorder {
     return this.#judge(name, window, isLagging?.() ?? this.isLagging);
   }
 
-  async #run(window: Window, secondsMax: number, isOver?: () => boolean): Promise<void> {
+  async #run(
+    window: Window,
+    secondsMax: number,
+    isOver?: () => boolean,
+    pointSeconds = Math.max(1, (this.schedule.phaseSeconds ?? 0) / POINTS_MAX),
+  ): Promise<void> {
     const end = this.now.seconds + secondsMax;
-    const pointSeconds = Math.max(1, (this.schedule.phaseSeconds ?? 0) / POINTS_MAX);
     do {
       await this.read();
       const { from, latencies } = this.#point;

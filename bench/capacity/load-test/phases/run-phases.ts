@@ -48,7 +48,7 @@ export async function runPhases(
     await recorder.stage('warm-up', warmUpSeconds(schedule.stepSeconds));
     const catchUp = backlogSeconds === null ? null : await runCatchUp(recorder, backlogSeconds);
     const brokerLoss = broker && (await runBrokerLoss(recorder, broker, watch!));
-    return { catchUp, brokerLoss, timeline: recorder.timeline };
+    return { catchUp, brokerLoss, timeline: await recorder.finish() };
   } catch (error) {
     return skippedPhases(options, `of an error (${messageOf(error)})`);
   } finally {

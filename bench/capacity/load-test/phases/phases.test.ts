@@ -1,0 +1,154 @@
+import { describe, expect, test } from 'vitest';
+import { Latencies } from '../../../load/latency.ts';
+import type { TestTopic } from '../generator.ts';
+import { type BrokerState, runBrokerLoss } from './broker-loss.ts';
+import { runCatchUp } from './catch-up.ts';
+import { objectionTo, type Replication } from './kill-safety.ts';
+import type { PeakLoad } from './peak-load.ts';
+import { phaseSecondsOf } from './plan.ts';
+import { Recorder } from './recorder.ts';
+import type { Stage } from './result.ts';
+
+/** 1 MB/s, read by two groups. */
+const TOPIC = { recordsPerSecond: 1000, recordBytes: 1000, consumerGroups: 2 } as TestTopic;
+const SCHEDULE = { factors: [1], stepSeconds: 5, p99Ms: 500, warmUps: 1 };
+const CALM = { latencyMs: 10, readFactor: 5, overdue: 0, producers: 0.1, consumers: 0.1, error: null as string | null };
+type Script = Partial<Record<Stage['name'], Partial<typeof CALM> & { stops?: boolean }>>;
+
+/** A load in simulated time, which behaves in each stage as the script says. */
+function recorderOf(script: Script): Recorder {
+  let now: typeof CALM & { stops?: boolean } = CALM;
+  let [seconds, ended, consumed, isPaused] = [0, 0, 0, false];
+  const load: PeakLoad = {
+    async readAfter() {
+      if (now.stops) throw new Error('the test stopped');
+      seconds += 0.25;
+      if (!isPaused) consumed = Math.min(2000 * seconds, consumed + 500 * now.readFactor);
+      const { overdue } = now;
+      return {
+        seconds,
+        acknowledged: 1000 * seconds,
+        consumed,
+        lagRecords: 2000 * seconds - consumed,
+        overdue,
+        waitMs: overdue,
+      };
+    },
+    async endInterval() {
+      const [latencies, ms] = [new Latencies(), (seconds - ended) * 1000];
+      ended = seconds;
+      latencies.record(now.latencyMs);
+      const threads = (['producers', 'consumers'] as const).map((role) => ({
+        role,
+        busyMs: now[role] * ms,
+        pauseMs: 0,
+      }));
+      return { latencies, error: now.error, threads, cpuMs: 0 };
+    },
+    pauseConsumers: async (pause) => void (isPaused = pause),
+    close: async () => {},
+  };
+  return new Recorder(load, [TOPIC], SCHEDULE, (name) => void (now = { ...CALM, ...script[name] }));
+}
+
+describe('a catch-up', () => {
+  test.each([0.1, 0.95])(
+    'groups that read 5 times the peak drain at 4 times the peak (threads %d busy)',
+    async (busy) => {
+      const recorder = recorderOf({ drain: { consumers: busy } });
+      expect(await runCatchUp(recorder, 10)).toMatchObject({
+        verdict: 'held',
+        measured: { backlogBytes: 10e6, seconds: 2.5, bytesPerSecond: 4e6, isLimitedByGenerator: busy > 0.5 },
+      });
+      expect((await recorder.finish()).points.at(-1)!.lagSeconds).toBe(0);
+    },
+  );
+
+  test.each<[Script, string, RegExp]>([
+    [{ drain: { latencyMs: 900, consumers: 1 } }, 'not-held', /missed the goal during the drain$/],
+    [{ drain: { latencyMs: 900, producers: 1 } }, 'inconclusive', /the load generator was the limit/],
+    [{ drain: { overdue: 5000 } }, 'not-held', /producers fell behind/],
+    [{ drain: { readFactor: 1 } }, 'not-held', /did not shrink/],
+    [{ drain: { readFactor: 1, consumers: 1 } }, 'inconclusive', /the load generator was the limit/],
+    [{ drain: { readFactor: 1.1 } }, 'inconclusive', /not drained in 30 s/],
+    [{ before: { latencyMs: 900 } }, 'inconclusive', /before the phase/],
+    [{ backlog: { stops: true } }, 'inconclusive', /the test stopped/],
+  ])('%j is %s', async (script, verdict, reason) => {
+    const recorder = recorderOf(script);
+    expect(await runCatchUp(recorder, 10)).toMatchObject({ verdict, reason: expect.stringMatching(reason) });
+    expect(recorder.now.seconds).toBeLessThan(phaseSecondsOf({ backlogSeconds: 10, losesBroker: false }, 5, 500));
+  });
+});
+
+describe('the loss of a broker', () => {
+  const USUAL = { fencedAfter: 9, restartsAfter: 1e9, rejoinsAfter: 4, syncsAfter: 6, othersMissing: [] as number[] };
+  type Cluster = Partial<typeof USUAL> & { objection?: string };
+
+  async function lose(given: Cluster, script: Script) {
+    const [recorder, cluster] = [recorderOf(script), { ...USUAL, ...given }];
+    const at = { kill: Infinity, start: Infinity };
+    const command = (name: keyof typeof at) => async () => void (at[name] = recorder.now.seconds);
+    const state = (): BrokerState => {
+      const [killed, started] = [recorder.now.seconds - at.kill, recorder.now.seconds - at.start];
+      const isUp = killed < cluster.fencedAfter || killed >= cluster.restartsAfter;
+      const [isListed, isIsrFull] = [isUp || started >= cluster.rejoinsAfter, isUp || started >= cluster.syncsAfter];
+      return { isListed, isIsrFull, leaders: 1, inSync: Number(isIsrFull), othersMissing: cluster.othersMissing };
+    };
+    const broker = {
+      id: 3,
+      kill: command('kill'),
+      start: command('start'),
+      restore: async () => {},
+      leftovers: () => null,
+    };
+    const phase = await runBrokerLoss(recorder, broker, { state, objection: async () => given.objection ?? null });
+    return { ...phase, wasKilled: at.kill < Infinity };
+  }
+
+  test('writes may stall until the broker is fenced, and the full ISR is timed from the start command', async () => {
+    expect(await lose({}, { failover: { latencyMs: 9000 } })).toMatchObject({
+      verdict: 'held',
+      measured: { failoverSeconds: 9, downSeconds: 14, rejoinSeconds: 4, fullIsrSeconds: 6 },
+    });
+  });
+
+  test.each<[Cluster, Script, string, RegExp]>([
+    [{ fencedAfter: 1e9 }, {}, 'inconclusive', /did not leave the cluster/],
+    [{ restartsAfter: 11 }, {}, 'inconclusive', /came back before/],
+    [{ othersMissing: [2] }, {}, 'inconclusive', /broker 2 left/],
+    [{ syncsAfter: 1e9 }, {}, 'inconclusive', /ISR was not full/],
+    [{}, { failover: { overdue: 5000 } }, 'not-held', /producers fell behind after the kill/],
+    [{}, { down: { error: 'NOT_ENOUGH_REPLICAS' } }, 'not-held', /NOT_ENOUGH_REPLICAS/],
+    [{}, { recovery: { latencyMs: 900 } }, 'not-held', /while the broker recovered/],
+  ])('%j with %j is %s', async (cluster, script, verdict, reason) => {
+    expect(await lose(cluster, script)).toMatchObject({ verdict, reason: expect.stringMatching(reason) });
+  });
+
+  test('no broker is killed if the cluster has become unhealthy since the confirmation', async () => {
+    const spared = { verdict: 'inconclusive', wasKilled: false };
+    expect(await lose({ objection: 'under-replicated' }, {})).toMatchObject(spared);
+    expect(await lose({}, { before: { overdue: 5000 } })).toMatchObject(spared);
+  });
+
+  const ALL = [1, 2, 3];
+  test.each<[number[], number[], number | null, number[], RegExp]>([
+    [ALL, ALL, 2, ALL, /^none/],
+    [[1], [1], null, ALL, /^none/],
+    [[1, 2], [1], 1, ALL, /already under-replicated/],
+    [[4], [4], 1, ALL, /already under-replicated/],
+    [[3], [3], 1, ALL, /would go offline/],
+    [[2, 3], [2, 3], 2, ALL, /below min.insync.replicas=2/],
+    [ALL, ALL, null, ALL, /unreadable/],
+    [ALL, ALL, 2, [2, 3], /no majority/],
+  ])(
+    'replicas %j, ISR %j, min ISR %j, live voters %j: the objection to broker 3 is %s',
+    (replicas, isr, minIsr, live, why) => {
+      const replication: Replication = {
+        brokers: ALL.map((nodeId) => ({ nodeId, host: '', port: 0, rack: null })),
+        partitions: [{ topic: 'orders', replicas, isr, minIsr }],
+        voters: ALL.map((id) => ({ id, isLive: live.includes(id) })),
+      };
+      expect(objectionTo(3, replication) ?? 'none').toMatch(why);
+    },
+  );
+});
