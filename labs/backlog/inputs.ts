@@ -11,7 +11,7 @@ import { flagOf, loadOf, numberOf, RATE_FIELDS, withMessageSize } from '@mqlab/b
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import type { Additions } from './history/from-readings.ts';
+import type { Additions } from './history/layout.ts';
 import type { HistoryFlags } from './history/readings.ts';
 import { type Numbers, rateOfOneConsumer, situationOfNumbers } from './numbers.ts';
 import { about, size } from './output/quantities.ts';

@@ -27,7 +27,7 @@ const SLOW_SHARE = { known: 0.75, assumed: 0.4 } as const;
 const TOLERANCE = 0.15;
 
 function slowMembersOf({ backlog, sampled, history }: Situation): SlowMember[] {
-  if (sampled === null || history?.saved?.hasRates === false) return [];
+  if (sampled === null || history?.saved?.hasOffsets === false) return [];
   const share = SLOW_SHARE[history?.saved?.hasMembers === false ? 'assumed' : 'known'];
   const read = backlog.partitions.filter(({ member, consumeRate }) => member !== null && consumeRate > 0);
   const members = [...Map.groupBy(read, ({ member }) => member).values()];

@@ -28,6 +28,11 @@ export function trafficUntil(cycle: Cycle | undefined, seconds: number): number 
   return periods * cycle.seconds + traffic[at]! + (traffic[at + 1]! - traffic[at]!) * (position - at);
 }
 
+/** The times of the first period at which the rate can change. */
+export function bendsOf(cycle: Cycle | undefined): number[] {
+  return cycle?.traffic.map((_, at, { length }) => (cycle.seconds * at) / (length - 1)) ?? [];
+}
+
 /**
  * The first time at which a consumer has done this work, and all that arrived meanwhile. Each step finishes what has
  * arrived so far. The utilizations must add up to less than 1.

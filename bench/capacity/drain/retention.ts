@@ -5,7 +5,8 @@
  * intervals, and a consumer still processes what it has fetched. So the real loss starts later, and can be smaller.
  */
 import type { Partition, Point, Retention, Topic } from './backlog.ts';
-import { type Consumer, type Load, produceRateOf, progressAt, secondsOf } from './consumer.ts';
+import { type Consumer, type Load, produceRateOf, progressAt, recordsUntil, secondsOf } from './consumer.ts';
+import { bendsOf } from './cycle.ts';
 import { largest, maxBy, sum, valueAt } from './lists.ts';
 
 export interface Loss {
@@ -46,20 +47,23 @@ export function lossOf(consumers: readonly Consumer[]): Loss | null {
   };
 }
 
-function expiredByTime({ topic, written, lag, produceRate }: Partition, seconds: number): number {
+function expiredByTime(partition: Partition, seconds: number): number {
+  const { topic, written } = partition;
   const cutoff = seconds - topic.retention.seconds;
-  if (cutoff >= 0) return lag + produceRate * cutoff;
+  if (cutoff >= 0) return recordsUntil(partition, cutoff);
   return written.length === 0 ? 0 : valueAt(written, cutoff);
 }
 
-function expiredBySize({ topic, lag, produceRate }: Partition, seconds: number): number {
-  return topic.recordBytes === null ? 0 : lag + produceRate * seconds - topic.retention.bytes / topic.recordBytes;
+function expiredBySize(partition: Partition, seconds: number): number {
+  const { topic } = partition;
+  return topic.recordBytes === null ? 0 : recordsUntil(partition, seconds) - topic.retention.bytes / topic.recordBytes;
 }
 
 /** How far the log start offset can be ahead of today's position. */
-export function expiredAt({ partition, lag, produceRate }: Load, seconds: number): number {
+export function expiredAt(load: Load, seconds: number): number {
+  const { partition } = load;
   const expired = Math.max(expiredByTime(partition!, seconds), expiredBySize(partition!, seconds));
-  return Math.min(expired, lag + produceRate * seconds);
+  return Math.min(expired, recordsUntil(load, seconds));
 }
 
 /** A consumer that is overtaken continues at the log start offset, so it loses the largest lead of that offset. */
@@ -72,6 +76,7 @@ function lossIn(load: Load, progress: readonly Point[]): Omit<Loss, 'topics'> | 
   const times = [
     ...progress.map(([seconds]) => seconds),
     ...partition.written.map(([seconds]) => seconds + retention.seconds),
+    ...bendsOf(partition.cycle).flatMap((seconds) => [seconds, seconds + retention.seconds]),
     retention.seconds,
     retention.bytes / (recordBytes ?? 0) / partition.produceRate,
   ]
@@ -91,7 +96,7 @@ function lossIn(load: Load, progress: readonly Point[]): Omit<Loss, 'topics'> | 
     partition,
     cause: expiredBySize(partition, seconds) > expiredByTime(partition, seconds) ? 'retention.bytes' : 'retention.ms',
     records: isEndless ? Infinity : largest(times, leadAt),
-    recordsIfLatest: load.lag + load.produceRate * seconds - valueAt(progress, seconds),
+    recordsIfLatest: recordsUntil(load, seconds) - valueAt(progress, seconds),
   };
 }
 
@@ -110,7 +115,7 @@ export function ageAfter(partitions: readonly Partition[], seconds: number): num
 export function retentionFor(partitions: readonly Partition[], seconds: number): LongerRetention {
   const { topic } = partitions[0]!;
   const { retention, recordBytes, replicas } = topic;
-  const bytes = (recordBytes ?? 0) * largest(partitions, ({ lag, produceRate }) => lag + produceRate * seconds);
+  const bytes = (recordBytes ?? 0) * largest(partitions, (each) => recordsUntil(each, seconds));
   const longer = Math.max(retention.seconds, ageAfter(partitions, seconds));
   return {
     topic,

@@ -57,7 +57,7 @@ export function arrivalsOf(curve: Curve, sampleSeconds: number | null, horizonSe
   const prediction = predicted(curve, latest, repetitionOf(curve), horizonSeconds);
   const { cycle, pattern } = prediction;
   const withError = (error: number | null): Arrivals => ({ ...prediction, latestRate: latest.rate, error });
-  if (cycle !== undefined) return withError(cycleError(curve, cycle, horizonSeconds));
+  if (cycle !== undefined) return withError(cycleError(curve, cycle, prediction.rate));
   const seconds = Math.min(horizonSeconds, spanOf(curve) / 2 / BACKTESTS);
   if (curve.length < BACKTEST_READINGS_MIN || seconds <= 0) return withError(latest.error);
   const errors = listOf(BACKTESTS, (at) => {
@@ -69,15 +69,16 @@ export function arrivalsOf(curve: Curve, sampleSeconds: number | null, horizonSe
   return withError(Math.min(medianOf(errors), pattern === 'steady' ? BACKTESTS * Math.min(...errors) : Infinity));
 }
 
-/** Predicts each of the last periods from the one before it. */
-function cycleError(curve: Curve, { seconds: period }: Cycle, horizonSeconds: number): number | null {
+/** Predicts each of the last periods from the one before it, and the last hour of a day from the cycle. */
+function cycleError(curve: Curve, cycle: Cycle, rate: number): number | null {
+  const period = cycle.seconds;
   const seconds = Math.min(period, spanOf(curve) - period);
   if (seconds < period / 8) return null;
   const errors = listOf(Math.max(1, Math.min(BACKTESTS, Math.floor(spanOf(curve) / period) - 1)), (at) =>
     Math.abs(increaseOf(curve, seconds, -at * period) - increaseOf(curve, seconds, -(at + 1) * period)),
   );
-  // Over many periods, their differences partly cancel.
-  return medianOf(errors) / seconds / Math.sqrt(Math.min(BACKTESTS, Math.max(1, horizonSeconds / period)));
+  const ofHour = period === DAY_SECONDS ? Math.abs(increaseOf(curve, 3600) + rate * trafficUntil(cycle, -3600)) : 0;
+  return Math.max(medianOf(errors) / seconds, ofHour / 3600);
 }
 
 export function scaledBy(arrivals: Arrivals, factor: number): Arrivals {
@@ -104,7 +105,9 @@ function predicted(curve: Curve, latest: Rate, repetition: Repetition | null, ho
     const { rate, cycle } = repetition;
     const level = levelOf(curve, repetition);
     if (level !== 1) return { ...repetition, pattern: 'cycle', rate: rate * level, usualRate: rate };
-    return hasChanged(curve, latest, 2 * cycle.seconds) ? steady(rate) : { ...repetition, pattern: 'cycle' };
+    // The time before a change must have a whole period.
+    const longest = Math.min(2 * cycle.seconds, (spanOf(curve) - cycle.seconds) / 2);
+    return hasChanged(curve, latest, 2 * cycle.seconds, longest) ? steady(rate) : { ...repetition, pattern: 'cycle' };
   }
   const longest = Math.min(spanOf(curve), Math.max(MEAN.secondsMin, MEAN.horizons * horizonSeconds));
   const windows = geometric(longest, 1.5 * latest.seconds, 0.8).map((seconds) => ({
@@ -115,7 +118,7 @@ function predicted(curve: Curve, latest: Rate, repetition: Repetition | null, ho
   const mean = windows.find(({ swings }) => swings >= SWINGS.recurring);
   if (mean === undefined || !differ(mean.rate, latest.rate))
     return steady(windows.find(({ swings }) => swings >= SWINGS.suspect)?.rate);
-  if (hasChanged(curve, latest, mean.seconds)) return steady(mean.rate);
+  if (hasChanged(curve, latest, mean.seconds, mean.seconds / 2)) return steady(mean.rate);
   return { pattern: 'irregular', rate: mean.rate, seconds: mean.seconds };
 }
 
@@ -149,13 +152,13 @@ function swingsIn(curve: Curve, seconds: number): number {
 }
 
 /** Whether the latest rate has lasted much longer than anything as high, or as low, in the `seconds` before it. */
-function hasChanged(curve: Curve, latest: Rate, seconds: number): boolean {
+function hasChanged(curve: Curve, latest: Rate, seconds: number, longest: number): boolean {
   const earlier = (width: number, skipped: number): number[] => {
     const length = Math.min(seconds, spanOf(curve) - skipped) - width;
     const ends = curve.filter(([time]) => time <= -skipped && time >= -skipped - length);
     return ends.map(([end]) => increaseOf(curve, width, end));
   };
-  return geometric(latest.seconds, Math.min(seconds, spanOf(curve) / 2), 1.25).some((width) => {
+  return geometric(latest.seconds, longest, 1.25).some((width) => {
     const count = increaseOf(curve, width);
     // The rate must still be that high or low.
     const [least, most] = [Math.min(count, latest.rate * width), Math.max(count, latest.rate * width)];

@@ -7,11 +7,11 @@ export type HistoryNoteKind =
   | 'event-times'
   | 'no-history'
   | 'no-lag'
+  | 'rocketmq'
   | 'even-partitions'
   | 'no-assignment'
   | 'given-traffic'
   | 'measured-rate'
-  | 'age-unread'
   | 'age-before-readings'
   | 'delay-topic';
 
@@ -31,6 +31,8 @@ export interface History {
 export interface Saved extends Pick<Readings, 'system' | 'group' | 'endedAtMs' | 'remarks'> {
   /** The lag of the whole group at each reading. */
   readonly lags: Curve;
+  /** Whether the readings themselves show both rates. */
+  readonly hasOffsets: boolean;
   /** Without them, the backlog's rates are placeholders, and only their difference is real. */
   readonly hasRates: boolean;
   /** Without them, a partition of the backlog stands for a whole topic or group. */

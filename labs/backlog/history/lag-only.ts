@@ -36,7 +36,7 @@ export function negligibleLag(drafts: readonly Draft[]): number {
 
 export function withEnds(times: Float64Array, drafts: readonly Draft[], known: KnownRates): Track[] {
   const negligible = negligibleLag(drafts);
-  const growths = drafts.map(({ lags }) => (times.length < 2 ? 0 : trendOf(curveOf(times, [lags])).rate));
+  const growths = drafts.map((each) => (times.length < 2 ? 0 : trendOf(curveOf(times, [each], 'lags')).rate));
   const produceRates = hasRate(known) ? produceRatesOf(drafts, growths, known, negligible) : null;
   return drafts.map((draft, number) => {
     const { lags } = draft;

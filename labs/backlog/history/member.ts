@@ -56,7 +56,7 @@ export function memberOfOffsets(times: Float64Array, own: readonly Track[]): Mem
 /** The processed records over the time in which records were waiting. Only that time shows the speed. */
 function busyTime(times: Float64Array, own: readonly Track[]): { processed: Point[]; isBehind: boolean } {
   const processed: Point[] = [[0, 0]];
-  let [isBehind, silent] = [false, 0];
+  let [isBehind, silent, lastCommit] = [false, 0, 0];
   for (let at = 1; at < times.length; at++) {
     const seconds = times[at]! - times[at - 1]!;
     const records = sum(own, (track) => committedAt(track, at) - committedAt(track, at - 1));
@@ -67,7 +67,7 @@ function busyTime(times: Float64Array, own: readonly Track[]): { processed: Poin
     const lag = sum(own, ({ lags }) => lags[at]!);
     if (Math.abs(records) < MOVE_MIN) {
       silent = wasBehind ? silent + seconds : 0;
-      isBehind ||= lag > POLL_RECORDS && seconds > COMMIT_SECONDS;
+      isBehind ||= lag > Math.max(POLL_RECORDS, GAPS * lastCommit);
       continue;
     }
     isBehind = lag > allowance;
@@ -76,7 +76,7 @@ function busyTime(times: Float64Array, own: readonly Track[]): { processed: Poin
     const isKnown = records > 0 && (silent < POLL_INTERVAL_SECONDS || at === times.length - 1);
     if (isBehind && isKnown && (wasBehind || at === times.length - 1))
       processed.push([time + seconds + (silent < POLL_INTERVAL_SECONDS ? silent : 0), count + records]);
-    silent = 0;
+    [silent, lastCommit] = [0, records];
   }
   return { processed, isBehind };
 }
@@ -95,10 +95,7 @@ function silenceOf(times: Float64Array, track: Track): { readonly track: Track; 
 
 /** For tracks whose offsets come from `withEnds`. All that they show is whether the lag is negligible. */
 export function memberOfLags(times: Float64Array, own: readonly Track[], negligible: number): Member {
-  const lags = curveOf(
-    times,
-    own.map((track) => track.lags),
-  );
+  const lags = curveOf(times, own, 'lags');
   const { seconds, noise, error } = trendOf(lags);
   const last = times.length - 1;
   const rate =

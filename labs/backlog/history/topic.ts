@@ -18,16 +18,9 @@ const DELAY_READINGS = 60;
 
 /** Needs two readings. */
 export function trafficOf(times: Float64Array, own: readonly Track[], horizonSeconds: number): Traffic {
-  const arrivals = arrivalsOf(
-    curveOf(
-      times,
-      own.map(({ ends }) => ends),
-    ),
-    null,
-    horizonSeconds,
-  );
+  const arrivals = arrivalsOf(curveOf(times, own, 'ends'), null, horizonSeconds);
   const found = own.map((track) => {
-    const ends = curveOf(times, [track.ends]);
+    const ends = curveOf(times, [track], 'ends');
     const weight =
       arrivals.pattern === 'steady'
         ? fitOf(ends.slice(Math.max(0, indexAfter(ends, -arrivals.seconds + 1e-6) - 1))).slope

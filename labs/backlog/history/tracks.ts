@@ -20,9 +20,9 @@ export type Draft = Omit<Track, 'ends'> & Pick<Series, 'ends'>;
 
 export const committedAt = ({ lags, ends }: Track, at: number): number => ends[at]! - lags[at]!;
 
-/** The sum of the columns. */
-export function curveOf(times: Float64Array, columns: readonly Float64Array[]): Curve {
-  return Array.from(times, (time, at): Point => [time - times.at(-1)!, sum(columns, (column) => column[at]!)]);
+/** The sum over the tracks. */
+export function curveOf(times: Float64Array, tracks: readonly Draft[], column: 'lags' | 'ends'): Curve {
+  return Array.from(times, (time, at): Point => [time - times.at(-1)!, sum(tracks, (each) => each[column]![at]!)]);
 }
 
 export function seriesName({ label, topic, partition }: Series): string {

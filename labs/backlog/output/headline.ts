@@ -15,6 +15,7 @@ export const IN_HEADLINE: readonly NoteKind[] = [
   'rate-from-age',
   'no-producers',
   'delay-topic',
+  'no-assignment',
 ];
 
 /** A narrower range is within the accuracy of the model. */

@@ -15,7 +15,8 @@ const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => 
   'given-traffic': (_, rate) => `Used the given produce rate. The readings show ${about(rate)}/s.`,
   'measured-rate': (_, rate) =>
     `Used the speed in the readings where they show it: ${about(1000 / rate)} ms per record.`,
-  'age-unread': () => 'One reading does not show the age of the records.',
+  rocketmq: () =>
+    "The names are Kafka's. In RocketMQ, a partition is a queue, and n in-memory queues mean n times the consumer's threads. The retention is fileReservedTime, assumed to be 48 h without --retention.",
   'age-before-readings': () => 'For the age of older records, assumed the same produce rate before the first reading.',
   'delay-topic': (topics) => `That leaves out ${topics}, whose lag has a constant age, as on a delay topic.`,
 };
@@ -71,6 +72,7 @@ export const historyEn = {
     'A second reading, five minutes later, adds both rates, stuck partitions, the drain time and the remedies: --from FIRST --from SECOND --interval 5m.',
   laterReading: 'Add a reading at least five minutes later. A working consumer commits within that time.',
   needs: (flags: readonly string[]) => `To check the retention and size the remedies, add ${flags.join(' and ')}.`,
+  noSteps: 'mqlab has steps and commands only for Kafka.',
   chart: 'Lag until the last reading',
   chartSource: 'from your readings',
 };

@@ -12,7 +12,8 @@ export const historyZh: typeof historyEn = {
     'no-assignment': () => '读数里没有成员信息，假设每个分区一个消费者（--consumers）。',
     'given-traffic': (_, rate) => `按给出的生产速率计算。读数显示每秒 ${about(rate)} 条。`,
     'measured-rate': (_, rate) => `能从读数算出速度的成员以读数为准：每条 ${about(1000 / rate)} ms。`,
-    'age-unread': () => '只有一次读数，看不出消息等了多久。',
+    rocketmq: () =>
+      '这里用的是 Kafka 的术语：分区对应 RocketMQ 的队列，n 个内存队列相当于把消费线程数加到 n 倍。保留时间即 fileReservedTime，没有给出 --retention 时按 48 小时计算。',
     'age-before-readings': () => '推算消息等了多久时，假设第一次读数之前的生产速率也一样。',
     'delay-topic': (topics) => `${topics} 的消费延迟固定不变，像是延迟队列，未计入。`,
   },
@@ -62,6 +63,7 @@ export const historyZh: typeof historyEn = {
     '五分钟后再取一次读数，就能得到生产和消费速率、卡住的分区、消化时间和处理方案：--from 第一次 --from 第二次 --interval 5m。',
   laterReading: '至少隔五分钟再补一次读数，正常的消费者在这段时间内会提交。',
   needs: (flags) => `要检查过期风险并估算各方案，请加上 ${flags.join(' 和 ')}。`,
+  noSteps: '操作步骤和命令只支持 Kafka。',
   chart: '最后一次读数之前的积压',
   chartSource: '来自你提供的读数',
 };

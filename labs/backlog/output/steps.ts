@@ -30,6 +30,7 @@ const step = (text: string, ...commands: string[]): Step => ({ text, commands })
 export const planSteps = (view: View): Step[] => remedySteps(view, view.forecast.plan);
 
 export function remedySteps(view: View, remedy: Remedy | null): Step[] {
+  if (view.forecast.history?.saved?.system === 'rocketmq') return [step(view.words.history.noSteps)];
   return procedureOf(view.forecast, remedy).actions.flatMap((action) =>
     action.kind === 'start'
       ? startSteps(view, action, remedy)

@@ -42,5 +42,9 @@ export function stepsText(view: View): string {
   ]);
   return lines.length === 0
     ? ''
-    : [report.steps, ...lines, ...(view.forecast.sampled === null ? [report.placeholders] : [])].join('\n');
+    : [
+        report.steps,
+        ...lines,
+        ...(view.forecast.sampled === null || view.forecast.history?.saved ? [report.placeholders] : []),
+      ].join('\n');
 }

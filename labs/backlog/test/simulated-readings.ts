@@ -1,6 +1,7 @@
 /** Simulates a group step by step, without the drain model, and saves its offsets as a monitor does. */
 import { type Forecast, forecastOf } from '../forecast.ts';
-import { type Additions, situationOfReadings } from '../history/from-readings.ts';
+import { situationOfReadings } from '../history/from-readings.ts';
+import type { Additions } from '../history/layout.ts';
 import type { Readings, Series } from '../history/readings.ts';
 import { NO_GOAL, NOTHING_GIVEN } from './inputs.ts';
 

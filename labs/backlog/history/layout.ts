@@ -1,0 +1,79 @@
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { type Given, type Note, noteOn } from '../situation.ts';
+import type { Saved } from './findings.ts';
+import { hasRate, type KnownRates, withEnds } from './lag-only.ts';
+import type { Readings, Series } from './readings.ts';
+import { type Draft, divided, draftsOf, seriesName, type Track } from './tracks.ts';
+
+/** What the user adds to the readings. */
+export interface Additions extends Given, KnownRates {
+  readonly partitions: number | null;
+  readonly consumers: number | null;
+  readonly replicas: number;
+}
+
+export interface Layout extends Pick<Saved, 'hasOffsets' | 'hasRates' | 'hasPartitions' | 'hasMembers'> {
+  readonly tracks: readonly Track[];
+  readonly notes: readonly Note[];
+}
+
+/** A series that is missing in this many of the last readings no longer exists. */
+const GONE_READINGS = 5;
+
+function seriesOf({ times, series: all }: Readings, { partitions }: Additions, notes: Note[]): Series[] {
+  const isPresent = ({ lags }: Series): boolean =>
+    lags.subarray(-GONE_READINGS).some(Number.isFinite) &&
+    lags.filter(Number.isFinite).length >= Math.min(2, times.length);
+  const series = all.filter(isPresent);
+  if (series.length === 0)
+    throw new UsageError('The readings show no lag of any partition. A group has none before it commits an offset');
+  notes.push(...noteOn('no-lag', all.filter((each) => !isPresent(each)).map(seriesName)));
+  if (partitions !== null && series.length === 1 && series[0]!.partition === null) {
+    notes.push({ kind: 'even-partitions' });
+    return divided(series[0]!, partitions);
+  }
+  if (partitions === null || (partitions === all.length && series[0]!.partition !== null)) return series;
+  throw new UsageError(
+    `--partitions ${partitions} contradicts the readings, which have ${all.length} series. --topic selects one topic`,
+  );
+}
+
+/** A topic that no member reads has offsets from an earlier subscription. */
+function subscribed(drafts: readonly Draft[], notes: Note[]): readonly Draft[] {
+  const read = new Set(drafts.flatMap(({ member, topic }) => (member === null ? [] : topic)));
+  if (read.size === 0) return drafts;
+  const others = drafts.flatMap(({ topic, name }) => (read.has(topic) ? [] : name));
+  notes.push(...noteOn('unassigned', others));
+  return drafts.filter(({ topic }) => read.has(topic));
+}
+
+export function layoutOf(readings: Readings, given: Additions): Layout {
+  const { times } = readings;
+  const notes: Note[] = [];
+  const series = seriesOf(readings, given, notes);
+  const hasPartitions = series.every(({ partition }) => partition !== null);
+  if (!hasPartitions && (given.consumers || given.consumeRate))
+    throw new UsageError(
+      'The readings do not show the partitions, which the speed or the number of consumers needs. Add --partitions',
+    );
+  const hasOffsets = times.length > 1 && series.every(({ ends }) => ends?.some(Number.isFinite));
+  if (hasOffsets && given.groupRate !== null)
+    throw new UsageError('--consume-rate cannot be used with readings whose offsets show that rate');
+  // Clients that call assign() commit offsets without being members.
+  const isMoving =
+    hasOffsets && series.some(({ ends, lags }) => ends!.at(-1)! - lags.at(-1)! > ends!.at(-2)! - lags.at(-2)!);
+  const hasMembers =
+    given.consumers === null &&
+    (series.some(({ member }) => member) || (series.every(({ member }) => member === null) && !isMoving));
+  if (
+    !hasMembers &&
+    hasPartitions &&
+    given.consumers === null &&
+    series.length > 1 &&
+    (times.length > 1 || hasRate(given))
+  )
+    notes.push({ kind: 'no-assignment' });
+  const drafts = subscribed(draftsOf(times, series, hasMembers ? null : (given.consumers ?? Infinity)), notes);
+  const tracks = hasOffsets ? (drafts as Track[]) : withEnds(times, drafts, given);
+  return { tracks, hasOffsets, hasRates: hasOffsets || hasRate(given), hasPartitions, hasMembers, notes };
+}
