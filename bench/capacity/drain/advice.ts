@@ -157,6 +157,9 @@ function stepsBetween(from: number, to: number): number[] {
   return [...steps, to];
 }
 
+export const isDeployed = (plan: Remedy | null): boolean =>
+  plan !== null && (plan.name !== 'wait' || plan.rateLimit !== null);
+
 /** Records are kept for a quarter longer than the drain takes, or for a day if it has no end. */
 export const keepSecondsOf = (plan: Remedy | null): number =>
   plan !== null && plan.seconds < Infinity ? 1.25 * plan.seconds + DEPLOY_SECONDS : DAY_SECONDS;
@@ -165,11 +168,10 @@ export const keepSecondsOf = (plan: Remedy | null): number =>
 export function longerRetention(backlog: Backlog, loss: Loss | null, plan: Remedy | null): LongerRetention[] {
   const seconds = keepSecondsOf(plan);
   const losing = new Set([...(loss?.topics ?? []), ...(plan?.loss?.topics ?? [])]);
-  const isDeployed = plan !== null && (plan.name !== 'wait' || plan.rateLimit !== null);
   return [...Map.groupBy(backlog.partitions, ({ topic }) => topic)]
     .filter(
       ([topic, own]) =>
-        losing.has(topic) || (isDeployed && own.some((each) => expiredAt(loadOf(each), DEPLOY_SECONDS) >= 1)),
+        losing.has(topic) || (isDeployed(plan) && own.some((each) => expiredAt(loadOf(each), DEPLOY_SECONDS) >= 1)),
     )
     .map(([, own]) => retentionFor(own, seconds))
     .filter(({ topic, ...longer }) => longer.seconds > topic.retention.seconds || longer.bytes > topic.retention.bytes);

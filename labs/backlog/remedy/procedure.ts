@@ -28,6 +28,10 @@ interface Context {
   readonly rateLimit: number | null;
 }
 
+/** For the name of a file or a topic. Two groups that are behind at the same time must not share one. */
+const namePart = (name: string): string =>
+  name.replace(/[^\w.-]/gu, (other) => `_${other.codePointAt(0)!.toString(16)}`).slice(-100);
+
 const when = (condition: boolean, ...actions: Action[]): Action[] => (condition ? actions : []);
 
 /** @param remedy Null if there is none. The records are then still protected, and a group without members is started. */
@@ -49,7 +53,7 @@ export function procedureOf(forecast: Forecast, remedy: Remedy | null): Procedur
   return procedureWith([
     ...when(retention.length > 0, { kind: 'raise-retention', changes: retention }),
     ...when(compaction.length > 0, { kind: 'delay-compaction', changes: compaction }),
-    ...when(mayExpire, { kind: 'save-offsets', group, file: `offsets${suffix}.csv`, copyTo: null }),
+    ...when(mayExpire, { kind: 'save-offsets', group, file: `offsets-${namePart(group)}${suffix}.csv`, copyTo: null }),
     ...when(
       own.some(({ kind }) => kind === 'start'),
       { kind: 'make-idempotent' },
@@ -139,7 +143,7 @@ function scale(context: Context, members: Start): Action[] {
 function fanOut(context: Context, remedy: Remedy): Action[] {
   const { forecast, group, topics, suffix } = context;
   const { partitions, consumers } = forecast.backlog;
-  const [topic, workers] = [`${topics[0]}-drain${suffix}`, `${group}-drain${suffix}`];
+  const [topic, workers] = [`${namePart(topics[0]!)}-${namePart(group)}-drain${suffix}`, `${group}-drain${suffix}`];
   const replicas = largest(partitions, (each) => each.topic.replicas);
   return [
     { kind: 'create-topic', topic, partitions: remedy.size, replicas, settings: KEEPS_EVERYTHING },
@@ -165,7 +169,7 @@ function skip(context: Context, { size }: Remedy): Action[] {
   const [replay, members] = [`${group}-replay${suffix}`, start(context, size, 2 * size)];
   return [
     { kind: 'stop', role: 'consumers', group },
-    { kind: 'save-offsets', group, file: `skipped-offsets${suffix}.csv`, copyTo: replay },
+    { kind: 'save-offsets', group, file: `skipped-offsets-${namePart(group)}${suffix}.csv`, copyTo: replay },
     { kind: 'skip-to-end', group, topics },
     members,
     { ...members, role: 'replayers', group: replay },

@@ -4,7 +4,13 @@
  * Invariant: a topic setting is changed only if the current one was read from the cluster, and it is only raised. A value
  * that was computed from an assumption could be lower than the real one, and would then delete records.
  */
-import { DEPLOY_SECONDS, keepSecondsOf, longerRetention, type Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import {
+  DEPLOY_SECONDS,
+  isDeployed,
+  keepSecondsOf,
+  longerRetention,
+  type Remedy,
+} from '@mqlab/bench/capacity/drain/advice.ts';
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { type CompactionRisk, compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
@@ -40,7 +46,7 @@ export function retentionChanges({ backlog, loss, sampled }: Forecast, remedy: R
 
 /** The risks that need a longer compaction lag while this remedy is deployed and runs. */
 export function compactionDuring({ backlog, current }: Forecast, remedy: Remedy | null): CompactionRisk[] {
-  const pause = remedy === null || remedy.name === 'wait' ? 0 : DEPLOY_SECONDS;
+  const pause = isDeployed(remedy) ? DEPLOY_SECONDS : 0;
   return compactionRisks(backlog, (remedy ?? current).readers, pause, keepSecondsOf(remedy)).filter(
     ({ topic, lagSeconds }) => lagSeconds > topic.compaction!.lagSecondsMin,
   );
