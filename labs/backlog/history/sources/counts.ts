@@ -6,7 +6,7 @@ import type { Values } from './sheet.ts';
 type Mark = '.' | ',';
 
 const MISSING = /^(|-+|–|—|null|nil|none|nan|#?n\/?a|undefined|unknown|no data|\\N)$/i;
-const COUNT = /^['~+]?([-−]?)(\d+(?:[\s'’_]\d{3})*[\d.,]*|[.,]\d+)(e[+-]?\d+)?\s*(\D*)$/i;
+const COUNT = /^(?!.{100})['~+]?([-−]?)(\d+(?:[\s'’_]\d{3})*[\d.,]*|[.,]\d+)(e[+-]?\d+)?\s*(\D*)$/i;
 const GROUPED = { '.': /^(\d*|[1-9]\d{0,2}(,\d\d)*(,\d{3})+)(\.\d*)?$/, ',': /^(\d*|[1-9]\d{0,2}(\.\d{3})+)(,\d+)?$/ };
 const otherMark = (mark: Mark): Mark => (mark === '.' ? ',' : '.');
 

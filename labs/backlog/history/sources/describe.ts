@@ -6,6 +6,7 @@ import { leadingStamp, type Stamp, stampOf, stampOfHeading } from './stamps.ts';
 
 /** How many lines one wrapped row can take. */
 const WRAPS_MAX = 5;
+const ROW_CHARACTERS_MAX = 4000;
 const GROUP =
   /(?:\s(?:--group(?:Name)?|-g)[ =]+|^Consumer group (?=['`])|^GROUP +(?=\S+\s*$))(?:['"`]([^'"`]+)['"`]|([^\s;|'"\\]+))/;
 /** `consumerProgress` without a group lists the total of each. */
@@ -20,6 +21,7 @@ interface Line {
 /** Removes the marks of quotes, comments and code, and the prefix of `docker compose logs`. */
 function lineOf(written: string): Line {
   const text = written
+    .slice(0, ROW_CHARACTERS_MAX)
     .replace(/^[\w.-]+ +\| (?!.*\|)/, '')
     .replace(/^(?:\s*(?:[>#]|\/\/|\* |`+))+ ?/, '')
     .replace(/`{1,3}$/, '');

@@ -17,17 +17,25 @@ const BY_PARTITION = 'by(topic,partition)';
 /** Shorter than the five minutes for which Prometheus returns a sample, so that steps miss none. */
 const SEARCH_STEP_SECONDS = 240;
 
-export interface Source {
-  readonly polls: boolean;
-  readonly lastScrape: number;
-  /** The other fields are PromQL. */
+export interface Expressions {
   readonly scrapeTime: string;
   /** The newest sample of each partition, whichever exporter or member it is labeled with. */
   readonly newest: string;
   readonly lags: string;
   readonly ends: string;
+}
+
+export interface Source {
+  readonly polls: boolean;
+  readonly lastScrape: number;
+  readonly recent: Expressions;
+  /** `timestamp()` is slow over days, so these take the time of a scrape from partition 0 alone. */
+  readonly older: Expressions;
   readonly memberCount: string;
 }
+
+const newestOf = (series: string): string =>
+  `(${series} and (timestamp(${series}) == on(topic,partition) group_left() max ${BY_PARTITION}(timestamp(${series}))))`;
 
 const equal = (label: string, value?: string): string =>
   value === undefined ? '' : `${label}=${JSON.stringify(value)}`;
@@ -57,14 +65,21 @@ export async function findSource(reader: Reader, flags: HistoryFlags): Promise<S
         `min ${BY_PARTITION}((max_over_time(${series}[10m]) * 2 - min_over_time(${series}[10m])) ${ofGroup} ${lag}))`;
       checkOneCluster(targets, ((await reader.number(`${apart(end)} or ${apart(lag)}`, lastScrape)) ?? 0) > 0);
     }
-    const newest = `(${lag} and (timestamp(${lag}) == on(topic,partition) group_left() max ${BY_PARTITION}(timestamp(${lag}))))`;
-    sources.push({
-      polls: exporter.polls,
-      lastScrape,
-      scrapeTime,
+    const expressions = (timed: string, newest: string): Expressions => ({
+      scrapeTime: `max(timestamp(${timed}))`,
       newest,
       lags: `max ${BY_PARTITION}${newest}`,
       ends: `max ${BY_PARTITION}(${end} ${ofGroup} ${newest})`,
+    });
+    const recent = expressions(lag, newestOf(lag));
+    const first = reader.series(named(exporter.lag), group, topic, 'partition="0"');
+    const sameTopic = `ignoring(partition,${MEMBER_LABELS})`;
+    const lacksFirst = await reader.number(`count(${lag} unless ${sameTopic} ${first})`, lastScrape);
+    sources.push({
+      polls: exporter.polls,
+      lastScrape,
+      recent,
+      older: lacksFirst ? recent : expressions(first, `(${lag} and ${sameTopic} ${newestOf(first)})`),
       memberCount: `max(${reader.series(named('kafka_consumergroup_members'), equal('consumergroup', flags.group))})`,
     });
   }

@@ -43,7 +43,7 @@ export function withoutOverlaps(all: readonly Candidate[], sheet: Sheet): Candid
 }
 
 /** Applies `--group` and `--topic` to legends, which do not say what they name. */
-function selected(all: readonly Candidate[], { flags, groups, topics }: Sheet): readonly Candidate[] {
+function selected(all: readonly Candidate[], { flags, groups, topics, remark }: Sheet): readonly Candidate[] {
   let series = all;
   for (const [flag, labeled] of [
     ['group', groups],
@@ -62,6 +62,8 @@ function selected(all: readonly Candidate[], { flags, groups, topics }: Sheet): 
     if (named.length > 0) series = named;
     else if (legends.length > 1)
       throw new UsageError(`--${flag} ${quoted(wanted)}: the series are named ${namesOf(legends)}`);
+    else if (flag === 'topic')
+      remark('The readings name no topic, so --topic excludes nothing.', '读数中没有主题名，--topic 未过滤任何数据。');
   }
   return series;
 }

@@ -26,8 +26,8 @@ function scrape(
 function backfill(): void {
   scrape('days', { from: 2 * 86_400, every: 30 });
   scrape('young', { from: 180, every: 5 });
-  scrape('twice');
-  scrape('twice', { from: 907, target: 'instance="b"' });
+  scrape('twice', { from: 6000 });
+  scrape('twice', { from: 6007, target: 'instance="b"' });
   scrape('restarted', { to: 120 });
   scrape('restarted', { from: 90, target: 'instance="b"' });
   scrape('mirrored');

@@ -6,7 +6,7 @@
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { connect, type Labels, type Sample, withoutCredentials } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
-import { findSource, type Source } from './exporters.ts';
+import { type Expressions, findSource, type Source } from './exporters.ts';
 import { listed } from './messages.ts';
 import { type Sheet, setOwner, type Track } from './sheet.ts';
 import { exactStamp } from './stamps.ts';
@@ -31,20 +31,23 @@ export async function readPrometheus(sheet: Sheet, address: string): Promise<voi
   ]);
   const source = await findSource(reader, sheet.flags);
   const { lastScrape } = source;
-  const newest = await reader.query(source.newest, lastScrape);
+  const newest = await reader.query(source.recent.newest, lastScrape);
   const partitions = Math.max(1, newest.length);
   const times: number[] = [];
 
-  const read = async (query: (expression: string) => Promise<Sample[]>): Promise<void> => {
+  const read = async (
+    { scrapeTime, lags, ends }: Expressions,
+    query: (expression: string) => Promise<Sample[]>,
+  ): Promise<void> => {
     const rows = new Map<number, number>();
-    for (const { time, value } of await query(source.scrapeTime)) {
+    for (const { time, value } of await query(scrapeTime)) {
       if (value <= (times.at(-1) ?? 0)) continue;
       times.push(value);
       rows.set(time, sheet.addMoment({ file: withoutCredentials(address), line: 1 }, exactStamp(value, 'utc')));
     }
     if (rows.size === 0) return;
-    store(sheet, 'lag', await query(source.lags), rows);
-    store(sheet, 'end', await query(source.ends), rows);
+    store(sheet, 'lag', await query(lags), rows);
+    store(sheet, 'end', await query(ends), rows);
   };
   for (const [at, tier] of TIERS.entries()) {
     const start = Math.floor(Math.max(0, now - reader.seconds, lastScrape - tier.seconds));
@@ -53,10 +56,12 @@ export async function readPrometheus(sheet: Sheet, address: string): Promise<voi
     const span = step * Math.ceil(VALUES_PER_QUERY / partitions);
     for (let from = start; from < end; from += span) {
       const to = Math.min(end, from + span);
-      await read((expression) => reader.query(`(${expression})[${to - from}s:${step}s]`, to));
+      await read(at === 0 ? source.older : source.recent, (expression) =>
+        reader.query(`(${expression})[${to - from}s:${step}s]`, to),
+      );
     }
   }
-  await read((expression) => reader.query(expression, lastScrape));
+  await read(source.recent, (expression) => reader.query(expression, lastScrape));
 
   dropEnded(sheet, times);
   const lastRow = source.polls ? eraseRepeatedPolls([...sheet.tracks.values()], times) : times.length - 1;

@@ -62,7 +62,7 @@ function splitAtSpaces(line: string): Cells {
     .trim()
     .replace(/^(-|->|→|=>?) +(?=\d\S*$)/, '')
     .replace(/\blag[=:] ?/i, 'lag ');
-  for (const word of text.split(time === undefined && /^\D*\S {2,}\D*$/.test(text) ? / {2,}/ : /[ \t]+/)) {
+  for (const word of text.split(time === undefined && text.includes('  ') && !/\d/.test(text) ? / {2,}/ : /[ \t]+/)) {
     if (/^\D/.test(word) && isCount(`${cells.at(-1)} ${word}`)) cells.push(`${cells.pop()} ${word}`);
     else cells.push(word);
   }
