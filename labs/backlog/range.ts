@@ -2,9 +2,21 @@
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { atSpeed, type Consumer, type Load, produceRateOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import type { History } from './history/findings.ts';
+import { DAY_SECONDS } from './history/period.ts';
 import type { Situation } from './situation.ts';
 
 export type Range = readonly [least: number, most: number];
+
+/** Of the largest lag. */
+const IDLE_SHARE = 0.001;
+
+/** Whether there are only lags, over a day or more, and some are zero. Those do not show how little arrived. */
+export function hidesCapacity({ saved, seconds }: History): boolean {
+  if (saved === null || saved.hasOffsets || seconds < DAY_SECONDS) return false;
+  const idle = IDLE_SHARE * largest(saved.lags, ([, lag]) => lag);
+  return saved.lags.slice(1).some(([, lag]) => lag <= idle);
+}
 
 /** @param behind The members that have not caught up. */
 export function rangeOf({ backlog, sampled, history, notes }: Situation, behind: readonly Consumer[]): Range {
@@ -18,9 +30,11 @@ export function rangeOf({ backlog, sampled, history, notes }: Situation, behind:
     const { rate, partitions } = topics.get(topic)!;
     return rate > 0 ? produceRate / rate : 1 / partitions;
   };
+  const mayBeQuiet = history !== undefined && hidesCapacity(history);
   const withTraffic = (load: Load, sign: number): Load => {
     const arrivals = history?.arrivals.get(load.partition!.topic.name);
     if (arrivals === undefined) return load;
+    if (sign < 0 && mayBeQuiet && arrivals.pattern === 'cycle') return { ...load, produceRate: 0 };
     const { rate, error, usualRate = rate } = arrivals;
     const change = sign * Math.max(error ?? 0, sign * (usualRate - rate));
     return { ...load, produceRate: Math.max(0, load.produceRate + change * shareOf(load.partition!)) };

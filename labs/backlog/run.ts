@@ -54,6 +54,7 @@ async function situationOf(flags: BacklogFlags, given: Given, words: Words): Pro
   if (flags.from === undefined && flags.prometheus === undefined)
     return flags.group === undefined ? situationOfNumbers(numbersOf(flags, given)) : measured(flags, given, words);
   const additions = additionsOf(flags, given);
+  if (flags.prometheus !== undefined) note(words.history.querying);
   const { readHistory } = await import('./history/sources/read-history.ts');
   const { situationOfReadings } = await import('./history/from-readings.ts');
   return situationOfReadings(await readHistory(flags), additions);

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { answerOf, backlog } from './test/backlog.ts';
 
@@ -123,5 +126,30 @@ test('a remedy that never catches up is not rehearsed, and the result is inconcl
   expect(await backlog(`${INCIDENT} --remedy consumers --rehearse`)).toMatchObject({
     exitCode: 3,
     stdout: expect.stringContaining('Not run'),
+  });
+});
+
+test('two pastes of --describe give the drain time, and one gives the skew', async ({ onTestFinished }) => {
+  const directory = mkdtempSync(join(tmpdir(), 'mqlab-backlog-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const paste = (name: string, committed: number, end: number): string => {
+    const lines = [
+      'GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID',
+      `billing orders 0 ${committed} ${end} ${end - committed} a-1 /10.0.0.1 a`,
+      `billing orders 1 ${end - 4} ${end} 4 b-1 /10.0.0.2 b`,
+    ];
+    writeFileSync(join(directory, name), lines.join('\n'));
+    return join(directory, name);
+  };
+  const [before, after] = [paste('before', 1000, 121_000), paste('after', 61_000, 151_000)];
+  expect(await answerOf('--interval 5m', '--from', before, '--from', after)).toMatchObject({
+    drainSeconds: 900,
+    lag: 90_004,
+    producedPerSecond: 200,
+    history: { seconds: 300, readings: 2 },
+  });
+  expect(await backlog('--from', after)).toMatchObject({
+    exitCode: 3,
+    stdout: expect.stringMatching(/orders-0 has the most lag.*A second reading/s),
   });
 });

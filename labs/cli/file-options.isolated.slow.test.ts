@@ -46,7 +46,8 @@ const OTHER_WORDS: Readonly<Record<string, string>> = {
   'check --definitions': `--broker amqp://${cluster.bootstrapServers} --effects-stdout x -- true`,
   'lab run': 'ordering',
   'lab run --command-config': `ordering ${SERVER}`,
-  backlog: '--group g',
+  backlog: `${SERVER} --group g`,
+  'backlog --from': '',
   capacity: '--ingress 1MB/s',
   'capacity --workload': '',
   'capacity --input': '--ingress 1MB/s --measure',
@@ -99,7 +100,7 @@ const cases = everyCommand(await quietProgram(undefined, allCommands)).flatMap((
     .flatMap(({ long, refusal }) => (refusal ? [] : long!));
   const positional = command.registeredArguments.filter((each) => /file/.test(each.name())).map(() => '');
   const has = (flag: string): boolean => command.options.some(({ long }) => long === flag);
-  const server = has('--bootstrap-server') && !/^(check|lab|capacity|bench compare)/.test(path) ? SERVER : '';
+  const server = has('--bootstrap-server') && !/^(check|lab|backlog|capacity|bench compare)/.test(path) ? SERVER : '';
   const out = has('--out') ? ['--out', join(directory, 'out')] : [];
   return [...flags, ...positional].map((flag) => ({ name: `${path} ${flag}`, path, server, out }));
 });

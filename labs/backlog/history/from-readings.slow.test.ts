@@ -102,6 +102,13 @@ test.each<[string, Partial<Incident>, object]>([
     }
 });
 
+test('with a count of members, a partition that waits for its turn is not stuck', () => {
+  const { series, ...rest } = readingsOf({ lag: 5e6, speed: (_, at) => (at === 0 ? 400 : 0) });
+  const unnamed = { ...rest, series: series.map(({ member: _, ...each }) => each) };
+  expect(headline(forecastFrom(unnamed), en)).toMatch(/probably stuck.*one consumer per partition/);
+  expect(forecastFrom({ ...unnamed, memberCount: 1 }).status).toBe('draining');
+});
+
 describe('with only the total lag', () => {
   const readings = totalLag(readingsOf({ lag: 1e6, produced: () => 100 }));
 

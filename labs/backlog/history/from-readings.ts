@@ -121,7 +121,7 @@ function stallsOf({ members, behind, hasMembers }: Measured, notes: Note[]): Sta
 export function situationOfReadings(readings: Readings, given: Additions): Situation {
   const { times, system, group, endedAtMs, remarks } = readings;
   const measured = measure(times, layoutOf(readings, given));
-  const { tracks, members, behind, traffic, notes: layoutNotes, ...shown } = measured;
+  const { tracks, members, behind, traffic, consumers: counted, notes: layoutNotes, ...shown } = measured;
   const [isSingle, seconds] = [times.length === 1, times.at(-1)! - times[0]!];
   // These matter only if there are remedies.
   const assumed: Note[] = given.keys === null ? [{ kind: 'even-keys' }] : [];
@@ -144,7 +144,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
   const stalls = stallsOf(measured, notes);
   const arrivals = new Map(isReplaced ? [] : [...traffic].map(([name, each]) => [name, each.arrivals]));
   const delays = [...traffic].flatMap(([name, { delay }]) => (delay === null ? [] : [[name, delay] as const]));
-  const consumers = given.consumers ?? members.size - Number(members.has(null));
+  const consumers = counted ?? members.size - Number(members.has(null));
   const relativeError = ({ rate, error, commitError }: Member): number => rate && ((error ?? 0) + commitError) / rate;
   return {
     backlog: { partitions, consumers, assignor: 'range' },

@@ -14,6 +14,8 @@ export interface Additions extends Given, KnownRates {
 
 export interface Layout extends Pick<Saved, 'hasOffsets' | 'hasRates' | 'hasPartitions' | 'hasMembers'> {
   readonly tracks: readonly Track[];
+  /** Null unless the user or the source counts them. */
+  readonly consumers: number | null;
   readonly notes: readonly Note[];
 }
 
@@ -65,15 +67,11 @@ export function layoutOf(readings: Readings, given: Additions): Layout {
   const hasMembers =
     given.consumers === null &&
     (series.some(({ member }) => member) || (series.every(({ member }) => member === null) && !isMoving));
-  if (
-    !hasMembers &&
-    hasPartitions &&
-    given.consumers === null &&
-    series.length > 1 &&
-    (times.length > 1 || hasRate(given))
-  )
-    notes.push({ kind: 'no-assignment' });
-  const drafts = subscribed(draftsOf(times, series, hasMembers ? null : (given.consumers ?? Infinity)), notes);
+  const consumers = hasMembers ? null : (given.consumers ?? (readings.memberCount || null));
+  const isAssumed = !hasMembers && hasPartitions && given.consumers === null && series.length > (consumers ?? 1);
+  if (isAssumed && consumers !== 1 && (times.length > 1 || hasRate(given)))
+    notes.push({ kind: 'no-assignment', value: consumers ?? 0 });
+  const drafts = subscribed(draftsOf(times, series, hasMembers ? null : (consumers ?? Infinity)), notes);
   const tracks = hasOffsets ? (drafts as Track[]) : withEnds(times, drafts, given);
-  return { tracks, hasOffsets, hasRates: hasOffsets || hasRate(given), hasPartitions, hasMembers, notes };
+  return { tracks, consumers, hasOffsets, hasRates: hasOffsets || hasRate(given), hasPartitions, hasMembers, notes };
 }

@@ -24,6 +24,8 @@ export interface Readings {
   readonly times: Float64Array;
   /** The time of the last reading, if the source has both a date and a time zone. */
   readonly endedAtMs: number | null;
+  /** kafka_exporter counts the members, but does not name them. */
+  readonly memberCount?: number;
   readonly series: readonly Series[];
   /** What was left out or assumed while reading, as sentences. */
   readonly remarks: readonly Readonly<Record<'en' | 'zh', string>>[];

@@ -11,7 +11,8 @@ const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => 
   'no-history': (topics) => `Did not read the history of ${topics}, so bursts and cycles were not checked.`,
   'no-lag': (partitions) => `Left out ${partitions}, for lack of a committed offset or of current readings.`,
   'even-partitions': () => 'Assumed that the lag is spread evenly over the partitions.',
-  'no-assignment': () => 'The readings name no members. Assumed one consumer per partition (--consumers).',
+  'no-assignment': (_, members) =>
+    `The readings name no members. Assumed ${members > 0 ? 'the range assignor' : 'one consumer per partition (--consumers)'}.`,
   'given-traffic': (_, rate) => `Used the given produce rate. The readings show ${about(rate)}/s.`,
   'measured-rate': (_, rate) =>
     `Used the speed in the readings where they show it: ${about(1000 / rate)} ms per record.`,
@@ -30,7 +31,7 @@ export const historyEn = {
   slow: (members: string) => `Much slower than the other members: ${members}.`,
   level: 'The lag is about level. That is normal on a delay topic, or if it equals a few seconds of traffic.',
   short: (seconds: number) => `The history of ${time(seconds)} is too short to show a daily cycle.`,
-  lagAlone: 'The lag alone does not show all of the traffic, so a quieter or busier time can change that.',
+  lagAlone: 'The lag alone hides the spare capacity of quiet hours, so the drain can be much faster.',
   keepsPace: (group: string) => `${group} keeps pace, but never catches up at these rates.`,
   range: (least: number, most: number) => `The history allows anything from ${time(least)} to ${time(most)}.`,
   assumes: ({ pattern, cycle, seconds }: Arrivals): string => {
@@ -73,6 +74,8 @@ export const historyEn = {
   laterReading: 'Add a reading at least five minutes later. A working consumer commits within that time.',
   needs: (flags: readonly string[]) => `To check the retention and size the remedies, add ${flags.join(' and ')}.`,
   noSteps: 'mqlab has steps and commands only for Kafka.',
+  consumer: 'The consumer',
+  querying: 'Querying Prometheus',
   chart: 'Lag until the last reading',
   chartSource: 'from your readings',
 };

@@ -9,7 +9,8 @@ export const historyZh: typeof historyEn = {
     'no-history': (topics) => `没有读取 ${topics} 的历史，因此没有检查突发流量和周期。`,
     'no-lag': (partitions) => `以下分区没有提交过 offset 或缺少最新读数，未计入：${partitions}。`,
     'even-partitions': () => '假设积压均匀分布在各分区。',
-    'no-assignment': () => '读数里没有成员信息，假设每个分区一个消费者（--consumers）。',
+    'no-assignment': (_, members) =>
+      `读数里没有成员信息，假设${members > 0 ? '分配策略是 range' : '每个分区一个消费者（--consumers）'}。`,
     'given-traffic': (_, rate) => `按给出的生产速率计算。读数显示每秒 ${about(rate)} 条。`,
     'measured-rate': (_, rate) => `能从读数算出速度的成员以读数为准：每条 ${about(1000 / rate)} ms。`,
     rocketmq: () =>
@@ -22,7 +23,7 @@ export const historyZh: typeof historyEn = {
   slow: (members) => `${members} 明显比其他成员慢。`,
   level: '积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则属正常。',
   short: (seconds) => `历史只有 ${time(seconds)}，看不出每天的高峰和低谷。`,
-  lagAlone: '只看积压量还原不出完整的流量，遇到高峰或低谷时结论可能会变。',
+  lagAlone: '只看积压量看不出低谷时有多少余量，实际可能快得多。',
   keepsPace: (group) => `${group}跟得上新消息，但按目前的速率消化不了积压。`,
   range: (least, most) =>
     `从历史看，最快 ${time(least)}，${most === Infinity ? '也可能追不上' : `最慢 ${time(most)}`}。`,
@@ -64,6 +65,8 @@ export const historyZh: typeof historyEn = {
   laterReading: '至少隔五分钟再补一次读数，正常的消费者在这段时间内会提交。',
   needs: (flags) => `要检查过期风险并估算各方案，请加上 ${flags.join(' 和 ')}。`,
   noSteps: '操作步骤和命令只支持 Kafka。',
+  consumer: '消费者',
+  querying: '正在查询 Prometheus',
   chart: '最后一次读数之前的积压',
   chartSource: '来自你提供的读数',
 };

@@ -6,6 +6,7 @@ import type { Forecast } from '../forecast.ts';
 import type { Arrivals } from '../history/arrivals.ts';
 import { DAY_SECONDS } from '../history/period.ts';
 import { trendOf } from '../history/trend.ts';
+import { hidesCapacity } from '../range.ts';
 import { type Fact, sentences } from './facts.ts';
 import { NAMES_SHOWN_MAX } from './quantities.ts';
 import type { Words } from './words.en.ts';
@@ -59,7 +60,7 @@ export function trafficCaveats(forecast: Forecast, words: Words): (string | fals
   const hasDay = observed >= DAY_SECONDS || arrivals?.cycle?.seconds === DAY_SECONDS;
   return [
     arrivals !== undefined && words.history.assumes(arrivals),
-    isLong && (hasDay ? history.saved?.hasRates === false && words.history.lagAlone : words.history.short(observed)),
+    isLong && (hasDay ? hidesCapacity(history) && words.history.lagAlone : words.history.short(observed)),
   ];
 }
 

@@ -35,7 +35,8 @@ export function stateFacts(forecast: Forecast, words: Words): Fact[] {
       .toSorted((a, b) => b.lag - a.lag)
       .map((load) => partitionText(forecast, load.partition!, words));
     const rate = lagOf(slowest) / workOf(slowest) || peakRateOf(slowest);
-    const text = words.slowest(memberOf(slowest)!, words.list(names), lagOf(slowest), rate, produceRateOf(slowest));
+    const member = memberOf(slowest) === names[0] ? words.history.consumer : memberOf(slowest)!;
+    const text = words.slowest(member, words.list(names), lagOf(slowest), rate, produceRateOf(slowest));
     const isUneven = advice !== null && current.consumers.some(({ length }) => length < slowest.length);
     facts.push([
       labels.slowest,

@@ -133,9 +133,9 @@ async function readOwners(
   newest: readonly Sample[],
   row: number,
 ): Promise<void> {
-  const isEmpty = (await reader.number(source.memberCount, source.lastScrape)) === 0;
+  sheet.memberCount = await reader.number(source.memberCount, source.lastScrape);
   for (const { labels } of newest) {
     const member = labels.consumer_id;
-    setOwner(trackOf(sheet, labels), row, isEmpty || member === 'unknown' ? null : member);
+    setOwner(trackOf(sheet, labels), row, sheet.memberCount === 0 || member === 'unknown' ? null : member);
   }
 }

@@ -53,6 +53,7 @@ export async function readHistory(flags: HistoryFlags): Promise<Readings> {
     times,
     endedAtMs: kind === 'epoch' ? Math.round(1000 * times.at(-1)!) : null,
     series: series.sort(byName).map(seriesOf),
+    memberCount: sheet.memberCount,
     remarks: sheet.remarks,
   };
 }

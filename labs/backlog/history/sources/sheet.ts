@@ -56,6 +56,7 @@ export interface Moment extends Place {
 
 export class Sheet {
   system: Readings['system'] = 'kafka';
+  memberCount: number | undefined;
   readonly flags: HistoryFlags;
   readonly moments: Moment[] = [];
   readonly tracks = new Map<string, Track>();
