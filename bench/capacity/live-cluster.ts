@@ -20,6 +20,8 @@ export interface LiveCluster {
   /** Without the disks, because flags can replace the sizes in `directories`. */
   readonly placement: Omit<Placement, 'brokers'> & { readonly brokers: readonly Omit<Broker, 'disks'>[] };
   readonly directories: readonly LogDirectorySpace[];
+  /** A sentence for each broker that has an offline log directory. */
+  readonly failures: readonly string[];
   /** What could not be read, and what was assumed instead. */
   readonly warnings: readonly string[];
 }
@@ -97,7 +99,10 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     const retentionBytes = Math.min(...limits.map((key) => Number(setting(name, key))).filter((bytes) => bytes >= 0));
     for (const { index, leader, isr, replicas: ids } of partitions) {
       const key = `${name}-${index}`;
-      const replicas = ids.map((broker) => ({ broker, directory: paths.get(`${key}@${broker}`) ?? null }));
+      const replicas = ids.map((broker) => {
+        const directory = paths.get(`${key}@${broker}`) ?? null;
+        return { broker, directory, isOffline: directory === null && offline.has(broker) };
+      });
       const bytes = { logBytes: sizes.get(key) ?? 0, sampledBytes: sampledBytes(key), retentionBytes };
       placed.push({ topic: name, index, leader, isr, replicas, ...bytes });
     }
@@ -115,6 +120,7 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
       partitions: all.length,
       diskRatio: 1,
       logBytes,
+      segmentBytes: Number(setting(name, 'segment.bytes')) || undefined,
     };
   };
   const loads = topics.map(loadOf);
@@ -133,9 +139,9 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
     diskBytes: availableDiskBytes(directories),
     placement: { brokers: up, down, partitions: placed, isReassigning: Boolean(moving?.size) || hasFutureReplicas },
     directories,
+    failures: [...offline.values()],
     topics: loads,
     warnings: [
-      ...offline,
       ...(unbounded.length > 0
         ? [`Topics without a known retention limit count at their current size: ${named}.`]
         : []),
@@ -152,14 +158,14 @@ function zonesOf(racks: readonly (string | null)[], down: number): number {
   return racks.includes(null) || !Number.isInteger(perRack) || down % perRack !== 0 ? known : known + down / perRack;
 }
 
-/** Returns the largest size of each partition, the directory of each replica, and a warning per offline directory. */
+/** Returns the largest size of each partition, the directory of each replica, and offline directories by broker. */
 function replicasIn(byBroker: ReadonlyMap<string, readonly LogDirDescription[]>) {
   const [sizes, paths] = [new Map<string, number>(), new Map<string, string>()];
-  const offline: string[] = [];
+  const offline = new Map<number, string>();
   let hasFutureReplicas = false;
   for (const [broker, directories] of byBroker) {
     for (const { path, error, replicas } of directories) {
-      if (error !== null) offline.push(`Log directory ${path} of broker ${broker} is offline.`);
+      if (error !== null) offline.set(Number(broker), `Log directory ${path} of broker ${broker} is offline.`);
       for (const { topic, partition, sizeBytes, isFuture } of replicas) {
         const key = `${topic}-${partition}`;
         sizes.set(key, Math.max(sizeBytes, sizes.get(key) ?? 0));

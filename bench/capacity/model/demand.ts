@@ -223,9 +223,9 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
   return total;
 }
 
-function expiredBytesOf(topics: readonly TopicDemand[], { segmentBytes }: Question, brokers: number): number {
+function expiredBytesOf(topics: readonly TopicDemand[], question: Question, brokers: number): number {
   return sum(topics, (each) => {
-    const { bytesPerSecond, replicas } = each.topic;
+    const { bytesPerSecond, replicas, segmentBytes = question.segmentBytes } = each.topic;
     const written = bytesPerSecond * each.diskRatio * SEGMENT_SECONDS;
     return Math.min(partitionsOf(each, brokers) * segmentBytes, written) * replicas;
   });

@@ -26,6 +26,8 @@ export interface TopicLoad {
   readonly logBytes?: number | undefined;
   /** `retention.bytes`, which applies to each partition. It needs `partitions`. */
   readonly retentionBytes?: number | undefined;
+  /** The `segment.bytes` of an existing topic. Default: that of the policy. */
+  readonly segmentBytes?: number | undefined;
   /** Whether the topic has no time limit. `retentionSeconds` is then the time that the plan covers. */
   readonly isUnlimited?: boolean | undefined;
   /** For a compacted topic, the payload of the latest record of every key. */

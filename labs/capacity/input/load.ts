@@ -85,6 +85,7 @@ async function fromCluster(flags: QuestionFlags): Promise<Load> {
   return {
     topics: cluster.topics.map((each) => ({ ...each, ...given })),
     notes: [sampled, ...cluster.warnings],
+    doubts: cluster.failures,
     cluster,
   };
 }

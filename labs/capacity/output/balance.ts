@@ -109,14 +109,19 @@ export function reassignmentJson({ moves }: Rebalance): object {
   return { schema: 'mqlab.capacity-reassignment/1', version: 1, partitions };
 }
 
-export function reassignmentCommands({ addedBrokers, throttle, replicasWithinBrokers }: Rebalance): string {
+export function reassignmentCommands(rebalance: Rebalance, { question }: Answer): string {
+  const { addedBrokers, throttle, replicas, replicasWithinBrokers } = rebalance;
+  const copies = replicas > 0 && question.hardware.rated === undefined;
   const reassign = `npx mqlab reassign --bootstrap-server "$BROKERS" --reassignment-json-file ${REASSIGNMENT_FILE}`;
   const flags = ['--throttle', ...(replicasWithinBrokers > 0 ? ['--replica-alter-log-dirs-throttle'] : [])];
   return [
     ...addedBrokers.map(
       ({ id, rack }) => `# First start broker ${id}${rack === null ? '' : ` in rack ${JSON.stringify(rack)}`}.`,
     ),
-    `${reassign} --execute${throttle === null ? '' : flags.map((flag) => ` ${flag} ${throttle}`).join('')}`,
+    ...(copies && throttle === null
+      ? ['# No throttle fits all moves at once. Split the file, and set THROTTLE in bytes per second.']
+      : []),
+    `${reassign} --execute${copies ? flags.map((flag) => ` ${flag} ${throttle ?? '"$THROTTLE"'}`).join('') : ''}`,
     '# Repeat this until the reassignment is complete. It then removes any throttle.',
     `${reassign} --verify`,
     `npx mqlab elect-leaders --bootstrap-server "$BROKERS" ${ELECTION}`,

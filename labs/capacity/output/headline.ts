@@ -69,7 +69,8 @@ function resultText(answer: Answer): string {
     }
     return `${given} ${given === '1 partition' ? 'is' : 'are'} not enough${assuming}. You need ${needed}. ${bottleneck}`;
   }
-  if (isMisplaced(answer)) return `The fullest of ${cluster} is over its limit${assuming}. ${bottleneck}`;
+  if (isMisplaced(answer))
+    return `The ${brokers === 1 ? 'broker' : `fullest of ${cluster}`} is over its limit${assuming}. ${bottleneck}`;
   if (mode === 'size')
     return `You need ${cluster}${assuming}${rangeText(answer)}. ${bottleneck}${hasFittedDisks(answer) ? ' The disks are sized to fit.' : ''}`;
   if (advice.otherDisks !== null && failed.every(({ name }) => name.startsWith('disk')))

@@ -158,7 +158,7 @@ function balanceBlocks(answer: Answer): string[] {
     ...brokers,
     '## Reassignment',
     'Set `BROKERS` to your bootstrap servers, and run this in the directory of the report. `kafka-reassign-partitions.sh` accepts the same file and flags.',
-    markdownFence(reassignmentCommands(rebalance), 'sh'),
+    markdownFence(reassignmentCommands(rebalance, answer), 'sh'),
   ];
 }
 

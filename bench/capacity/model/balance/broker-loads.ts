@@ -73,7 +73,8 @@ export class BrokerLoads {
   }
 
   /** Undefined if the broker is down, or the directory is offline. */
-  diskOf({ broker, directory }: Replica): DiskLoad | undefined {
+  diskOf({ broker, directory, isOffline }: Replica): DiskLoad | undefined {
+    if (isOffline) return undefined;
     return this.byId.get(broker)?.disks.find(({ path }) => path === null || path === directory);
   }
 

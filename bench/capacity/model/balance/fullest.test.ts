@@ -26,9 +26,9 @@ test('after an expansion, the headroom is that of the full brokers, and the move
   const { plan, fullest, remedy } = assess({ disks, partitions: twelve('1:2,2:1', { gb: 7.5, mbps: 1 }) });
   expect(plan.headroom).toEqual({ factor: expect.closeTo(70 / 90), limitedBy: 'disk-size' });
   expect(fullest).toMatchObject({ broker: 1, demand: 90e9, evenUtilization: 0.6 });
-  // Each leader has 88 MB/s free, and its throttle also carries 4 MB/s to the old followers.
-  const seconds = expect.closeTo(60e9 / (48e6 - 8e6));
-  expect(remedy).toMatchObject({ action: 'move-replicas', replicas: 8, bytes: 60e9, throttle: 48e6, seconds });
+  // A leader's throttle carries 8 MB/s of new records to both followers, and half of the 84 MB/s that are left.
+  const seconds = expect.closeTo(60e9 / (50e6 - 8e6));
+  expect(remedy).toMatchObject({ action: 'move-replicas', replicas: 8, bytes: 60e9, throttle: 50e6, seconds });
 });
 
 test.each<[string, Layout]>([

@@ -22,6 +22,8 @@ export interface Broker {
 export interface Replica {
   readonly broker: number;
   readonly directory: string | null;
+  /** Whether its log directory has failed. */
+  readonly isOffline?: boolean;
 }
 
 export interface PlacedPartition {
@@ -83,6 +85,7 @@ export function partitionLoads(question: Question, { brokers, down, partitions }
   for (const each of partitions) byTopic.get(each.topic)?.push(each);
   return demand.topics.flatMap((each) => {
     const { name, bytesPerSecond, peakFactor, replicas, consumerGroups, logBytes = 0 } = each.topic;
+    const { segmentBytes = question.segmentBytes } = each.topic;
     const own = byTopic.get(name)!;
     const scale = logBytes / sum(own, (partition) => partition.logBytes) || 1;
     const readers = consumerGroups + Number(isTiered(each.topic));
@@ -96,7 +99,7 @@ export function partitionLoads(question: Question, { brokers, down, partitions }
       const retained = Math.min(partition.retentionBytes, stored + (each.localBytes - logBytes) * share);
       return {
         partition,
-        bytes: Math.max(stored, retained) + Math.min(question.segmentBytes, averageIngress * SEGMENT_SECONDS),
+        bytes: Math.max(stored, retained) + Math.min(segmentBytes, averageIngress * SEGMENT_SECONDS),
         ingress,
         averageIngress,
         reads: ingress * readers,

@@ -32,7 +32,7 @@ interface Flow {
   existing: number;
 }
 
-/** The share of the bandwidth that is free at peak, which a reassignment may use. */
+/** The copy may use this share of the bandwidth that the peak and the new replicas' ingress leave free. */
 const SPARE_USED = 0.5;
 /** Closer to the ingress than this, the time depends mostly on the error of the sample. */
 const THROTTLE_PER_INGRESS_MIN = 1.2;
@@ -69,14 +69,14 @@ export function transferOf(today: Question, placement: Placement, moves: readonl
 
   const flows = [...byKey.values()];
   const { byId } = currentLoads(today, placement);
-  const limits = flows.map(({ broker, role, existing }) => {
+  const limits = flows.map(({ broker, role, ingress, existing }) => {
     const load = byId.get(broker);
     if (load === undefined) return 0;
     // All flows of a broker may use the same disk.
     const sharers = load.disks.length * sum(flows, (each) => Number(each.broker === broker));
     const disk = (today.hardware.diskBytesPerSecond - load.rates.disk) / sharers;
     const link = role === 'local' ? Infinity : usableLink(today) - load.rates[role];
-    return existing + SPARE_USED * Math.min(disk, link);
+    return existing + ingress + SPARE_USED * (Math.min(disk, link) - ingress);
   });
   const throttle = roundedDown(Math.min(...limits));
   const fits = throttle > THROTTLE_PER_INGRESS_MIN * largest(flows, ({ ingress, existing }) => ingress + existing);

@@ -4,6 +4,7 @@ import type { Messages } from './translator.ts';
 export const BALANCE: Messages = {
   'Broker {n} is down': 'broker {0}已宕机',
   'Brokers {@} are down': 'broker {0}已宕机',
+  'The broker is over its limit': '这台 broker 已超过上限',
   'The fullest of {} is over its limit': '{0}中，负载最高的一台已超过上限',
   'Broker {@} is the fullest: {*}': 'broker {0}负载最高：{1}',
   'Log directory {@} of broker {n} is the fullest: {*}': 'broker {1}的日志目录{0}最满：{2}',
