@@ -24,7 +24,7 @@ async function* linesOf(file: string, text: AsyncIterable<string>): AsyncGenerat
       rest = lines.pop()!;
       line += lines.length;
       if (rest.length > LINE_CHARACTERS_MAX)
-        throw errorAt({ file, line }, `longer than ${LINE_CHARACTERS_MAX} characters`);
+        throw errorAt({ file, line }, `longer than ${LINE_CHARACTERS_MAX} characters, which is the limit`);
       yield lines.map(plain);
     }
   } catch (error) {
