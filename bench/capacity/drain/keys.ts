@@ -1,10 +1,12 @@
 /** Finds the frequent keys in a sample, and spreads a partition's records over queues or partitions by key. */
 import { isUtf8 } from 'node:buffer';
 import { murmur2 } from '@mqlab/core/client/murmur2.ts';
-import { type Backlog, type FrequentKey, NO_KEY, nameOf, type Partition } from './backlog.ts';
+import { type Backlog, type FrequentKey, NO_KEY, type Partition } from './backlog.ts';
 import { largest, sum } from './lists.ts';
 
 const FREQUENT_KEYS_MAX = 2000;
+/** Fewer records do not show a partition's own share. */
+const SHARE_RECORDS_MIN = 100;
 const LABEL_CHARACTERS_MAX = 40;
 
 export const hashOf = (key: Uint8Array): number => murmur2(key) & 0x7fff_ffff;
@@ -18,7 +20,7 @@ export function evenShareOf(keys: readonly FrequentKey[]): number {
 }
 
 /** Records without a key have only their partition's order, so the partition's name is their key. */
-export const keylessHashOf = (partition: Partition): number => hashOf(Buffer.from(nameOf(partition)));
+export const keylessHashOf = ({ topic, index }: Partition): number => hashOf(Buffer.from(`${topic.name}-${index}`));
 
 /** The frequent keys, and the records without a key as one more. */
 export function orderedKeysOf(partition: Partition): readonly FrequentKey[] {
@@ -101,7 +103,10 @@ export function withSequence(backlog: Backlog, hashes: readonly number[]): Backl
     return own.map((each) => {
       if (each.keyless) return each;
       const part = parts.get(each.index) ?? [];
-      const keyless = Math.min(evenShareOf(each.keys), part.length > 0 ? keylessShareOf(part) : overall);
+      const keyless = Math.min(
+        evenShareOf(each.keys),
+        part.length >= SHARE_RECORDS_MIN ? keylessShareOf(part) : overall,
+      );
       return { ...each, keyless, sequence: Int32Array.from(part) };
     });
   });

@@ -9,7 +9,7 @@ import { lagOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { LongerRetention } from '@mqlab/bench/capacity/drain/retention.ts';
 import type { Forecast } from '../forecast.ts';
-import { compactionDuring, mayReset, withoutValidOffset } from '../remedy/safeguards.ts';
+import { compactionDuring, isKafka, mayReset, withoutValidOffset } from '../remedy/safeguards.ts';
 import type { NoteKind } from '../situation.ts';
 import { partitionText, sentences } from './facts.ts';
 import type { Words } from './words.en.ts';
@@ -35,7 +35,7 @@ export function lossText(forecast: Forecast, words: Words): string {
       words.tombstones(topicList(tombstones, words), Math.min(...tombstones.map((each) => each.tombstoneSeconds))),
     compaction.length > 0 && words.olderValues(topicList(compaction, words)),
     tiered.length > 0 && words.tiered(topicList(tiered, words)),
-    status === 'no-members' && words.offsetsExpire,
+    status === 'no-members' && isKafka(forecast) && words.offsetsExpire,
   );
 }
 
@@ -69,7 +69,7 @@ export function firstText(forecast: Forecast, words: Words): string {
     words,
     retention.length > 0 && raiseText(forecast, retention, words),
     risks.length > 0 && delayText(risks, words),
-    mayReset(forecast) && words.resetFirst,
+    mayReset(forecast) && isKafka(forecast) && words.resetFirst,
     invalid.length > 0 && words.wouldSkip(words.list(invalid.map(nameOf)), lagOf(invalid)),
   );
 }

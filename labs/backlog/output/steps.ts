@@ -5,7 +5,7 @@ import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import type { Forecast } from '../forecast.ts';
 import type { Action, Routing, Start } from '../remedy/actions.ts';
 import { procedureOf } from '../remedy/procedure.ts';
-import { compactionDuring, isEmpty } from '../remedy/safeguards.ts';
+import { compactionDuring, isEmpty, isKafka } from '../remedy/safeguards.ts';
 import { kafkaCommands, pairsOf } from './commands.ts';
 import { sentences } from './facts.ts';
 import { delayText, raiseText } from './loss.ts';
@@ -30,7 +30,7 @@ const step = (text: string, ...commands: string[]): Step => ({ text, commands })
 export const planSteps = (view: View): Step[] => remedySteps(view, view.forecast.plan);
 
 export function remedySteps(view: View, remedy: Remedy | null): Step[] {
-  if (view.forecast.history?.saved?.system === 'rocketmq') return [step(view.words.history.noSteps)];
+  if (!isKafka(view.forecast)) return [step(view.words.history.noSteps)];
   return procedureOf(view.forecast, remedy).actions.flatMap((action) =>
     action.kind === 'start'
       ? startSteps(view, action, remedy)

@@ -9,6 +9,7 @@ import type { Forecast } from '../forecast.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
 import { startsOf } from '../remedy/actions.ts';
 import { procedureOf } from '../remedy/procedure.ts';
+import { isKafka } from '../remedy/safeguards.ts';
 import { pairsOf } from './commands.ts';
 import { type Fact, sentences } from './facts.ts';
 import { firstText } from './loss.ts';
@@ -52,7 +53,7 @@ function conditionsText(forecast: Forecast, remedy: Remedy | null, words: Words)
   return sentences(
     words,
     limit !== undefined && words.needsRateLimit(limit.callsPerSecond),
-    polls.length > 0 && words.needsPolls(words.list(polls)),
+    polls.length > 0 && isKafka(forecast) && words.needsPolls(words.list(polls)),
   );
 }
 

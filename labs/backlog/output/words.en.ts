@@ -1,3 +1,4 @@
+/** The English text of `mqlab backlog`. It is plain text, which the report escapes. */
 import type { NoteKind } from '../situation.ts';
 import { historyEn } from './history-words.en.ts';
 import { about, count, NAMES_SHOWN_MAX, percent } from './quantities.ts';

@@ -93,7 +93,7 @@ export function scaled(forecast: Forecast, seconds: number): Scaled {
   const ms = largest(msOf(consumers), (each) => each);
   const timeFactor = Math.max(
     rateOf(consumers) / RECORDS_PER_SECOND_MAX,
-    HANDLER_MS.min / ms,
+    HANDLER_MS.min / largest(msOf(consumers.slice(0, 1)), (each) => each),
     Math.min(1, HANDLER_MS.max / ms),
   );
   const unlimited = outcomeOf(backlog, remedy.name, remedy.size, { ...goal, downstreamRate: Infinity });

@@ -112,6 +112,12 @@ test('consumers are not restarted one by one if retention can overtake their off
   expect(textOf(forecast)).toMatch(/First Raise.*earliest.*Steps 1\. Raise.*Stop the original.*Run 3 consumers/);
 });
 
+test('a stopped group whose offsets were not checked is told to set the offset reset first', () => {
+  expect(textOf(forecastWith({ consumers: 0 }))).toMatch(
+    /offsets.retention.minutes.*First .*reset=earliest.*Recommended/,
+  );
+});
+
 const compact = { 'cleanup.policy': 'compact' };
 
 test.each([

@@ -67,9 +67,14 @@ export function compactionChange({ topic, lagSeconds }: CompactionRisk): TopicCh
 export const withoutValidOffset = ({ backlog }: Forecast): Partition[] =>
   backlog.partitions.filter(({ committed, lag }) => lag > 0 && (committed === 'deleted' || committed === 'none'));
 
-/** Whether a committed offset is invalid, or retention can make it so before a remedy is deployed. */
-export const mayReset = (forecast: Forecast): boolean =>
-  withoutValidOffset(forecast).length > 0 || (forecast.loss?.seconds ?? Infinity) < DEPLOY_SECONDS;
+export const isKafka = ({ history }: Forecast): boolean => history?.saved?.system !== 'rocketmq';
+
+/** Whether a committed offset is invalid, may have become so in a stopped group, or can before a remedy is deployed. */
+export function mayReset(forecast: Forecast): boolean {
+  const { status, backlog, loss } = forecast;
+  const isUnchecked = status === 'no-members' && backlog.partitions.every(({ committed }) => committed === undefined);
+  return withoutValidOffset(forecast).length > 0 || isUnchecked || (loss?.seconds ?? Infinity) < DEPLOY_SECONDS;
+}
 
 /** The longest time per record of one of these threads, including its wait for a rate limit. */
 export function recordSecondsOf({ backlog }: Forecast, threads: number, rateLimit: number | null): number {
