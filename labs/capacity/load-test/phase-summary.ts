@@ -27,6 +27,14 @@ function latencyText(phase: Phase<unknown>, words: Partial<Record<Stage['name'],
   return `Produce p99 ${parts.join(', ')}`;
 }
 
+/** A catch-up has no time goal, so it can hold and still be much slower than the plan. */
+function slowDrainText(phase: CatchUp | null): string {
+  const [measured, expected] = [phase?.measured, phase?.predicted?.secondsWithConsumers];
+  if (!measured || !expected || measured.isLimitedByGenerator) return '';
+  const isSlow = measured.seconds > 2 * expected + DRAIN_SECONDS_TRUSTED;
+  return isSlow ? ` But the drain took ${time(measured.seconds)}, and the plan expects ${time(expected)}.` : '';
+}
+
 /**
  * Returns the headline of a test whose steps held, or null if it has no phases.
  *
@@ -45,7 +53,7 @@ export function phaseHeadline({ verdict, catchUp, brokerLoss }: LoadTestResult, 
     return `Inconclusive for ${title}: ${reason}. In the steps, the ${load} held on ${where}.`;
   const failover = brokerLoss && stageOf(brokerLoss, 'failover');
   const stall = failover ? ` The failover delayed writes by up to ${time(failover.maxMs / 1000)}.` : '';
-  return `The ${load} held on ${where}, also through ${phases.map((each) => each.title).join(' and ')}.${stall}`;
+  return `The ${load} held on ${where}, also through ${phases.map((each) => each.title).join(' and ')}.${slowDrainText(catchUp)}${stall}`;
 }
 
 function verdictText({ verdict, reason }: Phase<unknown>): string {
