@@ -17,7 +17,8 @@ const ALLOWED = {
     bench/compare/tools/ bench/goals/parts/failover.ts bench/load/page-cache.ts bench/peers/ bench/toolchains/
     core/local-cluster/cluster-layout.ts core/local-cluster/cluster-security.ts core/ports/real/file-lock.ts
     core/ports/real/files.ts core/registry/journal.ts labs/catalog/ labs/check/harness/
-    labs/check/service/stores/existing/own-entries.ts labs/cli/check-seal.ts labs/kit/targets/local-disk.ts`,
+    labs/check/service/stores/existing/own-entries.ts labs/cli/check-seal.ts labs/kit/targets/local-disk.ts
+    labs/kit/targets/node-command.ts`,
   "mqlab's own sources and content": `
     bench/capacity/cpu/limit/record.ts bench/micro/micro.ts bench/scale/run-scale.ts core/cli/image-code.ts
     core/cli/kit/release.ts core/cli/mqlab.js core/cli/start-image.ts core/faults/control/routes.ts labs/check/defaults/
