@@ -58,7 +58,7 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
   const advice = canScale && (goal.chosen !== null || !repair?.isEnough) ? adviceFor(backlog, current, goal) : null;
   const plan =
     advice && (advice.remedies.find(({ name }) => name === goal.chosen?.name) ?? advice.recommended ?? advice.fastest);
-  const loss = lossOf(showsLoss(situation) ? current.readers : []);
+  const loss = lossOf(isComplete(situation) ? current.readers : []);
   const behind = current.consumers.filter((each) => each[0]!.consumeRate > 0 && secondsOf(each) > 0);
   return {
     ...situation,
@@ -82,11 +82,8 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
 }
 
 /** Saved readings may lack what the remedies and the retention depend on. */
-const isComplete = ({ history }: Situation): boolean =>
+export const isComplete = ({ history }: Situation): boolean =>
   !history?.saved || (history.saved.hasRates && history.saved.hasPartitions);
-
-export const showsLoss = (situation: Situation): boolean =>
-  isComplete(situation) && situation.history?.saved?.lags.length !== 1;
 
 /** The lag of a delay topic is no work for the consumers, and their waiting says nothing about their speed. */
 function withoutDelays(situation: Situation): Situation {
@@ -107,7 +104,7 @@ function statusOf({ backlog, sampled, notes }: Situation, { seconds }: Outcome):
   if (sampled?.doubt) return 'unknown';
   if (sampled !== null && sampled.stalls.length > 0) return 'stuck';
   if (seconds === 0) return notes.some(({ kind }) => kind === 'delay-topic') ? 'delayed' : 'caught-up';
-  if (notes.some(({ kind }) => kind === 'not-consuming')) return 'stuck';
+  if (notes.some(({ kind }) => kind === 'not-consuming' || kind === 'all-arrivals-wait')) return 'stuck';
   if (backlog.consumers === 0) return 'no-members';
   return seconds < Infinity ? 'draining' : 'never';
 }

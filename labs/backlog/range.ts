@@ -1,7 +1,7 @@
 /** The least and the most drain time that the errors of a measurement and of its history allow. */
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { atSpeed, type Consumer, type Load, produceRateOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { History } from './history/findings.ts';
 import { DAY_SECONDS } from './history/period.ts';
 import type { Situation } from './situation.ts';
@@ -10,12 +10,15 @@ export type Range = readonly [least: number, most: number];
 
 /** Of the largest lag. */
 const IDLE_SHARE = 0.001;
+const UNUSUAL_RATIO = 1.25;
 
-/** Whether there are only lags, over a day or more, and some are zero. Those do not show how little arrived. */
+/** A lag of zero does not show how little arrived. That matters if today's lag lasts into hours that used to have none. */
 export function hidesCapacity({ saved, seconds }: History): boolean {
   if (saved === null || saved.hasOffsets || seconds < DAY_SECONDS) return false;
-  const idle = IDLE_SHARE * largest(saved.lags, ([, lag]) => lag);
-  return saved.lags.slice(1).some(([, lag]) => lag <= idle);
+  const { lags } = saved;
+  const idle = IDLE_SHARE * largest(lags, ([, lag]) => lag);
+  const isUnusual = lags.at(-1)![1] > UNUSUAL_RATIO * valueAt(lags, -DAY_SECONDS);
+  return isUnusual && lags.slice(1).some(([, lag]) => lag <= idle);
 }
 
 /** @param behind The members that have not caught up. */

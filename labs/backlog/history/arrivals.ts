@@ -56,7 +56,11 @@ export function arrivalsOf(curve: Curve, sampleSeconds: number | null, horizonSe
   const latest = latestOf(curve);
   const prediction = predicted(curve, latest, repetitionOf(curve), horizonSeconds);
   const { cycle, pattern } = prediction;
-  const withError = (error: number | null): Arrivals => ({ ...prediction, latestRate: latest.rate, error });
+  const withError = (error: number | null): Arrivals => ({
+    ...prediction,
+    latestRate: Math.max(0, latest.rate),
+    error,
+  });
   if (cycle !== undefined) return withError(cycleError(curve, cycle, prediction.rate));
   const seconds = Math.min(horizonSeconds, spanOf(curve) / 2 / BACKTESTS);
   if (curve.length < BACKTEST_READINGS_MIN || seconds <= 0) return withError(latest.error);

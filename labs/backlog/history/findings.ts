@@ -3,7 +3,20 @@ import type { Arrivals } from './arrivals.ts';
 import type { Curve } from './curve.ts';
 import type { Readings } from './readings.ts';
 
+/** These can reverse a forecast or its advice. */
+export const WARNINGS = [
+  'offsets-jumped',
+  'offsets-rewound',
+  'members-changed',
+  'slowed-down',
+  'lag-dropped',
+  'lag-turned',
+  'all-arrivals-wait',
+  'hot-partition',
+] as const;
+
 export type HistoryNoteKind =
+  | (typeof WARNINGS)[number]
   | 'event-times'
   | 'no-history'
   | 'no-lag'

@@ -7,6 +7,7 @@ import { en } from '../output/words.en.ts';
 import { zh } from '../output/words.zh.ts';
 import { NO_GOAL } from '../test/inputs.ts';
 import { forecastFrom, type Incident, simulate, totalLag } from '../test/simulated-readings.ts';
+import type { Readings } from './readings.ts';
 
 const [HOUR, DAY] = [3600, 86_400];
 /** Changes by up to 20 % every ten seconds, without a period. */
@@ -28,6 +29,10 @@ describe.each<[string, Partial<Incident>]>([
     { seconds: 4.5 * HOUR, lag: 2e6, produced: (time) => (time % HOUR < 300 ? 1000 : 10) },
   ],
   ['a job that writes too much', { seconds: 4.5 * HOUR, produced: (time) => (time % HOUR < 300 ? 3000 : 10) }],
+  [
+    'the start of a nightly job',
+    { seconds: 3 * DAY + 1200, interval: 300, produced: (time) => (time % DAY < 1800 ? 800 : 40) },
+  ],
   ['the daily peak', { seconds: 3.25 * DAY, interval: 300, produced: daily, speed: () => 120 }],
   ['the night of an overloaded group', { seconds: 2.75 * DAY, interval: 300, produced: daily, speed: () => 80 }],
   ['a single day', { seconds: DAY, interval: 300, lag: 5e6, produced: daily, speed: () => 140 }],
@@ -102,6 +107,27 @@ test.each<[string, Partial<Incident>, object]>([
     }
 });
 
+describe('the headline reports', () => {
+  const FOUR = { seconds: 900, interval: 300, lag: 1e6, produced: () => 100 };
+  const paused = (time: number) => (time > 650 && time < 850 ? 0 : 160);
+  const reassigned = (readings: Readings) => ({
+    ...readings,
+    series: readings.series.map((each) => ({ ...each, isReassigned: true })),
+  });
+  test.each([
+    ['a reset forward', readingsOf({ ...FOUR, speed: (time) => (time === 700 ? 8e5 : 80) }), /never.*jumped by/],
+    ['a reset backward', readingsOf({ ...FOUR, speed: (time) => (time === 700 ? -9e4 : 160) }), /in 4.* h.*went back/],
+    ['a slowdown', readingsOf({ ...FOUR, speed: (time) => (time < 600 ? 160 : 10) }), /never.*Find the cause/],
+    ['a deployment', reassigned(readingsOf({ ...FOUR, speed: paused })), /in 4.* h.*members changed/],
+    ['a start', reassigned(readingsOf({ ...FOUR, seconds: 300, speed: () => 50 })), /too little progress/],
+    ['a hot partition', readingsOf({ ...FOUR, produced: (_, at) => (at === 1 ? 200 : 20) }), /orders-1. If one key/],
+    ['a lag that vanishes', totalLag(readingsOf({ ...FOUR, speed: (time) => (time < 700 ? 160 : 1e7) })), /dropped by/],
+    ['a pause in the lag', totalLag(readingsOf({ ...FOUR, speed: paused })), /never.*only a pause.* 4.* h/],
+  ])('%s', (_, readings, expected) => {
+    expect(headline(forecastFrom(readings), en)).toMatch(expected);
+  });
+});
+
 test('with a count of members, a partition that waits for its turn is not stuck', () => {
   const { series, ...rest } = readingsOf({ lag: 5e6, speed: (_, at) => (at === 0 ? 400 : 0) });
   const unnamed = { ...rest, series: series.map(({ member: _, ...each }) => each) };
@@ -124,6 +150,14 @@ describe('with only the total lag', () => {
       consumeRate: expect.closeTo(160, 0),
     });
     expect(advice).not.toBeNull();
+  });
+
+  test('a lag that grows at the produce rate gets no scaling advice', () => {
+    const stopped = totalLag(readingsOf({ speed: () => 0 }));
+    expect(forecastFrom(stopped, { produceRate: 310, partitions: 3 })).toMatchObject({
+      status: 'stuck',
+      advice: null,
+    });
   });
 
   test('a consume rate below the fall of the lag is rejected', () => {

@@ -1,13 +1,14 @@
 /** Describes a backlog from saved readings, and notes what they leave open. */
-import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
+import { nameOf, type Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import { assumedTopic, placedKeys, rateOfOneConsumer } from '../numbers.ts';
-import { mergedNotes, type Note, type Sampled, type Situation, type Stall } from '../situation.ts';
+import { mergedNotes, type Note, noteOn, type Sampled, type Situation, type Stall } from '../situation.ts';
 import { errorOf } from './arrivals.ts';
 import { medianOf } from './curve.ts';
+import { eventsOfLags, eventsOfOffsets } from './events.ts';
 import { negligibleLag } from './lag-only.ts';
 import { type Additions, type Layout, layoutOf } from './layout.ts';
 import { type Member, memberOfLags, memberOfOffsets, UNKNOWN_MEMBER } from './member.ts';
@@ -18,6 +19,8 @@ import { committedAt, curveOf, type Track } from './tracks.ts';
 
 /** `fileReservedTime` in the configuration that RocketMQ ships. */
 const ROCKETMQ_RETENTION_SECONDS = 48 * 3600;
+/** Of the other partitions' mean traffic. */
+const HOT_RATIO = 3;
 
 function membersOf(times: Float64Array, { tracks, hasOffsets }: Layout): Map<string | null, Member> {
   const negligible = negligibleLag(tracks);
@@ -57,7 +60,23 @@ function partitionsOf(
 function withProduceRate(partitions: readonly Partition[], rate: number): Partition[] {
   const total = produceRateOf(partitions);
   const shareOf = ({ produceRate }: Partition): number => (total > 0 ? produceRate / total : 1 / partitions.length);
-  return partitions.map((each) => ({ ...each, produceRate: rate * shareOf(each), cycle: undefined }));
+  return partitions.map((each): Partition => {
+    const { lag, topic, written } = each;
+    const produceRate = rate * shareOf(each);
+    const age = produceRate && Math.min(lag / produceRate, topic.retention.seconds);
+    return {
+      ...each,
+      produceRate,
+      cycle: undefined,
+      written:
+        written.length > 0
+          ? written
+          : [
+              [-age, 0],
+              [0, lag],
+            ],
+    };
+  });
 }
 
 /** What the readings show, before the user's rates apply. */
@@ -105,6 +124,31 @@ function withSpeeds(
   });
 }
 
+function eventsOf(times: Float64Array, { tracks, members, traffic, hasOffsets, hasRates }: Measured): Note[] {
+  if (times.length === 1) return [];
+  const jumps = [...members.values()].flatMap(({ jump }) => jump ?? []);
+  if (hasOffsets) return eventsOfOffsets(times, tracks, jumps);
+  const repeats = [...traffic.values()].some(({ arrivals }) => arrivals.pattern !== 'steady');
+  const events = eventsOfLags(times, curveOf(times, tracks, 'lags')).filter(
+    ({ kind }) => !repeats || kind !== 'lag-turned',
+  );
+  const still = tracks.flatMap(({ member, name }) => {
+    const { rate, keepsUp } = members.get(member)!;
+    return hasRates && member !== null && rate === 0 && !keepsUp ? name : [];
+  });
+  return [...events, ...noteOn('all-arrivals-wait', still)];
+}
+
+/** Readings have no keys, and one key may be the cause. */
+function hotPartitions(partitions: readonly Partition[]): string[] {
+  return [...Map.groupBy(partitions, ({ topic }) => topic).values()].flatMap((own) => {
+    const total = produceRateOf(own);
+    const isHot = ({ lag, produceRate }: Partition): boolean =>
+      lag > 0 && produceRate > (HOT_RATIO * (total - produceRate)) / (own.length - 1);
+    return own.filter(isHot).map(nameOf);
+  });
+}
+
 function stallsOf({ members, behind, hasMembers }: Measured, notes: Note[]): Stall[] {
   return [...members.values()].flatMap(({ still }) =>
     [...still].flatMap(([track, { seconds, cause }]): Stall[] => {
@@ -133,6 +177,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
   if (!isSingle && read.some(({ written }) => (written[0]?.[0] ?? 0) <= -seconds))
     assumed.push({ kind: 'age-before-readings' });
   const isReplaced = given.produceRate !== null && (shown.hasOffsets || isSingle);
+  if (isSingle) assumed.push({ kind: given.produceRate ? 'age-before-readings' : 'age-unknown' });
   if (isReplaced && !isSingle) assumed.push({ kind: 'given-traffic', value: produceRateOf(read) });
   const partitions = withSpeeds(
     isReplaced ? withProduceRate(read, given.produceRate!) : read,
@@ -140,7 +185,12 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
     given,
     assumed,
   );
-  const notes = [...layoutNotes, ...(shown.hasRates && shown.hasPartitions ? assumed : [])];
+  const notes = [
+    ...layoutNotes,
+    ...eventsOf(times, measured),
+    ...(shown.hasRates && shown.hasPartitions ? assumed : []),
+  ];
+  if (shown.hasOffsets && given.keys === null) notes.push(...noteOn('hot-partition', hotPartitions(partitions)));
   const stalls = stallsOf(measured, notes);
   const arrivals = new Map(isReplaced ? [] : [...traffic].map(([name, each]) => [name, each.arrivals]));
   const delays = [...traffic].flatMap(([name, { delay }]) => (delay === null ? [] : [[name, delay] as const]));
@@ -158,7 +208,10 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
       deletedOffsets: 0,
       freeDiskBytes: Infinity,
       stalls,
-      doubt: consumers === 0 ? null : doubtOf(read, partitions, stalls, isSingle),
+      doubt:
+        consumers === 0 || notes.some(({ kind }) => kind === 'all-arrivals-wait')
+          ? null
+          : doubtOf(read, partitions, stalls, isSingle),
       errors: new Map([...members].map(([name, each]) => [name ?? '', relativeError(each)])),
       knownRetention: new Set(),
     },

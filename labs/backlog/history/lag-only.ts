@@ -53,7 +53,9 @@ export function withEnds(times: Float64Array, drafts: readonly Draft[], known: K
             largest(falling, ({ fall, seconds }) => fall / seconds),
             Math.abs(growths[number]!),
           ) || 1
-        : produceRates[number]! - growths[number]!;
+        : ROUNDING * growths[number]! > produceRates[number]!
+          ? 0
+          : produceRates[number]! - growths[number]!;
     const ends = new Float64Array(times.length).fill(lags[0]!);
     // A consumer without lag has spare time, which the lag does not show.
     for (const [at, { seconds, fall, isIdle }] of steps.entries())
@@ -90,7 +92,7 @@ function produceRatesOf(
   if (-growth > ROUNDING * (known.groupRate ?? Infinity)) throw contradiction('--consume-rate', growth);
   const total = Math.max(0, known.produceRate ?? known.groupRate! + growth);
   // If one series grows faster than its even share, the traffic is skewed, and the consumers are assumed to be equal.
-  const isSkewed = growths.some((each) => each > total / drafts.length);
+  const isSkewed = growths.some((each) => each > (ROUNDING * total) / drafts.length);
   return growths.map((each) =>
     Math.max(0, isSkewed ? each + Math.max(0, total - growth) / drafts.length : total / drafts.length),
   );

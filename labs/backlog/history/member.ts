@@ -4,6 +4,7 @@ import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { COMMIT_SECONDS, GAPS, POLL_INTERVAL_SECONDS, POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Stall } from '../situation.ts';
 import { type Curve, fitOf, meanOf, medianOf, spanOf } from './curve.ts';
+import { type Jump, jumpOf } from './events.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
 import { trendOf } from './trend.ts';
 
@@ -18,6 +19,7 @@ export interface Member {
   readonly keepsUp: boolean;
   /** The lag only varies around one value. */
   readonly isLevel?: boolean;
+  readonly jump?: Jump;
   /** A partition without a cause may be waiting for its turn. */
   readonly still: ReadonlyMap<Track, { readonly seconds: number; readonly cause: Stall['cause'] | null }>;
 }
@@ -41,21 +43,32 @@ const LEVEL_SHARE_MAX = 0.15;
 export function memberOfOffsets(times: Float64Array, own: readonly Track[]): Member {
   const silences = own.flatMap((track) => silenceOf(times, track) ?? []);
   const moving = own.filter((track) => !silences.some((each) => each.track === track));
-  const { processed, isBehind } = busyTime(times, own);
+  const { intervals, isBehind } = busyTime(times, own);
+  const jump = jumpOf(times, own);
+  const processed = processedIn(intervals, own, jump?.at);
   const isRestBehind = silences.length === 0 ? isBehind : busyTime(times, moving).isBehind;
   const causeOf = (seconds: number): Stall['cause'] | null =>
     isRestBehind ? null : seconds >= POLL_INTERVAL_SECONDS ? 'stuck' : 'no-commit';
   const still = new Map(silences.map(({ track, seconds }) => [track, { seconds, cause: causeOf(seconds) }]));
-  if (processed.length < 2) return { ...UNKNOWN_MEMBER, keepsUp: !isRestBehind, still };
+  if (processed.length < 2) return { ...UNKNOWN_MEMBER, keepsUp: !isRestBehind, still, jump };
   const { rate, seconds, error } = trendOf(processed);
   const commitsWholePolls = processed.at(-1)![1] % POLL_RECORDS === 0;
   const commitError = Math.max(rate * COMMIT_SECONDS, commitsWholePolls ? POLL_RECORDS : 0) / 2 / seconds;
-  return { rate: Math.max(0, rate), error, commitError, seconds, keepsUp: !isRestBehind, still };
+  return { rate: Math.max(0, rate), error, commitError, seconds, keepsUp: !isRestBehind, still, jump };
 }
 
-/** The processed records over the time in which records were waiting. Only that time shows the speed. */
-function busyTime(times: Float64Array, own: readonly Track[]): { processed: Point[]; isBehind: boolean } {
-  const processed: Point[] = [[0, 0]];
+/** The time before a reading, back to the previous commit. */
+interface Interval {
+  readonly at: number;
+  readonly seconds: number;
+  readonly records: number;
+}
+
+const rateOf = ({ records, seconds }: Interval): number => records / seconds;
+
+/** The intervals in which records were waiting. Only those show the speed. */
+function busyTime(times: Float64Array, own: readonly Track[]): { intervals: Interval[]; isBehind: boolean } {
+  const intervals: Interval[] = [];
   let [isBehind, silent, lastCommit] = [false, 0, 0];
   for (let at = 1; at < times.length; at++) {
     const seconds = times[at]! - times[at - 1]!;
@@ -71,14 +84,26 @@ function busyTime(times: Float64Array, own: readonly Track[]): { processed: Poin
       continue;
     }
     isBehind = lag > allowance;
-    const [time, count] = processed.at(-1)!;
     // A commit covers the silence before it, unless that was an outage. An offset that moves back was reset.
-    const isKnown = records > 0 && (silent < POLL_INTERVAL_SECONDS || at === times.length - 1);
-    if (isBehind && isKnown && (wasBehind || at === times.length - 1))
-      processed.push([time + seconds + (silent < POLL_INTERVAL_SECONDS ? silent : 0), count + records]);
+    const wasDown = silent >= POLL_INTERVAL_SECONDS;
+    if (isBehind && records > 0 && ((wasBehind && !wasDown) || at === times.length - 1))
+      intervals.push({ at, seconds: seconds + (wasDown ? 0 : silent), records });
     [silent, lastCommit] = [0, records];
   }
-  return { processed, isBehind };
+  return { intervals, isBehind };
+}
+
+/** The processed records over the busy time, without a jump of the offsets or the pause of a rebalance. */
+function processedIn(intervals: readonly Interval[], own: readonly Track[], jumpAt: number | undefined): Curve {
+  const rebalancedAt = own.some(({ isReassigned }) => isReassigned) ? own[0]!.lags.length - 1 : null;
+  const processed: Point[] = [[0, 0]];
+  for (const [number, { at, seconds, records }] of intervals.entries()) {
+    const arrived = { at, seconds, records: sum(own, ({ ends }) => ends[at]! - ends[at - 1]!) };
+    const isPaused = at === rebalancedAt && records / seconds <= rateOf(intervals[number - 1] ?? arrived);
+    const [time, count] = processed.at(-1)!;
+    if (at !== jumpAt && !isPaused) processed.push([time + seconds, count + records]);
+  }
+  return processed;
 }
 
 /** Null unless records have waited, without a commit, for much longer than is usual in this partition. */

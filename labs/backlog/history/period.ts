@@ -24,8 +24,10 @@ const READINGS_PER_PERIOD_MIN = 3;
 /** Rates are compared over this share of a period, at `STEPS` times in each period. */
 const SLICE = 1 / 8;
 const STEPS = 32;
-/** The mean deviation of the rate, relative to its mean. With less, the traffic is steady. */
+/** The range of the rate, relative to its mean. With less, the traffic is steady. */
 const VARIATION_MIN = 0.1;
+/** In seconds of traffic. A producer that sends once per second has no cycle worth naming. */
+const SWING_SECONDS_MIN = 3;
 const PROFILE_POINTS = 192;
 /** Each multiple of a period repeats too, with about the same swing. */
 const SWING_SHARE_MIN = 0.7;
@@ -41,7 +43,9 @@ export function repetitionOf(curve: Curve): Repetition | null {
     .filter((period) => isSignificant(curve, period));
   if (span >= PERIODS.ofDayMin * DAY_SECONDS ? correlationAt(curve, DAY_SECONDS) >= CORRELATION_MIN : isOneDay(curve))
     periods.push(DAY_SECONDS);
-  const found = periods.map((period) => folded(curve, period)).filter(({ rate }) => rate > 0);
+  const found = periods
+    .map((period) => folded(curve, period))
+    .filter(({ cycle }) => cycle.ahead + cycle.behind >= SWING_SECONDS_MIN);
   const swingOf = ({ cycle, rate }: Repetition): number => rate * (cycle.ahead + cycle.behind);
   return found.find((each) => swingOf(each) >= SWING_SHARE_MIN * largest(found, swingOf)) ?? null;
 }
@@ -65,8 +69,7 @@ function isOneDay(curve: Curve): boolean {
 }
 
 function varies(counts: readonly number[]): boolean {
-  const mean = meanOf(counts);
-  return meanOf(counts.map((count) => Math.abs(count - mean))) > VARIATION_MIN * mean;
+  return Math.max(...counts) - Math.min(...counts) > VARIATION_MIN * meanOf(counts);
 }
 
 function isSignificant(curve: Curve, period: number): boolean {

@@ -10,6 +10,8 @@ export interface Series {
   readonly label?: string;
   /** Its owner in the last reading. Null if it has none, and undefined if the source does not say. */
   readonly member?: string | null;
+  /** Whether the reading before the last shows another owner, or none. */
+  readonly isReassigned?: boolean;
   /** In offsets. NaN also stands for a partition without a committed offset. */
   readonly lags: Float64Array;
   /** The log end offsets, or null if the source has none. The committed offset is this minus the lag. */

@@ -30,7 +30,7 @@ export function trafficOf(times: Float64Array, own: readonly Track[], horizonSec
   const total = sum(found, ({ weight }) => weight);
   return {
     arrivals,
-    delay: delayOf(found.flatMap(({ ages }) => ages)),
+    delay: delayOf(found.map(({ ages }) => ages)),
     partitions: found.map(({ weight, written }) => ({
       produceRate: weight && (arrivals.rate * weight) / total,
       written,

@@ -11,6 +11,7 @@ export interface Track {
   readonly partition: number | null;
   readonly name: string;
   readonly member: string | null;
+  readonly isReassigned?: boolean;
   readonly lags: Float64Array;
   readonly ends: Float64Array;
 }
@@ -57,6 +58,7 @@ export function draftsOf(times: Float64Array, series: readonly Series[], consume
           topic,
           partition: each.partition,
           name,
+          isReassigned: each.isReassigned,
           member: consumers === null ? (each.member ?? null) : consumers === 0 ? null : assumed,
           lags: filled(times, each.lags),
           ends: each.ends?.some(Number.isFinite) ? filled(times, each.ends) : null,

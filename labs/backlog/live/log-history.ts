@@ -155,7 +155,7 @@ function horizonOf(sample: Sample, own: readonly number[]): number {
 }
 
 /** Bisects the logs for the timestamp of the last record of each commit. Empty if a partition with lag did not move. */
-async function agesAtCommits(log: Log, all: readonly number[], oldest: number): Promise<Point[]> {
+async function agesAtCommits(log: Log, all: readonly number[], oldest: number): Promise<Curve[]> {
   const { polls } = log.sample;
   const last = polls.at(-1)!;
   const own = all.filter((at) => isBehind(last, last, at));
@@ -172,5 +172,6 @@ async function agesAtCommits(log: Log, all: readonly number[], oldest: number): 
     }
     return chosen.map(({ seconds }, n) => [seconds, seconds - last.seconds - starts[n]!]);
   };
-  return (await Promise.all(listOf(count, agesAt))).flat();
+  const steps = await Promise.all(listOf(count, agesAt));
+  return own.map((_, n) => steps.flatMap((ages) => ages.slice(n, n + 1)));
 }

@@ -1,8 +1,11 @@
 /** The first paragraph of the answer: the status, and every assumption or error that can reverse it. */
+
+import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { losesTombstones } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { produceRateOf, utilizationOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Forecast } from '../forecast.ts';
+import { WARNINGS } from '../history/findings.ts';
 import type { Note, NoteKind } from '../situation.ts';
 import { noteText, sentences } from './facts.ts';
 import { isLevel, trafficCaveats } from './history.ts';
@@ -10,6 +13,7 @@ import type { Words } from './words.en.ts';
 
 /** These notes are not repeated below the answer. */
 export const IN_HEADLINE: readonly NoteKind[] = [
+  ...WARNINGS,
   'not-consuming',
   'age-in-minutes',
   'rate-from-age',
@@ -23,12 +27,14 @@ const RANGE_RATIO_MIN = 1.25;
 const EQUAL_SHARE = 1e-6;
 
 export function headline(forecast: Forecast, words: Words): string {
-  const { status, loss, notes, repair } = forecast;
+  const { status, loss, notes, repair, slowest, history, backlog } = forecast;
+  const isOneOfMany = history?.saved?.hasRates === false && backlog.partitions.length > 1;
   const waiting = noteOf(forecast, 'waiting')?.names ?? [];
   const ignored = (noteOf(forecast, 'ignored') ?? noteOf(forecast, 'no-lag'))?.names?.length ?? 0;
   return sentences(
     words,
     statusText(forecast, words),
+    isOneOfMany && slowest && words.history.decidedBy(nameOf(slowest[0]!.partition!)),
     repair && words.history.slow(words.list(repair.members.map(({ member }) => member))),
     ...notes.filter(({ kind }) => IN_HEADLINE.includes(kind)).map((note) => noteText(note, words)),
     reversalText(forecast, words),
@@ -55,7 +61,9 @@ function reversalText(forecast: Forecast, words: Words): string | false {
     const most = largest(current.consumers, (each) => utilizationOf(each.map((load) => ({ ...load, produceRate }))));
     return words.neverFrom(1 / most);
   }
-  const isEven = noteOf(forecast, 'even-keys')?.value === 1 || noteOf(forecast, 'even-partitions') !== undefined;
+  if (noteOf(forecast, 'even-partitions') || forecast.history?.saved?.hasPartitions === false)
+    return words.history.hidesSkew;
+  const isEven = noteOf(forecast, 'even-keys')?.value === 1;
   return isEven && produceRateOf(backlog.partitions) >= slowest[0]!.consumeRate && words.ifEven;
 }
 

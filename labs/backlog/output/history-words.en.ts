@@ -2,10 +2,24 @@
 import type { Arrivals } from '../history/arrivals.ts';
 import type { HistoryNoteKind } from '../history/findings.ts';
 import type { SlowMember } from '../slow-members.ts';
-import { about, percent, perSecond } from './quantities.ts';
+import { about, count, percent, perSecond } from './quantities.ts';
 import { counted, time } from './units.en.ts';
 
 const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => string>> = {
+  'offsets-jumped': (_, records) =>
+    `The committed offsets jumped by ${count(records)} at once, which does not count as speed. If that was an offset reset, those records were skipped.`,
+  'offsets-rewound': (_, records) =>
+    `The committed offsets went back by at least ${count(records)}, so those records are processed again.`,
+  'members-changed': () => 'The members changed before the last reading, so only a later one shows their speed.',
+  'slowed-down': (_, ratio) =>
+    `The consumers were ${about(ratio)} times as fast earlier. Find the cause before you scale: more threads make a slow database worse.`,
+  'lag-dropped': (_, records) =>
+    `But the lag dropped by ${count(records)} at once. Check for an offset reset or a failed exporter before you rely on this.`,
+  'lag-turned': (_, seconds) =>
+    `The lag was falling until recently. If this is only a pause, such as a rebalance, it takes ${time(seconds)}.`,
+  'all-arrivals-wait': (names) => `The lag of ${names} grows about as fast as records arrive.`,
+  'hot-partition': (names) =>
+    `Far more traffic than in the other partitions: ${names}. If one key causes that, remedies by key fail (--hot-key).`,
   'event-times': (topics) =>
     `The timestamps in ${topics} are not arrival times, so bursts and cycles were not checked.`,
   'no-history': (topics) => `Did not read the history of ${topics}, so bursts and cycles were not checked.`,
@@ -27,7 +41,7 @@ export const historyEn = {
   delayed: (group: string, seconds: number) =>
     `${group} stays ${time(seconds)} behind. That is a constant delay, and no emergency if its consumers wait on purpose.`,
   notOnPurpose:
-    'If the consumers do not wait on purpose, they have no spare capacity. --remedy consumers then compares the remedies.',
+    'If the consumers do not wait on purpose, they have no spare capacity. --remedy queues then compares the remedies.',
   slow: (members: string) => `Much slower than the other members: ${members}.`,
   level: 'The lag is about level. That is normal on a delay topic, or if it equals a few seconds of traffic.',
   short: (seconds: number) => `The history of ${time(seconds)} is too short to show a daily cycle.`,
@@ -50,7 +64,7 @@ export const historyEn = {
     `The group for ${time(seconds)}${ofLog > seconds ? `, and ${time(ofLog)} of timestamps in the log` : ''}.`,
   read: (readings: number, seconds: number) => `${counted(readings, 'reading')} over ${time(seconds)}.`,
   since: (seconds: number) => `The current speed comes from the last ${time(seconds)}.`,
-  backtest: (error: number) => `The earlier part predicts the last part to within ${perSecond(error)} records/s.`,
+  backtest: (error: number) => `A backtest on the last part was off by ${perSecond(error)} records/s.`,
   traffic: (topic: string, { pattern, rate, latestRate, usualRate }: Arrivals): string =>
     `${topic} gets ${perSecond(latestRate)}/s now` +
     (pattern === 'steady' ? '.' : `, and ${perSecond(rate)}/s on average.`) +
@@ -58,7 +72,10 @@ export const historyEn = {
   skew: (partition: string, lag: number, share: number, ratio: number | null) =>
     `${partition} has the most lag: ${counted(lag, 'record')}, or ${percent(share)}. That is ${ratio === null ? 'close to' : `${about(ratio)} times`} an even share.`,
   memberShare: (member: string, share: number) => `The member ${member} has ${percent(share)}.`,
-  decidedBy: (partition: string) => `The slowest is ${partition}.`,
+  decidedBy: (partition: string) => `The slowest series is ${partition}.`,
+  hidesSkew:
+    'That assumes even partitions. If a few have most of the lag, it takes longer, so export the lag per partition.',
+  endsAt: (instant: string) => `The drain ends at about ${instant}.`,
   noRetention: 'Not checked, because these readings do not show when records expire.',
 
   compared: ({ member, rate, peerRate, peersKeepUp }: SlowMember) =>
@@ -66,7 +83,7 @@ export const historyEn = {
   repair: 'Check its host, GC pauses and connections. If a replacement is as slow, the cause is in its records.',
   repaired: (seconds: number | null): string =>
     seconds === null ? 'Then run this again for the drain time.' : `Drain time at the others' speed: ${time(seconds)}.`,
-  scaleAnyway: 'To scale instead, add --remedy consumers.',
+  scaleAnyway: 'To scale instead, add --remedy queues.',
   unrepaired: 'The table assumes no repair.',
 
   secondReading:

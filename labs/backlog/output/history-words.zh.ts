@@ -5,6 +5,18 @@ import { messages, time } from './units.zh.ts';
 
 export const historyZh: typeof historyEn = {
   notes: {
+    'offsets-jumped': (_, records) =>
+      `已提交的 offset 一次跳了 ${count(records)}，没有计入速度。如果是重置了 offset，这些消息就被跳过了。`,
+    'offsets-rewound': (_, records) => `已提交的 offset 至少回退了 ${count(records)}，这些消息会重复消费。`,
+    'members-changed': () => '最后一次读数之前成员有变动，要再取一次读数才能测准速度。',
+    'slowed-down': (_, ratio) =>
+      `之前的消费速度是现在的 ${about(ratio)} 倍。先查变慢的原因再扩容：如果是数据库慢，加线程只会更糟。`,
+    'lag-dropped': (_, records) =>
+      `但积压一次就少了 ${messages(records)}，请先确认不是 offset 被重置或 exporter 故障。`,
+    'lag-turned': (_, seconds) => `积压之前一直在下降。如果只是再平衡之类的短暂停顿，还需要 ${time(seconds)}。`,
+    'all-arrivals-wait': (names) => `${names} 的积压增速与生产速率相当。`,
+    'hot-partition': (names) =>
+      `${names} 的流量远高于其他分区。如果来自同一个 key，按 key 分流的方案无效（--hot-key）。`,
     'event-times': (topics) => `${topics} 的时间戳不是写入时间，因此没有检查突发流量和周期。`,
     'no-history': (topics) => `没有读取 ${topics} 的历史，因此没有检查突发流量和周期。`,
     'no-lag': (partitions) => `以下分区没有提交过 offset 或缺少最新读数，未计入：${partitions}。`,
@@ -19,7 +31,7 @@ export const historyZh: typeof historyEn = {
     'delay-topic': (topics) => `${topics} 的消费延迟固定不变，像是延迟队列，未计入。`,
   },
   delayed: (group, seconds) => `${group}始终落后 ${time(seconds)}，属于固定延迟。如果本来就是延迟消费，不用处理。`,
-  notOnPurpose: '如果不是有意延迟，说明消费能力已经没有余量，加 --remedy consumers 可以对比各方案。',
+  notOnPurpose: '如果不是有意延迟，说明消费能力已经没有余量，加 --remedy queues 可以对比各方案。',
   slow: (members) => `${members} 明显比其他成员慢。`,
   level: '积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则属正常。',
   short: (seconds) => `历史只有 ${time(seconds)}，看不出每天的高峰和低谷。`,
@@ -50,6 +62,8 @@ export const historyZh: typeof historyEn = {
     `${partition} 积压最多，有 ${messages(lag)}，占 ${percent(share)}，${ratio === null ? '接近平均值' : `是平均值的 ${about(ratio)} 倍`}。`,
   memberShare: (member, share) => `成员 ${member} 占 ${percent(share)}。`,
   decidedBy: (partition) => `最慢的是 ${partition}。`,
+  hidesSkew: '前提是各分区积压均匀。如果集中在少数分区会更久，建议按分区导出。',
+  endsAt: (instant) => `预计 ${instant} 前后追上。`,
   noRetention: '未检查，这些读数不足以判断消息何时过期。',
 
   compared: ({ member, rate, peerRate, peersKeepUp }) =>
@@ -57,7 +71,7 @@ export const historyZh: typeof historyEn = {
   repair: '排查它所在的机器、GC 停顿和连接。如果换了实例还是慢，问题就在它分到的消息上。',
   repaired: (seconds) =>
     seconds === null ? '修好后重新运行，即可得到消化时间。' : `恢复到其他成员的速度后，消化时间：${time(seconds)}。`,
-  scaleAnyway: '如果仍想扩容，加 --remedy consumers。',
+  scaleAnyway: '如果仍想扩容，加 --remedy queues。',
   unrepaired: '表里的方案按未修复计算。',
 
   secondReading:

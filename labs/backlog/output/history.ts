@@ -2,6 +2,7 @@
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
+import { formatInstant } from '@mqlab/reports/format.ts';
 import type { Forecast } from '../forecast.ts';
 import type { Arrivals } from '../history/arrivals.ts';
 import { DAY_SECONDS } from '../history/period.ts';
@@ -13,8 +14,10 @@ import type { Words } from './words.en.ts';
 
 /** Of the consume rate. */
 const LEVEL_SHARE = 0.02;
+const NOTABLE_SHARE = 0.05;
 /** A longer drain depends on the time of day. */
 const LONG_SECONDS = 2 * 3600;
+const DATED_SECONDS_MAX = 30 * DAY_SECONDS;
 const SKEW_RATIO_MIN = 1.5;
 
 /** Of the whole group, per second. Null if unknown. */
@@ -38,9 +41,11 @@ export function ratesText(forecast: Forecast, words: Words): string | false {
 }
 
 /** The busiest topics whose history says more than their latest rate. */
-function unsteadyTopics({ history }: Forecast): [string, Arrivals][] {
+function unsteadyTopics({ history, current }: Forecast): [string, Arrivals][] {
+  const matters = ({ cycle, rate, latestRate, usualRate = latestRate }: Arrivals): boolean =>
+    cycle !== undefined || Math.abs(rate - usualRate) > NOTABLE_SHARE * current.callsPerSecond;
   return [...(history?.arrivals ?? [])]
-    .filter(([, { pattern, usualRate }]) => pattern !== 'steady' || usualRate !== undefined)
+    .filter(([, arrivals]) => matters(arrivals))
     .sort(([, a], [, b]) => b.rate - a.rate)
     .slice(0, NAMES_SHOWN_MAX);
 }
@@ -60,12 +65,15 @@ export function trafficCaveats(forecast: Forecast, words: Words): (string | fals
   const hasDay = observed >= DAY_SECONDS || arrivals?.cycle?.seconds === DAY_SECONDS;
   return [
     arrivals !== undefined && words.history.assumes(arrivals),
-    isLong && (hasDay ? hidesCapacity(history) && words.history.lagAlone : words.history.short(observed)),
+    isLong &&
+      (hasDay
+        ? arrivals?.pattern === 'cycle' && hidesCapacity(history) && words.history.lagAlone
+        : words.history.short(observed)),
   ];
 }
 
 export function historyFacts(forecast: Forecast, words: Words): Fact[] {
-  const { history, sampled, range } = forecast;
+  const { history, sampled, range, status, current } = forecast;
   if (history === undefined) return [];
   const { saved, seconds, error } = history;
   const observed = sentences(
@@ -78,6 +86,10 @@ export function historyFacts(forecast: Forecast, words: Words): Fact[] {
       sampled!.seconds < 0.8 * seconds &&
       words.history.since(sampled!.seconds),
     error !== null && range !== null && words.history.backtest(error),
+    status === 'draining' &&
+      saved?.endedAtMs !== null &&
+      current.seconds < DATED_SECONDS_MAX &&
+      words.history.endsAt(formatInstant(new Date(sampled!.endedAtMs + 1000 * current.seconds).toISOString())),
   );
   const topics = saved?.hasRates === false ? [] : unsteadyTopics(forecast);
   const facts: Fact[] = [
@@ -89,7 +101,7 @@ export function historyFacts(forecast: Forecast, words: Words): Fact[] {
 }
 
 /** Where there are rates, the slowest member says more. */
-function skewText({ backlog: { partitions }, history, slowest, status }: Forecast, words: Words): string {
+function skewText({ backlog: { partitions }, history, status }: Forecast, words: Words): string {
   const { saved } = history!;
   const lag = lagOf(partitions);
   const hasNoRates = saved?.hasRates === false || status === 'unknown' || status === 'no-members';
@@ -98,12 +110,10 @@ function skewText({ backlog: { partitions }, history, slowest, status }: Forecas
   const ratio = (most.lag * partitions.length) / lag;
   const members = [...Map.groupBy(partitions, ({ member }) => member)];
   const [member, own] = maxBy(members, ([, each]) => lagOf(each));
-  const last = slowest?.[0]?.partition;
   return sentences(
     words,
     words.history.skew(nameOf(most), most.lag, most.lag / lag, ratio < SKEW_RATIO_MIN ? null : ratio),
     saved.hasMembers && member !== null && members.length > 1 && words.history.memberShare(member, lagOf(own) / lag),
-    last && last !== most && words.history.decidedBy(nameOf(last)),
   );
 }
 

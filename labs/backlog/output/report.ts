@@ -156,7 +156,11 @@ export function backlogReport(view: View, rehearsal: Rehearsal | null): Map<stri
   if (notes.length > 0) blocks.push(`## ${labels.notes}`, notes.map((text) => `- ${markdownText(text)}`).join('\n'));
   const steps = planSteps(view);
   if (steps.length > 0)
-    blocks.push(`## ${report.steps}`, ...(sampled === null || saved ? [report.placeholders] : []), stepList(steps));
+    blocks.push(
+      `## ${report.steps}`,
+      ...(sampled === null || saved?.system === 'kafka' ? [report.placeholders] : []),
+      stepList(steps),
+    );
   for (const each of advice?.remedies ?? [])
     if (each !== plan && each.seconds < (each.name === 'skip' ? Infinity : forecast.current.seconds))
       blocks.push(`## ${report.alternative(remedyTitle(each, words))}`, stepList(remedySteps(view, each)));

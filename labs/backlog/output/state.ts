@@ -1,7 +1,7 @@
-/** The state of the group and the notes, as the terminal and the report show them. */
+/** The state of the group and the assumptions, as the terminal and the report show them. */
 import { lagOf, peakRateOf, produceRateOf, secondsOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
-import { type Forecast, memberOf, showsLoss } from '../forecast.ts';
+import { type Forecast, isComplete, memberOf } from '../forecast.ts';
 import { type Fact, noteText, partitionText, sentences } from './facts.ts';
 import { IN_HEADLINE } from './headline.ts';
 import { historyFacts, missingInput, ratesText } from './history.ts';
@@ -53,7 +53,7 @@ export function stateFacts(forecast: Forecast, words: Words): Fact[] {
     deleted > 0 && words.deleted(deleted),
     status !== 'caught-up' &&
       status !== 'delayed' &&
-      (showsLoss(forecast) ? lossText(forecast, words) : words.history.noRetention),
+      (isComplete(forecast) ? lossText(forecast, words) : words.history.noRetention),
   );
   return retention === '' ? facts : [...facts, [labels.retention, retention]];
 }

@@ -45,6 +45,8 @@ export function stepsText(view: View): string {
     : [
         report.steps,
         ...lines,
-        ...(view.forecast.sampled === null || view.forecast.history?.saved ? [report.placeholders] : []),
+        ...(view.forecast.sampled === null || view.forecast.history?.saved?.system === 'kafka'
+          ? [report.placeholders]
+          : []),
       ].join('\n');
 }

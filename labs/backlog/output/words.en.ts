@@ -88,7 +88,7 @@ export const en = {
       `${group} committed too rarely in ${time(seconds)} to measure its speed.`,
     'one-reading': (group: string, _: number) => `${group} has only one reading, which shows the lag but no rate.`,
     'no-progress': (group: string, _: number) =>
-      `${group} shows too little progress to measure its speed. It may be stuck, or its offsets were reset.`,
+      `${group} shows too little progress to measure its speed. It may be stuck or restarting.`,
     rebalancing: (group: string, _: number) =>
       `${group} is rebalancing, or has unassigned partitions. If that continues, look for a crashing consumer, or polls that exceed max.poll.interval.ms.`,
   },

@@ -90,8 +90,18 @@ function candidateOf(track: Track, readings: readonly (readonly number[])[], { m
     }
   }
   const { topic, partition, name, rest, owners } = track;
-  const member = owners.findLast(({ row }) => readings.at(-1)!.includes(row))?.member;
-  return { topic, partition, name, rest, lags, ends, ...(member === undefined ? {} : { member }) };
+  const [previous, member] = [-2, -1].map((at) => owners.findLast(({ row }) => readings.at(at)?.includes(row))?.member);
+  const isReassigned = Boolean(member) && previous !== undefined && previous !== member;
+  return {
+    topic,
+    partition,
+    name,
+    rest,
+    lags,
+    ends,
+    ...(member === undefined ? {} : { member }),
+    ...(isReassigned && { isReassigned }),
+  };
 }
 
 function byName(a: Candidate, b: Candidate): number {

@@ -46,7 +46,7 @@ export type Measure = 'lag' | 'end' | 'committed';
 
 export interface Track extends Identity, Readonly<Record<Measure, Values>> {
   readonly name: string;
-  /** The owner in the first and in the last row, because either may be the newest. */
+  /** The owners in the first two and the last two rows, because either may be the newest. */
   readonly owners: { readonly row: number; readonly member: string | null | undefined }[];
 }
 
@@ -128,5 +128,5 @@ export class Sheet {
 }
 
 export function setOwner({ owners }: Track, row: number, member: string | null | undefined): void {
-  owners[Math.min(owners.length, 1)] = { row, member };
+  if (owners.push({ row, member }) > 4) owners.splice(2, 1);
 }

@@ -60,7 +60,8 @@ function splitAtSpaces(line: string): Cells {
   const cells = time === undefined ? [] : [time];
   const text = rest
     .trim()
-    .replace(/^(-|->|→|=>?) +(?=\d\S*$)/, '')
+    .replace(time === undefined ? '' : / +\(.*\)$/, '')
+    .replace(/^(-|->|→|=>?) +(?=~?\d\S*$)/, '')
     .replace(/\blag[=:] ?/i, 'lag ');
   for (const word of text.split(time === undefined && text.includes('  ') && !/\d/.test(text) ? / {2,}/ : /[ \t]+/)) {
     if (/^\D/.test(word) && isCount(`${cells.at(-1)} ${word}`)) cells.push(`${cells.pop()} ${word}`);

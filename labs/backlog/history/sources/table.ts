@@ -150,7 +150,7 @@ export class TableReader {
     if (cells.length > header.length && cells.slice(header.length).some(Boolean)) {
       throw errorAt(
         place,
-        `${cells.length} fields where the table has ${header.length}. Remove ${JSON.stringify(delimiter)} from the values, or quote them`,
+        `${cells.length} fields where the table has ${header.length}. ${delimiter === ' ' ? 'Expected a time and a lag, as in "14:05 1.2M"' : `Remove ${JSON.stringify(delimiter)} from the values, or quote them`}`,
       );
     }
     if (cells.length > this.#shape.timeColumns.length && cells.length <= this.#valueColumns.at(-1)!)
