@@ -11,7 +11,7 @@ const notes: Readonly<Record<NoteKind, (names: string, value: number) => string>
     `Assumed that ${about(rate)} records/s keep arriving, as during --lag (--messages-per-second).`,
   'age-in-minutes': (text, n) => `Read --lag ${text} as ${n} minutes. For ${n} million records, use --records ${n}M.`,
   'not-consuming': () =>
-    'It processes nothing. Look for a poison message, a hung call or a rebalance that does not end.',
+    'It processes nothing. Look for a poison message, a hung call or a rebalance that does not end. For the drain after the fix, give the usual speed instead.',
   'even-keys': (_, lacksLags) =>
     `Assumed even keys (--input, --hot-key)${lacksLags ? ' and partitions (--partition-lags)' : ', and the range assignor'}.`,
   'no-producers': () => 'Assumed that no new records arrive (--messages-per-second).',

@@ -16,7 +16,8 @@ export const zh: Words = {
     ...historyZh.notes,
     'rate-from-age': (_, rate) => `假设每秒仍有 ${about(rate)} 条写入，与 --lag 期间相同（--messages-per-second）。`,
     'age-in-minutes': (text, n) => `--lag ${text} 按 ${n} 分钟理解。如果指的是条数，请用 --records ${n}M。`,
-    'not-consuming': () => '消费速率为 0，请排查毒消息、一直不返回的调用或反复再平衡。',
+    'not-consuming': () =>
+      '消费速率为 0，请排查毒消息、一直不返回的调用或反复再平衡。要估算恢复后的消化时间，请改填正常时的速度。',
     'even-keys': (_, lacksLags) =>
       `假设 key 没有倾斜（--input、--hot-key）${lacksLags ? '，各分区积压相同（--partition-lags）' : '，分配策略是 range'}。`,
     'no-producers': () => '假设没有新消息写入（--messages-per-second）。',
