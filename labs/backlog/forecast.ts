@@ -1,12 +1,13 @@
 /** Applies the drain model to a situation. Everything that `mqlab backlog` prints comes from this result. */
 import { type Advice, adviceFor, type Goal, longerRetention, type Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { type CompactionRisk, compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { type Consumer, secondsOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { isPredictable, loadOf } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { type HotKey, hottestKey, type Outcome, outcomeOf } from '@mqlab/bench/capacity/drain/remedies.ts';
-import { type LongerRetention, type Loss, lossOf } from '@mqlab/bench/capacity/drain/retention.ts';
+import { expiredAt, type LongerRetention, type Loss, lossOf } from '@mqlab/bench/capacity/drain/retention.ts';
 import { type Range, rangeOf } from './range.ts';
-import { type Note, noteOn, type Situation } from './situation.ts';
+import { type Note, noteOn, type Situation, STANDSTILLS } from './situation.ts';
 import { type Repair, repairOf } from './slow-members.ts';
 
 export type Status = 'caught-up' | 'delayed' | 'draining' | 'never' | 'stuck' | 'no-members' | 'unknown';
@@ -38,7 +39,7 @@ export interface Forecast extends Situation {
 export const memberOf = (consumer: Consumer): string | null => consumer[0]!.partition!.member;
 
 export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskBytes'>): Forecast {
-  const situation = wanted.chosen === null ? withoutDelays(observed) : observed;
+  const situation = wanted.chosen === null ? withoutDelays(observed, wanted.withinSeconds) : observed;
   const { backlog, sampled } = situation;
   const goal = { ...wanted, freeDiskBytes: sampled?.freeDiskBytes ?? Infinity };
   // A measured rate already includes any limit.
@@ -85,10 +86,21 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
 export const isComplete = ({ history }: Situation): boolean =>
   !history?.saved || (history.saved.hasRates && history.saved.hasPartitions);
 
-/** The lag of a delay topic is no work for the consumers, and their waiting says nothing about their speed. */
-function withoutDelays(situation: Situation): Situation {
+/**
+ * The lag of a delay topic is no work for the consumers, and their waiting says nothing about their speed. It remains a
+ * backlog if it is older than the deadline, or if it would expire at twice its age.
+ */
+function withoutDelays(situation: Situation, withinSeconds: number | null): Situation {
   const { backlog, history, notes } = situation;
-  const delayed = new Set(backlog.partitions.filter(({ topic, member }) => member && history?.delays.has(topic.name)));
+  const isHarmless = (partition: Partition): boolean => {
+    const age = history?.delays.get(partition.topic.name);
+    if (age === undefined || partition.member === null) return false;
+    return age <= (withinSeconds ?? Infinity) && expiredAt(loadOf(partition), age) < 1;
+  };
+  const topics = [...Map.groupBy(backlog.partitions, ({ topic }) => topic.name)].filter(([, own]) =>
+    own.every(isHarmless),
+  );
+  const delayed = new Set(topics.flatMap(([, own]) => own));
   if (![...delayed].some(({ lag }) => lag > 0)) return situation;
   const partitions = backlog.partitions.map((each) =>
     delayed.has(each) ? { ...each, lag: 0, produceRate: 0, written: [] } : each,
@@ -96,7 +108,7 @@ function withoutDelays(situation: Situation): Situation {
   return {
     ...situation,
     backlog: { ...backlog, partitions },
-    notes: [...notes, ...noteOn('delay-topic', history!.delays.keys())],
+    notes: [...notes, ...noteOn('delay-topic', new Map(topics).keys())],
   };
 }
 
@@ -104,7 +116,7 @@ function statusOf({ backlog, sampled, notes }: Situation, { seconds }: Outcome):
   if (sampled?.doubt) return 'unknown';
   if (sampled !== null && sampled.stalls.length > 0) return 'stuck';
   if (seconds === 0) return notes.some(({ kind }) => kind === 'delay-topic') ? 'delayed' : 'caught-up';
-  if (notes.some(({ kind }) => kind === 'not-consuming' || kind === 'all-arrivals-wait')) return 'stuck';
+  if (notes.some(({ kind }) => STANDSTILLS.includes(kind))) return 'stuck';
   if (backlog.consumers === 0) return 'no-members';
   return seconds < Infinity ? 'draining' : 'never';
 }

@@ -26,8 +26,9 @@ export interface Numbers extends Given {
 const RECORD_BYTES_DEFAULT = 1024;
 /** Of the largest lag of a consumer. */
 const LITTLE_LAG_SHARE = 0.02;
+const WAITING_SHARE_MIN = 0.75;
 
-/** A topic whose settings cannot be read. It adds its assumptions to the notes. */
+/** A topic whose settings cannot be read. It appends its assumptions to `notes`. */
 export function assumedTopic(
   given: Given & Pick<Numbers, 'partitions' | 'replicas'>,
   ageSeconds: number,
@@ -65,6 +66,8 @@ export function situationOfNumbers(numbers: Numbers): Situation {
 
   const parts = partitioned(placedKeys(numbers.keys, numbers.lags), numbers.partitions);
   const lags = numbers.lags ?? parts.map(({ share }) => records * share);
+  // If the lag is all that arrived in its time, it shows where the traffic goes.
+  const followsLag = numbers.keys === null && ageSeconds && records > WAITING_SHARE_MIN * produceRate * ageSeconds;
   const spans = parts.map(
     ({ share }, index) => numbers.ageSeconds ?? (produceRate * share > 0 ? lags[index]! / (produceRate * share) : 0),
   );
@@ -83,7 +86,7 @@ export function situationOfNumbers(numbers: Numbers): Situation {
       index,
       member: isStopped ? null : `consumer-${rangeOwner(index, numbers.partitions, consumers) + 1}`,
       lag: lags[index]!,
-      produceRate: produceRate * share,
+      produceRate: produceRate * (followsLag ? lags[index]! / records : share),
       consumeRate,
       keys,
       written: [

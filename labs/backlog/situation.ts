@@ -54,6 +54,9 @@ export type NoteKind =
   | 'sticky'
   | 'above-limit';
 
+/** These show a stuck group where there are no offsets. */
+export const STANDSTILLS: readonly NoteKind[] = ['not-consuming', 'all-arrivals-wait', 'lag-frozen'];
+
 /** An assumption, or something that makes the forecast less certain. */
 export interface Note {
   readonly kind: NoteKind;

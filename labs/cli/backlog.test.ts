@@ -61,7 +61,9 @@ test.each([
     /never.*23.1 records.s keep arriving.*stopped, it takes 2.89 days/,
   ],
   ['--records 5M --consumer-ms-per-record 150', /2.89 days.*no new records.*If 20 or more arrive/],
-  ['--records 5M --consume-rate 20 --messages-per-second 10', /assumes even partitions/],
+  ['--records 5M --consume-rate 20 --messages-per-second 10', /assumes even traffic/],
+  ['--partition-lags 0,5M,0 --messages-per-second 200 --consumer-ms-per-record 10', /assumes even traffic/],
+  ['--partition-lags 0,5M,0 --messages-per-second 200 --consumer-ms-per-record 10 --lag 7h', /never catches up at/],
   ['--lag 2.4m --consume-rate 20 --messages-per-second 10', /as 2.4 minutes.*--records 2.4M/],
   ['--records 5M --consume-rate 0', /is stuck/],
 ])('the headline for %s states what can reverse it', async (flags, expected) => {

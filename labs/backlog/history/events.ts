@@ -1,7 +1,7 @@
 /** Finds what happened during saved readings and bears on the forecast: a reset, a restart, or a change of speed. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { largest, maxBy, sum } from '@mqlab/bench/capacity/drain/lists.ts';
-import { POLL_RECORDS } from '../live/stalls.ts';
+import { POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Note } from '../situation.ts';
 import { before, type Curve, listOf, spanOf } from './curve.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
@@ -15,6 +15,7 @@ export interface Jump {
 
 const JUMP_RATIO = 10;
 const SLOWDOWN_RATIO = 2;
+const FROZEN_READINGS = 4;
 /** Events before these last readings are no news. */
 const RECENT_READINGS = 30;
 /** A trend leaves out its first readings, so the one before it ends this much earlier. */
@@ -78,6 +79,18 @@ export function eventsOfLags(times: Float64Array, lags: Curve): Note[] {
   const jump = jumpIn(times, (at) => -lagAt(at), lagAt);
   if (jump !== undefined && jump.at >= times.length - RECENT_READINGS)
     return [{ kind: 'lag-dropped', value: jump.records }];
+  // A rounded lag also repeats, but then it did so earlier too.
+  const since = lags.findLastIndex(([, lag]) => lag !== lags.at(-1)![1]) + 1;
+  const wasDraining =
+    since >= FROZEN_READINGS && listOf(FROZEN_READINGS, (ago) => since - ago).every((at) => lagAt(at) < lagAt(at - 1));
+  const seconds = -lags[since]![0];
+  if (
+    wasDraining &&
+    lagAt(since) > Math.max(POLL_RECORDS, lagAt(since - 2) - lagAt(since - 1)) &&
+    lags.length - since >= FROZEN_READINGS &&
+    seconds >= RARE_COMMIT_SECONDS
+  )
+    return [{ kind: 'lag-frozen', value: seconds }];
   const change = changeOf(lags);
   if (change === null) return [];
   const { latest, earlier } = change;

@@ -11,6 +11,7 @@ export const WARNINGS = [
   'slowed-down',
   'lag-dropped',
   'lag-turned',
+  'lag-frozen',
   'all-arrivals-wait',
   'hot-partition',
 ] as const;

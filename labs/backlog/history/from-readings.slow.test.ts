@@ -122,6 +122,11 @@ describe('the headline reports', () => {
     ['a start', reassigned(readingsOf({ ...FOUR, seconds: 300, speed: () => 50 })), /too little progress/],
     ['a hot partition', readingsOf({ ...FOUR, produced: (_, at) => (at === 1 ? 200 : 20) }), /orders-1. If one key/],
     ['a lag that vanishes', totalLag(readingsOf({ ...FOUR, speed: (time) => (time < 700 ? 160 : 1e7) })), /dropped by/],
+    [
+      'a frozen lag',
+      totalLag(readingsOf({ lag: 1e6, produced: () => 0, speed: (time) => (time < 8000 ? 50 : 0) })),
+      /stuck.*stale exporter/,
+    ],
     ['a pause in the lag', totalLag(readingsOf({ ...FOUR, speed: paused })), /never.*only a pause.* 4.* h/],
   ])('%s', (_, readings, expected) => {
     expect(headline(forecastFrom(readings), en)).toMatch(expected);
@@ -129,10 +134,30 @@ describe('the headline reports', () => {
 });
 
 test('with a count of members, a partition that waits for its turn is not stuck', () => {
-  const { series, ...rest } = readingsOf({ lag: 5e6, speed: (_, at) => (at === 0 ? 400 : 0) });
+  const { series, ...rest } = readingsOf({ seconds: 120, lag: 5e6, speed: (_, at) => (at === 0 ? 400 : 0) });
   const unnamed = { ...rest, series: series.map(({ member: _, ...each }) => each) };
   expect(headline(forecastFrom(unnamed), en)).toMatch(/probably stuck.*one consumer per partition/);
   expect(forecastFrom({ ...unnamed, memberCount: 1 }).status).toBe('draining');
+});
+
+test('a partition that its member passes over for many fetches is stuck', () => {
+  const readings = readingsOf({ lag: 5e6, speed: (_, at) => (at === 1 ? 0 : 400) });
+  expect(forecastFrom(readings, { consumers: 1 }).sampled!.stalls).toMatchObject([{ partition: 1 }]);
+});
+
+test('a constant delay gets remedies if it is close to the retention, or beyond the deadline', () => {
+  const readings = readingsOf({ delaySeconds: 600, produced: () => 100 });
+  expect(forecastFrom(readings, { retentionSeconds: 700 }).retention).toHaveLength(1);
+  expect(forecastFrom(readings, {}, { ...NO_GOAL, withinSeconds: 300 }).advice).not.toBeNull();
+});
+
+test('the steps warn that a partition without a commit is read from its start', () => {
+  const { series, ...rest } = readingsOf({ speed: () => 50 });
+  const audit = { ...series[0]!, topic: 'audit', lags: rest.times.map(() => Number.NaN) };
+  const forecast = forecastFrom({ ...rest, series: [...series, audit] });
+  expect(JSON.stringify(answerJson({ forecast, words: en, connection: {} }, null))).toContain(
+    'audit-0 from the log start',
+  );
 });
 
 describe('with only the total lag', () => {

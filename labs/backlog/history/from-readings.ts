@@ -5,7 +5,7 @@ import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import { assumedTopic, placedKeys, rateOfOneConsumer } from '../numbers.ts';
-import { mergedNotes, type Note, noteOn, type Sampled, type Situation, type Stall } from '../situation.ts';
+import { mergedNotes, type Note, noteOn, type Sampled, type Situation, STANDSTILLS, type Stall } from '../situation.ts';
 import { errorOf } from './arrivals.ts';
 import { medianOf } from './curve.ts';
 import { eventsOfLags, eventsOfOffsets } from './events.ts';
@@ -209,7 +209,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
       freeDiskBytes: Infinity,
       stalls,
       doubt:
-        consumers === 0 || notes.some(({ kind }) => kind === 'all-arrivals-wait')
+        consumers === 0 || notes.some(({ kind }) => STANDSTILLS.includes(kind))
           ? null
           : doubtOf(read, partitions, stalls, isSingle),
       errors: new Map([...members].map(([name, each]) => [name ?? '', relativeError(each)])),

@@ -1,6 +1,6 @@
 /** The state of one member in saved readings: its speed, whether it keeps up, and its partitions that do not move. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { COMMIT_SECONDS, GAPS, POLL_INTERVAL_SECONDS, POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Stall } from '../situation.ts';
 import { type Curve, fitOf, meanOf, medianOf, spanOf } from './curve.ts';
@@ -35,6 +35,8 @@ export const UNKNOWN_MEMBER: Member = {
 
 /** Offsets that were calculated have rounding errors. */
 const MOVE_MIN = 1e-3;
+/** A client turns to its next partition after a fetch of 1 MiB, which rarely has more records. */
+const TURN_RECORDS_MAX = 100_000;
 const LEVEL_READINGS_MIN = 6;
 /** The variation of a level lag, relative to its mean. */
 const LEVEL_SHARE_MAX = 0.15;
@@ -47,8 +49,12 @@ export function memberOfOffsets(times: Float64Array, own: readonly Track[]): Mem
   const jump = jumpOf(times, own);
   const processed = processedIn(intervals, own, jump?.at);
   const isRestBehind = silences.length === 0 ? isBehind : busyTime(times, moving).isBehind;
-  const causeOf = (seconds: number): Stall['cause'] | null =>
-    isRestBehind ? null : seconds >= POLL_INTERVAL_SECONDS ? 'stuck' : 'no-commit';
+  const causeOf = (seconds: number): Stall['cause'] | null => {
+    if (!isRestBehind) return seconds >= POLL_INTERVAL_SECONDS ? 'stuck' : 'no-commit';
+    const since = times.findIndex((time) => times.at(-1)! - time <= seconds);
+    const turn = largest(moving, (each) => committedAt(each, times.length - 1) - committedAt(each, since));
+    return seconds >= RARE_COMMIT_SECONDS && turn > TURN_RECORDS_MAX ? 'no-commit' : null;
+  };
   const still = new Map(silences.map(({ track, seconds }) => [track, { seconds, cause: causeOf(seconds) }]));
   if (processed.length < 2) return { ...UNKNOWN_MEMBER, keepsUp: !isRestBehind, still, jump };
   const { rate, seconds, error } = trendOf(processed);

@@ -63,7 +63,7 @@ function reversalText(forecast: Forecast, words: Words): string | false {
   }
   if (noteOf(forecast, 'even-partitions') || forecast.history?.saved?.hasPartitions === false)
     return words.history.hidesSkew;
-  const isEven = noteOf(forecast, 'even-keys')?.value === 1;
+  const isEven = noteOf(forecast, 'even-keys') !== undefined && !forecast.sampled?.seconds;
   return isEven && produceRateOf(backlog.partitions) >= slowest[0]!.consumeRate && words.ifEven;
 }
 

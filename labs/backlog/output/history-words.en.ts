@@ -15,6 +15,7 @@ const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => 
     `The consumers were ${about(ratio)} times as fast earlier. Find the cause before you scale: more threads make a slow database worse.`,
   'lag-dropped': (_, records) =>
     `But the lag dropped by ${count(records)} at once. Check for an offset reset or a failed exporter before you rely on this.`,
+  'lag-frozen': (_, seconds) => `The lag has not changed at all for ${time(seconds)}. A stale exporter looks the same.`,
   'lag-turned': (_, seconds) =>
     `The lag was falling until recently. If this is only a pause, such as a rebalance, it takes ${time(seconds)}.`,
   'all-arrivals-wait': (names) => `The lag of ${names} grows about as fast as records arrive.`,
@@ -43,7 +44,7 @@ export const historyEn = {
   notOnPurpose:
     'If the consumers do not wait on purpose, they have no spare capacity. --remedy queues then compares the remedies.',
   slow: (members: string) => `Much slower than the other members: ${members}.`,
-  level: 'The lag is about level. That is normal on a delay topic, or if it equals a few seconds of traffic.',
+  level: 'The lag is about level. On a delay topic, or if it equals a few seconds of traffic, it needs no remedy.',
   short: (seconds: number) => `The history of ${time(seconds)} is too short to show a daily cycle.`,
   lagAlone: 'The lag alone hides the spare capacity of quiet hours, so the drain can be much faster.',
   keepsPace: (group: string) => `${group} keeps pace, but never catches up at these rates.`,

@@ -13,6 +13,7 @@ export const historyZh: typeof historyEn = {
       `之前的消费速度是现在的 ${about(ratio)} 倍。先查变慢的原因再扩容：如果是数据库慢，加线程只会更糟。`,
     'lag-dropped': (_, records) =>
       `但积压一次就少了 ${messages(records)}，请先确认不是 offset 被重置或 exporter 故障。`,
+    'lag-frozen': (_, seconds) => `积压已有 ${time(seconds)}完全没变，也可能是 exporter 没有更新。`,
     'lag-turned': (_, seconds) => `积压之前一直在下降。如果只是再平衡之类的短暂停顿，还需要 ${time(seconds)}。`,
     'all-arrivals-wait': (names) => `${names} 的积压增速与生产速率相当。`,
     'hot-partition': (names) =>
@@ -33,7 +34,7 @@ export const historyZh: typeof historyEn = {
   delayed: (group, seconds) => `${group}始终落后 ${time(seconds)}，属于固定延迟。如果本来就是延迟消费，不用处理。`,
   notOnPurpose: '如果不是有意延迟，说明消费能力已经没有余量，加 --remedy queues 可以对比各方案。',
   slow: (members) => `${members} 明显比其他成员慢。`,
-  level: '积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则属正常。',
+  level: '积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则不用处理。',
   short: (seconds) => `历史只有 ${time(seconds)}，看不出每天的高峰和低谷。`,
   lagAlone: '只看积压量看不出低谷时有多少余量，实际可能快得多。',
   keepsPace: (group) => `${group}跟得上新消息，但按目前的速率消化不了积压。`,

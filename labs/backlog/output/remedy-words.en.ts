@@ -171,6 +171,8 @@ export const remedyEn = {
     noPartitions: 'Do not add partitions: existing records stay where they are.',
     uncommitted: (partitions: string) =>
       `They read ${partitions} from the log start, for lack of a committed offset. If those records are not wanted, commit an offset first.`,
+    ifNoFaster:
+      'If the consume rate does not rise, that system is the limit: switch back, and give --downstream-limit.',
     smallPolls:
       'A larger poll can exceed max.poll.interval.ms. Keep a lower max.poll.records, and omit it in librdkafka.',
     settings: 'All of them need:',

@@ -137,6 +137,7 @@ export const remedyZh: typeof remedyEn = {
     severalTopics: '临时主题里混有多个主题的消息，要按原始主题选择反序列化器和处理逻辑。',
     noPartitions: '不要扩分区：已有的消息不会迁移。',
     uncommitted: (partitions) => `${partitions} 没有提交过 offset，会从头消费。如果不需要这些消息，先提交一个 offset。`,
+    ifNoFaster: '如果消费速率没有提高，说明瓶颈在下游，请切回，并用 --downstream-limit 重新估算。',
     smallPolls: '一次拉得更多可能超过 max.poll.interval.ms。max.poll.records 已经更小的不用改，librdkafka 没有这一项。',
     settings: '每个实例都要设置：',
     stop: {

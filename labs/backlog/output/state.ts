@@ -28,7 +28,11 @@ export function stateFacts(forecast: Forecast, words: Words): Fact[] {
     const places = stalls.map((each) =>
       words.stall(each.label ?? keyOf(each), each.offset, each.member ?? words.unassigned, each.seconds),
     );
-    facts.push([labels.stuck, words.list(places), words.causes[cause]]);
+    facts.push([
+      labels.stuck,
+      words.list(places),
+      sentences(words, words.causes[cause], (cause === 'stuck' || cause === 'no-commit') && words.orWaiting),
+    ]);
   }
   if (slowest !== null && (!saved || (saved.hasRates && saved.hasPartitions))) {
     const names = slowest

@@ -54,6 +54,8 @@ function textOf({ forecast, words }: View, action: Exclude<Action, Start>, remed
         steps.logGrows,
         action.changes.some(({ to }) => 'max.compaction.lag.ms' in to) && steps.compactionDeadline,
       );
+    case 'watch':
+      return sentences(words, steps.plain.watch, remedy !== null && remedy.name !== 'wait' && steps.ifNoFaster);
     case 'limit-rate':
       return steps.throttle(action.callsPerSecond);
     case 'save-offsets':
@@ -107,7 +109,10 @@ function startSteps({ forecast, words }: View, start: Start, remedy: Remedy | nu
   // After a fan-out or a skip, every partition of the group has a commit.
   const isFirst =
     role === 'consumers' ? !['fan-out', 'round-robin', 'skip'].includes(remedy?.name ?? '') : role !== 'workers';
-  const uncommitted = isFirst ? partitions.filter(({ committed }) => committed === 'none').map(nameOf) : [];
+  const leftOut = forecast.notes.find(({ kind }) => kind === 'no-lag')?.names ?? [];
+  const uncommitted = isFirst
+    ? [...partitions.filter(({ committed }) => committed === 'none').map(nameOf), ...leftOut]
+    : [];
   const text = sentences(
     words,
     steps.start[role](count, group, words.list(topics)),

@@ -96,7 +96,7 @@ export const en = {
     `That assumes that the partitions which did not move are only waiting for their turn: ${offsets}.`,
   neverFrom: (rate: number) => `If ${about(rate)} or more arrive per second, it never catches up.`,
   ifStopped: (seconds: number) => `If the producers have stopped, it takes ${time(seconds)}.`,
-  ifEven: 'That assumes even partitions, and one hot partition can prevent it.',
+  ifEven: 'That assumes even traffic. If one partition gets most of it, it never does (--hot-key).',
   losesFirst: 'Retention can delete unread records first.',
 
   labels: {
@@ -139,6 +139,7 @@ export const en = {
     'open-transaction':
       'An open transaction holds back read_committed consumers there. Find it with kafka-transactions.sh.',
   },
+  orWaiting: 'A consumer of a retry topic may also be waiting until that record is due.',
   sampleLonger: 'Use a longer sample, such as --sample 6m, or give --consumer-ms-per-record.',
   needsSpeed:
     'Start the consumers, or give --consumer-ms-per-record to size the remedies. A client that uses assign(), such as Flink, has no members: sample for several of its commits.',

@@ -124,6 +124,7 @@ export const zh: Words = {
       '检查是否有毒消息导致消费者崩溃，或处理时间超过了 max.poll.interval.ms。如果是你自己停掉的，请重新运行。',
     'open-transaction': '这里有未结束的事务挡住了 read_committed 消费者，可以用 kafka-transactions.sh 查。',
   },
+  orWaiting: '如果是重试或延迟队列，消费者也可能只是在等这条消息到期。',
   sampleLonger: '延长采样时间（例如 --sample 6m），或者给出 --consumer-ms-per-record。',
   needsSpeed:
     '先启动消费者，或者给出 --consumer-ms-per-record 来估算各方案。Flink 等用 assign() 的客户端本来就没有成员，采样要覆盖它的几次提交。',

@@ -63,6 +63,7 @@ export function meaningOf(name: string, given: Partial<Record<Label, string>> = 
   text = text.replace(/[{(][\s,]*[})]/g, '').trim();
   // The legend of kafka_exporter's dashboard.
   if (/^\S+ \(topic: \S+\)$/.test(name) && !LAG.test(spaced(text))) [labels.group, text] = [text, ''];
+  if (/^\S+ \(partition: \d+\)$/.test(name) && !LAG.test(spaced(text))) [labels.topic, text] = [text, ''];
   const path = /^([\w.-]+)( - | ?[/|:] ?)([\w.-]+)\2(\d+)$/.exec(text);
   if (path !== null) [labels.group, labels.topic, labels.partition, text] = [path[1]!, path[3]!, path[4]!, ''];
   if (labels.partition === undefined && !/\bp9\d\b.*lag|lag.*\bp9\d\b/.test(spaced(text).replace(/^lag p/, ''))) {
