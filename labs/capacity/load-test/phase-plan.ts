@@ -48,7 +48,7 @@ export function phasePlanOf(flags: Flags, topics: readonly TestTopic[]): PhasePl
 
 export function phaseNotice({ backlogSeconds, losesBroker }: PhasePlan, seconds: number): string {
   const parts = [
-    backlogSeconds !== null && `a catch-up after a consumer pause of ${time(backlogSeconds)}`,
+    backlogSeconds !== null && `an unthrottled catch-up after a consumer pause of ${time(backlogSeconds)}`,
     losesBroker && 'the loss of a broker',
   ];
   return `The peak then runs for up to ${time(seconds)}, through ${parts.filter(Boolean).join(' and ')}.`;

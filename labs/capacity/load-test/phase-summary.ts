@@ -30,6 +30,8 @@ function latencyText(phase: Phase<unknown>, words: Partial<Record<Stage['name'],
 /** A catch-up has no time goal, so it can hold and still be much slower than the plan. */
 function slowDrainText(phase: CatchUp | null): string {
   const [measured, expected] = [phase?.measured, phase?.predicted?.secondsWithConsumers];
+  if (expected === null)
+    return " But the plan's consumers never catch up. Those of the test do not process the records.";
   if (!measured || !expected || measured.isLimitedByGenerator) return '';
   const isSlow = measured.seconds > 2 * expected + DRAIN_SECONDS_TRUSTED;
   return isSlow ? ` But the drain took ${time(measured.seconds)}, and the plan expects ${time(expected)}.` : '';

@@ -43,7 +43,7 @@ function start(flags: string, kill: string) {
 }
 
 test('the peak holds through a catch-up and a killed broker, and the report has both beside the prediction', async () => {
-  const { code, stdout, stderr } = await start('--step-time 2s --catch-up 40KB --yes', fault('kill')).ended;
+  const { code, stdout, stderr } = await start('--step-time 6s --catch-up 40KB --yes', fault('kill')).ended;
   expect(code, stdout + stderr).toBe(0);
   expect(stderr).toMatch(/It kills broker 3 .*\n.* fault kill 3 /);
   expect(flat(stdout)).toMatch(
@@ -65,7 +65,7 @@ test('the peak holds through a catch-up and a killed broker, and the report has 
 test('repeated Ctrl-C to the process group during the kill command restores the broker and deletes the topics', async () => {
   const [killed, done] = [join(directory, 'killed'), join(directory, 'done')];
   const kill = `${fault('kill')} && touch ${shellWord(killed)} && sleep 2 && touch ${shellWord(done)}`;
-  const { pid, seen, ended } = start('--step-time 2s --yes', kill);
+  const { pid, seen, ended } = start('--step-time 6s --yes', kill);
   await expect.poll(() => existsSync(killed) || seen.stdout, PATIENT).toBe(true);
   await expect.poll(() => process.kill(-pid, 'SIGINT') && seen.stderr, PATIENT).toContain('still cleaning up');
   const { code, stderr } = await ended;

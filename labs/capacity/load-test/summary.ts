@@ -109,7 +109,7 @@ function reserveText({ steps, reserveFactor, sustained, failed, limitedBy }: Loa
   if (outcomeOf(steps).verdict !== 'held' || reserveFactor <= 1) return null;
   const needs = `the plan's reserve for a failure and its target utilization need ${percent(reserveFactor)} of the peak`;
   if (sustained!.factor >= reserveFactor * (1 - 1e-9)) return `enough: ${needs}`;
-  return `${limitedBy === 'cluster' && failed!.factor <= reserveFactor ? 'not enough' : 'not shown'}: ${needs}`;
+  return `${limitedBy === 'cluster' && failed!.factor <= reserveFactor ? 'not enough' : 'not proven'}: ${needs}`;
 }
 
 function clusterText({ cluster: { brokers, cores, coresAre, tls }, brokerLoss }: LoadTestResult): string {

@@ -76,7 +76,9 @@ export function balanceRemedy(answer: Answer): string | null {
       return (
         `Partition ${remedy.topic}-${remedy.partition} alone puts ${remedy.name} at ${percent(remedy.utilization)}. ` +
         'Neither moving replicas nor adding brokers helps. Spread its records over more partitions, or use ' +
-        (remedy.name === 'disk-size' ? 'larger disks or a shorter retention.' : 'larger brokers.')
+        (remedy.name === 'disk-size'
+          ? 'larger disks or a shorter retention. New partitions do not take over existing records.'
+          : 'larger brokers.')
       );
     default: {
       const { after, action, moves } = remedy;
@@ -85,6 +87,9 @@ export function balanceRemedy(answer: Answer): string | null {
         durationText(remedy, answer),
         moves.length + Number(action === 'elect-leaders') > 0 &&
           `Then ${after.name} is at ${used(after)} on the fullest broker.`,
+        action === 'add-brokers' &&
+          balance!.holdsIfEven &&
+          'An even spread would fit without them, but the search found no such assignment.',
         isMisplaced(answer) && 'You need no more brokers.',
         moves.length > 0 && '--out writes the reassignment and its commands.',
       ];

@@ -1,7 +1,8 @@
 /** The first lines of a plan: the result, what to change if it does not hold, and the warnings that go with it. */
 
 import { CATALOG } from '@mqlab/bench/capacity/model/catalog.ts';
-import { sum } from '@mqlab/bench/capacity/model/demand.ts';
+import { usageOf } from '@mqlab/bench/capacity/model/constraints.ts';
+import { demandOf, sum } from '@mqlab/bench/capacity/model/demand.ts';
 import { repartitionWarnings, unmetWarnings } from '@mqlab/bench/capacity/model/partition-warnings.ts';
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import { unmetOf } from '@mqlab/bench/capacity/model/size-cluster.ts';
@@ -111,14 +112,17 @@ function partitionsRemedy(answer: Answer): string | null {
 }
 
 /** Says which machines would save brokers. Returns null if none do. */
-function machinesRemedy(answer: Outcome, isRepartitioned: boolean): string | null {
+function machinesRemedy(answer: Outcome, isRepartitioned: boolean, isUneven: boolean): string | null {
   const { question, plan, isOptimized } = answer;
   const { otherDisks, otherInstance, moreBrokers } = answer.advice;
   const proposal = otherInstance ?? otherDisks;
   if (proposal === null) {
     const [failed, ...others] = plan.constraints.filter(({ holds }) => !holds);
     if (question.hardware.provider !== undefined || failed?.name !== 'disk-size' || others.length > 0) return null;
-    return `Or keep ${counted(plan.brokers, 'broker')}, with at least ${perDisk(question.hardware, (question.hardware.diskBytes * failed.utilization) / failed.limit, sizeAtLeast)} of disk each.`;
+    const even = usageOf('disk-size', question, demandOf(question), plan.brokers);
+    const isEvenEnough = even.demand <= even.capacity * even.limit;
+    const utilization = isUneven && !isEvenEnough ? even.demand / even.capacity : failed.utilization;
+    return `Or keep ${counted(plan.brokers, 'broker')}, with at least ${perDisk(question.hardware, (question.hardware.diskBytes * utilization) / failed.limit, sizeAtLeast)} of disk each.`;
   }
   const all = replacementFlags(proposal.question, question.hardware);
   const { name } = proposal.question.hardware;
@@ -153,15 +157,17 @@ export function remedies(answer: Answer): string[] {
     ? violationsText(outcome)
     : `${remedyText(answer.question, answer.violations)} If it were sold, ${result}`;
   const partitions = partitionsRemedy(answer);
-  const machines = isMisplaced(answer) ? [] : [machinesRemedy(outcome, outcome !== answer), keptDisksRemedy(outcome)];
-  const isUneven = Boolean(answer.balance?.fullest) && machines.some((text) => text !== null);
+  const isUneven = Boolean(answer.balance?.fullest);
+  const machines = isMisplaced(answer)
+    ? []
+    : [machinesRemedy(outcome, outcome !== answer, isUneven), keptDisksRemedy(outcome)];
   return [
     limits,
     balanceRemedy(answer),
     ...unmetWarnings(answer.question, answer.plan),
     partitions,
     ...(partitions === null ? [] : repartitionWarnings(answer.question, answer.repartitioned!.question.topics)),
-    isUneven ? 'The following alternatives assume an even spread.' : null,
+    isUneven && machines.some((text) => text !== null) ? 'The following alternatives assume an even spread.' : null,
     ...machines,
   ].filter((text) => text !== null);
 }

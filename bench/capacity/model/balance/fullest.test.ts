@@ -108,6 +108,21 @@ test('no throttle is proposed if the free bandwidth is below the ingress of the 
   expect(assess({ disks, partitions }, {}, { tolerate: 0 }).remedy).toMatchObject({ throttle: null, seconds: null });
 });
 
+const SIZES = [8.2, 8.2, 11.6, 10.6, 12.8, 11.2, 10.2, 12, 10.4, 8, 10, 6.8];
+const sized = (assignment: string) => twelve(assignment, {}).map((each, at) => ({ ...each, gb: SIZES[at]! }));
+
+test.each([88, 90, 95, 100])('full disks of %i GB only give replicas to a new broker, which is enough', (gb) => {
+  const { remedy } = assess({ disks: Array(4).fill([gb]), partitions: sized('1:2,2:3,3:1') });
+  expect(remedy!.action).toBe('move-replicas');
+  for (const { partition, replicas } of 'moves' in remedy! ? remedy.moves : [])
+    expect([...partition.isr, 4]).toEqual(expect.arrayContaining(replicas.map(({ broker }) => broker)));
+});
+
+test.each([210, 220, 230, 240, 250])('one large partition on disks of %i GB needs no more brokers', (gb) => {
+  const partitions = [{ on: [1, 2], gb: 140 }, ...sized('2:3,1:3,1:3,2:4,2:4,1:4')];
+  expect(assess({ disks: Array(4).fill([gb]), partitions }).remedy!.action).toBe('move-replicas');
+});
+
 const anyLayout = fc.tuple(between(3, 7), between(1, 3)).chain(([brokers, replicas]) => {
   const ids = Array.from({ length: brokers }, (_, at) => at + 1);
   const on = fc.shuffledSubarray(ids, { minLength: replicas, maxLength: replicas });

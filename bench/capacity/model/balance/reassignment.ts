@@ -2,8 +2,9 @@
  * A greedy search for an assignment that relieves the brokers above a goal. It may miss one that exists.
  *
  * Invariants: a partition keeps its replication factor, has at most one replica per broker, and spans no fewer racks.
- * A disk has space for its new replicas before any of its old ones is deleted.
+ * A disk has space for its new replicas before any of its old ones is deleted. One that is over its limit gets none.
  */
+import { murmur2 } from '@mqlab/core/client/murmur2.ts';
 import { maxBy, sum } from '../../drain/lists.ts';
 import type { Question } from '../question.ts';
 import { type BrokerLoad, BrokerLoads, type BrokerUsage, type DiskLoad, pressureOf } from './broker-loads.ts';
@@ -42,15 +43,19 @@ export class Reassignment {
   /** Today's logs plus the incoming ones. */
   readonly #occupied = new Map<DiskLoad, number>();
   readonly #usages = new Map<number, BrokerUsage[]>();
+  readonly #overfull = new Set<DiskLoad>();
   readonly #goal: number;
+  readonly #attempt: number;
   #trials = 0;
 
   /**
    * Starts from a preferred leader election. All brokers must be up.
    *
    * @param goal The pressure up to which a broker is left alone.
+   * @param attempt The first tries the largest replicas first. Each later one has another order.
    */
-  constructor(question: Question, placement: Placement, goal: number) {
+  constructor(question: Question, placement: Placement, goal: number, attempt = 0) {
+    this.#attempt = attempt;
     this.#goal = goal;
     this.#loads = new BrokerLoads(question, placement);
     this.#assignments = partitionLoads(question, placement).map((load) => {
@@ -61,7 +66,10 @@ export class Reassignment {
     });
     for (const { id, disks } of this.#loads.byId.values()) {
       this.#usages.set(id, this.#loads.usagesOf(id));
-      for (const disk of disks) this.#occupied.set(disk, disk.logBytes);
+      for (const disk of disks) {
+        this.#occupied.set(disk, disk.logBytes);
+        if (disk.logBytes > disk.bytes * question.diskFill) this.#overfull.add(disk);
+      }
     }
   }
 
@@ -100,7 +108,9 @@ export class Reassignment {
       name === 'disk-size' ? load.bytes : name === 'partitions' ? -load.bytes : load.ingress + load.reads;
     const own = this.#assignments.filter(({ replicas }) => replicas.some(({ broker }) => broker === id));
     let steps = 0;
-    for (const each of own.sort((a, b) => benefit(b) - benefit(a))) {
+    const rankOf = (each: Assignment, at: number): number =>
+      this.#attempt === 0 ? benefit(each) : murmur2(new TextEncoder().encode([this.#attempt, id, at].join()));
+    for (const { each } of own.map((each, at) => ({ each, rank: rankOf(each, at) })).sort((a, b) => b.rank - a.rank)) {
       const excess = this.#excess(this.#usages.get(id)!);
       if (excess === 0 || this.isExhausted) break;
       const at = each.replicas.findIndex(({ broker }) => broker === id);
@@ -127,7 +137,9 @@ export class Reassignment {
       if (former !== undefined && id !== source.id) return [former];
       const open = disks.filter(
         (each) =>
-          !each.isCordoned && this.#occupied.get(each)! + load.partition.logBytes <= each.bytes * FILL_DURING_MOVE,
+          !each.isCordoned &&
+          !this.#overfull.has(each) &&
+          this.#occupied.get(each)! + load.partition.logBytes <= each.bytes * FILL_DURING_MOVE,
       );
       if (open.length === 0) return [];
       const { path } = maxBy(open, (each) => -(each.plannedBytes + load.bytes) / each.bytes);

@@ -35,6 +35,7 @@ export type Remedy =
 const TOLERANCE = 1.05;
 /** Within the limits, a more disruptive change must raise the headroom by this factor. */
 const WORTHWHILE = 1.15;
+const RETRIES = { max: 100, partitions: 3000, goal: 0.99 } as const;
 const SIZES_TRIED = 8;
 const BROKERS_MAX = 500;
 
@@ -75,6 +76,16 @@ function searchOn(question: Question, placement: Placement): Reassignment {
   return new Reassignment(question, placement, Math.min(even * TOLERANCE, (even + 1) / 2));
 }
 
+/** With few partitions, the greedy search often just misses the limits. Another order is cheaper than a broker. */
+function retried(question: Question, placement: Placement): ReturnType<Reassignment['result']> | null {
+  const attempts = Math.min(RETRIES.max, RETRIES.partitions / placement.partitions.length);
+  for (let attempt = 0; attempt < attempts - 1; attempt++) {
+    const result = new Reassignment(question, placement, RETRIES.goal, attempt).improve(true).result();
+    if (pressureOf(result.after) <= 1) return result;
+  }
+  return null;
+}
+
 /**
  * Returns null if the cluster is within its limits, and no change is worthwhile.
  *
@@ -100,6 +111,9 @@ export function remedyOf(question: Question, placement: Placement, today: Questi
     if (chosen?.action === null) return null;
     if (chosen !== undefined) return { ...chosen, addedBrokers: [], ...transferOf(today, placement, chosen.moves) };
     if (search.isExhausted) return { action: 'not-found' };
+    const found = retried(question, placement);
+    if (found !== null)
+      return { action: 'move-replicas', ...found, addedBrokers: [], ...transferOf(today, placement, found.moves) };
   }
 
   const inZones = (count: number): number => Math.ceil(count / question.zones) * question.zones;
@@ -107,7 +121,8 @@ export function remedyOf(question: Question, placement: Placement, today: Questi
   for (let tried = 0; tried < SIZES_TRIED && count <= BROKERS_MAX; tried++, count = inZones(count * 1.1)) {
     const larger = expanded(question, placement, count);
     const search = searchOn(question, larger).improve(true);
-    const { moves, after } = search.result();
+    const first = search.result();
+    const { moves, after } = (pressureOf(first.after) > 1 && retried(question, larger)) || first;
     const addedBrokers = larger.brokers.slice(present);
     if (pressureOf(after) <= 1)
       return { action: 'add-brokers', addedBrokers, moves, after, ...transferOf(today, larger, moves) };

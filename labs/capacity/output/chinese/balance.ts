@@ -25,6 +25,9 @@ export const BALANCE: Messages = {
   'No throttle fits beside this load': '当前负载下，剩余带宽不够一次迁完',
   'Move a few partitions at a time, when the traffic is lower': '请在低峰期分批迁移',
   'Then {} is at {n} on the fullest broker': '完成后，单台{0}使用率最高为{1}',
+  'An even spread would fit without them, but the search found no such assignment':
+    '如果能分布均匀就不用加机器，但没有搜索到这样的方案',
+  'New partitions do not take over existing records': '已有的消息不会迁到新分区',
   'You need no more brokers': '不用加机器',
   '--out writes the reassignment and its commands': '加 --out 可生成重分配方案和命令',
   'To find the leaders or replicas to move, use --bootstrap-server instead of --prometheus':
