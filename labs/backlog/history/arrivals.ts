@@ -116,7 +116,7 @@ function predicted(curve: Curve, latest: Rate, repetition: Repetition | null, ho
   const longest = Math.min(spanOf(curve), Math.max(MEAN.secondsMin, MEAN.horizons * horizonSeconds));
   const windows = geometric(longest, 1.5 * latest.seconds, 0.8).map((seconds) => ({
     seconds,
-    rate: increaseOf(curve, seconds) / seconds,
+    rate: Math.max(0, increaseOf(curve, seconds) / seconds),
     swings: swingsIn(curve, seconds),
   }));
   const mean = windows.find(({ swings }) => swings >= SWINGS.recurring);

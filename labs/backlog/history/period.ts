@@ -45,7 +45,7 @@ export function repetitionOf(curve: Curve): Repetition | null {
     periods.push(DAY_SECONDS);
   const found = periods
     .map((period) => folded(curve, period))
-    .filter(({ cycle }) => cycle.ahead + cycle.behind >= SWING_SECONDS_MIN);
+    .filter(({ cycle, rate }) => rate > 0 && cycle.ahead + cycle.behind >= SWING_SECONDS_MIN);
   const swingOf = ({ cycle, rate }: Repetition): number => rate * (cycle.ahead + cycle.behind);
   return found.find((each) => swingOf(each) >= SWING_SHARE_MIN * largest(found, swingOf)) ?? null;
 }
