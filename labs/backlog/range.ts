@@ -2,8 +2,8 @@
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { atSpeed, type Consumer, type Load, produceRateOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import type { History } from './history/findings.ts';
-import { DAY_SECONDS } from './history/period.ts';
 import type { Situation } from './situation.ts';
 
 export type Range = readonly [least: number, most: number];

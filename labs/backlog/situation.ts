@@ -90,7 +90,7 @@ export interface Sampled {
   readonly freeDiskBytes: number;
   readonly stalls: readonly Stall[];
   /** Why the sample does not show when the group catches up. */
-  readonly doubt: 'no-commits' | 'few-commits' | 'rebalancing' | 'one-reading' | 'no-progress' | null;
+  readonly doubt: 'no-commits' | 'few-commits' | 'rebalancing' | 'one-reading' | 'no-progress' | 'lag-vanished' | null;
   /** The relative error of each member's consume rate. */
   readonly errors: ReadonlyMap<string, number>;
   /** The topics whose retention is the one that the cluster reported. */

@@ -3,7 +3,7 @@ import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { atSpeed, lagOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { currentLayout } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
-import { medianOf } from './history/curve.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import type { Situation } from './situation.ts';
 
 export interface SlowMember {
@@ -36,7 +36,7 @@ function slowMembersOf({ backlog, sampled, history }: Situation): SlowMember[] {
   return [...teams.values()].flatMap((team) => {
     const rateOf = (own: readonly Partition[]): number => own[0]!.consumeRate;
     const peers = team.sort((a, b) => rateOf(a) - rateOf(b)).slice(team.length >> 1);
-    const [peerRate, peerPartitions] = [rateOf(peers[0]!), medianOf(peers.map(({ length }) => length))];
+    const [peerRate, peerPartitions] = [rateOf(peers[0]!), median(peers.map(({ length }) => length))];
     const peersKeepUp = peers.every((own) => lagOf(own) === 0);
     return team.flatMap((own) => {
       const [member, rate] = [own[0]!.member!, rateOf(own)];

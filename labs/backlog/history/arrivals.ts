@@ -7,8 +7,10 @@
 import type { Cycle } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { trafficUntil } from '@mqlab/bench/capacity/drain/cycle.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
-import { before, type Curve, geometric, increaseOf, listOf, medianOf, spanOf } from './curve.ts';
-import { DAY_SECONDS, type Repetition, repetitionOf } from './period.ts';
+import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
+import { before, type Curve, geometric, increaseOf, listOf, spanOf } from './curve.ts';
+import { type Repetition, repetitionOf } from './period.ts';
 import { trendOf } from './trend.ts';
 
 /** A rate, with the time over which it was measured. */
@@ -70,7 +72,7 @@ export function arrivalsOf(curve: Curve, sampleSeconds: number | null, horizonSe
     return Math.abs(rate - increaseOf(curve, seconds, -at * seconds) / seconds);
   });
   // The start and the end of a single surge spoil two of the tests.
-  return withError(Math.min(medianOf(errors), pattern === 'steady' ? BACKTESTS * Math.min(...errors) : Infinity));
+  return withError(Math.min(median(errors), pattern === 'steady' ? BACKTESTS * Math.min(...errors) : Infinity));
 }
 
 /** Predicts each of the last periods from the one before it, and the last hour of a day from the cycle. */
@@ -82,7 +84,7 @@ function cycleError(curve: Curve, cycle: Cycle, rate: number): number | null {
     Math.abs(increaseOf(curve, seconds, -at * period) - increaseOf(curve, seconds, -(at + 1) * period)),
   );
   const ofHour = period === DAY_SECONDS ? Math.abs(increaseOf(curve, 3600) + rate * trafficUntil(cycle, -3600)) : 0;
-  return Math.max(medianOf(errors) / seconds, ofHour / 3600);
+  return Math.max(median(errors) / seconds, ofHour / 3600);
 }
 
 export function scaledBy(arrivals: Arrivals, factor: number): Arrivals {
@@ -136,7 +138,7 @@ function levelOf(curve: Curve, { cycle, rate }: Repetition): number {
   });
   const [least, most] = [Math.min(...ratios), Math.max(...ratios)];
   const isShifted = least > RATIO_MIN || most < 1 / RATIO_MIN;
-  return isShifted && most < UNPRECEDENTED_RATIO * least ? medianOf(ratios) : 1;
+  return isShifted && most < UNPRECEDENTED_RATIO * least ? median(ratios) : 1;
 }
 
 /** How often the arrivals ran far ahead of their mean, or far behind it. */

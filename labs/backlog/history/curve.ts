@@ -19,11 +19,6 @@ export function before(curve: Curve, seconds: number): Curve {
 
 export const meanOf = (values: readonly number[]): number => sum(values, (each) => each) / values.length;
 
-export function medianOf(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  return (sorted[sorted.length >> 1]! + sorted[(sorted.length - 1) >> 1]!) / 2;
-}
-
 /** Several times as fast as `Array.from`, which matters in the search for a period. */
 export function listOf<T>(length: number, of: (at: number) => T): T[] {
   const list: T[] = [];

@@ -1,7 +1,8 @@
 /** Tells a delay from a backlog. The consumers of a delay topic process each record when it reaches a certain age. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
-import { type Curve, fitOf, medianOf } from './curve.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
+import { type Curve, fitOf } from './curve.ts';
 
 /** Commits that are five seconds apart make any record appear this old. */
 const DELAY_SECONDS_MIN = 8;
@@ -17,14 +18,15 @@ const SCATTER_MAX = { ofAge: 0.15, ofSpan: 0.01 } as const;
 /**
  * The age of a topic's lag, if it is the same at all times and in all partitions. Otherwise null.
  *
- * @param partitions For each, the times of some readings, and the age that the record at the committed offset had then.
+ * @param curves For each partition, the times of some readings, and the age that the record at the committed offset had then.
  */
-export function delayOf(partitions: readonly Curve[]): number | null {
+export function delayOf(curves: readonly Curve[]): number | null {
+  const partitions = curves.filter(({ length }) => length > 0);
   const all = partitions.flat();
   if (new Set(all.map(([time]) => time)).size < TIMES_MIN) return null;
   const start = all[0]![0];
   const span = largest(all, ([time]) => time - start) + largest(all, ([time]) => start - time);
-  const ageOf = (own: Curve): number => medianOf(own.map(([, each]) => each));
+  const ageOf = (own: Curve): number => median(own.map(([, each]) => each));
   const [age, ages] = [ageOf(all), partitions.map(ageOf)];
   if (ages.some((each) => Math.abs(each - age) > Math.max(2 * JITTER_SECONDS, SCATTER_MAX.ofAge * age))) return null;
   const { slope, slopeError, residual } = fitOf(

@@ -56,6 +56,12 @@ test('a remedy that is sized at the daily peak meets its deadline', () => {
   expect(Math.abs(plan!.seconds / scaled.drainSeconds - 1)).toBeLessThan(0.05);
 });
 
+test('a group whose slow member is repaired drains in the predicted time', () => {
+  const speed = (time: number, at: number) => (at === 1 && time < STEADY.seconds ? 40 : 160);
+  const { readings, drainSeconds } = simulate({ ...STEADY, lag: 1e6, speed });
+  expect(forecastFrom(readings).repair!.seconds! / drainSeconds).toBeCloseTo(1, 1);
+});
+
 test('a daily cycle does not hide that the producers have stopped, and the range covers their return', () => {
   const produced = (time: number) => (time < 3.2 * DAY ? daily(time) : 0);
   const forecast = forecastFrom(readingsOf({ seconds: 3.25 * DAY, interval: 300, produced, speed: () => 80 }));
@@ -121,7 +127,11 @@ describe('the headline reports', () => {
     ['a deployment', reassigned(readingsOf({ ...FOUR, speed: paused })), /in 4.* h.*members changed/],
     ['a start', reassigned(readingsOf({ ...FOUR, seconds: 300, speed: () => 50 })), /too little progress/],
     ['a hot partition', readingsOf({ ...FOUR, produced: (_, at) => (at === 1 ? 200 : 20) }), /orders-1. If one key/],
-    ['a lag that vanishes', totalLag(readingsOf({ ...FOUR, speed: (time) => (time < 700 ? 160 : 1e7) })), /dropped by/],
+    [
+      'a lag that vanishes',
+      totalLag(readingsOf({ ...FOUR, speed: (time) => (time < 700 ? 160 : 1e7) })),
+      /shows no lag in the last reading.*dropped by/,
+    ],
     [
       'a frozen lag',
       totalLag(readingsOf({ lag: 1e6, produced: () => 0, speed: (time) => (time < 8000 ? 50 : 0) })),

@@ -3,16 +3,16 @@ import { nameOf, type Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import { RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import { assumedTopic, placedKeys, rateOfOneConsumer } from '../numbers.ts';
 import { mergedNotes, type Note, noteOn, type Sampled, type Situation, STANDSTILLS, type Stall } from '../situation.ts';
 import { errorOf } from './arrivals.ts';
-import { medianOf } from './curve.ts';
 import { eventsOfLags, eventsOfOffsets } from './events.ts';
 import { negligibleLag } from './lag-only.ts';
 import { type Additions, type Layout, layoutOf } from './layout.ts';
 import { type Member, memberOfLags, memberOfOffsets, UNKNOWN_MEMBER } from './member.ts';
-import { DAY_SECONDS } from './period.ts';
 import type { Readings } from './readings.ts';
 import { type Traffic, trafficOf } from './topic.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
@@ -108,7 +108,7 @@ function withSpeeds(
   const { tracks, members, behind, traffic, hasOffsets } = measured;
   const byMember = Map.groupBy(partitions, ({ member }) => member);
   const loads = new Map([...byMember].map(([name, own]) => [name, produceRateOf(own)]));
-  const typicalRate = behind.length === 0 ? 0 : medianOf(behind.map(({ rate }) => rate));
+  const typicalRate = behind.length === 0 ? 0 : median(behind.map(({ rate }) => rate));
   const givenRate =
     given.consumeRate ?? (given.groupRate ? rateOfOneConsumer([...byMember.values()], given.groupRate) : 0);
   if (given.consumeRate !== null && typicalRate > 0 && (hasOffsets || given.produceRate !== null))
@@ -201,17 +201,14 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
     notes: mergedNotes(notes),
     sampled: {
       group: group ?? 'GROUP',
-      seconds: behind.length === 0 ? seconds : medianOf(behind.map((each) => each.seconds)),
+      seconds: behind.length === 0 ? seconds : median(behind.map((each) => each.seconds)),
       endedAtMs: endedAtMs ?? Date.now(),
       fetchedBytes: 0,
       offsetLag: Math.round(lagOf(read)),
       deletedOffsets: 0,
       freeDiskBytes: Infinity,
       stalls,
-      doubt:
-        consumers === 0 || notes.some(({ kind }) => STANDSTILLS.includes(kind))
-          ? null
-          : doubtOf(read, partitions, stalls, isSingle),
+      doubt: consumers === 0 ? null : doubtOf(read, partitions, stalls, notes, isSingle),
       errors: new Map([...members].map(([name, each]) => [name ?? '', relativeError(each)])),
       knownRetention: new Set(),
     },
@@ -229,8 +226,11 @@ function doubtOf(
   read: readonly Partition[],
   partitions: readonly Partition[],
   stalls: readonly Stall[],
+  notes: readonly Note[],
   isSingle: boolean,
 ): Sampled['doubt'] {
+  if (notes.some(({ kind }) => STANDSTILLS.includes(kind))) return null;
+  if (lagOf(partitions) === 0 && notes.some(({ kind }) => kind === 'lag-dropped')) return 'lag-vanished';
   const isUnmeasured = partitions.some(
     ({ member, lag, consumeRate }) => member !== null && lag > 0 && consumeRate === 0,
   );

@@ -1,9 +1,10 @@
 /** The state of one member in saved readings: its speed, whether it keeps up, and its partitions that do not move. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import { COMMIT_SECONDS, GAPS, POLL_INTERVAL_SECONDS, POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Stall } from '../situation.ts';
-import { type Curve, fitOf, meanOf, medianOf, spanOf } from './curve.ts';
+import { type Curve, fitOf, meanOf, spanOf } from './curve.ts';
 import { type Jump, jumpOf } from './events.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
 import { trendOf } from './trend.ts';
@@ -120,7 +121,7 @@ function silenceOf(times: Float64Array, track: Track): { readonly track: Track; 
   const waitingSince = times[track.lags.findLastIndex((lag) => lag <= 1) + 1] ?? Infinity;
   const seconds = times.at(-1)! - Math.max(waitingSince, moves.at(-1) ?? -Infinity);
   const gaps = Array.from(moves.subarray(1), (time, at) => time - moves[at]!);
-  const usual = gaps.length > 0 ? GAPS * Math.max(COMMIT_SECONDS, medianOf(gaps)) : moves.length * RARE_COMMIT_SECONDS;
+  const usual = gaps.length > 0 ? GAPS * Math.max(COMMIT_SECONDS, median(gaps)) : moves.length * RARE_COMMIT_SECONDS;
   return seconds > 0 && seconds >= Math.min(usual, POLL_INTERVAL_SECONDS) ? { track, seconds } : null;
 }
 

@@ -2,7 +2,9 @@
 import type { Cycle, Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { cycleOf } from '@mqlab/bench/capacity/drain/cycle.ts';
 import { indexAfter, largest, maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
-import { type Curve, fitOf, geometric, increaseOf, listOf, meanOf, medianOf, spanOf } from './curve.ts';
+import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
+import { type Curve, fitOf, geometric, increaseOf, listOf, meanOf, spanOf } from './curve.ts';
 
 export interface Repetition {
   readonly cycle: Cycle;
@@ -12,7 +14,6 @@ export interface Repetition {
   readonly seconds: number;
 }
 
-export const DAY_SECONDS = 86_400;
 const PERIOD_SECONDS_MIN = 4;
 /** A day is expected, so it needs less evidence than a period that was searched for. */
 const PERIODS = { min: 2.3, max: 5, ofDayMin: 1.5, ofDayMax: 7 } as const;
@@ -102,7 +103,7 @@ function folded(curve: Curve, period: number): Repetition {
   const periods = Math.max(1, Math.floor(periodsIn(curve, period)));
   const records = listOf(PROFILE_POINTS + 1, (at) => {
     const seconds = (at * period) / PROFILE_POINTS;
-    return medianOf(listOf(periods, (ago) => increaseOf(curve, seconds, seconds - (ago + 1) * period)));
+    return median(listOf(periods, (ago) => increaseOf(curve, seconds, seconds - (ago + 1) * period)));
   });
   return { cycle: cycleOf(period, records), rate: records.at(-1)! / period, seconds: periods * period };
 }

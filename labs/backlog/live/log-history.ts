@@ -4,6 +4,7 @@
  */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
@@ -11,7 +12,6 @@ import { type Arrivals, arrivalsOf, errorOf, RESOLUTION, scaledBy } from '../his
 import { type Curve, increaseOf, listOf } from '../history/curve.ts';
 import { delayOf } from '../history/delay.ts';
 import type { History } from '../history/findings.ts';
-import { DAY_SECONDS } from '../history/period.ts';
 import { type Note, noteOn } from '../situation.ts';
 import { hasMoved, isBehind, positionOf, type Sample, spanOf } from './sample.ts';
 import { type Source, TIMEOUT_MS } from './sample-offsets.ts';

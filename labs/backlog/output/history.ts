@@ -2,10 +2,10 @@
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
+import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
 import type { Forecast } from '../forecast.ts';
 import type { Arrivals } from '../history/arrivals.ts';
-import { DAY_SECONDS } from '../history/period.ts';
 import { trendOf } from '../history/trend.ts';
 import { hidesCapacity } from '../range.ts';
 import { type Fact, sentences } from './facts.ts';
@@ -133,7 +133,7 @@ export function repairFacts({ repair, advice }: Forecast, words: Words): Fact[] 
 export function missingInput({ history, status, sampled, advice }: Forecast, words: Words): string | null {
   const saved = history?.saved;
   if (status === 'delayed') return words.history.notOnPurpose;
-  if (!saved || status === 'caught-up') return null;
+  if (!saved || status === 'caught-up' || sampled!.doubt === 'lag-vanished') return null;
   if (saved.lags.length === 1 && advice === null) return words.history.secondReading;
   if (status === 'unknown' || sampled!.stalls.some(({ cause }) => cause === 'no-commit'))
     return words.history.laterReading;

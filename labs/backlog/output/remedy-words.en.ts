@@ -47,7 +47,7 @@ const start: Readonly<Record<Role, (n: number | null, group: string, topics: str
   dispatchers: (n, group, topics) =>
     `Run ${counted(n!, 'dispatcher')} of ${topics} in the group ${group}, with the original consumers' isolation.level.`,
   replayers: (n, group) =>
-    `Run ${members(n)} in the group ${group}, up to those end offsets. Start before retention deletes the records, or offsets.retention.minutes the group. Old records now arrive after newer ones, so the handler must compare versions.`,
+    `Run ${members(n)} in the group ${group}, up to those end offsets. Start before retention deletes the records, and before the group's offsets expire. Old records now arrive after newer ones, so the handler must compare versions.`,
 };
 
 const soon = (seconds: number): string => (seconds < 1 ? 'at any moment' : `in ${time(seconds)}`);
@@ -174,7 +174,7 @@ export const remedyEn = {
     ifNoFaster:
       'If the consume rate does not rise, that system is the limit: switch back, and give --downstream-limit.',
     smallPolls:
-      'A larger poll can exceed max.poll.interval.ms. Keep a lower max.poll.records, and omit it in librdkafka.',
+      'A larger poll can exceed max.poll.interval.ms. If max.poll.records is already lower, keep it. librdkafka has no such setting.',
     settings: 'All of them need:',
     stop: {
       consumers: 'Stop the original consumers, and wait until the group has no members.',

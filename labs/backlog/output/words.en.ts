@@ -87,6 +87,7 @@ export const en = {
     'few-commits': (group: string, seconds: number) =>
       `${group} committed too rarely in ${time(seconds)} to measure its speed.`,
     'one-reading': (group: string, _: number) => `${group} has only one reading, which shows the lag but no rate.`,
+    'lag-vanished': (group: string, _: number) => `${group} shows no lag in the last reading.`,
     'no-progress': (group: string, _: number) =>
       `${group} shows too little progress to measure its speed. It may be stuck or restarting.`,
     rebalancing: (group: string, _: number) =>

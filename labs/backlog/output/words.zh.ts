@@ -77,6 +77,7 @@ export const zh: Words = {
     'no-commits': (group, seconds) => `${group}可能卡住了，也可能是采样 ${time(seconds)}太短，没等到提交。`,
     'few-commits': (group, seconds) => `${group}在 ${time(seconds)}内提交次数太少，测不出速度。`,
     'one-reading': (group) => `${group}只有一次读数，能看出积压量，算不出速率。`,
+    'lag-vanished': (group) => `${group}的最后一次读数没有积压。`,
     'no-progress': (group) => `${group}几乎没有进展，测不出速度。可能是卡住了，也可能正在重启。`,
     rebalancing: (group) =>
       `${group}正在再平衡，或有分区没分配出去。如果一直如此，检查消费者是否反复崩溃，或处理时间是否超过 max.poll.interval.ms。`,

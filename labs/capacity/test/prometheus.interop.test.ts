@@ -1,16 +1,11 @@
 // The server reads a day of made-up metrics that `promtool` has backfilled. Each job is one case.
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { type Observed, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
-import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
-import { capacity, directory, file, planOf } from './command.ts';
-
-const isMissing = spawnSync('prometheus', ['--version']).status !== 0;
-if (isMissing) console.warn('prometheus is not installed. Run: apt-get install prometheus');
+import { isMissing, startPrometheus } from '../../kit/test/prometheus-server.ts';
+import { capacity, directory, planOf } from './command.ts';
 
 const MINUTES = 24 * 60;
 /** A sample exactly on the edge of a window would count in two windows. */
@@ -252,9 +247,6 @@ function backfill(): void {
   counter('kafka_server_BrokerTopicMetrics_Count{job="msk",name="BytesInPerSec",topic="t"}', () => 2e6);
   counter('kafka_server_BrokerTopicMetrics_Count{job="msk",name="BytesOutPerSec",topic="t"}', () => 8e6);
   gauge(`${JMX}_bytesin_total{job="once",topic="t"}`, 1);
-  const metrics = file('metrics.txt', `${lines.join('\n')}\n# EOF\n`);
-  const command = ['tsdb', 'create-blocks-from', 'openmetrics', '--max-block-duration=54h', metrics];
-  execFileSync('promtool', [...command, join(directory, 'tsdb')], { stdio: 'pipe' });
 }
 
 describe.skipIf(isMissing)('--prometheus', () => {
@@ -264,18 +256,9 @@ describe.skipIf(isMissing)('--prometheus', () => {
 
   beforeAll(async () => {
     backfill();
-    const [port] = await freePorts(1);
-    url = `http://127.0.0.1:${port}`;
-    const flags = [`--config.file=${file('prometheus.yml', '')}`, `--storage.tsdb.path=${join(directory, 'tsdb')}`];
-    const server = spawn('prometheus', [...flags, `--web.listen-address=127.0.0.1:${port}`]);
-    const exited = once(server, 'close');
-    let log = '';
-    server.stderr.on('data', (text) => (log += text));
-    await vi.waitFor(() => expect(log).toContain('Server is ready'), { timeout: 60_000 });
-    return async () => {
-      server.kill('SIGKILL');
-      await exited;
-    };
+    const server = await startPrometheus(lines);
+    url = server.url;
+    return server.stop;
   });
 
   test('reads byte rates, record size, fan-out and peak load from JMX exporter metrics, across counter resets', async () => {
