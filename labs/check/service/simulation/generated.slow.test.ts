@@ -3,24 +3,24 @@ import { buggyCase, correctCase } from './test/generated/cases.ts';
 import { outcomeWithBug, outcomeWithoutBug } from './test/generated/outcomes.ts';
 import { trialOf } from './test/generated/trial.ts';
 
-// These are cheap cases of `npm run generated-services`, which replays one with `--from INDEX --cases 1`.
+// Cheap cases of `npm run generated-services`, which replays one with `--rule none --from INDEX --cases 1`.
 const SEED = 1;
 
 test.for([3, 19, 26, 27, 32, 42, 45])(
   'correct service %i does no damage, and passes a shard of a default check',
   async (index) => {
-    const trial = await trialOf(correctCase(SEED, index));
+    const trial = await trialOf(correctCase(SEED, index, 'none'));
     expect(outcomeWithoutBug(trial), [...trial.damage, ...trial.lines].join('\n')).toBe('pass');
     expect(trial.faults).toBeGreaterThan(0);
   },
 );
 
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
-  expect(outcomeWithoutBug(await trialOf(correctCase(11, 113)))).toBe('pass');
+  expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });
 
 test('a retry table excuses no loss, although it first got the message while a table was missing', async () => {
-  expect(outcomeWithBug(await trialOf(buggyCase(11, 351)))).not.toBe('damaged, PASS');
+  expect(outcomeWithBug(await trialOf(buggyCase(11, 351, 'sweeper-deletes-first', 'none')))).not.toBe('damaged, PASS');
 });
 
 test.for([
@@ -32,7 +32,7 @@ test.for([
   ['failed-row-never-retried', 47, /^invoices: .* lost/],
   ['publishes-before-row', 103, /^purchases.status: .* lost/],
 ] as const)('the bug %s does damage that the oracle sees, and fails its check', async ([bug, index, damage]) => {
-  const trial = await trialOf(buggyCase(SEED, index, bug));
+  const trial = await trialOf(buggyCase(SEED, index, bug, 'none'));
   expect(trial.damage).toContainEqual(expect.stringMatching(damage));
   expect(outcomeWithBug(trial)).toBe('damaged, FAIL');
 });

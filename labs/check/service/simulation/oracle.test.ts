@@ -56,7 +56,7 @@ test.for<[string, Ending]>([
 });
 
 test('damage fails a campaign if the check passes it without a warning, or if the service has no bug', () => {
-  const passed = { verdict: 'pass', warnings: [], damage: ['charges: 1 of 1 lost (a)'] } as const;
+  const passed = { verdict: 'pass', warnings: [], stalls: [], damage: ['charges: 1 of 1 lost (a)'] } as const;
   const warned = { ...passed, warnings: ['denied'] };
   expect(isAcceptable([outcomeWithBug(passed)])).toBe(false);
   expect(isAcceptable([outcomeWithBug(warned)])).toBe(true);

@@ -51,6 +51,10 @@ export class Process extends EventEmitter implements Child {
     return this.#host.clock.now();
   }
 
+  wall(): number {
+    return this.#host.clock.wall();
+  }
+
   after(ms: number, callback: () => unknown): () => void {
     return this.#host.clock.schedule(ms, this.#life, callback);
   }

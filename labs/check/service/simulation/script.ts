@@ -67,6 +67,11 @@ export class Service {
     return this.#process.now();
   }
 
+  /** As `Date.now()`, whereas `now` begins at 0. */
+  wall(): number {
+    return Math.floor(this.#process.wall());
+  }
+
   /** From 0 up to 1, determined by the seed. */
   random(): number {
     return this.#process.random.float();

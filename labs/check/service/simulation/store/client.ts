@@ -13,9 +13,11 @@ interface Response {
 
 interface Selection {
   readonly where?: Row;
+  /** Exclusive upper bounds. */
+  readonly below?: Row;
   readonly limit?: number;
-  /** `FOR UPDATE SKIP LOCKED`. */
-  readonly locks?: boolean;
+  /** `FOR UPDATE SKIP LOCKED`. `wait` is `FOR UPDATE`, and needs an `id` in `where`. */
+  readonly locks?: boolean | 'wait';
 }
 
 export class Statements {
@@ -60,9 +62,10 @@ export class Statements {
   }
 
   /** In the order of `id`. */
-  async select(table: string, { where, limit, locks }: Selection = {}): Promise<Row[]> {
-    const parts = [where && `WHERE ${pairsOf(where, ' AND ')}`, 'ORDER BY id', limit && `LIMIT ${limit}`];
-    const sql = [`SELECT * FROM ${table}`, ...parts, locks && 'FOR UPDATE SKIP LOCKED'].filter(Boolean).join(' ');
+  async select(table: string, { where = {}, below = {}, limit, locks }: Selection = {}): Promise<Row[]> {
+    const filter = [pairsOf(where, ' AND '), pairsOf(below, ' AND ', '<')].filter(Boolean).join(' AND ');
+    const parts = [filter && `WHERE ${filter}`, 'ORDER BY id', limit && `LIMIT ${limit}`, locks && 'FOR UPDATE'];
+    const sql = [`SELECT * FROM ${table}`, ...parts, locks === true && 'SKIP LOCKED'].filter(Boolean).join(' ');
     return (await this.#query(sql)).rows;
   }
 }
@@ -122,9 +125,9 @@ export function insertOf(table: string, row: Row): string {
   return `INSERT INTO ${table} (${Object.keys(row).join(', ')}) VALUES (${Object.values(row).map(literalOf).join(', ')})`;
 }
 
-function pairsOf(row: Row, separator = ', '): string {
+function pairsOf(row: Row, separator = ', ', operator = '='): string {
   return Object.entries(row)
-    .map(([column, value]) => `${column} = ${literalOf(value)}`)
+    .map(([column, value]) => `${column} ${operator} ${literalOf(value)}`)
     .join(separator);
 }
 

@@ -22,6 +22,8 @@ export class SqlError extends Error {
 export class Table {
   /** The committed rows, by id. */
   readonly rows = new Map<Value, Row>();
+  /** Each row that a commit has deleted, for an oracle. */
+  readonly deleted: Row[] = [];
   readonly locks = new Map<Value, Transaction>();
   /** The number of committed writes. */
   version = 0;
@@ -81,9 +83,11 @@ export class Transaction {
   commit(): void {
     for (const [table, writes] of this.#writes) {
       table.version++;
-      for (const [id, row] of writes)
+      for (const [id, row] of writes) {
+        if (row === null && table.rows.has(id)) table.deleted.push(table.rows.get(id)!);
         if (row === null) table.rows.delete(id);
         else table.rows.set(id, row);
+      }
     }
     this.rollBack();
   }

@@ -16,7 +16,9 @@ const LASTING_ERRORS = ['lasting-error', 'denied'] as const;
 const FAILED_SENDS = ['nack', 'denied'] as const;
 const BAD_RECORDS = ['poison', 'tombstone'] as const;
 const OVERLAPS = ['slow-call', 'duplicate'] as const;
+const REDELIVERIES = ['duplicate', 'kill-after'] as const;
 
+const retriesInPlace = ({ onError }: Stage): boolean => onError !== 'exit' && onError !== 'redeliver';
 const buffers = ({ loop, flushMs }: Stage): boolean => loop === 'pool' || flushMs > 0;
 /** The first service of a pipeline passes none on. */
 const getsBadRecords = ({ name }: Stage): boolean => name === 'billing';
@@ -65,7 +67,7 @@ const DEFINITIONS = {
   'sweeper-deletes-first': { fits: ({ onError }) => onError === 'retry-table', faults: ['outage', 'lasting-error'] },
 
   // Deduplication
-  'no-deduplication': { fits: hasInbox, faults: ['duplicate', 'kill-after'] },
+  'no-deduplication': { fits: hasInbox, faults: REDELIVERIES },
   'inbox-before-work': { fits: hasInbox, faults: ['dependency-error', 'kill-before'] },
   'inbox-after-work': { fits: hasInbox, faults: ['dependency-error', 'kill-after'] },
   'check-then-insert': { fits: hasInbox, faults: ['duplicate', 'zombie'] },
@@ -83,6 +85,19 @@ const DEFINITIONS = {
   'column-left-unset': { fits: ({ work, concurrency }) => work === 'two-steps' && concurrency > 1, faults: OVERLAPS },
   /** The next service may update the row before it exists. */
   'publishes-before-row': { fits: ({ work }) => work === 'pending', faults: OVERLAPS },
+
+  // Writes on redelivery
+  'refund-on-redelivery': { fits: hasInbox, faults: REDELIVERIES },
+  /** It returns a unit to the stock. A service without a stock credits a wallet. */
+  'credit-on-redelivery': { fits: hasInbox, faults: REDELIVERIES },
+
+  // Stuck until a restart
+  'mutex-never-released': { fits: ({ onError }) => onError !== 'exit', faults: [...ERRORS, 'nack'] },
+  'breaker-never-closes': { fits: retriesInPlace, faults: [...ERRORS, 'nack'] },
+
+  // Stuck even after a restart
+  'lock-row-never-released': { fits: (stage) => writesRows(stage) && stage.concurrency === 1, faults: CRASHES },
+  'flag-row-never-cleared': { fits: (stage) => writesRows(stage) && retriesInPlace(stage), faults: ERRORS },
 } satisfies Record<string, Definition>;
 
 export type Bug = keyof typeof DEFINITIONS;
@@ -102,6 +117,11 @@ export function withBug(design: Design, bug: Bug): Design<Variant>[] {
       ? { ...design, isOrdered: false, stages: stages.with(at, { ...stage, ...changes }) }
       : [],
   );
+}
+
+/** Whether its inbox rows are missing, or written outside the transaction of the work. */
+export function breaksInbox({ bug }: Variant): boolean {
+  return bug === 'no-deduplication' || bug === 'inbox-before-work' || bug === 'inbox-after-work';
 }
 
 export function faultsFor(bug: Bug): readonly string[] {

@@ -6,6 +6,7 @@ import type { ServiceCheck } from '../../../options.ts';
 import type { Conditions } from '../../simulate.ts';
 import { BUGS, type Bug, faultsFor, type Variant, withBug } from './bugs.ts';
 import { type Design, designs } from './designs.ts';
+import { type Feature, fits, withFeatures } from './rules.ts';
 
 export interface Case {
   readonly design: Design<Variant>;
@@ -40,22 +41,29 @@ const correctCases: fc.Arbitrary<Case> = fc.record({
 });
 
 /** A case depends only on the seed and its index. */
-export function correctCase(seed: number, index: number): Case {
+export function correctCase(seed: number, index: number, feature?: Feature): Case {
   // The whole check of a pipeline costs as much as a hundred other cases.
   const affordable = correctCases.filter(
-    ({ design, check }) => design.stages.length === 1 || check.shard !== undefined,
+    ({ design, check }) => fits(design, feature) && (design.stages.length === 1 || check.shard !== undefined),
   );
-  return draw(affordable, seed, index);
+  return drawCase(affordable, seed, index, feature);
+}
+
+/** The bugs that a design with this feature can have. */
+export function bugsWith(feature?: Feature): Bug[] {
+  if (feature === undefined) return BUGS;
+  const sample = fc.sample(designs, { seed: 1, numRuns: 2000, unbiased: true }).filter((each) => fits(each, feature));
+  return BUGS.filter((bug) => sample.some((each) => withBug(each, bug).length > 0));
 }
 
 /** The bugs take turns. A whole check would cost several times as much as the faults that suit the bug. */
-export function buggyCase(seed: number, index: number, bug: Bug = BUGS[index % BUGS.length]!): Case {
+export function buggyCase(seed: number, index: number, bug: Bug = BUGS[index % BUGS.length]!, feature?: Feature): Case {
   const design = designs
-    .map((each) => withBug(each, bug))
+    .map((each) => (fits(each, feature) ? withBug(each, bug) : []))
     .filter((variants) => variants.length > 0)
     .chain((variants) => fc.constantFrom(...variants));
   const check = fc.record({ jobs, faults: fc.constant(allExcluded(faultsFor(bug))) });
-  return draw(fc.record({ design, conditions, check }), seed, index);
+  return drawCase(fc.record({ design, conditions, check }), seed, index, feature);
 }
 
 /** Naming a kind would turn its warnings into violations, which a default check does not do. */
@@ -66,7 +74,13 @@ function allExcluded(except: readonly string[]): string {
     .join();
 }
 
+/** The features have a separate seed, so that `none` gives the same case without them. */
+function drawCase(cases: fc.Arbitrary<Case>, seed: number, index: number, feature?: Feature): Case {
+  const plain = draw(cases, seed, String(index));
+  return { ...plain, design: draw(withFeatures(plain.design, feature), seed, `features of ${index}`) };
+}
+
 /** In one long sample of fast-check, the first choice of each case is far from uniform. */
-function draw(cases: fc.Arbitrary<Case>, seed: number, index: number): Case {
-  return fc.sample(cases, { seed: deriveSeed(seed, String(index)), numRuns: 1, unbiased: true })[0]!;
+function draw<T>(values: fc.Arbitrary<T>, seed: number, label: string): T {
+  return fc.sample(values, { seed: deriveSeed(seed, label), numRuns: 1, unbiased: true })[0]!;
 }

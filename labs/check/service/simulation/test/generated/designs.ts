@@ -12,6 +12,8 @@ export const NAMES = {
     inbox: 'inbox',
     outbox: 'outbox',
     retries: 'retries',
+    refunds: 'refunds',
+    credits: 'wallets',
     route: '/charges',
   },
   shipping: {
@@ -23,6 +25,8 @@ export const NAMES = {
     inbox: 'shipping_inbox',
     outbox: 'shipping_outbox',
     retries: 'shipping_retries',
+    refunds: 'returns',
+    credits: 'vouchers',
     route: '/shipments',
   },
 } as const;
@@ -41,6 +45,45 @@ const STANDALONE = ['row', 'upsert', 'two-steps', 'inbox', 'optimistic', 'outbox
 
 /** `pending` and `pending-outbox` write a row as PENDING, and publish. The next service's `done` sets it to DONE. */
 export type Work = (typeof STANDALONE)[number] | 'pending' | 'pending-outbox' | 'done';
+
+/**
+ * - `stock` rejects orders once `limit` units are sold. With `restock`, a job refills a low stock once per period.
+ * - `expiry` has such a stock, and a job that cancels the orders older than a period and returns their units.
+ * - `quota` accepts `limit` orders in total, and `window-quota` that many per period.
+ * - `purge` deletes the rows older than a period, and `archive` moves them to another table.
+ * - `tier` gives a discount above a total, `bonus` rewards one order in `limit`, and `balance` stores a running total.
+ * - `price` changes with each period. `day` sums the sales of a business day, which ends after the first period.
+ */
+export interface Rule {
+  readonly name:
+    | 'stock'
+    | 'restock'
+    | 'expiry'
+    | 'quota'
+    | 'window-quota'
+    | 'purge'
+    | 'archive'
+    | 'tier'
+    | 'bonus'
+    | 'balance'
+    | 'price'
+    | 'day';
+  readonly limit: number;
+  readonly periodMs: number;
+  /** When the first period begins. */
+  readonly epochMs: number;
+  /** The interval of the job that looks for old orders. */
+  readonly jobMs: number;
+  /** A rejected order gets a status, gets a row in another table, or is only counted. It never goes downstream. */
+  readonly onRejected: 'status' | 'table' | 'count';
+}
+
+/** The discount begins above a total of `limit` times this amount. */
+export const TIER = { amount: 5, discount: 10 } as const;
+export const PRICES = [100, 80, 120] as const;
+
+/** A harmless write that only a duplicate or a failure causes. */
+export type Audit = 'duplicate-log' | 'duplicate-count' | 'error-log';
 
 /** One service. */
 export interface Stage {
@@ -70,6 +113,9 @@ export interface Stage {
   readonly deliveryTimeoutMs: number;
   readonly isGraceful: boolean;
   readonly handlerMs: number;
+  /** At most one service of a design has these. */
+  readonly rule?: Rule | undefined;
+  readonly audit?: Audit | undefined;
 }
 
 export interface Design<S extends Stage = Stage> {
@@ -84,10 +130,11 @@ export interface Design<S extends Stage = Stage> {
 }
 
 /** What a service is meant to write. */
-export type Role = Pick<Stage, 'name' | 'work'>;
+export type Role = Pick<Stage, 'name' | 'work' | 'rule'>;
 
 export const hasInbox = ({ work }: Role): boolean => ['inbox', 'optimistic', 'outbox'].includes(work);
 export const hasOutbox = ({ work }: Stage): boolean => work === 'outbox' || work === 'pending-outbox';
+export const hasStock = ({ name }: Rule): boolean => ['stock', 'restock', 'expiry'].includes(name);
 export const writesRows = ({ work }: Stage): boolean => work !== 'forward' && work !== 'call';
 
 function stages(name: Stage['name'], ...works: readonly Work[]): fc.Arbitrary<Stage> {

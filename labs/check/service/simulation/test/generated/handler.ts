@@ -21,10 +21,12 @@ export async function handle(instance: Instance, messages: readonly Message[]): 
     try {
       // A batch is cheaper per message than single messages.
       await service.sleep(handlerMs * Math.sqrt(valid.length) * (0.5 + service.random()));
-      await (onError === 'retry-table' && attempts > 1 ? storeForRetry : work)(instance, valid);
+      const step = onError === 'retry-table' && attempts > 1 ? storeForRetry : work;
+      await instance.guard(() => step(instance, valid), attempts > 1);
       return 'finished';
     } catch (error) {
       throwIfFatal(error);
+      if (stage.audit === 'error-log') await logFailure(instance, valid, error).catch(() => {});
       if (drops(instance, error, attempts)) return 'finished';
       if (onError === 'exit') throw error;
     }
@@ -39,6 +41,11 @@ export async function handle(instance: Instance, messages: readonly Message[]): 
 
 function storeForRetry(instance: Instance, messages: readonly Message[]): Promise<unknown> {
   return writeEach(instance, ordersIn(...messages), (sql, order) => sql.claim(instance.names.retries, order));
+}
+
+async function logFailure({ service }: Instance, messages: readonly Message[], error: unknown): Promise<void> {
+  const entry = { error: String(error), logged_at: new Date(service.wall()).toISOString() };
+  for (const { id } of ordersIn(...messages)) await service.db.insert('processing_errors', { order_id: id, ...entry });
 }
 
 function drops({ stage: { bug } }: Instance, error: unknown, attempts: number): boolean {

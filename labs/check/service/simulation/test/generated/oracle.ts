@@ -7,7 +7,8 @@
 import type { MachineState } from '../../state.ts';
 import type { Row } from '../../store/database.ts';
 import { type Order, ordersIn } from '../parts.ts';
-import { hasInbox, NAMES, type Role, STATUSES } from './designs.ts';
+import { NAMES, type Role, STATUSES } from './designs.ts';
+import { acceptedRows, brokenInvariants, orderIdOf, rejectedIds, rowsIn } from './invariants.ts';
 
 const EXAMPLES_MAX = 3;
 
@@ -16,7 +17,7 @@ type Effects = Readonly<Record<string, readonly unknown[]>>;
 
 /** Returns one line for each kind of damage to each effect. */
 export function damageOf(stages: readonly Role[], state: MachineState): string[] {
-  return stages.flatMap((stage) => [...wrongEntries(stage, state), ...wrongSum(stage, state)]);
+  return stages.flatMap((stage) => [...wrongEntries(stage, state), ...brokenInvariants(stage, state)]);
 }
 
 function wrongEntries(stage: Role, state: MachineState): string[] {
@@ -27,9 +28,11 @@ function wrongEntries(stage: Role, state: MachineState): string[] {
     ...idsIn(state.broker.written(deadLetters)),
     ...rowsIn(state, retries).map(({ id }) => id),
   ]);
+  // A rejection takes the place of every effect, so an order that has both counts as duplicated.
+  const rejected = rejectedIds(stage, state);
   return Object.entries(effectsOf(stage, state)).flatMap(([name, ids]) => {
     const counts = new Map<unknown, number>();
-    for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1);
+    for (const id of [...ids, ...rejected]) counts.set(id, (counts.get(id) ?? 0) + 1);
     const wrong = {
       lost: [...given].filter((id) => !counts.has(id) && !excused.has(id)),
       duplicated: [...given].filter((id) => counts.get(id)! > 1),
@@ -43,22 +46,11 @@ function wrongEntries(stage: Role, state: MachineState): string[] {
   });
 }
 
-/** The sum is written in one transaction with the rows, so the two agree even while messages are in progress. */
-function wrongSum(stage: Role, state: MachineState): string[] {
-  if (!hasInbox(stage)) return [];
-  const { rows, sums } = NAMES[stage.name];
-  const sumOf = (table: string, column: string) =>
-    rowsIn(state, table).reduce((sum, row) => sum + Number(row[column]), 0);
-  const [actual, expected] = [sumOf(sums, 'balance'), sumOf(rows, 'amount')];
-  return actual === expected ? [] : [`${sums}: the balance is ${actual} instead of ${expected}`];
-}
-
-function effectsOf({ name, work }: Role, state: MachineState): Effects {
+function effectsOf(stage: Role, state: MachineState): Effects {
+  const { name, work, rule } = stage;
   const { rows, output, outbox, route } = NAMES[name];
-  const idsOf = (table: string, counts = (_: Row) => true) =>
-    rowsIn(state, table)
-      .filter(counts)
-      .map((row) => row.order_id ?? row.id);
+  const idsOf = (table: string, counts = (_: Row) => true) => rowsIn(state, table).filter(counts).map(orderIdOf);
+  const stored = { [rows]: acceptedRows(stage, state).map(orderIdOf) };
   const unsent = idsOf(outbox, ({ status }) => status === undefined || status === 'NEW');
   const published = [...new Set([...idsIn(state.broker.written(output)), ...unsent])];
   switch (work) {
@@ -66,15 +58,15 @@ function effectsOf({ name, work }: Role, state: MachineState): Effects {
     case 'upsert':
     case 'inbox':
     case 'optimistic':
-      return { [rows]: idsOf(rows) };
+      return stored;
     case 'two-steps':
       return { [`${rows}.currency`]: idsOf(rows, ({ currency }) => currency === 'EUR') };
     case 'outbox':
-      return { [rows]: idsOf(rows), [output]: published };
+      return { ...stored, [output]: published };
     case 'forward':
-      return { [output]: published };
+      return { ...(rule && stored), [output]: published };
     case 'call':
-      return { [route]: [...new Set(ordersPostedTo(route, state).map(({ id }) => id))] };
+      return { ...(rule && stored), [route]: [...new Set(ordersPostedTo(route, state).map(({ id }) => id))] };
     case 'pending':
     case 'pending-outbox':
       return { [STATUSES]: idsOf(STATUSES), [output]: published };
@@ -87,10 +79,6 @@ function ordersPostedTo(route: string, { requests }: MachineState): Order[] {
   return requests
     .filter((text) => text.startsWith(`POST ${route} `))
     .flatMap((text) => JSON.parse(text.split('\r\n\r\n')[1]!));
-}
-
-function rowsIn({ databases }: MachineState, table: string): Row[] {
-  return databases.flatMap(({ tables }) => [...(tables.get(table)?.rows.values() ?? [])]);
 }
 
 function idsIn(values: readonly string[]): string[] {

@@ -1,7 +1,7 @@
 /** Compares the verdict of a check with the damage, and counts the outcomes. */
 import type { Trial } from './trial.ts';
 
-/** At most this share of the checks of correct services may be inconclusive. */
+/** At most this share of the checks of correct services without a business rule may be inconclusive. */
 const INCONCLUSIVE_SHARE_MAX = 0.02;
 
 /** An `expected` outcome is only counted, and a `notable` one is also printed. A `wrong` one fails the campaign. */
@@ -16,7 +16,11 @@ const SEVERITIES = {
   // Of a service with a bug
   'damaged, FAIL': 'expected',
   'damaged, warned': 'notable',
+  'damaged, no verdict': 'notable',
   'damaged, PASS': 'wrong',
+  'stuck, FAIL': 'expected',
+  'stuck, no verdict': 'wrong',
+  'stuck, PASS': 'wrong',
   'not triggered': 'expected',
   'intact, FAIL': 'notable',
   'intact, no verdict': 'notable',
@@ -26,10 +30,10 @@ const SEVERITIES = {
 
 export type Outcome = keyof typeof SEVERITIES;
 
-const TRIGGERED: readonly Outcome[] = ['damaged, FAIL', 'damaged, warned', 'damaged, PASS'];
-const WITH_BUG: readonly Outcome[] = [...TRIGGERED, 'not triggered', 'intact, FAIL', 'intact, no verdict', 'error'];
+const OUTCOMES = Object.keys(SEVERITIES) as Outcome[];
+const TRIGGERED = OUTCOMES.filter((each) => /^(damaged|stuck),/.test(each));
 
-type Facts = Pick<Trial, 'verdict' | 'warnings' | 'damage'>;
+type Facts = Pick<Trial, 'verdict' | 'warnings' | 'damage' | 'stalls'>;
 
 /** A correct service has no avoidable duplicate, so that warning counts as a FAIL. */
 export function outcomeWithoutBug({ verdict, warnings, damage }: Facts): Outcome {
@@ -39,37 +43,47 @@ export function outcomeWithoutBug({ verdict, warnings, damage }: Facts): Outcome
   return verdict === 'pass' && warnings.length > 0 ? 'warning' : verdict;
 }
 
-export function outcomeWithBug({ verdict, warnings, damage }: Facts): Outcome {
+export function outcomeWithBug({ verdict, warnings, damage, stalls }: Facts): Outcome {
   if (verdict === 'error') return verdict;
-  if (verdict === 'fail') return damage.length > 0 ? 'damaged, FAIL' : 'intact, FAIL';
-  if (damage.length === 0) return verdict === 'pass' ? 'not triggered' : 'intact, no verdict';
-  return verdict === 'pass' && warnings.length === 0 ? 'damaged, PASS' : 'damaged, warned';
+  const state = stalls.length > 0 ? 'stuck' : damage.length > 0 ? 'damaged' : 'intact';
+  if (verdict === 'fail') return `${state}, FAIL`;
+  if (verdict !== 'pass') return `${state}, no verdict`;
+  if (state === 'intact') return 'not triggered';
+  return state === 'damaged' && warnings.length > 0 ? 'damaged, warned' : `${state}, PASS`;
 }
 
 export function isExpected(outcome: Outcome): boolean {
   return SEVERITIES[outcome] === 'expected';
 }
 
-export function isAcceptable(outcomes: readonly Outcome[]): boolean {
-  if (outcomes.some((each) => SEVERITIES[each] === 'wrong')) return false;
-  return countOf(outcomes, 'inconclusive') <= INCONCLUSIVE_SHARE_MAX * outcomes.length;
+/** A business rule can change what a message does, so any share of `withRule` may be inconclusive. */
+export function isAcceptable(plain: readonly Outcome[], withRule: readonly Outcome[] = []): boolean {
+  if ([...plain, ...withRule].some((each) => SEVERITIES[each] === 'wrong')) return false;
+  return countOf(plain, 'inconclusive') <= INCONCLUSIVE_SHARE_MAX * plain.length;
 }
 
 export function summaryOf(outcomes: readonly Outcome[]): string {
-  const seen = (Object.keys(SEVERITIES) as Outcome[]).filter((each) => outcomes.includes(each));
+  const seen = OUTCOMES.filter((each) => outcomes.includes(each));
   return seen.map((each) => `${countOf(outcomes, each)} ${each}`).join('; ');
 }
 
-/** One row for each bug, and one for the total. */
-export function tableOf(byBug: ReadonlyMap<string, readonly Outcome[]>): string {
-  const head = ['bug', 'cases', 'triggered', ...WITH_BUG];
-  const rows = [...byBug, ['total', [...byBug.values()].flat()] as const]
+export function shareOf(outcomes: readonly Outcome[], ...wanted: readonly Outcome[]): string {
+  return `${Math.round((100 * countOf(outcomes, ...wanted)) / Math.max(1, outcomes.length))} %`;
+}
+
+/** One row for each group and one for the total, and one column for each outcome that has occurred. */
+export function tableOf(title: string, groups: ReadonlyMap<string, readonly Outcome[]>): string {
+  const all = [...groups.values()].flat();
+  const seen = OUTCOMES.filter((each) => all.includes(each));
+  const hasTriggered = countOf(all, ...TRIGGERED) > 0;
+  const head = [title, 'cases', ...(hasTriggered ? ['triggered'] : []), ...seen];
+  const rows = [...groups, ['total', all] as const]
     .filter(([, own]) => own.length > 0)
-    .map(([bug, own]) => {
-      const share = `${Math.round((100 * countOf(own, ...TRIGGERED)) / own.length)} %`;
-      return [bug, own.length, share, ...WITH_BUG.map((each) => countOf(own, each))].map(String);
+    .map(([name, own]) => {
+      const share = hasTriggered ? [shareOf(own, ...TRIGGERED)] : [];
+      return [name, own.length, ...share, ...seen.map((each) => countOf(own, each))].map(String);
     });
-  const width = Math.max(...rows.map(([bug]) => bug!.length));
+  const width = Math.max(...rows.map(([name]) => name!.length));
   const pad = (cell: string, at: number): string => (at === 0 ? cell.padEnd(width) : cell.padStart(head[at]!.length));
   return [head, ...rows].map((cells) => cells.map(pad).join(' | ')).join('\n');
 }

@@ -9,15 +9,17 @@ import type { ServiceCheck } from '../../../options.ts';
 import type { Script, Service } from '../../script.ts';
 import { relay, sweep } from './background.ts';
 import type { Variant } from './bugs.ts';
+import { startJob } from './business.ts';
 import { type Design, hasOutbox, NAMES, writesRows } from './designs.ts';
 import { groupLoop, poolLoop } from './loops.ts';
 import { isBad, logOf, type Message, queueOf, type Source } from './sources.ts';
+import { guardOf, type Stalls } from './stuck.ts';
 import type { Instance } from './work.ts';
 
 export function optionsOf({ broker, stages, heartbeat, isOrdered }: Design): ServiceCheck {
   const hasDatabase =
     ['query', 'row', 'sample'].includes(heartbeat) ||
-    stages.some((stage) => writesRows(stage) || stage.onError === 'retry-table');
+    stages.some((stage) => writesRows(stage) || stage.rule !== undefined || stage.onError === 'retry-table');
   return {
     ...(broker === 'queue' && { broker: 'rabbitmq', ...(stages.length > 1 && { queue: NAMES.billing.input }) }),
     ...(!hasDatabase && { dependencies: {} }),
@@ -25,15 +27,15 @@ export function optionsOf({ broker, stages, heartbeat, isOrdered }: Design): Ser
   };
 }
 
-export function scriptsOf(design: Design<Variant>): Script | Record<string, Script> {
+export function scriptsOf(design: Design<Variant>, stalls: Stalls): Script | Record<string, Script> {
   const scripts = design.stages.map((stage): [string, Script] => [
     stage.name,
-    (service) => run(service, design, stage),
+    (service) => run(service, design, stage, stalls),
   ]);
   return scripts.length === 1 ? scripts[0]![1] : Object.fromEntries(scripts);
 }
 
-async function run(service: Service, design: Design, stage: Variant): Promise<void> {
+async function run(service: Service, design: Design, stage: Variant, stalls: Stalls): Promise<void> {
   const { bug, timerMs } = stage;
   if (design.heartbeat !== 'none' && stage === design.stages[0]) {
     const beat = heartbeatOf(service, design);
@@ -45,12 +47,14 @@ async function run(service: Service, design: Design, stage: Variant): Promise<vo
   };
   const source: Source<Message> =
     design.broker === 'log' ? logOf(service, stage, onRevoked) : await queueOf(service, stage);
-  const instance: Instance = { service, stage, source, names: NAMES[stage.name], current: [] };
+  const guard = guardOf(service, bug, stalls);
+  const instance: Instance = { service, stage, source, guard, names: NAMES[stage.name], current: [] };
   const loop = (stage.loop === 'pool' ? poolLoop : groupLoop)(instance);
   let [isStopping, commitAtMs] = [false, 0];
   if (stage.isGraceful) service.onSignal(['SIGTERM', 'SIGINT'], () => (isStopping = true));
   if (hasOutbox(stage)) void service.every(timerMs, () => relay(instance));
   if (stage.onError === 'retry-table') void service.every(stage.sweepMs, () => sweep(instance));
+  if (stage.rule) startJob(service, stage.rule, instance.names.rows);
   while (!isStopping) {
     const messages = await source.poll();
     if (bug === 'commit-before-work') await source.commit(messages);

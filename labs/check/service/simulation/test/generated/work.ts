@@ -4,8 +4,10 @@ import type { Service } from '../../script.ts';
 import type { Statements } from '../../store/client.ts';
 import { type Order, ordersIn } from '../parts.ts';
 import type { Variant } from './bugs.ts';
-import { type NAMES, STATUSES } from './designs.ts';
+import { decide, returnToStock } from './business.ts';
+import { hasInbox, hasStock, type NAMES, type Rule, STATUSES } from './designs.ts';
 import type { Message, Source } from './sources.ts';
+import type { Guard } from './stuck.ts';
 
 /** One process of a service. */
 export interface Instance {
@@ -13,6 +15,7 @@ export interface Instance {
   readonly stage: Variant;
   readonly names: (typeof NAMES)[Variant['name']];
   readonly source: Source<Message>;
+  readonly guard: Guard;
   /** The orders of the handler that began last. Only a bug reads it. */
   current: readonly Order[];
 }
@@ -22,6 +25,7 @@ class ConflictError extends Error {}
 export async function work(instance: Instance, messages: readonly Message[]): Promise<unknown> {
   const { stage, names } = instance;
   const orders = ordersIn(...messages);
+  if (stage.rule && !hasInbox(stage)) return decideAndPassOn(instance, stage.rule, messages);
   switch (stage.work) {
     case 'row':
       return writeEach(instance, orders, (sql, order) => sql.claim(names.rows, order));
@@ -60,6 +64,26 @@ export function writeEach<T>(
     return results;
   };
   return stage.loop === 'batches' ? db.transaction(writeAll) : writeAll(db);
+}
+
+/** A redelivered order keeps the decision that its row has. */
+async function decideAndPassOn(instance: Instance, rule: Rule, messages: readonly Message[]): Promise<void> {
+  const { service, stage, names } = instance;
+  const orders = ordersIn(...messages);
+  const accepted = await service.db.transaction(async (sql) => {
+    const [isNew, found]: [boolean[], Message[]] = [[], []];
+    for (const order of orders) isNew.push(await sql.claim(names.rows, { ...order, status: 'NEW' }));
+    for (const [at, order] of orders.entries()) {
+      const decision = isNew[at]
+        ? await decide(sql, rule, order, service.wall())
+        : (await sql.select(names.rows, { where: { id: order.id } }))[0]!;
+      if (isNew[at]) await sql.update(names.rows, order.id, decision);
+      if (decision.status !== 'REJECTED') found.push(messages[at]!);
+    }
+    return found;
+  });
+  if (stage.work === 'forward') await publish(instance, accepted);
+  if (stage.work === 'call' && accepted.length > 0) await call(instance, ordersIn(...accepted));
 }
 
 async function writeInTwoSteps(instance: Instance, orders: readonly Order[]): Promise<void> {
@@ -107,13 +131,16 @@ async function bookOnce(instance: Instance, orders: readonly Order[]): Promise<u
     stage,
     names: { inbox },
   } = instance;
-  const filter = async (isNew: (id: string) => Promise<boolean>): Promise<Order[]> => {
+  const filter = async (sql: Statements, isNew: (id: string) => Promise<boolean>): Promise<Order[]> => {
     const found = new Map<string, Order>();
-    for (const order of orders) if (await isNew(order.id)) found.set(order.id, order);
+    for (const order of orders)
+      if (await isNew(order.id)) found.set(order.id, order);
+      else await onDuplicate(instance, sql, order);
     return [...found.values()];
   };
-  const claim = (sql: Statements) => filter((id) => sql.claim(inbox, { id }));
-  const look = (sql: Statements) => filter(async (id) => (await sql.select(inbox, { where: { id } })).length === 0);
+  const claim = (sql: Statements) => filter(sql, (id) => sql.claim(inbox, { id }));
+  const look = (sql: Statements) =>
+    filter(sql, async (id) => (await sql.select(inbox, { where: { id } })).length === 0);
   switch (stage.bug) {
     case 'no-deduplication':
       return book(instance, async () => orders);
@@ -128,13 +155,33 @@ async function bookOnce(instance: Instance, orders: readonly Order[]): Promise<u
   }
 }
 
+async function onDuplicate({ service, stage, names }: Instance, sql: Statements, { id, amount }: Order): Promise<void> {
+  const { audit, bug, rule } = stage;
+  if (audit === 'duplicate-log')
+    await sql.insert('audit_log', { order_id: id, event: 'DUPLICATE', at: new Date(service.wall()).toISOString() });
+  if (audit === 'duplicate-count') await sql.add('statistics', stage.name, 'duplicates_skipped', 1);
+  if (bug === 'refund-on-redelivery') await sql.insert(names.refunds, { order_id: id, amount });
+  if (bug === 'credit-on-redelivery')
+    await (rule && hasStock(rule) ? returnToStock(sql, 1) : sql.add(names.credits, 'main', 'amount', amount));
+}
+
+/** Stores a new order. Returns whether it is accepted. */
+async function store({ service, stage: { rule }, names }: Instance, sql: Statements, order: Order): Promise<boolean> {
+  const decision = rule && (await decide(sql, rule, order, service.wall()));
+  const refusal = decision?.status === 'REJECTED' ? rule?.onRejected : undefined;
+  const row = { order_id: order.id, amount: order.amount, ...decision };
+  if (refusal === 'count') await sql.add('sales', 'main', 'rejected', 1);
+  else await sql.insert(refusal === 'table' ? 'rejections' : names.rows, row);
+  return refusal === undefined;
+}
+
 /** Adds a row for each order that `select` returns, and their amounts to the sum, in one transaction. */
 async function book(instance: Instance, select: (sql: Statements) => Promise<readonly Order[]>): Promise<void> {
   const { service, stage, names } = instance;
   const attempt = async (sql: Statements): Promise<void> => {
     let total = 0;
     for (const order of await select(sql)) {
-      await sql.insert(names.rows, { order_id: order.id, amount: order.amount });
+      if (!(await store(instance, sql, order))) continue;
       if (stage.work === 'outbox') await addToOutbox(instance, sql, order);
       total += order.amount;
     }
