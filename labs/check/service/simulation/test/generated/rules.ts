@@ -58,7 +58,7 @@ export function fits({ stages }: Design, feature: Feature = 'none'): boolean {
   return stages.some(FITS[feature]);
 }
 
-/** Gives one service the feature. By default, about half of all designs get a rule, and a fifth an audit log. */
+/** Gives one service the feature. By default, about half of all designs get a rule, and some an audit log. */
 export function withFeatures(design: Design<Variant>, only?: Feature): fc.Arbitrary<Design<Variant>> {
   const { stages } = design;
   const variants = stages.flatMap((stage, at) => {
