@@ -12,6 +12,7 @@ import { stepAfterRepeats } from '../check/service/report/remedies.ts';
 import {
   findingLines,
   hanging,
+  limitLines,
   storyLines,
   table,
   unjudgedBlock,
@@ -90,6 +91,7 @@ function linesOf(judgment: Judgment): string[] {
     rows.length === 0 ? [] : table([effectColumns(judgment), ...rows]),
     accepted,
     unjudgedBlock(judgment),
+    violations.length > 0 ? [] : limitLines(judgment),
   ];
   return blocks.filter(({ length }) => length > 0).flatMap((block, at) => (at === 0 ? block : ['', ...block]));
 }

@@ -115,7 +115,7 @@ async function checkAndReport(
   const result = withSavedOptions(found, options);
   const report = join(out, `${name}.html`);
   const nearby = relative('.', report);
-  const saved = collector.saved(result.reason, result.accepted);
+  const saved = collector.saved(result.reason, result.accepted, result.serviceLimits);
   const shown = inUserWords(result, saved.summary?.stubNames);
   if (json) sayJson(result);
   else for (const line of summaryLines(shown, nearby.startsWith('..') ? report : nearby, verbose)) say(line);

@@ -18,4 +18,6 @@ export type WarningKind =
   | 'bypass'
   | 'avoidable-duplicate'
   | 'held-acks'
+  | 'poll-interval'
+  | 'producer-buffer'
   | 'old-client';

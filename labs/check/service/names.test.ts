@@ -74,7 +74,7 @@ const FAMILIES: Readonly<Record<string, Family>> = {
       {
         why: 'An option and a duration',
         files: /^(rig\/setup|setup\/settings|timing)/,
-        text: /'(outage|hang|random)'/g,
+        text: /'(outage|latency|hang|random)'/g,
       },
     ],
   },

@@ -191,6 +191,10 @@ export interface ServiceCheck {
   readonly stuckTimeout?: number | string;
   /** How long a dependency or the broker is down. Seconds, or a duration. Default: 10 seconds. */
   readonly outage?: number | string;
+  /** The messages in a backlog, and those that a producer gets while the broker is down. Default: up to 5,000. */
+  readonly backlog?: number;
+  /** What the fault `latency` adds to every call. Seconds, or a duration. Default: 0.3 seconds. */
+  readonly latency?: number | string;
   /** How long to wait for a message in an outbox or a retry topic. Seconds, or a duration. Default: 90 seconds. */
   readonly lateTimeout?: number | string;
   /** After a pass, continues with random faults for this long. Seconds, or a duration such as `8h`. */

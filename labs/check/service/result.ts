@@ -172,6 +172,33 @@ export interface RetryPolicy {
   readonly outcome: 'retrying' | 'dropped' | 'dead-lettered' | 'exits' | 'rejected' | 'acknowledged';
 }
 
+/** A limit of the service or its client, and whether a fault went beyond it. */
+export interface ServiceLimit {
+  readonly name:
+    | 'poll-interval'
+    | 'batch'
+    | 'session-timeout'
+    | 'prefetch'
+    | 'fetch-size'
+    | 'producer-buffer'
+    | 'retries';
+  /** For `retries`: see `RetryPolicy`. */
+  readonly target?: string;
+  readonly value: number;
+  readonly unit: 'seconds' | 'messages' | 'bytes' | 'attempts';
+  /** `default` is the client's, which the service may have changed. With the last three, `value` is what a fault gave. */
+  readonly source: 'traffic' | 'default' | 'at-least' | 'at-most' | 'unknown';
+  /** `avoided` means that a fault was large enough, and the service stayed within the limit. */
+  readonly status: 'crossed' | 'avoided' | 'not-crossed';
+  /** What to add to the check's command to cross it. Absent if it was crossed, or if no option can do that. */
+  readonly options?: string;
+  /** For `poll-interval`: the time per message from which a batch outlasts it, and the time that a backlog measured. */
+  readonly budgetSeconds?: number;
+  readonly messageSeconds?: number;
+  /** The service was `seen` to head for it, which is a warning. If that rests on a default, it is `assumed`, and a gap. */
+  readonly risk?: 'seen' | 'assumed';
+}
+
 /** A message that still lacked effects when the search ended. It may be lost, or only late. */
 export interface OverdueMessage {
   readonly id: string;
@@ -238,6 +265,8 @@ export interface ServiceResult {
     /** How long one batch may take before the consumer loses its partitions. Absent without a consumer group. */
     readonly pollIntervalSeconds?: number;
   };
+  /** Absent only in a saved result of an earlier release. */
+  readonly serviceLimits?: readonly ServiceLimit[];
   readonly seconds: number;
   /** A short name for the command. */
   readonly service: string;
@@ -272,7 +301,7 @@ export interface ServiceResult {
   readonly points: Readonly<Record<string, string>>;
   /** What the check could not try, and why. */
   readonly outOfReach: readonly string[];
-  /** Those of `outOfReach` that weaken the verdict, such as a backlog that was cut short. Absent in earlier releases. */
+  /** Those of `outOfReach` that weaken the verdict, such as a wait that was cut short. Absent in earlier releases. */
   readonly gaps?: readonly string[];
   /** Seconds spent waiting for instances to start, with a fault in progress, and on everything else. The mean of the jobs. */
   readonly time: {

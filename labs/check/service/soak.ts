@@ -74,6 +74,9 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
       lateSeconds: Math.max(a.limits.lateSeconds, b.limits.lateSeconds),
       soakSeconds: Math.round((a.limits.soakSeconds ?? 0) + b.seconds),
     },
+    serviceLimits: (a.serviceLimits ?? []).map(
+      (own) => b.serviceLimits?.find(({ name, status }) => name === own.name && status === 'crossed') ?? own,
+    ),
     seconds: sum(({ seconds }) => seconds),
     starts: sum(({ starts }) => starts),
     time: {

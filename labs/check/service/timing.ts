@@ -69,7 +69,7 @@ export const SOAK_ROUND_MS = 300_000;
 /** How long the lasting faults are. A hang outlasts a timeout of 10 s or 30 s. A short `--outage` shortens them all. */
 export function lastingMsOf(settings: { outageMs: number }): Record<'errors' | 'hang' | 'longHang' | 'random', number> {
   const ms = Math.min(settings.outageMs, DEFAULT_OUTAGE_MS);
-  return { errors: 4.5 * ms, hang: 1.2 * ms, longHang: 3.6 * ms, random: 3 * ms };
+  return { errors: Math.max(4.5 * ms, settings.outageMs), hang: 1.2 * ms, longHang: 3.6 * ms, random: 3 * ms };
 }
 
 /** The longest time that a backlog may take to drain. A handler of 10 ms can be five times slower, and still get it. */

@@ -50,6 +50,26 @@ export const GENERAL_RULES = {
     'The service committed or acknowledged a record that it skipped. That also covered an earlier message, whose work was not done.',
     'Mark a skipped record as done in the same way as any other. Commit, or acknowledge several messages at once, only up to the first unfinished one.',
   ],
+  'stale-check': [
+    'consume-once',
+    'The check for the id found nothing, and another instance then processed the message. A later read saw that work, so the write that should have conflicted did not.',
+    'Claim the id with a write that fails if it exists, such as a plain INSERT with a unique key, in one atomic step with the work. Do not use a save or merge that reads first and then updates.',
+  ],
+  'failed-deduplication': [
+    'consume-once',
+    'The call that would have recognized a duplicate failed. The service then treated the message as new, or removed what its first delivery had written.',
+    'If the check for an id fails, retry it or exit, and do not assume that the id is new. After an error, undo only what this attempt has written.',
+  ],
+  'failed-bad-record': [
+    'keeps-failing',
+    'The service gets past a malformed or empty message, but not if the call for that message fails. It then stopped, or abandoned the messages around it.',
+    'Retry the deletion or the dead letter like any other call, or exit before the batch is marked as done. Make sure that the error handler does not need a parsed value.',
+  ],
+  'full-buffer': [
+    'lost',
+    'More messages arrived than the producer could buffer while the broker took none. The service then dropped messages, or waited for space that never became free.',
+    'When the buffer is full, keep polling the producer for its delivery reports while you wait, and then send the message again. Or reject the message before you acknowledge it.',
+  ],
   'wrong-item': [
     'keeps-failing',
     'After one item of a batch failed, the service retried or rejected an earlier message in its place. An index into a filtered batch does not fit the original one.',

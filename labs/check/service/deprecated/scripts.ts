@@ -18,6 +18,7 @@ function adapted(kind: string): (moment: Given) => ReturnType<Inject> {
     const defaults = {
       request,
       give,
+      giveSeries: give,
       overtakeWith,
       batch,
       size: batch.length,

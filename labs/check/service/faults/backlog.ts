@@ -4,8 +4,9 @@ import { quietlySlow } from './conditions/calls.ts';
 import { type Condition, together } from './conditions/condition.ts';
 import { backlogSizeOf, FULL, SMALLEST, sizeWithin } from './dose.ts';
 import { NO_INPUT } from './obstacles.ts';
-import { buildBacklog, drain, pilotSizeOf, retrySizeOf } from './pace.ts';
+import { allowOwnSize, buildBacklog, drain, pilotSizeOf, retrySizeOf } from './pace.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
+import { notePolls } from './polls.ts';
 import { isWork, messageMsOf } from './profile.ts';
 import { canTakeMore } from './steps.ts';
 
@@ -16,7 +17,7 @@ async function grow(scene: Scene): Promise<void> {
   const { rig, profile } = scene;
   // The estimate of the run without faults is too high, so a size that it allows needs no pilot.
   const allowed = backlogSizeOf(scene, messageMsOf(profile));
-  for (let size = allowed >= FULL ? allowed : pilotSizeOf(scene); ; ) {
+  for (let size = allowed >= FULL || rig.settings.backlog ? allowed : pilotSizeOf(scene); ; ) {
     profile.backlogSize = size;
     if (size >= FULL) rig.clock.after(REACTION_MS, () => (profile.isSized = true));
     const drained = await drain(scene, size);
@@ -25,6 +26,7 @@ async function grow(scene: Scene): Promise<void> {
       profile.backlogSize = Math.max(size, allowed);
       return allowed > size ? buildBacklog(scene, allowed) : undefined;
     }
+    if (rig.settings.backlog !== undefined) return;
     const busyMs = size < FULL ? Infinity : (drained.ms - drained.pauseMs) / size;
     const next = Math.max(backlogSizeOf(scene, drained.ms / size, busyMs), retrySizeOf(scene, drained));
     if (next <= GROWTH_MIN * size && (next < FULL || size >= FULL)) return;
@@ -46,7 +48,7 @@ export const backlog: FaultDefinition = {
   queueDescription: 'No fault, but a large backlog in the queue.',
   details:
     'It exceeds the limits that the client shows, and fills its Fetch responses. See ' +
-    '[the size of a fault](check-faults.md#the-size-of-a-fault).',
+    '[the limits of a service](check-faults.md#the-limits-of-a-service).',
   title: 'a backlog',
   titleZh: '消息积压',
   sentences: [BACKLOG, NORMAL_TRAFFIC],
@@ -61,14 +63,17 @@ export const backlog: FaultDefinition = {
 
   async load(scene) {
     const { rig, profile } = scene;
+    allowOwnSize(scene);
     if (rig.http !== undefined) rig.http.peak = 0;
     rig.conversation.hasFullFetches = true;
     await (profile.backlogSize === undefined ? grow(scene) : buildBacklog(scene, scene.size));
     profile.isSized = true;
   },
 
-  finish({ rig: { http, conversation }, batch }) {
-    const ids = batch.slice(0, 1).map(({ id }) => id);
+  finish(scene) {
+    const { http, conversation } = scene.rig;
+    notePolls(scene);
+    const ids = scene.batch.slice(0, 1).map(({ id }) => id);
     if (http !== undefined) conversation.note('mqlab', { type: 'concurrency', peak: http.peak, ids });
   },
 
@@ -92,7 +97,7 @@ function heavyTraffic(scene: Scene): Condition {
     const stop = rig.clock.every(TRAFFIC_INTERVAL_MS, () => {
       if (!canTakeMore(scene, size / 2)) return;
       scene.give(feed.create(size));
-      profile.limits.backlog = Math.max(profile.limits.backlog, size);
+      profile.reach.backlog = Math.max(profile.reach.backlog, size);
     });
     return () => {
       stop();

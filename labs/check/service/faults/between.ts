@@ -16,7 +16,7 @@ import { REACTION_MS, SLOW_CALL_MS } from '../timing.ts';
 import { CLOSED, errorsOf, type Failure, failing, transientFailureOf } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
-import type { Scene } from './plugin.ts';
+import type { Scenario, Scene } from './plugin.ts';
 import { isWork, type ObservedPoint } from './profile.ts';
 import { isAcceptedOnlyUnder, noteAtBroker } from './steps.ts';
 import { mainWriteOf, mayWrite } from './writes.ts';
@@ -67,20 +67,23 @@ function writeOf({ rig, profile, fault }: Scene, variant: string): ObservedPoint
 }
 
 /** Call it when the service has finished with the unusual record alone. */
-export function proposeBetween(scene: Scene): void {
+export function proposeBetween(scene: Scene): Scenario | undefined {
   const { rig, profile, fault } = scene;
   const kinds = Object.keys(BETWEEN_VARIANTS);
   if (fault.variant !== undefined || profile.isQuick || isAcceptedOnlyUnder(scene, [...kinds, 'hold-then-kill']))
-    return;
+    return undefined;
   // It would show the accepted loss again, and the result would advise accepting that under this kind too.
-  if (rig.accept.some(({ kind, faults }) => kind === 'lost' && faults === undefined)) return;
+  if (rig.accept.some(({ kind, faults }) => kind === 'lost' && faults === undefined)) return undefined;
   const variant = kinds.find((kind) => rig.settings.faults.selected.includes(kind) && writeOf(scene, kind));
+  if (variant === undefined) return undefined;
   // A service that retries from memory loses a committed message only in a crash.
-  if (variant !== undefined) scene.propose({ ...fault, variant, needsPass: true, isLate: true, watches: '*' });
+  const proposal: Scenario = { ...fault, variant, needsPass: true, isLate: true, watches: '*' };
+  scene.propose(proposal);
+  return proposal;
 }
 
 export async function failBetween(scene: Scene, unusualAt: (side: 'before' | 'after') => Message[]): Promise<void> {
-  const { rig, feed, profile } = scene;
+  const { feed } = scene;
   const { kind, variant = '' } = scene.fault;
   const write = writeOf(scene, variant);
   const valid = (length: number): Message[] => Array.from({ length }, () => feed.createIn(0));
@@ -89,19 +92,39 @@ export async function failBetween(scene: Scene, unusualAt: (side: 'before' | 'af
   const target = inner.at(-1)!;
   const unusual = [...before, ...after].map(({ id }) => id);
   noteAtBroker(scene, kind, BETWEEN({ kind, failure: variant, ids: unusual, before: inner[0]!.id, after: target.id }));
+  await failBriefly(scene, [...opening, ...before, ...inner, ...after, ...valid(3)], {
+    target,
+    failure: variant,
+    isAttempt: (call, first) => write !== undefined && isAttempt(call, target, write, first),
+    // A service with dead letters may pick the wrong message only after its last retry.
+    lastsLonger: () => kind === 'poison' && before[0]!.deadLetter !== undefined,
+  });
+}
 
+interface BriefFailure {
+  readonly target: Message;
+  /** One of `BETWEEN_VARIANTS`. */
+  readonly failure: string;
+  isAttempt(call: Call, first: Call | undefined): boolean;
+  lastsLonger?(): boolean;
+}
+
+/** Gives the messages, and fails the attempts at one of them. */
+export async function failBriefly(scene: Scene, messages: readonly Message[], brief: BriefFailure): Promise<void> {
+  const { rig, feed, profile } = scene;
+  const { target, failure } = brief;
   const failed: Call[] = [];
-  const isSpent = (): boolean => failed.length >= (variant === 'lasting-error' ? ATTEMPTS_MAX : 1);
+  const isSpent = (): boolean => failed.length >= (failure === 'lasting-error' ? ATTEMPTS_MAX : 1);
   const hits = (call: Call): boolean => {
-    if (write === undefined || isSpent() || !isAttempt(call, target, write, failed[0])) return false;
+    if (isSpent() || !brief.isAttempt(call, failed[0])) return false;
     failed.push(call);
     return true;
   };
-  const errors = failing(hits, variant === 'dependency-error' ? () => CLOSED : narrowestFailureOf);
+  const errors = failing(hits, failure === 'dependency-error' ? () => CLOSED : narrowestFailureOf);
   const isOver = (): boolean => isSpent() || !failed[0]!.instance.isAlive || target.deadLetter !== undefined;
   const isIdle = (): boolean => !feed.isBusy && rig.now() - rig.conversation.activeAtMs > profile.lossGraceMs;
   await under(stageOf(scene), errors, async () => {
-    scene.give([...opening, ...before, ...inner, ...after, ...valid(3)]);
+    scene.give(messages);
     const deadlineMs = rig.now() + profile.stuckMs;
     while (failed.length === 0) {
       if (isIdle() || rig.now() > deadlineMs) return scene.skip(OBSTACLES.unreached, true);
@@ -109,8 +132,7 @@ export async function failBetween(scene: Scene, unusualAt: (side: 'before' | 'af
       await rig.tick();
     }
     await rig.until(isOver, SLOW_CALL_MS);
-    // A service with dead letters may pick the wrong message only after its last retry.
-    if (kind === 'poison' && before[0]!.deadLetter !== undefined) await rig.until(isOver, REACTION_MS - SLOW_CALL_MS);
+    if (brief.lastsLonger?.()) await rig.until(isOver, REACTION_MS - SLOW_CALL_MS);
   });
 }
 

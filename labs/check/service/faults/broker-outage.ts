@@ -4,6 +4,7 @@ import { DEFAULT_OUTAGE_MS } from '../timing.ts';
 import { unavailable } from './conditions/calls.ts';
 import { under } from './conditions/condition.ts';
 import { beginOutage, setMode, stageOf } from './conditions/stage.ts';
+import { BUFFER, BUFFER_FILLED, fillBuffer, proposeFullBuffer } from './full-buffer.ts';
 import { outlast } from './outage.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
 import { noteOutage } from './profile.ts';
@@ -35,7 +36,8 @@ export const brokerOutage: FaultDefinition = {
   details: 'That is half of `--outage`, or longer if the client backs off. One over 10 s also hits an idle consumer.',
   title: 'an outage of the broker',
   titleZh: 'broker 不可用',
-  sentences: [BROKER_DOWN, NO_COORDINATOR, COORDINATOR_BACK],
+  sentences: [BROKER_DOWN, NO_COORDINATOR, COORDINATOR_BACK, BUFFER_FILLED],
+  variantDescriptions: { [BUFFER]: 'The broker takes no records, while the producer gets more and more messages.' },
   phase: 'waiting',
   cost: 12.1,
   outlasts: '--outage',
@@ -49,7 +51,8 @@ export const brokerOutage: FaultDefinition = {
 
   /** A consumer that is at work waits in its commit. An idle one gets the error from its poll. */
   async load(scene) {
-    const { rig, feed, size } = scene;
+    const { rig, feed, size, fault } = scene;
+    if (fault.variant === BUFFER) return fillBuffer(scene);
     await under(stageOf(scene), unavailable(rig.conversation.broker, 'down'), () => rig.wait(rig.settings.outageMs));
     scene.give(feed.create(size));
   },
@@ -73,6 +76,7 @@ export const brokerOutage: FaultDefinition = {
     let backAtMs = 0;
     const withoutCoordinator = (): void => {
       noteOutage(moment, broker, downMs);
+      proposeFullBuffer(moment);
       setMode(moment, outage, 'unavailable');
       backAtMs = rig.now();
       note(moment, 'no coordinator', NO_COORDINATOR({}));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { backlogGapsOf, backlogSizeOf, deepSizeWithin, sizeWithin } from './dose.ts';
+import { backlogSizeOf, deepSizeWithin, sizeWithin } from './dose.ts';
 import { initialProfile, type Search } from './profile.ts';
 
 const USUAL = {
@@ -47,10 +47,4 @@ test.for([
 test('a machine that is several times slower gets traffic and a backlog beyond the same limits', () => {
   for (const messageMs of [10, 50]) expect(sizeWithin(searchOf(messageMs), 3000)).toBeGreaterThan(100);
   for (const messageMs of [2, 10]) expect(deepSizeWithin(searchOf(messageMs), 6000)).toBeGreaterThan(1000);
-});
-
-test('a backlog within the prefetch limit is a gap', () => {
-  const search = searchOf(40, { prefetch: 1000 });
-  search.profile.limits.backlog = search.profile.backlogSize = 600;
-  expect(backlogGapsOf(search)).toEqual([expect.stringMatching(/over 1000 messages, the prefetch limit.* to 600 /)]);
 });

@@ -2,7 +2,7 @@
  * How many messages a fault gives.
  *
  * Invariant: a size follows from the client's limits, or is a constant. A measured time only decides whether a check
- * can afford it, with a margin for a busy machine. A backlog that is smaller than required is a gap in the result.
+ * can afford it, with a margin for a busy machine. `limits.ts` says what a smaller size has left uncrossed.
  */
 import {
   backlogMsMaxOf,
@@ -19,15 +19,17 @@ import { FULL_SIZE, handlerMsOf, messageMsOf, type Search } from './profile.ts';
 const POLL_RECORDS = 500;
 export const FULL = 600;
 /** These overflow the queues inside clients and services, which often hold 100 or 1,000 messages. */
-const SHALLOW = 120;
-const DEEP = 1200;
+export const SHALLOW = 120;
+export const DEEP = 1200;
 const DEEPEST = 2500;
 /** For a handler that is very fast. */
-const LARGE = 5000;
+export const LARGE = 5000;
+export const BACKLOG_MAX = 200_000;
 export const SMALLEST = 12;
 /** The first partition gets most of a backlog, so that it alone exceeds the client's limits. */
 export const FIRST_SHARE = 0.87;
-const MARGIN = 1.2;
+/** A fault goes this far beyond a limit. */
+export const MARGIN = 1.2;
 const SLOWDOWN_MAX = 4;
 
 /** How many times longer a backlog may take because other programs use the cores. A short `--outage` rules that out. */
@@ -56,6 +58,7 @@ export function sizeBeyondWindowOf({ rig }: Search): number {
  */
 export function backlogSizeOf(search: Search, messageMs: number, busyMs = Infinity): number {
   const { settings } = search.rig;
+  if (settings.backlog !== undefined) return settings.backlog;
   const idleMs = messageMs / slowdownOf(search);
   const affordable = backlogMsMaxOf(settings) / idleMs;
   if (busyMs <= LARGE_MESSAGE_MS_MAX && LARGE <= affordable) return LARGE;
@@ -95,26 +98,4 @@ export function sizeWithin({ rig, profile }: Search, ms: number): number {
 export function deepSizeWithin(search: Search, ms: number): number {
   const isAffordable = DEEP * messageMsOf(search.profile) <= DEEP_BACKLOG_MS_MAX;
   return Math.min(DEEPEST, Math.max(isAffordable ? DEEP : 2 * SMALLEST, sizeWithin(search, ms)));
-}
-
-/** What the largest backlog of a check has left untried, if it was cut short. */
-export function backlogGapsOf(search: Search): string[] {
-  const { profile, rig } = search;
-  const [given, required] = [profile.limits.backlog, requiredBacklogOf(search)];
-  const { prefetch } = rig.conversation.traits;
-  const limit = required > FULL ? prefetch : POLL_RECORDS;
-  // The quick profile says that it has left out `backlog`.
-  const isLeftOut = profile.isQuick === true && profile.backlogSize === undefined;
-  if (given === 0 || given > limit || isLeftOut) return [];
-  const messageMs = messageMsOf(profile);
-  const name =
-    required > FULL ? ', the prefetch limit' : rig.supports('groups') ? ', the default of max.poll.records' : '';
-  const outageSeconds = Math.ceil((1.5 * required * messageMs) / backlogMsMaxOf({ outageMs: 10_000 })) * 10;
-  const advice =
-    profile.backlogSize === undefined
-      ? 'Add a check with --faults backlog.'
-      : `To try it, add a check with --faults backlog --outage ${outageSeconds}s.`;
-  return [
-    `A backlog of over ${limit} messages${name}: at ${Math.round(messageMs)} ms per message, it was scaled to ${given} messages. ${advice}`,
-  ];
 }

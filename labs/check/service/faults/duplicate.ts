@@ -2,12 +2,14 @@ import { isToBroker } from '../broker-terms.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { awaitEffects } from '../rig/readings.ts';
 import { LATENCY_MS } from '../timing.ts';
-import { BETWEEN_VARIANTS, failBetween, proposeBetween } from './between.ts';
+import { BETWEEN_VARIANTS, failBetween } from './between.ts';
 import { quietlySlow } from './conditions/calls.ts';
 import { type Condition, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import { NO_INPUT } from './obstacles.ts';
+import { failOwnCall, failsOwnCall, OWN_CALL_VARIANTS, proposeFailures } from './own-call.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
+import { quietMsOf } from './profile.ts';
 import { awaitBatch } from './steps.ts';
 
 const COPIES = 3;
@@ -23,7 +25,7 @@ export const duplicate: FaultDefinition = {
   title: "a producer's duplicate",
   titleZh: '重复消息',
   sentences: [COPIES_FACT],
-  variantDescriptions: BETWEEN_VARIANTS,
+  variantDescriptions: { ...BETWEEN_VARIANTS, ...OWN_CALL_VARIANTS },
   phase: 'no restart',
   cost: 1.9,
   picks: { rank: 10, count: 2 },
@@ -41,7 +43,7 @@ export const duplicate: FaultDefinition = {
 
   async load(scene) {
     const { rig, feed, fault, size, profile } = scene;
-    if (fault.variant !== undefined) return failBetweenCopies(scene);
+    if (fault.variant !== undefined) return failWithCopies(scene);
     const batch = feed.create(size);
     const first = batch[0]!;
     const { records } = first;
@@ -67,7 +69,7 @@ export const duplicate: FaultDefinition = {
   },
 
   finish(scene) {
-    if (scene.fault.point === 'later' && scene.rig.settings.steps.length === 1) proposeBetween(scene);
+    if (scene.fault.point === 'later' && scene.rig.settings.steps.length === 1) proposeFailures(scene, scene.batch[0]);
   },
 
   step: {
@@ -80,11 +82,16 @@ export const duplicate: FaultDefinition = {
 };
 
 /** Two copies of a finished message reach both kinds of filter: for ids that are stored, and for those of one batch. */
-async function failBetweenCopies(scene: Scene): Promise<void> {
+async function failWithCopies(scene: Scene): Promise<void> {
   const original = scene.feed.createIn(0);
   scene.give([original]);
   await awaitBatch(scene, scene.profile.lossGraceMs);
-  await failBetween(scene, (side) => (side === 'before' ? [original, original] : [original]));
+  if (!failsOwnCall(scene.fault))
+    return failBetween(scene, (side) => (side === 'before' ? [original, original] : [original]));
+  // The last calls for the original can follow its effects.
+  const { rig, profile } = scene;
+  await rig.until(() => rig.now() - original.seenAtMs > quietMsOf(profile), profile.lossGraceMs);
+  await failOwnCall(scene, () => original);
 }
 
 /** With `--ordered`, a copy of a dead letter could rightly take effect after later messages, so none is copied. */

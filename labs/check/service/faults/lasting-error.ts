@@ -21,6 +21,8 @@ import { isOvertaken, note, requestName, withTraffic } from './steps.ts';
 import { mainWriteOf, mayWrite } from './writes.ts';
 
 const ATTEMPTS_MAX = 30;
+/** For an `--outage` that prolongs the errors. */
+const LONG_ATTEMPTS_MAX = 5000;
 const EXITS_MAX = 3;
 /** A backoff grows by at most this factor. */
 const BACKOFF_GROWTH_MAX = 3;
@@ -128,7 +130,12 @@ export function keepFailing(
   return action;
 }
 
-function attemptsOf({ call: first, message }: Moment): Selector {
+function attemptsMaxOf({ rig: { settings } }: Moment): number {
+  return lastingMsOf(settings).errors > settings.outageMs ? ATTEMPTS_MAX : LONG_ATTEMPTS_MAX;
+}
+
+function attemptsOf(moment: Moment): Selector {
+  const { call: first, message } = moment;
   let attempts = 1;
   const lacksId = message !== null && first.points.get(message)?.includes('+') === true;
   return ({ channel, role, protocol, label, points }) => {
@@ -136,7 +143,9 @@ function attemptsOf({ call: first, message }: Moment): Selector {
     const isSameTopic =
       !isToBroker({ protocol }) || label.split(', ').some((each) => first.label.split(', ').includes(each));
     const isOwn = message === null || points.get(message)?.includes('+') === lacksId;
-    return channel === first.channel && role === first.role && isSameTopic && isOwn && attempts++ < ATTEMPTS_MAX;
+    return (
+      channel === first.channel && role === first.role && isSameTopic && isOwn && attempts++ < attemptsMaxOf(moment)
+    );
   };
 }
 
@@ -163,7 +172,7 @@ function hasDecided(moment: Moment, history: History): boolean {
   const { rig, profile, message } = moment;
   const times = eventsOf(history, 'failed').map(({ atMs }) => atMs);
   const exits = eventsOf(history, 'fault').filter(({ label }) => label === 'exit');
-  if (times.length >= ATTEMPTS_MAX || exits.length >= EXITS_MAX) return true;
+  if (times.length >= attemptsMaxOf(moment) || exits.length >= EXITS_MAX) return true;
   if (message === null) return false;
   if ([...message.forwardedTo].some((topic) => rig.deadLetters.has(topic))) return true;
   const isOver = isOvertaken(moment) || eventsOf(rig.conversation.history, 'sent').some(({ id }) => id === message.id);

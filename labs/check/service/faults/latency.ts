@@ -2,18 +2,27 @@ import { HANDLER_SILENCE_MS, lastingMsOf, SLOW_CALL_MS } from '../timing.ts';
 import { isWorkOrCommit, quietlySlow, slow } from './conditions/calls.ts';
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
-import { deepSizeWithin } from './dose.ts';
-import { giveBacklog, measurePace } from './pace.ts';
+import { deepSizeWithin, LARGE, MARGIN } from './dose.ts';
+import { buildBacklog, giveBacklog, measurePace } from './pace.ts';
 import type { FaultDefinition } from './plugin.ts';
+import { isRemovedIn, notePolls, pollIntervalMsOf } from './polls.ts';
 import { isWork, type Search } from './profile.ts';
 
 function sizeOf(search: Search): number {
-  return deepSizeWithin(search, lastingMsOf(search.rig.settings).hang / 2);
+  const { settings } = search.rig;
+  const beyondPoll = Math.ceil(ownMsOf(search) / (settings.latencyMs ?? SLOW_CALL_MS));
+  return Math.max(Math.min(LARGE, beyondPoll), deepSizeWithin(search, lastingMsOf(settings).hang / 2));
+}
+
+/** With `--latency`, it outlasts one call, and the poll interval even if the first poll is a small one. */
+function ownMsOf(search: Search): number {
+  const { latencyMs } = search.rig.settings;
+  return latencyMs === undefined ? 0 : Math.max(latencyMs, 2 * MARGIN * (pollIntervalMsOf(search) ?? 0));
 }
 
 export const latency: FaultDefinition = {
   description: 'Every call is slow while the service drains a backlog.',
-  details: 'It adds 300 ms for 12 s. The backlog has up to 2,500 messages.',
+  details: 'It adds 300 ms for 12 s, with up to 2,500 messages. With `--latency`, it outlasts the poll interval.',
   title: 'a slow network',
   titleZh: '所有调用变慢',
   phase: 'waiting',
@@ -30,16 +39,26 @@ export const latency: FaultDefinition = {
     const { rig, feed, profile, batch } = scene;
     if (profile.messageMs === null) await measurePace(scene);
     const size = sizeOf(scene);
+    const { latencyMs } = rig.settings;
+    const ms = latencyMs ?? SLOW_CALL_MS;
     const isOver = (): boolean =>
       !feed.isBusy &&
       rig.now() - rig.conversation.activeAtMs > 2 * SLOW_CALL_MS &&
       batch.every((each) => feed.source.isDeclaredDone(each));
-    rig.conversation.noteFault(rig.latest!.name, 'slow calls', { type: 'slow-calls', ms: SLOW_CALL_MS, size });
-    await under(stageOf(scene), quietlySlow(isWork, SLOW_CALL_MS), async () => {
-      giveBacklog(scene, size);
-      await rig.until(() => isOver() || !rig.isUp, lastingMsOf(rig.settings).hang);
+    rig.conversation.noteFault(rig.latest!.name, 'slow calls', { type: 'slow-calls', ms, size });
+    const endMs = Math.max(ownMsOf(scene), lastingMsOf(rig.settings).hang);
+    const { history } = rig.conversation;
+    let isHealed = false;
+    // A long delay ends with the fault.
+    const delay = async (): Promise<void> => void (await rig.until(() => isHealed, ms).catch(() => {}));
+    await under({ ...stageOf(scene), ...(latencyMs && { delay }) }, quietlySlow(isWork, ms), async () => {
+      await (latencyMs === undefined ? giveBacklog : buildBacklog)(scene, size);
+      await rig.until(() => isOver() || !rig.isUp || (latencyMs !== undefined && isRemovedIn(history)), endMs);
     });
+    isHealed = true;
   },
+
+  finish: notePolls,
 
   step: {
     code: 5,

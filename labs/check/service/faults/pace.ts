@@ -8,6 +8,7 @@ import { messageMsOf } from './profile.ts';
 const PILOT_SIZE_MAX = 90;
 /** A batch that has mostly waited is followed by one that is this much larger. */
 const GROWTH = 5;
+const EVENTS_PER_MESSAGE = 10;
 
 interface Drain {
   readonly size: number;
@@ -16,12 +17,19 @@ interface Drain {
   readonly pauseMs: number;
 }
 
+/** The history of a run with `--backlog` grows with that option. */
+export function allowOwnSize({ rig: { conversation, settings } }: Scene): void {
+  conversation.eventsMax += EVENTS_PER_MESSAGE * (settings.backlog ?? 0);
+}
+
 export function giveBacklog(scene: Scene, size: number): void {
-  const { feed, profile } = scene;
+  const { feed } = scene;
+  const { reach } = scene.profile;
   const { lanes } = feed.source;
   const laneOf = (at: number): number => (lanes === 1 || at < FIRST_SHARE * size ? 0 : 1 + (at % (lanes - 1)));
   scene.give(Array.from({ length: size }, (_, at) => feed.createIn(laneOf(at))));
-  profile.limits.backlog = Math.max(profile.limits.backlog, size);
+  reach.backlog = Math.max(reach.backlog, size);
+  reach.laneBacklog = Math.max(reach.laneBacklog, lanes === 1 ? size : Math.ceil(FIRST_SHARE * size));
 }
 
 /** Delays the Fetch requests until the backlog is written, so that they find records in every partition. */

@@ -97,6 +97,8 @@ export interface Scene extends Search {
   readonly batch: readonly Message[];
   /** Gives messages, and adds them to `batch`. */
   give(messages: readonly Message[], isConcurrent?: boolean): void;
+  /** The same for very many. With `--send`, it ends at the first that fails. */
+  giveSeries(messages: readonly Message[]): void;
   /** Gives a message while an earlier send is still blocked, and adds it to `batch`. */
   overtakeWith(message: Message): void;
   /** Says that the fault did not happen. `isImpossible` means that trying again would not help. */

@@ -3,8 +3,9 @@
 import { sentence } from '../phrases/sentence.ts';
 import { spaced as t } from '../phrases/spaced.ts';
 import type { Message } from '../rig/messages.ts';
-import { BETWEEN, BETWEEN_VARIANTS, failBetween, proposeBetween } from './between.ts';
+import { BETWEEN, BETWEEN_VARIANTS, failBetween } from './between.ts';
 import { NO_INPUT } from './obstacles.ts';
+import { failOwnCall, failsOwnCall, OWN_CALL, OWN_CALL_VARIANTS, proposeFailures } from './own-call.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { noteAtBroker } from './steps.ts';
 
@@ -22,6 +23,7 @@ function createBad({ feed }: Scene, valueFor: ValueFor): Message {
 
 async function giveAround(scene: Scene, said: typeof POISON, valueFor: ValueFor): Promise<void> {
   const { rig, feed, fault } = scene;
+  if (failsOwnCall(fault)) return failOwnCall(scene, () => createBad(scene, valueFor));
   if (fault.variant !== undefined) return failBetween(scene, () => [createBad(scene, valueFor)]);
   const messages = [feed.createIn(0), createBad(scene, valueFor), feed.createIn(0)];
   const bad = messages[1]!;
@@ -29,6 +31,11 @@ async function giveAround(scene: Scene, said: typeof POISON, valueFor: ValueFor)
   const fact = { before: messages[2]!.id, ...(rig.supports('acknowledgements') && { id: bad.id }) };
   noteAtBroker(scene, said.type, said(fact));
   scene.give(messages);
+}
+
+function proposeVariants(scene: Scene): void {
+  const bad = scene.batch.find(({ isPoison }) => isPoison);
+  proposeFailures(scene, bad);
 }
 
 const POISON = sentence('poison', {
@@ -47,8 +54,8 @@ export const poison: FaultDefinition = {
   details: 'Stopping there is a warning. Losing a valid message next to it fails the check.',
   title: 'a malformed message',
   titleZh: '坏消息',
-  sentences: [POISON, BETWEEN],
-  variantDescriptions: BETWEEN_VARIANTS,
+  sentences: [POISON, BETWEEN, OWN_CALL],
+  variantDescriptions: { ...BETWEEN_VARIANTS, ...OWN_CALL_VARIANTS },
   phase: 'last',
   cost: 6.1,
   whyNoPoint: NO_INPUT,
@@ -59,7 +66,7 @@ export const poison: FaultDefinition = {
 
   finish(scene) {
     if (scene.fault.variant !== undefined) return;
-    proposeBetween(scene);
+    proposeVariants(scene);
     const { named, selected } = scene.rig.settings.faults;
     // A service that one bad record blocks needs no second.
     if (named.length > 0 ? !named.includes('tombstone') : selected.includes('tombstone'))
@@ -86,5 +93,5 @@ export const tombstone: FaultDefinition = {
   whyNoPoint: 'It is tried after the service has passed poison, or with --faults tombstone.',
   points: (points) => (points.search.rig.settings.faults.named.includes('tombstone') ? poison.points(points) : []),
   load: (scene) => giveAround(scene, TOMBSTONE, () => null),
-  finish: proposeBetween,
+  finish: proposeVariants,
 };

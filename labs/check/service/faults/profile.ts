@@ -105,8 +105,23 @@ export interface Profile {
   hasReference?: boolean;
   /** The longest delay of deferred work. With `--send`, how many messages were awaited, and whether records lack ids. */
   readonly relay: { awaited: number; delayMs: number; isAnonymous: boolean };
-  /** The longest outage of anything, that of the broker, and the largest backlog so far. */
-  readonly limits: { outageMs: number; brokerOutageMs: number; backlog: number };
+  readonly reach: Reach;
+}
+
+/** How far the faults have gone. `limits.ts` compares that with the limits of the service. */
+export interface Reach {
+  /** The longest outage of anything, that of the broker, and the largest backlog. */
+  outageMs: number;
+  brokerOutageMs: number;
+  backlog: number;
+  /** The most messages that a backlog had in one partition. */
+  laneBacklog: number;
+  /** The records between two commits in a backlog. Unless it `isWhole`, a larger backlog may show more. */
+  batch?: { readonly records: number; readonly isWhole: boolean; readonly isSequential: boolean };
+  /** What became of a member whose work outlasted its poll interval. */
+  latePoll?: 'removed' | 'kept';
+  /** The messages that a producer took while the broker took none, how fast, and what it did then. */
+  buffered?: { readonly messages: number; readonly messageMs: number; readonly hasPushedBack: boolean };
 }
 
 /** What every step of the search works with. */
@@ -145,7 +160,7 @@ export function initialProfile(stuckMs: number): Profile {
     withstood: new Map(),
     deferred: new Set(),
     relay: { awaited: 0, delayMs: 0, isAnonymous: false },
-    limits: { outageMs: 0, brokerOutageMs: 0, backlog: 0 },
+    reach: { outageMs: 0, brokerOutageMs: 0, backlog: 0, laneBacklog: 0 },
   };
 }
 
@@ -165,9 +180,9 @@ export function messageMsOf({ messageMs, timed }: Profile): number {
 }
 
 /** Records for how long a channel has been unavailable without a break. */
-export function noteOutage({ rig, profile: { limits } }: Search, channel: string, ms: number): void {
-  limits.outageMs = Math.max(limits.outageMs, ms);
-  if (channel === rig.conversation.broker) limits.brokerOutageMs = Math.max(limits.brokerOutageMs, ms);
+export function noteOutage({ rig, profile: { reach } }: Search, channel: string, ms: number): void {
+  reach.outageMs = Math.max(reach.outageMs, ms);
+  if (channel === rig.conversation.broker) reach.brokerOutageMs = Math.max(reach.brokerOutageMs, ms);
 }
 
 /** A request by which the handler does its work. */

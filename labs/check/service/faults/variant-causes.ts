@@ -1,9 +1,12 @@
-/** The causes that only the variants in `between.ts` and `missing-destination.ts` show. It reads only a history. */
+/** The causes that only a variant of a fault shows. It reads only a history. */
 import type { Case, Cause } from '../judge/cause.ts';
 import { isAnonymous, isCall, shapeOf } from '../judge/failed-calls.ts';
-import { eventsOf, finalReadOf } from '../judge/history.ts';
+import { eventsOf, finalReadOf, scenarioOf } from '../judge/history.ts';
 import { BETWEEN, type Between } from './between.ts';
+import { BUFFER_FILLED, type Filled } from './full-buffer.ts';
 import { DESTINATION_MISSING } from './missing-destination.ts';
+import { OWN_CALL, type OwnCall } from './own-call.ts';
+import { BETWEEN_READS } from './zombie.ts';
 
 /** The service let go of the message after a failed call. */
 const DROPS: readonly Cause[] = [
@@ -19,15 +22,33 @@ const DROPS: readonly Cause[] = [
 export function variantCauseOf(given: Case, usual: (given: Case) => Cause): Cause {
   const { history, finding, fault, id } = given;
   const factOf = (type: string): unknown => eventsOf(history, 'fault').find(({ fact }) => fact?.type === type)?.fact;
+  const filled = factOf(BUFFER_FILLED.type) as Filled | undefined;
+  // The first message found an empty buffer, so its loss is that of a timeout or an exit.
+  if (filled && (finding.kind === 'stuck' || (finding.kind === 'lost' && !finding.ids.includes(filled.first))))
+    return 'full-buffer';
+  const own = factOf(OWN_CALL.type) as OwnCall | undefined;
+  if (own !== undefined)
+    return causeAtOwnCall(given, own, usual({ ...given, fault: { ...fault, kinds: [own.failure] } }));
   const between = factOf(BETWEEN.type) as Between | undefined;
   if (between === undefined || between.ids.includes(id) || finding.kind === 'stuck') {
     const cause = usual(given);
+    if (cause === 'two-instances' && scenarioOf(history).fault.name.endsWith(BETWEEN_READS)) return 'stale-check';
     const isMissing = factOf(DESTINATION_MISSING.type) && !factOf('closed-instead');
     return isMissing && DROPS.includes(cause) ? 'missing-destination' : cause;
   }
   if (finding.kind === 'lost' && isMistaken(given, between)) return 'wrong-item';
   if (finding.kind === 'lost' && isPassedBySkip(given, between)) return 'skip-ahead';
   return usual({ ...given, fault: { ...fault, kinds: [between.failure] } });
+}
+
+/** @param usual What the failure would explain without an unusual record. */
+function causeAtOwnCall({ history, finding, id }: Case, own: OwnCall, usual: Cause): Cause {
+  const isHit = eventsOf(history, 'failed').some(({ ids }) => ids.includes(id));
+  const hasEnded = eventsOf(history, 'fault').some(({ label }) => label === 'exit' || label === 'SIGKILL');
+  if (finding.ids.includes(own.id) && own.kind === 'duplicate' && finding.kind !== 'stuck')
+    return finding.ids.length === 1 || finding.isAnonymous ? 'failed-deduplication' : usual;
+  const isAbandoned = finding.kind === 'stuck' || (finding.kind === 'lost' && !isHit && !hasEnded);
+  return isAbandoned && own.kind !== 'duplicate' ? 'failed-bad-record' : usual;
 }
 
 /** Whether the commit or the acknowledgement that passed the message was that of an unusual record. */

@@ -9,9 +9,13 @@ import { startSecond, workOf } from './instances.ts';
 import { NO_GROUP } from './obstacles.ts';
 import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsFileLock } from './pause.ts';
 import type { FaultDefinition, Scene } from './plugin.ts';
+import { isWork } from './profile.ts';
 import { awaitBatch, during, requestName } from './steps.ts';
 
 const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
+export const BETWEEN_READS = 'between-reads';
+/** Each costs a start and a rebalance. */
+const READ_PAUSES_MAX = 3;
 
 const PAUSED = sentence('paused', {
   en: ({ when }: { when?: When | undefined }, c) => [
@@ -36,6 +40,9 @@ export const zombie: FaultDefinition = {
   queueDescription: 'The instance is paused, loses its connection and its messages to a second one, and resumes.',
   title: 'a paused instance that resumes',
   titleZh: '实例假死后恢复',
+  variantDescriptions: {
+    [BETWEEN_READS]: 'The instance is paused between two reads, while a second one processes its message.',
+  },
   sentences: [PAUSED, RESUMED],
   phase: 'restart',
   cost: 12,
@@ -58,6 +65,7 @@ export const zombie: FaultDefinition = {
   inject: (moment) => async () => {
     const { rig, request } = moment;
     const { instance } = moment.call;
+    proposeBetweenReads(moment);
     instance.signal('SIGSTOP');
     const when =
       request === 'held' ? ({ type: 'before-sending', request: requestName(moment) } as const) : during(moment);
@@ -89,6 +97,33 @@ export const zombie: FaultDefinition = {
     start: (scene) => scene.onInstance((instance, stage) => pause(scene, instance, stage)),
   },
 };
+
+/**
+ * Two reads can disagree, as when `exists()` misses a row that `save()` then finds and updates. A pause before a write
+ * is therefore followed by one before each read that leads to it, except the handler's first.
+ */
+function proposeBetweenReads({ rig, profile, fault, propose }: Scene): void {
+  const { kind, service, variant } = fault;
+  if (variant !== undefined || rig.settings.isBrief) return;
+  if (profile.isQuick && !rig.settings.faults.named.includes(kind)) return;
+  const work = profile.points.filter((each) => each.service === (service ?? '') && isWork(each));
+  const before = work.slice(
+    0,
+    Math.max(
+      0,
+      work.findIndex(({ point }) => point === fault.point),
+    ),
+  );
+  const lastWriteAt = before.findLastIndex(({ role }) => role !== 'read');
+  // Its locks would keep the second instance from the message.
+  if (before[lastWriteAt]?.isInTransaction && before[lastWriteAt].role !== 'commit') return;
+  const firstReadAt = before.findIndex(({ role }) => role === 'read');
+  const reads = before.slice(Math.max(firstReadAt, lastWriteAt) + 1);
+  // A read with the message's id is the most likely to see the other instance's work.
+  const named = reads.filter(({ point }) => !point.includes('+'));
+  for (const { point, isAtEnd } of named.length > 0 ? named.slice(-READ_PAUSES_MAX) : reads.slice(-1))
+    propose({ kind, point, isAtEnd, variant: BETWEEN_READS, needsPass: true, ...(service && { service }) });
+}
 
 function pause(scene: Scene, instance: Instance, stage: Stage): Heal {
   instance.signal('SIGSTOP');

@@ -133,7 +133,7 @@ function stallDeadlineOf({ atMs, service }: Read, wait: BatchWait, mayBeLate: bo
 
 /** Without commits, a later message that took effect shows that the service has moved on. */
 function hasMovedPast(message: MessageState, read: Read, { limits }: BatchWait): boolean {
-  const [{ service, messages, atMs }, tally] = [read, tallyOf(read)];
+  const [{ service, atMs }, tally] = [read, tallyOf(read)];
   // The later steps of a sequence have not been written yet.
   if (!service.isProducer && !message.isAcknowledged) return false;
   if (message.needsCommit) {
@@ -143,9 +143,20 @@ function hasMovedPast(message: MessageState, read: Read, { limits }: BatchWait):
   if (limits.held === 'ignore' && tally.isHeld(message)) return true;
   // A producer has no reason to send a message again that the broker has confirmed.
   if (service.isProducer && !service.hasFetched && message.isAcknowledged && message.isInBroker) return true;
-  return messages
-    .slice(messages.indexOf(message) + 1)
-    .some((later) => later.lane === message.lane && later.isAcknowledged && !lacksEffect(later, tally));
+  return overtakenIn(read).has(message);
+}
+
+const overtaken = new WeakMap<Read, Set<MessageState>>();
+
+/** The messages after which another of their lane has all of its effects. */
+function overtakenIn(read: Read): Set<MessageState> {
+  if (overtaken.has(read)) return overtaken.get(read)!;
+  const [found, lanes] = [new Set<MessageState>(), new Set<number>()];
+  for (const each of read.messages.toReversed()) {
+    if (lanes.has(each.lane)) found.add(each);
+    else if (each.isAcknowledged && !lacksEffect(each, tallyOf(read))) lanes.add(each.lane);
+  }
+  return overtaken.set(read, found).get(read)!;
 }
 
 /** After the run of a message. One that is still uncommitted would be delivered again. */

@@ -2,8 +2,8 @@
 
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { isToBroker } from '../broker-terms.ts';
-import { backlogGapsOf } from '../faults/dose.ts';
 import { retiresGracefully } from '../faults/instances.ts';
+import { limitsOf, reachOf } from '../faults/limits.ts';
 import { definitionOf, kindsOn, pluginOf } from '../faults/list.ts';
 import type { Profile } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
@@ -27,6 +27,7 @@ import { clientOf } from './clients.ts';
 import { untoldBeside } from './diagnosis.ts';
 import { firstOffsetLines } from './existing-data.ts';
 import { explained, warningOf } from './explain.ts';
+import { limitGaps, limitWarnings } from './limits.ts';
 import { blockedWarnings } from './network.ts';
 import { overdueLines, overdueOf, withOverdue } from './overdue.ts';
 import { cutLogLine, storyOf } from './story.ts';
@@ -91,14 +92,22 @@ export function resultOf(
     (each): Warning => ({ ...warningOf(each.sighting, client?.name), replay: violationOf(each).replay }),
   );
   const { tried, total } = coverageOf(faults);
-  const backlog = most((job) => job.profile.limits.backlog);
-  const brokerOutageMs = most((job) => job.profile.limits.brokerOutageMs);
+  const { outageMs, brokerOutageMs, backlog } = reachOf(jobs);
   const { pollIntervalMs } = rig.conversation.traits;
-  const smallBacklog = backlogGapsOf(jobs.find((job) => job.profile.limits.backlog === backlog)!);
+  const retries = all(({ policies }) => policies.values());
+  const serviceLimits = limitsOf(
+    jobs,
+    retries,
+    violations.map(({ causeId }) => causeId),
+  );
   const ordered = all(({ examiner }) => examiner.evidence.ordered);
   const unordered = judgedNames(rig).filter((name) => !ordered.includes(name));
   const lacksOrder = settings.ordered === true && ordered.length === 0 && violations.length === 0;
-  const gaps = [...new Set(all((job) => job.profile.gaps)), ...smallBacklog, ...(lacksOrder ? [NO_ORDER] : [])];
+  const gaps = [
+    ...new Set(all((job) => job.profile.gaps)),
+    ...limitGaps(serviceLimits, settings.lang),
+    ...(lacksOrder ? [NO_ORDER] : []),
+  ];
   const totalMs = rig.clock.real() - rig.startedAtMs;
   const startup = sum((job) => job.rig.spentMs.startup) / jobs.length;
   const inFaults = sum((job) => job.rig.spentMs.faults) / jobs.length;
@@ -110,6 +119,7 @@ export function resultOf(
   const footprint = rig.footprint.result;
   const noted = [
     ...blockedWarnings(footprint),
+    ...limitWarnings(serviceLimits, settings.lang),
     ...distinctWarnings(avoidable, violations),
     ...new Map(all((job) => warningsOf(job, client?.name)).map((each) => [each.text, each])).values(),
   ];
@@ -146,10 +156,11 @@ export function resultOf(
       avoidable.filter(isNew),
     ),
     unjudged: rig.accounts.rows,
-    retries: all(({ policies }) => policies.values()),
+    retries,
+    serviceLimits,
     faults: { tried, total },
     limits: {
-      outageSeconds: secondsOf(most((job) => job.profile.limits.outageMs)),
+      outageSeconds: secondsOf(outageMs),
       ...(brokerOutageMs > 0 && { brokerOutageSeconds: secondsOf(brokerOutageMs) }),
       backlogMessages: backlog,
       uptimeSeconds: Math.floor(most((job) => job.rig.uptimeMs) / 1000),

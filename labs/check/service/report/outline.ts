@@ -9,6 +9,7 @@ import { backgroundOf } from './background.ts';
 import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';
 import { dataLines, isUntouched } from './existing-data.ts';
 import { kindOf, kindsText, leftOutHeading, outOfReachOf, placeOf } from './fault-words.ts';
+import { limitBlocks } from './limits.ts';
 import { networkLines } from './network.ts';
 import { alsoLines, gapLines, whatToDo } from './opening.ts';
 import {
@@ -67,6 +68,7 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
     ...violations.flatMap((each, at) => violationBlocks(result, each, diagrams[at]!)),
     ...section('Warnings', ...warnings.flatMap(warningBlocks)),
     ...section('Accept a known finding', ...captioned(ACCEPT_CAPTION, entriesToPaste(result), 'yaml')),
+    ...limitBlocks(result),
     ...section('Faults', ...faultBlocks(result)),
     ...section('About this check', {
       type: 'fields',

@@ -14,6 +14,7 @@ import { shortLogLine } from '../text/log-line.ts';
 import { acceptanceLines, entriesToPaste } from './acceptance.ts';
 import { dataLines, isPrecaution } from './existing-data.ts';
 import { kindRows, leftOutHeading, outOfReachOf } from './fault-words.ts';
+import { limitTexts } from './limits.ts';
 import { essenceOf } from './log-excerpt.ts';
 import { networkLines } from './network.ts';
 import { alsoLines, gapLines, whatToDo } from './opening.ts';
@@ -91,6 +92,7 @@ export function summaryLines(given: ServiceResult, report: string, isVerbose = f
 
 function shortEnding(result: ServiceResult, report: string): string[] {
   const { violations, discovered, jobs } = result;
+  const isPartial = result.profile === 'quick' || result.isReplay === true || result.shard !== undefined;
   const finders = [...new Set(violations.flatMap(({ job }) => job ?? []))];
   const contents = [
     violations.length > 1 && 'stories',
@@ -100,7 +102,7 @@ function shortEnding(result: ServiceResult, report: string): string[] {
   ];
   return [
     ...discovered.filter((text) => !isPrecaution(text)).map((text) => field('Found', text)),
-    ...(violations.length > 0 ? [] : [field('Limits', limitsLine(result))]),
+    ...(violations.length > 0 ? [] : [field('Limits', limitsLine(result)), ...limitLines(result, isPartial)]),
     ...(finders.length === 0 ? [] : [field('Jobs', `Found by job ${finders.join(' and ')} of ${jobs}.`)]),
     `Report  ${report} (or --verbose): ${contents.filter(Boolean).join(', ')}`,
   ];
@@ -111,10 +113,19 @@ function fullEnding(result: ServiceResult, report: string): string[] {
     ...result.discovered.map((text) => field('Found', text)),
     ...(result.client === null ? [] : [field('Client', result.client)]),
     field('Limits', limitsLine(result)),
+    ...limitLines(result),
     field('Time', timeLine(result)),
     ...jobsLines(result).map((text) => field('Jobs', text)),
     `Report  ${report}`,
     `History ${report.replace(/\.html$/, '-history.json')} (--judge gives the verdict again, without the service)`,
+  ];
+}
+
+export function limitLines(result: Pick<ServiceResult, 'serviceLimits' | 'lang'>, isBrief = false): string[] {
+  const { sentences, rows } = limitTexts(result, isBrief);
+  return [
+    ...sentences.map((text) => field('', text)),
+    ...table(rows.map((row) => [' '.repeat(NAME_WIDTH - 1), ...row])),
   ];
 }
 

@@ -9,6 +9,21 @@ export interface BrokerFacts {
   readonly requests: Readonly<Record<'publish' | 'commit', string>>;
   readonly address: BrokerAddress;
   readonly hints: Hints;
+  /** @param signs The `clientNames` that its proxy has collected. */
+  defaultsOf?(signs: readonly string[]): ClientDefaults;
+}
+
+/** The limits of a client library that no request shows. */
+export interface ClientDefaults {
+  /** The records in one poll. Absent if the client sets no deadline for a poll. */
+  readonly pollRecords?: number;
+  /** Set if the timeout in its requests is not its poll interval. */
+  readonly pollIntervalMs?: number;
+  /** It renews its deadline between the records of one commit. */
+  readonly renewsInBatch?: true;
+  readonly buffer?: { readonly value: number; readonly unit: 'messages' | 'bytes' };
+  /** A record leaves the buffer after this time, even if the broker is away. */
+  readonly deliveryTimeoutMs?: number;
 }
 
 export type Capability =

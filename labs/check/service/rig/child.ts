@@ -5,6 +5,8 @@ const SHOWN_CHARACTERS_MAX = 500;
 
 /** Invariant: no process outlives `close`. */
 export interface Processes {
+  /** A string can be a script for a POSIX shell. */
+  readonly hasShell?: boolean;
   /** A string is run by the shell. Children that are left when its output closes are killed. */
   start(command: string | readonly string[], env: NodeJS.ProcessEnv, cwd?: string): Child;
   /** Runs a command to its end. */

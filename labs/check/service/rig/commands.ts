@@ -9,7 +9,8 @@
  */
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { portOf } from '../discovery/connections.ts';
-import { fillCommand } from '../shell/fill-command.ts';
+import { type FilledCommand, fillCommand } from '../shell/fill-command.ts';
+import { seriesOf } from '../shell/series.ts';
 import { COMMAND_MS_MAX } from '../timing.ts';
 import type { Child, CommandResult } from './child.ts';
 import type { DirectConnections } from './direct-connections.ts';
@@ -28,6 +29,8 @@ interface Call {
   readonly addresses: Addresses;
   readonly timeoutMs: number;
   readonly id: string | undefined;
+  /** Takes the place of the command. */
+  readonly script?: FilledCommand;
   readonly isInside: boolean;
   readonly producer?: Service;
 }
@@ -74,9 +77,32 @@ export class Commands {
   /** @param instance Set for `--send`, which uses that instance's proxy for the broker. */
   run(command: string, instance: Instance | undefined, timeoutMs: number, id?: string): Promise<CommandResult> {
     const addresses = instance
-      ? { ...instance.addresses, ...this.#dependencies, ...this.#relayed }
+      ? this.#addressesAt(instance)
       : { ...this.#rig.latest?.addresses, ...this.addresses, ...this.#dependencies };
     return this.#run(command, { addresses, timeoutMs, id, isInside: instance !== undefined });
+  }
+
+  /** Runs `--send` for as many of the ids as one shell takes, in order and up to the first failure. */
+  async runSeries(
+    command: string,
+    instance: Instance,
+    timeoutMs: number,
+    ids: readonly string[],
+  ): Promise<CommandResult & { readonly succeeded: number }> {
+    const addresses = this.#addressesAt(instance);
+    const script = this.#rig.processes.hasShell ? seriesOf(command, addresses, ids) : undefined;
+    const result = await this.#run(command, {
+      addresses,
+      timeoutMs,
+      id: ids[0],
+      isInside: true,
+      ...(script && { script }),
+    });
+    return { ...result, succeeded: script ? result.stdout.length : Number(result.exitCode === 0) };
+  }
+
+  #addressesAt(instance: Instance): Addresses {
+    return { ...instance.addresses, ...this.#dependencies, ...this.#relayed };
   }
 
   runProducer(id: string): Promise<CommandResult> {
@@ -91,10 +117,10 @@ export class Commands {
     });
   }
 
-  async #run(command: string, { addresses, timeoutMs, id, isInside, producer }: Call): Promise<CommandResult> {
+  async #run(command: string, { addresses, timeoutMs, id, script, isInside, producer }: Call): Promise<CommandResult> {
     const { settings, machine, processes, direct } = this.#rig;
     const { isolation } = machine;
-    const filled = fillCommand(command, addresses, id);
+    const filled = script ?? fillCommand(command, addresses, id);
     const env = { ...environmentOf(settings, addresses, producer, machine.env), ...filled.env };
     const onStart = producer && ((child: Child): void => direct.addProducer(child));
     const line = isolation && isInside ? isolation.enter(filled.command) : filled.command;

@@ -120,8 +120,12 @@ export interface Traits {
   readsUncommitted: boolean;
   /** The time after which the group drops a member that is still at work on one poll. */
   pollIntervalMs: number;
+  /** The longest one in its JoinGroup requests, or 0. */
+  sessionMs: number;
   /** Its limits on a Fetch response, and on one partition in it. */
   readonly fetchBytes: Set<number>;
+  /** The batches with the most messages that it has fetched and produced. */
+  readonly largestBatch: Record<'fetched' | 'produced', { readonly records: number; readonly bytes: number }>;
   /** Its highest limit on unacknowledged deliveries. 0 is none. */
   prefetch: number;
   /** The dependencies whose requests or responses contain ids. */
@@ -183,7 +187,9 @@ export class Conversation {
     startsAtBeginning: false,
     readsUncommitted: false,
     pollIntervalMs: Number.POSITIVE_INFINITY,
+    sessionMs: 0,
     fetchBytes: new Set(),
+    largestBatch: { fetched: { records: 0, bytes: 0 }, produced: { records: 0, bytes: 0 } },
     prefetch: 0,
   };
   /** By id, for requests that do not name their topics. */
@@ -233,6 +239,8 @@ export class Conversation {
   /** Gets every response of a dependency. */
   onResponse: ((response: Response) => void) | undefined;
   history: Event[] = [];
+  /** Of the current run. */
+  eventsMax = EVENTS_MAX;
   /** What the current run had too much of, so that it cannot be judged. */
   overflow: string | null = null;
   /** In the current run, a Fetch response has one batch per partition, as it does if the batches are large. */
@@ -296,6 +304,7 @@ export class Conversation {
 
   beginRun(): void {
     this.history = [];
+    this.eventsMax = EVENTS_MAX;
     this.overflow = null;
     this.hasShortFetches = false;
     this.hasFullFetches = false;
@@ -315,8 +324,8 @@ export class Conversation {
   note<T extends EventData>(process: string, data: T): T {
     const shift = 'lane' in data ? this.shift.of(data) : 0;
     const event = { ...data, ...(shift > 0 && { shift }), process, atMs: this.now() };
-    if (this.overflow === null && makeRoom(this.history)) this.history.push(event);
-    else this.overflow ??= `over ${EVENTS_MAX} requests and other events, and too few were repeats`;
+    if (this.overflow === null && makeRoom(this.history, this.eventsMax)) this.history.push(event);
+    else this.overflow ??= `over ${this.eventsMax} requests and other events, and too few were repeats`;
     for (const observe of this.observers) observe(event);
     return event;
   }

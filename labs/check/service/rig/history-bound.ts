@@ -16,10 +16,10 @@ const FREED_MIN = 10_000;
 export class OverflowError extends Error {}
 
 /** Thins a full history in place. Returns whether another event fits. */
-export function makeRoom(history: Event[]): boolean {
-  if (history.length < EVENTS_MAX) return true;
+export function makeRoom(history: Event[], max = EVENTS_MAX): boolean {
+  if (history.length < max) return true;
   const rest = withoutRepeats(history.slice(EVENTS_KEPT));
-  if (EVENTS_KEPT + rest.length > EVENTS_MAX - FREED_MIN) return false;
+  if (EVENTS_KEPT + rest.length > max - FREED_MIN) return false;
   history.length = EVENTS_KEPT;
   for (const event of rest) history.push(event);
   return true;

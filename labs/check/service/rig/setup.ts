@@ -36,7 +36,7 @@ type Resolved = 'command' | 'services' | 'cwd' | 'partitions' | 'dependencies' |
 type Lists = 'sqlite' | 'ignore' | 'deadLetterTopic';
 export type Concern = 'crashes' | 'second instance' | 'failing dependencies';
 
-type Durations = 'timeLimit' | 'stuckTimeout' | 'outage';
+type Durations = 'timeLimit' | 'stuckTimeout' | 'outage' | 'latency';
 
 /** What a caller inside mqlab can set besides the options. */
 export interface Tuning {
@@ -130,6 +130,7 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   readonly stuckTimeoutMs: number;
   readonly hasOwnStuckTimeout?: boolean;
   readonly outageMs: number;
+  readonly latencyMs?: number;
   /** The user has chosen that length. */
   readonly hasOwnOutage: boolean;
   readonly lateTimeoutMs: number;

@@ -2,6 +2,7 @@
 
 import { IMPLIED_BROKER, isPublish, isToBroker } from '../broker-terms.ts';
 import { definitionOf } from '../faults/list.ts';
+import { failsOwnCall } from '../faults/own-call.ts';
 import { isWork, type Search } from '../faults/profile.ts';
 import { duplicateCountsIn } from '../judge/avoidable.ts';
 import type { Promises, ScenarioEvent } from '../judge/context.ts';
@@ -42,9 +43,11 @@ export function promisesOf({ settings: { ordered, minConcurrency, sequence } }: 
   return { ordered, minConcurrency, isSequence: sequence !== undefined };
 }
 
-export function isStrictAbout({ kind }: Fault, { settings: { strict, replay, faults, accept } }: Rig): boolean {
+export function isStrictAbout(fault: Fault, { settings: { strict, replay, faults, accept } }: Rig): boolean {
+  const { kind } = fault;
   if (accept?.some((entry) => entry.kind === warningKindOf(kind))) return false;
-  return strict === true || replay !== undefined || faults.named.includes(kind);
+  // A service that gets past a bad record has no policy of stopping at one.
+  return strict === true || replay !== undefined || faults.named.includes(kind) || failsOwnCall(fault);
 }
 
 /** A stall without a fault cannot be accepted, because no fault could be judged. One that is a warning stays one. */

@@ -44,8 +44,12 @@ export class Injection {
     this.scene = {
       ...{ rig, feed, profile, fault, size, batch },
       give: (messages, isConcurrent) => {
-        batch.push(...messages.filter((message) => !rig.conversation.batch.has(message)));
+        for (const message of messages) if (!rig.conversation.batch.has(message)) batch.push(message);
         feed.give(messages, isConcurrent);
+      },
+      giveSeries: (messages) => {
+        batch.push(...messages);
+        feed.giveSeries(messages);
       },
       overtakeWith: (message) => {
         batch.push(message);

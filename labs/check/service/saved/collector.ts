@@ -10,9 +10,10 @@ import { scenarioOf } from '../judge/history.ts';
 import { sightingsIn, toleratedAs } from '../judge/sightings.ts';
 import { avoidableWarningOf } from '../report/avoidable.ts';
 import { clientOf } from '../report/clients.ts';
+import { limitWarnings } from '../report/limits.ts';
 import { overdueOf } from '../report/overdue.ts';
 import { unrepeatedWarningOf } from '../report/unrepeated.ts';
-import type { AcceptResult, Warning } from '../result.ts';
+import type { AcceptResult, ServiceLimit, Warning } from '../result.ts';
 import { expectedOf, judgedEffects } from '../run/accounting.ts';
 import type { Job } from '../search/job.ts';
 import { type SavedHistory, type SavedRun, SCHEMA, type Summary } from './saved-history.ts';
@@ -58,12 +59,17 @@ export class HistoryCollector {
   }
 
   /** @param gap The `reason` of the result. */
-  saved(gap: string | null, accepted: readonly AcceptResult[] = []): SavedHistory {
+  saved(
+    gap: string | null,
+    accepted: readonly AcceptResult[] = [],
+    serviceLimits: readonly ServiceLimit[] = [],
+  ): SavedHistory {
     return {
       schema: SCHEMA,
       ...this.#head,
       gap,
-      warnings: this.#warnings,
+      warnings: [...limitWarnings(serviceLimits).filter((each) => !isAccepted(each, accepted)), ...this.#warnings],
+      ...(serviceLimits.length > 0 && { serviceLimits }),
       ...(accepted.length > 0 && { accepted }),
       ...(this.#summary && { summary: this.#summary }),
       runs: [...this.#shown.values(), ...this.#others],

@@ -31,7 +31,7 @@ const EARLIER_RELEASE = 'This history is from an earlier release, and has only t
 
 export interface Judgment
   extends Pick<ServiceResult, 'verdict' | 'service' | 'warnings' | 'reason' | 'accepted' | 'lang'>,
-    Pick<ServiceResult, 'effects' | 'unjudged' | 'sequenceLength'> {
+    Pick<ServiceResult, 'effects' | 'unjudged' | 'sequenceLength' | 'serviceLimits'> {
   readonly violations: readonly (Explained &
     Pick<Violation, 'reproduced' | 'attempts'> & {
       /** False if only the given flags make it a violation, or the one to show, so that the check did not repeat it. */
@@ -117,6 +117,7 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
     notJudged: guaranteesOf(setAside, [], deviations).map(({ expected, ...each }) => each),
     ...(summary.sequenceLength !== undefined && { sequenceLength: summary.sequenceLength }),
     ...(accepted && { accepted }),
+    ...(saved.serviceLimits && { serviceLimits: saved.serviceLimits }),
     ...(lang && { lang }),
   };
 }

@@ -2,7 +2,7 @@
 import type { EffectCause } from '../judge/cause.ts';
 import type { Deviation, KeptRun } from '../judge/evidence.ts';
 import type { EffectReading } from '../judge/history.ts';
-import type { AcceptResult, OverdueMessage, UnjudgedWrite, Violation, Warning } from '../result.ts';
+import type { AcceptResult, OverdueMessage, ServiceLimit, UnjudgedWrite, Violation, Warning } from '../result.ts';
 import type { SetAside } from '../rig/accounts.ts';
 import type { StubNames } from '../rig/stub-names.ts';
 
@@ -51,5 +51,6 @@ export interface SavedHistory {
   readonly accepted?: readonly AcceptResult[];
   /** Absent in a history of an earlier release. */
   readonly summary?: Summary;
+  readonly serviceLimits?: readonly ServiceLimit[];
   readonly runs: readonly SavedRun[];
 }

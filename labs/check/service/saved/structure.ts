@@ -187,6 +187,16 @@ function fileOf(flag: v.GenericSchema) {
       ),
     ),
     summary: v.optional(SUMMARY),
+    serviceLimits: v.optional(
+      v.array(
+        object({
+          ...all(name, 'name unit source status'),
+          ...all(v.optional(text), 'target options risk'),
+          ...all(v.optional(number), 'budgetSeconds messageSeconds'),
+          value: number,
+        }),
+      ),
+    ),
     runs: v.array(object({ repeats: v.optional(repeats), deviations: v.optional(deviations), events })),
   });
 }

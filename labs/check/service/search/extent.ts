@@ -12,6 +12,8 @@ const REPEATS: readonly Cause[] = [
   'redelivered',
   'repeated-call',
   'two-instances',
+  'stale-check',
+  'failed-deduplication',
   'concurrent-instances',
   'kept-buffer',
   'no-transaction',

@@ -25,6 +25,8 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   'old-client': false,
   'delivery-limit': false,
   'held-acks': false,
+  'poll-interval': false,
+  'producer-buffer': false,
 };
 
 /** Whether an entry of this kind can be limited to some kinds of fault. */

@@ -5,6 +5,7 @@
 import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import { KAFKA, RABBITMQ } from '../broker-terms.ts';
+import { BACKLOG_MAX } from '../faults/dose.ts';
 import { FAULTS } from '../faults/list.ts';
 import { FRAMEWORKS } from '../frameworks/list.ts';
 import type * as Api from '../options.ts';
@@ -225,6 +226,12 @@ export const GROUPS = {
     ),
     outage: flag(t.duration, '<duration>', { default: `${DEFAULT_OUTAGE_MS / 1000}s` }).about(
       'How long a dependency or the broker is down.',
+    ),
+    backlog: flag(t.integer(BACKLOG_MAX), '<n>').about(
+      'The messages in a backlog, and those that a producer gets while the broker is down. Default: up to 5,000.',
+    ),
+    latency: flag(t.duration, '<duration>').about(
+      'What a slow network adds to every call, for long enough to outlast the poll interval. Default: 0.3 s, for 12 s.',
     ),
     soak: flag(t.duration, '<duration>', NOT_REPLAYED).about(
       'After a pass, continues for this long with new random faults and longer outages.',

@@ -110,6 +110,7 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
     outageMs: millisecondsOf(options, 'outage'),
     hasOwnStuckTimeout: options.stuckTimeout !== undefined,
     hasOwnOutage: options.outage !== undefined,
+    ...(options.latency !== undefined && { latencyMs: millisecondsOf(options, 'latency') }),
     soakMs: options.soak === undefined ? 0 : millisecondsOf(options, 'soak'),
     lateTimeoutMs: millisecondsOf(options, 'lateTimeout'),
     ...ofBroker,

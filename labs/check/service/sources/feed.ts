@@ -56,18 +56,22 @@ export class Feed {
 
   /** Works in the background, because a fault can block a send. A message may be given again. */
   give(messages: readonly Message[], isConcurrent = false): void {
-    this.later(this.#giving(messages, isConcurrent));
+    this.later(this.#giving(messages, () => this.source.give(messages, isConcurrent)));
+  }
+
+  giveSeries(messages: readonly Message[]): void {
+    this.later(this.#giving(messages, () => this.source.giveSeries?.(messages) ?? this.source.give(messages, false)));
   }
 
   /** Gives a message while an earlier send is still blocked. */
   overtakeWith(message: Message): void {
-    const given = this.#giving([message], false)();
+    const given = this.#giving([message], () => this.source.give([message], false))();
     // `later` keeps the error.
     given.catch(() => {});
     this.later(() => given);
   }
 
-  #giving(messages: readonly Message[], isConcurrent: boolean): () => Promise<void> {
+  #giving(messages: readonly Message[], give: () => Promise<void>): () => Promise<void> {
     const { conversation, totals, stores } = this.#rig;
     const fresh = [...new Set(messages)].filter((message) => !this.#known.has(message));
     for (const message of fresh) {
@@ -80,7 +84,7 @@ export class Feed {
     }
     return async () => {
       await this.#setUp(fresh);
-      await this.source.give(messages, isConcurrent);
+      await give();
     };
   }
 

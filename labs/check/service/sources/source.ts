@@ -13,6 +13,8 @@ export interface Source {
   readonly lastFailure: CommandResult | null;
   /** Gives the messages in order, or all at once. Resolves when each has been acknowledged or has failed. */
   give(messages: readonly Message[], isConcurrent: boolean): Promise<void>;
+  /** Gives many messages in order, as fast as it can. Those after the first failure are not given. */
+  giveSeries?(messages: readonly Message[]): Promise<void>;
   /** Whether the service has declared that it is done with the message. */
   isDeclaredDone(message: Message): boolean;
   /** Makes a stopped service skip what it has not processed. */

@@ -1,4 +1,5 @@
 /** Recognizes a Kafka client from what the service sent. */
+import type { ClientDefaults } from '../../rig/broker-facts.ts';
 import type { ListedBroker } from '../listed.ts';
 
 const JAVA = 'the Java client';
@@ -34,3 +35,18 @@ export const clientOf: ListedBroker['clientOf'] = (signs, hasFramework) => {
       : undefined;
   return { library, version, owner: library === JAVA ? javaOwner : undefined };
 };
+
+const DEFAULTS: readonly (readonly [library: RegExp, defaults: ClientDefaults])[] = [
+  [/confluent|rdkafka/i, { pollRecords: 1, buffer: { value: 100_000, unit: 'messages' }, deliveryTimeoutMs: 300_000 }],
+  [/Java client/, { pollRecords: 500, buffer: { value: 32 << 20, unit: 'bytes' }, deliveryTimeoutMs: 120_000 }],
+  [/aiokafka/, { pollRecords: 1, pollIntervalMs: 300_000 }],
+  [/kafkajs/, { pollRecords: 1, renewsInBatch: true }],
+  [/franz-go/, { buffer: { value: 50_000, unit: 'messages' } }],
+  [/sarama|kafka-go|platformatic/, {}],
+];
+
+/** Other clients follow Java's `max.poll.records`. */
+export function defaultsOf(signs: readonly string[]): ClientDefaults {
+  const library = clientOf(signs, false)?.library ?? '';
+  return DEFAULTS.find(([pattern]) => pattern.test(library))?.[1] ?? { pollRecords: 500 };
+}

@@ -4,7 +4,7 @@ import { KAFKA } from '../../broker-terms.ts';
 import type { ListedBroker } from '../listed.ts';
 import { ADVICE } from './advice.ts';
 import { ADVICE_ZH } from './advice.zh.ts';
-import { clientOf } from './clients.ts';
+import { clientOf, defaultsOf } from './clients.ts';
 import { options } from './options.ts';
 import { REMAINDERS } from './remainders.ts';
 import { RULES } from './rules.ts';
@@ -48,5 +48,6 @@ export const kafka: ListedBroker = {
   advice: ADVICE,
   zh: { rules: RULES_ZH, advice: ADVICE_ZH },
   clientOf,
+  defaultsOf,
   open: async (...parts) => (await import('./broker.ts')).KafkaBroker.open(...parts),
 };

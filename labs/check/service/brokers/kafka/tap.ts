@@ -186,6 +186,7 @@ export class KafkaTap implements Translator {
     const isSessionBound = traits.clientNames.has('assignor RoundRobinAssigner');
     const timeouts = [request.rebalanceTimeoutMs, isSessionBound && request.sessionTimeoutMs].map(Number);
     traits.pollIntervalMs = Math.min(traits.pollIntervalMs, ...timeouts.filter((ms) => ms > 0));
+    if (isClassic) traits.sessionMs = Math.max(traits.sessionMs, request.sessionTimeoutMs as number);
     onMember(request.memberId);
     if (isClassic || request.memberEpoch === 0) {
       this.#noteRebalance();
@@ -346,6 +347,7 @@ export class KafkaTap implements Translator {
         return [known].flat().map((message) => ({ message, offset: record.offset }));
       });
     if (found.length === 0) return;
+    if (conversation.offsets.inputs.has(topic)) this.#onBatches('fetched', batchesOf(bytes));
     for (const { message, offset } of found) conversation.place(message, partition, offset, topic);
     const records = found.map(({ message: { id }, offset }) => ({ id, position: offset }));
     const messages = [...new Set(found.map(({ message }) => message))];
@@ -359,12 +361,19 @@ export class KafkaTap implements Translator {
     conversation.deliver(this.#instance, messages);
   }
 
+  #onBatches(direction: 'fetched' | 'produced', batches: Readonly<ReturnType<typeof batchesOf>>): void {
+    const { largestBatch } = this.#conversation.traits;
+    for (const { recordCount: records, recordBytes } of batches)
+      if (records > largestBatch[direction].records) largestBatch[direction] = { records, bytes: recordBytes.length };
+  }
+
   #onProduce(request: ProduceRequest): Follower {
     const { faults } = this.#parts;
     const conversation = this.#conversation;
     const all = producedIn(request, conversation);
     const produced = all.filter(({ messages }) => messages.length > 0);
     const noteOutcome = faults.outcomeNoterFor(produced.flatMap(({ messages }) => messages));
+    for (const { batches } of produced) this.#onBatches('produced', batches);
     const batch = produced[0]?.batches[0];
     if (batch !== undefined) {
       const { hasProducerId: isIdempotent, isTransactional } = batch;

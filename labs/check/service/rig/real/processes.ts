@@ -16,6 +16,7 @@ const OUTPUT_CHARACTERS_MAX = 64 * 1024 * 1024;
 export type { CommandResult };
 
 export class Processes implements machine.Processes {
+  readonly hasShell = platformHas('posix-shell');
   readonly #cwd: string;
   readonly #running = new Map<ChildProcess, Promise<void>>();
   readonly #watchdog: ChildProcess | null = null;

@@ -72,14 +72,6 @@ test('a backlog exceeds the prefetch limit', async () => {
   expect({ verdict, size: limits.backlogMessages }).toEqual({ verdict: 'pass', size: 840 });
 });
 
-test('a backlog that was cut short is a gap, and the option that it names closes the gap', async () => {
-  const slow = consuming((service, order) => charge(service, order).then(() => service.sleep(60)));
-  const { gaps, limits } = await simulate(slow, BACKLOG);
-  expect(gaps).toEqual([expect.stringContaining(`scaled to ${limits.backlogMessages} messages`)]);
-  const outage = /--outage (\d+s)/.exec(gaps![0]!)![1]!;
-  expect(await simulate(slow, { ...BACKLOG, outage })).toMatchObject({ gaps: [], limits: { backlogMessages: 600 } });
-});
-
 test('a handler that a busy machine has slowed down still gets a full backlog', async () => {
   const slow = consuming((service, order) => charge(service, order).then(() => service.sleep(60)));
   expect(await simulate(slow, BACKLOG, { load: 10 })).toMatchObject({ gaps: [], limits: { backlogMessages: 600 } });
