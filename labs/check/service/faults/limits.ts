@@ -66,9 +66,10 @@ const LIMITS: Readonly<Record<ServiceLimit['name'], (evidence: Evidence) => Row 
   batch(evidence) {
     if (pollIntervalMsOf(evidence) === undefined) return [];
     const { value, source } = batchOf(evidence);
+    if (value === 1) return [];
     const isOpen = source === 'at-least';
     const size = isOpen ? Math.max(FULL, FURTHER * value) : MARGIN * value;
-    const isCrossed = source === 'traffic' || value === 1 || (!isOpen && evidence.reach.laneBacklog > value);
+    const isCrossed = source === 'traffic' || (!isOpen && evidence.reach.laneBacklog > value);
     return { value, unit: 'messages', source, isCrossed, crossing: backlogOf(evidence, size) };
   },
 

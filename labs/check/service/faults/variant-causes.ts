@@ -24,8 +24,8 @@ export function variantCauseOf(given: Case, usual: (given: Case) => Cause): Caus
   const factOf = (type: string): unknown => eventsOf(history, 'fault').find(({ fact }) => fact?.type === type)?.fact;
   const filled = factOf(BUFFER_FILLED.type) as Filled | undefined;
   // The first message found an empty buffer, so its loss is that of a timeout or an exit.
-  if (filled && (finding.kind === 'stuck' || (finding.kind === 'lost' && !finding.ids.includes(filled.first))))
-    return 'full-buffer';
+  const isDropped = filled && finding.kind === 'lost' && !finding.ids.includes(filled.first) && !factOf('killed');
+  if (filled && (finding.kind === 'stuck' || isDropped)) return 'full-buffer';
   const own = factOf(OWN_CALL.type) as OwnCall | undefined;
   if (own !== undefined)
     return causeAtOwnCall(given, own, usual({ ...given, fault: { ...fault, kinds: [own.failure] } }));

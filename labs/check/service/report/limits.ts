@@ -6,6 +6,8 @@ import { type Block, section } from './blocks.ts';
 import { LIMIT_WORDS } from './limit-words.ts';
 
 const MIB = 1 << 20;
+/** A client that polls one record at a time has no row for its batch. */
+const SINGLE = { value: 1, unit: 'messages', source: 'default' } as const;
 
 type Limited = Pick<ServiceResult, 'serviceLimits' | 'lang'>;
 
@@ -65,11 +67,18 @@ export function limitGaps(limits: readonly ServiceLimit[], lang: Language = 'en'
 
 function budgetLines(limits: readonly ServiceLimit[], lang: Language): string[] {
   const [interval, batch] = [named('poll-interval', limits), named('batch', limits)];
-  if (interval?.budgetSeconds === undefined || batch === undefined) return [];
+  if (interval?.budgetSeconds === undefined || (batch === undefined && !interval.risk)) return [];
   const { budgetSeconds, messageSeconds } = interval;
   const time = (value: number): string => valueText({ value, unit: 'seconds', source: 'traffic' }, lang);
   const measured = messageSeconds === undefined ? undefined : time(messageSeconds);
-  return [LIMIT_WORDS[lang].budget(valueText(batch, lang), valueText(interval, lang), time(budgetSeconds), measured)];
+  return [
+    LIMIT_WORDS[lang].budget(
+      valueText(batch ?? SINGLE, lang),
+      valueText(interval, lang),
+      time(budgetSeconds),
+      measured,
+    ),
+  ];
 }
 
 function named(name: ServiceLimit['name'], limits: readonly ServiceLimit[]): ServiceLimit | undefined {
