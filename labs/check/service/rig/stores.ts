@@ -5,7 +5,7 @@ import type { Write } from '../judge/holding.ts';
 import { countIn, isAmong, nameOfAll } from '../stores/alternatives.ts';
 import { audit } from '../stores/audit.ts';
 import type { Collection } from '../stores/collection.ts';
-import { withUnit } from '../stores/effect.ts';
+import { type Measurement, withUnit } from '../stores/effect.ts';
 import {
   type Batch,
   type Learned,
@@ -124,13 +124,18 @@ export class Stores {
     const isOwn = ({ targets }: Write): boolean =>
       targets.some((target) => isSameTable(this.#lens.generalize(target), collection));
     let effects: Effect[] = [];
+    /** The measurement behind `effects`, unless a later write could still give one of them a position. */
+    let settled: Measurement['byId'];
     const read: EffectSource['read'] = async () => {
       const { byId } = measure(effect, this.latest, this.subjects);
+      if (byId === settled) return effects;
+      settled = byId;
       effects = this.subjects.map(({ id, writes }, at): Effect => {
         const { times, actual, position: stored } = byId!.get(id)!;
         const known = effects[at]?.applied;
         // Without an order in the store, the order of the writes to it stands in.
         const position = times > 0 ? (stored ?? known?.position ?? writes.find(isOwn)?.atMs) : undefined;
+        if (times > 0 && position === undefined) settled = undefined;
         // A read skips the effects that are the same objects as before.
         if (known?.times === times && known.actual === actual && known.position === position) return effects[at]!;
         return { text: id, applied: position === undefined ? { times, actual } : { times, actual, position } };
