@@ -15,6 +15,13 @@ test.for([3, 19, 26, 27, 32, 42, 45])(
   },
 );
 
+test.for(['mutex-never-released', 'breaker-never-closes', 'flag-row-never-cleared'] as const)(
+  'the bug %s leaves the service stuck, and fails its check',
+  async (bug) => {
+    expect(outcomeWithBug(await trialOf(buggyCase(7, 3, bug, 'none')))).toBe('stuck, FAIL');
+  },
+);
+
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
   expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });
