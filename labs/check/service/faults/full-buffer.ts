@@ -118,20 +118,21 @@ async function fillByCallers(scene: Scene): Promise<Buffered> {
 /** Sends growing series of messages, until the service rejects one or makes its caller wait. */
 async function sendUpTo(scene: Scene, size: number, msMax: number): Promise<Buffered> {
   const { rig, feed, profile } = scene;
-  const beganMs = rig.now();
+  // The timeouts of the service also run while mqlab is starved.
+  const beganMs = rig.clock.real();
   const seriesMs = size > DEEP ? 2 * REACTION_MS : STEP_MS;
   let [messages, messageMs] = [0, Infinity];
   do {
-    const sendMs = messages === 0 ? profile.workMs / SLOWDOWN : (rig.now() - beganMs) / messages;
+    const sendMs = messages === 0 ? profile.workMs / SLOWDOWN : (rig.clock.real() - beganMs) / messages;
     const length = Math.min(size - messages, PILOT_SIZE * messages + 1, SERIES_MAX, Math.ceil(seriesMs / sendMs));
     const series = Array.from({ length }, () => feed.createIn(0));
-    const atMs = rig.now();
+    const atMs = rig.clock.real();
     scene.giveSeries(series);
     await rig.until(() => !feed.isBusy, REACTION_MS + SLOWDOWN * length * sendMs);
     const accepted = series.filter(({ isAcknowledged }) => isAcknowledged).length;
     messages += accepted;
-    messageMs = Math.min(messageMs, (rig.now() - atMs) / length);
+    messageMs = Math.min(messageMs, (rig.clock.real() - atMs) / length);
     if (accepted < length) return { messages, messageMs, hasPushedBack: rig.isUp };
-  } while (messages < size && rig.isUp && rig.now() - beganMs < msMax);
+  } while (messages < size && rig.isUp && rig.clock.real() - beganMs < msMax);
   return { messages, messageMs, hasPushedBack: false };
 }

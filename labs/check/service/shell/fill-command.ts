@@ -20,6 +20,9 @@ const INERT = /^(?!#)[\p{L}\p{M}\p{N}_.,:/=@+#-]+$/u;
 /** What can end a string, or start an interpolation, in a scripting language. */
 const LEAVES_STRING = /['"`\\\n\r]|[$#@]\{/;
 
+/** A series fills one template many times. */
+let latest: (ReturnType<typeof routesOf> & { readonly script: string }) | undefined;
+
 /**
  * @param addresses By placeholder. They come from the author of the command, so none is rejected.
  * @param id Replaces `{id}` and `{uuid}`.
@@ -36,7 +39,8 @@ export function fillCommand(template: string, addresses: Readonly<Record<string,
     if (!isId && !Object.hasOwn(addresses, name)) return whole;
     return slotText(slots.push({ value: isId ? id : addresses[name]!, isId }) - 1);
   });
-  const { bySlot, delimiters } = routesOf(script);
+  if (latest?.script !== script) latest = { script, ...routesOf(script) };
+  const { bySlot, delimiters } = latest;
   const env: Record<string, string> = {};
   // The reference that an inner shell reads is itself a value for the shell around it.
   const pass = (value: string, quoting: Quoting): string => {
