@@ -133,7 +133,7 @@ export async function writeConfig(
     ? ['The addresses contain a password, so they are not in the file. Each check finds them again.']
     : [];
   const lines = [...found, ...notes, ...leftOut].map((line) =>
-    visibleName(line === composed?.startLine ? line : masker.text(line)),
+    visibleName(line === composed?.startLine ? line : masker.wording(line)),
   );
   const inFiles = variables.filter(({ name, value }) => fallbacks[name] === value);
   if (inFiles.length > 0)
@@ -147,7 +147,7 @@ export async function writeConfig(
     "These variables keep secrets out of this file. They are read from the environment, or from the service's configuration.",
     ...needed.map((each) => `Set ${each}.`),
   ];
-  const toEdit = edits.map((line) => visibleName(masker.text(line)));
+  const toEdit = edits.map((line) => visibleName(masker.prose(line)));
   const schema = provideSchema();
   const head = [`yaml-language-server: $schema=./${schema.path}`, ...lines, ...toEdit]
     .map((line) => `# ${line}\n`)
@@ -167,7 +167,7 @@ export async function writeConfig(
   if (schema.isNew) say(`Wrote ${schema.path}, with which an editor completes the keys. The check does not need it.`);
   if (problem !== undefined) {
     say(`Wrote ${DEFAULT_CONFIG}. Fix what follows there, then run: ${commandName()} check --profile quick`);
-    throw new CheckSetupError(masker.text(problem));
+    throw new CheckSetupError(masker.prose(problem));
   }
   const first = needed.length === 0 ? 'Review it' : 'Review it and export the variables above';
   say(`Wrote ${DEFAULT_CONFIG}. ${first}, then run: ${commandName()} check --profile quick`);

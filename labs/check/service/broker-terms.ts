@@ -66,3 +66,5 @@ export function isChangelog(topic: string): boolean {
 export function isInternal(topic: string): boolean {
   return isChangelog(topic) || topic.endsWith('-repartition') || topic.startsWith('_');
 }
+
+export const BROKER_NAMES: readonly string[] = [KAFKA, RABBITMQ];

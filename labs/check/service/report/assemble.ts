@@ -26,7 +26,7 @@ import { avoidableWarningOf, distinctWarnings, withRoutineDuplicates } from './a
 import { clientOf } from './clients.ts';
 import { untoldBeside } from './diagnosis.ts';
 import { firstOffsetLines } from './existing-data.ts';
-import { explained, warningOf } from './explain.ts';
+import { explained, quotable, warningOf } from './explain.ts';
 import { limitGaps, limitWarnings } from './limits.ts';
 import { blockedWarnings } from './network.ts';
 import { overdueLines, overdueOf, withOverdue } from './overdue.ts';
@@ -71,7 +71,7 @@ export function resultOf(
       faults: [...new Set(own.map(({ under }) => under))],
     }));
     return {
-      ...explained(sighting, client?.name, settings, untoldBeside(sighting, told, causes)),
+      ...explained(quotable(sighting, rig), client?.name, settings, untoldBeside(sighting, told, causes)),
       effects: [...new Set(findings.flatMap(({ effect }) => effect ?? []))],
       ...(hasFaults(sighting.kind) && { seenUnder }),
       ...(job && { job: job.number }),
@@ -89,7 +89,7 @@ export function resultOf(
     .map((each) => violationOf(each, confirmed))
     .map((each) => ({ ...each, headline: violationLine(settings, each) }));
   const warned = all(({ examiner }) => examiner.warned).map(
-    (each): Warning => ({ ...warningOf(each.sighting, client?.name), replay: violationOf(each).replay }),
+    (each): Warning => ({ ...warningOf(quotable(each.sighting, rig), client?.name), replay: violationOf(each).replay }),
   );
   const { tried, total } = coverageOf(faults);
   const { outageMs, brokerOutageMs, backlog } = reachOf(jobs);
@@ -225,7 +225,10 @@ function warningsOf({ rig, profile, examiner }: Job, client: string | undefined)
   });
   return [
     ...noted,
-    ...examiner.unrepeated.map((each) => ({ ...unrepeatedWarningOf(each), story: storyOf(each.sighting) })),
+    ...examiner.unrepeated.map((each) => ({
+      ...unrepeatedWarningOf(each),
+      story: storyOf(quotable(each.sighting, rig)),
+    })),
   ];
 }
 

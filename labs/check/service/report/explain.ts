@@ -5,6 +5,7 @@ import type { EffectCause } from '../judge/cause.ts';
 import { scenarioOf } from '../judge/history.ts';
 import { isAmbiguous, isDeniedFallback, type Sighting, toleratedAs, warningKindOf } from '../judge/sightings.ts';
 import type { Violation, Warning } from '../result.ts';
+import type { Masks } from '../secrets/data.ts';
 import { diagnosisOf } from './diagnosis.ts';
 import { cutLogLine, idsOf, logOf, storyOf } from './story.ts';
 import type { Telling } from './voice.ts';
@@ -14,6 +15,13 @@ const DENIED_FALLBACK =
   'A message is lost if its call keeps failing and the service is not authorized to write to its dead-letter or retry topic.';
 
 export type Explained = Omit<Violation, 'reproduced' | 'attempts' | 'replay' | 'messages'>;
+
+/** Stored values stay unmasked until the verdict. A story must not quote them so. */
+export function quotable(sighting: Sighting, { masks }: { readonly masks: Masks }): Sighting {
+  const { actual, expected } = sighting.finding;
+  const values = { ...(actual && { actual: masks.text(actual) }), ...(expected && { expected: masks.text(expected) }) };
+  return { ...sighting, finding: { ...sighting.finding, ...values } };
+}
 
 export function explained(
   sighting: Sighting,

@@ -342,9 +342,13 @@ export class Rig implements Surroundings {
     return masked(data, this.masks);
   }
 
-  get masks(): Masks {
+  get masks(): Required<Masks> {
     const { masker, vocabulary } = this.conversation;
-    return { text: (text) => masker.prose(text, vocabulary), name: (name) => masker.name(name) };
+    return {
+      text: (text) => masker.prose(text, vocabulary),
+      wording: (text) => masker.wording(text, vocabulary),
+      name: (name) => masker.name(name),
+    };
   }
 
   /** The entries of `accept`. One may name an effect as the report shows it, with a secret masked. */

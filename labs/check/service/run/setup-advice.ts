@@ -135,7 +135,7 @@ export function messageAdvice(rig: Rig, message: Message, error: readonly string
     ...(error.length > 0 && !isAboutFormat(error)
       ? ['If that error is not about the message, fix it in the service or its configuration.']
       : []),
-    `mqlab sent ${value}${rig.mask(details)}.`,
+    `mqlab sent ${value}${rig.masks.text(details)}.`,
     fix.trim(),
     ...(isAboutId && rig.settings.idFormat === undefined
       ? ['For another form of id, add --id-format uuid or number.']

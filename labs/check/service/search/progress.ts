@@ -55,10 +55,10 @@ function detailOf(job: Job, activity: Activity): string | undefined {
   // A grade has none of the options that the reasons name.
   const why = profile.ledger.deadline && !rig.settings.isBrief ? ` (${REASONS[profile.ledger.deadline.name]})` : '';
   if (activity.type === 'waiting')
-    return rig.masks.text(`waiting up to ${activity.seconds} s for ${awaitedBy(job)}${why}`);
+    return rig.masks.wording(`waiting up to ${activity.seconds} s for ${awaitedBy(job)}${why}`);
   const silentMs = Math.min(rig.now() - rig.conversation.activeAtMs, rig.clock.real() - job.scenarioAtMs);
   if (activity.type !== 'injecting' || rig.isFaultActive || silentMs < TIMER_MS + profile.workMs) return undefined;
-  return rig.masks.text(`waiting for ${awaitedBy(job)} after ${textOf(activity)}${why}`);
+  return rig.masks.wording(`waiting for ${awaitedBy(job)} after ${textOf(activity)}${why}`);
 }
 
 function textOf(activity: Activity): string {

@@ -83,6 +83,13 @@ test.each([
   ['TOKEN_URL', 'https://login.example/token', true],
   ['TOKEN_TTL', '15m', true],
   ['ROUTING_KEY', 'orders', true],
+  ['type', 'OrderCancellation', true],
+  ['__TypeId__', 'Shop.Contracts:SubmitOrderV2', true],
+  ['ORDERS_QUEUE', 'order-events-dead-letter', true],
+  ['SETTING', 'OrderPlacedEvent', true],
+  ['SETTING', 'rabbitmqctl', true],
+  ['type', 'Xk3j9aQ2pL', false],
+  ['PASSWORD_DB', 'OrderPlacedEvent', false],
   ['PWD', '/tmp', true],
 ])('the name %s decides whether %s is harmless: %s', (name, value, isHarmless) => {
   expect(classify(value, named(name)).isHarmless).toBe(isHarmless);

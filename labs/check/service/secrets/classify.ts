@@ -1,10 +1,10 @@
 /**
  * Decides what in a configuration value is secret. `--init`, the replay cache and the masker all ask here.
  *
- * Invariant: a value is harmless only if `harmless.ts` lists its form. A name can make a value secret, never harmless.
+ * Invariant: a value is harmless only if `harmless.ts` lists its form. No name makes a random value harmless.
  */
 import { credentialsIn } from './credentials.ts';
-import { isHarmless } from './harmless.ts';
+import { isHarmless, isNamedBy } from './harmless.ts';
 import { opaqueInArgument, opaqueInCode, opaqueInFlag, opaqueInValue } from './opaque.ts';
 import type { TextPlace } from './option-texts.ts';
 import { isNoise, joined, type Span, spansOf } from './words.ts';
@@ -26,6 +26,8 @@ const KEY_NAME = /(?<!routing.?|partition.?|binding.?)key$|salt$/i;
 /** @param isAmbient The value is from the shell's environment, which also has commit messages and branch names. */
 export function classify(text: string, place: TextPlace, isAmbient = false): Classification {
   const declared = credentialsIn(text, place);
+  if (declared.length === 0 && isNamedBy(keyOf(place), text))
+    return { secrets: [], isDeclared: false, isHarmless: true };
   const plain = text.replace(REFERENCE, filler).replace(PLACEHOLDER, filler);
   const references = spansOf(text, REFERENCE);
   const found = opaqueIn(plain, place);
@@ -55,6 +57,12 @@ export function repetitionsOf(secret: string, text: string): Span[] {
       spans.push([at, end]);
   }
   return spans;
+}
+
+/** The variable, header or flag that a text is the value of. */
+function keyOf({ kind, path, before }: TextPlace): string {
+  if (kind !== 'argument') return kind === 'named' ? path.at(-1)! : '';
+  return /^--[\w.-]+$/.exec(String(before.at(-1)))?.[0] ?? '';
 }
 
 function opaqueIn(text: string, { kind, before }: TextPlace): Span[] {

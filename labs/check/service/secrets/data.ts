@@ -9,6 +9,8 @@ import { CheckSetupError } from '../result.ts';
 export interface Masks {
   readonly text: Mask;
   readonly name: Mask;
+  /** Default: `text`. */
+  readonly wording?: Mask;
 }
 
 /** Their values are words of a format. A password that contains one is not revealed by it. */
@@ -17,14 +19,13 @@ const KEYWORD_FIELDS = new Set(
   excuse judgedIf unit`.split(/\s+/),
 );
 /** They quote the service. Nothing compares them. */
-const PROSE_FIELDS = new Set(
-  `label text line actual perMessage observed reason commands discovered outOfReach sample output message examples
-  unguarded`.split(/\s+/),
-);
+const PROSE_FIELDS = new Set('line actual perMessage reason commands sample output message examples'.split(' '));
+/** mqlab's own sentences. What they quote was masked when it entered. */
+const WORDING_FIELDS = new Set(['label', 'text', 'discovered', 'outOfReach', 'unguarded']);
 const BY_NAME_FIELDS = ['byId', 'amounts', 'points'];
 
 export function masked<T>(data: T, given: Mask | Masks): T {
-  const masks = typeof given === 'function' ? { text: given, name: given } : given;
+  const masks: Masks = typeof given === 'function' ? { text: given, name: given } : given;
   const [names, counts] = [new Map<string, string>(), new Map<string, number>()];
   const nameOf: Mask = (name) => {
     if (!names.has(name)) {
@@ -36,6 +37,10 @@ export function masked<T>(data: T, given: Mask | Masks): T {
     return names.get(name)!;
   };
   const walk = (value: unknown, field: string): unknown => {
+    if (typeof value === 'string' && WORDING_FIELDS.has(field)) return (masks.wording ?? masks.text)(value);
+    // As in `lost: order-3`.
+    if (typeof value === 'string' && field === 'observed')
+      return value.replace(/(?<=: ).*?(?=; (?:lost|duplicated|reordered|stuck)\b|$)/gs, (rest) => masks.text(rest));
     if (typeof value === 'string')
       return KEYWORD_FIELDS.has(field) ? value : PROSE_FIELDS.has(field) ? masks.text(value) : nameOf(value);
     if (Array.isArray(value)) return value.map((each) => walk(each, field));

@@ -30,6 +30,8 @@ const KEY_NAME = /(?<!(ROUTING|PARTITION|BINDING)_?)KEYS?$|SALT$/;
 const RESOURCE =
   /(^|_)(TABLE|TOPIC|QUEUE|EXCHANGE|BUCKET|INDEX|COLLECTION|DATABASE|STREAM|GROUP|PREFIX|HOST)S?(_NAME|_ID)?$/;
 
+/** As Compose allows it. */
+const BARE_REFERENCE = /^\$[A-Z]+(_[A-Z]+)+$/;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*(-----END CERTIFICATE-----)?/g;
 const SECRET_FILE_BYTES = 64 * 1024;
 const PATH_CHARACTERS_MAX = 1024;
@@ -43,6 +45,7 @@ function sourcesOf([key, text]: FileSetting, only: Source['only']): FileSource[]
     const fields = text.match(/[^\s"'<>]{10,}/g) ?? [];
     return fields.map((field) => ({ text: field, place: { kind: 'shell', path: [], before: [] }, only }));
   }
+  if (BARE_REFERENCE.test(text)) return [];
   const name = variableOf(key.slice(-PATH_CHARACTERS_MAX));
   const password: Source = { text, place: named('password'), only };
   if (isSecretName(name) || SHORT_SECRET_NAME.test(name)) return [password];

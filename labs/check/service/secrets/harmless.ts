@@ -12,6 +12,15 @@ const VERSION_OR_DATE = /^v?\d{1,4}([.:-]\d{1,4}){1,3}(\/\d+)?(T[\d:.+Z-]+)?$/;
 const HOST_AND_PORT = /^(\[[\da-f:]+\]|[a-z\d_.-]+\.[a-z\d]+|[a-z][a-z\d_-]*|):\d{2,5}$|^::1?$/;
 const DOMAIN = /^([a-z\d-]+\.)+(com|net|org|io|dev|cloud|internal|local|localhost|svc|test|example)$/;
 const CLASS_NAME = /^([a-z]+\d?\.){2,}[A-Z][a-z][\w$]*$/;
+const PACKAGE_NAME = /^(com|org|net|io)(\.([a-z]+\d?|\*))+$/;
+/** Such as `OrderPlacedEvent`, `Shop.Contracts.OrderPlaced` or `CreateInvoiceCommandV2`. */
+const MESSAGE_TYPE = /^([A-Za-z]+[.:])*([A-Z][a-z]+)+(Event|Command|Message|Request|Dto|[A-Z][a-z]{2,}[^e]ed)(V\d)?$/;
+/** In the form of a variable. */
+const NAMING_KEY = new RegExp(
+  `(^|_)(${`NAME TYPE KIND EVENT ACTION SUBJECT SOURCE SCHEMA CLASS PACKAGE PROTOCOL_MAP TYPE_MAPPING VERSION MODEL MODE STRATEGY PROFILE TOPIC
+  QUEUE DLQ EXCHANGE (ROUTING|BINDING)_?KEY GROUP STREAM TABLE COLLECTION INDEX BUCKET DATABASE DB NAMESPACE LISTENER LOGGER
+  IMAGE HOST HOSTNAME FILE`.replace(/\s+/g, '|')})S?(_?ID)?_*$`,
+);
 export const JVM_OPTION = /^-X(X:[+-]?[A-Z]+[a-z]|[a-z]{2,}[:\d]|[a-z]+$)/;
 const IDENTIFIER = /^[a-z\d]+([._-]{1,2}[a-z\d]+)*$/i;
 const IDENTIFIER_WORDS_MAX = 3;
@@ -32,6 +41,13 @@ export function isHarmless(value: string): boolean {
     // A search path, or a URL such as `jdbc:sqlite:/tmp/shop.db`.
     (entries.some(isPath) && entries.every((entry) => isPath(entry) || isName(entry) || /^\.?$/.test(entry)))
   );
+}
+
+/** Under a key such as `type` or `ORDERS_QUEUE`, a name may have any number of words. */
+export function isNamedBy(key: string, value: string): boolean {
+  const variable = key.replace(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_').toUpperCase();
+  const isPlain = (token: string): boolean => isSetting(token.replace(/(?<=[a-z])V\d$/, ''));
+  return NAMING_KEY.test(variable) && /^([\w.:/=*#+-]|, ?)+$/.test(value) && tokensOf(value).every(isPlain);
 }
 
 /** Whether a value is, or lists, a name that is long enough to be a password made of words. */
@@ -67,7 +83,11 @@ function isPlainOption(word: string): boolean {
 function isHarmlessItem(value: string): boolean {
   if (value === '' || [QUANTITY, VERSION_OR_DATE, DOMAIN].some((form) => form.test(value))) return true;
   if (NUMBER.test(value)) return isRound(NUMBER.exec(value)![1]!);
-  if (HOST_AND_PORT.test(value) || (CLASS_NAME.test(value) && !tokensOf(value).some(isRandom))) return true;
+  if (
+    HOST_AND_PORT.test(value) ||
+    ([CLASS_NAME, PACKAGE_NAME, MESSAGE_TYPE].some((form) => form.test(value)) && !tokensOf(value).some(isRandom))
+  )
+    return true;
   return isName(value) || isPath(value) || isPlainUrl(value);
 }
 

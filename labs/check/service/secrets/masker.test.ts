@@ -102,3 +102,14 @@ test.for([
   expect(masker.prose(quote(password))).toBe(quote('***'));
   expect(masker.text(sentence)).toContain('***');
 });
+
+test.for(['analyticspass', 'analyticsuser', 'Analytics#7xQ'])(
+  'the password %s does not hide its service',
+  (password) => {
+    const masker = maskerWith({ DB_PASSWORD: password });
+    masker.spare(['analytics-service', password, password.toUpperCase()]);
+    expect(masker.text(`analytics-service uses ${password} or ${password.slice(2)}`)).toBe(
+      'analytics-service uses *** or ***',
+    );
+  },
+);

@@ -20,8 +20,8 @@ import { FRAGMENT_CHARACTERS, Fragments, type Match, WEIGHT } from './fragments.
 import { isLocalPath } from './harmless.ts';
 import { opaqueInValue } from './opaque.ts';
 import type { TextPlace } from './option-texts.ts';
-import { isOwnWording } from './phrasebook.ts';
-import { isToken, spansOf, WORD_LETTERS_MAX, wordsIn } from './words.ts';
+import { isOwnWord, isOwnWording } from './phrasebook.ts';
+import { isRandom, isToken, partsOfPassword, spansOf, tokensOf, WORD_LETTERS_MAX, wordsIn } from './words.ts';
 
 /** One value of the configuration. */
 export interface Source {
@@ -103,12 +103,28 @@ export class Masker {
     this.#wordPattern = words.length === 0 ? undefined : new RegExp(words.join('|'), 'g');
   }
 
+  /** The service `analytics` stays readable beside the password `analytics2024`, which is still masked as a whole. */
+  spare(names: Iterable<string>): void {
+    for (const name of names) {
+      const matches = this.#fragments.find(name);
+      if (matches.length === 0 || tokensOf(name).some(isRandom)) continue;
+      if (!matches.some((each) => this.#hasStart(name, each))) this.#fragments.discount(name);
+    }
+  }
+
   /** For a log line, a request or an error. It also hides what stands as a password, even if no source has it. */
   text(text: string, vocabulary = NO_VOCABULARY): string {
     return maskSecrets(this.#hide(text, vocabulary));
   }
 
-  /** For a sentence of mqlab that may quote such a text. Its own words stay, even if one is also a password. */
+  /** For a sentence of mqlab whose quotations have been masked. No word of mqlab changes, unless it is shown as a value. */
+  wording(text: string, vocabulary = NO_VOCABULARY): string {
+    const isOwn = ({ start, end }: Match): boolean =>
+      (/[=:"']/.test(text.charAt(start - 1)) ? isOwnWording : isOwnWord)(text, [start, end]);
+    return maskSecrets(this.#hide(text, vocabulary, isOwn));
+  }
+
+  /** For a sentence of mqlab that may quote unmasked text. Its own phrases stay, even if a word is also a password. */
   prose(text: string, vocabulary = NO_VOCABULARY): string {
     return maskSecrets(this.known(text, vocabulary));
   }
@@ -127,7 +143,7 @@ export class Masker {
     if (matches.length === 0) return text;
     const [ids, names] = [vocabulary.idsIn(text), [...vocabulary.names()]];
     const isSpared = (match: Match): boolean =>
-      isWithin(ids, text, match) || (match.weight < WEIGHT.random && (isWithin(names, text, match) || isOwn(match)));
+      isWithin(ids, text, match) || (match.weight < WEIGHT.random && isWithin(names, text, match)) || isOwn(match);
     return replaced(
       text,
       matches.filter((match) => !isSpared(match)),
@@ -139,7 +155,9 @@ export class Masker {
   name(name: string): string {
     return replaced(
       name,
-      this.#fragments.find(name).filter(({ weight }) => weight === WEIGHT.random),
+      this.#fragments
+        .find(name)
+        .filter(({ start, end, weight }) => weight === WEIGHT.random && !isOwnWord(name, [start, end])),
       [],
     );
   }
@@ -149,8 +167,8 @@ export class Masker {
   }
 
   #hasStart(text: string, { start, end }: Match): boolean {
-    const found = text.slice(start, end);
-    for (const each of this.#starts) if (found.includes(each)) return true;
+    const found = text.slice(start, end).toLowerCase();
+    for (const each of this.#starts) if (found.includes(each.toLowerCase())) return true;
     return false;
   }
 
@@ -159,13 +177,13 @@ export class Masker {
     // As a URL's password, and as a label shows it.
     for (const secret of new Set([written, querystring.unescape(written), written.replace(/\s+/g, ' ')])) {
       if (secret.length < WORD_CHARACTERS_MIN || /^\d{1,5}$/.test(secret)) continue;
-      const isRandom = !isDeclared || opaqueInValue(secret).length > 0;
-      if (secret.length < FRAGMENT_CHARACTERS || (!isRandom && isOneWord(secret))) {
+      const isOpaque = !isDeclared || opaqueInValue(secret).length > 0;
+      if (secret.length < FRAGMENT_CHARACTERS || (!isOpaque && isOneWord(secret))) {
         for (const each of ESCAPES) this.#words.add([...secret].map(each).join(''));
       } else if (this.#isFull) {
-        this.#fragments.addSparse(secret, isRandom ? WEIGHT.random : WEIGHT.phrase);
+        this.#fragments.addSparse(secret, isOpaque ? WEIGHT.random : WEIGHT.phrase);
       } else {
-        const weights = new Uint8Array(secret.length).fill(isRandom ? WEIGHT.random : WEIGHT.phrase);
+        const weights = new Uint8Array(secret.length).fill(isOpaque ? WEIGHT.random : WEIGHT.phrase);
         for (const [start, end] of wordsIn(secret))
           weights.fill(isDeclared ? WEIGHT.phrase : WEIGHT.word, Math.max(0, start - 1), end + 1);
         this.#addForms(secret, weights);
@@ -198,7 +216,7 @@ export class Masker {
   /** @param weights By position in the secret. */
   #addForms(secret: string, weights: Uint8Array): Set<string> {
     const forms = new Set<string>();
-    const words = (secret.match(/[a-z]+/gi) ?? []).filter(isOneWord);
+    const words = partsOfPassword(secret).filter(isOneWord);
     const alphabet = [...new Set(secret.replace(/[a-z\d]/gi, ''))];
     const tables = new Map(ESCAPES.map((each) => alphabet.map(each)).map((table) => [table.join('\0'), table]));
     for (const table of tables.values()) {

@@ -3,15 +3,17 @@
  * sentence and give the password away.
  *
  * The phrases are the fixed parts of the string literals in the engine. A checkout reads them from its sources, and the
- * package has them in a file. Invariant: a word is recognized only together with its neighbors in such a phrase.
+ * package has them in a file.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { attempt } from '../attempt.ts';
+import { BROKER_NAMES } from '../broker-terms.ts';
 import type { Span } from './words.ts';
 
 /** Relative to the root of the package. */
 export const SHIPPED_PHRASES = 'labs/check/service/secrets/phrases.txt';
+const COMMANDS = '../../cli';
 const CONTEXT_CHARACTERS = 16;
 /** A string, or the part of a template between its placeholders. */
 const LITERAL = /'([^'\n]*)'|"([^"\n]*)"|[`}]([^`{}\n]*(?:(?<!\$)\{[\w.]+\}[^`{}\n]*)*)(?:`|\$\{)/g;
@@ -19,13 +21,28 @@ const COMMENT = /^\s*(\/\/|\/?\*).*/gm;
 
 let phrases: readonly string[] | undefined;
 
-export function isOwnWording(text: string, [start, end]: Span): boolean {
+function phrasesWith(word: string): string[] {
   phrases ??=
     attempt(() => readFileSync(join(import.meta.dirname, 'phrases.txt'), 'utf8').split('\n')) ??
     attempt(phrasesInSources) ??
     [];
+  return phrases.filter((phrase) => phrase.includes(word));
+}
+
+/** Whether mqlab can print this part of a text by itself, in any sentence. */
+export function isOwnWord(text: string, span: Span): boolean {
+  return phrasesWith(text.slice(...span).replace(/^\W|\W$/g, '')).length > 0;
+}
+
+/** Whether it also has its neighbors from such a sentence, is a unit, or is part of a name such as `spring.kafka.consumer`. */
+export function isOwnWording(text: string, [start, end]: Span): boolean {
   const word = text.slice(start, end);
-  return phrases.some((phrase) => {
+  const isInName = /[a-z][._-]$/i.test(text.slice(0, start).slice(-2)) && /^[._-][a-z]/i.test(text.slice(end, end + 2));
+  if (BROKER_NAMES.includes(word)) return true;
+  const isUnit = /(^|[ +])\d+ $/.test(text.slice(0, start).slice(-12)) && /^($| for )/.test(text.slice(end));
+  return phrasesWith(word).some((phrase) => {
+    if (isInName || isUnit) return true;
+    if (!/[ -]/.test(phrase)) return false;
     for (let at = phrase.indexOf(word); at >= 0; at = phrase.indexOf(word, at + 1)) {
       const before = phrase.slice(Math.max(0, at - CONTEXT_CHARACTERS), at);
       const after = phrase.slice(at + word.length, at + word.length + CONTEXT_CHARACTERS);
@@ -37,9 +54,17 @@ export function isOwnWording(text: string, [start, end]: Span): boolean {
 
 export function phrasesInSources(): string[] {
   const root = join(import.meta.dirname, '..');
-  const literals = readdirSync(root, { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ts') && !/\b(test|simulation)\b/.test(path))
+  const commands = readdirSync(join(root, COMMANDS)).flatMap((name) =>
+    /^check/.test(name) ? join(COMMANDS, name) : [],
+  );
+  const paths = [...readdirSync(root, { recursive: true, encoding: 'utf8' }), ...commands].filter(
+    (path) => path.endsWith('.ts') && !/\b(test|simulation)\b/.test(path),
+  );
+  const literals = paths
     .flatMap((path) => [...readFileSync(join(root, path), 'utf8').replace(COMMENT, '').matchAll(LITERAL)])
     .flatMap(([, ...parts]) => parts.join('').split('\\n'));
-  return [...new Set(literals)].filter((each) => /[ -]/.test(each) && !/\.ts$/.test(each)).sort();
+  // The name of a fault may be only a key, and the name of its file.
+  return [...new Set([...literals, ...paths.map((path) => basename(path, '.ts'))])]
+    .filter((each) => /\w/.test(each) && !/\.ts$/.test(each))
+    .sort();
 }

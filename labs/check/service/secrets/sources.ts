@@ -17,6 +17,10 @@ import { secretTextsOf } from './in-message.ts';
 import { Masker, type Source } from './masker.ts';
 import { mapTexts } from './option-texts.ts';
 
+const KEY = /^[ -]{0,40}([A-Za-z][\w.-]{7,80})(?::\s|=[^=\s])/gm;
+const HOST = /^[\w:+]+:\/\/(?:\S*@)?([\w.-]+)(?:[:/][^@]*)?$/;
+const URL_CHARACTERS_MAX = 1024;
+
 /**
  * @param options With their references resolved. They need not be valid, because an error may quote them.
  * @param configured The values of the service's files, if they have been read.
@@ -71,7 +75,17 @@ export function maskerOf(
   const names = [topic, effectsTopic, queue, effectsQueue].flatMap((name) => name ?? []);
   const masker = new Masker([...ambient, ...sources], names);
   masker.add(attempt(() => secretTextsOf(options)) ?? []);
+  masker.spare(namesIn(files, sources));
   return masker;
+}
+
+/** The keys of the configuration, which include the services of a Compose file, and its hosts. */
+function* namesIn(files: readonly ReadFile[], sources: readonly Source[]): Generator<string> {
+  for (const { kind, text } of files) if (kind === 'settings') for (const [, key] of text.matchAll(KEY)) yield key!;
+  for (const { text, place } of sources) {
+    yield* place.path.slice(-1);
+    if (text.length <= URL_CHARACTERS_MAX) yield* text.match(HOST)?.slice(1) ?? [];
+  }
 }
 
 /** Knows only the secrets from outside the message, to find them in it. */

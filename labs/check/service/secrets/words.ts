@@ -13,6 +13,8 @@ const TOKEN = /[\p{L}\p{N}]+/gu;
 /** The parts of `maxPollMs`, `HTTPClient` and `utf8`. */
 const PIECE = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+|./gu;
 const COMPOUND = /^(?=.{6})([A-Z]?[a-z]{2,}([A-Z][a-z]+|[A-Z]{2,4}(?![a-z]))*|[A-Z]+)\d*$/;
+/** The abbreviations of the field have rare pairs, and are joined to other words, as in `rabbitmqctl`. */
+const JARGON = /(?<=[a-z]{5})(?:mq(?:ctl)?|ctl|db)$|(?<=^[a-z]{6})mq|^[a-z]{0,2}sql|mqtt|jdbc|grpc|smtp|http/;
 const RARE_PAIRS_MAX = 2;
 const SHORT_PIECES_MAX = 2;
 /** A token of this length has too few letters to tell, and may be an abbreviation. */
@@ -79,6 +81,11 @@ export function wordsIn(text: string): Span[] {
   );
 }
 
+/** Its runs of letters. `analyticspass` has two, as `analytics-pass` does. */
+export function partsOfPassword(password: string): string[] {
+  return (password.match(/[a-z]+/gi) ?? []).flatMap((run) => [run, ...run.split(/(pass(?:word|wd)?|pwd|secret)$/i)]);
+}
+
 function isWord(token: string): boolean {
   return (
     /^([A-Z]?[a-z]+|[A-Z]+)$/.test(token) && token.length > 1 && rarePairsIn(token) <= Math.floor(token.length / 4)
@@ -88,5 +95,7 @@ function isWord(token: string): boolean {
 function rarePairsIn(piece: string): number {
   const letters = piece.toLowerCase();
   if (!/^[a-z]+$/.test(letters)) return 0;
-  return [...letters].filter((_, at) => at > 0 && !COMMON_PAIRS.has(letters.slice(at - 1, at + 1))).length;
+  return letters
+    .split(JARGON)
+    .flatMap((part) => [...part].filter((_, at) => at > 0 && !COMMON_PAIRS.has(part.slice(at - 1, at + 1)))).length;
 }
