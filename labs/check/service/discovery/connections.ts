@@ -161,14 +161,28 @@ export function holdsSocket(pid: number, inode: string): boolean {
   return socketsOf(pid).includes(inode) || familyOf(pid).some((each) => socketsOf(each).includes(inode));
 }
 
+/** Whether this process has the socket open, or one of these, their descendants or their process groups. */
+export function isOwnSocket(pids: readonly number[], inode: string): boolean {
+  const holds = (pid: number): boolean => socketsOf(pid).includes(inode);
+  if ([...pids, process.pid].some(holds)) return true;
+  const parents = new Map<number, number>();
+  if (pids.some((pid) => familyOf(pid, parents).some(holds))) return true;
+  return [...parents.keys()].some((pid) => pids.includes(Number(statOf(pid)[2])) && holds(pid));
+}
+
+/** The fields of /proc/PID/stat that follow the name: the state, the parent, the process group and so on. */
+export function statOf(pid: number): string[] {
+  return procText(`${pid}/stat`)
+    .replace(/^.*\) /s, '')
+    .split(' ');
+}
+
 /** @param parents The parent of each process at the previous call, which saves reading it again. It is updated. */
 function familyOf(pid: number, parents = new Map<number, number>()): number[] {
   const pids = new Set((attempt(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name)).map(Number));
   // An orphan has a new parent.
   for (const [each, parent] of parents) if (!pids.has(each) || !pids.has(parent)) parents.delete(each);
-  // The name in parentheses can contain spaces and parentheses.
-  const parentOf = (each: number): number => Number(/^.*\) \S (\d+)/s.exec(procText(`${each}/stat`))?.[1]);
-  for (const each of pids) if (!parents.has(each)) parents.set(each, parentOf(each));
+  for (const each of pids) if (!parents.has(each)) parents.set(each, Number(statOf(each)[1]));
   const family = new Set([pid]);
   for (const member of family) for (const [each, parent] of parents) if (parent === member) family.add(each);
   return [...family];

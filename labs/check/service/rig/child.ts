@@ -1,5 +1,6 @@
 /** The processes of a machine. */
 import type { Readable } from 'node:stream';
+import type { Socket } from '../network.ts';
 
 const SHOWN_CHARACTERS_MAX = 500;
 
@@ -19,8 +20,18 @@ export interface Processes {
   signal(child: Child, signal: NodeJS.Signals): void;
   /** SIGKILL. `close` follows, even if a daemon has escaped with the output. */
   kill(child: Child): void;
+  /**
+   * Who has opened a connection that mqlab has accepted. Undefined if the system does not show that.
+   * @param insidePid A process in the service's network namespace, if it has one.
+   */
+  originOf?(socket: Socket, insidePid?: number): Origin | undefined;
+  /** The CPU time of a process and its descendants. 0 if the system does not show it. */
+  cpuMsOf?(child: Child): number;
   close(): Promise<void>;
 }
+
+/** `own` is mqlab or one of these processes. A socket that its owner has `closed` may have been anyone's. */
+export type Origin = 'own' | 'other' | 'closed';
 
 export interface Child {
   readonly pid?: number | undefined;

@@ -31,6 +31,7 @@ import { OffsetShift } from './offset-shift.ts';
 import { Offsets } from './offsets.ts';
 import { Overwrites } from './overwrites.ts';
 import type { Publication } from './publication.ts';
+import { Strays } from './strays.ts';
 
 const FAILURES_MAX = 5000;
 const USUAL_CALLS_MAX = 1000;
@@ -157,6 +158,7 @@ export class Conversation {
   readonly wire: Wire;
   readonly finishedSteps = new FinishedSteps();
   readonly earlyOutput = new EarlyOutput();
+  strays = new Strays();
   guards = new Guards();
   readonly probes: Probes = new Map();
   shift = new OffsetShift();

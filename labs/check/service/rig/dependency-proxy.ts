@@ -41,6 +41,8 @@ const QUEUED_BYTES_MAX = 1024 * 1024;
 const LINGER_MS = 1000;
 /** The reader of a store that speaks HTTP learns from the response what was written. */
 const API_LINGER_MS = 10_000;
+/** Any program may speak these. */
+const GENERAL_PROTOCOL = /^(http|tls|tcp)/;
 const UNAVAILABLE = gatewayError(503);
 
 interface Route extends Channel {
@@ -78,7 +80,10 @@ export class DependencyProxy {
     const { name, instance, conversation } = this.#route;
     client.on('error', () => {});
     const call = { instance, channel: name, label: '', points: new Map(), protocol: 'tcp', isRoutine: true } as const;
-    if (conversation.outageOf(name, instance)?.mode === 'down' || conversation.call(call) !== 'pass') {
+    const isDown = conversation.outageOf(name, instance)?.mode === 'down';
+    const isBystander = (isDown || conversation.upkeep.size > 0) && conversation.strays.isBystander(client, instance);
+    if (isDown && isBystander) return void client.resetAndDestroy();
+    if (isDown || (!isBystander && conversation.call(call) !== 'pass')) {
       conversation.noteFailure(name, instance);
       conversation.excusesOf(instance).onUnreachable(name);
       return void client.resetAndDestroy();
@@ -177,7 +182,7 @@ class ProxiedConnection {
     const { name, conversation } = this.#route;
     const broker = this.#start === 'new' ? brokerGreetedBy(chunk) : undefined;
     if (broker !== undefined) {
-      conversation.traits.brokerDependencies.set(name, broker);
+      if (!this.#isStray(chunk)) conversation.traits.brokerDependencies.set(name, broker);
       this.#server.destroy();
       return void this.#client.destroy();
     }
@@ -188,13 +193,35 @@ class ProxiedConnection {
       this.#wasDeclined = true;
       return void this.#client.write(offer.refusal);
     }
+    const isFirst = this.#start === 'new';
     this.#start = 'started';
     // A filter cannot read TLS that passes through.
     if (tlsRequest?.matches(chunk) === 'yes' && (this.#filter || !conversation.traits.encryptedDependencies.has(name)))
       return void this.#terminateTls(chunk, tlsRequest.size);
-    this.#enqueue(this.#decoder.fromClient(chunk));
+    if (!this.#decode(chunk, isFirst)) return;
     if (this.#decoder.pendingBytes > 0) this.#flushLater();
     this.#sendInterim();
+  }
+
+  /** Returns false if it has closed the connection of another program. */
+  #decode(chunk: Buffer, isFirst: boolean): boolean {
+    const requests = this.#decoder.fromClient(chunk);
+    if (isFirst && this.#isStray(chunk, requests)) {
+      this.#closeServer();
+      this.#client.destroy();
+      return false;
+    }
+    this.#enqueue(requests);
+    return true;
+  }
+
+  #isStray(bytes: Buffer, requests: readonly Request[] = []): boolean {
+    const { name: channel, instance, conversation } = this.#route;
+    const [{ protocol }, usual] = [this.#decoder, conversation.traits.protocols.get(channel)];
+    if (requests.length > 0 && !GENERAL_PROTOCOL.test(protocol) && protocol === (usual ?? protocol)) return false;
+    const isUsual = usual === 'tcp' || (usual === protocol && GENERAL_PROTOCOL.test(protocol));
+    const isMismatch = protocol === 'tls' || (usual === undefined ? !instance.isReady : !isUsual);
+    return conversation.strays.isStray(this.#client, { channel, bytes, isMismatch }, instance);
   }
 
   #sendInterim(): void {
@@ -232,9 +259,9 @@ class ProxiedConnection {
 
   #flush(): void {
     if (this.#undecided !== null) {
-      this.#start = 'started';
-      this.#enqueue(this.#decoder.fromClient(this.#undecided));
-      this.#undecided = null;
+      const [chunk, isFirst] = [this.#undecided, this.#start === 'new'];
+      [this.#start, this.#undecided] = ['started', null];
+      if (!this.#decode(chunk, isFirst)) return;
     }
     this.#enqueue(this.#decoder.flush());
   }

@@ -6,7 +6,7 @@
  * - The first one that is off limits kills every process of the rig, before anything else runs.
  */
 import { isLocalHost } from '../discovery/brokers/known.ts';
-import type { Connections } from '../discovery/connections.ts';
+import { type Connections, portOf } from '../discovery/connections.ts';
 import { CheckSetupError } from '../result.ts';
 import { BYPASS_INTERVAL_MS, READ_INTERVAL_MS_MIN, STEP_MS } from '../timing.ts';
 import type { Child, Processes } from './child.ts';
@@ -21,6 +21,7 @@ const PAUSE_FACTOR = 3;
 const BUSY_PAUSE_MS_MAX = 10;
 /** After the baseline. A look reads the machine's whole table of sockets, which a backlog can make very long. */
 const LATER_PAUSE_FACTOR = 100;
+const CONTAINER = /\b(docker|podman|nerdctl)\b/;
 
 export class OffLimitsError extends CheckSetupError {
   /** Set if the address is that of a dependency's own server. */
@@ -75,6 +76,22 @@ export class DirectConnections {
   /** Those of the `--capture` command. */
   get ofProducer(): string[] {
     return this.#remotesOf([...this.#producers.values()]);
+  }
+
+  /** False if the service may run outside the processes that mqlab starts, in a container or under a build daemon. */
+  isVisible({ service }: Instance): boolean {
+    const { settings, conversation, machine } = this.#parts;
+    const remotesAreProxies = (): boolean[] =>
+      [...this.#instances]
+        .filter(([each]) => each.service === service)
+        .flatMap(([{ ports }, { remotes }]) =>
+          [...remotes].map(portOf).map((port) => ports.has(port) || port === settings.port),
+        );
+    if (machine.isolation !== undefined || remotesAreProxies().includes(true)) return true;
+    this.#look(true);
+    const remotes = remotesAreProxies();
+    if (remotes.length > 0 || conversation.traits.apis.size > 0) return remotes.includes(true);
+    return !settings.services.some(({ command }) => CONTAINER.test(String(command)));
   }
 
   start(): void {

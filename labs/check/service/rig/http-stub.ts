@@ -30,6 +30,8 @@ interface StubParts {
   /** Default: the real ones. */
   readonly network?: Network;
   readonly clock?: Clock;
+  /** Gets the first bytes of each connection. */
+  isStray?(socket: Socket, bytes: Buffer): boolean;
   decode?(bytes: Buffer): string;
   /** Called for each request that changes something. `route` is its method and its path without ids. */
   onCall?(route: string, text: string, key?: string): void;
@@ -113,7 +115,7 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
   };
 
   const listener = await listen(
-    parts.network ?? NETWORK,
+    parts,
     (request, response) => void serve(request, response).catch(() => response.destroy()),
   );
   const { flag, name, unit } = effects;
@@ -153,7 +155,7 @@ function isRead({ method }: Request): boolean {
 
 /** Tells the two versions of HTTP apart by the first bytes of a connection. */
 async function listen(
-  network: Network,
+  { network = NETWORK, isStray }: StubParts,
   serve: (request: Request, response: Response) => void,
 ): Promise<Pick<HttpStub, 'port' | 'close'>> {
   // An idle connection that closes is a fault, and faults are injected only on purpose.
@@ -163,10 +165,11 @@ async function listen(
   const onConnection = (socket: Socket): void => {
     sockets.add(socket.on('error', () => {}).once('close', () => sockets.delete(socket)));
     const route = (): void => {
-      const start = socket.read(HTTP2_START.length) as Buffer | null;
+      const start = socket.read(Math.max(HTTP2_START.length, socket.readableLength)) as Buffer | null;
       if (start === null) return;
+      if (isStray?.(socket, start)) return void socket.destroy();
       socket.off('readable', route).off('end', socket.destroy).unshift(start);
-      (start.toString() === HTTP2_START ? http2 : http1).emit('connection', socket);
+      (start.toString('latin1', 0, HTTP2_START.length) === HTTP2_START ? http2 : http1).emit('connection', socket);
     };
     socket.on('readable', route).on('end', socket.destroy);
   };

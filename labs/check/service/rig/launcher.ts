@@ -107,6 +107,7 @@ export async function openCommandProxy(around: Surroundings): Promise<BrokerProx
   const { settings, broker, processes } = around;
   const conversation = new Conversation(await Messages.open(settings), settings.partitions, []);
   if (settings.producer) conversation.onPublished = (each) => around.conversation.onPublished?.(each, true);
+  conversation.strays = around.conversation.strays;
   conversation.shift = around.conversation.shift;
   return broker.openProxy(new Instance('Command', broker, processes), conversation);
 }

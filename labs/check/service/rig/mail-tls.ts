@@ -16,6 +16,9 @@ const IMPLICIT =
   'The service starts its connection to the mail stub with TLS. Turn off TLS for mail, or pass {smtps} or {smtps.port} with --env.';
 
 interface MailPort {
+  /** Whether a problem of this connection would be the service's. */
+  isOfService?(socket: Socket): boolean;
+  isStray?(socket: Socket, firstBytes: Buffer): boolean;
   readonly network: Network;
   readonly proxyPort: number;
   readonly isImplicit: boolean;
@@ -28,11 +31,16 @@ export function openMailPort(port: MailPort): Promise<Listener> {
   return port.network.listen((client) => serve(client, port));
 }
 
-function serve(plain: Socket, { network, proxyPort, isImplicit, onProblem }: MailPort): void {
+function serve(plain: Socket, { network, proxyPort, isImplicit, ...port }: MailPort): void {
+  const onProblem = port.isOfService?.(plain) === false ? (): void => {} : port.onProblem;
+  let isFirst = true;
   const proxy = network.connect({ host: '127.0.0.1', port: proxyPort });
   let client = plain;
   let isInMail = false;
   const onRequest = (chunk: Buffer): void => {
+    if (isFirst && !/^(EHLO|HELO) /i.test(chunk.toString('latin1', 0, 5)) && port.isStray?.(plain, chunk))
+      return void plain.destroy();
+    isFirst = false;
     const mayStartTls = client === plain && !isInMail;
     if (mayStartTls && /^STARTTLS\r\n$/i.test(chunk.toString('latin1', 0, 11))) void startTls('220 2.0.0 Ready\r\n');
     else if (mayStartTls && tls.matches(chunk) === 'yes') {

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { declaredProblem, MAIL_STUB, TLS_MAIL_STUB } from '../discovery/mail/servers.ts';
-import type { Listener } from '../network.ts';
+import type { Listener, Socket } from '../network.ts';
 import { smtp } from '../protocols/smtp.ts';
 import type { Conversation } from './conversation.ts';
 import { type Addresses, placeholdersOf, uses } from './environment.ts';
@@ -65,8 +65,15 @@ export async function openMail(parts: Parts, onClose: (close: () => unknown) => 
     const onProblem = (text: string): void => {
       if (instance?.isSignaled === false && !traits.protocols.has(MAIL_STUB)) guards.refusal ??= text;
     };
+    const { strays } = conversation;
+    const isOfService = (socket: Socket): boolean =>
+      traits.protocols.has(MAIL_STUB) || (strays.originOf(socket) ?? 'own') === 'own';
+    const isStray = (socket: Socket, bytes: Buffer): boolean =>
+      strays.isStray(socket, { channel: MAIL_STUB, bytes, isMismatch: true });
     const listeners = await Promise.all(
-      names.map((name) => openMailPort({ network, proxyPort, isImplicit: name === TLS_MAIL_STUB, onProblem })),
+      names.map((name) =>
+        openMailPort({ network, proxyPort, isImplicit: name === TLS_MAIL_STUB, onProblem, isOfService, isStray }),
+      ),
     );
     const addresses = names.map((name, at) => placeholdersOf(name, `${host}:${listeners[at]!.port}`));
     return { listeners, addresses: Object.assign({}, files, ...addresses) };

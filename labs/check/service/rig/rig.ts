@@ -43,6 +43,7 @@ import { REAL_MACHINE } from './real/machine.ts';
 import { openRelay } from './relay.ts';
 import { optionsIn, type Settings } from './setup.ts';
 import type { Stores } from './stores.ts';
+import { Strays } from './strays.ts';
 import { fixedName } from './stub-names.ts';
 import { rejectionIn } from './tasks.ts';
 import { Totals } from './totals.ts';
@@ -141,6 +142,12 @@ export class Rig implements Surroundings {
     this.processes = machine.openProcesses(settings.cwd);
     this.commands = new Commands(this);
     this.direct = new DirectConnections(this);
+    if (this.processes.originOf)
+      this.conversation.strays = new Strays({
+        originOf: (socket) => this.processes.originOf!(socket, machine.isolation?.pid),
+        isVisible: (instance) => this.direct.isVisible(instance),
+        hasId: (text) => messages.in(text).length > 0,
+      });
     this.footprint = settings.footprint ?? new Footprint();
     this.conversation.masker = maskerOf(optionsIn(settings), machine.env, settings.configured);
   }
@@ -417,6 +424,7 @@ export class Rig implements Surroundings {
         network: this.machine.network,
         clock: this.clock,
         decode: conversation.decode,
+        isStray: (socket, bytes) => conversation.strays.isStray(socket, { channel: 'stub', bytes }),
         onCall: (route, text, key) => effectsHttp || this.httpRoutes.add(route, text, key),
         onKeyReused: (messages, { id: by }) =>
           conversation.note(HTTP_CHANNEL, { type: 'key-reused', ids: messages.map(({ id }) => id), by }),

@@ -111,7 +111,11 @@ export class RabbitMq implements Broker {
   }
 
   get clues(): string[] {
-    return [this.host.lastError ?? []].flat().map((each) => `RabbitMQ's last error was: ${each}`);
+    const { lastError, otherProtocol } = this.host;
+    return [
+      ...(lastError ? [`RabbitMQ's last error was: ${lastError}`] : []),
+      ...(otherProtocol ? [`The service or another program ${otherProtocol}.`] : []),
+    ];
   }
 
   get warnings(): Warning[] {

@@ -59,7 +59,7 @@ export class Link {
           header = Buffer.concat([header, chunk]);
           if (header.length < PROTOCOL_HEADER.length) return;
           const refusal = refusalOf(header.subarray(0, PROTOCOL_HEADER.length));
-          if (refusal !== undefined) throw new Refusal(refusal);
+          if (refusal !== undefined) return this.#onOtherProtocol(refusal);
           this.#server.write(PROTOCOL_HEADER);
           [bytes, header] = [header.subarray(PROTOCOL_HEADER.length), undefined];
         }
@@ -135,6 +135,14 @@ export class Link {
     } catch (error) {
       this.#onFailure(error);
     }
+  }
+
+  /** Any program can reach the port. Only the service's own mistake ends the check. */
+  #onOtherProtocol(refusal: string): void {
+    const { host, conversation } = this.#parts;
+    if (conversation.strays.originOf(this.#client) === 'own') throw new Refusal(refusal);
+    host.otherProtocol = refusal;
+    this.#client.destroy();
   }
 
   #onFailure(error: unknown): void {

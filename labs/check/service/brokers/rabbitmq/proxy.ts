@@ -92,11 +92,14 @@ export class AmqpProxy {
   accept(socket: Socket): void {
     socket.allowHalfOpen = false;
     const { host, conversation, instance } = this.#parts;
-    conversation.noteFailure(RABBITMQ, instance);
-    this.timers.shift();
-    this.#acceptedAtMs = conversation.now();
-    if (conversation.outageOf(RABBITMQ, instance) !== undefined || host.rejection !== null)
-      return void socket.on('error', () => {}).resetAndDestroy();
+    const isDown = conversation.outageOf(RABBITMQ, instance) !== undefined;
+    const isAwaited = isDown || this.timers.length > 0;
+    if (!isAwaited || !conversation.strays.isBystander(socket, instance)) {
+      conversation.noteFailure(RABBITMQ, instance);
+      this.timers.shift();
+      this.#acceptedAtMs = conversation.now();
+    }
+    if (isDown || host.rejection !== null) return void socket.on('error', () => {}).resetAndDestroy();
     const link = new Link(socket, { host, conversation, instance, onConsumers: () => this.#onConsumers() });
     this.#links.add(link);
     this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));

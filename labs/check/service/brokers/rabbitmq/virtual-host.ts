@@ -45,6 +45,8 @@ export class VirtualHost {
   input: Route | undefined;
   /** Why the service cannot be checked, as the rest of a sentence about it. */
   rejection: string | null = null;
+  /** The same about a client that may not be the service. It only helps to explain a setup error. */
+  otherProtocol: string | undefined;
   /** What RabbitMQ last said when it closed a channel or a connection of the service. */
   lastError: string | undefined;
   /** A service may ask for a queue in order to declare it. It therefore gets one only when it has had to do without. */

@@ -4,13 +4,16 @@
  * Invariant: no process outlives `close`. If mqlab itself is killed, a watchdog shell kills the groups.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
+import { isOwnSocket, peerInode, statOf } from '../../discovery/connections.ts';
 import type * as machine from '../child.ts';
 import type { CommandResult } from '../child.ts';
 
 /** Each line of its input lists the current groups. */
 const WATCHDOG = 'while read -r line; do groups=$line; done; for each in $groups; do kill -s KILL -- "-$each"; done';
+const CLOCK_TICK_MS = 10;
 const OUTPUT_CHARACTERS_MAX = 64 * 1024 * 1024;
 
 export type { CommandResult };
@@ -97,6 +100,27 @@ export class Processes implements machine.Processes {
     }, 1000).unref();
   }
 
+  originOf(socket: Socket, insidePid?: number): machine.Origin | undefined {
+    if (!existsSync('/proc/self/net/tcp')) return undefined;
+    const inode = peerInode(socket, insidePid === undefined ? [process.pid] : [insidePid, process.pid]);
+    if (inode === undefined) return 'closed';
+    if (
+      isOwnSocket(
+        [...this.#running.keys()].flatMap(({ pid }) => pid ?? []),
+        inode,
+      )
+    )
+      return 'own';
+    // The service may have closed it in the meantime.
+    return peerInode(socket, [process.pid]) === inode ? 'other' : 'closed';
+  }
+
+  cpuMsOf({ pid }: ChildProcess): number {
+    // User and system time, also of the children that have exited.
+    const ticks = pid === undefined ? [] : [pid, ...descendantsOf(pid)].flatMap((each) => statOf(each).slice(11, 15));
+    return CLOCK_TICK_MS * ticks.reduce((sum, each) => sum + Number(each), 0);
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const child of this.#running.keys()) this.kill(child);
@@ -124,7 +148,7 @@ export function descendantsOf(pid: number): number[] {
 }
 
 function groupOf(pid: number): number {
-  return Number(/\) \S+ \d+ (\d+)[^)]*$/.exec(readOrEmpty(`/proc/${pid}/stat`))?.[1]);
+  return Number(statOf(pid)[2]);
 }
 
 function readOrEmpty(path: string): string {

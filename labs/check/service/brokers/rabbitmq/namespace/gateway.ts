@@ -27,6 +27,9 @@ export async function openGateway({ server: target, newTranslator, onRefusal }: 
     sockets.add(from);
     from.on('data', (chunk: Buffer) => {
       const skip = Math.min(headerBytes - skipped, chunk.length);
+      // The proxies send the right header, so this is another program.
+      if (!chunk.subarray(0, skip).equals(PROTOCOL_HEADER.subarray(skipped, skipped + skip)))
+        return void from.destroy();
       skipped += skip;
       try {
         const frames = [...reader.read(chunk.subarray(skip))].flatMap(translate);
@@ -51,7 +54,6 @@ export async function openGateway({ server: target, newTranslator, onRefusal }: 
     const onUnreachable = ({ code }: NodeJS.ErrnoException): void =>
       onRefusal(`cannot be checked further: RabbitMQ at ${addressText(target)} is no longer reachable (${code})`);
     server.once('error', onUnreachable).once('connect', () => server.off('error', onUnreachable));
-    // Whatever the client begins with, the server hears only of AMQP 0-9-1.
     server.write(PROTOCOL_HEADER);
     relay(client, server, (command) => translator.toServer(command), PROTOCOL_HEADER.length);
     relay(server, client, (command) => translator.toService(command), 0);
