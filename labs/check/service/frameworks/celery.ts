@@ -40,42 +40,42 @@ export const celery: Framework = {
         {
           id: 'celery-acks-late',
           causes: ['early-ack', 'skipped', 'skipped-redelivery'],
-          fix: 'By default, Celery acknowledges a task before it runs, and also when its process dies. Set both task_acks_late=True and task_reject_on_worker_lost=True, and finish the work before the task returns.',
+          fix: 'By default, Celery acknowledges a task before it runs, and also when its process dies. Set both task_acks_late=True and task_reject_on_worker_lost=True in app.conf, and finish the work before the task returns.',
           fixZh:
-            'Celery 默认在执行任务之前就确认消息，执行任务的进程异常退出时也会确认。请同时设置 task_acks_late=True 和 task_reject_on_worker_lost=True，并在任务返回前处理完业务。',
+            'Celery 默认在执行任务之前就确认消息，执行任务的进程异常退出时也会确认。请在 app.conf 里同时设置 task_acks_late=True 和 task_reject_on_worker_lost=True，并在任务返回前处理完业务。',
           remainder: {
             given: 'late-acks',
-            fix: 'The worker already acknowledges late. Look for a path on which the task returns or raises before its work is done. If its log has a WorkerLostError, set task_reject_on_worker_lost=True.',
+            fix: 'The worker already acknowledges late. Look for a path on which the task returns or raises before its work is done. If its log has a WorkerLostError, set task_reject_on_worker_lost=True in app.conf.',
             fixZh:
-              'worker 已经是执行完再确认了。请检查任务是否会在业务完成前就返回或抛出异常。如果日志里有 WorkerLostError，请设置 task_reject_on_worker_lost=True。',
+              'worker 已经是执行完再确认了。请检查任务是否会在业务完成前就返回或抛出异常。如果日志里有 WorkerLostError，请在 app.conf 里设置 task_reject_on_worker_lost=True。',
           },
         },
         {
           id: 'celery-retry',
           causes: ['unawaited-failure', 'gave-up', 'missing-destination'],
-          fix: 'Celery acknowledges a task that raises. Let the errors of its clients escape, and list them in autoretry_for, with retry_backoff=True and max_retries=None. Leave out those that no retry can fix, such as invalid data or a rejected recipient.',
+          fix: 'Celery acknowledges a task that raises. Let the errors of its clients escape, and list them in autoretry_for on the task decorator, with retry_backoff=True and max_retries=None. Leave out those that no retry can fix, such as invalid data or a rejected recipient.',
           fixZh:
-            'Celery 会确认抛出异常的任务。不要吞掉各个客户端的异常，把它们列入 autoretry_for，并设置 retry_backoff=True 和 max_retries=None。数据不合法、收件人被拒这类重试也没用的异常不要列入。',
+            'Celery 会确认抛出异常的任务。不要吞掉各个客户端的异常，把它们列入任务装饰器的 autoretry_for，并在装饰器上设置 retry_backoff=True 和 max_retries=None。数据不合法、收件人被拒这类重试也没用的异常不要列入。',
           remainder: {
             given: 'retries',
-            fix: 'The task retries, but Celery acknowledges it after its last attempt. Make sure that autoretry_for has this error, and set max_retries=None only for such transient errors.',
+            fix: 'The task retries, but Celery acknowledges it after its last attempt. Retry only transient errors such as this one, with autoretry_for or self.retry(), and set max_retries=None on the task decorator. Remove max_retries from self.retry() and retry_kwargs: there, None means the limit of the task, 3 by default.',
             fixZh:
-              '任务虽然会重试，但最后一次失败后 Celery 仍会确认它。请确认 autoretry_for 包含这个异常，并且只对这类临时错误设置 max_retries=None。',
+              '任务虽然会重试，但最后一次失败后 Celery 仍会确认它。请用 autoretry_for 或 self.retry() 只重试这类临时错误，并在任务装饰器上设置 max_retries=None。同时去掉 self.retry() 和 retry_kwargs 里的 max_retries：在那里 None 表示沿用任务的上限，默认是 3 次。',
           },
         },
         {
           id: 'celery-track-started',
           causes: ['failed-bookkeeping'],
-          fix: "Set task_track_started=False, and remove track_started from the task. Celery stores the state STARTED before it calls the task, so the task's own error handling does not cover that write.",
+          fix: "Set task_track_started=False in app.conf, and remove track_started from the task. Celery stores the state STARTED before it calls the task, so the task's own error handling does not cover that write.",
           fixZh:
-            '设置 task_track_started=False，并去掉任务上的 track_started。Celery 在调用任务之前写入 STARTED 状态，任务自己的异常处理管不到这次写入。',
+            '在 app.conf 里设置 task_track_started=False，并去掉任务上的 track_started。Celery 在调用任务之前写入 STARTED 状态，任务自己的异常处理管不到这次写入。',
         },
         {
           id: 'celery-confirms',
           causes: ['no-confirms', 'failed-fallback', 'early-acknowledgement'],
-          fix: "Set broker_transport_options={'confirm_publish': True}. Without it, delay() and retry() return before RabbitMQ has the task.",
+          fix: "Set broker_transport_options={'confirm_publish': True} in app.conf. Without it, delay() and retry() return before RabbitMQ has the task.",
           fixZh:
-            "设置 broker_transport_options={'confirm_publish': True}。否则 delay() 和 retry() 不等 RabbitMQ 收到任务就会返回。",
+            "在 app.conf 里设置 broker_transport_options={'confirm_publish': True}。否则 delay() 和 retry() 不等 RabbitMQ 收到任务就会返回。",
           unless: 'confirms',
         },
         {

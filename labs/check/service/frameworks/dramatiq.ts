@@ -35,9 +35,9 @@ export const dramatiq: Framework = {
         {
           id: 'dramatiq-failed-retry',
           causes: ['ignored-confirm', 'failed-fallback'],
-          fix: 'This is a flaw of Dramatiq: if it cannot publish a retry, it logs the error and still acknowledges the message. To avoid that, give the actor max_retries=0. RabbitMQ then moves a failed message to the .XQ queue, from which you must replay it before it expires.',
+          fix: 'This is a flaw of Dramatiq: if it cannot publish a retry, it logs the error and still acknowledges the message. To avoid that, give the actor max_retries=0, and remove retry_when, which overrides it. RabbitMQ then moves a failed message to the .XQ queue, from which you must replay it before it expires.',
           fixZh:
-            '这是 Dramatiq 自身的缺陷：重试消息发不出去时，它只记录日志，仍然确认原消息。要避开它，请给 actor 设置 max_retries=0。这样 RabbitMQ 会把失败的消息转入 .XQ 队列，需要在过期前自行重放。',
+            '这是 Dramatiq 自身的缺陷：重试消息发不出去时，它只记录日志，仍然确认原消息。要避开它，请给 actor 设置 max_retries=0，并去掉优先级更高的 retry_when。这样 RabbitMQ 会把失败的消息转入 .XQ 队列，需要在过期前自行重放。',
         },
         {
           id: 'dramatiq-stale-tag',
