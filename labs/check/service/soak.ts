@@ -63,6 +63,7 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
     unjudged: distinct([...a.unjudged!, ...b.unjudged!], ({ name }) => name),
     runs: [...a.runs, ...b.runs],
     deadLetters: sum(({ deadLetters }) => deadLetters),
+    badDeadLetters: sum(({ badDeadLetters = 0 }) => badDeadLetters),
     faults: { tried: sum(({ faults }) => faults.tried), total: sum(({ faults }) => faults.total) },
     limits: {
       ...a.limits,

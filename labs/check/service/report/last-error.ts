@@ -15,5 +15,11 @@ export function lastErrorOf(
   const all = eventsOf(history, 'log').filter(({ process, line }) => !ended.has(process) && troubleIn(line));
   const own = all.filter(({ process }) => process === holder);
   const lines = own.length > 0 ? own : all;
-  return lines.findLast(({ line }) => troubleIn(line) === 'error') ?? lines.at(-1);
+  return lines.findLast(({ line }) => troubleIn(line) === 'error') ?? lines.at(-1) ?? lastWordsIn(history, ended);
+}
+
+/** In a crash loop, the reason need not look like an error. */
+function lastWordsIn(history: History, ended: ReadonlySet<string>): (Event & { readonly type: 'log' }) | undefined {
+  const exit = eventsOf(history, 'fault').findLast(({ label, process }) => label === 'exit' && !ended.has(process));
+  return eventsOf(history, 'log').findLast(({ process, line }) => process === exit?.process && /^\S/.test(line));
 }

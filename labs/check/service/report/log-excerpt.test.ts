@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { excerptOf } from './log-excerpt.ts';
+import { essenceOf, excerptOf } from './log-excerpt.ts';
 
 const excerpt = (lines: string[]) =>
   excerptOf(
@@ -23,4 +23,14 @@ test('a Python traceback is reduced to its exception', () => {
   const error = 'psycopg.errors.DeadlockDetected: deadlock detected';
   const frames = ['  File "ledger.py", line 4, in credit', '    db.execute(query)', '    ^^^^'];
   expect(excerpt(['Traceback (most recent call last):', ...frames, error])).toEqual([error]);
+});
+
+test.for([
+  ['{"level":"ERROR","message":"[Consumer] Crash: KafkaJSNonRetriableError: pool closed"}'],
+  ['Exception in thread Thread-1 (consume):', "KeyError: 'amount'"],
+  ["thread 'worker' panicked at src/main.rs:7:5:", 'the pool is closed'],
+])('the terminal shows the crash %j of any instance, among many other errors', (crash) => {
+  const errors = (word: string) => letters.map((each) => ({ process: 'Instance 1', line: `ERROR ${word} ${each}` }));
+  const log = [...errors('call'), ...crash.map((line) => ({ process: 'Instance 2', line })), ...errors('health')];
+  expect(essenceOf(excerptOf(log, 'order-7', 'Instance 1'), 'order-7')).toEqual(expect.arrayContaining(crash));
 });

@@ -17,14 +17,21 @@ export function whatToDo(result: ServiceResult): string | undefined {
     return 'For a verdict, run the check to its end. --profile quick and --jobs shorten it.';
   if (verdict === 'inconclusive') return undefined;
   const warned = result.runs.filter(({ outcome }) => outcome === 'warning');
+  const parked = result.deadLetters - (result.badDeadLetters ?? 0);
   const steps = [
     warned.length > 0 && `The guarantee did not hold under ${kindsOf(warned)}, which is only a warning.`,
     warnings.length > 0 && `Fix or accept the ${warnings.length === 1 ? 'warning' : 'warnings'}.`,
+    parked > 0 &&
+      `${counted(parked, 'valid message')} went to a dead-letter queue. Make sure that you replay dead letters, or retry transient errors for longer.`,
     stepAfterRepeats(result.effects),
     result.isReplay && 'A replay tries one fault. Run the check again without --replay.',
     verdict === 'pass' && profile === 'quick' && 'Run the default profile before a merge.',
   ];
-  return steps.filter(Boolean).join(' ') || 'The check found nothing to fix.';
+  const hasAccepted = result.accepted?.some(({ status }) => status === 'occurred');
+  return (
+    steps.filter(Boolean).join(' ') ||
+    (hasAccepted ? 'The check found only what you have accepted.' : 'The check found nothing to fix.')
+  );
 }
 
 /** After a violation, the faults that were left are no gap: they could not change the verdict. */

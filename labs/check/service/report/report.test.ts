@@ -136,6 +136,15 @@ test('a result opens with the verdict, what to do, and the gaps in its coverage'
     'Gap     The backlog was cut short.',
     'Gap     1 fault could not be tried: a second instance that joins. The report has the reasons.',
   ]);
+  const passed: Partial<ServiceResult> = {
+    verdict: 'pass',
+    violations: [],
+    profile: 'default',
+    runs: [],
+    deadLetters: 136,
+  };
+  expect(opening({ ...passed, badDeadLetters: 2 })[1]).toContain('134 valid messages went to a dead-letter queue');
+  expect(opening({ ...passed, badDeadLetters: 136 })[1]).toContain('nothing to fix');
   const runs = [{ ...run, fault: 'hang@DB#1', kind: 'hang' }];
   expect(opening({ verdict: 'inconclusive', violations: [], reasonId: 'interrupt', runs }).slice(1, 3)).toEqual([
     expect.stringMatching(/^Next {4}For a verdict, run the check to its end/),

@@ -16,7 +16,7 @@ import { Masker, type Vocabulary } from '../secrets/masker.ts';
 import { protocolNamed } from '../stores/list.ts';
 import type { Probes } from '../stores/login.ts';
 import { Wire } from '../stores/wire.ts';
-import { errorShapeOf, isErrorLine, shortLogLine, troubleIn } from '../text/log-line.ts';
+import { errorShapeOf, isCrashLine, isErrorLine, shortLogLine, troubleIn } from '../text/log-line.ts';
 import type { Action } from './action.ts';
 import { Background } from './background.ts';
 import type { Consumption } from './consumption.ts';
@@ -355,7 +355,7 @@ export class Conversation {
     const hasRoom =
       this.#hasFault && (this.#logLines < LOG_LINES_MAX || (this.#logLines < 2 * LOG_LINES_MAX && isErrorLine(line)));
     if (hasRoom) this.#logLines++;
-    if (hasRoom || (troubleIn(line) && this.#isNewError(process, copy())))
+    if (hasRoom || ((troubleIn(line) || isCrashLine(line)) && this.#isNewError(process, copy())))
       this.note(process, { type: 'log', line: copy() });
     const isBeforeFault = !this.#hasFault && this.firstDeliveryAtMs !== null;
     if (isBeforeFault && this.errorLines.length < LOG_LINES_MAX && isErrorLine(line)) this.errorLines.push(copy());

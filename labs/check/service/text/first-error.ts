@@ -5,7 +5,7 @@ import { troubleIn } from './log-line.ts';
 const TRACE_LINES_MAX = 20;
 const CAUSE = /^\s*(Caused by: |\[cause\]: )/;
 /** As Java, Python and Node print an exception after the line that logs it. */
-const EXCEPTION = /^(\w+\.)*\w*(Exception|Error)\b[^:]{0,40}(:|$)|^(\w+\.)+[A-Z]\w*(: |$)/;
+export const EXCEPTION = /^(\w+\.)*\w*(Exception|Error)\b[^:]{0,40}(:|$)|^(\w+\.)+[A-Z]\w*(: |$)/;
 
 export function isStackFrame(line: string): boolean {
   return /^\s+(at |\.\.\. \d+|File "|[~^]+$)/.test(line);

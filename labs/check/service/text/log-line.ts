@@ -20,6 +20,8 @@ const REDUCED = /^(warn(ing)?|error|fatal|severe|critical) [a-z]/i;
 /** A count such as `failed=0` and an empty field such as `"error":null` report nothing. */
 const TROUBLE =
   /(?<!\b(?:0|no) )(?:error|exception|refused|resource.locked|\b(?:err|fail(?:ed|ure)?|fatal|panic|cannot|could not|unable to|timed out|giving up))\b(?!"?[=:] ?(?:0\b|null|<?nil|None|false))|失败|异常|错误/i;
+const CRASH =
+  /\b(crash(ed)?|panic(ked)?|fatal|uncaught|died|unrecoverable|segmentation fault|exception in thread|never retrieved)\b(?!"?[=:] ?(0\b|false))|\bunhandled|out ?of ?memory|\bstopping (the )?(container|consumer)/i;
 /** The numbers of pino and Bunyan. */
 const LEVEL_NAMES = new Map(
   ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'].map((name, at) => [`${at + 1}0`, name]),
@@ -104,6 +106,11 @@ export function troubleIn(line: string): 'error' | 'warning' | undefined {
   if (level === undefined) return !/^(\t|\s\s)/.test(line) && TROUBLE.test(line) ? 'error' : undefined;
   if (isErrorLine(line)) return 'error';
   return /^warn/i.test(level) && TROUBLE.test(line) ? 'warning' : undefined;
+}
+
+/** Whether a line says that a process, a thread or a consumer has died, at whatever level. */
+export function isCrashLine(line: string): boolean {
+  return CRASH.test(line) && !/^(\t|\s\s)/.test(line);
 }
 
 /** What a line says, without the names of its fields and without values such as a trace id. */
