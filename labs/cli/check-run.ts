@@ -14,7 +14,7 @@ import { reportFiles, reportPaths } from '../check/service/report/report.ts';
 import { hanging, summaryLines } from '../check/service/report/summary.ts';
 import { inUserWords } from '../check/service/report/user-words.ts';
 import { commandName } from '../check/service/report/wording.ts';
-import type { ServiceResult } from '../check/service/result.ts';
+import type { CheckSetupError, ServiceResult } from '../check/service/result.ts';
 import type { Footprint } from '../check/service/rig/footprint.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { sealedText } from '../check/service/saved/format.ts';
@@ -109,9 +109,13 @@ async function checkAndReport(
     else progress.show(`check after ${Math.round(process.uptime())} s`, tried, total, [text, ...left].join(', '));
   };
   const collector = new HistoryCollector();
-  const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED, footprint }).finally(
-    () => progress.clear(),
-  );
+  let lateError: Error | undefined;
+  const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED, footprint })
+    .catch((error: CheckSetupError) => {
+      lateError = error;
+      return error.result ?? Promise.reject(error);
+    })
+    .finally(() => progress.clear());
   const result = withSavedOptions(found, options);
   const report = join(out, `${name}.html`);
   const nearby = relative('.', report);
@@ -121,6 +125,7 @@ async function checkAndReport(
   else for (const line of summaryLines(shown, nearby.startsWith('..') ? report : nearby, verbose)) say(line);
   writeJunit?.(junitOf(result));
   writeReportFiles(out, reportFiles(shown, name).set(historyPath, sealedText(saved)));
+  if (lateError !== undefined) throw lateError;
   return result;
 }
 

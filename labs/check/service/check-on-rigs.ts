@@ -1,4 +1,5 @@
 /** A check from its settings to its result, on real or simulated rigs. */
+import { attempt } from './attempt.ts';
 import type { Fault } from './plan/fault.ts';
 import { resultOf } from './report/assemble.ts';
 import { firstOffsetLines } from './report/existing-data.ts';
@@ -35,6 +36,11 @@ export async function checkOnRigs(
   const { footprint = new Footprint() } = jobs[0]!;
   const ofAllRounds = jobs.map((each, at) => ({ job: at + 1, ...each, footprint }));
   let hasLateWork = only?.hasLateWork ?? false;
+  let partial: ServiceResult | undefined;
+  const conclude = (search: FaultSearch): ServiceResult => {
+    for (const job of search.jobs) collector?.add(job);
+    return resultOf(search, tokenFor, found);
+  };
   const round = async (changes: Partial<Settings>, soakMs?: number): Promise<ServiceResult> => {
     const rigs = await openAll(
       ofAllRounds.map((each, at) => open({ ...each, ...changes, hasLateWork, lastNumber: lastNumbers[at] })),
@@ -44,6 +50,12 @@ export async function checkOnRigs(
       // The changes to existing entries are counted when a rig closes.
       await search.search(only, soakMs).finally(() => closeAll(rigs));
     } catch (error) {
+      // A failure to build this result must not hide the error.
+      if (soakMs === undefined && search.tried + search.found.size > 0)
+        partial = attempt(() => {
+          search.abandon(`An error ended the check. ${String((error as Error).message).split('\n')[0]}`);
+          return conclude(search);
+        });
       if (!(error instanceof CheckSetupError)) throw error;
       const notes = [...found, ...(search.rig.broker.notes ?? []), ...firstOffsetLines(search.rig)];
       const full = new CheckSetupError([error.message, ...notes.map((text) => `Found: ${text}`)].join('\n'), error);
@@ -54,13 +66,15 @@ export async function checkOnRigs(
       hasLateWork = true;
       return round({ ...changes, elapsedMs: search.rig.clock.real() - search.rig.startedAtMs }, soakMs);
     }
-    for (const job of search.jobs) collector?.add(job);
-    return resultOf(search, tokenFor, found);
+    return conclude(search);
   };
   return withFootprint(footprint, async () => {
     const result = await round({});
     requireUnhindered(result);
+    partial = { ...result, verdict: 'inconclusive', reason: 'An error ended the soak.' };
     return only === undefined ? { ...(await soak(result, jobs[0]!, round)), ...footprint.result } : result;
+  }).catch((error: unknown) => {
+    throw partial && error instanceof Error ? Object.defineProperty(error, 'result', { value: partial }) : error;
   });
 }
 

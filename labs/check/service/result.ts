@@ -324,6 +324,8 @@ export class CheckSetupError extends Error {
   readonly symptom: Symptom | undefined;
   /** The lines of the service's output that the message quotes, if the problem is the service's. */
   readonly output: readonly string[] | undefined;
+  /** If faults had been tried before the error: their result, which is never a pass. */
+  declare readonly result?: ServiceResult;
 
   constructor(message: string, { symptom, output }: Partial<Pick<CheckSetupError, 'symptom' | 'output'>> = {}) {
     super(message);

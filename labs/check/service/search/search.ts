@@ -66,6 +66,7 @@ export class FaultSearch implements Search {
   output: readonly string[] | undefined;
   readonly #news = new UnaccountedNews();
   #plan: CheckPlan;
+  #isConcluded = false;
   #unlisted: ReadonlyMap<string, string> = new Map();
   #more: Iterator<Fault> | undefined;
   /** The first thing that has stopped the jobs. */
@@ -217,12 +218,18 @@ export class FaultSearch implements Search {
     for (const { rig } of this.jobs) rig.interrupt();
   }
 
-  #conclude(isComplete: boolean): void {
+  /** After `search` has thrown: concludes from what was tried until then. */
+  abandon(reason: string): void {
+    if (this.#isConcluded) this.interruption = reason;
+    else this.#conclude(false, reason);
+  }
+
+  #conclude(isComplete: boolean, ending = this.#ending()): void {
     const { jobs, rig } = this;
-    const ending = this.#ending();
     this.#keepEarliest();
     if (isComplete && this.leftOut.length === 0 && this.found.size === 0 && ending === null)
       this.#checkExpectedTopics();
+    this.#isConcluded = true;
     const bypasses = new Set(jobs.map((job) => job.finish(this.faults.length > 0)));
     for (const other of jobs.slice(1)) if (currentOf(this.#plan, other.number)) rig.accounts.addAll(other.rig.accounts);
     this.interruption = [...bypasses, ending, rig.accounts.gap].filter(Boolean).join(' ') || null;
