@@ -187,6 +187,8 @@ export interface ServiceCheck {
   readonly faults?: string | readonly string[];
   /** Seconds, or a duration such as `5m`. Default: 30 minutes. */
   readonly timeLimit?: number | string;
+  /** How long a start may take. Seconds, or a duration. Default: 120 seconds, or 30 without a sign of life. */
+  readonly startTimeout?: number | string;
   /** How long the service may make no progress after a fault. Seconds, or a duration. Default: 20 seconds. */
   readonly stuckTimeout?: number | string;
   /** How long a dependency or the broker is down. Seconds, or a duration. Default: 10 seconds. */

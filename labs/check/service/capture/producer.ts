@@ -9,6 +9,7 @@ import { isListening } from '../rig/launcher.ts';
 import type { Publication } from '../rig/publication.ts';
 import type { Rig } from '../rig/rig.ts';
 import { setupError, startError } from '../run/explain-setup.ts';
+import { mayBeStarting } from '../run/signs-of-life.ts';
 import { prepareStores, seed, startAdapting } from '../run/start.ts';
 import { firstErrorIn, isStackFrame } from '../text/first-error.ts';
 import { shortLogLine } from '../text/log-line.ts';
@@ -162,9 +163,13 @@ export class Producer {
     const [rig, instance] = [this.#rig, this.#rig.latest!];
     for (const beganMs = rig.now(); !(await isListening(instance, rig.machine)); await rig.wait(PROBE_INTERVAL_MS)) {
       if (!instance.isAlive) throw startError(rig);
+      if (mayBeStarting(rig, instance)) continue;
       if (rig.now() - Math.min(instance.signAtMs, beganMs + 2 * SILENCE_MS_MAX) < SILENCE_MS_MAX) continue;
       const text = `${rig.settings.service} never listened on the port that it got as {port}.`;
-      throw setupError(rig, { text, advice: 'Add --env NAME={port}, with the variable that it reads.' });
+      throw setupError(rig, {
+        text,
+        advice: 'Add --env NAME={port}, with the variable that it reads. If it is only slow, raise --start-timeout.',
+      });
     }
   }
 

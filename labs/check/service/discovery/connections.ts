@@ -161,15 +161,6 @@ export function holdsSocket(pid: number, inode: string): boolean {
   return socketsOf(pid).includes(inode) || familyOf(pid).some((each) => socketsOf(each).includes(inode));
 }
 
-/** Whether this process has the socket open, or one of these, their descendants or their process groups. */
-export function isOwnSocket(pids: readonly number[], inode: string): boolean {
-  const holds = (pid: number): boolean => socketsOf(pid).includes(inode);
-  if ([...pids, process.pid].some(holds)) return true;
-  const parents = new Map<number, number>();
-  if (pids.some((pid) => familyOf(pid, parents).some(holds))) return true;
-  return [...parents.keys()].some((pid) => pids.includes(Number(statOf(pid)[2])) && holds(pid));
-}
-
 /** The fields of /proc/PID/stat that follow the name: the state, the parent, the process group and so on. */
 export function statOf(pid: number): string[] {
   return procText(`${pid}/stat`)
@@ -188,7 +179,7 @@ function familyOf(pid: number, parents = new Map<number, number>()): number[] {
   return [...family];
 }
 
-function socketsOf(pid: number): string[] {
+export function socketsOf(pid: number): string[] {
   const descriptors = attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
   const links = descriptors.map((fd) => attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? '');
   return links.flatMap((link) => /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? []);
@@ -218,6 +209,6 @@ function addressOf(text: string): Address {
 }
 
 /** Empty if it cannot be read. A process can exit at any moment, and other systems have no /proc. */
-function procText(path: string): string {
+export function procText(path: string): string {
   return attempt(() => readFileSync(`/proc/${path}`, 'latin1')) ?? '';
 }

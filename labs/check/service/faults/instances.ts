@@ -145,7 +145,7 @@ export async function addSecond(scene: Scene, service: string): Promise<void> {
 /** Starts each service that has no instance, and waits until all are ready or one has exited. */
 export async function startAll({ rig }: Search): Promise<void> {
   await rig.supervise();
-  await rig.until(() => rig.isUp || rig.running.length < rig.settings.services.length, START_MS_MAX);
+  await rig.until(() => rig.isUp || rig.running.length < rig.settings.services.length, rig.restartMsMax);
 }
 
 /** Stalls all work of the instance while `change` causes a rebalance, until the instance has had time to react. */

@@ -36,7 +36,7 @@ export const newGroup: FaultDefinition = {
     await broker.groups!.deleteOffsets(ends);
     conversation.groupStart &&= new Map();
     await rig.supervise();
-    await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
+    await rig.until(() => rig.isUp || rig.running.length === 0, rig.restartMsMax);
     const isAt = ({ topic, partition, offset }: (typeof ends)[number]): boolean =>
       rig.running.some(({ positions }) => positions.get(`${topic}-${partition}`) === offset);
     await rig.until(() => ends.every(isAt), HEARTBEAT_WAIT_MS);

@@ -54,7 +54,7 @@ export const spread: FaultDefinition = {
       for (const instance of rig.running) await retire(scene, instance);
       await rig.until(() => rig.instances.length === 0, START_MS_MAX);
       await rig.supervise();
-      await rig.until(() => rig.isUp || rig.running.length === 0, START_MS_MAX);
+      await rig.until(() => rig.isUp || rig.running.length === 0, rig.restartMsMax);
       for (let at = 0; at < BATCHES; at++) {
         scene.give(feed.create(size));
         await awaitBatch(scene, profile.lossGraceMs);

@@ -25,9 +25,15 @@ export interface Processes {
    * @param insidePid A process in the service's network namespace, if it has one.
    */
   originOf?(socket: Socket, insidePid?: number): Origin | undefined;
-  /** The CPU time of a process and its descendants. 0 if the system does not show it. */
-  cpuMsOf?(child: Child): number;
+  usageOf?(child: Child): Usage;
   close(): Promise<void>;
+}
+
+/** Of a process and its descendants. 0 if the system does not show it. */
+export interface Usage {
+  readonly cpuMs: number;
+  /** The size of their open files. */
+  readonly fileBytes: number;
 }
 
 /** `own` is mqlab or one of these processes. A socket that its owner has `closed` may have been anyone's. */

@@ -88,7 +88,7 @@ export class DirectConnections {
           [...remotes].map(portOf).map((port) => ports.has(port) || port === settings.port),
         );
     if (machine.isolation !== undefined || remotesAreProxies().includes(true)) return true;
-    this.#look(true);
+    this.#look(false);
     const remotes = remotesAreProxies();
     if (remotes.length > 0 || conversation.traits.apis.size > 0) return remotes.includes(true);
     return !settings.services.some(({ command }) => CONTAINER.test(String(command)));

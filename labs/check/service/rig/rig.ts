@@ -17,7 +17,7 @@ import type { AcceptEntry } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { type Masks, masked } from '../secrets/data.ts';
 import { maskerOf } from '../secrets/sources.ts';
-import { COMMAND_MS_MAX, TICK_MS } from '../timing.ts';
+import { COMMAND_MS_MAX, START_MS_MAX, TICK_MS } from '../timing.ts';
 import { Accounts, type SetAside } from './accounts.ts';
 import type { Broker, BrokerDefinition } from './broker.ts';
 import { type Capability, castOf } from './broker-facts.ts';
@@ -201,6 +201,11 @@ export class Rig implements Surroundings {
   /** Whether every service has an instance that can take messages. */
   get isUp(): boolean {
     return this.settings.services.every(({ name }) => this.runningOf(name).some(({ isReady }) => isReady));
+  }
+
+  /** The longest wait for a later instance, which a fault may delay. */
+  get restartMsMax(): number {
+    return Math.max(START_MS_MAX, this.settings.startTimeoutMs);
   }
 
   /** Whether every message has been fetched or committed. */

@@ -134,6 +134,7 @@ export interface Settings extends Omit<ServiceCheck, Resolved | Lists | Duration
   /** The user has chosen that length. */
   readonly hasOwnOutage: boolean;
   readonly lateTimeoutMs: number;
+  readonly startTimeoutMs: number;
   /** Credentials for mqlab's own connections that are in the service's configuration files. */
   readonly readerEnv?: Readonly<Record<string, string>>;
   /** Every value in the environment, `.env`, `application.*` and Compose files of the services. */

@@ -2,10 +2,11 @@
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { titleOf } from '../broker-terms.ts';
-import { type Search, START_MS_MAX } from '../faults/profile.ts';
+import type { Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import { endingOf, lastOutputOf } from '../rig/child.ts';
 import { nameOf } from '../rig/effect-source.ts';
+import { usesPort } from '../rig/environment.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { hardCodedHint } from '../rig/off-limits.ts';
@@ -15,6 +16,7 @@ import { withStubNames } from '../rig/stub-names.ts';
 import type { Problem } from '../symptom.ts';
 import { firstErrorIn, isStackFrame } from '../text/first-error.ts';
 import { errorShapeOf, shortLogLine } from '../text/log-line.ts';
+import { JOIN_MS_MAX } from '../timing.ts';
 import { bypassesOf } from './bypasses.ts';
 import { hasSeenFailure, receptionText } from './reception.ts';
 import {
@@ -25,6 +27,7 @@ import {
   messageAdvice,
   startAdvice,
 } from './setup-advice.ts';
+import { workAtMsOf } from './signs-of-life.ts';
 import type { Settled } from './wait.ts';
 
 const OUTPUT_LINES_SHOWN = 15;
@@ -41,21 +44,21 @@ export function startError(rig: Rig): CheckSetupError {
     [...rig.instances, rig.previous, rig.latest].find((each) => each?.exit) ??
     rig.running.find(({ isReady }) => !isReady) ??
     rig.latest!;
-  const remark = isStillStarting(instance, rig.now())
-    ? ` It was still printing after ${START_MS_MAX / 1000} s, the limit for a start. If it is only slow, check it on a less busy machine.`
-    : '';
   const { text, advice: ofBroker, symptom } = startProblem(rig, instance);
   const error = firstErrorOf(rig, instance);
   const hasClue = error.length > 0 || ofBroker !== undefined || instance.exit !== null;
   const advice = hasClue ? startAdvice(rig.settings, error, instance.output, ofBroker) : undefined;
-  return setupError(rig, { text: text.trim() + remark, advice, symptom }, instance);
+  const maybeSlow =
+    instance.isAlive && instance.exit === null && !rig.conversation.traits.consumers.has(instance.service);
+  const lines = [advice, maybeSlow && slowStartAdvice(rig, instance)].filter(Boolean);
+  return setupError(rig, { text, advice: lines.join('\n'), symptom }, instance);
 }
 
-export function isStillStarting(
-  { isAlive, startedAtMs, signAtMs }: Pick<Instance, 'isAlive' | 'startedAtMs' | 'signAtMs'>,
-  nowMs: number,
-): boolean {
-  return isAlive && nowMs - startedAtMs > 0.9 * START_MS_MAX && nowMs - signAtMs < 0.25 * START_MS_MAX;
+function slowStartAdvice(rig: Rig, instance: Instance): string {
+  const seconds = Math.round((rig.now() - instance.startedAtMs) / 1000);
+  const idleMs = rig.now() - Math.max(instance.signAtMs, workAtMsOf(rig, instance));
+  const state = idleMs < JOIN_MS_MAX / 2 ? 'It was still active after' : 'mqlab waited';
+  return `${state} ${seconds} s. If it only starts slowly, add --start-timeout ${Math.max(5, Math.ceil(seconds / 20))}m.`;
 }
 
 function startProblem(rig: Rig, instance: Instance): Problem {
@@ -204,6 +207,10 @@ function failureOf(search: Search, batch: readonly Message[]): Problem | null {
 
     return {
       text: `The --send command ${endingOf(feed.lastFailure)} without any fault. Exit code 0 must mean that the service accepted the message.\n${output}`,
+      advice:
+        rig.conversation.traits.apis.size === 0 && !usesPort(services[0]!)
+          ? 'If the service only starts slowly, add --start-timeout 5m.'
+          : undefined,
       symptom: { type: 'send-failed', hasTimedOut: feed.lastFailure.exitCode === null, output },
     };
   }

@@ -219,7 +219,7 @@ async function retireFenced({ rig, feed, profile }: Search, injection: Injection
   if (!definitionOf(injection.scene.fault.kind)?.startsSecond) return;
   await rig.until(() => !feed.isBusy || injection.hasFired || rig.running.length === 0, profile.stuckMs);
   await rig.until(() => injection.hasFired || rig.running.length === 0, 1000 + 2 * profile.workMs);
-  await rig.until(() => !injection.isActive, START_MS_MAX);
+  await rig.until(() => !injection.isActive, rig.restartMsMax);
   if (!profile.singleInstance.get(service)?.isFenced) return;
   await rig.until(() => rig.runningOf(service).length < 2, 1000 + profile.workMs);
   for (const older of rig.runningOf(service).slice(0, -1)) {

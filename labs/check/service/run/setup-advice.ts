@@ -34,6 +34,7 @@ const MISSING_TABLE =
 const STORE = new RegExp(String.raw`database|data ?source|jdbc|sql|\b(db|${DATABASE_PORTS.join('|')})\b`, 'i');
 const FORMAT =
   /pars(e|ing)|deseriali|decod|unmarshal|conver(t|sion)|valid(ation| JSON)|malformed|(Key|Syntax)Error|missing.{0,30}(field|argument)/i;
+const MASKED_WORD = /(^|[^:=][ .])\*{3}/;
 /** The error of Spring Kafka's JSON deserializer. */
 const NO_TYPE_HEADER = /No type information in headers|__TypeId__/;
 
@@ -61,7 +62,8 @@ export function startAdvice(
   const hint = hints.start?.find(([sign]) => output.some((line) => sign.test(line)))?.[1];
   const specific = texts.map((each) => environmentAdvice(settings, each)).find(Boolean) ?? hint;
   if (specific !== undefined) return specific;
-  const mayBeBroker = texts.some((each) => mentionsBroker(each) || UNREACHABLE.test(each));
+  // The name of the broker may also be a password.
+  const mayBeBroker = texts.some((each) => mentionsBroker(each) || MASKED_WORD.test(each) || UNREACHABLE.test(each));
   const whole = wholeAddressAdvice(settings, (name) => !mayBeBroker || name === address.placeholder);
   if (error.length === 0 || mayBeBroker) return [whole, ofBroker].join('\n').trim();
   return whole ?? 'Fix that error. The service gets your environment, and --env NAME=VALUE adds to it.';

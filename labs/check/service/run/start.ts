@@ -16,6 +16,7 @@ import {
   STEP_MS,
 } from '../timing.ts';
 import { effectsError, startError } from './explain-setup.ts';
+import { mayBeStarting, workAtMsOf } from './signs-of-life.ts';
 
 const CANNOT_CONNECT = /refused|could not be established|brokers are down|NoBrokersAvailable|unable to connect/i;
 /** A service may start again after mqlab has adapted to it. */
@@ -155,14 +156,16 @@ export async function startServices(rig: Rig, isReady = (): boolean => rig.isUp)
     const now = rig.now();
     if (traits.apis.size > apis) [apis, apiAtMs] = [traits.apis.size, now];
     if (isReady() || instances.some(({ isAlive }) => !isAlive)) return true;
+    if (rig.settings.startTimeout !== undefined) return false;
+    const isWorking = (silenceMs?: number): boolean => instances.some((each) => mayBeStarting(rig, each, silenceMs));
     const signAtMs = Math.max(...instances.map((each) => each.signAtMs));
     const activeAtMs = traits.members.size > 0 ? apiAtMs : Math.max(apiAtMs, Math.min(signAtMs, apiAtMs + JOIN_MS_MAX));
-    if (apis > 0) return now - activeAtMs > JOIN_MS_MAX;
+    if (apis > 0) return (traits.members.size > 0 || !isWorking(JOIN_MS_MAX)) && now - activeAtMs > JOIN_MS_MAX;
     const cannotConnect = (): boolean =>
       instances.some(({ output }) => output.some((line) => CANNOT_CONNECT.test(line)));
-    return now - signAtMs > SILENCE_MS_MAX || (now - beganMs > JOIN_MS_MAX && cannotConnect());
+    return (!isWorking() && now - signAtMs > SILENCE_MS_MAX) || (now - beganMs > JOIN_MS_MAX && cannotConnect());
   };
-  await rig.until(isOver, START_MS_MAX).catch((error: unknown) => {
+  await rig.until(isOver, rig.settings.startTimeoutMs).catch((error: unknown) => {
     // After this long, the explanation is more useful than "inconclusive".
     if (!(error instanceof TimeLimitError) || rig.now() - beganMs < JOIN_MS_MAX / 2) throw error;
   });
@@ -176,10 +179,15 @@ async function awaitConsumers(rig: Rig, instances: readonly Instance[]): Promise
   // Without `--send`, one of them must subscribe to a queue. Until it does, silence may only be a slow start.
   const joinAtMs = (): number =>
     rig.settings.send || rig.supports('groups') ? 0 : Math.min(...instances.map((each) => each.joinAtMs ?? Infinity));
-  const isSettled = ({ service, signAtMs }: Instance): boolean =>
-    consumers.has(service) ||
-    (!members.has(service) && rig.now() - Math.max(signAtMs, joinAtMs()) > CONSUMER_SILENCE_MS);
-  await rig.until(() => instances.some(({ isAlive }) => !isAlive) || instances.every(isSettled), SILENCE_MS_MAX);
+  const isSlow = rig.settings.startTimeout !== undefined;
+  const isSettled = (each: Instance): boolean =>
+    consumers.has(each.service) ||
+    (!members.has(each.service) &&
+      rig.now() - Math.max(each.signAtMs, joinAtMs(), isSlow ? workAtMsOf(rig, each) : 0) > CONSUMER_SILENCE_MS);
+  await rig.until(
+    () => instances.some(({ isAlive }) => !isAlive) || instances.every(isSettled),
+    isSlow ? rig.settings.startTimeoutMs : SILENCE_MS_MAX,
+  );
 }
 
 /** The partitions in which the service started after the first message that it should read. */
@@ -221,7 +229,8 @@ async function awaitFirstSend(search: Search): Promise<void> {
     const batch = await giveBatch(search, 1, false);
     if (batch[0]!.isAcknowledged) break;
     if (!instance.isAlive) throw startError(rig);
-    if (rig.now() > deadlineMs) throw await effectsError(search, batch, null);
+    if ((usesPort(service!) || !mayBeStarting(rig, instance)) && rig.now() > deadlineMs)
+      throw await effectsError(search, batch, null);
     await rig.wait(PROBE_INTERVAL_MS);
   }
   rig.blindStartMs = usesPort(service!) ? 0 : 1.2 * (rig.now() - instance.startedAtMs);

@@ -1,6 +1,6 @@
 /** Reads the effects into the ledger until it says that a wait is over, and restarts the service whenever it exits. */
 
-import { quietMsOf, type Search, START_MS_MAX } from '../faults/profile.ts';
+import { quietMsOf, type Search } from '../faults/profile.ts';
 import type { BatchWait, LateWait, Limits } from '../judge/context.ts';
 import { eventsOf, type Read } from '../judge/history.ts';
 import { type Entry, ledgerOf } from '../judge/ledger.ts';
@@ -114,7 +114,7 @@ function limitsOf({ rig, profile }: Search, given: Partial<Limits> & Pick<Limits
     graceMs: profile.lossGraceMs,
     stuckMs,
     lateMs: stuckMs < profile.stuckMs ? stuckMs : rig.settings.lateTimeoutMs,
-    startMs: rig.startMs === 0 ? START_MS_MAX : stuckMs + 6 * rig.startMs,
+    startMs: rig.startMs === 0 ? rig.restartMsMax : stuckMs + 6 * rig.startMs,
     startsMax: EXITS_MAX + rig.settings.services.length,
     workMs: 1.2 * profile.workMs,
     commitMs: profile.commitsPromptly ? RETRY_MS : 0,

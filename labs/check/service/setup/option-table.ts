@@ -10,7 +10,7 @@ import { FAULTS } from '../faults/list.ts';
 import { FRAMEWORKS } from '../frameworks/list.ts';
 import type * as Api from '../options.ts';
 import { GUARANTEES } from '../rig/expectations.ts';
-import { DEFAULT_OUTAGE_MS } from '../timing.ts';
+import { DEFAULT_OUTAGE_MS, START_MS_MAX } from '../timing.ts';
 import { HAS_EFFECT } from './accept.ts';
 import * as t from './option.ts';
 import { flag, key, type Option, text, texts } from './option.ts';
@@ -217,6 +217,9 @@ export const GROUPS = {
     all: flag(t.on).about('Continues after a violation, and reports each distinct cause.'),
     timeLimit: flag(t.duration, '<duration>', { default: '30m' }).about(
       'Ends the search after this time, such as `90s` or `5m`.',
+    ),
+    startTimeout: flag(t.duration, '<duration>', { default: `${START_MS_MAX / 1000}s` }).about(
+      'How long the service may take to start. If it is set, the service may be idle for that long.',
     ),
     stuckTimeout: flag(t.duration, '<duration>', { default: '20s' }).about(
       'How long the service may make no progress after a fault.',

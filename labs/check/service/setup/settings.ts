@@ -106,6 +106,7 @@ export function settingsOf(given: ServiceCheck, needsTopic = true, broker?: Brok
     effectsStdout: effectsStdout === undefined ? undefined : patternOf(effectsStdout),
     faults: selectionOf(options.faults ?? [], brokerDefinition),
     timeLimitMs: millisecondsOf(options, 'timeLimit'),
+    startTimeoutMs: millisecondsOf(options, 'startTimeout'),
     stuckTimeoutMs: millisecondsOf(options, 'stuckTimeout'),
     outageMs: millisecondsOf(options, 'outage'),
     hasOwnStuckTimeout: options.stuckTimeout !== undefined,

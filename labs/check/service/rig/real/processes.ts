@@ -4,12 +4,14 @@
  * Invariant: no process outlives `close`. If mqlab itself is killed, a watchdog shell kills the groups.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
-import { isOwnSocket, peerInode, statOf } from '../../discovery/connections.ts';
+import { attempt } from '../../attempt.ts';
+import { statOf } from '../../discovery/connections.ts';
 import type * as machine from '../child.ts';
 import type { CommandResult } from '../child.ts';
+import { Origins } from './origins.ts';
 
 /** Each line of its input lists the current groups. */
 const WATCHDOG = 'while read -r line; do groups=$line; done; for each in $groups; do kill -s KILL -- "-$each"; done';
@@ -23,6 +25,9 @@ export class Processes implements machine.Processes {
   readonly #cwd: string;
   readonly #running = new Map<ChildProcess, Promise<void>>();
   readonly #watchdog: ChildProcess | null = null;
+  readonly #origins = new Origins(() =>
+    [...this.#running.keys()].flatMap(({ pid }) => (pid ? [pid, ...descendantsOf(pid)] : [])),
+  );
   #isClosed = false;
 
   constructor(cwd: string) {
@@ -101,24 +106,18 @@ export class Processes implements machine.Processes {
   }
 
   originOf(socket: Socket, insidePid?: number): machine.Origin | undefined {
-    if (!existsSync('/proc/self/net/tcp')) return undefined;
-    const inode = peerInode(socket, insidePid === undefined ? [process.pid] : [insidePid, process.pid]);
-    if (inode === undefined) return 'closed';
-    if (
-      isOwnSocket(
-        [...this.#running.keys()].flatMap(({ pid }) => pid ?? []),
-        inode,
-      )
-    )
-      return 'own';
-    // The service may have closed it in the meantime.
-    return peerInode(socket, [process.pid]) === inode ? 'other' : 'closed';
+    return this.#origins.of(socket, insidePid);
   }
 
-  cpuMsOf({ pid }: ChildProcess): number {
-    // User and system time, also of the children that have exited.
-    const ticks = pid === undefined ? [] : [pid, ...descendantsOf(pid)].flatMap((each) => statOf(each).slice(11, 15));
-    return CLOCK_TICK_MS * ticks.reduce((sum, each) => sum + Number(each), 0);
+  usageOf({ pid }: ChildProcess): machine.Usage {
+    const usage = { cpuMs: 0, fileBytes: 0 };
+    for (const each of pid === undefined ? [] : [pid, ...descendantsOf(pid)]) {
+      // User and system time, also of the children that have exited.
+      for (const ticks of statOf(each).slice(11, 15)) usage.cpuMs += CLOCK_TICK_MS * Number(ticks);
+      for (const fd of attempt(() => readdirSync(`/proc/${each}/fd`)) ?? [])
+        usage.fileBytes += attempt(() => statSync(`/proc/${each}/fd/${fd}`).size) ?? 0;
+    }
+    return usage;
   }
 
   async close(): Promise<void> {
