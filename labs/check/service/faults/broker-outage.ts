@@ -7,6 +7,7 @@ import { beginOutage, setMode, stageOf } from './conditions/stage.ts';
 import { BUFFER, BUFFER_FILLED, fillBuffer, proposeFullBuffer } from './full-buffer.ts';
 import { outlast } from './outage.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
+import { noteBatch } from './polls.ts';
 import { noteOutage } from './profile.ts';
 import { note } from './steps.ts';
 
@@ -48,6 +49,7 @@ export const brokerOutage: FaultDefinition = {
   ],
   withoutPoint: () => ({ point: 'idle' }),
   smallerSizes: () => [],
+  finish: (scene) => (scene.fault.variant === BUFFER ? noteBatch(scene) : undefined),
 
   /** A consumer that is at work waits in its commit. An idle one gets the error from its poll. */
   async load(scene) {

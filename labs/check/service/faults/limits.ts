@@ -44,10 +44,12 @@ const LIMITS: Readonly<Record<ServiceLimit['name'], (evidence: Evidence) => Row 
     if (ms === undefined) return [];
     const { value: records } = batchOf(evidence);
     const { records: seen = 1, isWhole, isSequential } = reach.batch ?? {};
-    const { messageMs } = profile;
+    const { latencyMs = 0 } = evidence.rig.settings;
+    const isSlowedOut = latencyMs > 0 && reach.latePoll === 'removed';
+    const messageMs = isSlowedOut ? latencyMs + (profile.messageMs ?? 0) : profile.messageMs;
     const isPolled = isWhole || defaults.pollRecords! >= seen;
     const isNear = (size: number): boolean => reach.latePoll !== 'kept' && size * (messageMs ?? 0) >= NEAR * ms;
-    const risk = isPolled && isNear(seen) ? 'seen' : isNear(records) ? 'assumed' : undefined;
+    const risk = isSlowedOut || (isPolled && isNear(seen)) ? 'seen' : isNear(records) ? 'assumed' : undefined;
     const latency = `--faults latency --latency ${roundedUp((MARGIN * ms) / 1000 / (isSequential && isPolled ? seen : 1))}s`;
     return {
       ...{ value: ms / 1000, unit: 'seconds', source: defaults.pollIntervalMs ? 'default' : 'traffic' },
@@ -114,7 +116,11 @@ const LIMITS: Readonly<Record<ServiceLimit['name'], (evidence: Evidence) => Row 
     // A consumer may not have handed to its producer all that it fetched.
     if (!held) return { ...seen, source: isLog ? 'unknown' : 'at-least', isCrossed: false, isAvoided: hasPushedBack };
     const isAtRisk = !isLog && !hasOutbox(evidence) && messages <= held;
-    const outcome = { isCrossed: messages > held && !hasPushedBack, isAvoided: hasPushedBack };
+    const { records = 1, isWhole = false } = reach.batch ?? {};
+    // A consumer that commits each batch after its output buffers no more than that batch.
+    const isBounded = isLog && evidence.profile.commitsPromptly && records <= held && (isWhole || messages > held);
+    const isAvoided = hasPushedBack || isBounded;
+    const outcome = { isCrossed: messages > held && !isAvoided, isAvoided };
     return { ...buffer, source: 'default', ...outcome, crossing, ...(isAtRisk && { risk: 'seen' }) };
   },
 

@@ -46,7 +46,14 @@ export function notePolls(search: Search): void {
   const times = [first, ...eventsOf(calm, 'acknowledged')].map(({ atMs }) => atMs);
   const isOutlasted = times.some((atMs, at) => atMs - times[at - 1]! > ((1 + MARGIN) / 2) * intervalMs);
   if (isOutlasted && removal === undefined && profile.commitsPromptly) reach.latePoll ??= 'kept';
-  const batch = profile.commitsPromptly && !clientDefaultsOf(search).renewsInBatch ? batchIn(calm) : undefined;
+  noteBatch(search);
+}
+
+export function noteBatch(search: Search): void {
+  const { rig, profile } = search;
+  const { reach } = profile;
+  if (!profile.commitsPromptly || rig.settings.services.length > 1 || clientDefaultsOf(search).renewsInBatch) return;
+  const batch = batchIn(rig.conversation.history);
   if (batch && !reach.batch?.isWhole && batch.records >= (reach.batch?.records ?? 0)) reach.batch = batch;
 }
 

@@ -209,8 +209,8 @@ export async function awaitEffects(
     if (readings !== null && !messages.some((each) => isMissing(each, readings, rig))) return busyAtMs;
     if (givesUp?.(messages.filter((each) => readings === null || isMissing(each, readings, rig)).length)) return null;
     busyAtMs = at;
-    // A reading can cost a process, so a long wait takes few.
-    await rig.wait(Math.min(READ_INTERVAL_MS_MAX, (rig.now() - beganMs) / 8));
+    // A reading can cost a process, and its time grows with the messages, so a long wait takes few.
+    await rig.wait(Math.min(Math.max(READ_INTERVAL_MS_MAX, messages.length / 10), (rig.now() - beganMs) / 8));
   }
   return null;
 }

@@ -56,6 +56,7 @@ test.for<[ServiceLimit['name'], Script, ServiceCheck]>([
   const added = [...options!.matchAll(/--(\S+) (\S+)/g)].map(([, key, value]) => [key, Number(value) || value]);
   const result = await simulate(script, { ...check, ...Object.fromEntries(added) });
   expect(limitIn(result, name)).toMatchObject({ status: 'crossed' });
+  expect(result.warnings.map(({ kind }) => kind)).toEqual(name === 'poll-interval' ? [name] : []);
   expect(result.verdict).toBe(name === 'retries' ? 'fail' : 'pass');
 });
 

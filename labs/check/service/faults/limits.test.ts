@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { kafka } from '../brokers/kafka/definition.ts';
+import { limitsOf } from './limits.ts';
+import { initialProfile, type Reach, type Search } from './profile.ts';
+
+function rowsOf(client: string, isLog: boolean, reach: Partial<Reach> = {}) {
+  const batch = { records: 10, bytes: 500 };
+  const traits = {
+    ...{ clientNames: [`software ${client} 1`], pollIntervalMs: 10_000, sessionMs: 0, prefetch: 0, fetchBytes: [] },
+    largestBatch: { fetched: batch, produced: batch },
+  };
+  const profile = { ...initialProfile(1000), commitsPromptly: true };
+  Object.assign(profile.reach, reach);
+  const rig = { conversation: { traits }, routine: {}, settings: { brokerDefinition: kafka } };
+  return limitsOf([{ rig, profile, feed: { source: { isLog } } } as unknown as Search], [], []);
+}
+
+test.for([
+  ['librdkafka', false, 1200, 1, ['not-crossed', 'seen', '--faults broker-outage --backlog 120000']],
+  ['librdkafka', false, 120_000, 1, ['crossed']],
+  // Its first records would expire before the buffer is full.
+  ['librdkafka', false, 1200, 8, ['not-crossed', 'seen']],
+  ['apache-kafka-java', false, 1200, 0.1, ['not-crossed', 'seen']],
+  ['librdkafka', true, 120_000, 1, ['avoided']],
+] as const)(
+  'the buffer of %s (consumer: %s) after %d messages of %d ms is %j',
+  ([client, isLog, messages, messageMs, wanted]) => {
+    const { status, risk, options } = rowsOf(client, isLog, {
+      buffered: { messages, messageMs, hasPushedBack: false },
+    }).at(-1)!;
+    expect([status, risk, options].filter(Boolean)).toEqual(wanted);
+  },
+);
+
+test('a rebalance timeout is the poll interval only in a client that enforces it', () => {
+  expect(rowsOf('librdkafka', true)).toMatchObject([{ name: 'poll-interval', value: 10, source: 'traffic' }]);
+  expect(rowsOf('aiokafka', true)).toMatchObject([{ value: 300, source: 'default' }]);
+  expect(rowsOf('kgo', true)).toEqual([]);
+});
