@@ -90,6 +90,8 @@ test.each([
   ['SETTING', 'rabbitmqctl', true],
   ['type', 'Xk3j9aQ2pL', false],
   ['PASSWORD_DB', 'OrderPlacedEvent', false],
+  ['DB', 'app:opensesame', false],
+  ['CLIENT_NAME', 'FVrHB--=ur19', false],
   ['PWD', '/tmp', true],
 ])('the name %s decides whether %s is harmless: %s', (name, value, isHarmless) => {
   expect(classify(value, named(name)).isHarmless).toBe(isHarmless);

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { FILE_STORE, SERVERS } from '../stores/list.ts';
 import { FRAGMENT_CHARACTERS } from './fragments.ts';
-import { isRandom, tokensOf } from './words.ts';
+import { isNoise, isRandom, tokensOf } from './words.ts';
 
 const NUMBER = /^[+-]?(\d+)(\.\d{1,7})?$/;
 const QUANTITY =
@@ -15,6 +15,8 @@ const CLASS_NAME = /^([a-z]+\d?\.){2,}[A-Z][a-z][\w$]*$/;
 const PACKAGE_NAME = /^(com|org|net|io)(\.([a-z]+\d?|\*))+$/;
 /** Such as `OrderPlacedEvent`, `Shop.Contracts.OrderPlaced` or `CreateInvoiceCommandV2`. */
 const MESSAGE_TYPE = /^([A-Za-z]+[.:])*([A-Z][a-z]+)+(Event|Command|Message|Request|Dto|[A-Z][a-z]{2,}[^e]ed)(V\d)?$/;
+const CAMEL_CASE = /^(I?[A-Z])?[a-z]{2,}([A-Z][a-z]{2,})+(V\d)?$/;
+const LOGIN = /^[\w-]+:[\w-]+$/;
 /** In the form of a variable. */
 const NAMING_KEY = new RegExp(
   `(^|_)(${`NAME TYPE KIND EVENT ACTION SUBJECT SOURCE SCHEMA CLASS PACKAGE PROTOCOL_MAP TYPE_MAPPING VERSION MODEL MODE STRATEGY PROFILE TOPIC
@@ -46,8 +48,15 @@ export function isHarmless(value: string): boolean {
 /** Under a key such as `type` or `ORDERS_QUEUE`, a name may have any number of words. */
 export function isNamedBy(key: string, value: string): boolean {
   const variable = key.replace(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_').toUpperCase();
-  const isPlain = (token: string): boolean => isSetting(token.replace(/(?<=[a-z])V\d$/, ''));
-  return NAMING_KEY.test(variable) && /^([\w.:/=*#+-]|, ?)+$/.test(value) && tokensOf(value).every(isPlain);
+  const isPlain = (token: string): boolean =>
+    isPlainToken(token) || (CAMEL_CASE.test(token) && !isRandom(token.replace(/V\d$/, '')));
+  return (
+    NAMING_KEY.test(variable) &&
+    !LOGIN.test(value) &&
+    !isNoise(value.replace(/V\d\b/g, '')) &&
+    /^([\w.:/=*#+-]|, ?)+$/.test(value) &&
+    tokensOf(value).every(isPlain)
+  );
 }
 
 /** Whether a value is, or lists, a name that is long enough to be a password made of words. */

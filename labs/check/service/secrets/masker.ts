@@ -52,7 +52,7 @@ const VALUE_CHARACTERS_MAX = 8192;
 const FRAGMENTS_MAX = 300_000;
 const ONE_WORD = /^[^a-z\d]*[a-z]+[^a-z\d]*$/i;
 /** Apart from its secrets, it stays readable. */
-const ADDRESS = /:\/\/|\b([Hh]ost|Server)=|\{(bootstrap|amqp|registry|http|dir|[\w.]*(host|port))\}/;
+const ADDRESS = /:\/\/|^\w*Path=\/|\b([Hh]ost|Server)=|\{(bootstrap|amqp|registry|http|dir|[\w.]*(host|port))\}/;
 const NO_VOCABULARY: Vocabulary = { idsIn: () => [], names: () => [] };
 
 export class Masker {

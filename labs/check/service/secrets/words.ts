@@ -1,5 +1,7 @@
 /** Tells words and numbers from random text, by their letters alone. */
 
+import { BROKER_NAMES } from '../broker-terms.ts';
+
 export type Span = readonly [start: number, end: number];
 
 /** After each letter, those that commonly follow it in technical English. More than half of all pairs are missing. */
@@ -14,7 +16,7 @@ const TOKEN = /[\p{L}\p{N}]+/gu;
 const PIECE = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+|./gu;
 const COMPOUND = /^(?=.{6})([A-Z]?[a-z]{2,}([A-Z][a-z]+|[A-Z]{2,4}(?![a-z]))*|[A-Z]+)\d*$/;
 /** The abbreviations of the field have rare pairs, and are joined to other words, as in `rabbitmqctl`. */
-const JARGON = /(?<=[a-z]{5})(?:mq(?:ctl)?|ctl|db)$|(?<=^[a-z]{6})mq|^[a-z]{0,2}sql|mqtt|jdbc|grpc|smtp|http/;
+const JARGON = new RegExp(`${BROKER_NAMES.join('|')}|ctl$|^[a-z]{0,2}sql|mqtt|jdbc|grpc|smtp|http`, 'i');
 const RARE_PAIRS_MAX = 2;
 const SHORT_PIECES_MAX = 2;
 /** A token of this length has too few letters to tell, and may be an abbreviation. */
