@@ -18,6 +18,12 @@ export interface StoryLine {
   readonly times?: number;
 }
 
+/** In how many of the `attempts` something showed. */
+export interface Counts {
+  readonly reproduced: number;
+  readonly attempts: number;
+}
+
 export interface Violation {
   readonly kind: ViolationKind;
   /** One line about it, in the language of `story`. Absent only in a saved result of an earlier release. */
@@ -33,6 +39,13 @@ export interface Violation {
   /** How many of the `attempts` to repeat it showed the violation again. */
   readonly reproduced: number;
   readonly attempts: number;
+  /**
+   * The same for the controls, which have no fault. One shows it only if the service stays broken after a restart, or if
+   * the violation needs no fault. Absent if the check ended before a control, and in a result of an earlier release.
+   */
+  readonly control?: Counts | undefined;
+  /** For `lost`: the message has all of its entries, but one has a wrong value. */
+  readonly hasWrongValue?: true;
   readonly replay: string;
   /** The number of messages in the smallest run that showed it. */
   readonly messages: number;

@@ -28,6 +28,7 @@ const NOTHING: readonly Cause[] = [
   ...(['producer-retry', 'own-retry', 'republished', 'no-transaction', 'transaction-offsets', 'off-by-one'] as const),
   ...(['below-commit', 'repeated-after-commit', 'needless-redelivery', 'uncommitted-on-shutdown'] as const),
   ...(['never-commits', 'stale-checkpoint', 'poll-interval', 'stale-check'] as const),
+  ...(['extra-write', 'only-together'] as const),
 ];
 
 export function repeatedByFixOf(cause: Cause): 'work' | 'sends' | 'nothing' {

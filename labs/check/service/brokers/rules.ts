@@ -15,6 +15,11 @@ export const GENERAL_RULES = {
     'Unknown. The steps that mqlab observed support none of the usual causes.',
     "Replay the fault, and follow the message through the steps and the service's log to where it was last seen.",
   ],
+  'extra-write': [
+    'consume-once',
+    'When a message comes again, the service makes a write that no first delivery makes, such as a refund. It takes the repeat for a second request.',
+    'If the id is already recorded, finish the message and change nothing. Compensate only for a different id, and at most once for each. If that write is only a log or a statistic, add --ignore with its name.',
+  ],
   race: [
     'lost',
     'Messages that came one at a time had all of their effects, but messages that came together did not. Their handlers may overwrite shared state, or give up after a conflict.',

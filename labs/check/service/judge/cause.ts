@@ -9,6 +9,7 @@ import { failedOnlyInside200, isAnonymous, isConflict, shapeOf, unnoticedWriteOf
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { ledgerOf } from './ledger.ts';
+import { hasConcurrentWork } from './overlap.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
@@ -99,6 +100,7 @@ export type Cause =
   | 'overlapping-sends'
   | 'late-commit'
   | 'no-deduplication'
+  | 'extra-write'
   | 'producer-retry'
   | 'own-retry'
   | 'republished'
@@ -182,10 +184,18 @@ export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Ca
   const { kind, effect } = given.finding;
   if (kind === 'lost' && isLocated(effect) && overwrittenIn(given.history).has(given.id)) return 'overwritten';
   if (kind === 'lost' && !isTopic(effect) && unnoticedWriteOf(given.history, given.id)) return 'unacknowledged-write';
+  if (isExtraWrite(given)) return 'extra-write';
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;
   return isFailure(cause) && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
+}
+
+/** No message changes that sum without a fault. */
+function isExtraWrite({ finding: { kind, effect, isAnonymous }, history }: Case): boolean {
+  const sum = finalReadOf(history).effects.find(({ name }) => name === effect);
+  const isUntouched = sum?.kind === 'total' && Object.values(sum.amounts).every((amount) => amount === 0);
+  return kind === 'duplicated' && isAnonymous === true && isUntouched;
 }
 
 function generalCauseOf(given: Case, facts: Facts): Cause {
@@ -313,6 +323,7 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     ),
     /** One of its records came twice, or a call for it failed and may have been made again. */
     isRepeated: has(['duplicate', ...FAILURES]) || new Set(slots).size < slots.length,
+    mayHaveRaced: () => hasConcurrentWork(history),
     isKilled: Number.isFinite(faultAt('SIGKILL')),
     exits: eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length,
     isNeverResumed: restart.length > 0 && !restart.some((each) => each.type === 'acknowledged' || isWork(each, id)),
@@ -377,7 +388,8 @@ function lostByConsumer(facts: Facts): Cause {
   if (has(FAILURES) && !isStarted && exits === 0 && !facts.isKilled)
     return facts.isCommitted ? 'dropped-poll' : 'passed-uncommitted';
   if (facts.isRedelivered && facts.mayHaveMarked && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
-  if (facts.isFaultless && facts.hasReference && facts.isConsumed && (has(['none']) || isStarted)) return 'race';
+  if (facts.isFaultless && facts.hasReference && facts.isConsumed && (has(['none']) || isStarted))
+    return facts.mayHaveRaced() ? 'race' : isStarted ? 'unknown' : 'skipped';
   if (facts.isFaultless) return has(['backlog']) && !facts.isConsumed ? 'unfetched' : 'skipped';
   // Each of the other causes is a commit.
   if (!facts.isCommitted) return 'passed-uncommitted';

@@ -9,8 +9,8 @@ import { sightingsIn } from './sightings.ts';
 
 export interface Confirmation {
   readonly state: 'seen' | 'repeated' | 'confirmed' | 'withdrawn';
-  /** What else can explain it: a coincidence, an effect that was learned wrongly, or one that came late. */
-  readonly doubt?: 'chance' | 'expectation' | 'late' | undefined;
+  /** What else can explain it: a coincidence, an effect that was learned wrongly or came late, or a business rule. */
+  readonly doubt?: 'chance' | 'expectation' | 'late' | 'rule' | undefined;
 }
 
 /** `reread` has the run that showed a loss, with a later read. After `end`, no further evidence comes. */

@@ -1,6 +1,7 @@
 /** Groups the findings of a history by kind, and decides what each group amounts to. */
 import { groupBy } from '../group-by.ts';
 import type { ViolationKind, Warning } from '../result.ts';
+import { MISSING } from '../stores/effect.ts';
 import { wordsOf } from '../text/words.ts';
 import { eventsOf, finalReadOf, type History, scenarioOf } from './history.ts';
 import { type Finding, type Promises, violationsOf } from './verdict.ts';
@@ -33,6 +34,15 @@ export interface Sighting {
 /** Whether only a sum shows it, to which several messages contributed. */
 export function isAmbiguous({ finding }: Sighting): boolean {
   return finding.isAnonymous === true && finding.ids.length > 1;
+}
+
+/** Whether a message that counts as lost has each of its entries, and another value in one of them. */
+export function hasWrongValue({ kind, id, finding, findings, history }: Sighting): boolean {
+  const isValue = ({ effect }: Finding): boolean => {
+    const reading = finalReadOf(history).effects.find(({ name }) => name === effect);
+    return reading?.kind === 'value' && (reading.byId[id]?.actual ?? MISSING) !== MISSING;
+  };
+  return kind === 'lost' && isValue(finding) && findings.every((each) => each.isAnonymous || isValue(each));
 }
 
 /** Whether an effect that came late would refute it: a loss, or a sequence that lacks its final state. */

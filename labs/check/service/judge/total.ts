@@ -28,6 +28,7 @@ export function deviationOf(
   const slack = (all.length + 1) * error + ARITHMETIC_ERROR * sumOf(all.map(Math.abs));
   const excess = actual - expected;
   if (Math.abs(excess) <= slack) return undefined;
+  if (all.length > 0 && all.every((each) => each === 0)) return { kind: 'duplicated', expected };
   // With deposits and withdrawals, the direction says less than a single amount that matches.
   const [isRepeat, isOmission] = [excess, -excess].map((amount) =>
     all.some((each) => Math.abs(each - amount) <= slack),

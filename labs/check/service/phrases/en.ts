@@ -18,6 +18,24 @@ interface Headline {
   readonly isFaultless: boolean;
   readonly reproduced: number;
   readonly attempts: number;
+  readonly hasWrongValue: boolean;
+  readonly control: { readonly reproduced: number; readonly attempts: number } | undefined;
+}
+
+function countsOf({ reproduced, attempts, control, isFaultless }: Headline): string {
+  const repeats =
+    reproduced === 0
+      ? 'seen once'
+      : attempts === 1
+        ? 'reproduced once'
+        : `reproduced ${reproduced} of ${attempts} times`;
+  if (control === undefined) return repeats;
+  const how = isFaultless
+    ? 'with one message at a time'
+    : control.reproduced > 0
+      ? 'after the fault had ended'
+      : 'without the fault';
+  return `${repeats}, ${control.reproduced} of ${control.attempts} ${how}`;
 }
 
 const VERBS: Readonly<Record<ViolationKind, string>> = {
@@ -145,13 +163,15 @@ export const EN = {
     oldestFirst: 'Also check that --effects lists the oldest effect first.',
   },
 
-  headline: ({ service, kind, ids, more, isAmbiguous, isFaultless, reproduced, attempts }: Headline): string =>
-    [
-      `${service} ${VERBS[kind]} ${isAmbiguous ? 'at least one of ' : ''}${ids.join(', ')}`,
+  headline(given: Headline): string {
+    const { service, kind, ids, more, isAmbiguous, hasWrongValue, isFaultless } = given;
+    return [
+      `${service} ${hasWrongValue ? 'stored a wrong value for' : VERBS[kind]} ${isAmbiguous ? 'at least one of ' : ''}${ids.join(', ')}`,
       more > 0 ? ` and ${more} more` : '',
       isFaultless ? ' without any fault' : '',
-      ` (${reproduced === 0 ? 'seen once' : attempts === 1 ? 'reproduced once' : `reproduced ${reproduced} of ${attempts} times`})`,
-    ].join(''),
+      ` (${countsOf(given)})`,
+    ].join('');
+  },
 
   headings: {
     story: 'What happened',

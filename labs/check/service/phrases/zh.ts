@@ -143,11 +143,15 @@ export const ZH: Phrases = {
     oldestFirst: '另请确认 --effects 是按从旧到新的顺序输出的。',
   },
 
-  headline({ service, kind, ids, more, isAmbiguous, isFaultless, reproduced, attempts }) {
+  headline({ service, kind, ids, more, isAmbiguous, hasWrongValue, isFaultless, reproduced, attempts, control }) {
     const listed = t`${ids.join('、')}${more > 0 ? `等 ${ids.length + more} 条消息` : ''}`;
-    const symptom = SYMPTOMS[kind](isAmbiguous ? t`${listed}中的至少一条` : listed);
+    const symptom = hasWrongValue
+      ? t`为${listed}写入了错误的值`
+      : SYMPTOMS[kind](isAmbiguous ? t`${listed}中的至少一条` : listed);
     const times = reproduced === 0 ? '只出现过一次' : `重跑 ${attempts} 次，复现 ${reproduced} 次`;
-    return t`${service}${isFaultless ? '在没有故障时' : ''}${symptom}（${times}）`;
+    const how = isFaultless ? '逐条发送' : control?.reproduced ? '故障结束后' : '不注入故障';
+    const controls = control === undefined ? '' : `；${how}对照 ${control.attempts} 次，出现 ${control.reproduced} 次`;
+    return t`${service}${isFaultless ? '在没有故障时' : ''}${symptom}（${times}${controls}）`;
   },
 
   headings: {

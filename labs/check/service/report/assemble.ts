@@ -14,6 +14,7 @@ import type { AcceptEntry } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
 import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
 import { expectedOf, judgedEffects, judgedNames } from '../run/accounting.ts';
+import { outcomeLines } from '../search/control/bypassed.ts';
 import { byCopy } from '../search/extent.ts';
 import type { Job } from '../search/job.ts';
 import type { Confirmed } from '../search/repeat.ts';
@@ -58,7 +59,7 @@ export function resultOf(
       ...(profile.hasLateWork && { hasLateWork: true }),
     });
   const violationOf = (confirmed: Confirmed, told: readonly Confirmed[] = []): Violation => {
-    const { run, sighting, reproduced, attempts } = confirmed;
+    const { run, sighting, reproduced, attempts, control } = confirmed;
     const job =
       jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].some((each) => each === confirmed));
     const isFaultless = !sighting.history.some(({ type }) => type === 'fault');
@@ -77,6 +78,7 @@ export function resultOf(
       ...(job && { job: job.number }),
       reproduced,
       attempts,
+      ...(control && { control }),
       replay: replayOf(run.fault),
       messages: Math.min(run.size, run.batch.length),
       ...(isFaultless && { log: (run.output ?? []).map(cutLogLine) }),
@@ -176,6 +178,7 @@ export function resultOf(
       ...discovered,
       ...(rig.broker.notes ?? []),
       ...firstOffsetLines(rig),
+      ...outcomeLines((jobs.find((job) => job.rig.outcomes.known.length > 0) ?? search).rig),
       ...rig.conversation.wire.caveats,
       ...new Set(all((job) => job.rig.deadLetters.guesses)),
       ...(violations.some(({ kind, fault }) => kind === 'stuck' && fault === 'none') ? [] : timerHintOf(profile)),

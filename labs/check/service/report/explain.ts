@@ -3,7 +3,14 @@
 import { pluginOf } from '../faults/list.ts';
 import type { EffectCause } from '../judge/cause.ts';
 import { scenarioOf } from '../judge/history.ts';
-import { isAmbiguous, isDeniedFallback, type Sighting, toleratedAs, warningKindOf } from '../judge/sightings.ts';
+import {
+  hasWrongValue,
+  isAmbiguous,
+  isDeniedFallback,
+  type Sighting,
+  toleratedAs,
+  warningKindOf,
+} from '../judge/sightings.ts';
 import type { Violation, Warning } from '../result.ts';
 import type { Masks } from '../secrets/data.ts';
 import { diagnosisOf } from './diagnosis.ts';
@@ -38,6 +45,7 @@ export function explained(
     ids: ids.slice(0, IDS_MAX),
     ...(ids.length > IDS_MAX && { idCount: ids.length }),
     ...(isAmbiguous(sighting) && { isAmbiguous: true }),
+    ...(hasWrongValue(sighting) && { hasWrongValue: true }),
     fault,
     story: storyOf(sighting, undefined, telling),
     effect: sighting.finding.effect,

@@ -41,7 +41,9 @@ export function violationLine(
     .filter((id, at) => at === 0 || violation.story.some(({ text }) => mentions(text, id)));
   const shown = { ids: told, more: idCount - told.length };
   const isFaultless = onlyLoads({ kind: fault.split('@')[0]! });
-  return PHRASES[lang].headline({ service, kind, ...shown, isAmbiguous, isFaultless, reproduced, attempts });
+  const { control, hasWrongValue = false } = violation;
+  const counts = { reproduced, attempts, control };
+  return PHRASES[lang].headline({ service, kind, ...shown, isAmbiguous, hasWrongValue, isFaultless, ...counts });
 }
 
 export function headline(given: ServiceResult): string {

@@ -1,14 +1,17 @@
 /** What the service writes and mqlab does not judge, each with its reason. */
 
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { withoutColumns } from '../judge/columns.ts';
 import type { UnjudgedWrite } from '../result.ts';
 import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';
-import type { Masked } from '../stores/effect.ts';
+import { type Masked, UNSTEADY } from '../stores/effect.ts';
 import type { EffectSource } from './effect-source.ts';
 import { names } from './expectations.ts';
 import type { Total } from './totals.ts';
 
 export const IGNORED = 'left out by --ignore';
+export const MORE_DATA =
+  'If a stock or a quota has run out, raise it with --seed, so that it lasts for 20,000 messages.';
 const TASK_STATE = 'the framework records the state of its tasks there';
 const NAMES_SHOWN_MAX = 12;
 
@@ -27,6 +30,8 @@ export function gapOf(rows: readonly UnjudgedWrite[]): string | null {
   const shown = all.slice(0, NAMES_SHOWN_MAX);
   const more = all.length > shown.length ? ` and ${all.length - shown.length} more` : '';
   const flags = shown.map((name) => `--ignore ${shellQuoted(name)}`).join(' ');
+  if (rows.some(({ reason }) => reason === UNSTEADY))
+    return `The writes to ${withoutColumns(shown).join(', ')}${more} changed during the check, even without a fault, so mqlab cannot judge them. ${MORE_DATA} If a job or a time window changes them, turn that off for the check.`;
   return `The service writes to ${shown.join(', ')}${more}, which mqlab cannot judge. If a lost or duplicated write there does no harm, add ${flags}.`;
 }
 

@@ -32,6 +32,7 @@ import { Offsets } from './offsets.ts';
 import { Overwrites } from './overwrites.ts';
 import type { Publication } from './publication.ts';
 import { Strays } from './strays.ts';
+import { Transactions } from './transactions.ts';
 
 const FAILURES_MAX = 5000;
 const USUAL_CALLS_MAX = 1000;
@@ -163,6 +164,7 @@ export class Conversation {
   readonly probes: Probes = new Map();
   shift = new OffsetShift();
   readonly overwrites = new Overwrites();
+  readonly transactions = new Transactions();
   readonly background = new Background();
   readonly traits: Traits = {
     clientNames: new Set(),

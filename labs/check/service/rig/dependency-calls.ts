@@ -18,6 +18,7 @@ import type { Message } from './messages.ts';
 import { putUrlIn } from './overwrites.ts';
 import type { Place } from './place.ts';
 import { requestLabel } from './request-label.ts';
+import type { Step } from './transactions.ts';
 
 const LABEL_CHARACTERS_MAX = 160;
 /** A ping or a goodbye in a protocol that has no decoder. */
@@ -67,6 +68,8 @@ export class DependencyCalls {
   #isPoller = false;
   /** The writes of the open transaction. */
   #uncommitted: { readonly messages: readonly Message[]; readonly request: Request }[] = [];
+  /** All of its statements, if they are SQL. */
+  #steps: Step[] = [];
 
   constructor(channel: Channel, decoder: Decoder, shared: LastAnchor) {
     this.#channel = channel;
@@ -263,6 +266,13 @@ export class DependencyCalls {
   #onTransactionEnd({ request, isError, outcome }: Response): void {
     const isAborted = isError || request.role === 'rollback' || outcome.startsWith('ROLLBACK');
     for (const each of this.#uncommitted.splice(0)) if (!isAborted) this.#applied(each.messages, each.request);
+    const steps = this.#steps.splice(0);
+    const { conversation, instance } = this.#channel;
+    if (isAborted || steps.every((each) => each.request.role === 'read')) return;
+    const named = steps.flatMap(({ hasIds, messages }) => (hasIds ? messages : []));
+    const isOver =
+      named.length > 0 ? named.every((each) => conversation.isCommitted(each)) : conversation.isAllCommitted;
+    conversation.transactions.onCommit(steps, !instance.isReady || conversation.deliveryAtMs === 0 || isOver);
   }
 
   #onResponse(response: Response): void {
@@ -277,6 +287,16 @@ export class DependencyCalls {
     if (!isError && request.role !== 'session' && request.role !== 'begin')
       conversation.finishedSteps.add(messages, this.#stepOf(request));
     conversation.wire.noteResponse(name, this.#decoder, response);
+    if (this.#decoder.servesOneCaller && request.role !== 'session' && this.#steps.length < 2 * UNCOMMITTED_MAX) {
+      const named = conversation.messages.in(request.text);
+      this.#steps.push({
+        request,
+        outcome,
+        isError,
+        messages: named.length > 0 ? named : messages,
+        hasIds: named.length > 0,
+      });
+    }
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;
     if (request.mail !== undefined) {
       for (const message of messages) message.outputAtMs = conversation.now();

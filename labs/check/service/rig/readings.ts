@@ -31,20 +31,34 @@ export function unreadable({ message }: Error): never {
   throw new UnreadableError(message);
 }
 
-export async function readEffects(rig: Rig): Promise<Readings> {
+/** @param isStale Keeps the latest snapshot of the stores. */
+export async function readEffects(rig: Rig, isStale = false): Promise<Readings> {
   const readings = new Map<EffectSource, Reading>();
   await rig.broker.refresh?.();
-  await rig.stores?.refresh();
+  if (!isStale) await rig.stores?.refresh();
   for (const source of rig.sources) readings.set(source, await readingOf(source, rig));
-  const setAside = await readSetAside(rig);
   await rig.readDeadLetters();
   for (const total of rig.totals.effects) await total.refresh?.();
+  if (rig.outcomes.known.length > 0) assignOutcomes(rig, readings);
+  const setAside = await readSetAside(rig);
   const growth = new Map(rig.totals.effects.map((each) => [each, rig.totals.growthOf(each)]));
   const sums = [...growth]
     .filter(([{ name }]) => guaranteeOf(name, rig.settings) !== 'at-most-once')
-    .map(([total, actual]) => ({ actual, error: total.error?.(), amountOf: total.amountOf }));
+    .map(([total, actual]) => ({
+      actual,
+      error: total.error?.(),
+      amountOf: (each: Message) => rig.totals.amountOf(total, each),
+    }));
   const shortfall = tally.shortfallOf(sums, [...rig.totals.open], tallyOf(readings, rig));
   return Object.assign(readings, { growth, shortfall, setAside });
+}
+
+function assignOutcomes(rig: Rig, readings: Readings): void {
+  const { outcomes, totals, stores } = rig;
+  outcomes.assign(stores!.subjects, (message, source) =>
+    readings.has(source) ? measuredOf(message, source, readings.get(source)!, rig) : undefined,
+  );
+  totals.others = outcomes.amounts;
 }
 
 /** One that cannot be read is left out from then on, because it must not end the check. */
@@ -92,14 +106,15 @@ export async function readingOf(source: EffectSource, { conversation: { messages
   return reading;
 }
 
-/** What a source shows for a message, relative to the run without faults. */
+/** What a source shows for a message, relative to what its outcome has without faults. */
 export function appliedOf(message: Message, source: EffectSource, reading: Reading, rig: Rig): Applied {
-  const applied = measuredOf(message, source, reading, rig);
+  const applied = rig.outcomes.relative(message, source, measuredOf(message, source, reading, rig));
   const isShort = applied.times > 0 && applied.times < 1;
   return isShort && source.lacksOnlyCopies?.(message, reading) ? { ...applied, times: 1 } : applied;
 }
 
-function measuredOf(message: Message, source: EffectSource, reading: Reading, rig: Rig): Applied {
+/** The same, relative to the reference. */
+export function measuredOf(message: Message, source: EffectSource, reading: Reading, rig: Rig): Applied {
   const effects = reading.get(message) ?? [];
   const [first] = effects;
   if (first === undefined) return { times: 0 };

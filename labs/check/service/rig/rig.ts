@@ -39,6 +39,7 @@ import { HTTP_CHANNEL, launch, type Surroundings } from './launcher.ts';
 import type { Machine } from './machine.ts';
 import { type MailStub, openMail } from './mail.ts';
 import { Messages } from './messages.ts';
+import { Outcomes } from './outcomes.ts';
 import { REAL_MACHINE } from './real/machine.ts';
 import { openRelay } from './relay.ts';
 import { optionsIn, type Settings } from './setup.ts';
@@ -69,6 +70,7 @@ export class Rig implements Surroundings {
   readonly sources: EffectSource[] = [];
   readonly setAside: SetAside[] = [];
   readonly totals = new Totals(this.setAside);
+  readonly outcomes = new Outcomes();
   readonly accounts: Accounts;
   readonly httpRoutes: HttpRoutes;
   readonly clock: Clock;

@@ -5,7 +5,7 @@ import type { Write } from '../judge/holding.ts';
 import { countIn, isAmong, nameOfAll } from '../stores/alternatives.ts';
 import { audit } from '../stores/audit.ts';
 import type { Collection } from '../stores/collection.ts';
-import { type Measurement, withUnit } from '../stores/effect.ts';
+import { collectionIn, type Measurement, usageIn, withUnit } from '../stores/effect.ts';
 import {
   type Batch,
   type Learned,
@@ -16,6 +16,7 @@ import {
   type StateEffect,
 } from '../stores/learn.ts';
 import { apiAt } from '../stores/login.ts';
+import { type NewWrite, newWritesIn } from '../stores/new-writes.ts';
 import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
 import { isSameTable } from './background.ts';
 import type { Conversation } from './conversation.ts';
@@ -91,6 +92,37 @@ export class Stores {
   /** What the latest snapshot shows, and learning did not. */
   audit(): Masked[] {
     return this.#learned === undefined ? [] : this.#apart(audit(this.#learned.batches, this.#learned, this.latest));
+  }
+
+  /** What has been written that learning did not show. Default: since learning. */
+  newWrites(since?: Snapshot): NewWrite[] {
+    if (this.#learned === undefined) return [];
+    const all = newWritesIn(
+      this.#learned,
+      [since ?? this.#learned.batches.at(-1)!.after, this.latest],
+      this.subjects[0]!,
+    );
+    return all.filter(({ effect }) => !isAmong(this.alternatives, effect.name));
+  }
+
+  /**
+   * The collections that each message of learning left as they were, and that differ now. `isRoutine`: each message
+   * writes there, as to a lock or an outbox.
+   */
+  get leftovers(): { readonly collection: Collection; readonly isRoutine: boolean }[] {
+    const batches = this.#learned?.batches.slice(1) ?? [];
+    return this.latest.collections.flatMap((collection) => {
+      const { store, name, digest, entries } = collection;
+      const usual = batches.flatMap(({ before, after }) =>
+        [before, after].map((each) => collectionIn(each, store, name)),
+      );
+      const isSame = usual.every((each) => each.digest === usual[0]!.digest && each.digest !== digest);
+      const writesIn = (snapshot: Snapshot): number => usageIn(snapshot, store, name)?.writes ?? 0;
+      const isRoutine = batches.every(
+        ({ before, after, subjects }) => writesIn(after) - writesIn(before) > subjects.length,
+      );
+      return batches.length > 0 && isSame && entries.length > 0 ? { collection, isRoutine } : [];
+    });
   }
 
   #apart<T extends { readonly name: string }>(rows: readonly T[]): T[] {

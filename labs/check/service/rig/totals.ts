@@ -16,10 +16,16 @@ export interface Total {
   refresh?(): Promise<void>;
   /** How far rounding can move it with each message. */
   error?(): number | undefined;
+  /** For a place that only some outcomes write: whether the message has an entry there. */
+  has?(message: Message): boolean;
+  /** What a message adds if it ends as the reference does. */
   amountOf(message: Message): number;
   /** Its value in the latest snapshot. */
   value(): number;
 }
+
+/** What a message with another outcome adds instead. */
+export type Amounts = Map<Total, Total['amountOf']>;
 
 export function isTotal(effect: object): effect is Total {
   return 'amountOf' in effect;
@@ -32,7 +38,9 @@ export class Totals {
   readonly open = new Set<Message>();
   /** Earlier messages without an effect that were not acknowledged, or were stored aside. They may still arrive. */
   readonly dormant = new Set<Message>();
-  readonly #origins = new Map<Total, number>();
+  /** The messages with another outcome than the reference. One from before the checkpoint can still get one. */
+  others: ReadonlyMap<Message, Amounts> = new Map();
+  #origins = new Map<Total, number>();
 
   constructor(setAside: readonly { readonly effect: object }[]) {
     this.#setAside = setAside;
@@ -45,7 +53,28 @@ export class Totals {
 
   /** How much a total has grown since the checkpoint. */
   growthOf(total: Total): number {
-    return total.value() - (this.#origins.get(total) ?? 0);
+    const earlier = [...this.others.keys()].filter((each) => !this.open.has(each) && !this.dormant.has(each));
+    return total.value() - this.#excessOf(total, earlier) - (this.#origins.get(total) ?? 0);
+  }
+
+  amountOf(total: Total, message: Message): number {
+    return (this.others.get(message)?.get(total) ?? total.amountOf)(message);
+  }
+
+  /** What the outcomes of some messages add beyond the reference. */
+  #excessOf(total: Total, messages: readonly Message[]): number {
+    return messages.reduce((sum, each) => sum + this.amountOf(total, each) - total.amountOf(each), 0);
+  }
+
+  /** Returns a function that goes back to the current checkpoint. It gets the messages that were given meanwhile. */
+  save(): (given: readonly Message[]) => void {
+    const [origins, open, dormant] = [new Map(this.#origins), [...this.open], [...this.dormant]];
+    return (given) => {
+      this.#origins = new Map(origins);
+      this.dormant.clear();
+      for (const each of dormant) this.dormant.add(each);
+      for (const each of [...open, ...given]) this.open.add(each);
+    };
   }
 
   /**
@@ -56,13 +85,13 @@ export class Totals {
     for (const message of messages) this.open.add(message);
     for (const total of this.all) {
       const growth = growthOf(total) ?? messages.reduce((sum, each) => sum + total.amountOf(each), 0);
-      this.#origins.set(total, this.#origins.get(total)! - growth);
+      this.#origins.set(total, (this.#origins.get(total) ?? 0) - growth);
     }
   }
 
   /** Starts counting from the latest snapshot. */
   checkpoint(hasEffect: (message: Message) => boolean): void {
-    for (const each of this.all) this.#origins.set(each, each.value());
+    for (const each of this.all) this.#origins.set(each, each.value() - this.#excessOf(each, [...this.others.keys()]));
     for (const message of [...this.open, ...this.dormant]) {
       if ((message.isAcknowledged && !message.isStoredAside) || hasEffect(message)) this.dormant.delete(message);
       else this.dormant.add(message);

@@ -5,6 +5,7 @@
  */
 
 import { isInternal, titleOf } from '../broker-terms.ts';
+import { isColumnOf } from '../judge/columns.ts';
 import type { EffectReading } from '../judge/history.ts';
 import { BACKGROUND, familyOf } from '../rig/background.ts';
 import { type EffectSource, nameOf, perMessageOf } from '../rig/effect-source.ts';
@@ -14,6 +15,7 @@ import type { Total } from '../rig/totals.ts';
 import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';
 import { type Learned, merged, setAside, unaccounted } from '../stores/effect.ts';
 import { isWritten } from '../stores/wire.ts';
+import { excuseAtomicWrites } from './atomic-writes.ts';
 
 const NOT_LISTED = 'mqlab judges only the effects that you list';
 
@@ -73,10 +75,16 @@ export function accountForWrites(rig: Rig, isAfterRisks = false): void {
   ]).masked.filter(
     ({ name }) => !accounts.has(name) && !judged.some((each) => each === name || each.startsWith(`${name} (latest)`)),
   );
-  const rows = [...outputs, ...(stores?.audit() ?? [])];
+  // A control may have shown what to expect of a write that came late.
+  const added = rig.totals.effects.flatMap(({ name }) =>
+    stores?.effects.some((each) => each.name === name) ? [] : name,
+  );
+  const isAdded = (row: string): boolean => added.some((name) => name === row || isColumnOf(name, row));
+  const rows = [...outputs, ...(stores?.audit() ?? []).filter(({ name }) => !isAdded(name))];
   const excused = { reason: 'first written under a fault that only gives a warning', isUnaccounted: false };
   accounts.add(rows.map((row) => (isAfterRisks && row.reason === ONLY_UNDER_FAULTS ? { ...row, ...excused } : row)));
   listBackground(rig);
+  excuseAtomicWrites(rig);
 }
 
 export function listBackground({ accounts, conversation: { background } }: Rig): void {

@@ -39,7 +39,7 @@ export function readOf(
   const counted = [...totals.open, ...[...totals.dormant].filter((each) => hasEffect(each, readings, rig))];
   const effectsIn = (part: Readings): EffectReading[] => [
     ...[...part].map(([source, reading]): EffectReading => {
-      const present = messages.filter((message) => reading.has(message));
+      const present = messages.filter((message) => reading.has(message) || rig.outcomes.of(message) !== undefined);
       return {
         kind: source.isValue ? 'value' : 'keyed',
         ...expectedOf(source, rig),
@@ -52,7 +52,7 @@ export function readOf(
         ...expectedOf(total, rig),
         actual,
         error: total.error?.(),
-        amounts: Object.fromEntries(counted.map((message) => [message.id, total.amountOf(message)])),
+        amounts: Object.fromEntries(counted.map((message) => [message.id, totals.amountOf(total, message)])),
       }),
     ),
   ];

@@ -8,7 +8,8 @@ import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import type { Message } from '../rig/messages.ts';
 import { changedBetween } from '../stores/state.ts';
-import { STEP_MS, TIMER_MS } from '../timing.ts';
+import { TIMER_MS } from '../timing.ts';
+import { giveStepByStep } from './control.ts';
 import { differencesOf } from './differences.ts';
 import { FirstMessage } from './first-message.ts';
 import { awaitRecords } from './main-path.ts';
@@ -107,17 +108,11 @@ export function subjectsOf(samples: readonly Sample[]): Message[] {
   return samples.flatMap(({ subjects }) => subjects);
 }
 
-/** Gives a sequence step by step. The last message of a sample gets the longer wait of a batch. */
-async function takeSingle({ rig, feed }: Search, sampler: Sampler, isAlone = true): Promise<Sample> {
+/** The last message of a sample gets the longer wait of a batch. */
+async function takeSingle(search: Search, sampler: Sampler, isAlone = true): Promise<Sample> {
+  const { feed } = search;
   const message = feed.createIn(feed.sent.length % feed.source.lanes);
-  const { records } = message;
-  const isIdle = (): boolean => !feed.isBusy && rig.isCaughtUp && rig.now() - rig.conversation.activeAtMs > STEP_MS;
-  for (const record of records) {
-    feed.later(async () => void (message.records = [record]));
-    feed.give([message]);
-    if (record !== records.at(-1)) await rig.until(isIdle, TIMER_MS);
-  }
-  feed.later(async () => void (message.records = records));
+  await giveStepByStep(search, message);
   return sampler.take([message], { isAlone });
 }
 

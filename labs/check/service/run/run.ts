@@ -24,6 +24,7 @@ import type { Rig } from '../rig/rig.ts';
 import { PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
 import { judged } from './case.ts';
 import { Injection } from './injection.ts';
+import { hasDecisions } from './marks.ts';
 import { idsOf, record } from './observe.ts';
 import { awaitMessages, type Patience, type Settled, withReads } from './wait.ts';
 import { Watch } from './watch.ts';
@@ -193,9 +194,13 @@ async function probe(search: Search, injection: Injection, patience: Patience): 
   let beganMs: number | undefined;
   for (let batch = feed.createRound(); ; ) {
     feed.give(batch);
-    const settled = readable(
-      await awaitMessages(search, batch, injection, { held: 'await', ...patience, isProbe: true }),
-    );
+    const settle = async (held: 'leave' | 'await'): Promise<Settled> =>
+      readable(await awaitMessages(search, batch, injection, { held, ...patience, isProbe: true }));
+    let settled = await settle('leave');
+    // No wait gives a rejected order the effects of an accepted one. The examiner tells that from a failure.
+    if (await hasDecisions(rig, batch, settled.readings)) return settled;
+    const isHeld = batch.some(({ id }) => search.profile.ledger.entries.has(id));
+    if (isHeld && settled.stuck.length + settled.skipped.length === 0) settled = await settle('await');
     if (settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
     beganMs ??= rig.now();
     const wait = { kind: 'probes', ids: idsOf(batch), beganAtMs: beganMs, stuckMs: patience.stuckMs! } as const;
@@ -229,7 +234,7 @@ async function retireFenced({ rig, feed, profile }: Search, injection: Injection
 }
 
 /** Leaves one instance of each service running, or up to two of `paired`. The newest ones stay. */
-async function arrange(search: Search, paired: string | null): Promise<void> {
+export async function arrange(search: Search, paired: string | null): Promise<void> {
   const { rig } = search;
   for (const { name } of rig.settings.services) await retireOlder(search, name, name === paired ? 2 : 1);
   await rig.until(() => rig.instances.length === rig.running.length, START_MS_MAX);

@@ -44,10 +44,13 @@ export class HistoryCollector {
       warnings: [...avoidable, ...profile.warnings, ...examiner.unrepeated.map(unrepeatedWarningOf)].filter(
         ({ kind }) => isNew(kind),
       ),
-      shown: confirmed.map(([, { sighting, reproduced, attempts }]): SavedRun => {
+      shown: confirmed.map(([, { sighting, reproduced, attempts, control }]): SavedRun => {
         const { kind, isLasting, history } = sighting;
         const ids = sightingsIn(history).flatMap(({ findings }) => findings.flatMap((each) => each.ids));
-        return { repeats: { kind, reproduced, attempts, isLasting }, events: trimmed(history, ids) };
+        return {
+          repeats: { kind, reproduced, attempts, isLasting, ...(control && { control }) },
+          events: trimmed(history, ids),
+        };
       }),
       others: examiner.evidence.runs,
     });

@@ -54,7 +54,7 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
   const proven = weighed.flatMap(({ failures, repeats }) =>
     failures
       .map((sighting) => ({ sighting, repeats: repeats?.kind === sighting.kind ? repeats : undefined }))
-      .filter((each) => !mustRepeat(each.sighting) || (each.repeats?.reproduced ?? 0) > 0),
+      .filter(({ sighting, repeats }) => !mustRepeat(sighting) || repeats?.reproduced || repeats?.control?.reproduced),
   );
   // The other runs have the larger first sightings of the violations that were repeated.
   const repeated = proven.filter(({ repeats }) => repeats !== undefined);
@@ -74,9 +74,15 @@ export function judgeAgain(given: SavedHistory, lang?: Language, choices: Choice
     )
     .map(({ sighting, repeats }, _, all) => {
       const untold = untoldBeside(sighting, all, flags === '' ? summary.causes : []);
-      const { reproduced = 0, attempts = 0, isLasting = false } = repeats ?? {};
+      const { reproduced = 0, attempts = 0, isLasting = false, control } = repeats ?? {};
       const found = explained({ ...sighting, isLasting }, client ?? undefined, { lang }, untold);
-      const violation = { ...found, reproduced, attempts, ...(flags && !repeats && { isRepeated: false as const }) };
+      const violation = {
+        ...found,
+        reproduced,
+        attempts,
+        ...(control && { control }),
+        ...(flags && !repeats && { isRepeated: false as const }),
+      };
       return { ...violation, headline: violationLine({ service, lang }, violation) };
     });
   const warned = weighed.flatMap(({ warning, repeats }) =>

@@ -11,7 +11,9 @@ export const SCHEMA = `${FAMILY}1`;
 
 export interface SavedRun extends KeptRun {
   /** For a run that the report shows: what was looked for in its repeats, and what they gave. */
-  readonly repeats?: Pick<Violation, 'kind' | 'reproduced' | 'attempts'> & { readonly isLasting?: boolean | undefined };
+  readonly repeats?: Pick<Violation, 'kind' | 'reproduced' | 'attempts' | 'control'> & {
+    readonly isLasting?: boolean | undefined;
+  };
 }
 
 export type Expected = Pick<EffectReading, 'name' | 'perMessage' | 'guarantee'>;

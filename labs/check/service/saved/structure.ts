@@ -173,7 +173,13 @@ function scenarioOf(flag: v.GenericSchema) {
 }
 
 function fileOf(flag: v.GenericSchema) {
-  const repeats = object({ kind: name, reproduced: count, attempts: count, isLasting: maybe });
+  const repeats = object({
+    kind: name,
+    reproduced: count,
+    attempts: count,
+    isLasting: maybe,
+    control: v.optional(object({ reproduced: count, attempts: count })),
+  });
   const events = v.array(v.variant('type', [...TRAFFIC, readOf(flag), scenarioOf(flag)]));
   const deviations = v.array(object({ ...deviation, ids: texts, isSure: flag }));
   return object({

@@ -1,19 +1,27 @@
 /**
- * Tells a violation from a wrong expectation. While mqlab learns, each message may get a new row only because no key
- * has recurred yet, or because a size limit is not reached. Such an effect later falls short without any fault.
+ * Says why one run does not prove a finding, and stops judging an effect that has no fixed expectation. While mqlab
+ * learns, each message may have an effect only because no key has recurred yet, or because no limit is reached.
  */
 
-import { retireAll } from '../faults/instances.ts';
-import { FULL_SIZE, type Search } from '../faults/profile.ts';
+import type { Search } from '../faults/profile.ts';
+import { withoutColumns } from '../judge/columns.ts';
 import type { Confirmation } from '../judge/confirmation.ts';
+import { finalReadOf } from '../judge/history.ts';
+import { redeliveredIdsIn } from '../judge/overlap.ts';
 import { mustRepeat, type Sighting } from '../judge/sightings.ts';
+import { TOLERANCE } from '../judge/tally.ts';
 import type { Finding } from '../judge/verdict.ts';
-import { type Fault, isFaultless, NO_FAULT } from '../plan/fault.ts';
+import { faultName, faultTitle, isFaultless } from '../plan/fault.ts';
+import { MORE_DATA } from '../rig/accounts.ts';
 import { judgedNames } from '../run/accounting.ts';
-import { run, startOver, UnreadableError } from '../run/run.ts';
+import type { Run } from '../run/run.ts';
 import { withdrawn } from '../stores/audit.ts';
-import { unaccounted } from '../stores/effect.ts';
+import { UNSTEADY, unaccounted } from '../stores/effect.ts';
 import { isInDoubt } from '../stores/learn.ts';
+import { firstOf } from '../text/words.ts';
+
+/** No effect is left by which to judge a message. */
+export class NoReferenceError extends Error {}
 
 /** Whether a sighting rests only on effects whose expectation may be wrong. */
 export function isDoubtful({ rig }: Search, { findings }: Pick<Sighting, 'findings'>): boolean {
@@ -25,35 +33,54 @@ export function isDoubtful({ rig }: Search, { findings }: Pick<Sighting, 'findin
   });
 }
 
+/** Whether only sums show it, and no redelivery explains the amount. A job of the service can move a sum too. */
+export function isOnlyInSums({ kind, findings, history }: Sighting): boolean {
+  if (!findings.every(({ isAnonymous }) => isAnonymous)) return false;
+  const again = redeliveredIdsIn(history).size;
+  const isRepeat = ({ effect, actual, expected }: Finding): boolean => {
+    const sum = finalReadOf(history).effects.find(({ name }) => name === effect);
+    return Object.values(sum?.kind === 'total' ? sum.amounts : {})
+      .map((amount) => (Number(actual) - Number(expected)) / amount)
+      .some((times) => times > 0 && times <= again && Math.abs(times - Math.round(times)) < TOLERANCE);
+  };
+  return kind !== 'duplicated' || !findings.some(isRepeat);
+}
+
 /** Why one run does not prove a sighting. */
 export function doubtOf(search: Search, sighting: Sighting): Confirmation['doubt'] {
-  return isDoubtful(search, sighting) ? 'expectation' : mustRepeat(sighting) ? 'chance' : undefined;
+  if (isDoubtful(search, sighting)) return 'expectation';
+  if (mustRepeat(sighting)) return 'chance';
+  return isOnlyInSums(sighting) && !search.rig.settings.isBrief ? 'rule' : undefined;
 }
 
-/** Withdraws the effects of a doubtful sighting that also deviate without a fault. Returns whether all of them do. */
-export async function refute(search: Search, fault: Fault, sighting: Sighting): Promise<boolean> {
-  let refuted = sighting.findings;
-  if (!isFaultless(fault)) {
-    // The fault may have left the instance broken.
-    await retireAll(search);
-    await startOver(search);
-    const { sightings } = await run(search, NO_FAULT, FULL_SIZE, undefined, { isFollowed: true });
-    refuted = sightings.filter((each) => isDoubtful(search, each)).flatMap(({ findings }) => findings);
-  }
-  withdraw(search, refuted);
-  return sighting.findings.every(({ effect }) => refuted.some((each) => each.effect === effect));
-}
-
-/** @throws UnreadableError if no effect is left. */
-export function withdraw({ rig }: Search, findings: readonly Finding[]): void {
+/**
+ * Returns whether any of the effects was still judged.
+ *
+ * @param run The one in which they first differed.
+ * @throws NoReferenceError
+ */
+export function withdraw({ rig }: Search, findings: readonly Pick<Finding, 'effect'>[], run: Run): boolean {
   const dropped = rig.dropEffects((name) => findings.some(({ effect }) => effect === name));
   const [judged, effects] = [judgedNames(rig), rig.stores?.effects ?? []];
   const others = effects.filter(({ name }) => judged.includes(name));
   for (const name of dropped) {
     const effect = effects.find((each) => each.name === name);
-    rig.accounts.add(
-      effect ? withdrawn(effect, others) : unaccounted(name, 'it has no ids, and fell short without a fault').masked,
-    );
+    rig.accounts.add(effect?.isTentative ? withdrawn(effect, others) : unaccounted(name, UNSTEADY).masked);
   }
-  if (judged.length === 0) throw new UnreadableError('none is left that follows the messages.');
+  if (judged.length > 0) return dropped.length > 0;
+  throw new NoReferenceError(onsetText(run, dropped));
+}
+
+export function onsetText({ fault, batch }: Run, effects: readonly string[]): string {
+  const onset = isFaultless(fault) ? '' : ` Otherwise ${faultTitle(faultName(fault))} has left the service broken.`;
+  const where = effects.length === 0 ? '' : ` on ${firstOf(withoutColumns(effects))}`;
+  return `Some time after ${batch[0]?.id}, messages no longer had their usual effect${where}, even without a fault and after a restart. ${MORE_DATA}${onset}`;
+}
+
+/** Why the check is inconclusive after a difference that neither the repeats nor the controls explain. */
+export function unexplainedText({ fault }: Run, { id, finding }: Sighting): string {
+  const { effect, actual, expected = '', isAnonymous } = finding;
+  const what = isAnonymous ? `${effect} changed by ${actual}` : `${effect} was ${actual ?? 'missing'} for ${id}`;
+  const when = fault.kind === 'none' ? 'Without a fault' : `During ${faultTitle(faultName(fault))}`;
+  return `${when}, ${what} in place of ${expected.replace(/^= /, '')}. mqlab cannot tell whether a business rule, a job or a rare bug did that. Turn such rules and jobs off for the check, and run it again.`;
 }

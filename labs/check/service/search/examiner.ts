@@ -4,7 +4,7 @@ import { causeIn } from '../brokers/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
 import type { EffectCause } from '../judge/cause.ts';
-import { after, type Confirmation } from '../judge/confirmation.ts';
+import { after } from '../judge/confirmation.ts';
 import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
 import { type Entry, idsWith } from '../judge/ledger.ts';
@@ -15,20 +15,23 @@ import { type Fault, faultName } from '../plan/fault.ts';
 import type { TriedFault } from '../result.ts';
 import { readEffects } from '../rig/readings.ts';
 import { judgedNames } from '../run/accounting.ts';
+import { isAtomic } from '../run/atomic-writes.ts';
 import { idsOf } from '../run/observe.ts';
 import { type Run, startOver } from '../run/run.ts';
 import type { Activity } from '../symptom.ts';
-import { QUICK_REPEATS_MS, REPEATS_MS } from '../timing.ts';
 import { Announcer, overdueText } from './announcer.ts';
 import { AvoidableDuplicates } from './avoidable.ts';
-import { doubtOf, isDoubtful, refute, withdraw } from './doubts.ts';
+import { confirmFinding, type Found } from './confirm-finding.ts';
+import { StaleReferenceError } from './control/control.ts';
+import { ExtraWrites } from './control/extra-writes.ts';
+import { afterEarlyControl, judgeLater } from './control/judge-anew.ts';
+import { decisionsIn, learnOutcomes, noteReference } from './control/learn.ts';
+import { isDoubtful, isOnlyInSums, NoReferenceError, unexplainedText, withdraw } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
 import { awaitLost, lateLimitsOf, Overdue, reread } from './overdue.ts';
-import { type Confirmed, repeat } from './repeat.ts';
-import { shrink } from './shrink.ts';
-import { suspectsOf, tracedTo } from './suspects.ts';
+import type { Confirmed } from './repeat.ts';
+import { tracedTo } from './suspects.ts';
 
-type Found = Confirmed & Confirmation;
 type Report = (activity: Activity, finding?: EarlyFinding) => void;
 
 export class Examiner {
@@ -52,13 +55,17 @@ export class Examiner {
   readonly announcer: Announcer;
   readonly #search: Search;
   readonly #report: Report;
+  readonly #extraWrites: ExtraWrites;
   #previous: Run | undefined;
   #examined: Run | undefined;
+  /** For the run whose sightings are being pursued. */
+  #judgeAgain!: () => Promise<Run>;
 
   constructor(search: Search, report: Report) {
     this.announcer = new Announcer((finding) => report({ type: 'examining', kind: finding.kind }, finding));
     this.evidence = new Evidence(lateLimitsOf(search));
     this.overdue = new Overdue(search);
+    this.#extraWrites = new ExtraWrites(search);
     this.#search = search;
     this.#report = report;
   }
@@ -66,6 +73,7 @@ export class Examiner {
   /** Returns true if the search is over. Faults would only repeat a violation that needs none. */
   async examineBaseline(first: Run): Promise<boolean> {
     this.since = this.#search.feed.sent.indexOf(first.batch[0]!);
+    noteReference(this.#search, first.settled.readings);
     const { uncommittedRestart } = this.#search.profile;
     if (uncommittedRestart !== undefined) this.avoidable.add(uncommittedRestart, first.fault);
     const [sighting] = first.sightings;
@@ -81,11 +89,13 @@ export class Examiner {
   }
 
   /** Returns true if the search is over. */
-  async examine(result: Run): Promise<boolean> {
+  async examine(given: Run): Promise<boolean> {
     const search = this.#search;
+    const { length } = search.rig.outcomes.known;
+    this.#examined = given;
+    const result = await afterEarlyControl(search, given);
     const previous = this.#previous;
     this.#previous = this.#examined = result;
-    this.avoidable.add(result.history, result.fault);
     this.overdue.add(result);
     const looksLost = ({ sightings }: Run): boolean => weigh(sightings).failures.slice(0, 1).some(isAbsence);
     this.announcer.announce(weigh(result.sightings).failures);
@@ -96,7 +106,10 @@ export class Examiner {
       extendGrace(search);
       if (run.sightings.length === 0) await startOver(search);
     }
-    let isOver = await this.#pursueAll(run, previous);
+    let isOver = await this.#pursueAll(await this.#extraWrites.judge(run), previous).finally(() => {
+      // What looked like a duplicate may have been another outcome.
+      if (search.rig.outcomes.known.length === length) this.avoidable.add(result.history, result.fault);
+    });
     this.#examined = undefined;
     this.overdue.prune();
     if (!isOver && this.overdue.urgent.length > 0) isOver = await this.#resolve(({ stage }) => stage !== 'rescheduled');
@@ -158,7 +171,19 @@ export class Examiner {
   }
 
   /** Returns true if the search is over. */
-  async #pursueAll(run: Run, previous: Run | undefined): Promise<boolean> {
+  async #pursueAll(first: Run, previous: Run | undefined): Promise<boolean> {
+    this.#judgeAgain = judgeLater(this.#search, first);
+    // Each round has learned an outcome or withdrawn an effect, and both are bounded.
+    for (let run = first; ; run = await this.#judgeAgain()) {
+      try {
+        return await this.#pursueEach(run, previous);
+      } catch (error) {
+        if (!(error instanceof StaleReferenceError)) throw error;
+      }
+    }
+  }
+
+  async #pursueEach(run: Run, previous: Run | undefined): Promise<boolean> {
     const search = this.#search;
     const { failures, warning } = weigh(run.sightings);
     const later: Event[] = [];
@@ -166,9 +191,8 @@ export class Examiner {
     this.announcer.announce(failures);
     for (const sighting of failures) {
       const isInDoubt = isDoubtful(search, sighting);
-      if (isInDoubt && (await refute(search, run.fault, sighting))) continue;
       const first = { ...tracedTo(this.overdue.origins.get(sighting.id), run, sighting), reproduced: 0, attempts: 0 };
-      if (await this.#pursue(first, previous, later)) {
+      if (await this.#pursue(first, [run, previous], later)) {
         if (!this.#mayHideMore(first)) {
           this.#keep(run.history);
           return true;
@@ -198,6 +222,7 @@ export class Examiner {
   #mayHideMore({ run, sighting }: Confirmed): boolean {
     const { settings, accept } = this.#search.rig;
     if (settings.replay !== undefined || settings.isBrief) return false;
+    if (isAbsence(sighting) && this.found.get(this.#keyOf(sighting))?.control?.reproduced) return false;
     if (isMinor(sighting.kind) || needsCopy(sighting)) return true;
     // Each further loss of this sort would take --late-timeout again.
     if (eventsOf(run.history, 'read').at(-1)!.wait?.kind === 'final') return false;
@@ -260,7 +285,7 @@ export class Examiner {
    *
    * @param later Gets the read that refutes it.
    */
-  async #pursue(first: Confirmed, previous: Run | undefined, later: Event[]): Promise<boolean> {
+  async #pursue(first: Confirmed, runs: readonly [Run, Run | undefined], later: Event[]): Promise<boolean> {
     const { all } = this.#search.rig.settings;
     const { run, sighting } = first;
     const key = this.#keyOf(sighting);
@@ -271,14 +296,20 @@ export class Examiner {
       this.#overlook(sighting, run.fault);
       return !all;
     }
-    const found = await this.#reread(first, await this.#repeat(first, previous), later);
+    const keep = (kept: Found | undefined): unknown => (kept ? this.found.set(key, kept) : this.found.delete(key));
+    const repeated = await confirmFinding(this.#search, first, runs, (step) => {
+      keep(step);
+      this.#report({ type: 'repeating', kind: sighting.kind, fault: faultName(step.run.fault) });
+    }).catch((error: unknown) => {
+      if (error instanceof StaleReferenceError || error instanceof NoReferenceError) keep(earlier);
+      throw error;
+    });
+    const found = await this.#reread(first, repeated, later);
     // The smallest run may show a cause that is already known.
     const isKnown = this.#keyOf(found.sighting) !== key && isRepeated(this.#keyOf(found.sighting));
-    const kept = found.state === 'withdrawn' || isKnown ? earlier : found;
-    if (kept === undefined) this.found.delete(key);
-    else this.found.set(key, kept);
+    keep(found.state === 'withdrawn' || isKnown ? earlier : found);
     if (found.doubt === 'chance') this.unrepeated.push(first);
-    if (found.doubt === 'expectation') withdraw(this.#search, sighting.findings);
+    if (found.doubt === 'expectation' || found.doubt === 'rule') await this.#doubt(first, found.doubt, later);
     if (found.state === 'withdrawn') return false;
     if (run.fault.during !== undefined) this.outcomes.set(faultName(run.fault.during), 'untried');
     this.outcomes.set(faultName(found.run.fault), 'fail');
@@ -289,27 +320,20 @@ export class Examiner {
     return (found.reproduced > 0 || found.attempts === 0) && !all;
   }
 
-  /** Tries each fault that may have caused it, until one repeats it. */
-  async #repeat(first: Confirmed, previous: Run | undefined): Promise<Found> {
-    const search = this.#search;
-    const { rig, profile } = search;
-    let found: Found = { ...first, state: 'seen', doubt: doubtOf(search, first.sighting) };
-    const keep = (latest: Confirmed): void => {
-      found = { ...found, ...latest, ...(latest.reproduced > 0 && after(found, { type: 'repeat' })) };
-      this.found.set(this.#keyOf(first.sighting), found);
-      this.#report({ type: 'repeating', kind: first.sighting.kind, fault: faultName(latest.run.fault) });
-    };
-    keep(first);
-    // A stall that comes with duplicates is a loop, and not a backoff.
-    const isProven = rig.settings.isBrief && first.run.sightings.some((each) => !doubtOf(search, each));
-    if (isProven && found.doubt === 'chance') found = { ...found, doubt: undefined };
-    const deadlineMs = rig.now() + (rig.settings.isBrief ? 0 : profile.isQuick ? QUICK_REPEATS_MS : REPEATS_MS);
-    for (const suspect of isProven ? [] : suspectsOf(first, previous)) {
-      // If the kill alone does not repeat it, the scenario around it needs time too.
-      const untilMs = suspect.during === undefined ? deadlineMs : (rig.now() + deadlineMs) / 2;
-      if (found.state === 'seen') keep(await (suspect.plan ? shrink : repeat)(search, found, suspect, keep, untilMs));
-    }
-    return { ...found, ...after(found, { type: 'end' }) };
+  /** After the first unexplained difference, the effects are still judged: another fault may repeat the bug. */
+  async #doubt({ run, sighting }: Confirmed, doubt: 'expectation' | 'rule', later: Event[]): Promise<void> {
+    const { rig, profile } = this.#search;
+    if (doubt === 'rule' && (await learnOutcomes(rig, await decisionsIn(rig, await this.#judgeAgain()), 'fault')))
+      throw new StaleReferenceError();
+    const effects = sighting.findings.flatMap(({ effect }) => effect ?? []);
+    later.push({ type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects });
+    if (
+      doubt === 'expectation' ||
+      profile.gap !== undefined ||
+      (isOnlyInSums(sighting) && effects.every((name) => isAtomic(rig, name)))
+    )
+      withdraw(this.#search, sighting.findings, run);
+    else profile.gap = unexplainedText(run, sighting);
   }
 
   /** The repeats have given the effects of a lost message more time. */

@@ -7,7 +7,7 @@ import { eventsOf, finalReadOf } from '../judge/history.ts';
 import { type Entry, idsWith, overdueIn } from '../judge/ledger.ts';
 import { firstNewShortfall } from '../judge/shortfall.ts';
 import { sightingsIn } from '../judge/sightings.ts';
-import type { Readings } from '../rig/readings.ts';
+import { isHeld, type Readings } from '../rig/readings.ts';
 import { promisesUnder } from '../run/case.ts';
 import { idsOf, readOf } from '../run/observe.ts';
 import type { Run } from '../run/run.ts';
@@ -111,6 +111,25 @@ export async function awaitLost(search: Search, run: Run): Promise<Run> {
   const ids = idsOf(run.settled.skipped);
   const wait = { kind: 'again', ids, beganAtMs: search.rig.now(), limits: lateLimitsOf(search) } as const;
   return ids.length === 0 ? run : reread(search, run, await awaitDeadlines(search, wait));
+}
+
+/** The same for a repeat, which gets only the time that the retries of the service have been seen to take. */
+export async function awaitRetries(search: Search, run: Run): Promise<Run> {
+  const { rig, feed, profile } = search;
+  const { skipped, readings } = run.settled;
+  if (!skipped.some((each) => each.forwardedTo.size > 0 || isHeld(each, readings, rig))) return run;
+  const delays = feed.sent.map(({ hasFailedCall, declaredAtMs, writes, outputAtMs }) => {
+    const resumed = [...writes.map(({ atMs }) => atMs), outputAtMs ?? 0].filter((atMs) => atMs > declaredAtMs!);
+    return hasFailedCall && declaredAtMs !== null && resumed.length > 0 ? Math.min(...resumed) - declaredAtMs : 0;
+  });
+  const graceMs = Math.min(rig.settings.lateTimeoutMs, 1.2 * delays.reduce((a, b) => Math.max(a, b), 0));
+  if (graceMs < profile.lossGraceMs) return run;
+  const limits = { graceMs, lateMs: graceMs };
+  return reread(
+    search,
+    run,
+    await awaitDeadlines(search, { kind: 'again', ids: idsOf(skipped), beganAtMs: rig.now(), limits }),
+  );
 }
 
 /** Appends a read to the history of a run, and judges it again. */

@@ -5,13 +5,15 @@ import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
 import type { Search } from '../faults/profile.ts';
 import { eventsOf, type History } from '../judge/history.ts';
-import { isAbsence, isMinor, type Sighting } from '../judge/sightings.ts';
+import { isAbsence, type Sighting } from '../judge/sightings.ts';
 import type { Fault } from '../plan/fault.ts';
-import type { ViolationKind } from '../result.ts';
+import type { Counts, ViolationKind } from '../result.ts';
 import { fullSizeOf, type Run, run, startOver } from '../run/run.ts';
 import type { Patience } from '../run/wait.ts';
 import { REPEATS_MS, STEP_MS } from '../timing.ts';
+import type { Control } from './control/control.ts';
 import { doubtOf } from './doubts.ts';
+import { awaitRetries } from './overdue.ts';
 
 const ATTEMPTS = 3;
 
@@ -21,11 +23,13 @@ export interface Confirmed {
   readonly sighting: Sighting;
   readonly reproduced: number;
   readonly attempts: number;
+  readonly control?: Counts;
 }
 
 /**
  * @param onStep Gets the result so far after each attempt, so that the time limit loses nothing.
  * @param deadlineMs No attempt begins that would end after it, but a violation that has yet to be proven gets longer.
+ * @param control Follows each attempt that shows the violation, and restarts a service that it has left broken.
  */
 export async function repeat(
   search: Search,
@@ -33,33 +37,29 @@ export async function repeat(
   fault: Fault,
   onStep: (confirmed: Confirmed) => void,
   deadlineMs = search.rig.now() + REPEATS_MS,
+  control?: Control,
 ): Promise<Confirmed> {
   const { kind } = first.sighting;
   const sizes = sizesOf(search, fault, kind);
   const firstId = (fault.kind !== 'none' && first.run.batch[0]?.id) || first.sighting.id;
   let best = first;
-  let isProven = doubtOf(search, first.sighting) === undefined;
+  let isProven = doubtOf(search, first.sighting) === undefined && !control?.isMarked;
   // The history of the baseline also has the reference, which is not repeated.
   let attemptMs = fault.kind === 'none' ? 0 : scenarioTimeOf(first.run.history);
   const { stuckMs, workMs, hasLateWork } = search.profile;
   // The first run has shown that the effect does not come late.
   const brief: Patience = isAbsence(first.sighting) ? { graceMs: STEP_MS + 2 * workMs, held: 'ignore' } : {};
   const usual: Patience = kind === 'duplicated' && hasLateWork ? { held: 'await' } : brief;
-  let isLasting = false;
   let hasTried = false;
   const attempt = async (size: number, isFresh: boolean, patience: Patience): Promise<[Run, Sighting?]> => {
-    if (isFresh || isLasting) await retireAll(search);
+    if (isFresh) await retireAll(search);
     await startOver(search);
     // One record of `--input` may have stopped the service.
     if (kind === 'stuck') search.rig.conversation.messages.rewindTo(firstId);
-    const last = await run(search, fault, size, undefined, { patience, isFollowed: kind !== 'stuck' });
+    const ended = await run(search, fault, size, undefined, { patience, isFollowed: kind !== 'stuck' });
+    const last = await awaitRetries(search, ended);
     const sighting = last.sightings.find((each) => each.kind === kind);
-    if (sighting === undefined) return [last];
-    if (last.hasFired || last.skipped) return [last, { ...sighting, isLasting }];
-    if (isFresh || isLasting) return [last];
-    // The fault never came, so this is the damage of the run before. It does not count as a repeat.
-    isLasting = true;
-    return attempt(size, true, patience);
+    return sighting !== undefined && (last.hasFired || last.skipped) ? [last, sighting] : [last];
   };
   // The first violation may have changed the process, so the last round starts a new one for each attempt.
   const rounds = [...sizes.map((size) => ({ size, isFresh: false })), { size: sizes.at(-1)!, isFresh: true }];
@@ -67,6 +67,7 @@ export async function repeat(
     let reproduced = 0;
     for (let attempts = 1; attempts <= ATTEMPTS; attempts++) {
       const beganMs = search.rig.now();
+      if (control?.isBroken && fault.kind !== 'none') return best;
       if (isProven ? beganMs + attemptMs > deadlineMs : hasTried && beganMs > deadlineMs + 2 * REPEATS_MS) break;
       hasTried = true;
       // Two runs have shown that waiting does not help.
@@ -77,21 +78,29 @@ export async function repeat(
       const timersMs = sighting?.kind === 'stuck' && !isSure ? Math.max(0, last.settled.idleMs - stuckMs) : 0;
       attemptMs = search.rig.now() - beganMs - timersMs;
       deadlineMs += timersMs;
+      // The control before the first attempt is one of three.
+      if (sighting !== undefined && (reproduced < ATTEMPTS - 1 || control?.isLasting)) await control?.once();
+      deadlineMs += search.rig.now() - beganMs - attemptMs - timersMs;
       isProven ||= sighting !== undefined;
       if (sighting === undefined && (at < sizes.length - 1 || (!isFresh && reproduced === 0))) break;
       if (sighting !== undefined) reproduced++;
       // The story of a stall is that of the run that waited for the whole timeout.
-      best = { ...(sighting === undefined || isSure ? best : { run: last, sighting }), reproduced, attempts };
+      best = {
+        ...(sighting === undefined || isSure
+          ? best
+          : { run: last, sighting: { ...sighting, isLasting: control?.isLasting ?? false } }),
+        reproduced,
+        attempts,
+      };
       onStep(best);
     }
     if (reproduced === ATTEMPTS || (reproduced > 0 && at === sizes.length - 1)) break;
   }
-  if (isLasting && (search.rig.settings.all || isMinor(kind))) await retireAll(search);
   return best;
 }
 
 /** How long a run took, without the reads that were appended later. */
-function scenarioTimeOf(history: History): number {
+export function scenarioTimeOf(history: History): number {
   return (eventsOf(history, 'scenario')[0]?.atMs ?? 0) - (history[0]?.atMs ?? 0);
 }
 

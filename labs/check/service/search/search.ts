@@ -43,6 +43,8 @@ import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
+import { bypassedIn, ruleGapsOf } from './control/bypassed.ts';
+import { NoReferenceError } from './doubts.ts';
 import { isSameBug, needsCopy } from './extent.ts';
 import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
@@ -232,7 +234,14 @@ export class FaultSearch implements Search {
     this.#isConcluded = true;
     const bypasses = new Set(jobs.map((job) => job.finish(this.faults.length > 0)));
     for (const other of jobs.slice(1)) if (currentOf(this.#plan, other.number)) rig.accounts.addAll(other.rig.accounts);
-    this.interruption = [...bypasses, ending, rig.accounts.gap].filter(Boolean).join(' ') || null;
+    const hasReference = this.found.size === 0 && !(this.#stop?.cause instanceof NoReferenceError);
+    const bypassed = hasReference ? bypassedIn(jobs, this.faults) : undefined;
+    // It is also why the faults at that write were never reached.
+    const isBypassed = bypassed?.isDecisive === true && (ending === null || ending === coverageOf(this.faults).gap);
+    if (bypassed !== undefined && !isBypassed) this.profile.gaps.push(bypassed.text);
+    if (hasReference && !isBypassed) this.profile.gaps.push(...ruleGapsOf(rig));
+    const reasons = isBypassed ? [bypassed.text] : [ending, (hasReference || this.found.size > 0) && rig.accounts.gap];
+    this.interruption = [...bypasses, ...reasons].filter(Boolean).join(' ') || null;
     const kinds = (isComplete ? rig.settings.faults.selected : []).map(
       (kind) => [kind, this.#unlisted.get(kind)] as const,
     );
@@ -287,7 +296,7 @@ export class FaultSearch implements Search {
       // The warning of the bypass has the advice.
       return cause.message.split('\n')[0]!;
     }
-    if (cause instanceof LateWorkError) return cause.message;
+    if (cause instanceof LateWorkError || cause instanceof NoReferenceError) return cause.message;
     if (cause instanceof UnreadableError) return `The effects could not be read: ${cause.message}`;
     if (cause instanceof OverflowError) return `A run could not be judged, because it had ${cause.message}.`;
     if (cause instanceof InterruptedError) {

@@ -7,6 +7,8 @@ import { eventsOf } from '../judge/history.ts';
 import type { Fault } from '../plan/fault.ts';
 import { run, startOver } from '../run/run.ts';
 import { REACTION_MS } from '../timing.ts';
+import type { Control } from './control/control.ts';
+import { awaitRetries } from './overdue.ts';
 import type { Confirmed } from './repeat.ts';
 
 /** Has the contract of `repeat`. */
@@ -16,6 +18,7 @@ export async function shrink(
   fault: Fault,
   onStep: (confirmed: Confirmed) => void,
   deadlineMs: number,
+  control?: Control,
 ): Promise<Confirmed> {
   const plan = fault.plan!;
   let best = first;
@@ -23,8 +26,12 @@ export async function shrink(
     // The damage may last as long as the process.
     await retireAll(search);
     await startOver(search);
-    const last = await run(search, { ...fault, plan: withSteps(plan, steps) }, first.run.size);
+    const last = await awaitRetries(
+      search,
+      await run(search, { ...fault, plan: withSteps(plan, steps) }, first.run.size),
+    );
     const sighting = last.sightings.find(({ kind }) => kind === first.sighting.kind);
+    if (sighting !== undefined && best === first) await control?.once();
     if (sighting !== undefined) onStep((best = { run: last, sighting, reproduced: 1, attempts: 1 }));
     return sighting !== undefined;
   };

@@ -16,7 +16,15 @@ import {
   usageIn,
 } from './effect.ts';
 import { collectionsIn, explainUnchanged, measure, SHORT_LIVED, UNKNOWN_ORIGIN } from './learn.ts';
-import { isBookkeeping, isFailureRecord, isStatus, RECORDS_PATH, whyNoAmount, whyNoWork } from './names.ts';
+import {
+  isBookkeeping,
+  isFailureRecord,
+  isStatus,
+  mentionsFault,
+  RECORDS_PATH,
+  whyNoAmount,
+  whyNoWork,
+} from './names.ts';
 import { TOO_COARSE } from './precision.ts';
 import { PER_ENTITY, REMOVED } from './totals.ts';
 import { unqualified } from './wire.ts';
@@ -36,20 +44,7 @@ export function audit(batches: readonly Batch[], learned: Learned, final: Snapsh
     if (after.problem !== undefined) return unaccounted(name, after.problem);
     if (before.schema.coverage !== undefined && before.schema.coverage < (after.schema.coverage ?? 0))
       return unaccounted(name, UNKNOWN_ORIGIN);
-    const usual = batches
-      .slice(1)
-      .flatMap((each) => editsBetween(collectionIn(each.before, store, name), collectionIn(each.after, store, name)));
-    const known = new Set(usual.flatMap((edit) => partsOf(edit, after).map(({ key }) => key)));
-    const parts = new Map(
-      editsBetween(before, after).flatMap((edit) => partsOf(edit, after).map((part) => [part.key, part] as const)),
-    );
-    const isSummed = (column: string): boolean =>
-      learned.effects.some(
-        (each) => each.kind === 'total' && each.name.replace(/ \((sum|others)\)$/, '') === nameOf(after, column),
-      );
-    const fresh = [...parts.values()].filter(
-      ({ key, column }) => !known.has(key) && (column === undefined || !isSummed(column)),
-    );
+    const { usual, known, parts, fresh } = freshPartsOf(batches, learned, before, after);
     const usage = usageIn(start, store, name);
     // The columns of a new entry are accounted for with that entry, unless such entries are also created without faults.
     const explained = fresh.map((part) => {
@@ -89,6 +84,31 @@ export function audit(batches: readonly Batch[], learned: Learned, final: Snapsh
     ...coarse.map(({ name }) => unaccounted(name, TOO_COARSE)),
   ]);
   return masked.filter(({ name, isUnaccounted }) => isUnaccounted || !listed.has(name));
+}
+
+/** `usual` are the edits of learning, and `fresh` the sorts of write between two states that it did not have. */
+export function freshPartsOf(
+  batches: readonly Batch[],
+  learned: Learned,
+  before: Collection,
+  after: Collection,
+): { usual: Edit[]; known: Set<string>; parts: Map<string, Part>; fresh: Part[] } {
+  const { store, name } = after;
+  const usual = batches
+    .slice(1)
+    .flatMap((each) => editsBetween(collectionIn(each.before, store, name), collectionIn(each.after, store, name)));
+  const known = new Set(usual.flatMap((edit) => partsOf(edit, after).map(({ key }) => key)));
+  const parts = new Map(
+    editsBetween(before, after).flatMap((edit) => partsOf(edit, after).map((part) => [part.key, part] as const)),
+  );
+  const isSummed = (column: string): boolean =>
+    learned.effects.some(
+      (each) => each.kind === 'total' && each.name.replace(/ \((sum|others)\)$/, '') === nameOf(after, column),
+    );
+  const fresh = [...parts.values()].filter(
+    ({ key, column }) => !known.has(key) && (column === undefined || !isSummed(column)),
+  );
+  return { usual, known, parts, fresh };
 }
 
 /**
@@ -132,7 +152,10 @@ function partsOf(edit: Edit, { schema }: Collection): Part[] {
 }
 
 function explainEntries(name: string, collection: string, { now }: Edit): Learned {
-  const isRecord = isFailureRecord(collection) || isBookkeeping(collection);
+  const counters = [...(now?.cells ?? [])].flatMap(([column, { kind }]) => (kind === 'number' ? column : []));
+  const countsFaults = now?.ids.length === 0 && counters.length > 0 && counters.every(mentionsFault);
+  const isRecord =
+    isFailureRecord(collection) || isBookkeeping(collection) || mentionsFault(collection) || countsFaults;
   const guess = isRecord ? 'a record of failures or attempts' : whyNoWork(collection);
   if (guess !== undefined) return setAside(name, `${guess}${BY_NAME}`);
   return now === undefined ? setAside(name, REMOVED) : unaccounted(name, ONLY_UNDER_FAULTS);
@@ -144,7 +167,7 @@ function explainColumn({ edit: { now }, column = '', entry }: Part, collection: 
   const kind = now!.cells.get(column)?.kind;
   if (kind === 'time') return setAside(name, 'a timestamp');
   if (kind !== 'number' || isStatus(own)) return setAside(name, 'not an amount, and not changed by every message');
-  const isRecord = isBookkeeping(collection.name, own) || isFailureRecord(name);
+  const isRecord = isBookkeeping(collection.name, own) || isFailureRecord(name) || mentionsFault(name);
   const guess = whyNoAmount(collection.name, own, [...now!.cells.keys()]) ?? (isRecord ? RECORDS_PATH : undefined);
   return guess === undefined ? unaccounted(name, ONLY_UNDER_FAULTS) : setAside(name, `${guess}${BY_NAME}`);
 }

@@ -105,6 +105,7 @@ export interface Study {
 
 export const AT_STARTUP = 'written only at startup or for the first messages';
 export const INSERTED_ONLY = 'a number that follows no field of the message, and is never updated';
+export const UNSTEADY = 'it stopped following the first messages, even without a fault';
 export const NOTHING: Learned = { effects: [], masked: [] };
 
 /** Stands for blank text in the name or the value of an effect. */

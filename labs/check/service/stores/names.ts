@@ -31,6 +31,15 @@ const BATCH_SIZE = /^(batch |(record|message|row|event) )?(size|count|n|records|
 const FAILURE = words(
   'dl[qt]|dead ?letters?|fail(ed|s|ures?)?|errors?|attempts?|quarantined?|park(ed|ing)|poison|rejected',
 );
+const FAULT =
+  words(`dl[qt]|dead(letters?)?|fail\\w*|err(ors?)?|exceptions?|time ?outs?|retr(y|ies|ied|ying)|dup(e?s?|licate[ds]?)|dedup\\w*
+  |redeliver\\w*|replay\\w*|repeat\\w*|again|twice|already|conflicts?|skip\\w*|ignored|dropped|discarded|park(ed|ing)
+  |quarantined?|poison|unavailable`);
+const MONITORING = words('alerts?|warn\\w*|incidents?|anomal\\w*|stats|statistics');
+const REFUSAL = words(
+  'rejected|declined|denied|refused|throttled|sold.?out|out.of.stock|insufficient|exceeded|exhausted',
+);
+const COMPENSATION = words('refund\\w*|revers\\w*|compensat\\w*|cancel\\w*|restock\\w*');
 const LOCK = words('leases?|locks?|claims?|owners?');
 
 /** The reason for a number that is named like a time. It is still an amount if it adds up a field of the message. */
@@ -65,6 +74,24 @@ export function growsInSteps(reason: string): boolean {
 
 export function isFailureRecord(name: string): boolean {
   return FAILURE.test(spaced(name));
+}
+
+/** Whether a name or a value speaks of a failure or a duplicate, as a log of faults does. */
+export function mentionsFault(text: string): boolean {
+  return FAULT.test(spaced(text));
+}
+
+export function isLog(name: string): boolean {
+  return mentionsFault(name) || isBookkeeping(name) || MONITORING.test(spaced(name));
+}
+
+export function isRefusal(value: string): boolean {
+  return REFUSAL.test(spaced(value));
+}
+
+/** Whether a name speaks of money or goods. */
+export function isValuable(name: string): boolean {
+  return MONEY.test(spaced(name)) || COMPENSATION.test(spaced(name));
 }
 
 /** Why the entries of a collection, which have no id, may not be the work for a message. */

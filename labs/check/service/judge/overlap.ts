@@ -1,0 +1,45 @@
+/** What a history shows of messages that were processed at the same time, or more than once. */
+import { isAnonymous, serviceOf } from './failed-calls.ts';
+import { eventsOf, type History } from './history.ts';
+
+/** Less than the interval of a poller. */
+const TOGETHER_MS = 20;
+
+/** Whether a service began the work for one message before it had finished that for another, as a race requires. */
+export function hasConcurrentWork(history: History): boolean {
+  const done = new Set<string>();
+  const begun = new Set<string>();
+  const latest = new Map<string, { readonly id: string; readonly untilMs: number; readonly read?: string }>();
+  return history.some((event) => {
+    if (event.type === 'acknowledged') for (const { id } of event.records) done.add(`${serviceOf(event)} ${id}`);
+    if (event.type === 'fault') begun.clear();
+    if (event.type === 'delivered') for (const { id } of event.records) begun.delete(`${serviceOf(event)} ${id}`);
+    if (event.type !== 'request') return false;
+    const [service, ids] = [serviceOf(event), event.ids.map((id) => `${serviceOf(event)} ${id}`)];
+    const before = latest.get(service);
+    const isInFlight = before !== undefined && event.atMs < before.untilMs;
+    const untilMs = event.respondedAtMs ?? event.atMs;
+    if (isAnonymous(event)) {
+      latest.set(service, { id: before?.id ?? '', untilMs, read: event.label });
+      // Two handlers send the same statement for a shared row, and neither has taken its next step.
+      return before?.read === event.label && (isInFlight || event.atMs - before.untilMs < TOGETHER_MS);
+    }
+    // A relay works beside the handler, on messages that the handler has finished.
+    if (ids.length > 1 || done.has(ids[0]!)) return false;
+    const [id] = ids as [string];
+    latest.set(service, { id, untilMs });
+    const isResumed = begun.has(id);
+    begun.add(id);
+    return before !== undefined && before.id !== '' && before.id !== id && (isInFlight || isResumed);
+  });
+}
+
+/** The messages that a service got more than once. */
+export function redeliveredIdsIn(history: History): Set<string> {
+  const earlier = eventsOf(history, 'read').flatMap(({ messages }) => messages.filter(({ isEarlier }) => isEarlier));
+  const [old, seen, again] = [new Set(earlier.map(({ id }) => id)), new Set<string>(), new Set<string>()];
+  for (const event of eventsOf(history, 'delivered'))
+    for (const { id } of event.records)
+      if (old.has(id) || seen.size === seen.add(`${serviceOf(event)} ${event.source} ${id}`).size) again.add(id);
+  return again;
+}

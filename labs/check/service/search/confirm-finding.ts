@@ -1,0 +1,98 @@
+/** Confirms or withdraws one finding, by its repeats and its controls. */
+import { FULL_SIZE, type Search } from '../faults/profile.ts';
+import { after, type Confirmation } from '../judge/confirmation.ts';
+import { finalReadOf, scenarioOf } from '../judge/history.ts';
+import { hasConcurrentWork, redeliveredIdsIn } from '../judge/overlap.ts';
+import { isAbsence, type Sighting } from '../judge/sightings.ts';
+import { isFaultless } from '../plan/fault.ts';
+import type { Run } from '../run/run.ts';
+import { QUICK_REPEATS_MS, REPEATS_MS } from '../timing.ts';
+import { Control } from './control/control.ts';
+import { doubtOf, isOnlyInSums } from './doubts.ts';
+import { type Confirmed, repeat, scenarioTimeOf } from './repeat.ts';
+import { shrink } from './shrink.ts';
+import { suspectsOf } from './suspects.ts';
+
+export type Found = Confirmed & Confirmation;
+
+/**
+ * Tries each fault that may have caused it, until one repeats it.
+ *
+ * @param runs The run that showed it, and the one before.
+ * @param onStep Gets the result so far, so that the time limit loses nothing.
+ * @throws StaleReferenceError
+ */
+export async function confirmFinding(
+  search: Search,
+  first: Confirmed,
+  [latest, previous]: readonly [Run, Run | undefined],
+  onStep: (found: Found) => void,
+): Promise<Found> {
+  const { rig, profile } = search;
+  const { isBrief } = rig.settings;
+  const control = new Control(search, latest, first.sighting);
+  // A stall that comes with duplicates is a loop, and not a backoff.
+  const isProven = isBrief && first.run.sightings.some((each) => !doubtOf(search, each));
+  if (!isProven) await control.inspect();
+  const doubt = doubtOf(search, first.sighting) ?? (control.isMarked ? 'rule' : undefined);
+  let found: Found = { ...first, state: 'seen', doubt: isProven && doubt === 'chance' ? undefined : doubt };
+  const keep = (step: Partial<Confirmed> = {}): void => {
+    const { counts, isBroken } = control;
+    const hasRecurred = Boolean(step.reproduced) || (isBroken && !isFaultless(first.run.fault));
+    found = { ...found, ...step, ...(hasRecurred && after(found, { type: 'repeat' })) };
+    onStep((found = counts.attempts === 0 ? found : { ...found, control: counts }));
+  };
+  keep();
+  if (isProven) return { ...found, ...after(found, { type: 'end' }) };
+  // An exercise has no business rule that its grader does not know.
+  const controls = isBrief && doubt !== 'expectation' ? undefined : control;
+  await controls?.once();
+  keep(control.isLasting ? { sighting: { ...first.sighting, isLasting: true } } : {});
+  const beganMs = rig.now();
+  const deadlineMs = beganMs + (isBrief ? 0 : profile.isQuick ? QUICK_REPEATS_MS : REPEATS_MS);
+  for (const suspect of suspectsOf(first, previous)) {
+    // If the kill alone does not repeat it, the scenario around it needs time too.
+    const untilMs = suspect.during === undefined ? deadlineMs : (rig.now() + deadlineMs) / 2;
+    if (found.state === 'seen')
+      keep(await (suspect.plan ? shrink : repeat)(search, found, suspect, keep, untilMs, controls));
+  }
+  const isSmall = found.run.batch.length <= 2 * FULL_SIZE;
+  const isSteady = isSmall && found.reproduced === found.attempts && found.attempts > (control.isMarked ? 1 : 0);
+  const isInSums = isOnlyInSums(found.sighting);
+  const mayBeRule = doubt === 'rule' || doubt === 'expectation' || isPartial(found.sighting);
+  if (isInSums || (mayBeRule && !isSteady)) {
+    const runsMs = found.reproduced > 0 ? rig.now() - beganMs : scenarioTimeOf(first.run.history);
+    await controls?.atLength(runsMs, isSteady && found.attempts > 1 ? FULL_SIZE : Infinity);
+    keep();
+  }
+  const isUnsure = !isBrief && !control.isBroken && !pointsAtFault(first, found, control.isMarked);
+  return { ...found, ...(isUnsure ? { state: 'withdrawn', doubt: 'rule' } : after(found, { type: 'end' })) };
+}
+
+/** A rule can depend on the rate or on the moment, so even a control that differs in nothing else can miss it. */
+function pointsAtFault(
+  first: Confirmed,
+  { run, sighting, reproduced, attempts }: Confirmed,
+  isMarked: boolean,
+): boolean {
+  if (isFaultless(run.fault)) {
+    const mayBeRule = isMarked || (isOnlyInSums(sighting) && isPartial(sighting) && !hasConcurrentWork(run.history));
+    return !mayBeRule || (run.batch.length <= 2 * FULL_SIZE && reproduced === attempts);
+  }
+  const isHit = ({ ids, history, isLasting }: Sighting): boolean => {
+    const failed = finalReadOf(history).messages.flatMap(({ id, hasFailedCall }) => (hasFailedCall ? id : []));
+    const touched = new Set([...redeliveredIdsIn(history), ...failed, scenarioOf(history).target]);
+    return isLasting === true || ids.every((id) => touched.has(id));
+  };
+  return (
+    !isMarked ||
+    (reproduced === attempts && (attempts > 2 || sighting.isLasting || isHit(first.sighting)) && isHit(sighting))
+  );
+}
+
+/** The service has recorded the message, so it has not skipped it. */
+function isPartial(sighting: Sighting): boolean {
+  const { history, id, findings } = sighting;
+  const hasEntry = finalReadOf(history).effects.some((each) => each.kind !== 'total' && each.byId[id]?.times);
+  return hasEntry && (isAbsence(sighting) || findings.every(({ isAnonymous }) => isAnonymous));
+}

@@ -1,0 +1,60 @@
+/** Tells a service that a fault has left broken for good from one that has begun to decide differently. */
+import type { Search } from '../../faults/profile.ts';
+import { eventsOf } from '../../judge/history.ts';
+import type { Message } from '../../rig/messages.ts';
+import { hasEffect, isHeld, isInRetryTopic, isRescheduled, lacksEffect } from '../../rig/readings.ts';
+import type { Rig } from '../../rig/rig.ts';
+import { isAtomic } from '../../run/atomic-writes.ts';
+import { writesTo } from '../../run/marks.ts';
+import type { Run } from '../../run/run.ts';
+import type { Collection } from '../../stores/collection.ts';
+import { placesOf } from '../../stores/effect.ts';
+import { REACTION_MS } from '../../timing.ts';
+
+/** How curl, wget and HTTPie report a client error. A lock (423) and a timeout (408) are not decisions. */
+const REFUSAL = /\b(error|status|HTTP(\/[\d.]+)?)\W{1,3}4(?!08|23)\d\d\b/i;
+
+/** With `--send`: the service has responded that it does not accept the message. */
+export function isRefused({ feed: { lastFailure } }: Search, { isAcknowledged }: Message): boolean {
+  return !isAcknowledged && lastFailure !== null && REFUSAL.test(`${lastFailure.stdout} ${lastFailure.stderr}`);
+}
+
+/** The service has neither committed nor refused it. */
+export function isUnfinished(search: Search, message: Message): boolean {
+  const { rig, feed } = search;
+  if (isInRetryTopic(message, rig) || isRescheduled(message, rig)) return true;
+  if (!feed.source.isLog) return !message.isAcknowledged && !isRefused(search, message);
+  return !rig.conversation.isCommitted(message);
+}
+
+/** Whether the control waits: in the broker, for a relay, or behind a lock that is never released. */
+export function isLeftBroken(search: Search, { batch, settled }: Run, isMarked: boolean): boolean {
+  const [{ rig }, [message]] = [search, batch as [Message]];
+  if (isUnfinished(search, message) && (settled.stuck.length > 0 || !message.isAcknowledged)) return true;
+  if (rig.stores?.leftovers.some(({ isRoutine }) => isRoutine) && !isMarked) return true;
+  const isWaiting = lacksEffect(message, settled.readings, rig) && isHeld(message, settled.readings, rig);
+  return !isMarked && isWaiting && rig.routine.isDeferred && hasEveryRow(rig, message);
+}
+
+/** It has an entry wherever the reference has one, such as in the outbox. */
+function hasEveryRow({ stores, outcomes }: Rig, { id }: Message): boolean {
+  const [usual] = outcomes.reference.keys();
+  return (stores?.latest.collections ?? []).every(
+    (each) => usual === undefined || placesOf(each, usual.id).length === 0 || placesOf(each, id).length > 0,
+  );
+}
+
+/** Whether the change began right at the fault, and the control reads something new that may be a circuit breaker. */
+export function mayBeSwitchedOff({ rig, feed }: Search, { history, settled }: Run, control: Run): boolean {
+  const texts = eventsOf(control.history, 'request').map(({ label }) => label);
+  const isSwitch = ({ collection: { name, entries } }: { collection: Collection }): boolean =>
+    entries.every(({ ids }) => ids.length === 0) &&
+    texts.some((text) => text.includes(name.split('*')[0]!)) &&
+    !isAtomic(rig, name) &&
+    control.batch.every(({ writes }) => writesTo(rig, writes, name) === 0);
+  // Other handlers may have passed the switch by the time that the failed one sets it.
+  const endMs = (eventsOf(history, 'fault').at(-1)?.atMs ?? 0) + REACTION_MS;
+  const isSpared = (each: Message): boolean =>
+    (each.writes[0]?.atMs ?? 0) > endMs && !each.hasFailedCall && hasEffect(each, settled.readings, rig);
+  return rig.stores?.leftovers.some(isSwitch) === true && !feed.sent.some(isSpared);
+}

@@ -1,0 +1,93 @@
+/** A fault that hit a rejected order has not tested what an accepted one does. Says what that leaves of the coverage. */
+import type { Search } from '../../faults/profile.ts';
+import { withoutColumns } from '../../judge/columns.ts';
+import { coverageOf } from '../../judge/coverage.ts';
+import { scenarioOf } from '../../judge/history.ts';
+import { faultName } from '../../plan/fault.ts';
+import type { Attempted } from '../../plan/plan.ts';
+import { labelOf } from '../../protocols/text.ts';
+import { MORE_DATA } from '../../rig/accounts.ts';
+import type { Message } from '../../rig/messages.ts';
+import type { Rig } from '../../rig/rig.ts';
+import { atomicNames, isOnMainPath, tableOf } from '../../run/atomic-writes.ts';
+import { marksText } from '../../run/marks.ts';
+import type { Run } from '../../run/run.ts';
+import { entriesOf, nameOf } from '../../stores/effect.ts';
+import { isRefusal } from '../../stores/names.ts';
+import { firstOf } from '../../text/words.ts';
+import { omittedBy } from './learn.ts';
+
+const SHOWN_MAX = 3;
+
+/** By the name of a fault: the messages that it may have hit. */
+export type Hits = Map<string, readonly Message[]>;
+
+export function hitIn({ batch, history }: Run): readonly Message[] {
+  const target = batch.find(({ id }) => id === scenarioOf(history).target);
+  return target === undefined ? batch : [target];
+}
+
+/** `isDecisive`: the other faults are not enough for a pass. */
+export function bypassedIn(
+  jobs: readonly (Search & { readonly hits: Hits })[],
+  faults: readonly Attempted[],
+): { readonly text: string; readonly isDecisive: boolean } | undefined {
+  const bypassed = new Map<string, string[]>();
+  for (const { rig, hits } of jobs) {
+    const atomic = atomicNames(rig).filter((name) => isOnMainPath(rig, tableOf(rig, name) ?? ''));
+    const omittedIn = (message: Message): string[] => {
+      const outcome = rig.outcomes.firstOf(message);
+      const unchanged = atomic.filter(
+        (name) => !rig.conversation.transactions.hasChanged(message, tableOf(rig, name)!),
+      );
+      return [...(outcome === undefined ? [] : omittedBy(rig, outcome)), ...unchanged];
+    };
+    for (const [name, messages] of hits) {
+      const valid = messages.filter(({ isPoison, deadLetter }) => !isPoison && deadLetter === undefined);
+      if (valid.length > 0 && valid.every((each) => omittedIn(each).length > 0))
+        bypassed.set(name, omittedIn(valid[0]!));
+    }
+  }
+  if (bypassed.size === 0) return undefined;
+  const rest = coverageOf(
+    faults.map((each) => (bypassed.has(faultName(each.fault)) ? { ...each, outcome: 'untried' } : each)),
+  );
+  const names = firstOf(withoutColumns([...new Set([...bypassed.values()].flat())]));
+  return {
+    text: `${rest.tried === 0 ? 'None' : `Only ${rest.tried}`} of the ${rest.total} faults tested the write to ${names}, because the service stopped making it even without a fault. ${MORE_DATA}`,
+    isDecisive: rest.gap !== null,
+  };
+}
+
+/** The other gaps that a business rule leaves. */
+export function ruleGapsOf(rig: Rig): string[] {
+  const atomic = atomicNames(rig);
+  const refusal = refusalOf(rig);
+  return [
+    atomic.length > 0 &&
+      `No amount was expected in ${firstOf(atomic)}. mqlab checked only that each message wrote there in the transaction that recorded its id.`,
+    refusal !== undefined &&
+      `Messages ended with ${refusal} before the first fault, so the faults may have missed the main path. ${MORE_DATA}`,
+  ].filter((each) => each !== false);
+}
+
+/** An earlier check may have used up the stock. */
+function refusalOf({ outcomes, stores }: Rig): string | undefined {
+  const last = [...outcomes.reference.keys()].at(-1);
+  if (last === undefined || isRefusal(last.value)) return undefined;
+  for (const collection of stores?.latest.collections ?? [])
+    for (const [column, { text }] of entriesOf(collection, last.id).flatMap(({ cells }) => [...cells]))
+      if (isRefusal(text)) return `${nameOf(collection, column)} = ${labelOf(text)}`;
+  return undefined;
+}
+
+/** What the controls have added to the reference. */
+export function outcomeLines({ outcomes: { known } }: Rig): string[] {
+  const lines = known.map((each) => {
+    const gone = withoutColumns([...each.times.keys()].map(({ name, flag }) => name ?? flag));
+    if (each.hasWritten) return `The service later deletes the entries of a message from ${firstOf(gone)}.`;
+    return `Without a fault, a message can ${each.isLater ? 'later' : 'also'} end with ${marksText(each)}, as ${each.example.id} did. mqlab accepts that outcome.`;
+  });
+  const more = lines.length - SHOWN_MAX;
+  return more > 1 ? [...lines.slice(0, SHOWN_MAX), `mqlab accepts ${more} more such outcomes.`] : lines;
+}
