@@ -20,6 +20,11 @@ export const GENERAL_RULES = {
     'When a message comes again, the service makes a write that no first delivery makes, such as a refund. It takes the repeat for a second request.',
     'If the id is already recorded, finish the message and change nothing. Compensate only for a different id, and at most once for each. If that write is only a log or a statistic, add --ignore with its name.',
   ],
+  'only-together': [
+    'lost',
+    'Messages that came one at a time had all of their effects, but messages that came together did not. mqlab saw no overlapping requests, so look first at how the service handles a batch.',
+    'Do the work for every message of a batch, also for several with one key. If a lock or a queue in the process is busy, wait for it and do not skip the message.',
+  ],
   race: [
     'lost',
     'Messages that came one at a time had all of their effects, but messages that came together did not. Their handlers may overwrite shared state, or give up after a conflict.',

@@ -77,6 +77,7 @@ export type Cause =
   | 'unawaited-produce'
   | 'failed-produce'
   | 'race'
+  | 'only-together'
   | 'skipped'
   | 'unfetched'
   | 'dropped-poll'
@@ -389,7 +390,7 @@ function lostByConsumer(facts: Facts): Cause {
     return facts.isCommitted ? 'dropped-poll' : 'passed-uncommitted';
   if (facts.isRedelivered && facts.mayHaveMarked && !facts.isFaultless && !facts.isRetriedBySeek) return 'marked-early';
   if (facts.isFaultless && facts.hasReference && facts.isConsumed && (has(['none']) || isStarted))
-    return facts.mayHaveRaced() ? 'race' : isStarted ? 'unknown' : 'skipped';
+    return facts.mayHaveRaced() ? 'race' : 'only-together';
   if (facts.isFaultless) return has(['backlog']) && !facts.isConsumed ? 'unfetched' : 'skipped';
   // Each of the other causes is a commit.
   if (!facts.isCommitted) return 'passed-uncommitted';

@@ -272,7 +272,11 @@ export class DependencyCalls {
     const named = steps.flatMap(({ hasIds, messages }) => (hasIds ? messages : []));
     const isOver =
       named.length > 0 ? named.every((each) => conversation.isCommitted(each)) : conversation.isAllCommitted;
-    conversation.transactions.onCommit(steps, !instance.isReady || conversation.deliveryAtMs === 0 || isOver);
+    conversation.transactions.onCommit(
+      steps,
+      !instance.isReady || conversation.deliveryAtMs === 0 || isOver,
+      conversation.now(),
+    );
   }
 
   #onResponse(response: Response): void {

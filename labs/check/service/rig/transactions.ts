@@ -23,6 +23,7 @@ interface Statement {
   wasAnchored: boolean;
   /** It has run while the service had no message in progress. */
   isOfJob: boolean;
+  atMs: number;
 }
 
 export class Transactions {
@@ -32,24 +33,30 @@ export class Transactions {
   #isFull = false;
 
   /** @param isIdle No message can have caused it. */
-  onCommit(steps: readonly Step[], isIdle: boolean): void {
+  onCommit(steps: readonly Step[], isIdle: boolean, atMs: number): void {
     const writes = steps.filter(({ request, outcome }) => tablesOf(request).length > 0 && !NO_ROWS.test(outcome));
     const firsts = new Map<Message, Set<string>>();
     for (const { messages, hasIds } of steps) for (const each of hasIds ? messages : []) firsts.set(each, new Set());
     for (const { request, messages } of writes.filter(({ hasIds, isError }) => hasIds && !isError))
       for (const table of tablesOf(request))
         for (const each of messages) if (!this.hasChanged(each, table)) firsts.get(each)!.add(table);
-    const isLocked = steps.some(({ request }) => LOCK.test(request.text) || isIncrement(request));
+    const lockAt = steps.findIndex(({ request }) => LOCK.test(request.text) || isIncrement(request));
+    const isLocked = (table: string): boolean =>
+      lockAt >= 0 &&
+      !steps.slice(0, lockAt).some(({ request }) => request.role === 'read' && request.targets.includes(table));
     for (const { request, messages, hasIds, isError } of writes) {
       // It may come before the first id of its transaction.
       const isOwned = messages.length > 0 && messages.every((each) => firsts.has(each));
       const owners = isOwned ? messages : [...firsts.keys()].slice(0, 1);
-      const mayLoseUpdate = !hasIds && !isLocked && request.accesses!.some(({ kind }) => kind === 'set');
+      const mayLoseUpdate =
+        !hasIds &&
+        !isIncrement(request) &&
+        request.accesses!.some(({ kind, name }) => kind === 'set' && !isLocked(name));
       const anchors = [...(isError || mayLoseUpdate ? [] : (firsts.get(owners[0]!) ?? []))].filter((table) =>
         owners.every((each) => firsts.get(each)!.has(table)),
       );
       for (const table of tablesOf(request)) {
-        this.#note(table, request.shape, anchors, isIdle);
+        this.#note(table, request.shape, anchors, isIdle, atMs);
         for (const each of owners) this.#changed.set(each, (this.#changed.get(each) ?? new Set<string>()).add(table));
       }
     }
@@ -68,9 +75,17 @@ export class Transactions {
     return records.find((record) => own.every(({ anchors }) => anchors.some((each) => isSameTable(each, record))));
   }
 
-  #note(table: string, shape: string, anchors: readonly string[], isIdle: boolean): void {
+  /** Whether something else than the work for messages has changed a table since a time. */
+  hasJob(table: string, sinceMs: number): boolean {
+    return [...this.#statements.values()].some(
+      (each) => isSameTable(each.table, table) && each.isOfJob && !each.wasAnchored && each.atMs > sinceMs,
+    );
+  }
+
+  #note(table: string, shape: string, anchors: readonly string[], isIdle: boolean, atMs: number): void {
     const key = `${table} ${shape}`;
-    const known = this.#statements.get(key) ?? { table, anchors, wasAnchored: false, isOfJob: false };
+    const known = this.#statements.get(key) ?? { table, anchors, wasAnchored: false, isOfJob: false, atMs };
+    known.atMs = atMs;
     known.anchors = known.anchors.filter((each) => anchors.includes(each));
     known.wasAnchored ||= anchors.length > 0 && !isIdle;
     known.isOfJob ||= isIdle;

@@ -25,6 +25,11 @@ export function isAtomic(rig: Rig, name: string): boolean {
   return conversation.transactions.anchorOf(table, records) !== undefined;
 }
 
+/** Whether a job has moved a sum that the messages cannot have damaged by themselves. */
+export function isMovedByJob(rig: Rig, name: string, sinceMs: number): boolean {
+  return isAtomic(rig, name) && rig.conversation.transactions.hasJob(tableOf(rig, name)!, sinceMs);
+}
+
 export function excuseAtomicWrites(rig: Rig): void {
   const open = rig.accounts.rows.flatMap(({ status, name }) => (status === 'unaccounted' ? name : []));
   rig.accounts.excuse((name) => open.includes(name) && isAtomic(rig, name), ATOMIC);

@@ -194,13 +194,13 @@ async function probe(search: Search, injection: Injection, patience: Patience): 
   let beganMs: number | undefined;
   for (let batch = feed.createRound(); ; ) {
     feed.give(batch);
-    const settle = async (held: 'leave' | 'await'): Promise<Settled> =>
-      readable(await awaitMessages(search, batch, injection, { held, ...patience, isProbe: true }));
-    let settled = await settle('leave');
+    const settle = async (usual: Patience): Promise<Settled> =>
+      readable(await awaitMessages(search, batch, injection, { ...usual, ...patience, isProbe: true }));
+    let settled = await settle({});
     // No wait gives a rejected order the effects of an accepted one. The examiner tells that from a failure.
     if (await hasDecisions(rig, batch, settled.readings)) return settled;
     const isHeld = batch.some(({ id }) => search.profile.ledger.entries.has(id));
-    if (isHeld && settled.stuck.length + settled.skipped.length === 0) settled = await settle('await');
+    if (isHeld && settled.stuck.length + settled.skipped.length === 0) settled = await settle({ held: 'await' });
     if (settled.stuck.length > 0 || settled.skipped.length > 0) return settled;
     beganMs ??= rig.now();
     const wait = { kind: 'probes', ids: idsOf(batch), beganAtMs: beganMs, stuckMs: patience.stuckMs! } as const;

@@ -36,7 +36,7 @@ const SERVICES = {
   'repeats a charge': consumer(async ({ http }, id) => expect(await http.post('/charges', id)).toBe(200)),
   'counts deliveries': consumer(({ db }) => db.add('shops', 'main', 'version', 1)),
   'skips a count after a retry': consumer(async ({ db }, _, isNew) => isNew && db.add('shops', 'main', 'version', 1)),
-  'refunds a repeat': consumer(async ({ http }, id, isNew) => isNew || http.post('/refunds', id)),
+  'reports a repeat': consumer(async ({ http }, id, isNew) => isNew || http.post('/alerts', id)),
   'commits first': consumer(async () => {}, true),
 } satisfies Record<string, Script>;
 type Name = keyof typeof SERVICES;
@@ -84,7 +84,7 @@ test.for<[Name, string, string, string]>([
   ['counts deliveries', '', '--expect shops.version=at-least-once', 'pass'],
   ['counts deliveries', '', '--expect exactly-once', 'pass'],
   ['skips a count after a retry', '', '--expect shops.version=exactly-once', 'lost shops.version'],
-  ['refunds a repeat', '', '--ignore POST /refunds', 'pass'],
+  ['reports a repeat', '', '--ignore POST /alerts', 'pass'],
   ['commits first', '--expect at-most-once', '--expect at-least-once', 'lost orders'],
 ])(
   'a service that %s, checked with "%s" and judged with "%s", gives what a live check does: %s',

@@ -13,6 +13,9 @@ import { type Confirmed, repeat, scenarioTimeOf } from './repeat.ts';
 import { shrink } from './shrink.ts';
 import { suspectsOf } from './suspects.ts';
 
+/** The messages of a usual run, with its probes. */
+const SMALL = 2 * FULL_SIZE;
+
 export type Found = Confirmed & Confirmation;
 
 /**
@@ -56,13 +59,13 @@ export async function confirmFinding(
     if (found.state === 'seen')
       keep(await (suspect.plan ? shrink : repeat)(search, found, suspect, keep, untilMs, controls));
   }
-  const isSmall = found.run.batch.length <= 2 * FULL_SIZE;
-  const isSteady = isSmall && found.reproduced === found.attempts && found.attempts > (control.isMarked ? 1 : 0);
-  const isInSums = isOnlyInSums(found.sighting);
-  const mayBeRule = doubt === 'rule' || doubt === 'expectation' || isPartial(found.sighting);
-  if (isInSums || (mayBeRule && !isSteady)) {
-    const runsMs = found.reproduced > 0 ? rig.now() - beganMs : scenarioTimeOf(first.run.history);
-    await controls?.atLength(runsMs, isSteady && found.attempts > 1 ? FULL_SIZE : Infinity);
+  const { run, sighting, reproduced, attempts } = found;
+  const isSteady = run.batch.length <= SMALL && reproduced === attempts && attempts > 0;
+  const mayBeRule = doubt === 'rule' || doubt === 'expectation' || isPartial(sighting);
+  const isPlain = isSteady && !isFaultless(run.fault) && sighting.kind !== 'stuck' && doubt !== 'rule';
+  if (isOnlyInSums(sighting) || (mayBeRule && !isPlain)) {
+    const runsMs = reproduced > 0 ? rig.now() - beganMs : scenarioTimeOf(first.run.history);
+    await controls?.atLength(runsMs, isSteady && attempts > 1 ? SMALL : Infinity);
     keep();
   }
   const isUnsure = !isBrief && !control.isBroken && !pointsAtFault(first, found, control.isMarked);
@@ -77,7 +80,7 @@ function pointsAtFault(
 ): boolean {
   if (isFaultless(run.fault)) {
     const mayBeRule = isMarked || (isOnlyInSums(sighting) && isPartial(sighting) && !hasConcurrentWork(run.history));
-    return !mayBeRule || (run.batch.length <= 2 * FULL_SIZE && reproduced === attempts);
+    return !mayBeRule || (run.batch.length <= SMALL && reproduced === attempts);
   }
   const isHit = ({ ids, history, isLasting }: Sighting): boolean => {
     const failed = finalReadOf(history).messages.flatMap(({ id, hasFailedCall }) => (hasFailedCall ? id : []));
@@ -94,5 +97,7 @@ function pointsAtFault(
 function isPartial(sighting: Sighting): boolean {
   const { history, id, findings } = sighting;
   const hasEntry = finalReadOf(history).effects.some((each) => each.kind !== 'total' && each.byId[id]?.times);
-  return hasEntry && (isAbsence(sighting) || findings.every(({ isAnonymous }) => isAnonymous));
+  return (
+    hasEntry && (isAbsence(sighting) || sighting.kind === 'stuck' || findings.every(({ isAnonymous }) => isAnonymous))
+  );
 }

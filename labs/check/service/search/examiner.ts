@@ -15,7 +15,6 @@ import { type Fault, faultName } from '../plan/fault.ts';
 import type { TriedFault } from '../result.ts';
 import { readEffects } from '../rig/readings.ts';
 import { judgedNames } from '../run/accounting.ts';
-import { isAtomic } from '../run/atomic-writes.ts';
 import { idsOf } from '../run/observe.ts';
 import { type Run, startOver } from '../run/run.ts';
 import type { Activity } from '../symptom.ts';
@@ -26,7 +25,7 @@ import { StaleReferenceError } from './control/control.ts';
 import { ExtraWrites } from './control/extra-writes.ts';
 import { afterEarlyControl, judgeLater } from './control/judge-anew.ts';
 import { decisionsIn, learnOutcomes, noteReference } from './control/learn.ts';
-import { isDoubtful, isOnlyInSums, NoReferenceError, unexplainedText, withdraw } from './doubts.ts';
+import { isDoubtful, NoReferenceError, unexplainedText, withdraw } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
 import { awaitLost, lateLimitsOf, Overdue, reread } from './overdue.ts';
 import type { Confirmed } from './repeat.ts';
@@ -327,12 +326,7 @@ export class Examiner {
       throw new StaleReferenceError();
     const effects = sighting.findings.flatMap(({ effect }) => effect ?? []);
     later.push({ type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects });
-    if (
-      doubt === 'expectation' ||
-      profile.gap !== undefined ||
-      (isOnlyInSums(sighting) && effects.every((name) => isAtomic(rig, name)))
-    )
-      withdraw(this.#search, sighting.findings, run);
+    if (doubt === 'expectation' || profile.gap !== undefined) withdraw(this.#search, sighting.findings, run);
     else profile.gap = unexplainedText(run, sighting);
   }
 

@@ -54,7 +54,7 @@ export function bypassedIn(
   );
   const names = firstOf(withoutColumns([...new Set([...bypassed.values()].flat())]));
   return {
-    text: `${rest.tried === 0 ? 'None' : `Only ${rest.tried}`} of the ${rest.total} faults tested the write to ${names}, because the service stopped making it even without a fault. ${MORE_DATA}`,
+    text: `${rest.tried === 0 ? 'No fault' : `Only ${rest.tried} of ${rest.total} faults`} tested the write to ${names}, because the service stopped making it even without a fault. ${MORE_DATA}`,
     isDecisive: rest.gap !== null,
   };
 }

@@ -19,6 +19,7 @@ import { deviationsOf, type Finding } from '../../judge/verdict.ts';
 import { isFaultless } from '../../plan/fault.ts';
 import type { Counts } from '../../result.ts';
 import { hasEffect } from '../../rig/readings.ts';
+import { isMovedByJob } from '../../run/atomic-writes.ts';
 import { promisesOf } from '../../run/case.ts';
 import { type Load, runControl } from '../../run/control.ts';
 import { type Example, examplesIn, isFailure } from '../../run/marks.ts';
@@ -77,6 +78,10 @@ export class Control {
     // Nothing waits in the broker, so the backlog need not be skipped.
     if (run.settled.stuck.every((each) => !isUnfinished(search, each))) profile.isBlocked &&= !this.isMarked;
     await this.#learn(await agedIn(search, run), 'fault');
+    const sinceMs = Math.min(run.history[0]!.atMs, ...[...rig.totals.open].slice(0, 1).map(({ seenAtMs }) => seenAtMs));
+    const isOfJob = ({ effect, isAnonymous }: Finding): boolean =>
+      isAnonymous === true && isMovedByJob(rig, effect!, sinceMs);
+    if (sighting.findings.every(isOfJob)) this.#withdraw(sighting.findings);
     if (!isFaultless(run.fault)) return;
     await this.#learn(await decisionsIn(rig, run), 'load');
     if (isDoubtful(search, sighting)) this.#withdraw(sighting.findings);
@@ -110,7 +115,7 @@ export class Control {
   async atLength(runsMs: number, sizeMax: number): Promise<void> {
     if (this.isBroken || this.#isStall) return;
     const { rig, feed, profile } = this.#search;
-    const isBurst = this.isMarked && !hasConcurrentWork(this.#run.history);
+    const isBurst = this.isMarked && sizeMax > MESSAGES_MAX && !hasConcurrentWork(this.#run.history);
     const givingMs = Math.min(LONG_CONTROL_MS, rig.settings.outageMs);
     const affordable = isBurst
       ? Math.max(FULL_SIZE, this.#run.batch.length, givingMs / (profile.messageMs ?? 1 + profile.workMs / FULL_SIZE))

@@ -52,11 +52,13 @@ const RACES: Record<string, [string, (service: Service, order: Order, isBusy: bo
   ],
 };
 
-describe.for(Object.entries(RACES))('a service that %s', ([, [effect, handle]]) => {
+describe.for(Object.entries(RACES))('a service that %s', ([name, [effect, handle]]) => {
   test('loses messages without any fault, also in a replay', async () => {
     const script = batching((service, orders) => Promise.all(orders.map((each, at) => handle(service, each, at > 0))));
     const { violations } = await check(script, { profile: 'quick' });
-    const lost = { kind: 'lost', fault: 'none', effect, causeId: 'race', reproduced: 3, messages: 2 };
+    // A loser that sends no request shows no overlap.
+    const causeId = /^(drops|calls)/.test(name) ? 'only-together' : 'race';
+    const lost = { kind: 'lost', fault: 'none', effect, causeId, reproduced: 3, messages: 2 };
     expect(violations).toMatchObject([lost]);
     expect(violations[0]!.headline).toContain('without any fault');
     expect((await check(script, { replay: violations[0]!.replay })).violations).toMatchObject([lost]);
@@ -69,14 +71,13 @@ describe.for(Object.entries(RACES))('a service that %s', ([, [effect, handle]]) 
   });
 });
 
-test('a sum that falls short in only one burst still fails the check', async () => {
+test('a sum that falls short in only one burst makes the check inconclusive, because that order may be free', async () => {
   const script = batching(async ({ db }, orders) => {
     for (const { id } of orders)
       if (await db.claim('inbox', { id })) await db.add('accounts', 'main', 'balance', id.endsWith('0009') ? 0 : 5);
   });
-  expect((await check(script)).violations).toMatchObject([
-    { kind: 'lost', fault: 'none', reproduced: 0, ids: expect.arrayContaining([expect.stringMatching(/0009$/)]) },
-  ]);
+  const reason = expect.stringMatching(/accounts.balance changed by \+50 in place of \+55/);
+  expect(await check(script)).toMatchObject({ verdict: 'inconclusive', reason });
 });
 
 test('the steps of a sequence that are applied in reverse within a batch are out of order', async () => {

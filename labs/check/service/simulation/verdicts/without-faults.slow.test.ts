@@ -137,14 +137,14 @@ describe.for([
   ['call', CALL],
   ['record', RECORD],
 ] as const)('a service that writes each %s twice, until a fault', ([, write]) => {
-  /** Writes `usual` for each order. Once it has seen a copy of an order, it writes `later`. */
+  /** Writes `usual` for each order. Once an instance has seen a copy of an order, it writes `later`. */
   const changing = (usual: string[], later: string[]): Script => {
     const seen = new Set<string>();
-    let hasSeenCopy = false;
+    const withCopy = new Set<unknown>();
     return consuming(async (service, { id, amount }) => {
-      if (seen.has(id)) return void (hasSeenCopy = true);
+      if (seen.has(id)) return void withCopy.add(service);
       seen.add(id);
-      for (const side of hasSeenCopy ? later : usual) await write(service, { order_id: id, amount, side });
+      for (const side of withCopy.has(service) ? later : usual) await write(service, { order_id: id, amount, side });
     });
   };
   const kindsOf = async (script: Script) =>
