@@ -8,7 +8,7 @@ import { lacksEffect, measuredOf, type Readings } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Total } from '../rig/totals.ts';
 import { collectionIn, NOT_SET, placesOf, type StateEffect } from '../stores/effect.ts';
-import { isOutbox, mentionsFault } from '../stores/names.ts';
+import { isOutbox, isRefusal, mentionsFault } from '../stores/names.ts';
 import { newTotalsOf } from './new-writes.ts';
 
 export type Example = Omit<Outcome, 'amounts'>;
@@ -57,7 +57,8 @@ export function marksOf(
     const entries = effect && placesOf(collectionIn(rig.stores!.latest, effect.store, effect.collection), message.id);
     const isCount = /^\d+ [a-z]+$/.test(actual) && !source.isValue;
     const isValue = Boolean(entries?.length) && !isCount && !actual.endsWith(NOT_SET);
-    if (isValue && (isFinished || isFinal(rig, message, effect!.collection, count))) values.set(source, actual);
+    if (isValue && (isFinished || isRefusal(actual) || isFinal(rig, message, effect!.collection, count)))
+      values.set(source, actual);
     else times.set(source, count);
   }
   return { values, times, places: [...rig.totals.effects, ...fresh].filter((each) => each.has?.(message)) };

@@ -10,7 +10,8 @@ import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
-import { PROCESS_SILENCE_MS, STEP_MS } from '../timing.ts';
+import { isAging } from '../stores/names.ts';
+import { PROCESS_SILENCE_MS, READ_INTERVAL_MS_MIN, STEP_MS } from '../timing.ts';
 import { whyNoOutput } from './accounting.ts';
 
 export class LateWorkError extends Error {
@@ -30,9 +31,26 @@ export function watchForLateWork({ rig, feed }: Search): void {
       for (const { id } of event.records) learned.delete(id);
   });
   const isNew = (step: string): boolean => !known.has(step);
+  const places = new Set([...known].map(placeOf));
   const sentLate = new Set<Message>();
+  let nextAtMs = 0;
+  let firstAtMs: number | undefined;
   rig.guards.add(() => {
+    if (rig.now() < nextAtMs) return;
+    nextAtMs = rig.now() + READ_INTERVAL_MS_MIN;
     const resumed = [...learned.values()].filter((each) => each.seenAtMs > sinceMs && stepsOf(each, rig).some(isNew));
+    const steps = resumed.flatMap((each) => stepsOf(each, rig)).filter(isNew);
+    if (steps.length > 0 && steps.every((step) => places.has(placeOf(step)) || isAging(step))) {
+      firstAtMs ??= rig.now();
+      if (rig.now() - firstAtMs < PROCESS_SILENCE_MS) return;
+      // A worker takes every finished message. A job that expires entries leaves those that are too young.
+      const isLeft = (each: Message): boolean =>
+        (each.writes[0]?.atMs ?? Infinity) < firstAtMs! - PROCESS_SILENCE_MS && !stepsOf(each, rig).some(isNew);
+      if (feed.sent.some(isLeft)) {
+        for (const step of steps) known.add(step);
+        return;
+      }
+    }
     // A crash erases what is only in memory, so later messages count too. Only their outputs are sure to have the id.
     const recentMs = rig.now() - STEP_MS;
     for (const each of feed.sent)
@@ -40,6 +58,10 @@ export function watchForLateWork({ rig, feed }: Search): void {
     // A heartbeat may name one message.
     if (resumed.length > 1 || sentLate.size >= FULL_SIZE) throw new LateWorkError();
   });
+}
+
+function placeOf(step: string): string {
+  return step.slice(step.indexOf(' ') + 1);
 }
 
 /** A failure can take a message to a place that the others do not reach. */

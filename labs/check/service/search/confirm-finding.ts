@@ -1,6 +1,7 @@
 /** Confirms or withdraws one finding, by its repeats and its controls. */
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import { after, type Confirmation } from '../judge/confirmation.ts';
+import { isCall, isRejected } from '../judge/failed-calls.ts';
 import { finalReadOf, scenarioOf } from '../judge/history.ts';
 import { hasConcurrentWork, redeliveredIdsIn } from '../judge/overlap.ts';
 import { isAbsence, type Sighting } from '../judge/sightings.ts';
@@ -82,6 +83,8 @@ function pointsAtFault(
     const mayBeRule = isMarked || (isOnlyInSums(sighting) && isPartial(sighting) && !hasConcurrentWork(run.history));
     return !mayBeRule || (run.batch.length <= SMALL && reproduced === attempts);
   }
+  const isRegular = reproduced === attempts && (attempts > 1 || (attempts === 1 && sighting.isLasting === true));
+  if (!isRegular && [first.sighting, sighting].every((each) => isPartial(each) && isAfterFault(each))) return false;
   const isHit = ({ ids, history, isLasting }: Sighting): boolean => {
     const failed = finalReadOf(history).messages.flatMap(({ id, hasFailedCall }) => (hasFailedCall ? id : []));
     const touched = new Set([...redeliveredIdsIn(history), ...failed, scenarioOf(history).target]);
@@ -91,6 +94,15 @@ function pointsAtFault(
     !isMarked ||
     (reproduced === attempts && (attempts > 2 || sighting.isLasting || isHit(first.sighting)) && isHit(sighting))
   );
+}
+
+/** The service began its work for each lost message only after the fault had ended. */
+function isAfterFault({ kind, ids, history, finding }: Sighting): boolean {
+  const endAt = history.findLastIndex(({ type }) => type === 'fault');
+  const beganAt = (id: string): number =>
+    history.findIndex((each) => isCall(each) && !each.isError && each.ids.includes(id));
+  const hasFailed = history.slice(endAt).some((each) => each.type === 'failed' || (isCall(each) && isRejected(each)));
+  return kind === 'lost' && !finding.isAnonymous && !hasFailed && ids.every((id) => beganAt(id) > endAt);
 }
 
 /** The service has recorded the message, so it has not skipped it. */

@@ -38,12 +38,13 @@ import { names } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
+import { isAtomic } from '../run/atomic-writes.ts';
 import { LateWorkError } from '../run/relearn.ts';
 import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
-import { bypassedIn, ruleGapsOf } from './control/bypassed.ts';
+import { bypassedIn, bypassNoticeOf, ruleGapsOf } from './control/bypassed.ts';
 import { NoReferenceError } from './doubts.ts';
 import { isSameBug, needsCopy } from './extent.ts';
 import { Job } from './job.ts';
@@ -335,7 +336,9 @@ export class FaultSearch implements Search {
     // The accounts are incomplete until the faults begin, and do not matter after a violation.
     const isDue = job.activity.type === 'injecting' && this.found.size === 0;
     const active = this.jobs.filter(({ activity }) => activity.type !== 'baseline');
-    const notice = isDue && this.#news.next(active.flatMap(({ rig }) => rig.masked(rig.accounts.rows)));
+    const open = ({ rig }: Job) =>
+      rig.masked(rig.accounts.rows.filter(({ status, name }) => status === 'unaccounted' && !isAtomic(rig, name)));
+    const notice = isDue && (this.#news.bypass(bypassNoticeOf(job.rig)) ?? this.#news.next(active.flatMap(open)));
     onProgress({ ...progressOf(this.#plan, this.jobs, job, finding), ...(notice && { notice }) });
   }
 }

@@ -5,6 +5,14 @@ import { firstOf } from '../text/words.ts';
 
 export class UnaccountedNews {
   readonly #told = new Set<string>();
+  #hasToldBypass = false;
+
+  /** Returns only the first of these notices. */
+  bypass(notice: string | undefined): string | undefined {
+    if (this.#hasToldBypass) return undefined;
+    this.#hasToldBypass = notice !== undefined;
+    return notice;
+  }
 
   /** What has changed since the last call, if anything has. */
   next(rows: readonly UnjudgedWrite[]): string | undefined {

@@ -37,8 +37,9 @@ const FAULT =
   |quarantined?|poison|unavailable`);
 const MONITORING = words('alerts?|warn\\w*|incidents?|anomal\\w*|stats|statistics');
 const REFUSAL = words(
-  'rejected|declined|denied|refused|throttled|sold.?out|out.of.stock|insufficient|exceeded|exhausted',
+  'rejected|declined|denied|refused|throttled|limited|suppressed|sold.?out|out.of.stock|insufficient|exceeded|exhausted',
 );
+const AGING = words('expir\\w*|archiv\\w*|overdue|stale|abandoned|lapsed|released?|escalat\\w*');
 const COMPENSATION = words('refund\\w*|revers\\w*|compensat\\w*|cancel\\w*|restock\\w*');
 const LOCK = words('leases?|locks?|claims?|owners?');
 
@@ -83,6 +84,11 @@ export function mentionsFault(text: string): boolean {
 
 export function isLog(name: string): boolean {
   return mentionsFault(name) || isBookkeeping(name) || MONITORING.test(spaced(name));
+}
+
+/** Whether a name speaks of what happens to old entries. */
+export function isAging(name: string): boolean {
+  return AGING.test(spaced(name));
 }
 
 export function isRefusal(value: string): boolean {

@@ -1,13 +1,13 @@
 /** Tells a service that a fault has left broken for good from one that has begun to decide differently. */
 import type { Search } from '../../faults/profile.ts';
+import { isAnonymous, isCall } from '../../judge/failed-calls.ts';
 import { eventsOf } from '../../judge/history.ts';
 import type { Message } from '../../rig/messages.ts';
-import { hasEffect, isHeld, isInRetryTopic, isRescheduled, lacksEffect } from '../../rig/readings.ts';
+import { isHeld, isInRetryTopic, isRescheduled, lacksEffect } from '../../rig/readings.ts';
 import type { Rig } from '../../rig/rig.ts';
 import { isAtomic } from '../../run/atomic-writes.ts';
 import { writesTo } from '../../run/marks.ts';
 import type { Run } from '../../run/run.ts';
-import type { Collection } from '../../stores/collection.ts';
 import { placesOf } from '../../stores/effect.ts';
 import { REACTION_MS } from '../../timing.ts';
 
@@ -44,17 +44,22 @@ function hasEveryRow({ stores, outcomes }: Rig, { id }: Message): boolean {
   );
 }
 
-/** Whether the change began right at the fault, and the control reads something new that may be a circuit breaker. */
-export function mayBeSwitchedOff({ rig, feed }: Search, { history, settled }: Run, control: Run): boolean {
-  const texts = eventsOf(control.history, 'request').map(({ label }) => label);
-  const isSwitch = ({ collection: { name, entries } }: { collection: Collection }): boolean =>
-    entries.every(({ ids }) => ids.length === 0) &&
-    texts.some((text) => text.includes(name.split('*')[0]!)) &&
-    !isAtomic(rig, name) &&
-    control.batch.every(({ writes }) => writesTo(rig, writes, name) === 0);
+/** When the control read something new that may be a circuit breaker, if the change began right at the fault. */
+export function switchReadIn({ rig, feed }: Search, { history, settled }: Run, control: Run): number | undefined {
   // Other handlers may have passed the switch by the time that the failed one sets it.
   const endMs = (eventsOf(history, 'fault').at(-1)?.atMs ?? 0) + REACTION_MS;
   const isSpared = (each: Message): boolean =>
-    (each.writes[0]?.atMs ?? 0) > endMs && !each.hasFailedCall && hasEffect(each, settled.readings, rig);
-  return rig.stores?.leftovers.some(isSwitch) === true && !feed.sent.some(isSpared);
+    (each.writes[0]?.atMs ?? 0) > endMs && !each.hasFailedCall && !lacksEffect(each, settled.readings, rig);
+  if (rig.sources.length > 0 && feed.sent.some(isSpared)) return undefined;
+  const switches = (rig.stores?.leftovers ?? [])
+    .flatMap(({ collection: { name, entries } }) => (entries.every(({ ids }) => ids.length === 0) ? name : []))
+    .filter((name) => !isAtomic(rig, name) && control.batch.every(({ writes }) => writesTo(rig, writes, name) === 0));
+  const isRead = (label: string): boolean => switches.some((name) => label.includes(name.split('*')[0]!));
+  return eventsOf(control.history, 'request').find(({ label }) => isRead(label))?.atMs;
+}
+
+/** Whether the instance that sent a request at that time then did nothing for its message. */
+export function stopsAt({ history }: Run, atMs: number): boolean {
+  const { process } = history.find((each) => each.type === 'request' && each.atMs === atMs)!;
+  return !history.some((each) => isCall(each) && each.process === process && each.atMs > atMs && !isAnonymous(each));
 }

@@ -54,7 +54,7 @@ export function bypassedIn(
   );
   const names = firstOf(withoutColumns([...new Set([...bypassed.values()].flat())]));
   return {
-    text: `${rest.tried === 0 ? 'No fault' : `Only ${rest.tried} of ${rest.total} faults`} tested the write to ${names}, because the service stopped making it even without a fault. ${MORE_DATA}`,
+    text: `${rest.tried === 0 ? 'No fault' : `Only ${rest.tried} of ${rest.total} faults`} tested the write to ${names}, because the service skipped it for later messages, even without a fault. ${MORE_DATA}`,
     isDecisive: rest.gap !== null,
   };
 }
@@ -72,21 +72,29 @@ export function ruleGapsOf(rig: Rig): string[] {
 }
 
 /** An earlier check may have used up the stock. */
-function refusalOf({ outcomes, stores }: Rig): string | undefined {
+function refusalOf({ outcomes, stores, masks }: Rig): string | undefined {
   const last = [...outcomes.reference.keys()].at(-1);
   if (last === undefined || isRefusal(last.value)) return undefined;
   for (const collection of stores?.latest.collections ?? [])
     for (const [column, { text }] of entriesOf(collection, last.id).flatMap(({ cells }) => [...cells]))
-      if (isRefusal(text)) return `${nameOf(collection, column)} = ${labelOf(text)}`;
+      if (isRefusal(text)) return `${nameOf(collection, column)} = ${labelOf(masks.text(text))}`;
   return undefined;
 }
 
+/** For the progress output: the rest of the check may test less than the user expects. */
+export function bypassNoticeOf(rig: Rig): string | undefined {
+  const outcome = rig.outcomes.known.find((each) => !each.isLater && omittedBy(rig, each).length > 0);
+  if (outcome === undefined) return undefined;
+  const what = `${marksText(outcome)}, and skip ${firstOf(withoutColumns(omittedBy(rig, outcome)))}`;
+  return `Even without a fault, messages now end with ${rig.masks.text(what)}. The check continues. ${MORE_DATA}`;
+}
+
 /** What the controls have added to the reference. */
-export function outcomeLines({ outcomes: { known } }: Rig): string[] {
+export function outcomeLines({ outcomes: { known }, masks }: Rig): string[] {
   const lines = known.map((each) => {
     const gone = withoutColumns([...each.times.keys()].map(({ name, flag }) => name ?? flag));
     if (each.hasWritten) return `The service later deletes the entries of a message from ${firstOf(gone)}.`;
-    return `Without a fault, a message can ${each.isLater ? 'later' : 'also'} end with ${marksText(each)}, as ${each.example.id} did. mqlab accepts that outcome.`;
+    return `Without a fault, a message can ${each.isLater ? 'later' : 'also'} end with ${masks.text(marksText(each))}, as ${each.example.id} did. mqlab accepts that outcome.`;
   });
   const more = lines.length - SHOWN_MAX;
   return more > 1 ? [...lines.slice(0, SHOWN_MAX), `mqlab accepts ${more} more such outcomes.`] : lines;

@@ -18,7 +18,6 @@ import { isAbsence, type Sighting, sightingsFrom } from '../../judge/sightings.t
 import { deviationsOf, type Finding } from '../../judge/verdict.ts';
 import { isFaultless } from '../../plan/fault.ts';
 import type { Counts } from '../../result.ts';
-import { hasEffect } from '../../rig/readings.ts';
 import { isMovedByJob } from '../../run/atomic-writes.ts';
 import { promisesOf } from '../../run/case.ts';
 import { type Load, runControl } from '../../run/control.ts';
@@ -27,7 +26,7 @@ import type { Run } from '../../run/run.ts';
 import type { Patience } from '../../run/wait.ts';
 import { LONG_CONTROL_MS, REPEATS_MS } from '../../timing.ts';
 import { isDoubtful, isOnlyInSums, onsetText, withdraw } from '../doubts.ts';
-import { isLeftBroken, isRefused, isUnfinished, mayBeSwitchedOff } from './broken.ts';
+import { isLeftBroken, isRefused, isUnfinished, stopsAt, switchReadIn } from './broken.ts';
 import { agedIn, decisionsIn, learnOutcomes, type Origin } from './learn.ts';
 
 const MESSAGES_MAX = 600;
@@ -179,9 +178,9 @@ export class Control {
     const examples = await this.#examplesOf(control);
     if (this.#isStall || isLeftBroken(search, control, examples.length > 0)) return this.#stand();
     const hasFault = !isFaultless(this.#run.fault);
-    const isSwitched = hasFault && mayBeSwitchedOff(search, this.#run, control);
-    if (isSwitched && examples.length === 0 && !hasEffect(message!, control.settled.readings, search.rig))
-      return this.#stand();
+    const switchAtMs = hasFault ? switchReadIn(search, this.#run, control) : undefined;
+    const isSwitched = switchAtMs !== undefined;
+    if (isSwitched && examples.length === 0 && stopsAt(control, switchAtMs)) return this.#stand();
     if (isSwitched || (hasFault && examples.some(isFailure)))
       search.profile.gap ??= onsetText(
         this.#run,

@@ -11,6 +11,7 @@ import { idsOf, readOf } from '../../run/observe.ts';
 import type { Run } from '../../run/run.ts';
 import { withReads } from '../../run/wait.ts';
 import { Control, StaleReferenceError } from './control.ts';
+import { agedIn, learnOutcomes } from './learn.ts';
 
 /**
  * Call it when the run has ended. The function that it returns appends a read to the run. In that read, the sums count
@@ -44,7 +45,10 @@ export function judgeLater(search: Search, run: Run): () => Promise<Run> {
  */
 export async function afterEarlyControl(search: Search, first: Run): Promise<Run> {
   const judgeAgain = judgeLater(search, first);
-  let run = first;
+  const mayLearn = first.settled.stuck.length === 0 && !search.rig.settings.isBrief;
+  const hasAged = mayLearn && (await learnOutcomes(search.rig, await agedIn(search, first), 'fault'));
+  let run =
+    hasAged && (first.sightings.length > 0 || search.profile.ledger.entries.size > 0) ? await judgeAgain() : first;
   while (run.settled.stuck.length === 0 && (await hasDecisions(search.rig, run.batch, run.settled.readings))) {
     const findings = effectFindingsIn(concluded(run.history)).filter(({ kind }) => kind === 'lost');
     const [sighting] = sightingsFrom(findings, run.history);

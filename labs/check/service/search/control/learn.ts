@@ -23,7 +23,7 @@ import {
 import { type NewTotal, newTotalsOf } from '../../run/new-writes.ts';
 import type { Run } from '../../run/run.ts';
 import { usageIn } from '../../stores/effect.ts';
-import { mentionsFault } from '../../stores/names.ts';
+import { isAging, mentionsFault } from '../../stores/names.ts';
 
 /** More than these are a value that keeps changing. */
 const OUTCOMES_MAX = 24;
@@ -58,7 +58,8 @@ export async function agedIn({ rig, feed }: Search, { history, settled: { readin
   const changed = [...rig.outcomes.reference.keys()].filter(
     (each) => !touched.has(each.id) && rig.outcomes.of(each) === undefined && differs(rig, each, readings),
   );
-  const fresh = changed.length === 0 ? [] : await newTotalsOf(rig);
+  // A late write to any other place may be work that a fault can lose.
+  const fresh = changed.length === 0 ? [] : (await newTotalsOf(rig)).filter(({ name }) => isAging(name));
   return changed.slice(0, 1).flatMap((example): Example[] => {
     const marks = { ...marksOf(rig, example, readings, fresh, true), example, isLater: true };
     if (marks.places.length > 0 || (marks.values.size > 0 && lacksEffect(example, readings, rig))) return [marks];
@@ -93,7 +94,9 @@ export async function learnOutcomes(rig: Rig, examples: readonly Example[], orig
   if (added.length === 0 || outcomes.known.length + added.length > OUTCOMES_MAX) return false;
   const usual = [...totals.effects];
   const places = [...new Set(added.flatMap((each) => each.places))].filter((each) => !usual.includes(each));
-  const sums = (await newTotalsOf(rig)).filter(({ has, name }) => has === undefined && !mentionsFault(name));
+  const sums = (await newTotalsOf(rig)).filter(
+    ({ has, name }) => has === undefined && !mentionsFault(name) && (!added[0]!.isLater || isAging(name)),
+  );
   const growths = new Map(usual.map((each) => [each, totals.growthOf(each)]));
   const [open, before] = [[...totals.open], totals.others];
   const owed = new Map(usual.map((total) => [total, open.map((each) => totals.amountOf(total, each))]));

@@ -146,7 +146,9 @@ describe('a control does not excuse a service', () => {
     const script: Script = (service) => {
       let status = 'reserved';
       const onError = () => !(status = 'rejected');
-      return consuming((_, { id }) => retry(service, () => service.db.claim('orders', { id, status }), onError))(service);
+      return consuming((_, { id }) => retry(service, () => service.db.claim('orders', { id, status }), onError))(
+        service,
+      );
     };
     const [violation] = (await check(script)).violations;
     expect(violation).toMatchObject({ hasWrongValue: true, reproduced: 3, control: { reproduced: 0 } });
@@ -177,7 +179,9 @@ test('a repeat waits as long as a retry has been seen to take', async () => {
     service.every(1000, async () => {
       const below = { due_at: new Date(service.wall()).toISOString() };
       for (const { id } of await db.select('retries', { below }).catch(() => []))
-        await retry(service, () => charge(service, { id: String(id), amount: 5 }).then(() => db.delete('retries', id!)));
+        await retry(service, () =>
+          charge(service, { id: String(id), amount: 5 }).then(() => db.delete('retries', id!)),
+        );
     });
     const later = (id: string) => db.claim('retries', { id, due_at: new Date(service.wall() + 10_000).toISOString() });
     // Only the second failure loses its message.
@@ -185,7 +189,7 @@ test('a repeat waits as long as a retry has been seen to take', async () => {
       db
         .select('charges', { where: { id: order.id } })
         .then(() => charge(service, order))
-        .catch(() => ++failures === 2 || retry(service, () => later(order.id))),
+        .catch(() => (++failures === 2 ? undefined : retry(service, () => later(order.id)))),
     )(service);
   };
   expect((await check(script, { faults: 'dependency-error' })).violations).toMatchObject([
