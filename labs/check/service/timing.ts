@@ -15,6 +15,11 @@ export const PROBE_INTERVAL_MS = 300;
 export const BYPASS_INTERVAL_MS = 250;
 export const REPORT_INTERVAL_MS = 5000;
 
+/** A read of a very large backlog blocks the proxies, so the next one waits for at least this long. */
+export function readPauseMsOf(messages: number): number {
+  return messages > 10_000 ? messages / 10 : 0;
+}
+
 // The usual pace of a service.
 
 /** A step that directly follows another comes within this time: a request, a commit, the fetch of another partition. */

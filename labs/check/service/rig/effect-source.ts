@@ -6,7 +6,8 @@ import type { Message } from './messages.ts';
 
 export { counted };
 
-const EFFECTS_MAX = 200_000;
+/** The largest `--backlog` and its repeats fit. */
+const EFFECTS_MAX = 1_000_000;
 const CHARACTERS_MAX = 128 * 1024 * 1024;
 
 export interface Effect {

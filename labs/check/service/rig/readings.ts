@@ -5,7 +5,7 @@ import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
 import * as tally from '../judge/tally.ts';
 import { append } from '../stores/collection.ts';
-import { READ_INTERVAL_MS_MAX } from '../timing.ts';
+import { READ_INTERVAL_MS_MAX, readPauseMsOf } from '../timing.ts';
 import { counted, type Effect, type EffectSource, nameOf, type Reading } from './effect-source.ts';
 import { guaranteeOf } from './expectations.ts';
 import type { Message } from './messages.ts';
@@ -225,7 +225,7 @@ export async function awaitEffects(
     if (givesUp?.(messages.filter((each) => readings === null || isMissing(each, readings, rig)).length)) return null;
     busyAtMs = at;
     // A reading can cost a process, and its time grows with the messages, so a long wait takes few.
-    await rig.wait(Math.min(Math.max(READ_INTERVAL_MS_MAX, messages.length / 10), (rig.now() - beganMs) / 8));
+    await rig.wait(Math.min(Math.max(READ_INTERVAL_MS_MAX, readPauseMsOf(messages.length)), (rig.now() - beganMs) / 8));
   }
   return null;
 }

@@ -6,7 +6,14 @@ import { eventsOf, type Read } from '../judge/history.ts';
 import { type Entry, ledgerOf } from '../judge/ledger.ts';
 import type { Message } from '../rig/messages.ts';
 import { hasEffect, isMissing, type Readings, readEffects, unreadable } from '../rig/readings.ts';
-import { BUSY_READ_INTERVAL_MS, READ_INTERVAL_MS_MAX, READ_INTERVAL_MS_MIN, RETRY_MS, TIMER_MS } from '../timing.ts';
+import {
+  BUSY_READ_INTERVAL_MS,
+  READ_INTERVAL_MS_MAX,
+  READ_INTERVAL_MS_MIN,
+  RETRY_MS,
+  readPauseMsOf,
+  TIMER_MS,
+} from '../timing.ts';
 import type { Injection } from './injection.ts';
 import { idsOf, record } from './observe.ts';
 import { Timers } from './timers.ts';
@@ -78,7 +85,8 @@ export async function awaitMessages(
     await rig.supervise();
     const [atMs, { activeAtMs }] = [rig.now(), conversation];
     const isQuiet = atMs - activeAtMs > quietMsOf(profile) && rig.isUp && !feed.isBusy;
-    const isDue = atMs >= readAtMs + (isQuiet ? intervalMs : BUSY_READ_INTERVAL_MS);
+    const isDue =
+      atMs >= readAtMs + Math.max(isQuiet ? intervalMs : BUSY_READ_INTERVAL_MS, readPauseMsOf(batch.length));
     if (!isDue && rig.starts - progress.starts < limits.startsMax) continue;
     // The database may be locked, or the service may not have created its table yet.
     const readError = await refresh().catch((error: Error) => error);

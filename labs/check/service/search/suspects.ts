@@ -25,8 +25,9 @@ export function suspectsOf(
 ): Fault[] {
   const { kind, ids } = sighting;
   if (fault.during !== undefined) return [fault, fault.during];
+  const affected = new Set(ids);
   const isOwn =
-    hasFired && (batch.some(({ id }) => ids.includes(id)) || overwrittenIn(sighting.history).has(sighting.id));
+    hasFired && (batch.some(({ id }) => affected.has(id)) || overwrittenIn(sighting.history).has(sighting.id));
   // Without a loss, the long wait for a commit added nothing.
   const withoutWait = definitionOf(fault.kind)?.withoutWait;
   if (isOwn && withoutWait !== undefined && kind !== 'lost') return [{ ...fault, kind: withoutWait }, fault];
