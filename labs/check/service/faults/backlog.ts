@@ -63,7 +63,7 @@ export const backlog: FaultDefinition = {
 
   async load(scene) {
     const { rig, profile } = scene;
-    allowOwnSize(scene);
+    if (!allowOwnSize(scene)) return;
     if (rig.http !== undefined) rig.http.peak = 0;
     rig.conversation.hasFullFetches = true;
     await (profile.backlogSize === undefined ? grow(scene) : buildBacklog(scene, scene.size));

@@ -24,7 +24,7 @@ export const DEEP = 1200;
 const DEEPEST = 2500;
 /** For a handler that is very fast. */
 export const LARGE = 5000;
-export const BACKLOG_MAX = 200_000;
+export const BACKLOG_MAX = 150_000;
 export const SMALLEST = 12;
 /** The first partition gets most of a backlog, so that it alone exceeds the client's limits. */
 export const FIRST_SHARE = 0.87;

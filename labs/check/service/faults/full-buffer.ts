@@ -60,7 +60,7 @@ export function proposeFullBuffer(moment: Moment): void {
 
 export async function fillBuffer(scene: Scene): Promise<void> {
   const { reach } = scene.profile;
-  allowOwnSize(scene);
+  if (!allowOwnSize(scene)) return;
   const buffered = await (scene.feed.source.isLog ? fillByBacklog : fillByCallers)(scene);
   if (buffered.messages > (reach.buffered?.messages ?? 0)) reach.buffered = buffered;
 }

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { kafka } from '../brokers/kafka/definition.ts';
 import { limitsOf } from './limits.ts';
+import { allowOwnSize } from './pace.ts';
+import type { Scene } from './plugin.ts';
 import { initialProfile, type Reach, type Search } from './profile.ts';
 
 function rowsOf(client: string, isLog: boolean, reach: Partial<Reach> = {}) {
@@ -36,4 +38,10 @@ test('a rebalance timeout is the poll interval only in a client that enforces it
   expect(rowsOf('librdkafka', true)).toMatchObject([{ name: 'poll-interval', value: 10, source: 'traffic' }]);
   expect(rowsOf('aiokafka', true)).toMatchObject([{ value: 300, source: 'default' }]);
   expect(rowsOf('kgo', true)).toEqual([]);
+});
+
+test('--backlog stays within the offsets that are new to the stores', () => {
+  const rig = { conversation: { shift: { first: 1e9 } }, settings: { backlog: 120_000, steps: [{}] } };
+  const after = (length: number) => ({ rig, feed: { sent: { length }, source: { isLog: true } }, skip: () => {} });
+  expect([100, 120_000].map((sent) => allowOwnSize(after(sent) as unknown as Scene))).toEqual([true, false]);
 });

@@ -1,7 +1,8 @@
 /** Gives backlogs, and measures how fast the service drains them. */
 import { awaitEffects } from '../rig/readings.ts';
+import { OFFSETS_PER_CHECK } from '../stores/existing/census.ts';
 import { FETCH_WAIT_MS_MAX, REACTION_MS, TIMER_MS } from '../timing.ts';
-import { FIRST_SHARE, FULL, SMALLEST } from './dose.ts';
+import { FIRST_SHARE, FULL, MARGIN, SMALLEST } from './dose.ts';
 import type { Scene } from './plugin.ts';
 import { messageMsOf } from './profile.ts';
 
@@ -17,9 +18,15 @@ interface Drain {
   readonly pauseMs: number;
 }
 
-/** The history of a run with `--backlog` grows with that option. */
-export function allowOwnSize({ rig: { conversation, settings } }: Scene): void {
-  conversation.eventsMax += EVENTS_PER_MESSAGE * (settings.backlog ?? 0);
+/** Makes room in the history for `--backlog`. Skips the run if it would reach offsets that a store may have. */
+export function allowOwnSize({ rig: { conversation, settings }, feed, skip }: Scene): boolean {
+  const { backlog } = settings;
+  if (backlog === undefined) return true;
+  conversation.eventsMax += EVENTS_PER_MESSAGE * backlog;
+  const records = MARGIN * (feed.sent.length + backlog) * settings.steps.length;
+  const fits = !feed.source.isLog || conversation.shift.first === 0 || records < OFFSETS_PER_CHECK;
+  if (!fits) skip(`Only ${OFFSETS_PER_CHECK} offsets are known to be new to your stores. Lower --backlog.`, true);
+  return fits;
 }
 
 export function giveBacklog(scene: Scene, size: number): void {
