@@ -38,7 +38,7 @@ export async function confirmFinding(
   // A stall that comes with duplicates is a loop, and not a backoff.
   const isProven = isBrief && first.run.sightings.some((each) => !doubtOf(search, each));
   if (!isProven) await control.inspect();
-  const doubt = doubtOf(search, first.sighting) ?? (control.isMarked ? 'rule' : undefined);
+  const doubt = doubtOf(search, first.sighting) ?? (control.isDecided ? 'rule' : undefined);
   let found: Found = { ...first, state: 'seen', doubt: isProven && doubt === 'chance' ? undefined : doubt };
   const keep = (step: Partial<Confirmed> = {}): void => {
     const { counts, isBroken } = control;
@@ -69,7 +69,7 @@ export async function confirmFinding(
     await controls?.atLength(runsMs, isSteady && attempts > 1 ? SMALL : Infinity);
     keep();
   }
-  const isUnsure = !isBrief && !control.isBroken && !pointsAtFault(first, found, control.isMarked);
+  const isUnsure = !isBrief && !control.isBroken && !pointsAtFault(first, found, control.isDecided);
   return { ...found, ...(isUnsure ? { state: 'withdrawn', doubt: 'rule' } : after(found, { type: 'end' })) };
 }
 
@@ -77,10 +77,10 @@ export async function confirmFinding(
 function pointsAtFault(
   first: Confirmed,
   { run, sighting, reproduced, attempts }: Confirmed,
-  isMarked: boolean,
+  isDecided: boolean,
 ): boolean {
   if (isFaultless(run.fault)) {
-    const mayBeRule = isMarked || (isOnlyInSums(sighting) && isPartial(sighting) && !hasConcurrentWork(run.history));
+    const mayBeRule = isDecided || (isOnlyInSums(sighting) && isPartial(sighting) && !hasConcurrentWork(run.history));
     return !mayBeRule || (run.batch.length <= SMALL && reproduced === attempts);
   }
   const isRegular = reproduced === attempts && (attempts > 1 || (attempts === 1 && sighting.isLasting === true));
@@ -90,10 +90,7 @@ function pointsAtFault(
     const touched = new Set([...redeliveredIdsIn(history), ...failed, scenarioOf(history).target]);
     return isLasting === true || ids.every((id) => touched.has(id));
   };
-  return (
-    !isMarked ||
-    (reproduced === attempts && (attempts > 2 || sighting.isLasting || isHit(first.sighting)) && isHit(sighting))
-  );
+  return !isDecided || (reproduced === attempts && (attempts > 2 || isHit(first.sighting)) && isHit(sighting));
 }
 
 /** The service began its work for each lost message only after the fault had ended. */

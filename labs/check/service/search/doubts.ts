@@ -7,6 +7,7 @@ import type { Search } from '../faults/profile.ts';
 import { withoutColumns } from '../judge/columns.ts';
 import type { Confirmation } from '../judge/confirmation.ts';
 import { finalReadOf } from '../judge/history.ts';
+import { ledgerOf } from '../judge/ledger.ts';
 import { redeliveredIdsIn } from '../judge/overlap.ts';
 import { mustRepeat, type Sighting } from '../judge/sightings.ts';
 import { TOLERANCE } from '../judge/tally.ts';
@@ -71,6 +72,13 @@ export function withdraw({ rig }: Search, findings: readonly Pick<Finding, 'effe
   throw new NoReferenceError(onsetText(run, dropped));
 }
 
+/** A stall names no effect, but its messages lack some. */
+export function effectsOf({ kind, id, findings, history }: Sighting): readonly string[] {
+  return kind === 'stuck'
+    ? (ledgerOf(history).entries.get(id)?.effects ?? [])
+    : findings.flatMap(({ effect }) => effect ?? []);
+}
+
 export function onsetText({ fault, batch }: Run, effects: readonly string[]): string {
   const onset = isFaultless(fault) ? '' : ` Otherwise ${faultTitle(faultName(fault))} has left the service broken.`;
   const where = effects.length === 0 ? '' : ` on ${firstOf(withoutColumns(effects))}`;
@@ -78,9 +86,13 @@ export function onsetText({ fault, batch }: Run, effects: readonly string[]): st
 }
 
 /** Why the check is inconclusive after a difference that neither the repeats nor the controls explain. */
-export function unexplainedText({ fault }: Run, { id, finding }: Sighting): string {
-  const { effect, actual, expected = '', isAnonymous } = finding;
-  const what = isAnonymous ? `${effect} changed by ${actual}` : `${effect} was ${actual ?? 'missing'} for ${id}`;
+export function unexplainedText({ fault }: Run, sighting: Sighting): string {
+  const { effect, actual, expected = '', isAnonymous } = sighting.finding;
+  const value = isAnonymous ? `${effect} changed by ${actual}` : `${effect} of ${sighting.id} was ${actual}`;
+  const what =
+    actual === undefined
+      ? `${sighting.id} had no effect on ${firstOf(withoutColumns(effectsOf(sighting)))}`
+      : `${value} in place of ${expected.replace(/^= /, '')}`;
   const when = fault.kind === 'none' ? 'Without a fault' : `During ${faultTitle(faultName(fault))}`;
-  return `${when}, ${what} in place of ${expected.replace(/^= /, '')}. mqlab cannot tell whether a business rule, a job or a rare bug did that. Turn such rules and jobs off for the check, and run it again.`;
+  return `${when}, ${what}. mqlab cannot tell whether a business rule, a job or a rare bug did that. Turn such rules and jobs off for the check, and run it again.`;
 }

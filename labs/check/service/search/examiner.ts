@@ -25,7 +25,7 @@ import { StaleReferenceError } from './control/control.ts';
 import { ExtraWrites } from './control/extra-writes.ts';
 import { afterEarlyControl, judgeLater } from './control/judge-anew.ts';
 import { decisionsIn, learnOutcomes, noteReference } from './control/learn.ts';
-import { isDoubtful, NoReferenceError, unexplainedText, withdraw } from './doubts.ts';
+import { effectsOf, isDoubtful, NoReferenceError, unexplainedText, withdraw } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
 import { awaitLost, lateLimitsOf, Overdue, reread } from './overdue.ts';
 import type { Confirmed } from './repeat.ts';
@@ -324,9 +324,14 @@ export class Examiner {
     const { rig, profile } = this.#search;
     if (doubt === 'rule' && (await learnOutcomes(rig, await decisionsIn(rig, await this.#judgeAgain()), 'fault')))
       throw new StaleReferenceError();
-    const effects = sighting.findings.flatMap(({ effect }) => effect ?? []);
+    const effects = effectsOf(sighting);
     later.push({ type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects });
-    if (doubt === 'expectation' || profile.gap !== undefined) withdraw(this.#search, sighting.findings, run);
+    if (doubt === 'expectation' || profile.gap !== undefined)
+      withdraw(
+        this.#search,
+        effects.map((effect) => ({ effect })),
+        run,
+      );
     else profile.gap = unexplainedText(run, sighting);
   }
 

@@ -43,7 +43,7 @@ export async function repeat(
   const sizes = sizesOf(search, fault, kind);
   const firstId = (fault.kind !== 'none' && first.run.batch[0]?.id) || first.sighting.id;
   let best = first;
-  let isProven = doubtOf(search, first.sighting) === undefined && !control?.isMarked;
+  let isProven = doubtOf(search, first.sighting) === undefined && !control?.isDecided;
   // The history of the baseline also has the reference, which is not repeated.
   let attemptMs = fault.kind === 'none' ? 0 : scenarioTimeOf(first.run.history);
   const { stuckMs, workMs, hasLateWork } = search.profile;

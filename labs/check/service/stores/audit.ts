@@ -17,6 +17,7 @@ import {
 } from './effect.ts';
 import { collectionsIn, explainUnchanged, measure, SHORT_LIVED, UNKNOWN_ORIGIN } from './learn.ts';
 import {
+  isArchive,
   isBookkeeping,
   isFailureRecord,
   isStatus,
@@ -156,7 +157,11 @@ function explainEntries(name: string, collection: string, { now }: Edit): Learne
   const countsFaults = now?.ids.length === 0 && counters.length > 0 && counters.every(mentionsFault);
   const isRecord =
     isFailureRecord(collection) || isBookkeeping(collection) || mentionsFault(collection) || countsFaults;
-  const guess = isRecord ? 'a record of failures or attempts' : whyNoWork(collection);
+  const guess = isRecord
+    ? 'a record of failures or attempts'
+    : isArchive(collection)
+      ? 'an archive of old entries'
+      : whyNoWork(collection);
   if (guess !== undefined) return setAside(name, `${guess}${BY_NAME}`);
   return now === undefined ? setAside(name, REMOVED) : unaccounted(name, ONLY_UNDER_FAULTS);
 }

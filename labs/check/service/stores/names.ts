@@ -91,6 +91,10 @@ export function isAging(name: string): boolean {
   return AGING.test(spaced(name));
 }
 
+export function isArchive(name: string): boolean {
+  return /\barchive[ds]?\b/.test(spaced(name));
+}
+
 export function isRefusal(value: string): boolean {
   return REFUSAL.test(spaced(value));
 }

@@ -18,14 +18,14 @@ import { isAbsence, type Sighting, sightingsFrom } from '../../judge/sightings.t
 import { deviationsOf, type Finding } from '../../judge/verdict.ts';
 import { isFaultless } from '../../plan/fault.ts';
 import type { Counts } from '../../result.ts';
-import { isMovedByJob } from '../../run/atomic-writes.ts';
+import { isLeftOut, isMovedByJob } from '../../run/atomic-writes.ts';
 import { promisesOf } from '../../run/case.ts';
 import { type Load, runControl } from '../../run/control.ts';
 import { type Example, examplesIn, isFailure } from '../../run/marks.ts';
 import type { Run } from '../../run/run.ts';
 import type { Patience } from '../../run/wait.ts';
 import { LONG_CONTROL_MS, REPEATS_MS } from '../../timing.ts';
-import { isDoubtful, isOnlyInSums, onsetText, withdraw } from '../doubts.ts';
+import { effectsOf, isDoubtful, isOnlyInSums, onsetText, withdraw } from '../doubts.ts';
 import { isLeftBroken, isRefused, isUnfinished, stopsAt, switchReadIn } from './broken.ts';
 import { agedIn, decisionsIn, learnOutcomes, type Origin } from './learn.ts';
 
@@ -41,7 +41,9 @@ export class Control {
   /** It also fails after a restart, so further controls would show nothing new. */
   isBroken = false;
   /** The messages of the finding look as if the service had decided them differently. */
-  isMarked = false;
+  isDecided = false;
+  /** They also have the marks of an outcome. */
+  #isMarked = false;
   readonly #search: Search;
   readonly #run: Run;
   readonly #sighting: Sighting;
@@ -73,9 +75,11 @@ export class Control {
     if (this.#isStall) return;
     const own = sighting.ids.map((id) => rig.conversation.messages.get(id)!);
     const examples = await examplesIn(rig, own, run.settled.readings);
-    this.isMarked = rig.settings.sequence === undefined && examples.some((each) => !isFailure(each));
+    this.#isMarked = rig.settings.sequence === undefined && examples.some((each) => !isFailure(each));
+    const effects = sighting.finding.isAnonymous || sighting.kind === 'duplicated' ? [] : effectsOf(sighting);
+    this.isDecided = this.#isMarked || own.every((each) => effects.some((name) => isLeftOut(rig, each, name)));
     // Nothing waits in the broker, so the backlog need not be skipped.
-    if (run.settled.stuck.every((each) => !isUnfinished(search, each))) profile.isBlocked &&= !this.isMarked;
+    if (run.settled.stuck.every((each) => !isUnfinished(search, each))) profile.isBlocked &&= !this.isDecided;
     await this.#learn(await agedIn(search, run), 'fault');
     const sinceMs = Math.min(run.history[0]!.atMs, ...[...rig.totals.open].slice(0, 1).map(({ seenAtMs }) => seenAtMs));
     const isOfJob = ({ effect, isAnonymous }: Finding): boolean =>
@@ -114,13 +118,13 @@ export class Control {
   async atLength(runsMs: number, sizeMax: number): Promise<void> {
     if (this.isBroken || this.#isStall) return;
     const { rig, feed, profile } = this.#search;
-    const isBurst = this.isMarked && sizeMax > MESSAGES_MAX && !hasConcurrentWork(this.#run.history);
+    const isBurst = this.#isMarked && sizeMax > MESSAGES_MAX && !hasConcurrentWork(this.#run.history);
     const givingMs = Math.min(LONG_CONTROL_MS, rig.settings.outageMs);
     const affordable = isBurst
       ? Math.max(FULL_SIZE, this.#run.batch.length, givingMs / (profile.messageMs ?? 1 + profile.workMs / FULL_SIZE))
       : Infinity;
     const size = Math.ceil(Math.min(MESSAGES_MAX, sizeMax, feed.sent.length, affordable));
-    const lastsMs = this.isMarked || isOnlyInSums(this.#sighting) ? Math.min(runsMs, REPEATS_MS) : 0;
+    const lastsMs = this.#isMarked || isOnlyInSums(this.#sighting) ? Math.min(runsMs, REPEATS_MS) : 0;
     const control = await this.#give({ size, isBurst, givingMs, lastsMs });
     await this.#learn(await (isBurst ? decisionsIn(rig, control) : this.#examplesOf(control)), 'control');
     const findings = this.#findingsOf(control).filter((each) => this.#isExcusable(each, control));
@@ -168,7 +172,9 @@ export class Control {
   /** Two identical entries for one message are never a business rule. */
   #isExcusable(finding: Finding, { history }: Run): boolean {
     const [sighting] = sightingsFrom([finding], history);
-    return isAbsence(sighting!) || finding.isAnonymous === true || this.isMarked || isDoubtful(this.#search, sighting!);
+    return (
+      isAbsence(sighting!) || finding.isAnonymous === true || this.#isMarked || isDoubtful(this.#search, sighting!)
+    );
   }
 
   /** The service differs from the reference without a fault, also after a restart. */
@@ -182,10 +188,7 @@ export class Control {
     const isSwitched = switchAtMs !== undefined;
     if (isSwitched && examples.length === 0 && stopsAt(control, switchAtMs)) return this.#stand();
     if (isSwitched || (hasFault && examples.some(isFailure)))
-      search.profile.gap ??= onsetText(
-        this.#run,
-        this.#sighting.findings.flatMap(({ effect }) => effect ?? []),
-      );
+      search.profile.gap ??= onsetText(this.#run, effectsOf(this.#sighting));
     else await this.#learn(examples, 'control');
     const isGone = message!.deadLetter !== undefined || isRefused(search, message!);
     const effects = isGone
