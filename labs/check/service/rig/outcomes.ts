@@ -5,6 +5,7 @@
  */
 import type { Applied } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
+import { EVICTED } from '../stores/effect.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Message } from './messages.ts';
 import type { Amounts, Total } from './totals.ts';
@@ -62,8 +63,11 @@ export class Outcomes {
   assign(messages: readonly Message[], measure: (message: Message, source: EffectSource) => Applied | undefined): void {
     const sizeOf = ({ values, places }: Outcome): number => values.size + places.length;
     const outcomes = this.known.toSorted((a, b) => sizeOf(b) - sizeOf(a));
-    this.#current.clear();
     for (const message of messages) {
+      const former = this.#current.get(message);
+      // Its marks were in an entry that is gone.
+      if ([...(former?.values.keys() ?? [])].some((each) => measure(message, each)?.actual === EVICTED)) continue;
+      this.#current.delete(message);
       const outcome = outcomes.find(
         ({ values, places, times, hasWritten }) =>
           [...values].every(([source, value]) => measure(message, source)?.actual === value) &&
@@ -80,7 +84,7 @@ export class Outcomes {
 
   /** Turns what a message has, relative to the reference, into what it has relative to its outcome. */
   relative(message: Message, source: EffectSource, applied: Applied): Applied {
-    if (!this.#current.has(message)) return applied;
+    if (!this.#current.has(message) || applied.actual === EVICTED) return applied;
     const outcome = [this.#current.get(message), this.#first.get(message)].find(
       (each) => each && (each.values.has(source) || each.times.has(source)),
     );

@@ -90,7 +90,8 @@ function pointsAtFault(
     const touched = new Set([...redeliveredIdsIn(history), ...failed, scenarioOf(history).target]);
     return isLasting === true || ids.every((id) => touched.has(id));
   };
-  return !isDecided || (reproduced === attempts && (attempts > 2 || isHit(first.sighting)) && isHit(sighting));
+  const isSteady = reproduced === attempts && (run.batch.length <= SMALL || sighting.ids.length <= FULL_SIZE);
+  return !isDecided || (isSteady && (attempts > 2 || isHit(first.sighting)) && isHit(sighting));
 }
 
 /** The service began its work for each lost message only after the fault had ended. */

@@ -5,6 +5,8 @@ import type { Edit } from './difference.ts';
 
 /** The value of an entry that does not exist. */
 export const MISSING = 'missing';
+/** That of an entry that the service has removed again, as it does with old ones. */
+export const EVICTED = 'removed';
 /** That of a column that is null or empty. */
 export const NOT_SET = 'not set';
 

@@ -1,10 +1,10 @@
 /** Tells an entry that was evicted, as from a capped list or an outbox, from one that was never written. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Collection } from './collection.ts';
-import { isSameList, placesOf, type Reading, type Subject } from './effect.ts';
+import { EVICTED, isSameList, placesOf, type Reading, type Subject } from './effect.ts';
 import { isOutbox } from './names.ts';
 
-const REMOVED: Reading = { times: 1, actual: 'removed' };
+const REMOVED: Reading = { times: 1, actual: EVICTED };
 
 export class Evictions {
   /** The first message of learning. A collection that still has it evicts nothing. */
@@ -71,7 +71,7 @@ export class Evictions {
       // Removing the oldest of a message's entries does not make the message partial.
       if (isPresent(subject.id))
         return isCapped && last!.times < 1 && isAtEnd(collection, subject.id) ? REMOVED : last!;
-      if (empties) return REMOVED;
+      if (empties && (last !== undefined || !subject.isPoison)) return REMOVED;
       if (isCapped && last !== undefined) return last.times > 1 ? { times: last.times, actual: last.actual } : REMOVED;
       const isDue = subject.isAcknowledged !== false && !subject.isPoison;
       return isCapped && isDue && oldestAt >= this.#askedAt.get(subject.id)! ? REMOVED : readingOf(subject);

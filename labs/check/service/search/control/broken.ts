@@ -31,10 +31,10 @@ export function isUnfinished(search: Search, message: Message): boolean {
 export function isLeftBroken(search: Search, { batch, settled, history }: Run, isMarked: boolean): boolean {
   const [{ rig }, [message]] = [search, batch as [Message]];
   if (isUnfinished(search, message) && (settled.stuck.length > 0 || !message.isAcknowledged)) return true;
-  // A producer that reads a file meets the burst again after each restart, and never gets to the control.
-  const isBehindBurst = !search.feed.source.isLog && search.profile.reach.buffered !== undefined;
+  // A producer has accepted it, and has not got to it.
   const isUntouched = !history.some((each) => isCall(each) && each.ids.includes(message.id));
-  if (isBehindBurst && isUntouched && !isMarked && message.isAcknowledged && settled.stuck.length > 0) return true;
+  if (!search.feed.source.isLog && isUntouched && !isMarked && message.isAcknowledged && settled.stuck.length > 0)
+    return true;
   if (rig.stores?.leftovers.some(({ isRoutine }) => isRoutine) && !isMarked) return true;
   const isWaiting = lacksEffect(message, settled.readings, rig) && isHeld(message, settled.readings, rig);
   return !isMarked && isWaiting && rig.routine.isDeferred && hasEveryRow(rig, message);

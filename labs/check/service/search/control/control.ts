@@ -77,7 +77,7 @@ export class Control {
     const examples = await examplesIn(rig, own, run.settled.readings);
     this.#isMarked = rig.settings.sequence === undefined && examples.some((each) => !isFailure(each));
     const effects = sighting.finding.isAnonymous || sighting.kind === 'duplicated' ? [] : effectsOf(sighting);
-    this.isDecided = this.#isMarked || own.every((each) => effects.some((name) => isLeftOut(rig, each, name)));
+    this.isDecided = this.#isMarked || own.some((each) => effects.some((name) => isLeftOut(rig, each, name)));
     // Nothing waits in the broker, so the backlog need not be skipped.
     if (run.settled.stuck.every((each) => !isUnfinished(search, each))) profile.isBlocked &&= !this.isDecided;
     await this.#learn(await agedIn(search, run), 'fault');
