@@ -3,6 +3,7 @@
 import { isInternal, titleOf } from '../broker-terms.ts';
 import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
 import { hasFailedCall } from '../judge/failed-calls.ts';
+import { mentionsFault } from '../stores/names.ts';
 import type { Conversation } from './conversation.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Instance } from './instance.ts';
@@ -56,6 +57,13 @@ export class DeadLetters {
   /** Whether its name suggests dead letters, and the user has not said otherwise. */
   isSuspect(topic: string): boolean {
     return this.#choiceFor(topic) ?? hasDeadLetterName(topic);
+  }
+
+  /** A control has reached it without any failure. Returns whether that overrules a guess from its use. */
+  disprove(topic: string): boolean {
+    const isGuess = !this.isSuspect(topic) && !mentionsFault(topic) && this.#signOf(topic) === 'behavior';
+    if (isGuess) this.#uses.get(topic)!.followsFailures = false;
+    return isGuess;
   }
 
   onProduce(

@@ -8,7 +8,7 @@ import type { Write } from '../judge/holding.ts';
 import { EVICTED } from '../stores/effect.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Message } from './messages.ts';
-import type { Amounts, Total } from './totals.ts';
+import type { Amounts, Total, Totals } from './totals.ts';
 
 /** What tells a message from the reference. */
 export interface Marks {
@@ -38,12 +38,12 @@ export class Outcomes {
   readonly #first = new Map<Message, Outcome>();
 
   /** What the messages with an outcome add to the totals. */
-  get amounts(): Map<Message, Amounts> {
+  get amounts(): Totals['others'] {
     return new Map(
-      [...this.#current].map(([message, outcome]) => {
-        const first = (outcome.isLater && this.#first.get(message)?.amounts) || [];
-        return [message, outcome.isLater ? new Map([...first, ...outcome.amounts]) : outcome.amounts];
-      }),
+      [...this.#current].map(([message, { amounts }]) => [
+        message,
+        { first: this.#first.get(message)?.amounts, now: amounts },
+      ]),
     );
   }
 

@@ -38,8 +38,8 @@ export class Totals {
   readonly open = new Set<Message>();
   /** Earlier messages without an effect that were not acknowledged, or were stored aside. They may still arrive. */
   readonly dormant = new Set<Message>();
-  /** The messages with another outcome than the reference. One from before the checkpoint can still get one. */
-  others: ReadonlyMap<Message, Amounts> = new Map();
+  /** For the messages with another outcome than the reference: what they added at first, and what they add now. */
+  others: ReadonlyMap<Message, { readonly first: Amounts | undefined; readonly now: Amounts }> = new Map();
   #origins = new Map<Total, number>();
 
   constructor(setAside: readonly { readonly effect: object }[]) {
@@ -54,16 +54,22 @@ export class Totals {
   /** How much a total has grown since the checkpoint. */
   growthOf(total: Total): number {
     const earlier = [...this.others.keys()].filter((each) => !this.open.has(each) && !this.dormant.has(each));
-    return total.value() - this.#excessOf(total, earlier) - (this.#origins.get(total) ?? 0);
+    // A total that was added after the checkpoint counts from the reference.
+    const origin = this.#origins.get(total) ?? earlier.reduce((sum, each) => sum + this.#firstAmountOf(total, each), 0);
+    return total.value() - this.#excessOf(total, earlier) - origin;
   }
 
   amountOf(total: Total, message: Message): number {
-    return (this.others.get(message)?.get(total) ?? total.amountOf)(message);
+    return this.others.get(message)?.now.get(total)?.(message) ?? this.#firstAmountOf(total, message);
   }
 
-  /** What the outcomes of some messages add beyond the reference. */
+  #firstAmountOf(total: Total, message: Message): number {
+    return (this.others.get(message)?.first?.get(total) ?? total.amountOf)(message);
+  }
+
+  /** What a job has added for some messages after they were processed. It also reaches those before the checkpoint. */
   #excessOf(total: Total, messages: readonly Message[]): number {
-    return messages.reduce((sum, each) => sum + this.amountOf(total, each) - total.amountOf(each), 0);
+    return messages.reduce((sum, each) => sum + this.amountOf(total, each) - this.#firstAmountOf(total, each), 0);
   }
 
   /** Returns a function that goes back to the current checkpoint. It gets the messages that were given meanwhile. */

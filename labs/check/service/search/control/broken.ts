@@ -8,6 +8,7 @@ import type { Rig } from '../../rig/rig.ts';
 import { isAtomic } from '../../run/atomic-writes.ts';
 import { writesTo } from '../../run/marks.ts';
 import type { Run } from '../../run/run.ts';
+import type { Collection } from '../../stores/collection.ts';
 import { placesOf } from '../../stores/effect.ts';
 import { REACTION_MS } from '../../timing.ts';
 
@@ -37,14 +38,20 @@ export function isLeftBroken(search: Search, { batch, settled, history }: Run, i
     return true;
   if (rig.stores?.leftovers.some(({ isRoutine }) => isRoutine) && !isMarked) return true;
   const isWaiting = lacksEffect(message, settled.readings, rig) && isHeld(message, settled.readings, rig);
-  return !isMarked && isWaiting && rig.routine.isDeferred && hasEveryRow(rig, message);
+  const isSent =
+    message.deadLetter !== undefined || (message.outputAtMs !== null && rig.settings.services.length === 1);
+  return !isMarked && !isSent && isWaiting && rig.routine.isDeferred && hasEveryRow(rig, message);
 }
 
-/** It has an entry wherever the reference has one, such as in the outbox. */
-function hasEveryRow({ stores, outcomes }: Rig, { id }: Message): boolean {
+/** It has an entry wherever the reference has one, or has had one that a relay deleted. */
+function hasEveryRow({ stores, outcomes, conversation }: Rig, { id }: Message): boolean {
   const [usual] = outcomes.reference.keys();
-  return (stores?.latest.collections ?? []).every(
-    (each) => usual === undefined || placesOf(each, usual.id).length === 0 || placesOf(each, id).length > 0,
+  const isUsual = (each: Collection): boolean =>
+    placesOf(each, usual!.id).length > 0 ||
+    (each.entries.length === 0 && conversation.transactions.hasChanged(usual!, each.name));
+  return (
+    usual === undefined ||
+    (stores?.latest.collections ?? []).filter(isUsual).every((each) => placesOf(each, id).length > 0)
   );
 }
 

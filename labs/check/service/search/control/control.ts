@@ -86,7 +86,7 @@ export class Control {
       isAnonymous === true && isMovedByJob(rig, effect!, sinceMs);
     if (sighting.findings.every(isOfJob)) this.#withdraw(sighting.findings);
     if (!isFaultless(run.fault)) return;
-    await this.#learn(await decisionsIn(rig, run), 'load');
+    await this.#learn(await decisionsIn(rig, run), 'control');
     if (isDoubtful(search, sighting)) this.#withdraw(sighting.findings);
   }
 
@@ -100,6 +100,9 @@ export class Control {
     if (this.#isStall && isFaultless(this.#run.fault)) return this.#stand();
     await retireAll(search);
     const second = await this.#give();
+    const { deadLetter } = second.batch[0]!;
+    // The first orders that a service rejects may have come during a failure.
+    if (deadLetter !== undefined && search.rig.deadLetters.disprove(deadLetter)) await search.rig.readDeadLetters();
     const isMarked = (await this.#examplesOf(second)).length > 0;
     // A new instance may first repeat older work, or wait for a lease.
     const patience: Patience = { held: 'await', stuckMs: search.rig.settings.lateTimeoutMs };

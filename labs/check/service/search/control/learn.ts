@@ -28,8 +28,8 @@ import { isAging, mentionsFault } from '../../stores/names.ts';
 /** More than these are a value that keeps changing. */
 const OUTCOMES_MAX = 24;
 
-/** The sort of run that the examples come from. */
-export type Origin = 'control' | 'load' | 'fault';
+/** The sort of run that the examples come from. A backlog without a fault is its own control. */
+export type Origin = 'control' | 'fault';
 
 /** Call it before the first fault. */
 export function noteReference({ rig, feed }: Search, readings: Readings): void {
@@ -81,8 +81,7 @@ export async function agedIn({ rig, feed }: Search, { history, settled: { readin
 /**
  * Adds the outcomes of the examples. Returns false if there is none, or if there are too many.
  *
- * @param origin In a `control`, the totals count only from its start, and earlier messages may have these outcomes too.
- *   A `fault` may have damaged a total, so only an amount that follows from the marks may explain it.
+ * @param origin A `fault` may have damaged a total, so only an amount that follows from the marks may explain it.
  */
 export async function learnOutcomes(rig: Rig, examples: readonly Example[], origin: Origin): Promise<boolean> {
   const { outcomes, totals } = rig;
@@ -107,8 +106,8 @@ export async function learnOutcomes(rig: Rig, examples: readonly Example[], orig
   const all = subjects.filter((each) => added.includes(outcomes.of(each)!));
   const isDue = (each: Message): boolean => each.isAcknowledged && !each.isPoison && !lacksEffect(each, readings, rig);
   for (const total of usual) {
-    const own = origin === 'control' ? all.filter((each) => totals.open.has(each)) : all;
-    const former = (each: Message): number => (before.get(each)?.get(total) ?? total.amountOf)(each);
+    const own = added[0]!.isLater ? all : all.filter((each) => totals.open.has(each));
+    const former = (each: Message): number => (before.get(each)?.now.get(total) ?? total.amountOf)(each);
     const excess = growths.get(total)! - sumOf(owed.get(total)!.filter((_, at) => isDue(open[at]!)));
     if (own.length > 0) fit(rig, total, own, excess + sumOf(own.map(former)), former, origin !== 'fault');
   }

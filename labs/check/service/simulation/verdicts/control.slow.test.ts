@@ -69,6 +69,31 @@ test('a shop that leaves no mark of a rejection is inconclusive, because that lo
   expect(await check(shop(50, { reject: async () => {} }))).toMatchObject({ verdict: 'inconclusive', reason });
 });
 
+test('a topic for rejected orders is an outcome, although its first records follow a failure', async () => {
+  // The stock runs out at the first failure.
+  let isSoldOut = false;
+  const script: Script = (service) => {
+    const producer = service.producer();
+    const reserve = async (sql: Statements, { id }: Order) => {
+      const isNew = await sql.claim('orders', { id, status: isSoldOut ? 'backordered' : 'allocated' });
+      if (isNew && !isSoldOut) await sql.add('stock', 'pen', 'reserved', 1);
+      return (await sql.select('orders', { where: { id } }))[0]!.status;
+    };
+    const handle = async (order: Order) =>
+      producer.send(`stock.${await service.db.transaction((sql) => reserve(sql, order))}`, JSON.stringify(order));
+    return consuming((_, order) =>
+      retry(
+        service,
+        () => handle(order),
+        () => !(isSoldOut = true),
+      ),
+    )(service);
+  };
+  const result = await check(script, { faults: 'dependency-error' });
+  expect(result).toMatchObject({ verdict: 'inconclusive', deadLetters: 0, unjudged: [] });
+  expect(result.discovered.join()).toContain('orders.status = backordered, a write to topic stock.backordered');
+});
+
 test('a pass names a stock that was gone before the check', async () => {
   expect((await check(shop(0))).gaps!.join()).toContain('Messages ended with orders.status = rejected');
 });
