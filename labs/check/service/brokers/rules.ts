@@ -77,8 +77,8 @@ export const GENERAL_RULES = {
   ],
   'full-buffer': [
     'lost',
-    'More messages arrived than the producer could buffer while the broker took none. The service then dropped messages, or waited for space that never became free.',
-    'When the buffer is full, keep polling the producer for its delivery reports while you wait, and then send the message again. Or reject the message before you acknowledge it.',
+    'More messages arrived than the client could buffer while the broker took none. The service then dropped messages, or waited for space that never became free.',
+    'When the buffer is full, keep polling the client for its delivery reports while you wait, and then send the message again. Or reject the message before you acknowledge it.',
   ],
   'wrong-item': [
     'keeps-failing',
