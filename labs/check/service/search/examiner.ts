@@ -25,7 +25,8 @@ import { StaleReferenceError } from './control/control.ts';
 import { ExtraWrites } from './control/extra-writes.ts';
 import { afterEarlyControl, judgeLater } from './control/judge-anew.ts';
 import { decisionsIn, learnOutcomes, noteReference } from './control/learn.ts';
-import { effectsOf, isDoubtful, NoReferenceError, unexplainedText, withdraw } from './doubts.ts';
+import { Unexplained } from './control/unexplained.ts';
+import { effectsOf, isDoubtful, NoReferenceError } from './doubts.ts';
 import { isPartialLoss, isSameBug, needsCopy } from './extent.ts';
 import { awaitLost, lateLimitsOf, Overdue, reread } from './overdue.ts';
 import type { Confirmed } from './repeat.ts';
@@ -55,6 +56,7 @@ export class Examiner {
   readonly #search: Search;
   readonly #report: Report;
   readonly #extraWrites: ExtraWrites;
+  readonly #unexplained: Unexplained;
   #previous: Run | undefined;
   #examined: Run | undefined;
   /** For the run whose sightings are being pursued. */
@@ -65,6 +67,7 @@ export class Examiner {
     this.evidence = new Evidence(lateLimitsOf(search));
     this.overdue = new Overdue(search);
     this.#extraWrites = new ExtraWrites(search);
+    this.#unexplained = new Unexplained(search);
     this.#search = search;
     this.#report = report;
   }
@@ -110,6 +113,7 @@ export class Examiner {
       if (search.rig.outcomes.known.length === length) this.avoidable.add(result.history, result.fault);
     });
     this.#examined = undefined;
+    this.#unexplained.review();
     this.overdue.prune();
     if (!isOver && this.overdue.urgent.length > 0) isOver = await this.#resolve(({ stage }) => stage !== 'rescheduled');
     return isOver;
@@ -319,20 +323,13 @@ export class Examiner {
     return (found.reproduced > 0 || found.attempts === 0) && !all;
   }
 
-  /** After the first unexplained difference, the effects are still judged: another fault may repeat the bug. */
+  /** What no repeat has shown may be a rare decision of the service, such as a partial order for the last units. */
   async #doubt({ run, sighting }: Confirmed, doubt: 'expectation' | 'rule', later: Event[]): Promise<void> {
-    const { rig, profile } = this.#search;
+    const { rig } = this.#search;
     if (doubt === 'rule' && (await learnOutcomes(rig, await decisionsIn(rig, await this.#judgeAgain()), 'fault')))
       throw new StaleReferenceError();
-    const effects = effectsOf(sighting);
-    later.push({ type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects });
-    if (doubt === 'expectation' || profile.gap !== undefined)
-      withdraw(
-        this.#search,
-        effects.map((effect) => ({ effect })),
-        run,
-      );
-    else profile.gap = unexplainedText(run, sighting);
+    later.push({ type: 'withdrawn', process: 'mqlab', atMs: rig.now(), effects: effectsOf(sighting) });
+    this.#unexplained.add(run, sighting, doubt === 'expectation');
   }
 
   /** The repeats have given the effects of a lost message more time. */

@@ -94,6 +94,22 @@ test('a topic for rejected orders is an outcome, although its first records foll
   expect(result.discovered.join()).toContain('orders.status = backordered, a write to topic stock.backordered');
 });
 
+test.for([
+  ['inconclusive', 'no control shows it', Infinity],
+  ['pass', 'a later control shows it too', 3],
+] as const)('another value under one fault is %s if %s', async ([verdict, , startsMin]) => {
+  let [starts, failures] = [0, 0];
+  const script: Script = (service) => {
+    starts++;
+    return consuming((_, { id }) => {
+      let tier = starts >= startsMin ? 'gold' : 'silver';
+      const onError = () => ++failures === 1 && !(tier = 'gold');
+      return retry(service, () => service.db.claim('orders', { id, tier }), onError).then(() => service.sleep(40));
+    })(service);
+  };
+  expect((await check(script)).verdict).toBe(verdict);
+});
+
 test('a pass names a stock that was gone before the check', async () => {
   expect((await check(shop(0))).gaps!.join()).toContain('Messages ended with orders.status = rejected');
 });
