@@ -30,12 +30,11 @@ test.concurrent('--expect applies to the requests without an id that a real HTTP
   context.expect(violations).toMatchObject([{ kind: 'duplicated', effect: 'URL POST /charges' }]);
 });
 
-test.concurrent('a route that is written only under faults makes a pass inconclusive, until --ignore accepts it', async (context) => {
-  const result = await check(context, 'refund-on-repeat');
-  context
-    .expect(result)
-    .toMatchObject({ verdict: 'inconclusive', unjudged: [{ name: 'POST /refunds', status: 'unaccounted' }] });
-  context.expect(result.reason).toContain("--ignore 'POST /refunds'");
+test.concurrent('a route that is written only after a redelivery fails, unless --ignore accepts it', async (context) => {
+  context.expect(await check(context, 'refund-on-repeat')).toMatchObject({
+    verdict: 'fail',
+    violations: [{ effect: 'POST /refunds', control: { reproduced: 0 } }],
+  });
   const accepted = await check(context, 'refund-on-repeat', { env: { URL: '{http}' }, ignore: ['POST /refunds'] });
   context.expect(accepted).toMatchObject({ verdict: 'pass', unjudged: [{ status: 'set-aside' }] });
 });
