@@ -21,7 +21,7 @@ import { effectsError, latenessError } from './explain-setup.ts';
 import { FirstMessage } from './first-message.ts';
 import { listsCopies, noteIdentical } from './identical.ts';
 import { middlesOf } from './injection.ts';
-import { checkExpectations, learnEffects } from './learn.ts';
+import { checkExpectations, dropOutdated, learnEffects } from './learn.ts';
 import { awaitRecords, checkMainPath, neverCommits, owesCommit } from './main-path.ts';
 import { idsOf, readOf } from './observe.ts';
 import { pointsIn, redeliveredIn } from './points.ts';
@@ -158,6 +158,7 @@ async function settle(search: Search, batch: readonly Message[]): Promise<Settle
   // After a reference, a message that is held for longer is overdue, and the search waits for it.
   const settled = await awaitMessages(search, batch, null, { held: search.profile.hasReference ? 'leave' : 'await' });
   const { readings } = settled;
+  if (dropOutdated(search, readings)) return settle(search, batch);
   const works = (message: Message): boolean =>
     message.deadLetter === undefined &&
     !lacksEffect(message, readings, rig) &&

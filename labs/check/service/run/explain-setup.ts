@@ -277,7 +277,8 @@ async function effectsProblem(search: Search, batch: readonly Message[], settled
       };
     }
   }
-  if (feed.source.isLog && rig.supports('partitions') && rig.latest!.positions.size < partitions)
+  const isAssignedByHand = rig.supports('partitions') && rig.conversation.traits.members.size === 0;
+  if (feed.source.isLog && isAssignedByHand && rig.latest!.positions.size < partitions)
     return {
       text: `${service} does not read every partition, so it never processes the messages of the others. That is a bug unless the real topic has one partition, or other instances read the rest. To check the partition that it reads, add --partitions 1.`,
     };

@@ -10,15 +10,15 @@ import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { CheckSetupError } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
-import type { EffectSource } from '../rig/effect-source.ts';
+import { type EffectSource, nameOf } from '../rig/effect-source.ts';
 import { checkNamed, isIgnored, names } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
-import { appliedOf, readEffects } from '../rig/readings.ts';
+import { appliedOf, type Readings, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { isTotal, type Total } from '../rig/totals.ts';
 import { alternativesIn } from '../stores/alternatives.ts';
 import { editsBetween } from '../stores/difference.ts';
-import { collectionIn, entriesOf, type Learned, setAside, unaccounted, usageIn } from '../stores/effect.ts';
+import { collectionIn, entriesOf, type Learned, setAside, UNSTEADY, unaccounted, usageIn } from '../stores/effect.ts';
 import { type Batch, growthOf, measure, type StateEffect } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
 import type { Collection, Snapshot, Subject } from '../stores/state.ts';
@@ -176,6 +176,19 @@ export function checkExpectations(search: Search): void {
 function dropIgnored({ rig }: Search): void {
   for (const name of rig.dropEffects((each) => isIgnored(each, rig.settings), 'matched'))
     rig.accounts.add(setAside(name, IGNORED).masked);
+}
+
+/** A job may have replaced a learned value in every message before the first fault. Returns true if it has. */
+export function dropOutdated({ rig, feed }: Search, readings: Readings): boolean {
+  const outdated = [...readings].flatMap(([source, reading]) =>
+    source.isValue && feed.sent.every((each) => appliedOf(each, source, reading, rig).times === 0)
+      ? nameOf(source)
+      : [],
+  );
+  if (outdated.length === readings.size) return false;
+  const dropped = rig.dropEffects((name) => outdated.includes(name));
+  for (const name of dropped) rig.accounts.add(unaccounted(name, UNSTEADY).masked);
+  return dropped.length > 0;
 }
 
 /** An entity that is only set up shows what the setup does. */

@@ -1,5 +1,6 @@
 /** Tells a message that the service has decided differently from one that it has left unfinished. */
 import type { Write } from '../judge/holding.ts';
+import { labelOf } from '../protocols/text.ts';
 import { isSameTable } from '../rig/background.ts';
 import { type EffectSource, nameOf } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
@@ -7,7 +8,14 @@ import type { Marks, Outcome } from '../rig/outcomes.ts';
 import { lacksEffect, measuredOf, type Readings } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Total } from '../rig/totals.ts';
-import { collectionIn, NOT_SET, placesOf, type StateEffect } from '../stores/effect.ts';
+import {
+  collectionIn,
+  nameOf as columnNameOf,
+  entriesOf,
+  NOT_SET,
+  placesOf,
+  type StateEffect,
+} from '../stores/effect.ts';
 import { isOutbox, isRefusal, mentionsFault } from '../stores/names.ts';
 import { newTotalsOf } from './new-writes.ts';
 
@@ -32,6 +40,16 @@ export async function hasDecisions(rig: Rig, messages: readonly Message[], readi
 
 export function isFailure({ values, places }: Marks): boolean {
   return [...values.values(), ...places.map(nameOf)].some(mentionsFault);
+}
+
+/** Such as `orders.status = rejected`, even if that column is not judged. */
+export function refusalOf({ stores, masks }: Rig, { id, value }: Message): string | undefined {
+  if (isRefusal(value)) return undefined;
+  for (const collection of stores?.latest.collections ?? [])
+    for (const [column, { text }] of entriesOf(collection, id).flatMap(({ cells }) => [...cells]))
+      if (isRefusal(text) && !mentionsFault(text))
+        return `${columnNameOf(collection, column)} = ${labelOf(masks.text(text))}`;
+  return undefined;
 }
 
 function isMarked({ values, places }: Marks): boolean {

@@ -69,7 +69,7 @@ export async function confirmFinding(
     await controls?.atLength(runsMs, isSteady && attempts > 1 ? SMALL : Infinity);
     keep();
   }
-  const isUnsure = !isBrief && !control.isBroken && !pointsAtFault(first, found, control.isDecided);
+  const isUnsure = !isBrief && !control.isBroken && !pointsAtFault(first, found, control);
   return { ...found, ...(isUnsure ? { state: 'withdrawn', doubt: 'rule' } : after(found, { type: 'end' })) };
 }
 
@@ -77,8 +77,11 @@ export async function confirmFinding(
 function pointsAtFault(
   first: Confirmed,
   { run, sighting, reproduced, attempts }: Confirmed,
-  isDecided: boolean,
+  { isDecided, isRejected }: Control,
 ): boolean {
+  // Any backlog can exceed a rate limit.
+  if (isRejected && run.batch.length > SMALL && attempts < 3) return false;
+  if (isRejected && isFaultless(run.fault) && (attempts < 3 || !hasConcurrentWork(run.history))) return false;
   if (isFaultless(run.fault)) {
     const mayBeRule = isDecided || (isOnlyInSums(sighting) && isPartial(sighting) && !hasConcurrentWork(run.history));
     return !mayBeRule || (run.batch.length <= SMALL && reproduced === attempts);

@@ -5,15 +5,12 @@ import { coverageOf } from '../../judge/coverage.ts';
 import { scenarioOf } from '../../judge/history.ts';
 import { faultName } from '../../plan/fault.ts';
 import type { Attempted } from '../../plan/plan.ts';
-import { labelOf } from '../../protocols/text.ts';
 import { MORE_DATA } from '../../rig/accounts.ts';
 import type { Message } from '../../rig/messages.ts';
 import type { Rig } from '../../rig/rig.ts';
 import { atomicNames, isOnMainPath, tableOf } from '../../run/atomic-writes.ts';
-import { marksText } from '../../run/marks.ts';
+import { marksText, refusalOf } from '../../run/marks.ts';
 import type { Run } from '../../run/run.ts';
-import { entriesOf, nameOf } from '../../stores/effect.ts';
-import { isRefusal } from '../../stores/names.ts';
 import { firstOf } from '../../text/words.ts';
 import { omittedBy } from './learn.ts';
 
@@ -62,23 +59,15 @@ export function bypassedIn(
 /** The other gaps that a business rule leaves. */
 export function ruleGapsOf(rig: Rig): string[] {
   const atomic = atomicNames(rig);
-  const refusal = refusalOf(rig);
+  // An earlier check may have used up the stock.
+  const last = [...rig.outcomes.reference.keys()].at(-1);
+  const refusal = last && refusalOf(rig, last);
   return [
     atomic.length > 0 &&
       `No amount was expected in ${firstOf(atomic)}. mqlab checked only that each message wrote there in the transaction that recorded its id.`,
     refusal !== undefined &&
       `Messages ended with ${refusal} before the first fault, so the faults may have missed the main path. ${MORE_DATA}`,
   ].filter((each) => each !== false);
-}
-
-/** An earlier check may have used up the stock. */
-function refusalOf({ outcomes, stores, masks }: Rig): string | undefined {
-  const last = [...outcomes.reference.keys()].at(-1);
-  if (last === undefined || isRefusal(last.value)) return undefined;
-  for (const collection of stores?.latest.collections ?? [])
-    for (const [column, { text }] of entriesOf(collection, last.id).flatMap(({ cells }) => [...cells]))
-      if (isRefusal(text)) return `${nameOf(collection, column)} = ${labelOf(masks.text(text))}`;
-  return undefined;
 }
 
 /** For the progress output: the rest of the check may test less than the user expects. */

@@ -21,7 +21,7 @@ import type { Counts } from '../../result.ts';
 import { isLeftOut, isMovedByJob } from '../../run/atomic-writes.ts';
 import { promisesOf } from '../../run/case.ts';
 import { type Load, runControl } from '../../run/control.ts';
-import { type Example, examplesIn, isFailure } from '../../run/marks.ts';
+import { type Example, examplesIn, isFailure, refusalOf } from '../../run/marks.ts';
 import type { Run } from '../../run/run.ts';
 import type { Patience } from '../../run/wait.ts';
 import { LONG_CONTROL_MS, REPEATS_MS } from '../../timing.ts';
@@ -42,7 +42,9 @@ export class Control {
   isBroken = false;
   /** The messages of the finding look as if the service had decided them differently. */
   isDecided = false;
-  /** They also have the marks of an outcome. */
+  /** Their own entries say that the service has rejected them. */
+  isRejected = false;
+  /** They have the marks of an outcome. */
   #isMarked = false;
   readonly #search: Search;
   readonly #run: Run;
@@ -77,7 +79,12 @@ export class Control {
     const examples = await examplesIn(rig, own, run.settled.readings);
     this.#isMarked = rig.settings.sequence === undefined && examples.some((each) => !isFailure(each));
     const effects = sighting.finding.isAnonymous || sighting.kind === 'duplicated' ? [] : effectsOf(sighting);
-    this.isDecided = this.#isMarked || own.some((each) => effects.some((name) => isLeftOut(rig, each, name)));
+    this.isRejected =
+      rig.settings.sequence === undefined &&
+      effects.length > 0 &&
+      own.every((each) => !each.deadLetter && refusalOf(rig, each) !== undefined);
+    this.isDecided =
+      this.#isMarked || this.isRejected || own.some((each) => effects.some((name) => isLeftOut(rig, each, name)));
     // Nothing waits in the broker, so the backlog need not be skipped.
     if (run.settled.stuck.every((each) => !isUnfinished(search, each))) profile.isBlocked &&= !this.isDecided;
     await this.#learn(await agedIn(search, run), 'fault');
@@ -103,7 +110,7 @@ export class Control {
     const { deadLetter } = second.batch[0]!;
     // The first orders that a service rejects may have come during a failure.
     if (deadLetter !== undefined && search.rig.deadLetters.disprove(deadLetter)) await search.rig.readDeadLetters();
-    const isMarked = (await this.#examplesOf(second)).length > 0;
+    const isMarked = await this.#hasDecision(second);
     // A new instance may first repeat older work, or wait for a lease.
     const patience: Patience = { held: 'await', stuckMs: search.rig.settings.lateTimeoutMs };
     const third = (await this.#differs(second)) ? await this.#give({}, isMarked ? BRIEF : patience) : undefined;
@@ -164,6 +171,11 @@ export class Control {
     return this.#isStall ? [] : examplesIn(this.#search.rig, batch, settled.readings);
   }
 
+  async #hasDecision(control: Run): Promise<boolean> {
+    const isRejected = this.isRejected && refusalOf(this.#search.rig, control.batch[0]!) !== undefined;
+    return isRejected || (await this.#examplesOf(control)).length > 0;
+  }
+
   async #differs(control: Run): Promise<boolean> {
     const { batch, settled } = control;
     if (settled.stuck.length > 0 || batch.some(({ isAcknowledged }) => !isAcknowledged)) return true;
@@ -185,7 +197,7 @@ export class Control {
     const search = this.#search;
     const [message] = control.batch;
     const examples = await this.#examplesOf(control);
-    if (this.#isStall || isLeftBroken(search, control, examples.length > 0)) return this.#stand();
+    if (this.#isStall || isLeftBroken(search, control, await this.#hasDecision(control))) return this.#stand();
     const hasFault = !isFaultless(this.#run.fault);
     const switchAtMs = hasFault ? switchReadIn(search, this.#run, control) : undefined;
     const isSwitched = switchAtMs !== undefined;
