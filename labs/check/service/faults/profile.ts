@@ -93,6 +93,8 @@ export interface Profile {
   readonly gaps: string[];
   /** Why a search without a violation is inconclusive, whatever faults it tries. */
   gap?: string;
+  /** The service has rejected a message in a run without a fault. */
+  rejectsByRule?: boolean;
   /** The search tries only the quick profile, by choice or because it has found a duplicate. */
   isQuick?: boolean;
   /** The kinds of violation that it has found, and now overlooks in order to find a worse one. */

@@ -29,8 +29,10 @@ export function limitTexts(
   );
   return {
     sentences: [
-      // With a risk, a warning or a gap has this sentence.
-      ...(named('poll-interval', serviceLimits)?.risk ? [] : budgetLines(serviceLimits, lang)),
+      // With a risk, a warning or a gap has this sentence. Without a batch, the interval itself is the budget.
+      ...(named('poll-interval', serviceLimits)?.risk || !named('batch', serviceLimits)
+        ? []
+        : budgetLines(serviceLimits, lang)),
       ...[...others].map(([status, own]) => words.list(words.statuses[status] ?? status, own.map(titleOf))),
       ...(open.length === 0 ? [] : [words.toCross]),
     ],
@@ -67,7 +69,7 @@ export function limitGaps(limits: readonly ServiceLimit[], lang: Language = 'en'
 
 function budgetLines(limits: readonly ServiceLimit[], lang: Language): string[] {
   const [interval, batch] = [named('poll-interval', limits), named('batch', limits)];
-  if (interval?.budgetSeconds === undefined || (batch === undefined && !interval.risk)) return [];
+  if (interval?.budgetSeconds === undefined) return [];
   const { budgetSeconds, messageSeconds } = interval;
   const time = (value: number): string => valueText({ value, unit: 'seconds', source: 'traffic' }, lang);
   const measured = messageSeconds === undefined ? undefined : time(messageSeconds);

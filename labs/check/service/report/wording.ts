@@ -52,7 +52,7 @@ export function headline(given: ServiceResult): string {
   if (violations[0] !== undefined) return violationLine(result, violations[0]);
   if (result.verdict === 'inconclusive' && faults.total === 0 && result.reason) return result.reason;
   if (result.verdict === 'inconclusive')
-    return `${result.overdue ? 'No verdict after' : 'No violation in'} ${faults.tried} of ${faults.total} faults. ${result.reason}`;
+    return `${result.overdue ? 'No verdict' : 'No violation'} after ${faults.tried} of ${faults.total} faults. ${result.reason}`;
   if (result.verdict === 'fail') return `${service} has ${warningsText(result)}, which --strict does not allow`;
   return passLine(result);
 }

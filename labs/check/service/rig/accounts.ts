@@ -11,7 +11,7 @@ import type { Total } from './totals.ts';
 
 export const IGNORED = 'left out by --ignore';
 export const MORE_DATA =
-  'If a stock or a quota has run out, raise it with --seed, so that it lasts for 20,000 messages.';
+  'If a stock or a quota has run out, raise it with --seed COMMAND, so that it lasts for 20,000 messages.';
 const TASK_STATE = 'the framework records the state of its tasks there';
 const NAMES_SHOWN_MAX = 12;
 

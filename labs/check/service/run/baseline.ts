@@ -12,6 +12,7 @@ import { idsWith } from '../judge/ledger.ts';
 import { NO_FAULT } from '../plan/fault.ts';
 import type { Warning } from '../result.ts';
 import { CheckSetupError } from '../result.ts';
+import { MORE_DATA } from '../rig/accounts.ts';
 import type { Call, Interceptor } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
 import { appliedOf, awaitEffects, lacksEffect, readEffects } from '../rig/readings.ts';
@@ -23,8 +24,10 @@ import { listsCopies, noteIdentical } from './identical.ts';
 import { middlesOf } from './injection.ts';
 import { checkExpectations, dropOutdated, learnEffects } from './learn.ts';
 import { awaitRecords, checkMainPath, neverCommits, owesCommit } from './main-path.ts';
+import { isNewlyRejected, refusalOf } from './marks.ts';
 import { idsOf, readOf } from './observe.ts';
 import { pointsIn, redeliveredIn } from './points.ts';
+import { NoReferenceError } from './reference.ts';
 import { lastOutputOf, markBadRecords, type Run } from './run.ts';
 import { observeIdleStores } from './snapshots.ts';
 import { firstSizeOf, giveBatch, start } from './start.ts';
@@ -176,6 +179,11 @@ async function settle(search: Search, batch: readonly Message[]): Promise<Settle
     rig.latest!.positions.size < rig.settings.partitions;
   const isUsable =
     settled.readError === null && batch.every(({ isAcknowledged }) => isAcknowledged) && feed.sent.some(works);
+  const rejected = feed.sent.some(works) ? undefined : feed.sent.find((each) => isNewlyRejected(rig, each));
+  if (rejected !== undefined)
+    throw new NoReferenceError(
+      `${rejected.id} ended with ${refusalOf(rig, rejected)} before mqlab had learned what a message does. ${MORE_DATA}`,
+    );
   if (!isUsable || isPartial || (isRepeated && isForbidden)) throw await effectsError(search, batch, settled);
   markBadRecords(search, batch, true);
   return settled;

@@ -52,6 +52,15 @@ export function refusalOf({ stores, masks }: Rig, { id, value }: Message): strin
   return undefined;
 }
 
+/** The service has rejected it, unlike the first message, and no known outcome covers that. */
+export function isNewlyRejected(rig: Rig, message: Message): boolean {
+  const refusal = refusalOf(rig, message);
+  if (refusal === undefined || rig.settings.sequence !== undefined || message.deadLetter !== undefined) return false;
+  return (
+    !message.isPoison && rig.outcomes.of(message) === undefined && refusal !== refusalOf(rig, rig.stores!.subjects[0]!)
+  );
+}
+
 function isMarked({ values, places }: Marks): boolean {
   return values.size + places.length > 0;
 }

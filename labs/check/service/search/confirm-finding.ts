@@ -69,7 +69,9 @@ export async function confirmFinding(
     await controls?.atLength(runsMs, isSteady && attempts > 1 ? SMALL : Infinity);
     keep();
   }
-  const isUnsure = !isBrief && !control.isBroken && !pointsAtFault(first, found, control);
+  if (control.isRejected && isFaultless(run.fault)) profile.rejectsByRule = true;
+  const isByRule = control.isRejected && profile.rejectsByRule === true;
+  const isUnsure = !isBrief && !control.isBroken && (isByRule || !pointsAtFault(first, found, control));
   return { ...found, ...(isUnsure ? { state: 'withdrawn', doubt: 'rule' } : after(found, { type: 'end' })) };
 }
 
@@ -79,9 +81,8 @@ function pointsAtFault(
   { run, sighting, reproduced, attempts }: Confirmed,
   { isDecided, isRejected }: Control,
 ): boolean {
-  // Any backlog can exceed a rate limit.
-  if (isRejected && run.batch.length > SMALL && attempts < 3) return false;
-  if (isRejected && isFaultless(run.fault) && (attempts < 3 || !hasConcurrentWork(run.history))) return false;
+  // A few messages at once can exceed a rate limit.
+  if (isRejected && run.size > 2 && attempts < 3 && !sighting.isLasting) return false;
   if (isFaultless(run.fault)) {
     const mayBeRule = isDecided || (isOnlyInSums(sighting) && isPartial(sighting) && !hasConcurrentWork(run.history));
     return !mayBeRule || (run.batch.length <= SMALL && reproduced === attempts);

@@ -15,14 +15,12 @@ import type { Finding } from '../judge/verdict.ts';
 import { faultName, faultTitle, isFaultless } from '../plan/fault.ts';
 import { MORE_DATA } from '../rig/accounts.ts';
 import { judgedNames } from '../run/accounting.ts';
+import { NoReferenceError } from '../run/reference.ts';
 import type { Run } from '../run/run.ts';
 import { withdrawn } from '../stores/audit.ts';
 import { UNSTEADY, unaccounted } from '../stores/effect.ts';
 import { isInDoubt } from '../stores/learn.ts';
 import { firstOf } from '../text/words.ts';
-
-/** No effect is left by which to judge a message. */
-export class NoReferenceError extends Error {}
 
 /** Whether a sighting rests only on effects whose expectation may be wrong. */
 export function isDoubtful({ rig }: Search, { findings }: Pick<Sighting, 'findings'>): boolean {

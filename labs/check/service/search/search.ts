@@ -39,13 +39,13 @@ import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
 import { isAtomic } from '../run/atomic-writes.ts';
+import { NoReferenceError } from '../run/reference.ts';
 import { LateWorkError } from '../run/relearn.ts';
 import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
-import { bypassedIn, bypassNoticeOf, ruleGapsOf } from './control/bypassed.ts';
-import { NoReferenceError } from './doubts.ts';
+import { type Bypassed, bypassedIn, bypassNoticeOf, ruleGapsOf } from './control/bypassed.ts';
 import { isSameBug, needsCopy } from './extent.ts';
 import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
@@ -69,6 +69,7 @@ export class FaultSearch implements Search {
   output: readonly string[] | undefined;
   readonly #news = new UnaccountedNews();
   #plan: CheckPlan;
+  #bypassed: Bypassed | undefined;
   #isConcluded = false;
   #unlisted: ReadonlyMap<string, string> = new Map();
   #more: Iterator<Fault> | undefined;
@@ -88,6 +89,8 @@ export class FaultSearch implements Search {
       const outcomes = this.jobs.map(({ examiner }) => examiner.outcomes.get(faultName(each.fault)));
       // A job that repeats a violation may run a scenario that it has not taken.
       const outcome = outcomes[(each.job ?? 0) - 1] ?? outcomes.find((its) => its === 'fail');
+      const reason = this.#bypassed?.reasons.get(faultName(each.fault));
+      if (reason !== undefined && (outcome ?? each.outcome) === 'pass') return { ...each, outcome: 'untried', reason };
       return outcome === undefined ? each : { ...each, outcome };
     });
   }
@@ -239,6 +242,7 @@ export class FaultSearch implements Search {
     const bypassed = hasReference ? bypassedIn(jobs, this.faults) : undefined;
     // It is also why the faults at that write were never reached.
     const isBypassed = bypassed?.isDecisive === true && (ending === null || ending === coverageOf(this.faults).gap);
+    this.#bypassed = bypassed;
     if (bypassed !== undefined && !isBypassed) this.profile.gaps.push(bypassed.text);
     if (hasReference && !isBypassed) this.profile.gaps.push(...ruleGapsOf(rig));
     const reasons = isBypassed ? [bypassed.text] : [ending, (hasReference || this.found.size > 0) && rig.accounts.gap];

@@ -22,6 +22,18 @@ test.for(['mutex-never-released', 'breaker-never-closes', 'flag-row-never-cleare
   },
 );
 
+test('a flag that an earlier fault has set fails the check, although the next fault is never reached', async () => {
+  expect(outcomeWithBug(await trialOf(buggyCase(104, 415, 'flag-row-never-cleared')))).toBe('stuck, FAIL');
+});
+
+test.for([
+  ['in a column that is not judged', 104, 429, undefined],
+  ['that only a sum shows', 105, 11, 'expiry'],
+  ['while mqlab learns the effects', 105, 20, 'expiry'],
+] as const)('a rejection %s makes the check inconclusive', async ([, seed, index, rule]) => {
+  expect(outcomeWithoutBug(await trialOf(correctCase(seed, index, rule)))).toBe('inconclusive');
+});
+
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
   expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });

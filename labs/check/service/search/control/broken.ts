@@ -57,8 +57,10 @@ function hasEveryRow({ stores, outcomes, conversation }: Rig, { id }: Message): 
 
 /** When the control read something new that may be a circuit breaker, if the change began right at the fault. */
 export function switchReadIn({ rig, feed }: Search, { history, settled }: Run, control: Run): number | undefined {
+  // If the fault of the run before has set it, this run may not have reached its own.
+  const onset = eventsOf(history, 'fault').at(-1) ?? history[0]!;
   // Other handlers may have passed the switch by the time that the failed one sets it.
-  const endMs = (eventsOf(history, 'fault').at(-1)?.atMs ?? 0) + REACTION_MS;
+  const endMs = onset.atMs + REACTION_MS;
   const isSpared = (each: Message): boolean =>
     (each.writes[0]?.atMs ?? 0) > endMs && !each.hasFailedCall && !lacksEffect(each, settled.readings, rig);
   if (rig.sources.length > 0 && feed.sent.some(isSpared)) return undefined;

@@ -24,11 +24,18 @@ export function hitIn({ batch, history }: Run): readonly Message[] {
   return target === undefined ? batch : [target];
 }
 
-/** `isDecisive`: the other faults are not enough for a pass. */
+export interface Bypassed {
+  readonly text: string;
+  /** The other faults are not enough for a pass. */
+  readonly isDecisive: boolean;
+  /** By the name of a fault: why it does not count as tried. */
+  readonly reasons: ReadonlyMap<string, string>;
+}
+
 export function bypassedIn(
   jobs: readonly (Search & { readonly hits: Hits })[],
   faults: readonly Attempted[],
-): { readonly text: string; readonly isDecisive: boolean } | undefined {
+): Bypassed | undefined {
   const bypassed = new Map<string, string[]>();
   for (const { rig, hits } of jobs) {
     const atomic = atomicNames(rig).filter((name) => isOnMainPath(rig, tableOf(rig, name) ?? ''));
@@ -49,10 +56,13 @@ export function bypassedIn(
   const rest = coverageOf(
     faults.map((each) => (bypassed.has(faultName(each.fault)) ? { ...each, outcome: 'untried' } : each)),
   );
-  const names = firstOf(withoutColumns([...new Set([...bypassed.values()].flat())]));
+  const omitted = withoutColumns([...new Set([...bypassed.values()].flat())]);
+  const names = omitted.length > SHOWN_MAX ? firstOf(omitted) : omitted.join(', ');
+  const reason = `It hit only messages for which the service skips ${names}.`;
   return {
     text: `${rest.tried === 0 ? 'No fault' : `Only ${rest.tried} of ${rest.total} faults`} tested the write to ${names}, because the service skipped it for later messages, even without a fault. ${MORE_DATA}`,
     isDecisive: rest.gap !== null,
+    reasons: new Map([...bypassed.keys()].map((name) => [name, reason])),
   };
 }
 

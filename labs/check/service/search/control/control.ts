@@ -18,10 +18,11 @@ import { isAbsence, type Sighting, sightingsFrom } from '../../judge/sightings.t
 import { deviationsOf, type Finding } from '../../judge/verdict.ts';
 import { isFaultless } from '../../plan/fault.ts';
 import type { Counts } from '../../result.ts';
+import type { Message } from '../../rig/messages.ts';
 import { isLeftOut, isMovedByJob } from '../../run/atomic-writes.ts';
 import { promisesOf } from '../../run/case.ts';
 import { type Load, runControl } from '../../run/control.ts';
-import { type Example, examplesIn, isFailure, refusalOf } from '../../run/marks.ts';
+import { type Example, examplesIn, isFailure, isNewlyRejected } from '../../run/marks.ts';
 import type { Run } from '../../run/run.ts';
 import type { Patience } from '../../run/wait.ts';
 import { LONG_CONTROL_MS, REPEATS_MS } from '../../timing.ts';
@@ -79,10 +80,11 @@ export class Control {
     const examples = await examplesIn(rig, own, run.settled.readings);
     this.#isMarked = rig.settings.sequence === undefined && examples.some((each) => !isFailure(each));
     const effects = sighting.finding.isAnonymous || sighting.kind === 'duplicated' ? [] : effectsOf(sighting);
+    const isRejected = (each: Message): boolean => isNewlyRejected(rig, each);
+    // A sum does not show which of its messages is missing.
     this.isRejected =
-      rig.settings.sequence === undefined &&
-      effects.length > 0 &&
-      own.every((each) => !each.deadLetter && refusalOf(rig, each) !== undefined);
+      (isAbsence(sighting) || sighting.kind === 'stuck') &&
+      (sighting.finding.isAnonymous ? own.some(isRejected) : own.every(isRejected));
     this.isDecided =
       this.#isMarked || this.isRejected || own.some((each) => effects.some((name) => isLeftOut(rig, each, name)));
     // Nothing waits in the broker, so the backlog need not be skipped.
@@ -172,7 +174,7 @@ export class Control {
   }
 
   async #hasDecision(control: Run): Promise<boolean> {
-    const isRejected = this.isRejected && refusalOf(this.#search.rig, control.batch[0]!) !== undefined;
+    const isRejected = this.isRejected && isNewlyRejected(this.#search.rig, control.batch[0]!);
     return isRejected || (await this.#examplesOf(control)).length > 0;
   }
 

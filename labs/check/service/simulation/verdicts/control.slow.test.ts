@@ -55,7 +55,8 @@ describe.for([
     const result = await check(shop(200, { reject }), { faults: `${FAULTS},backlog,outage` });
     expect(result).toMatchObject({ verdict: 'pass', warnings: [] });
     expect(result.discovered.join()).toContain(marks);
-    expect(result.gaps!.join()).toMatch(/Only \d+ of \d+ faults tested the write to .*--seed/);
+    const { tried, total } = result.faults;
+    expect(result.gaps!.join()).toMatch(new RegExp(`Only ${tried} of ${total} faults tested the write to .*--seed`));
   });
 
   test.for([8, 20, 30])('is inconclusive with %i units, and asks for more', async (units) => {
