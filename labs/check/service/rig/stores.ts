@@ -5,7 +5,7 @@ import type { Write } from '../judge/holding.ts';
 import { countIn, isAmong, nameOfAll } from '../stores/alternatives.ts';
 import { audit } from '../stores/audit.ts';
 import type { Collection } from '../stores/collection.ts';
-import { collectionIn, type Measurement, usageIn, withUnit } from '../stores/effect.ts';
+import { collectionIn, type Measurement, type Reading, usageIn, withUnit } from '../stores/effect.ts';
 import {
   type Batch,
   type Learned,
@@ -151,7 +151,8 @@ export class Stores {
     return this.latest;
   }
 
-  sourceOf(effect: StateEffect): EffectSource {
+  /** @param prepared What the setup alone leaves. An entry that is still like that has had no effect of its message. */
+  sourceOf(effect: StateEffect, prepared?: Reading): EffectSource {
     const { name, perMessage, isBookkeeping, kind, collection } = effect;
     const isOwn = ({ targets }: Write): boolean =>
       targets.some((target) => isSameTable(this.#lens.generalize(target), collection));
@@ -163,7 +164,8 @@ export class Stores {
       if (byId === settled) return effects;
       settled = byId;
       effects = this.subjects.map(({ id, writes }, at): Effect => {
-        const { times, actual, position: stored } = byId!.get(id)!;
+        const { times: count, actual, position: stored } = byId!.get(id)!;
+        const times = count < 1 && count === prepared?.times && actual === prepared.actual ? 0 : count;
         const known = effects[at]?.applied;
         // Without an order in the store, the order of the writes to it stands in.
         const position = times > 0 ? (stored ?? known?.position ?? writes.find(isOwn)?.atMs) : undefined;

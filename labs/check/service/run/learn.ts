@@ -18,7 +18,16 @@ import type { Rig } from '../rig/rig.ts';
 import { isTotal, type Total } from '../rig/totals.ts';
 import { alternativesIn } from '../stores/alternatives.ts';
 import { editsBetween } from '../stores/difference.ts';
-import { collectionIn, entriesOf, type Learned, setAside, UNSTEADY, unaccounted, usageIn } from '../stores/effect.ts';
+import {
+  collectionIn,
+  entriesOf,
+  type Learned,
+  type Reading,
+  setAside,
+  UNSTEADY,
+  unaccounted,
+  usageIn,
+} from '../stores/effect.ts';
 import { type Batch, growthOf, measure, type StateEffect } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
 import type { Collection, Snapshot, Subject } from '../stores/state.ts';
@@ -111,7 +120,7 @@ async function learnStores(search: Search, sampler: Sampler, batches: readonly S
     return unaccounted(name, 'it also changes while there is no message');
   };
   const readerOf = (effect: StateEffect): EffectSource | Total =>
-    effect.kind === 'total' ? stores.totalOf(effect) : stores.sourceOf(effect);
+    effect.kind === 'total' ? stores.totalOf(effect) : stores.sourceOf(effect, control && readingOf(effect, control));
   for (const effect of effects) {
     const [problem, reader] = [problemOf(effect), readerOf(effect)];
     if (problem !== undefined) {
@@ -203,5 +212,9 @@ async function takeControl({ rig, feed }: Search, sampler: Sampler): Promise<Con
 function isOfSetup(effect: StateEffect, control: Control): boolean {
   return effect.kind === 'total'
     ? Math.abs(growthOf(effect, [control]) - effect.amountOf(control.message)) <= 1e-9
-    : measure(effect, control.after, [control.message]).byId?.get(control.id)?.times === 1;
+    : readingOf(effect, control)?.times === 1;
+}
+
+function readingOf(effect: StateEffect, { after, message }: Control): Reading | undefined {
+  return measure(effect, after, [message]).byId?.get(message.id);
 }

@@ -21,6 +21,8 @@ type Scripts = Script | Readonly<Record<string, Script>>;
 export interface Conditions extends MachineOptions {
   /** The time before the script of a new instance begins. Default: 100. */
   readonly startMs?: number;
+  /** By name: the programs that a command such as `setup` can run. */
+  readonly programs?: Readonly<Record<string, Program>>;
   /** Gets the state of each rig's machine, which outlives the check. */
   readonly onMachine?: (state: MachineState) => void;
 }
@@ -74,7 +76,7 @@ export function openSimulatedRig(
   clock: VirtualClock,
   conditions: Conditions = {},
 ): Promise<Rig> {
-  const programs = new Map<string, Program>([['send', send]]);
+  const programs = new Map<string, Program>(Object.entries({ send, ...conditions.programs }));
   for (const [name, script] of Object.entries(typeof scripts === 'function' ? { [SINGLE]: scripts } : scripts))
     programs.set(name, (process) => process.sleep(conditions.startMs ?? 100).then(() => script(new Service(process))));
   const machine = simulatedMachine(clock, programs, conditions);
