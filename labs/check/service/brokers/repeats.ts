@@ -13,6 +13,7 @@ const SENDS: readonly Cause[] = [
   'late-commit',
   'dual-write',
   'race',
+  'early-update',
   'full-buffer',
 ];
 

@@ -20,6 +20,11 @@ export const GENERAL_RULES = {
     'When a message comes again, the service makes a write that no first delivery makes, such as a refund. It takes the repeat for a second request.',
     'If the id is already recorded, finish the message and change nothing. Compensate only for a different id, and at most once for each. If that write is only a log or a statistic, add --ignore with its name.',
   ],
+  'early-update': [
+    'lost',
+    'One service updated the row of the message before another had inserted it. The update matched no row, and was not repeated.',
+    'Commit the row before the message is published, for example through an outbox. If an update matches no row, retry it and do not finish the message.',
+  ],
   'only-together': [
     'lost',
     'Messages that came one at a time had all of their effects, but messages that came together did not. mqlab saw no overlapping requests, so look first at how the service handles a batch.',

@@ -9,7 +9,7 @@ import { failedOnlyInside200, isAnonymous, isConflict, shapeOf, unnoticedWriteOf
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { ledgerOf } from './ledger.ts';
-import { hasConcurrentWork } from './overlap.ts';
+import { hasConcurrentWork, hasEarlyUpdate } from './overlap.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
@@ -77,6 +77,7 @@ export type Cause =
   | 'unawaited-produce'
   | 'failed-produce'
   | 'race'
+  | 'early-update'
   | 'only-together'
   | 'skipped'
   | 'unfetched'
@@ -186,6 +187,7 @@ export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Ca
   if (kind === 'lost' && isLocated(effect) && overwrittenIn(given.history).has(given.id)) return 'overwritten';
   if (kind === 'lost' && !isTopic(effect) && unnoticedWriteOf(given.history, given.id)) return 'unacknowledged-write';
   if (isExtraWrite(given)) return 'extra-write';
+  if ((kind === 'lost' || kind === 'stuck') && hasEarlyUpdate(given.history, given.id, effect)) return 'early-update';
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;

@@ -1,9 +1,10 @@
 /** What a history shows of messages that were processed at the same time, or more than once. */
 import { isAnonymous, serviceOf } from './failed-calls.ts';
-import { eventsOf, type History } from './history.ts';
+import { eventsOf, type History, type RequestEvent } from './history.ts';
 
 /** Less than the interval of a poller. */
 const TOGETHER_MS = 20;
+export const NO_ROWS = /^((INSERT 0|UPDATE|DELETE) 0|(OK, )?0 rows.*)$/;
 
 /** Whether a service began the work for one message before it had finished that for another, as a race requires. */
 export function hasConcurrentWork(history: History): boolean {
@@ -32,6 +33,22 @@ export function hasConcurrentWork(history: History): boolean {
     begun.add(id);
     return before !== undefined && before.id !== '' && before.id !== id && (isInFlight || isResumed);
   });
+}
+
+/** Whether the last update for a message matched no row, while another service had yet to insert that row. */
+export function hasEarlyUpdate(history: History, id: string, effect: string | null): boolean {
+  const own = eventsOf(history, 'request').filter((each) => !isAnonymous(each) && each.ids.includes(id));
+  const tableOf = ({ label }: RequestEvent, verb: string): string | undefined =>
+    new RegExp(`^${verb} (?:\\S+\\.)?\\W?(\\w+)`, 'i').exec(label)?.[1];
+  const update = own.findLast((each) => tableOf(each, 'update') !== undefined);
+  if (update === undefined || !NO_ROWS.test(update.outcome ?? '')) return false;
+  const table = tableOf(update, 'update')!;
+  const isInsert = (each: RequestEvent): boolean =>
+    tableOf(each, 'insert into') === table && !each.isError && !NO_ROWS.test(each.outcome ?? '');
+  const insert = own.findLast(isInsert);
+  // An insert that ended long before was committed, so the update had another reason to match nothing.
+  const isRecent = update.atMs < (insert?.respondedAtMs ?? -Infinity) + TOGETHER_MS;
+  return (effect?.includes(table) ?? true) && isRecent && serviceOf(insert!) !== serviceOf(update);
 }
 
 /** The messages that a service got more than once. */

@@ -21,6 +21,7 @@ import type { Action } from './action.ts';
 import { Background } from './background.ts';
 import type { Consumption } from './consumption.ts';
 import { EarlyOutput } from './early-output.ts';
+import { EarlyUpdates } from './early-updates.ts';
 import { Excuses } from './excuses.ts';
 import { FinishedSteps } from './finished-steps.ts';
 import { Guards } from './guards.ts';
@@ -165,6 +166,7 @@ export class Conversation {
   shift = new OffsetShift();
   readonly overwrites = new Overwrites();
   readonly transactions = new Transactions();
+  readonly earlyUpdates = new EarlyUpdates();
   readonly background = new Background();
   readonly traits: Traits = {
     clientNames: new Set(),

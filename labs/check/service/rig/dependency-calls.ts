@@ -58,7 +58,10 @@ export class DependencyCalls {
   readonly #channel: Channel;
   readonly #decoder: Decoder;
   readonly #shared: LastAnchor;
-  readonly #sent = new WeakMap<Request, { readonly event?: RequestEvent; readonly messages: readonly Message[] }>();
+  readonly #sent = new WeakMap<
+    Request,
+    { readonly event?: RequestEvent; readonly atMs: number; readonly messages: readonly Message[] }
+  >();
   /** The requests whose responses the service does not have. */
   readonly #pending = new Set<Request>();
   #own: Anchor | undefined;
@@ -134,7 +137,7 @@ export class DependencyCalls {
       ...(repeats.length > 0 && { repeats }),
     };
     const event = isShown && !isBackground ? conversation.note(instance.name, data) : undefined;
-    for (const request of all) this.#sent.set(request, { ...(event && { event }), messages });
+    for (const request of all) this.#sent.set(request, { ...(event && { event }), messages, atMs: conversation.now() });
     for (const request of all)
       if (request.expectsResponse && this.#pending.size < PENDING_MAX) this.#pending.add(request);
     const isInTransaction =
@@ -272,6 +275,7 @@ export class DependencyCalls {
     const named = steps.flatMap(({ hasIds, messages }) => (hasIds ? messages : []));
     const isOver =
       named.length > 0 ? named.every((each) => conversation.isCommitted(each)) : conversation.isAllCommitted;
+    conversation.earlyUpdates.onCommit(steps, conversation.now());
     conversation.transactions.onCommit(
       steps,
       !instance.isReady || conversation.deliveryAtMs === 0 || isOver,
@@ -282,7 +286,7 @@ export class DependencyCalls {
   #onResponse(response: Response): void {
     const { request, text, outcome, isError } = response;
     const { name, conversation } = this.#channel;
-    const { event, messages = [] } = this.#sent.get(request) ?? {};
+    const { event, messages = [], atMs: sentAtMs = conversation.now() } = this.#sent.get(request) ?? {};
     if (event !== undefined && !event.isError)
       Object.assign(event, { outcome, isError, respondedAtMs: conversation.now() });
     // The response says that it has succeeded, but nothing was written.
@@ -299,6 +303,7 @@ export class DependencyCalls {
         isError,
         messages: named.length > 0 ? named : messages,
         hasIds: named.length > 0,
+        sentAtMs,
       });
     }
     if (isError || ['session', 'begin', 'read', 'rollback'].includes(request.role)) return;

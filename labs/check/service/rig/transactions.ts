@@ -2,18 +2,19 @@
  * Follows which writes share the transaction that first records their message. No fault can lose or repeat such a write
  * without doing the same to that record, so it needs no expectation of its own.
  */
+import { NO_ROWS } from '../judge/overlap.ts';
 import type { Request, Response } from '../protocols/protocol.ts';
 import { isSameTable } from './background.ts';
 import type { Message } from './messages.ts';
 
 const STATEMENTS_MAX = 2000;
-const NO_ROWS = /^((INSERT 0|UPDATE|DELETE) 0|(OK, )?0 rows.*)$/;
 const LOCK = /\bfor (no key )?update\b|\bpg_advisory_xact_lock\b/i;
 
 export interface Step extends Pick<Response, 'request' | 'outcome' | 'isError'> {
   /** The messages whose ids it has, or else those of the request that it followed. */
   readonly messages: readonly Message[];
   readonly hasIds: boolean;
+  readonly sentAtMs: number;
 }
 
 interface Statement {
@@ -34,7 +35,7 @@ export class Transactions {
 
   /** @param isIdle No message can have caused it. */
   onCommit(steps: readonly Step[], isIdle: boolean, atMs: number): void {
-    const writes = steps.filter(({ request, outcome }) => tablesOf(request).length > 0 && !NO_ROWS.test(outcome));
+    const writes = steps.filter((step) => tablesOf(step.request).length > 0 && hasRows(step));
     const firsts = new Map<Message, Set<string>>();
     for (const { messages, hasIds } of steps) for (const each of hasIds ? messages : []) firsts.set(each, new Set());
     for (const { request, messages } of writes.filter(({ hasIds, isError }) => hasIds && !isError))
@@ -92,6 +93,10 @@ export class Transactions {
     this.#isFull ||= this.#statements.size === STATEMENTS_MAX;
     if (!this.#isFull) this.#statements.set(key, known);
   }
+}
+
+export function hasRows({ outcome }: Step): boolean {
+  return !NO_ROWS.test(outcome);
 }
 
 function tablesOf({ accesses = [] }: Request): string[] {

@@ -149,7 +149,9 @@ function sampleTables({ conversation, stores }: Rig, batches: readonly Batch[]):
 }
 
 /** A bug can lose or duplicate messages without any fault. What one message does is learned from the others. */
-function typicalOf(batches: readonly Batch[], { settings }: Rig): readonly Batch[] {
+function typicalOf(all: readonly Sample[], { settings, conversation }: Rig): readonly Batch[] {
+  const isRaced = (each: Message): boolean => conversation.earlyUpdates.has(each);
+  const batches = all.map((batch) => ({ ...batch, subjects: batch.subjects.filter((each) => !isRaced(each)) }));
   const idsIn = ({ entries }: Collection): Set<string> => new Set(entries.flatMap(({ ids }) => ids));
   // A capped list, or an account that names its last order, loses ids without any bug.
   const collections = batches.at(-1)!.after.collections.filter((last) => {

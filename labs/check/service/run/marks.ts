@@ -26,7 +26,7 @@ export async function examplesIn(rig: Rig, messages: readonly Message[], reading
   const fresh = await newTotalsOf(rig);
   const isNew = (marks: Marks): boolean => rig.outcomes.known.every((each) => marksText(each) !== marksText(marks));
   return messages
-    .filter((each) => !each.isPoison && each.deadLetter === undefined)
+    .filter((each) => !each.isPoison && each.deadLetter === undefined && !rig.conversation.earlyUpdates.has(each))
     .map((example) => ({ ...marksOf(rig, example, readings, fresh), example, isLater: false }))
     .filter((each) => isMarked(each) && isNew(each));
 }

@@ -22,7 +22,7 @@ import type { Activity } from '../symptom.ts';
 import { Announcer, overdueText } from './announcer.ts';
 import { AvoidableDuplicates } from './avoidable.ts';
 import { confirmFinding, type Found } from './confirm-finding.ts';
-import { StaleReferenceError } from './control/control.ts';
+import { controlWarning, StaleReferenceError } from './control/control.ts';
 import { ExtraWrites } from './control/extra-writes.ts';
 import { afterEarlyControl, judgeLater } from './control/judge-anew.ts';
 import { decisionsIn, learnOutcomes, noteReference } from './control/learn.ts';
@@ -190,6 +190,7 @@ export class Examiner {
   async #pursueEach(run: Run, previous: Run | undefined): Promise<boolean> {
     const search = this.#search;
     const { failures, warning } = weigh(run.sightings);
+    if (warning !== undefined && failures.length === 0) await controlWarning(search, run, warning);
     const later: Event[] = [];
     const isDisturbed = this.#noteExcused(run);
     this.announcer.announce(failures);

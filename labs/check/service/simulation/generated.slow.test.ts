@@ -34,6 +34,21 @@ test.for([
   expect(outcomeWithoutBug(await trialOf(correctCase(seed, index, rule)))).toBe('inconclusive');
 });
 
+test.for([
+  ['a job that restocks while an order is rejected is not taken for a part of the rejection', 51],
+  ['a price that changes during a fault that only warns gets a control, and no warning', 476],
+] as const)('%s', async ([, index]) => {
+  expect(outcomeWithoutBug(await trialOf(correctCase(2027, index)))).toBe('pass');
+});
+
+test.for([
+  ['even for single messages', 25],
+  ['rarely', 57],
+] as const)('an update that comes before its row %s is a race, and not a business rule', async ([, index]) => {
+  const trial = await trialOf(buggyCase(2027, index, 'publishes-before-row'));
+  expect([outcomeWithBug(trial), trial.causes]).toEqual(['damaged, FAIL', ['early-update']]);
+});
+
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
   expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });

@@ -106,7 +106,7 @@ export class Control {
     const first = await this.#give();
     this.isLasting = false;
     if (!(await this.#differs(first))) return this.#count(false);
-    if (this.#isStall && isFaultless(this.#run.fault)) return this.#stand();
+    if ((this.#isStall && isFaultless(this.#run.fault)) || this.#isRaced(first)) return this.#stand();
     await retireAll(search);
     const second = await this.#give();
     const { deadLetter } = second.batch[0]!;
@@ -186,9 +186,14 @@ export class Control {
     return isDeadLetter || this.#findingsOf(control).length > 0 || (await this.#examplesOf(control)).length > 0;
   }
 
-  /** Two identical entries for one message are never a business rule. */
-  #isExcusable(finding: Finding, { history }: Run): boolean {
-    const [sighting] = sightingsFrom([finding], history);
+  #isRaced({ batch }: Run): boolean {
+    return batch.some((each) => this.#search.rig.conversation.earlyUpdates.has(each));
+  }
+
+  /** Two identical entries for one message are never a business rule. Neither is an update that came before its row. */
+  #isExcusable(finding: Finding, control: Run): boolean {
+    if (this.#isRaced(control)) return false;
+    const [sighting] = sightingsFrom([finding], control.history);
     return (
       isAbsence(sighting!) || finding.isAnonymous === true || this.#isMarked || isDoubtful(this.#search, sighting!)
     );
@@ -196,6 +201,7 @@ export class Control {
 
   /** The service differs from the reference without a fault, also after a restart. */
   async #explain(control: Run): Promise<void> {
+    if (this.#isRaced(control)) return this.#stand();
     const search = this.#search;
     const [message] = control.batch;
     const examples = await this.#examplesOf(control);
@@ -223,4 +229,15 @@ export class Control {
   #withdraw(findings: readonly Pick<Finding, 'effect'>[]): void {
     if (withdraw(this.#search, findings, this.#run)) throw new StaleReferenceError();
   }
+}
+
+/**
+ * A warning is not repeated, so it gets a control only if a business rule may explain it.
+ * @throws StaleReferenceError
+ */
+export async function controlWarning(search: Search, run: Run, warning: Sighting): Promise<void> {
+  if (search.rig.settings.isBrief || warning.kind === 'aborted') return;
+  const control = new Control(search, run, warning);
+  await control.inspect();
+  if (control.isDecided) await control.once();
 }

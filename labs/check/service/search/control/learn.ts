@@ -111,7 +111,7 @@ export async function learnOutcomes(rig: Rig, examples: readonly Example[], orig
     const excess = growths.get(total)! - sumOf(owed.get(total)!.filter((_, at) => isDue(open[at]!)));
     if (own.length > 0) fit(rig, total, own, excess + sumOf(own.map(former)), former, origin !== 'fault');
   }
-  for (const total of [...places, ...sums.filter((each) => followsAll(each, all))]) {
+  for (const total of [...places, ...sums.filter((each) => followsAll(rig, each, all))]) {
     if (all.length === 0) break;
     if (!places.includes(total)) totals.effects.push(total);
     fit(
@@ -125,10 +125,14 @@ export async function learnOutcomes(rig: Rig, examples: readonly Example[], orig
   return true;
 }
 
-/** A number that only one of many messages has changed is not a part of their outcome. */
-function followsAll(total: NewTotal, messages: readonly Message[]): boolean {
-  const each = Number((total.value() / messages.length).toPrecision(9));
-  return Math.abs(each) >= 1 && Number.isInteger(Number((100 * each).toPrecision(9)));
+/** Whether each message has changed a number. A job's write can follow one message by chance, but not several. */
+function followsAll(rig: Rig, { collection, value }: NewTotal, messages: readonly Message[]): boolean {
+  const hasWritten = (each: Message): boolean =>
+    rig.outcomes.of(each)!.isLater ||
+    rig.conversation.transactions.hasChanged(each, collection!) ||
+    (messages.length > 1 && (each.writes.length === 0 || writesTo(rig, each.writes, collection!) > 0));
+  const share = Number((value() / messages.length).toPrecision(9));
+  return messages.every(hasWritten) && Math.abs(share) >= 1 && Number.isInteger(Number((100 * share).toPrecision(9)));
 }
 
 /** Finds the simplest amounts with which the messages add `actual`. If none fits, the total deviates as before. */

@@ -18,6 +18,8 @@ export interface Trial {
   /** `error` is an exception in the engine, or a check without an end. */
   readonly verdict: ServiceResult['verdict'] | 'setup-error' | 'error';
   readonly warnings: readonly string[];
+  /** Of the violations. */
+  readonly causes: readonly (string | undefined)[];
   readonly damage: readonly string[];
   /** Why the service stopped handling messages, if it did. */
   readonly stalls: readonly string[];
@@ -57,6 +59,7 @@ function ofResult({ verdict, reason, violations, warnings, faults }: ServiceResu
   return {
     verdict,
     warnings: warnings.map(({ kind }) => kind),
+    causes: violations.map(({ causeId }) => causeId),
     faults: faults.tried,
     lines: [reason ?? [], findings].flat(),
   };
@@ -65,5 +68,5 @@ function ofResult({ verdict, reason, violations, warnings, faults }: ServiceResu
 function ofError(error: Error): Report {
   const isSetup = error instanceof CheckSetupError;
   const lines = (isSetup ? error.message : error.stack!).split('\n');
-  return { verdict: isSetup ? 'setup-error' : 'error', warnings: [], faults: 0, lines };
+  return { verdict: isSetup ? 'setup-error' : 'error', warnings: [], causes: [], faults: 0, lines };
 }
