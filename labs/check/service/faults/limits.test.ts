@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { kafka } from '../brokers/kafka/definition.ts';
+import { limitBlocks } from '../report/limits.ts';
 import { limitsOf } from './limits.ts';
 import { allowOwnSize } from './pace.ts';
 import type { Scene } from './plugin.ts';
@@ -44,4 +45,17 @@ test('--backlog stays within the offsets that are new to the stores', () => {
   const rig = { conversation: { shift: { first: 1e9 } }, settings: { backlog: 120_000, steps: [{}] } };
   const after = (length: number) => ({ rig, feed: { sent: { length }, source: { isLog: true } }, skip: () => {} });
   expect([100, 120_000].map((sent) => allowOwnSize(after(sent) as unknown as Scene))).toEqual([true, false]);
+});
+
+test('the report gives a formula if the commits of a client that polls single records show no batch', () => {
+  const limit = {
+    name: 'poll-interval',
+    value: 300,
+    unit: 'seconds',
+    source: 'traffic',
+    status: 'not-crossed',
+  } as const;
+  expect(JSON.stringify(limitBlocks({ serviceLimits: [{ ...limit, budgetSeconds: 300 }] }))).toContain(
+    'If the service takes N messages per poll, it outlasts the poll interval from 300 s / N per message.',
+  );
 });

@@ -5,6 +5,7 @@ import { type AvoidableCause, avoidableCauseOf } from './avoidable.ts';
 import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isErased, isLocated, overwrittenIn } from './erasure.ts';
+import { isExtraWrite, isUndone } from './extra-write.ts';
 import { failedOnlyInside200, isAnonymous, isConflict, shapeOf, unnoticedWriteOf } from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
@@ -186,19 +187,12 @@ export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Ca
   const { kind, effect } = given.finding;
   if (kind === 'lost' && isLocated(effect) && overwrittenIn(given.history).has(given.id)) return 'overwritten';
   if (kind === 'lost' && !isTopic(effect) && unnoticedWriteOf(given.history, given.id)) return 'unacknowledged-write';
-  if (isExtraWrite(given)) return 'extra-write';
+  if (isExtraWrite(given) || isUndone(given)) return 'extra-write';
   if ((kind === 'lost' || kind === 'stuck') && hasEarlyUpdate(given.history, given.id, effect)) return 'early-update';
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;
   return isFailure(cause) && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
-}
-
-/** No message changes that sum without a fault. */
-function isExtraWrite({ finding: { kind, effect, isAnonymous }, history }: Case): boolean {
-  const sum = finalReadOf(history).effects.find(({ name }) => name === effect);
-  const isUntouched = sum?.kind === 'total' && Object.values(sum.amounts).every((amount) => amount === 0);
-  return kind === 'duplicated' && isAnonymous === true && isUntouched;
 }
 
 function generalCauseOf(given: Case, facts: Facts): Cause {

@@ -32,8 +32,11 @@ const en = {
   toCross: 'Not crossed. To cross one, add its options to this command:',
   seeReport: (names: readonly string[]) => `Not crossed (see the report): ${names.join(', ')}.`,
   noOptions: 'none: lower the limit for one check',
-  budget: (batch: string, interval: string, budget: string, measured?: string) =>
-    `A batch of ${batch} outlasts the poll interval of ${interval} from ${budget} per message.${measured ? ` The handler took ${measured}.` : ''}`,
+  budget: (batch: string, interval: string, budget: string) =>
+    `A batch of ${batch} outlasts the poll interval of ${interval} from ${budget} per message.`,
+  anyBatch: (interval: string) =>
+    `mqlab saw no batches. If the service takes N messages per poll, it outlasts the poll interval from ${interval} / N per message.`,
+  measured: (time: string) => ` The handler took ${time}.`,
   unseenBatch: (options?: string) =>
     ` mqlab did not see the size of a batch, so check that setting${options ? `, or add ${options}` : ''}.`,
   pollFix: 'Take fewer records per poll, or raise max.poll.interval.ms, until a full batch takes less than half of it.',
@@ -68,8 +71,10 @@ const zh: typeof en = {
   toCross: '以下上限未触发。要触发某一项，请在本次命令中加上对应的选项：',
   seeReport: (names) => `未触发的上限（详见报告）：${names.join('、')}。`,
   noOptions: '没有可用的选项，请临时调低这项上限',
-  budget: (batch, interval, budget, measured) =>
-    t`每批${batch}，poll 间隔为${interval}，每条消息耗时达到${budget}就会超时。${measured ? t`实测每条${measured}。` : ''}`,
+  budget: (batch, interval, budget) => t`每批${batch}，poll 间隔为${interval}，每条消息耗时达到${budget}就会超时。`,
+  anyBatch: (interval) =>
+    t`mqlab 没有观察到批量拉取。如果服务每次 poll 取 N 条，每条消息耗时达到${interval}的 1/N 就会超过 poll 间隔。`,
+  measured: (time) => t`实测每条${time}。`,
   unseenBatch: (options) => `mqlab 没有观察到实际的每批条数，请核对这项配置${options ? `，或者加上 ${options}` : ''}。`,
   pollFix: '减少每次 poll 的条数，或者调大 max.poll.interval.ms，让满载一批的耗时不到它的一半。',
   buffer: (size) =>

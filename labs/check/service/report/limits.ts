@@ -6,8 +6,6 @@ import { type Block, section } from './blocks.ts';
 import { LIMIT_WORDS } from './limit-words.ts';
 
 const MIB = 1 << 20;
-/** A client that polls one record at a time has no row for its batch. */
-const SINGLE = { value: 1, unit: 'messages', source: 'default' } as const;
 
 type Limited = Pick<ServiceResult, 'serviceLimits' | 'lang'>;
 
@@ -72,15 +70,12 @@ function budgetLines(limits: readonly ServiceLimit[], lang: Language): string[] 
   if (interval?.budgetSeconds === undefined) return [];
   const { budgetSeconds, messageSeconds } = interval;
   const time = (value: number): string => valueText({ value, unit: 'seconds', source: 'traffic' }, lang);
-  const measured = messageSeconds === undefined ? undefined : time(messageSeconds);
-  return [
-    LIMIT_WORDS[lang].budget(
-      valueText(batch ?? SINGLE, lang),
-      valueText(interval, lang),
-      time(budgetSeconds),
-      measured,
-    ),
-  ];
+  const words = LIMIT_WORDS[lang];
+  const budget =
+    batch === undefined
+      ? words.anyBatch(time(budgetSeconds))
+      : words.budget(valueText(batch, lang), valueText(interval, lang), time(budgetSeconds));
+  return [budget + (messageSeconds === undefined ? '' : words.measured(time(messageSeconds)))];
 }
 
 function named(name: ServiceLimit['name'], limits: readonly ServiceLimit[]): ServiceLimit | undefined {

@@ -175,6 +175,13 @@ describe('a write that only a repeated message makes', () => {
     ]);
   });
 
+  test('is the cause if it undoes the first delivery', async () => {
+    const onRepeat: Step = (sql) => sql.add('stock', 'pen', 'units', 1);
+    expect((await check(shop(1e6, { onRepeat }), { faults: 'duplicate' })).violations).toMatchObject([
+      { effect: 'stock.units', causeId: 'extra-write' },
+    ]);
+  });
+
   test.for([
     ['a log', (sql, { id, amount }) => sql.insert('skipped_orders', { order_id: id, amount })],
     ['a statistic', (sql) => sql.add('statistics', 'shop', 'duplicates', 1)],
