@@ -10,7 +10,7 @@ import { failedOnlyInside200, isAnonymous, isConflict, shapeOf, unnoticedWriteOf
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { ledgerOf } from './ledger.ts';
-import { hasConcurrentWork, hasEarlyUpdate } from './overlap.ts';
+import { hasConcurrentWork, hasEarlyUpdate, hasLostUpdate } from './overlap.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
@@ -184,11 +184,12 @@ const POLLS_MIN = 3;
 
 /** @param correct The broker's own view. It gets the part of the history that concerns the message. */
 export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Cause): Cause {
-  const { kind, effect } = given.finding;
+  const { kind, effect, isAnonymous: isSum } = given.finding;
   if (kind === 'lost' && isLocated(effect) && overwrittenIn(given.history).has(given.id)) return 'overwritten';
   if (kind === 'lost' && !isTopic(effect) && unnoticedWriteOf(given.history, given.id)) return 'unacknowledged-write';
   if (isExtraWrite(given) || isUndone(given)) return 'extra-write';
   if ((kind === 'lost' || kind === 'stuck') && hasEarlyUpdate(given.history, given.id, effect)) return 'early-update';
+  if (kind === 'lost' && isSum && !given.habits.isProducer && hasLostUpdate(given.history, effect!)) return 'race';
   const own = narrowed(given);
   const general = supported(generalCauseOf(given, factsOf(own)), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;

@@ -51,6 +51,24 @@ export function hasEarlyUpdate(history: History, id: string, effect: string | nu
   return (effect?.includes(table) ?? true) && isRecent && serviceOf(insert!) !== serviceOf(update);
 }
 
+/** Whether two handlers read a number and both stored the same result, so that one of their updates was lost. */
+export function hasLostUpdate(history: History, effect: string): boolean {
+  const words = effect.match(/\w+/g) ?? [];
+  const own = eventsOf(history, 'request').filter(
+    ({ label, outcome, isError }) => outcome !== undefined && !isError && label.includes(words[0] ?? effect),
+  );
+  const setsNumber = new RegExp(`^(update|insert|h?set) .*\\b${words.at(-1)}\\W?(\\s*=\\s*'?-?| )\\d[^…]*$`, 'i');
+  const reads = own.filter(({ label }) => /^(select|h?get)/i.test(label));
+  const writes = own.filter((each) => !reads.includes(each) && !NO_ROWS.test(each.outcome!));
+  return writes.some(({ label, atMs }, at) => {
+    const before = writes[at - 1];
+    if (before?.label !== label || !setsNumber.test(label)) return false;
+    const readsSince = (ms: number) =>
+      reads.filter(({ respondedAtMs = 0 }) => respondedAtMs > ms && respondedAtMs <= atMs);
+    return readsSince(before.atMs).length === 0 && readsSince(writes[at - 2]?.atMs ?? 0).length > 1;
+  });
+}
+
 /** The messages that a service got more than once. */
 export function redeliveredIdsIn(history: History): Set<string> {
   const earlier = eventsOf(history, 'read').flatMap(({ messages }) => messages.filter(({ isEarlier }) => isEarlier));

@@ -8,7 +8,7 @@ import { withoutColumns } from '../judge/columns.ts';
 import type { Confirmation } from '../judge/confirmation.ts';
 import { finalReadOf } from '../judge/history.ts';
 import { ledgerOf } from '../judge/ledger.ts';
-import { redeliveredIdsIn } from '../judge/overlap.ts';
+import { hasLostUpdate, redeliveredIdsIn } from '../judge/overlap.ts';
 import { mustRepeat, type Sighting } from '../judge/sightings.ts';
 import { TOLERANCE } from '../judge/tally.ts';
 import type { Finding } from '../judge/verdict.ts';
@@ -32,9 +32,10 @@ export function isDoubtful({ rig }: Search, { findings }: Pick<Sighting, 'findin
   });
 }
 
-/** Whether only sums show it, and no redelivery explains the amount. A job of the service can move a sum too. */
+/** Whether only sums show it, and no redelivery or lost update explains it. A job of the service can move a sum too. */
 export function isOnlyInSums({ kind, findings, history }: Sighting): boolean {
   if (!findings.every(({ isAnonymous }) => isAnonymous)) return false;
+  if (kind === 'lost' && findings.some(({ effect }) => hasLostUpdate(history, effect!))) return false;
   const again = redeliveredIdsIn(history).size;
   const isRepeat = ({ effect, actual, expected }: Finding): boolean => {
     const sum = finalReadOf(history).effects.find(({ name }) => name === effect);

@@ -49,6 +49,14 @@ test.for([
   expect([outcomeWithBug(trial), trial.causes]).toEqual(['damaged, FAIL', ['early-update']]);
 });
 
+test.for([
+  ['a relay batches the messages of the control', 310],
+  ['it is rare', 438],
+] as const)('a lost update fails the check even if %s', async ([, index]) => {
+  const trial = await trialOf(buggyCase(2027, index, 'lost-update'));
+  expect([outcomeWithBug(trial), trial.causes]).toEqual(['damaged, FAIL', ['race']]);
+});
+
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
   expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });

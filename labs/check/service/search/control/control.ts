@@ -12,8 +12,8 @@
 import { retireAll } from '../../faults/instances.ts';
 import { FULL_SIZE, type Search } from '../../faults/profile.ts';
 import { isAlike } from '../../judge/deviations.ts';
-import { finalReadOf } from '../../judge/history.ts';
-import { hasConcurrentWork } from '../../judge/overlap.ts';
+import { eventsOf, finalReadOf } from '../../judge/history.ts';
+import { hasConcurrentWork, hasLostUpdate } from '../../judge/overlap.ts';
 import { isAbsence, type Sighting, sightingsFrom } from '../../judge/sightings.ts';
 import { deviationsOf, type Finding } from '../../judge/verdict.ts';
 import { isFaultless } from '../../plan/fault.ts';
@@ -106,7 +106,7 @@ export class Control {
     const first = await this.#give();
     this.isLasting = false;
     if (!(await this.#differs(first))) return this.#count(false);
-    if ((this.#isStall && isFaultless(this.#run.fault)) || this.#isRaced(first)) return this.#stand();
+    if ((this.#isStall && isFaultless(this.#run.fault)) || this.#showsBug(first)) return this.#stand();
     await retireAll(search);
     const second = await this.#give();
     const { deadLetter } = second.batch[0]!;
@@ -186,13 +186,19 @@ export class Control {
     return isDeadLetter || this.#findingsOf(control).length > 0 || (await this.#examplesOf(control)).length > 0;
   }
 
-  #isRaced({ batch }: Run): boolean {
-    return batch.some((each) => this.#search.rig.conversation.earlyUpdates.has(each));
+  /** Its requests show a bug that needs no fault: an update before its row, a lost update, or a reused key. */
+  #showsBug({ batch, history }: Run): boolean {
+    const { findings } = this.#sighting;
+    return (
+      batch.some((each) => this.#search.rig.conversation.earlyUpdates.has(each)) ||
+      findings.some(({ effect, isAnonymous }) => isAnonymous && hasLostUpdate(history, effect!)) ||
+      eventsOf(history, 'key-reused').length > 0
+    );
   }
 
-  /** Two identical entries for one message are never a business rule. Neither is an update that came before its row. */
+  /** Two identical entries for one message are never a business rule. */
   #isExcusable(finding: Finding, control: Run): boolean {
-    if (this.#isRaced(control)) return false;
+    if (this.#showsBug(control)) return false;
     const [sighting] = sightingsFrom([finding], control.history);
     return (
       isAbsence(sighting!) || finding.isAnonymous === true || this.#isMarked || isDoubtful(this.#search, sighting!)
@@ -201,7 +207,7 @@ export class Control {
 
   /** The service differs from the reference without a fault, also after a restart. */
   async #explain(control: Run): Promise<void> {
-    if (this.#isRaced(control)) return this.#stand();
+    if (this.#showsBug(control)) return this.#stand();
     const search = this.#search;
     const [message] = control.batch;
     const examples = await this.#examplesOf(control);

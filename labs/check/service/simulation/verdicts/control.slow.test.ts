@@ -204,6 +204,14 @@ describe('a control does not excuse a service', () => {
     expect(violation!.headline).toContain('stored a wrong value for');
   });
 
+  test('whose messages share an Idempotency-Key even without a fault', async () => {
+    let calls = 0;
+    const script = consuming(({ http }, order) =>
+      http.post('/charges', order, { idempotencyKey: `key-${Math.min(++calls, 30)}` }),
+    );
+    expect((await check(script, { dependencies: {} })).violations).toMatchObject([{ causeId: 'key-reused' }]);
+  });
+
   test.for([
     ['waits for', 'stuck'],
     ['skips messages because of', 'lost'],
