@@ -1,8 +1,10 @@
 /** Whether a sum is off because of a write that only a repeated message makes. */
-import type { Case } from './cause.ts';
 import { shapeOf } from './failed-calls.ts';
-import { eventsOf, finalReadOf } from './history.ts';
+import { eventsOf, finalReadOf, type History } from './history.ts';
 import { NO_ROWS, redeliveredIdsIn } from './overlap.ts';
+import type { Finding } from './verdict.ts';
+
+type Case = { readonly finding: Finding; readonly id: string; readonly history: History };
 
 const WRITE = /^(update|insert|h?(in|de)cr)/i;
 

@@ -242,7 +242,7 @@ export class Control {
  * @throws StaleReferenceError
  */
 export async function controlWarning(search: Search, run: Run, warning: Sighting): Promise<void> {
-  if (search.rig.settings.isBrief || warning.kind === 'aborted') return;
+  if (search.rig.settings.isBrief) return;
   const control = new Control(search, run, warning);
   await control.inspect();
   if (control.isDecided) await control.once();
