@@ -24,7 +24,7 @@ import { AvoidableDuplicates } from './avoidable.ts';
 import { confirmFinding, type Found } from './confirm-finding.ts';
 import { controlWarning, StaleReferenceError } from './control/control.ts';
 import { ExtraWrites } from './control/extra-writes.ts';
-import { afterEarlyControl, judgeLater } from './control/judge-anew.ts';
+import { afterEarlyControl, judgeLater } from './control/judge-later.ts';
 import { decisionsIn, learnOutcomes, noteReference } from './control/learn.ts';
 import { Unexplained } from './control/unexplained.ts';
 import { effectsOf, isDoubtful } from './doubts.ts';

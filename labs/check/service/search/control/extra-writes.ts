@@ -8,7 +8,7 @@ import { lacksEffect } from '../../rig/readings.ts';
 import { type NewTotal, newTotalsOf } from '../../run/new-writes.ts';
 import type { Run } from '../../run/run.ts';
 import type { Snapshot } from '../../stores/state.ts';
-import { judgeLater } from './judge-anew.ts';
+import { judgeLater } from './judge-later.ts';
 
 export class ExtraWrites {
   readonly #search: Search;
