@@ -305,6 +305,8 @@ export class Broker {
         (name) => config.number(name),
         (name) => settings.number(name),
       ),
+      // Only a real disk can be inspected.
+      isInspectable: ports.environment !== undefined,
       cleanerSettings: () => settings.cleanerSettings(),
       moveBytesPerSecondMax: () => settings.number('replica.alter.log.dirs.io.max.bytes.per.second'),
       onMoved: (log) => this.role?.directories.moved(log),

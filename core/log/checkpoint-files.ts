@@ -69,6 +69,10 @@ export class AtomicFile {
     return readText(this.files, this.path);
   }
 
+  exists(): boolean {
+    return this.files.exists(this.path);
+  }
+
   /** Resolves when this text, or a newer one, is durable. */
   write(text: string): Promise<void> {
     this.waiting = text;
@@ -128,6 +132,11 @@ export class OffsetCheckpoint {
     if (lines === null) return offsets;
     for (const [topic, partition, offset] of lines) offsets.set(`${topic}-${partition}`, Number(offset));
     return offsets;
+  }
+
+  /** Writes a checkpoint without entries, unless the file exists or is being written. */
+  async create(): Promise<void> {
+    if (this.file.isSettled && !this.file.exists()) await this.write([]);
   }
 
   /** Skips the write if the content is unchanged, so that an idle broker does no I/O. */

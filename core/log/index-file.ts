@@ -11,6 +11,7 @@ import { type File, type Files, isPassing } from '../ports/files.ts';
  * Invariant: entry i is in the file if i < `writtenCount`, and otherwise in the tail. The file is opened on demand, and
  * only the index that owns the shared page keeps it open. The tail exceeds one page only during a file descriptor
  * shortage. The file may lag behind the log: it is rebuilt after a crash, and `write` is called before a clean close.
+ * `save` copies the tail to the file and keeps it in memory.
  */
 const PAGE_BYTES = 4096;
 const INITIAL_TAIL_ENTRIES = 4;
@@ -31,6 +32,8 @@ export class IndexFile {
   private fileBytes: number | null;
   private writtenCount: number;
   private tailCount = 0;
+  /** The leading entries of the tail that are also in the file. */
+  private savedTailCount = 0;
   private tail: Buffer | null = null;
   /** Changed since the last flush. */
   private isDirty = false;
@@ -63,6 +66,16 @@ export class IndexFile {
 
   get bytes(): number {
     return this.count * this.entryBytes;
+  }
+
+  /** Whether the file exists and has exactly the current entries. */
+  get isSaved(): boolean {
+    return this.savedTailCount === this.tailCount && this.fileBytes === this.bytes;
+  }
+
+  /** Whether there are no entries, and none that were removed could still be on disk. */
+  get isUnused(): boolean {
+    return this.count === 0 && !this.isDirty && (this.fileBytes ?? 0) === 0;
   }
 
   /** Reserves one entry. The caller must fill it immediately, at position `at` in `buffer`. */
@@ -152,6 +165,7 @@ export class IndexFile {
     } else {
       this.tailCount = count - this.writtenCount;
     }
+    this.savedTailCount = Math.min(this.savedTailCount, this.tailCount);
   }
 
   /**
@@ -161,24 +175,33 @@ export class IndexFile {
   reset(): void {
     this.writtenCount = 0;
     this.tailCount = 0;
+    this.savedTailCount = 0;
     this.isDirty = true;
     this.forgetPage();
   }
 
-  /** Writes the tail to the file, creating it if necessary, and truncates a partial entry. */
-  write(): void {
-    const bytes = this.writtenCount * this.entryBytes;
+  /** Copies the tail to the file, creating it if necessary, and truncates partial and removed entries. */
+  save(): void {
     // At shutdown, thousands of unchanged logs are closed.
-    if (this.tailCount === 0 && this.fileBytes === bytes) return;
+    if (this.isSaved) return;
+    const bytes = (this.writtenCount + this.savedTailCount) * this.entryBytes;
     const file = this.open();
     if (file.size !== bytes) file.truncate(bytes);
     this.fileBytes = bytes;
-    if (this.tailCount === 0) return;
-    file.append([this.tail!.subarray(0, this.tailCount * this.entryBytes)]);
-    this.writtenCount += this.tailCount;
-    this.fileBytes = this.writtenCount * this.entryBytes;
-    this.tailCount = 0;
+    if (this.savedTailCount === this.tailCount) return;
+    file.append([this.tail!.subarray(this.savedTailCount * this.entryBytes, this.tailCount * this.entryBytes)]);
+    this.savedTailCount = this.tailCount;
+    this.fileBytes = this.bytes;
     this.isDirty = true;
+  }
+
+  /** Moves the tail to the file. */
+  write(): void {
+    this.save();
+    if (this.tailCount === 0) return;
+    this.writtenCount += this.tailCount;
+    this.tailCount = 0;
+    this.savedTailCount = 0;
     this.forgetPage();
   }
 

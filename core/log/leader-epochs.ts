@@ -6,8 +6,8 @@ import { AtomicFile, formatCheckpoint, parseCheckpoint } from './checkpoint-file
  * diverges from the leader's (KIP-101, KIP-279).
  *
  * Invariant: epochs and start offsets strictly increase. The checkpoint file is written immediately when entries are
- * removed, and with the next log flush when one is added. Recovery restores the entries above the recovery point from
- * the batches. This avoids two fsyncs per partition when thousands of partitions change leader at once.
+ * removed. An added entry waits for the next log flush or for `active-files.ts`, and recovery restores the entries
+ * above the recovery point from the batches. This avoids two fsyncs per partition when thousands change leader at once.
  */
 export interface LeaderEpochEntry {
   readonly epoch: number;
@@ -134,8 +134,14 @@ export class LeaderEpochs {
     this.save();
   }
 
-  private save(): void {
-    if (this.isLoading || this.list === this.savedList) return;
+  /** Whether the entries may differ from those last written. */
+  get isUnsaved(): boolean {
+    return this.list !== this.savedList;
+  }
+
+  /** Starts writing the checkpoint file if the entries have changed. */
+  save(): void {
+    if (this.isLoading || !this.isUnsaved) return;
     this.savedList = this.list;
     const { text } = this;
     if (text === this.saved) return;

@@ -24,6 +24,7 @@ export class LogCheckpoints {
   private readonly options: LogCheckpointsOptions;
   private soon: Promise<void> | null = null;
   private isAllDue = false;
+  private creation: Promise<unknown> | null = null;
 
   constructor(options: LogCheckpointsOptions) {
     this.options = options;
@@ -48,6 +49,11 @@ export class LogCheckpoints {
     }
   }
 
+  /** Creates the missing checkpoint files. A failure is left to the periodic writes to report. */
+  create(): void {
+    this.creation = Promise.allSettled(this.options.directories.map((directory) => directory.createCheckpoints()));
+  }
+
   /** Writes the recovery points once for all truncations in a tick. */
   recoveryPointsSoon(): Promise<void> {
     this.soon ??= new Promise<void>((resolve) => this.options.clock.defer(resolve)).then(() => {
@@ -70,6 +76,7 @@ export class LogCheckpoints {
 
   async writeAll(): Promise<void> {
     this.isAllDue = false;
+    if (this.creation !== null) await this.creation;
     for (const kind of KINDS) await this.write(kind);
   }
 }

@@ -171,6 +171,13 @@ export class LogDirectory {
     };
   }
 
+  /** Creates the checkpoint files that are missing. Kafka has all four from the start. */
+  async createCheckpoints(): Promise<void> {
+    for (const checkpoint of [this.recoveryPoints, this.highWatermarks, this.logStarts, this.cleanedOffsets]) {
+      if (this.failure === null) await checkpoint.create();
+    }
+  }
+
   writeRecoveryPoints(logs: readonly Log[]): Promise<void> {
     return this.recoveryPoints.write(logs.map((log) => line(log, log.recoveryPoint)));
   }

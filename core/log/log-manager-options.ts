@@ -33,6 +33,8 @@ export interface LogManagerOptions {
    */
   readonly whenLocked?: (dirs: LogDirs) => void | Promise<void>;
   readonly intervals?: Partial<LogManagerIntervals>;
+  /** Keep the files current for users who inspect them while the broker runs (`active-files.ts`). Default: false. */
+  readonly isInspectable?: boolean;
   /** The most open segment files, across all logs. */
   readonly segmentHandlesMax?: number;
   /** Read whenever the cleaner looks for work. */

@@ -1,4 +1,5 @@
 import { FilesError } from '../ports/files.ts';
+import { ACTIVE_FILES_INTERVAL_MS, ActiveFiles } from './active-files.ts';
 import { DirectoryFlushes } from './directory-flushes.ts';
 import { whenHandlesAvailable } from './disk-semaphore.ts';
 import { deletedDirName, joinPath, partitionDirName, type TopicPartition } from './file-names.ts';
@@ -396,6 +397,10 @@ export class LogManager {
     this.timers.every(intervals.highWatermarkCheckpointMs, () => this.checkpoints.write('highWatermarks'));
     this.timers.every(intervals.producerIdExpirationCheckMs, () => this.expireProducers());
     this.cleaner.start();
+    if (this.options.isInspectable !== true) return;
+    const activeFiles = new ActiveFiles();
+    this.timers.after(ACTIVE_FILES_INTERVAL_MS, () => this.checkpoints.create());
+    this.timers.every(ACTIVE_FILES_INTERVAL_MS, () => activeFiles.writeRound([...this.logs()]));
   }
 
   applyRetention(): void {

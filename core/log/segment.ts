@@ -14,6 +14,7 @@ import {
   TIME_INDEX_SUFFIX,
 } from './file-names.ts';
 import { indexProblem } from './index-check.ts';
+import type { IndexFile } from './index-file.ts';
 import type { LogConfig } from './log-config.ts';
 import { OffsetIndex } from './offset-index.ts';
 import type { HandleHolder, SegmentHandles } from './segment-handles.ts';
@@ -254,6 +255,12 @@ export class Segment implements HandleHolder {
     return this.firstBatchTimestamp ?? NO_TIMESTAMP;
   }
 
+  /** The indexes that have a file. The transaction index has one only after an abort. */
+  get indexFiles(): IndexFile[] {
+    const files = [this.offsetIndex.entries, this.timeIndex.entries];
+    return this.abortedIndex.entries.isUnused ? files : [...files, this.abortedIndex.entries];
+  }
+
   get isIndexFull(): boolean {
     return this.offsetIndex.entries.isFull || this.timeIndex.entries.isFull;
   }
@@ -379,6 +386,9 @@ export class Segment implements HandleHolder {
     this.offsetIndex.entries.reset();
     this.timeIndex.clear();
     this.abortedIndex.entries.truncate(0);
+    // An empty segment ignores its index files, and a power failure can keep them while it loses every batch.
+    const abortedPath = this.abortedIndex.entries.path;
+    if (this.size === 0 && this.files.exists(abortedPath)) this.files.remove(abortedPath);
     this.maxTimestampSoFar = { timestamp: NO_TIMESTAMP, offset: this.baseOffset };
     this.firstBatchTimestamp = undefined;
     this.bytesSinceIndexEntry = 0;
@@ -392,9 +402,7 @@ export class Segment implements HandleHolder {
     if (this.mayHaveReserve) this.log.trim();
     this.mayHaveReserve = false;
     this.noteMaxTimestamp();
-    this.offsetIndex.entries.release();
-    this.timeIndex.entries.release();
-    if (this.abortedIndex.entries.count > 0) this.abortedIndex.entries.release();
+    for (const entries of this.indexFiles) entries.release();
   }
 
   /**
@@ -415,9 +423,8 @@ export class Segment implements HandleHolder {
   /** Flushes the log file and the indexes. */
   async flush(): Promise<void> {
     await this.flushLog();
-    for (const { entries } of [this.offsetIndex, this.timeIndex, this.abortedIndex]) {
+    for (const entries of this.indexFiles) {
       if (this.isRemoved) return;
-      if (entries.count === 0 && entries === this.abortedIndex.entries) continue;
       await entries.flush();
       entries.close();
     }
