@@ -1,5 +1,6 @@
 import { newId } from '../controller/controller.ts';
 import { ClusterImage } from '../controller/image.ts';
+import type { CreatedTopic, TopicToCreate } from '../controller/topic-decisions.ts';
 import { withFaults } from '../faults/broker-hook.ts';
 import type { FaultSource } from '../faults/fault-source.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
@@ -19,6 +20,7 @@ import { clusterIdOfVoters, controllerEndPointsOf, votersOf } from './config/quo
 import { protocolNumber } from './config/security-settings.ts';
 import { Settings } from './config/settings.ts';
 import { BrokerLifecycle, RegistrationError } from './controller-link/broker-lifecycle.ts';
+import { ClusterTopicCreator } from './controller-link/topic-creator.ts';
 import type { Handler } from './dispatch/handler.ts';
 import { rangesFor, supportedRanges } from './features.ts';
 import { MetadataNode } from './metadata-node.ts';
@@ -450,6 +452,18 @@ export class Broker {
     await this.node?.close().catch(notClean);
     await this.logManager?.close(this.lifecycle?.brokerEpoch, isMetadataClean);
     await this.metadataDirectory?.close(isMetadataClean).catch(notClean);
+  }
+
+  /** Creates topics as this node, so no credentials or ACLs are needed. Rejects if no controller can be reached. */
+  createTopics(topics: readonly TopicToCreate[]): Promise<readonly CreatedTopic[]> {
+    const { node, config } = this;
+    if (node === null) throw new Error('the broker has not been started');
+    const creator = new ClusterTopicCreator({ ...node.services, until: (condition, ms) => node.until(condition, ms) });
+    const defaults = {
+      partitionCount: config.number('num.partitions'),
+      replicationFactor: config.number('default.replication.factor'),
+    };
+    return creator.createTopics(topics, defaults, { validateOnly: false });
   }
 
   /** Returns the metrics in the Prometheus text format. */

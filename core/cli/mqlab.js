@@ -57,8 +57,7 @@ async function runSource() {
  */
 async function runBroker() {
   // The image lacks the code for these flags.
-  if (process.argv.some((each) => /^--(control-port|registry-port|topic)(=|$)/.test(each)))
-    return import('./broker-main.ts');
+  if (process.argv.some((each) => /^--(control-port|registry-port)(=|$)/.test(each))) return import('./broker-main.ts');
   const { brokerImage } = await import('./start-image.ts');
   const image = brokerImage();
   if (image === null) return import('./broker-main.ts');

@@ -34,9 +34,9 @@ test('the bundler writes the broker command as one module, and lists its sources
     const run = (...args: string[]) =>
       spawnSync(process.execPath, [join(directory, image), 'broker', ...args], { encoding: 'utf8' });
     expect(run('--help').stdout).toContain('--set <key=value>');
-    expect(run('--set', 'no.such.setting=1', '--set', `log.dirs=${join(tmpdir(), 'never')}`)).toMatchObject({
+    expect(run('--set', 'num.partition=1', '--set', `log.dirs=${join(tmpdir(), 'never')}`)).toMatchObject({
       status: 2,
-      stderr: expect.stringContaining('no.such.setting'),
+      stderr: expect.stringContaining('num.partition;'),
     });
   } finally {
     rmSync(directory, { recursive: true, force: true });

@@ -134,7 +134,8 @@ export function nearestName(name: string, names: Iterable<string>): string | nul
   return best;
 }
 
-function editDistance(a: string, b: string): number {
+/** The number of inserted, deleted and replaced characters. */
+export function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];

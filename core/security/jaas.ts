@@ -19,17 +19,59 @@ export type ParsedJaas =
   | { readonly ok: true; readonly config: JaasConfig }
   | { readonly ok: false; readonly problem: string };
 
+export type ParsedJaasFile =
+  | { readonly ok: true; readonly sections: ReadonlyMap<string, readonly JaasConfig[]> }
+  | { readonly ok: false; readonly problem: string };
+
 const FLAGS = ['required', 'requisite', 'sufficient', 'optional'];
 const COMMENT = /\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/;
 const QUOTED = /"((?:[^"\\\r\n]|\\[\s\S])*)"|'((?:[^'\\\r\n]|\\[\s\S])*)'/;
-const WORD = /((?:[^\s"'=;/]|\/(?![/*]))+)/;
-const TOKEN = new RegExp(`\\s*(?:${COMMENT.source}|${QUOTED.source}|([=;])|${WORD.source})`, 'y');
+const tokenWith = (marks: string): RegExp =>
+  new RegExp(`\\s*(?:${COMMENT.source}|${QUOTED.source}|([${marks}])|((?:[^\\s"'/${marks}]|/(?![/*]))+))`, 'y');
+const TOKEN = tokenWith('=;');
+const FILE_TOKEN = tokenWith('=;{}');
 const EXPECTED = 'MODULE required name="value" …;';
 
+const UNCLOSED = 'a quotation mark is not closed on its line';
+
+const refuse = (problem: string): ParsedJaas => ({ ok: false, problem: `${problem}; expected ${EXPECTED}` });
+
 export function parseJaas(text: string): ParsedJaas {
-  const refuse = (problem: string): ParsedJaas => ({ ok: false, problem: `${problem}; expected ${EXPECTED}` });
-  const tokens = tokensOf(text);
-  if (tokens === null) return refuse('a quotation mark is not closed on its line');
+  const tokens = tokensOf(text, TOKEN);
+  return tokens === null ? refuse(UNCLOSED) : entryOf(tokens);
+}
+
+/** Parses a JAAS file: sections of the form `NAME { ENTRY; ENTRY; };`. */
+export function parseJaasFile(text: string): ParsedJaasFile {
+  const tokens = tokensOf(text, FILE_TOKEN);
+  if (tokens === null) return { ok: false, problem: UNCLOSED };
+  const sections = new Map<string, JaasConfig[]>();
+  for (let at = 0; at < tokens.length; ) {
+    const section = `section ${sections.size + 1}`;
+    const end = tokens.findIndex((token, index) => index > at && isMark(token, '}'));
+    if (!isMark(tokens[at + 1], '{') || end < 0) return { ok: false, problem: `${section} is not NAME { … };` };
+    const entries: JaasConfig[] = [];
+    sections.set(tokens[at]!.text, entries);
+    for (let start = at + 2, last = start; last < end; last++) {
+      if (!isMark(tokens[last], ';') && last < end - 1) continue;
+      const parsed = entryOf(tokens.slice(start, last + 1));
+      if (!parsed.ok) return { ok: false, problem: `${section}: ${parsed.problem}` };
+      entries.push(parsed.config);
+      start = last + 1;
+    }
+    at = end + (isMark(tokens[end + 1], ';') ? 2 : 1);
+  }
+  return { ok: true, sections };
+}
+
+/** The entry as a value of `sasl.jaas.config`. */
+export function jaasText({ module, className = module, options }: JaasConfig): string {
+  const quoted = (text: string): string =>
+    `"${text.replace(/["\\]/g, '\\$&').replace(/\n/g, '\\n').replace(/\r/g, '\\r')}"`;
+  return `${[className, 'required', ...[...options].map(([name, value]) => `${quoted(name)}=${quoted(value)}`)].join(' ')};`;
+}
+
+function entryOf(tokens: readonly Token[]): ParsedJaas {
   const [module, flag] = tokens;
   if (module === undefined || module.isMark) return refuse('there is no login module');
   if (flag === undefined || !FLAGS.includes(flag.text.toLowerCase())) {
@@ -52,19 +94,19 @@ export function parseJaas(text: string): ParsedJaas {
 
 interface Token {
   readonly text: string;
-  /** `=` or `;` outside of quotation marks. */
+  /** Punctuation outside of quotation marks. */
   readonly isMark: boolean;
 }
 
 const isMark = (token: Token | undefined, mark: string): boolean => token?.isMark === true && token.text === mark;
 
 /** Returns null if a quotation mark is not closed. */
-function tokensOf(given: string): Token[] | null {
+function tokensOf(given: string, token: RegExp): Token[] | null {
   const text = given.replace(/\\\r?\n/g, ' ').trim();
   const tokens: Token[] = [];
-  TOKEN.lastIndex = 0;
-  while (TOKEN.lastIndex < text.length) {
-    const match = TOKEN.exec(text);
+  token.lastIndex = 0;
+  while (token.lastIndex < text.length) {
+    const match = token.exec(text);
     if (match === null) return null;
     const [, double, single, mark, word] = match;
     const quoted = double ?? single;

@@ -19,7 +19,7 @@ export async function startNode(
   properties: Readonly<Record<string, string>>,
   events: NodeEvents = {},
 ): Promise<Broker> {
-  const parsed = BrokerConfig.parse(new Map(Object.entries(properties)));
+  const parsed = BrokerConfig.parseStrictly(new Map(Object.entries(properties)));
   if (!parsed.ok) throw new Error(`settings of the cluster: ${parsed.errors.join('; ')}`);
   const broker = new Broker({ ports, config: parsed.config, ...events });
   await broker.start();

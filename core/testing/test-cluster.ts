@@ -1,6 +1,7 @@
 /** Kafka for tests: each broker is a child process with a free port and a temporary data directory. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { unknownNameErrors } from '../broker/config/broker-config.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { newId } from '../controller/controller.ts';
 import type { Control } from '../faults/control/control.ts';
@@ -191,6 +192,9 @@ async function open<Kind extends TestBroker>(
 ): Promise<readonly Kind[]> {
   const topics = topicsOf(options);
   const settings = settingsOf(options, count > 1);
+  // A broker would only log a warning, which no one reads in a test.
+  const unknown = unknownNameErrors(Object.keys(settings));
+  if (unknown.length > 0) throw new Error(unknown.join('; '));
   for (let tried = 1; ; tried++) {
     const host = new ProcessHost(options.controlPort === undefined ? 0 : REQUEST_LOG_SIZE);
     const brokers = (await plan(count, settings)).map((place) => make(place, host));

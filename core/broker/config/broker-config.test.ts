@@ -24,7 +24,6 @@ test('an empty broker config is valid, and defaults to node 1, 127.0.0.1:9092 an
 
 test.each([
   [{ 'num.partition': '1' }, 'did you mean num.partitions?'],
-  [{ 'no.such.thing.at.all': '1' }, 'Unknown configuration no.such.thing.at.all'],
   [{ 'num.partitions': '0' }, 'at least 1'],
   [{ 'num.partitions': 'many' }, 'num.partitions'],
   [{ 'auto.create.topics.enable': 'yes' }, 'true or false'],
@@ -87,6 +86,7 @@ test('a ZooKeeper-era config file is accepted, with a warning for each setting t
     'inter.broker.protocol.version is ignored: it was removed in Kafka 4',
     'log.message.format.version is ignored: it was removed in Kafka 4',
     'port is ignored: it was removed in Kafka 4; see listeners',
+    expect.stringContaining('broker 0 RUNS ALONE'),
   ]);
 });
 

@@ -1,29 +1,31 @@
 import type { BrokerConfigDefinition } from '../../config/broker-config-definition.ts';
 import { brokerConfigDefinition, DEFINITIONS, KNOWN } from '../../config/broker-config-lookup.ts';
 import { BROKER_CONFIGS } from '../../config/broker-configs.ts';
-import { nearestName, parseConfig } from '../../config/config-definition.ts';
+import { parseConfig } from '../../config/config-definition.ts';
 import type { Environment } from '../../ports/environment.ts';
 import { resolveSettings } from '../../security/config-providers.ts';
-import { droppedWarning } from './dropped.ts';
+import { droppedWarning, withSuccessors } from './dropped.ts';
 import { parseListeners } from './listener-config.ts';
 import type { EndPoint } from './listeners.ts';
 import { checkRules } from './rules.ts';
 import { checkListenerPrefixes, prefixedSecuritySetting, securitySettingProblem } from './security-audit.ts';
 import { protocolOf } from './security-settings.ts';
+import { checkStandalone } from './standalone.ts';
+import { judgeUnknown, unknownNameError } from './unknown-settings.ts';
 import { ConfigValues } from './values.ts';
 
 /**
  * The validated static configuration of a broker.
  *
- * Invariant: every BrokerConfig is valid. All names are known, all values are parsed, and the cross-setting rules hold.
- * An unknown name or an invalid value is rejected. Kafka settings that have no effect produce a warning.
+ * Invariant: every BrokerConfig is valid. The values of all known names are parsed, and the cross-setting rules hold.
+ * Settings that have no effect produce a warning. `unknown-settings.ts` decides which unknown names are rejected.
  */
 export type ParsedBrokerConfig =
   | { readonly ok: true; readonly config: BrokerConfig; readonly warnings: readonly string[] }
   | { readonly ok: false; readonly errors: readonly string[] };
 
 /** Prefixes of names that have no definition: per-listener and plugin settings. */
-const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'rsm.config.', 'rlmm.config.'];
+const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'config.providers.', 'rsm.config.', 'rlmm.config.'];
 
 export { brokerConfigDefinition };
 
@@ -49,18 +51,33 @@ export class BrokerConfig extends ConfigValues {
     const errors = problems.map(({ setting, problem }) => `Invalid value for configuration ${setting}: ${problem}`);
     if (errors.length > 0) return { ok: false, errors };
     const parsed = BrokerConfig.parseResolved(values);
-    if (parsed.ok) checkListenerPrefixes(parsed.config, errors);
-    return errors.length > 0 ? { ok: false, errors } : parsed;
+    if (!parsed.ok) return parsed;
+    const warnings = [...parsed.warnings];
+    checkListenerPrefixes(parsed.config, errors);
+    checkStandalone(parsed.config, errors, warnings);
+    return errors.length > 0 ? { ok: false, errors } : { ...parsed, warnings };
+  }
+
+  /** Like `parse`, but rejects every unknown name. For settings in a program, where no one would see a warning. */
+  static parseStrictly(settings: ReadonlyMap<string, string>, environment?: Environment): ParsedBrokerConfig {
+    const errors = unknownNameErrors(settings.keys());
+    return errors.length > 0 ? { ok: false, errors } : BrokerConfig.parse(settings, environment);
   }
 
   /** Parses settings whose placeholders are already resolved. */
   static parseResolved(settings: ReadonlyMap<string, string>): ParsedBrokerConfig {
-    const given = withBothIds(settings);
     const errors: string[] = [];
     const warnings: string[] = [];
-    for (const [name, text] of given) checkSetting(name, text, errors, warnings);
+    const given = withSuccessors(withBothIds(settings), warnings);
+    const values = new ConfigValues(given);
+    for (const [name, text] of given) {
+      if (isUnknown(name)) {
+        const { isError, message } = judgeUnknown(name, values);
+        (isError ? errors : warnings).push(message);
+      } else checkSetting(name, text, errors, warnings);
+    }
     if (errors.length > 0) return { ok: false, errors };
-    const { endPoints, advertised } = parseListeners(new ConfigValues(given), errors, warnings);
+    const { endPoints, advertised } = parseListeners(values, errors, warnings);
     const config = new BrokerConfig(given, endPoints, advertised);
     checkRules(config, errors, warnings);
     return errors.length > 0 ? { ok: false, errors } : { ok: true, config, warnings };
@@ -111,6 +128,16 @@ export function listenerLimit(name: string): BrokerConfigDefinition | null {
   return own === undefined ? null : { ...DEFINITIONS.get(own)!, name, min: 1 };
 }
 
+function isUnknown(name: string): boolean {
+  if (brokerConfigDefinition(name) !== undefined || droppedWarning(name) !== null) return false;
+  return !OPEN_PREFIXES.some((prefix) => name.startsWith(prefix));
+}
+
+/** An error for each name that is not a broker setting. */
+export function unknownNameErrors(names: Iterable<string>): string[] {
+  return [...names].filter(isUnknown).map(unknownNameError);
+}
+
 function checkSetting(name: string, text: string, errors: string[], warnings: string[]): void {
   const problem = securitySettingProblem(name, text);
   if (problem !== null) errors.push(problem);
@@ -129,17 +156,7 @@ function checkSetting(name: string, text: string, errors: string[], warnings: st
         warnings.push(`${name} is accepted but has no effect`);
       return;
     }
-    if (OPEN_PREFIXES.some((prefix) => name.startsWith(prefix))) {
-      warnings.push(`${name} is accepted but has no effect`);
-      return;
-    }
-    const dropped = droppedWarning(name);
-    if (dropped !== null) {
-      warnings.push(dropped);
-      return;
-    }
-    const near = nearestName(name, [...DEFINITIONS.keys(), ...KNOWN.keys()]);
-    errors.push(`Unknown configuration ${name}${near === null ? '' : `; did you mean ${near}?`}`);
+    warnings.push(droppedWarning(name) ?? `${name} is accepted but has no effect`);
     return;
   }
   const parsed = parseConfig(definition, text);

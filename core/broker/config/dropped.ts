@@ -38,3 +38,15 @@ export function droppedWarning(name: string): string | null {
   const successor = DROPPED.get(name);
   return `${name} is ignored: it was removed in Kafka 4${successor ? `; see ${successor}` : ''}`;
 }
+
+const AUTHORIZER = 'authorizer.class.name';
+const ZOOKEEPER_AUTHORIZERS = ['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'];
+const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+
+/** Replaces an authorizer that Kafka 4 removed with its successor, which evaluates ACLs in the same way. */
+export function withSuccessors(given: ReadonlyMap<string, string>, warnings: string[]): ReadonlyMap<string, string> {
+  const named = given.get(AUTHORIZER)?.trim() ?? '';
+  if (!ZOOKEEPER_AUTHORIZERS.includes(named)) return given;
+  warnings.push(`${named} was removed in Kafka 4: using ${STANDARD_AUTHORIZER}. ACLs in ZooKeeper are not read`);
+  return new Map([...given, [AUTHORIZER, STANDARD_AUTHORIZER]]);
+}

@@ -25,7 +25,7 @@ export function parseListeners(config: ConfigValues, errors: string[], warnings:
       `Invalid value ${interBroker} for configuration inter.broker.listener.name: expected one of ${endPoints.map((each) => each.name).join(', ')}`,
     );
   }
-  const advertised = advertisedOf(config, endPoints, errors);
+  const advertised = advertisedOf(config, endPoints, errors, warnings);
   for (const { name, host } of endPoints) {
     if (advertised.has(name)) continue;
     if (host === META_ADDRESS) {
@@ -79,15 +79,23 @@ function isSameStack(a: EndPoint, b: EndPoint): boolean {
   return !isIp(a) || !isIp(b) || a.host.includes(':') === b.host.includes(':');
 }
 
-function advertisedOf(config: ConfigValues, endPoints: readonly EndPoint[], errors: string[]): Map<string, EndPoint> {
+function advertisedOf(
+  config: ConfigValues,
+  endPoints: readonly EndPoint[],
+  errors: string[],
+  warnings: string[],
+): Map<string, EndPoint> {
   const controllerNames = controllerNamesOf(config);
   const advertised = new Map<string, EndPoint>();
   for (const text of config.list('advertised.listeners')) {
     const endPoint = parseEndPoint(text);
-    if (endPoint === null || isWildcard(endPoint.host)) {
+    if (endPoint === null || (endPoint.host !== '' && isWildcard(endPoint.host))) {
       errors.push(`Invalid value ${text} for configuration advertised.listeners: expected NAME://HOST:PORT`);
-    } else if (endPoints.some((each) => each.name === endPoint.name)) advertised.set(endPoint.name, endPoint);
-    else if (!controllerNames.has(endPoint.name)) {
+    } else if (endPoints.some((each) => each.name === endPoint.name)) {
+      if (endPoint.host === '')
+        warnings.push(`advertised listener ${endPoint.name} has no host: advertising localhost`);
+      advertised.set(endPoint.name, { ...endPoint, host: endPoint.host || 'localhost' });
+    } else if (!controllerNames.has(endPoint.name)) {
       errors.push(`Invalid value ${text} for configuration advertised.listeners: ${endPoint.name} is not in listeners`);
     }
   }

@@ -1,5 +1,5 @@
 /**
- * The parts of `mqlab broker` that only `--control-port`, `--registry-port` and `--topic` need. They are not in the
+ * The parts of `mqlab broker` that only `--control-port` and `--registry-port` need. They are not in the
  * start image.
  *
  * With `--control-port`, the broker runs in a child process, so that the control API survives when it is killed.

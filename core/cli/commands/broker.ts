@@ -1,12 +1,13 @@
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Command } from 'commander';
+import type { BrokerConfig } from '../../broker/config/broker-config.ts';
 import type { NewTopic } from '../../client/admin/admin.ts';
 import { LIFELINE, onLifelineEnd, onShutdownRequest } from '../../local-cluster/lifeline.ts';
 import { addressText } from '../../ports/address.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
+import { DAEMON } from '../broker/daemon-protocol.ts';
+import { launchPlanOf, type SettingFlags } from '../broker/launch-plan.ts';
 import { brokerReady } from '../broker-ready.ts';
 import {
   controlPortFlag,
@@ -21,34 +22,38 @@ import {
 import { command, flag } from '../kit/flags.ts';
 import { onNpxEnd } from '../kit/npx-end.ts';
 import { note } from '../kit/output.ts';
-import { checkSettingFiles } from '../kit/setting-files.ts';
 import { onOwnerGone } from '../kit/temporary.ts';
-import { readProperties } from '../kit/text-file.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { metricsAddress } from '../metrics/metrics-address.ts';
 
 /**
- * `mqlab broker`: runs a broker in the foreground. It prints one line to stdout, `ready HOST:PORT`, and logs to stderr.
+ * `mqlab broker`: runs a broker. It prints one line to stdout, `ready HOST:PORT`, and logs to stderr.
  *
  * SIGTERM, SIGINT and SIGHUP shut it down cleanly with exit code 0. A second signal exits immediately. A broker started
  * by `local-cluster/node-process.ts` also exits when its parent does.
  */
-interface Flags extends FixtureFlags {
-  readonly config?: string;
-  readonly set?: readonly string[];
-  readonly data?: string;
-  readonly port?: string;
-  readonly temporary?: boolean;
+interface Flags extends FixtureFlags, SettingFlags {
+  readonly daemon?: boolean;
   readonly metrics?: string;
 }
 
 export function brokerCommand(): Command {
-  return command({
+  const broker = command({
     name: 'broker',
-    about: 'Run a broker in the foreground',
-    examples: ['mqlab broker --port 9092 --data ./data', 'mqlab broker server.properties --set num.partitions=3'],
+    about: 'Run a broker',
+    examples: [
+      'mqlab broker --port 9092 --data ./data',
+      'mqlab broker server.properties --set num.partitions=3',
+      'KAFKA_NUM_PARTITIONS=3 mqlab broker --from-env --daemon',
+    ],
     flags: [
       flag('--config <file>', 'Read broker settings from a server.properties file'),
+      flag('--from-env', 'Read the KAFKA_* variables of the Apache, Confluent, Bitnami and wurstmeister images'),
+      flag('--keep-addresses', 'Do not move listeners and controllers to 127.0.0.1, as in a container')
+        .with('--from-env')
+        .not('--port', '--temporary'),
+      flag('--daemon', 'Run in the background, and log to a file in $LOG_DIR (default: ./logs). Also -daemon').not(
+        '--temporary',
+      ),
       flag('--data <dir>', 'Data directory. Sets log.dirs (default: ./data)'),
       flag('--port <n>', 'Listen on this port of 127.0.0.1, or 0 for a free port. Sets listeners (default: 9092)'),
       flag('--metrics <[host:]port>', 'Serve Prometheus metrics at /metrics on this address (default host: 127.0.0.1)'),
@@ -60,64 +65,41 @@ export function brokerCommand(): Command {
       topicFlag(),
       controlPortFlag().not('--metrics'),
       registryPortFlag(),
-      flag('--set <key=value>', 'Set a broker setting, overriding the file (repeatable)').also('--override').many(),
+      flag('--set <key=value>', 'Set a broker setting, overriding the file and the variables (repeatable)')
+        .also('--override')
+        .many(),
     ],
   })
     .argument('[file]', 'Same as --config')
-    .action(async (file: string | undefined, flags: Flags) => {
-      const metrics = flags.metrics === undefined ? null : metricsAddress('--metrics', flags.metrics);
-      const settings = settingsOf(file, flags);
-      const controlPort = controlPortOf(flags);
-      const registryPort = registryPortOf(flags);
-      const topics = startTopicsOf(flags);
-      const isTemporary = flags.temporary === true;
-      if (isTemporary) makeTemporary(settings, flags);
-      const fixture = () => import('./broker-fixture.ts');
-      const registryUrl =
-        registryPort === undefined ? undefined : await (await fixture()).startBrokerRegistry(settings, registryPort);
-      if (controlPort === undefined) await run(settings, metrics, topics, isTemporary, registryUrl);
-      else await (await fixture()).runSupervised(settings, controlPort, topics, isTemporary, registryUrl);
-    });
+    .action(start);
+  // kafka-server-start writes this flag with one hyphen, which commander would read as six short flags.
+  const parseOptions = broker.parseOptions.bind(broker);
+  broker.parseOptions = (args) => parseOptions(args.map((each) => (each === '-daemon' ? '--daemon' : each)));
+  return broker;
 }
 
-/** Overrides the settings of the configuration file, so that a test never touches the ports or the data named there. */
-function makeTemporary(settings: Map<string, string>, flags: Flags): void {
-  const explicit = new Set((flags.set ?? []).map((each) => each.slice(0, each.indexOf('=')).trim()));
-  for (const name of ['log.dirs', 'log.dir']) {
-    if (explicit.has(name)) throw new UsageError(`--temporary creates its own data directory: remove --set ${name}`);
-  }
-  const data = mkdtempSync(join(tmpdir(), 'mqlab-temporary-'));
-  process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 3 }));
-  settings.set('log.dirs', data);
-  settings.delete('log.dir');
-  if (!explicit.has('metadata.log.dir')) settings.delete('metadata.log.dir');
-  if (flags.port === undefined && !explicit.has('listeners')) settings.set('listeners', 'PLAINTEXT://127.0.0.1:0');
-  if (!explicit.has('group.initial.rebalance.delay.ms')) settings.set('group.initial.rebalance.delay.ms', '0');
-}
+const log = (message: string): void => note(`${new Date().toISOString()} ${message}`);
 
-function settingsOf(file: string | undefined, flags: Flags): Map<string, string> {
-  if (file !== undefined && flags.config !== undefined)
-    throw new UsageError(`only one configuration file is allowed, got ${file} and --config ${flags.config}`);
-  const path = flags.config ?? file;
-  const given = path === undefined ? new Map<string, string>() : readProperties('--config', path);
-  const single = new Map<string, string>();
-  for (const each of flags.set ?? []) {
-    const at = each.indexOf('=');
-    if (at <= 0) throw new UsageError(`--set ${each}: expected KEY=VALUE`);
-    single.set(each.slice(0, at).trim(), each.slice(at + 1).trim());
-  }
-  checkSettingFiles(single);
-  const short = (name: string, value: string, ...settings: string[]): void => {
-    const same = settings.find((setting) => single.has(setting));
-    if (same !== undefined) throw new UsageError(`${name} conflicts with --set ${same}=${single.get(same)}`);
-    for (const setting of settings) given.delete(setting);
-    single.set(settings[0]!, value);
-  };
-  if (flags.data !== undefined) short('--data', flags.data, 'log.dirs', 'log.dir');
-  if (flags.port !== undefined)
-    short('--port', `PLAINTEXT://127.0.0.1:${wholeNumber('--port', flags.port, 0, 65_535)}`, 'listeners');
-  for (const [name, value] of single) given.set(name, value);
-  return given;
+async function start(file: string | undefined, flags: Flags): Promise<void> {
+  const metrics = flags.metrics === undefined ? null : metricsAddress('--metrics', flags.metrics);
+  const controlPort = controlPortOf(flags);
+  const registryPort = registryPortOf(flags);
+  const flagTopics = startTopicsOf(flags);
+  const isTemporary = flags.temporary === true;
+  const isDetached = process.env[DAEMON] !== undefined;
+  delete process.env[DAEMON];
+  if (flags.daemon === true && !isDetached) return (await import('../broker/daemon.ts')).startDaemon();
+  const plan = await launchPlanOf(file, flags);
+  const { settings, container } = plan;
+  const topics = [...flagTopics, ...(container?.topics ?? [])];
+  const { preflight } = await import('../broker/preflight.ts');
+  // A supervised broker logs the warnings of its own settings.
+  const config = await preflight(plan, { isTemporary, isDetached, logsWarnings: controlPort === undefined, log });
+  const fixture = () => import('./broker-fixture.ts');
+  const registryUrl =
+    registryPort === undefined ? undefined : await (await fixture()).startBrokerRegistry(settings, registryPort);
+  if (controlPort === undefined) await run(config, metrics, topics, isTemporary, registryUrl);
+  else await (await fixture()).runSupervised(settings, controlPort, topics, isTemporary, registryUrl);
 }
 
 /**
@@ -127,27 +109,22 @@ function settingsOf(file: string | undefined, flags: Flags): Map<string, string>
 const ORPHAN_MS_MAX = 3_000;
 
 async function run(
-  given: ReadonlyMap<string, string>,
+  config: BrokerConfig,
   metrics: ReturnType<typeof metricsAddress> | null,
   topics: readonly NewTopic[],
   isTemporary: boolean,
   registryUrl: string | undefined,
 ): Promise<void> {
-  const { BrokerConfig } = await import('../../broker/config/broker-config.ts');
   const { Broker } = await import('../../broker/broker.ts');
   const { realPorts } = await import('../../ports/real/ports.ts');
   const system = realPorts();
-  const parsed = BrokerConfig.parse(given, system.environment);
-  if (!parsed.ok) throw new UsageError(parsed.errors.join('\nmqlab: '));
-  const log = (message: string): void => note(`${new Date().toISOString()} ${message}`);
-  for (const warning of parsed.warnings) log(`warning: ${warning}`);
   // For tests with real processes: the disk reports ENOSPC while this file exists.
   const fullDiskFile = process.env.MQLAB_DISK_FULL_FILE;
   const ports =
     fullDiskFile === undefined
       ? system
       : { ...system, files: (await import('../../ports/real/full-disk.ts')).fullWhile(system.files, fullDiskFile) };
-  const broker = new Broker({ ports, config: parsed.config, onLog: log, onEnded: () => process.exit(1) });
+  const broker = new Broker({ ports, config, onLog: log, onEnded: () => process.exit(1) });
   // Logs a JSON line for each client's first request of each API version, for the third-party client tests. Writes are
   // synchronous because those tests kill brokers.
   const tallyFile = process.env.MQLAB_REQUEST_TALLY;
@@ -196,7 +173,7 @@ async function run(
     const { serveMetrics } = await import('../metrics/metrics-server.ts');
     log(`metrics at ${await serveMetrics(broker, system, metrics)}`);
   }
-  if (topics.length > 0) await (await import('./broker-fixture.ts')).createTopics(addressText(address), topics);
+  if (topics.length > 0) await (await import('../broker/start-topics.ts')).createTopicsIn(broker, config, topics);
   sayReady(addressText(address), undefined, registryUrl);
   // Save the compile cache now, because a killed broker runs no exit handler.
   flushCompileCache();

@@ -27,22 +27,25 @@ export function registryPortOf({ registryPort }: FixtureFlags): number | undefin
 }
 
 /** `brokers` limits the number of replicas, if it is known. */
-export function startTopicsOf({ topic = [] }: FixtureFlags, brokers = 32_767): NewTopic[] {
-  return topic.map((text) => {
-    const [, name, partitions, replicas] = /^([\w.-]{1,249})(?::([^:]*)(?::([^:]*))?)?$/.exec(text) ?? [];
-    if (name === undefined) {
-      throw new UsageError(
-        `--topic ${text}: expected NAME[:PARTITIONS[:REPLICAS]], where NAME has only letters, digits, ".", "_" and "-"`,
-      );
-    }
-    const count = (what: string, value: string | undefined, max: number): number =>
-      value === undefined ? -1 : wholeNumber(`--topic ${text}: ${what}`, value, 1, max);
-    return {
-      name,
-      partitions: count('partitions', partitions, 10_000),
-      replicationFactor: count('replicas', replicas, brokers),
-    };
-  });
+export function startTopicsOf({ topic = [] }: FixtureFlags, brokers?: number): NewTopic[] {
+  return topic.map((text) => startTopicOf('--topic', text, brokers));
+}
+
+/** `source` is the flag or variable that holds `text`. */
+export function startTopicOf(source: string, text: string, brokers = 32_767): NewTopic {
+  const [, name, partitions, replicas] = /^([\w.-]{1,249})(?::([^:]*)(?::([^:]*))?)?$/.exec(text) ?? [];
+  if (name === undefined) {
+    throw new UsageError(
+      `${source} ${text}: expected NAME[:PARTITIONS[:REPLICAS]], where NAME has only letters, digits, ".", "_" and "-"`,
+    );
+  }
+  const count = (what: string, value: string | undefined, max: number): number =>
+    value === undefined ? -1 : wholeNumber(`${source} ${text}: ${what}`, value, 1, max);
+  return {
+    name,
+    partitions: count('partitions', partitions, 10_000),
+    replicationFactor: count('replicas', replicas, brokers),
+  };
 }
 
 /** `ready HOST:PORT`, followed by ` control=URL` and ` registry=URL` for the HTTP servers that are on. */

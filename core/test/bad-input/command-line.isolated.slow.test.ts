@@ -21,7 +21,7 @@ const unreachable = '127.0.0.1:1';
 
 // All invalid settings are reported together, so one run covers them.
 const settings = [
-  'no.such.setting=1',
+  'ssl.no.such.setting=1',
   'log.retention.hour=1',
   'compression.type=fast',
   'num.partitions=0',
@@ -35,7 +35,7 @@ const cases: readonly [what: string, args: readonly string[], says: readonly (st
     'unknown settings, and values that are not allowed',
     ['broker', ...settings.flatMap((each) => ['--set', each])],
     [
-      'no.such.setting',
+      'ssl.no.such.setting',
       /log\.retention\.hour.*log\.retention\.hours/,
       /fast.*compression\.type.*uncompressed, zstd, lz4, snappy, gzip, producer/,
       /0.*num\.partitions.*at least 1/,

@@ -38,7 +38,7 @@ function problemOf(error: unknown): string {
 }
 
 async function start(properties: Readonly<Record<string, string>>, fullDiskFile: string | null): Promise<void> {
-  const parsed = BrokerConfig.parse(new Map(Object.entries(properties)), realEnvironment());
+  const parsed = BrokerConfig.parseStrictly(new Map(Object.entries(properties)), realEnvironment());
   if (!parsed.ok) throw new Error(parsed.errors.join('; '));
   for (const warning of parsed.warnings) log(`warning: ${warning}`);
   life = new Life();
