@@ -25,8 +25,9 @@ mqlab configs --bootstrap-server 127.0.0.1:9092 --alter --entity-type brokers --
 \`\`\`
 
 A topic or group setting overrides the broker's. For a broker, the first of these applies: its own dynamic value, the
-cluster-wide dynamic default, the value it was started with, and the default. An unknown name prevents the start. A
-setting that Kafka 4 removed, such as \`zookeeper.connect\`, is ignored with a warning.
+cluster-wide dynamic default, the value it was started with, and the default. A name that is unknown, or that Kafka 4
+removed, is ignored with a warning. A likely typo prevents the start. So does an unknown name that asks for security or
+durability, such as \`ssl.crl.location\` or \`flush.messages\`, unless it has a vendor's prefix such as \`confluent.\`.
 
 | Column | Value | Meaning |
 |---|---|---|
