@@ -10,7 +10,10 @@ import { controllerEndPointsOf } from './quorum-config.ts';
 import type { ConfigValues } from './values.ts';
 
 const REPLICA_COUNT = /\.(?:replication\.factor|min\.isr|insync\.replicas)$/;
-const QUORUM_SETTINGS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers'];
+/** The implemented settings that name controllers. One that has no effect would leave the node alone. */
+const QUORUM_SETTINGS = [...DEFINITIONS.keys()].filter((name) =>
+  /^controller\.quorum\.(?:voters|bootstrap\.servers)$/.test(name),
+);
 
 export function isStandalone(config: ConfigValues): boolean {
   return QUORUM_SETTINGS.every((name) => config.list(name).length === 0);

@@ -22,8 +22,15 @@ export async function prepareStorage(setup: ContainerSetup, config: BrokerConfig
   const { files, random, clock } = ports;
   const { clusterId, scramUsers } = setup;
   const { metadataLogDir } = config;
-  if (setup.initialControllers !== undefined) {
-    throw new UsageError('KAFKA_INITIAL_CONTROLLERS is not supported: run mqlab storage format --initial-controllers');
+  if (
+    setup.initialControllers !== undefined &&
+    config.isController &&
+    readMetaProperties(files, metadataLogDir) === null
+  ) {
+    throw new UsageError(
+      'KAFKA_INITIAL_CONTROLLERS needs a formatted directory. ' +
+        `Run mqlab storage format --initial-controllers ${setup.initialControllers}, and name that directory with --data`,
+    );
   }
   claim(setup.containerDirectories);
   const directories = [...new Set([metadataLogDir, ...config.logDirs])];
