@@ -185,6 +185,9 @@ export class GroupCoordinator {
       }
       const protocols = request.protocols.map(({ name, metadata }) => ({ name, metadata: Buffer.from(metadata) }));
       const newMemberId = `${request.groupInstanceId ?? request.clientId}-${this.newUuid()}`;
+      // A join that is rejected must not delete the empty consumer group that has the id.
+      const isEmptyConsumerGroup = shard.consumers.groups.get(groupId)?.members.size === 0;
+      if (isEmptyConsumerGroup && request.memberId !== '') return refuse(ErrorCode.UNKNOWN_MEMBER_ID);
       const released = shard.releaseConsumerGroup(groupId);
       if (released === ErrorCode.NON_EMPTY_GROUP) {
         const joined = shard.consumers.joinAsClassic(groupId, { ...request, protocols, newMemberId });
@@ -311,15 +314,10 @@ export class GroupCoordinator {
 
   /** Deletes the committed offsets and share partitions of a deleted topic. */
   async topicDeleted(topic: string, topicId: string): Promise<void> {
-    for (const shard of this.shards.loaded()) {
-      await shard.shares.topicDeleted(topicId);
-      for (const groupId of [...shard.offsets.groupIds()]) {
-        await shard.removeOffsets(
-          groupId,
-          [...shard.offsets.offsetsOf(groupId)].filter((each) => each.topic === topic),
-        );
-      }
-    }
+    const shards = this.shards.loaded();
+    await Promise.all(
+      shards.flatMap((shard) => [shard.shares.topicDeleted(topicId), shard.removeOffsetsOfTopic(topic)]),
+    );
   }
 
   describeGroup(groupId: string): GroupDescription {

@@ -59,6 +59,9 @@ export interface OffsetCommitment {
  *
  * Invariants:
  * - An offset is visible only after its record is committed, and a rejected append changes nothing.
+ * - Replaying the log gives the same offsets. So a deletion writes a tombstone for every offset in the log, even one
+ *   that is not visible yet.
+ * - A group exists from its first offset record until its tombstone.
  * - Pending work has no effect after `close`.
  * - A group id belongs to one kind of group: classic, consumer (`consumers`) or share (`shares`).
  */
@@ -110,11 +113,11 @@ export class GroupShard {
     };
   }
 
-  /** Null if the group does not exist. A group that has only offsets is classic. */
+  /** Null if the group does not exist. A group that only commits offsets is classic. */
   kindOf(groupId: string): GroupKind | null {
     if (this.consumers.groups.has(groupId)) return 'consumer';
     if (this.shares.groups.has(groupId)) return 'share';
-    return this.groups.has(groupId) || this.offsets.has(groupId) ? 'classic' : null;
+    return this.groups.has(groupId) ? 'classic' : null;
   }
 
   now(): Now {
@@ -124,32 +127,36 @@ export class GroupShard {
   /** Builds the state from the log. */
   load(): void {
     const now = this.now();
+    // A consumer that only commits has offsets but no metadata record. It still counts as a group.
+    const committers = new Set<string>();
     const visit = (key: Buffer, value: Buffer | null, producerId: number | null): void => {
       const record = decodeGroupRecord(key, value);
       switch (record.type) {
         case 'offset':
+          if (record.value !== null) committers.add(record.groupId);
           if (producerId === null) this.offsets.apply(record.groupId, record.topic, record.partition, record.value);
           else if (record.value !== null) this.offsets.addPending(producerId, { ...record, value: record.value });
           break;
         case 'group':
+          committers.delete(record.groupId);
           if (record.value === null) this.groups.delete(record.groupId);
           else this.groups.set(record.groupId, ClassicGroup.restore(record.groupId, record.value, now.mono, now.wall));
           break;
         case 'unknown':
-          this.restoreOther(key, value);
+          this.restoreOther(key, value, committers);
           break;
       }
     };
     this.log.readAll(visit, (producerId, isCommit) => this.endTransaction(producerId, isCommit));
-    // A consumer that only commits has offsets but no metadata record. It still counts as a group.
-    for (const groupId of this.offsets.groupIds()) this.groupOfOffsets(groupId);
+    for (const groupId of [...this.groupIdsWithOffsets(), ...committers]) this.groupOfOffsets(groupId);
     for (const group of this.groups.values()) this.arm(group);
     this.consumers.restored();
     this.shares.restored();
   }
 
-  private restoreOther(key: Buffer, value: Buffer | null): void {
+  private restoreOther(key: Buffer, value: Buffer | null, committers: Set<string>): void {
     const ofConsumers = decodeConsumerGroupRecord(key, value);
+    if (ofConsumers?.type === 'consumerGroup') committers.delete(ofConsumers.groupId);
     if (ofConsumers !== null) return this.consumers.restore(ofConsumers);
     const ofShares = decodeShareGroupRecord(key, value);
     if (ofShares !== null) this.shares.restore(ofShares);
@@ -157,8 +164,11 @@ export class GroupShard {
 
   /** Creates a classic group for committed offsets, unless another kind of group has the id. */
   private groupOfOffsets(groupId: string): void {
-    const kind = this.kindOf(groupId);
-    if (kind === null || kind === 'classic') this.getOrCreate(groupId);
+    if (this.kindOf(groupId) === null) this.getOrCreate(groupId);
+  }
+
+  private groupIdsWithOffsets(): Set<string> {
+    return new Set([...this.offsets.groupIds(), ...[...this.offsets.upcoming()].map(({ groupId }) => groupId)]);
   }
 
   /** Cancels all timers, and fails parked requests with NOT_COORDINATOR. */
@@ -222,6 +232,7 @@ export class GroupShard {
       groupId,
       values,
       values.map(({ topic, partition, value }) => offsetRecord(groupId, topic, partition, value)),
+      () => this.groupOfOffsets(groupId),
     );
   }
 
@@ -234,14 +245,7 @@ export class GroupShard {
     const append = this.log.append(records);
     if (append.refused !== ErrorCode.NONE) return append.answer;
     taken();
-    const ordered = values.map((each) => ({ ...each, order: this.offsets.nextOrder() }));
-    return whenCommitted(append, () => {
-      for (const { topic, partition, value, order } of ordered) {
-        this.offsets.apply(groupId, topic, partition, value, order);
-      }
-      // The group may have been deleted in the meantime.
-      if (this.offsets.has(groupId)) this.groupOfOffsets(groupId);
-    });
+    return whenCommitted(append, this.offsets.appended(groupId, values));
   }
 
   private valuesOf(commits: readonly OffsetCommitment[]) {
@@ -268,6 +272,7 @@ export class GroupShard {
       producer,
     );
     if (append.refused === ErrorCode.NONE) {
+      this.groupOfOffsets(groupId);
       for (const each of values) this.offsets.addPending(producer.producerId, { groupId, ...each });
     }
     return append.answer;
@@ -275,7 +280,7 @@ export class GroupShard {
 
   /** Applies a transaction marker. */
   endTransaction(producerId: number, isCommit: boolean): void {
-    for (const groupId of this.offsets.endTransaction(producerId, isCommit)) this.groupOfOffsets(groupId);
+    this.offsets.endTransaction(producerId, isCommit);
   }
 
   /** Writes tombstones for these offsets, then removes them from memory. */
@@ -288,6 +293,12 @@ export class GroupShard {
     return this.storeOffsets(groupId, values, this.tombstonesOf(groupId, gone));
   }
 
+  /** Appends all tombstones at once, so that they precede every commit to a new topic of the same name. */
+  async removeOffsetsOfTopic(topic: string): Promise<void> {
+    const ofTopic = (groupId: string) => this.offsets.partitionsOf(groupId).filter((each) => each.topic === topic);
+    await Promise.all([...this.groupIdsWithOffsets()].map((groupId) => this.removeOffsets(groupId, ofTopic(groupId))));
+  }
+
   private tombstonesOf(groupId: string, gone: readonly { readonly topic: string; readonly partition: number }[]) {
     return gone.map(({ topic, partition }) => offsetRecord(groupId, topic, partition, null));
   }
@@ -298,13 +309,11 @@ export class GroupShard {
     if (this.consumers.groups.has(groupId)) return this.deleteConsumerGroup(groupId);
     if (this.shares.groups.has(groupId)) return this.shares.deleteGroup(groupId);
     const group = this.groups.get(groupId);
-    if (group === undefined && !this.offsets.has(groupId)) return refuse(ErrorCode.GROUP_ID_NOT_FOUND);
-    if (group !== undefined && group.state === 'Dead') return refuse(ErrorCode.GROUP_ID_NOT_FOUND);
-    if (group !== undefined && group.state !== 'Empty') return refuse(ErrorCode.NON_EMPTY_GROUP);
+    if (group === undefined || group.state === 'Dead') return refuse(ErrorCode.GROUP_ID_NOT_FOUND);
+    if (group.state !== 'Empty') return refuse(ErrorCode.NON_EMPTY_GROUP);
     return this.deleteWithOffsets(groupId, [groupRecord(groupId, null)], () => {
-      if (group === undefined) return;
       group.transition('Dead', this.clock.now());
-      if (this.groups.get(groupId) === group) this.groups.delete(groupId);
+      this.groups.delete(groupId);
       this.arm(group);
     });
   }
@@ -320,12 +329,9 @@ export class GroupShard {
    * follow them.
    */
   private deleteWithOffsets(groupId: string, records: readonly CoordinatorRecord[], taken: () => void) {
-    const gone = [...this.offsets.offsetsOf(groupId)].map((each) => ({ ...each, value: null }));
+    const gone = this.offsets.partitionsOf(groupId).map((each) => ({ ...each, value: null }));
     const tombstones = [...this.tombstonesOf(groupId, gone), ...records];
-    return this.storeOffsets(groupId, gone, tombstones, () => {
-      this.offsets.dropPending(groupId);
-      taken();
-    });
+    return this.storeOffsets(groupId, gone, tombstones, taken);
   }
 
   /**
@@ -420,8 +426,8 @@ export class GroupShard {
     const expired = [...this.offsets.expired(groupId, undefined, wallNow, retentionMs)];
     const gone = expired.filter(({ topic }) => !subscribed.has(topic));
     if ((await this.removeOffsets(groupId, gone)) !== ErrorCode.NONE) return;
-    if (group.members.size > 0 || this.offsets.has(groupId) || this.offsets.hasPending(groupId)) return;
-    await this.deleteConsumerGroup(groupId);
+    const isIdle = this.consumers.groups.get(groupId) === group && group.members.size === 0;
+    if (isIdle && this.offsets.partitionsOf(groupId).length === 0) await this.deleteConsumerGroup(groupId);
   }
 
   /** Removes offsets past their retention, and groups that have neither members nor offsets. */
@@ -441,8 +447,7 @@ export class GroupShard {
         group.state === 'Empty' &&
         group.members.size === 0 &&
         group.pendingMembers.size === 0;
-      const isUnused = !this.offsets.has(groupId) && !this.offsets.hasPending(groupId);
-      if (idle && isUnused) await this.deleteGroup(groupId);
+      if (idle && this.offsets.partitionsOf(groupId).length === 0) await this.deleteGroup(groupId);
     }
   }
 }

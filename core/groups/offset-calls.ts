@@ -174,14 +174,15 @@ export class OffsetCalls {
     if (typeof shard === 'number') return { errorCode: shard, partitionErrorCodes: [] };
     const group = shard.groups.get(groupId);
     const consumers = shard.consumers.groups.get(groupId);
-    if (group === undefined && consumers === undefined && !shard.offsets.has(groupId))
+    if (group === undefined && consumers === undefined)
       return { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, partitionErrorCodes: [] };
     const members = consumers ?? group;
     const subscribed =
       members === undefined || members.members.size === 0 ? new Set<string>() : members.subscribedTopics();
     if (subscribed === null) return { errorCode: ErrorCode.NON_EMPTY_GROUP, partitionErrorCodes: [] };
     const allowed = partitions.filter(({ topic }) => !subscribed.has(topic));
-    const stored = allowed.filter(({ topic, partition }) => shard.offsets.get(groupId, topic, partition) !== undefined);
+    const held = new Set(shard.offsets.partitionsOf(groupId).map(({ topic, partition }) => `${topic}-${partition}`));
+    const stored = allowed.filter(({ topic, partition }) => held.has(`${topic}-${partition}`));
     const errorCode = await shard.removeOffsets(groupId, stored);
     return {
       errorCode: ErrorCode.NONE,

@@ -6,7 +6,8 @@ import type { CommittedOffset } from './records.ts';
  * The committed offsets of one coordinator partition. Only replayed records change them.
  *
  * Transactional offsets are pending, by producer id, until the commit marker (KIP-98). A pending offset is dropped if a
- * later non-transactional commit superseded it. Log order decides, and `order` records it at append time.
+ * later non-transactional commit superseded it, or a later tombstone deleted it. Log order decides, and `order` records
+ * it at append time.
  *
  * Offsets expire `retentionMs` after their group became empty (KIP-211). They expire `retentionMs` after their commit
  * if the group never had members, or no longer subscribes to the topic.
@@ -24,14 +25,36 @@ export interface PendingOffset {
   readonly order: number;
 }
 
+/** An offset or tombstone that is in the log, and is applied once the log has committed it. */
+export interface AppendedOffset extends Omit<PendingOffset, 'value'> {
+  readonly value: CommittedOffset | null;
+}
+
 export class OffsetStore {
   private readonly groups = new Map<string, Map<string, Map<number, Stored>>>();
   private readonly pending = new Map<number, PendingOffset[]>();
+  private readonly inFlight = new Set<readonly AppendedOffset[]>();
   private order = 0;
 
   /** The log order of a record that was just appended and will be applied when it is committed. */
   nextOrder(): number {
     return this.order++;
+  }
+
+  /** Notes records that were just appended. Returns the function that applies them. */
+  appended(groupId: string, records: readonly Omit<AppendedOffset, 'groupId' | 'order'>[]): () => void {
+    const batch = records.map(({ topic, partition, value }) => ({
+      groupId,
+      topic,
+      partition,
+      value,
+      order: this.nextOrder(),
+    }));
+    this.inFlight.add(batch);
+    return () => {
+      this.inFlight.delete(batch);
+      for (const { topic, partition, value, order } of batch) this.apply(groupId, topic, partition, value, order);
+    };
   }
 
   apply(
@@ -43,6 +66,8 @@ export class OffsetStore {
   ): void {
     const present = this.groups.get(groupId)?.get(topic)?.get(partition);
     if (present === undefined || present.order < order) this.set(groupId, topic, partition, value, order);
+    if (value !== null) return;
+    this.dropPending(groupId, (each) => each.topic === topic && each.partition === partition && each.order < order);
   }
 
   private set(groupId: string, topic: string, partition: number, value: CommittedOffset | null, order: number): void {
@@ -108,18 +133,33 @@ export class OffsetStore {
     return false;
   }
 
-  /** Drops the pending offsets of a deleted group. */
-  dropPending(groupId: string): void {
+  /** Drops the pending offsets of a group: all, or those that `matches` selects. */
+  dropPending(groupId: string, matches: (offset: PendingOffset) => boolean = () => true): void {
     for (const [producerId, all] of this.pending) {
       this.removePending(
         producerId,
-        all.filter((each) => each.groupId === groupId),
+        all.filter((each) => each.groupId === groupId && matches(each)),
       );
     }
   }
 
   groupIds(): IterableIterator<string> {
     return this.groups.keys();
+  }
+
+  /** The offsets that are in the log but not visible: those of open transactions, and those being replicated. */
+  *upcoming(): Generator<AppendedOffset> {
+    for (const offsets of [...this.pending.values(), ...this.inFlight]) {
+      for (const each of offsets) if (each.value !== null) yield each;
+    }
+  }
+
+  /** The partitions that need a tombstone when a group's offsets are deleted: with a visible or an upcoming offset. */
+  partitionsOf(groupId: string): { readonly topic: string; readonly partition: number }[] {
+    const offsets = [...this.offsetsOf(groupId), ...[...this.upcoming()].filter((each) => each.groupId === groupId)];
+    return [
+      ...new Map(offsets.map(({ topic, partition }) => [`${topic}-${partition}`, { topic, partition }])).values(),
+    ];
   }
 
   *offsetsOf(
@@ -141,8 +181,10 @@ export class OffsetStore {
     if (hadMembers && group.state !== 'Empty' && group.state !== 'Stable') return;
     const subscribed = hadMembers && group.state === 'Stable' ? group.subscribedTopics() : new Set<string>();
     if (subscribed === null) return;
+    const renewed = [...this.upcoming()].filter((each) => each.groupId === groupId);
     for (const { topic, partition, value } of this.offsetsOf(groupId)) {
-      if (subscribed.has(topic) || this.isPending(groupId, topic, partition)) continue;
+      if (subscribed.has(topic) || renewed.some((each) => each.topic === topic && each.partition === partition))
+        continue;
       const isEmptied = hadMembers && group.state === 'Empty' && group.stateTimestampMs >= 0;
       const from = isEmptied ? group.stateTimestampMs : value.commitTimestampMs;
       const until = value.expireTimestampMs ?? from + retentionMs;
