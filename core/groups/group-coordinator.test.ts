@@ -3,31 +3,11 @@ import { expect, test } from 'vitest';
 import { sleep } from '../ports/clock.ts';
 import { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
-import { GroupCoordinator, type GroupCoordinatorConfig, groupPartition } from './group-coordinator.ts';
+import { GroupCoordinator, groupPartition } from './group-coordinator.ts';
 import { decodeGroupRecord, groupRecord, offsetRecord } from './records.ts';
 import { NO_STATE_KEEPER } from './share-state-keeper.ts';
-import { GROUP_CONFIG, MemoryLog } from './test/helpers.ts';
+import { COORDINATOR_CONFIG, GROUP_CONFIG, MemoryLog } from './test/helpers.ts';
 import { NO_TOPICS } from './topic-partitions.ts';
-
-const CONFIG: GroupCoordinatorConfig = {
-  initialRebalanceDelayMs: 100,
-  sessionTimeoutMinMs: 1000,
-  sessionTimeoutMaxMs: 60_000,
-  sizeMax: 100,
-  offsetsPartitions: () => 1,
-  offsetMetadataLengthMax: 16,
-  offsetsRetentionMs: 60_000,
-  offsetsRetentionCheckIntervalMs: 10_000,
-  consumer: {
-    sessionTimeoutMs: 45_000,
-    heartbeatIntervalMs: 5000,
-    assignmentIntervalMs: 0,
-    sizeMax: 100,
-    migrationPolicy: 'bidirectional',
-    assignors: ['uniform', 'range'],
-  },
-  share: { sizeMax: 3, initializeRetryMs: 30_000 },
-};
 
 function open(seed = 1) {
   const world = new SimWorld({ seed });
@@ -37,7 +17,7 @@ function open(seed = 1) {
     const groups = new GroupCoordinator({
       clock: ports.clock,
       random: ports.random,
-      config: CONFIG,
+      config: COORDINATOR_CONFIG,
       topics: NO_TOPICS,
       configOf: () => GROUP_CONFIG,
       shareStates: NO_STATE_KEEPER,

@@ -8,7 +8,28 @@ import {
   type TransactionalProducer,
 } from '../coordinator-log.ts';
 import type { GroupConfig } from '../group-config.ts';
+import type { GroupCoordinatorConfig } from '../group-coordinator.ts';
 import type { CoordinatorRecord } from '../records.ts';
+
+export const COORDINATOR_CONFIG: GroupCoordinatorConfig = {
+  initialRebalanceDelayMs: 100,
+  sessionTimeoutMinMs: 1000,
+  sessionTimeoutMaxMs: 60_000,
+  sizeMax: 100,
+  offsetsPartitions: () => 1,
+  offsetMetadataLengthMax: 16,
+  offsetsRetentionMs: 60_000,
+  offsetsRetentionCheckIntervalMs: 10_000,
+  consumer: {
+    sessionTimeoutMs: 45_000,
+    heartbeatIntervalMs: 5000,
+    assignmentIntervalMs: 0,
+    sizeMax: 100,
+    migrationPolicy: 'bidirectional',
+    assignors: ['uniform', 'range'],
+  },
+  share: { sizeMax: 3, initializeRetryMs: 30_000 },
+};
 
 /** A default group config for tests. */
 export const GROUP_CONFIG: GroupConfig = {

@@ -3,12 +3,16 @@ import { Produce } from '../../../protocol/messages/00-produce.ts';
 import { Fetch } from '../../../protocol/messages/01-fetch.ts';
 import { ListOffsets } from '../../../protocol/messages/02-list-offsets.ts';
 import { OffsetFetch } from '../../../protocol/messages/09-offset-fetch.ts';
+import { DescribeGroups } from '../../../protocol/messages/15-describe-groups.ts';
+import { DeleteTopics } from '../../../protocol/messages/20-delete-topics.ts';
 import { InitProducerId } from '../../../protocol/messages/22-init-producer-id.ts';
 import { AddPartitionsToTxn } from '../../../protocol/messages/24-add-partitions-to-txn.ts';
 import { AddOffsetsToTxn } from '../../../protocol/messages/25-add-offsets-to-txn.ts';
 import { EndTxn } from '../../../protocol/messages/26-end-txn.ts';
 import { WriteTxnMarkers } from '../../../protocol/messages/27-write-txn-markers.ts';
 import { TxnOffsetCommit } from '../../../protocol/messages/28-txn-offset-commit.ts';
+import { DeleteGroups } from '../../../protocol/messages/42-delete-groups.ts';
+import { OffsetDelete } from '../../../protocol/messages/47-offset-delete.ts';
 import { DescribeProducers } from '../../../protocol/messages/61-describe-producers.ts';
 import { DescribeTransactions } from '../../../protocol/messages/65-describe-transactions.ts';
 import { ListTransactions } from '../../../protocol/messages/66-list-transactions.ts';
@@ -249,6 +253,41 @@ export const transactions: readonly Flow[] = [
       stored('after the commit'),
     ];
   }),
+  flow('offsets that are deleted during a transaction', [3], (v, name) =>
+    (['group', 'offset', 'topic'] as const).flatMap((deleted) => {
+      const [id, group, one] = [name(`id-${deleted}`), name(`group-${deleted}`), name(`one-${deleted}`)];
+      const partitions = [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }];
+      const deletion = {
+        group: [step(DeleteGroups, 2, { groupsNames: [group] })],
+        offset: [
+          step(OffsetDelete, 0, { groupId: group, topics: [{ name: one, partitions: [{ partitionIndex: 0 }] }] }),
+        ],
+        topic: [step(DeleteTopics, 5, { topicNames: [one], timeoutMs: 10_000 }), ...topic(one)],
+      };
+      const stable = {
+        groups: [{ groupId: group, topics: [{ name: one, partitionIndexes: [0] }] }],
+        requireStable: true,
+      };
+      return [
+        ...topic(one),
+        ...coordinator(group),
+        ...producer(id),
+        step(AddOffsetsToTxn, 3, (vars) => ({ transactionalId: id, ...who(vars), groupId: group })),
+        step(TxnOffsetCommit, v, (vars) => ({
+          transactionalId: id,
+          groupId: group,
+          ...who(vars),
+          topics: [{ name: one, partitions }],
+        })),
+        ...deletion[deleted],
+        step(OffsetFetch, 8, stable, { what: `the ${deleted} is deleted`, retried: [88] }),
+        end(3, id, true),
+        completed(id),
+        step(OffsetFetch, 8, stable, { what: `the ${deleted} is deleted, after the commit` }),
+        step(DescribeGroups, 5, { groups: [group] }, { what: `the ${deleted} is deleted` }),
+      ];
+    }),
+  ),
   flow('end transactions', each(EndTxn), (v, name) => {
     const [id, one] = [name('id'), name('one')];
     const newer = v >= 5;
