@@ -14,7 +14,7 @@ const CODES = {
   versionSoftDeleted: 40406,
   versionNotSoftDeleted: 40407,
   levelNotConfigured: 40408,
-  incompatibleSchema: 40901,
+  incompatibleSchema: 409,
   invalidSchema: 42201,
   invalidVersion: 42202,
   invalidLevel: 42203,

@@ -48,7 +48,7 @@ test('an Avro schema gets the same id in every subject, regardless of whitespace
 test('an incompatible schema is rejected with the name of the field, until the level allows it', async () => {
   const { call } = await start();
   await call('POST /subjects/a/versions', order(ID));
-  const rejected = { error_code: 40901, message: expect.stringContaining('Order.amount') };
+  const rejected = { error_code: 409, message: expect.stringContaining('Order.amount') };
   expect(await call('POST /subjects/a/versions', order(ID, AMOUNT))).toMatchObject(rejected);
   const verdict = () => call('POST /compatibility/subjects/a/versions/latest', order(ID, AMOUNT));
   expect(await verdict()).toEqual({ is_compatible: false });
@@ -95,7 +95,7 @@ test('a soft delete keeps the id readable, and a referenced version cannot be de
 test.each<[string, unknown, number, string]>([
   ['GET /subjects/x/versions', undefined, 40401, "'x' not found"],
   ['GET /subjects/a/versions/2', undefined, 40402, 'Version 2'],
-  ['GET /subjects/a/versions/0', undefined, 42202, 'positive integer'],
+  ['GET /subjects/a/versions/0', undefined, 42202, "The specified version '0' is not a valid version id"],
   ['GET /subjects/%E0/versions', undefined, 400, 'percent-encoded'],
   ['GET /config/a', undefined, 40408, 'subject-level'],
   ['POST /subjects/a', { schema: '"int"' }, 40403, 'not found'],
@@ -103,6 +103,7 @@ test.each<[string, unknown, number, string]>([
   ['POST /subjects/a/versions', { schema: {} }, 42201, '"schema" must be a string'],
   ['POST /subjects/a/versions', { schema: '"shop.Missing"' }, 42201, 'shop.Missing is not defined'],
   ['POST /subjects/a/versions', { schema: 'message A {', schemaType: 'PROTOBUF' }, 42201, 'line 1'],
+  ['POST /subjects/a/versions', { schema: '{' }, 42201, 'Invalid schema'],
   ['POST /subjects/a/versions', { schema: '1', schemaType: 'XSD' }, 42201, 'AVRO, JSON, PROTOBUF'],
   ['POST /subjects/a/versions', { ...order(), references: [{ name: 'n', subject: 'x', version: 1 }] }, 42201, '"n"'],
   ['POST /subjects/a/versions', { ...order(), ruleSet: { domainRules: [{ name: 'r' }] } }, 42205, 'data contracts'],

@@ -63,7 +63,7 @@ export function parseSchema(
     return { type, text: minifyJson(text), identity: canonicalJson(inlined), avro: compileAvro(inlined), inlined };
   } catch (error) {
     if (error instanceof RegistryError) throw error;
-    throw new RegistryError('invalidSchema', `Invalid ${type} schema: ${(error as Error).message}`);
+    throw new RegistryError('invalidSchema', `Invalid schema of type ${type}: ${(error as Error).message}`);
   }
 }
 

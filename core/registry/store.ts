@@ -212,7 +212,7 @@ export class SchemaStore {
       return this.version(subject, version, version !== -1);
     } catch {
       const target = `version ${version} of subject '${subject}'`;
-      throw new RegistryError('invalidSchema', `Invalid reference "${name}": ${target} does not exist.`);
+      throw new RegistryError('invalidSchema', `Invalid schema reference "${name}": ${target} does not exist.`);
     }
   }
 

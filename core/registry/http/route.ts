@@ -48,7 +48,8 @@ export function versionNumber(given: unknown): number {
   const text = String(given);
   if (text === 'latest' || text === '-1') return -1;
   if (/^[1-9]\d{0,9}$/.test(text)) return Number(text);
-  throw new RegistryError('invalidVersion', `Invalid version '${text}'. Expected a positive integer or "latest".`);
+  const message = `The specified version '${text}' is not a valid version id. Expected a positive integer or "latest".`;
+  throw new RegistryError('invalidVersion', message);
 }
 
 export function schemaTypeOf(given: unknown): SchemaType {

@@ -30,7 +30,7 @@ export async function serveRegistry(store: SchemaStore, port: number): Promise<S
   const server = createServer(async (request, response) => {
     const [status, result] = await handle(store, request).then(
       (result) => [200, result] as const,
-      (error) => errorResponse(error, request),
+      (error) => errorResponse(error),
     );
     const wantsConfluent = request.headers.accept?.includes(CONFLUENT_TYPE) === true;
     const body = result instanceof SchemaText ? result.text : JSON.stringify(result);
@@ -102,12 +102,8 @@ async function readBody(request: IncomingMessage): Promise<string> {
   throw new RegistryError('bodyTooLarge', `The body has ${bytes} bytes. The limit is ${BODY_BYTES_MAX}.`);
 }
 
-function errorResponse(error: Error, { url = '' }: IncomingMessage): readonly [number, object] {
+function errorResponse(error: Error): readonly [number, object] {
   const { status, code } = error instanceof RegistryError ? error : { status: 500, code: 500 };
-  const isApicurioConflict = status === 409 && /^\/+apis\/+registry\//.test(url);
   // Apicurio's clients show `title` and `detail`.
-  return [
-    status,
-    { error_code: isApicurioConflict ? status : code, message: error.message, title: error.message, status },
-  ];
+  return [status, { error_code: code, message: error.message, title: error.message, status }];
 }
