@@ -135,6 +135,7 @@ export const BROKER_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'log.flush.start.offset.checkpoint.interval.ms', type: 'int', defaultValue: '60000', min: 0 },
   { name: 'log.preallocate', type: 'boolean', defaultValue: 'false', isDynamic: true },
   { name: 'auto.create.topics.enable', type: 'boolean', defaultValue: 'true' },
+  { name: 'mqlab.auto.create.topics.wait', type: 'boolean', defaultValue: 'true', isHidden: true },
   { name: 'min.insync.replicas', type: 'int', defaultValue: '1', min: 1, isDynamic: true },
   { name: 'log.message.timestamp.type', type: 'string', defaultValue: 'CreateTime', oneOf: ['CreateTime', 'LogAppendTime'], isDynamic: true },
   { name: 'log.message.timestamp.before.max.ms', type: 'long', defaultValue: '9223372036854775807', min: 0, isDynamic: true },

@@ -55,6 +55,11 @@ export class TopicCreation {
     this.onProblem = onProblem;
   }
 
+  /** Whether the request that causes a creation may see the topic. In Kafka, only a later request does. */
+  get revealsAtOnce(): boolean {
+    return this.config.boolean('mqlab.auto.create.topics.wait');
+  }
+
   /**
    * Creates missing topics and returns a result for each. Never rejects: if the controller is unreachable, the map is
    * empty and clients retry.

@@ -13,7 +13,8 @@ import type { BrokerServices } from '../services.ts';
  * Metadata 0–13: returns brokers, topics, partitions and leaders.
  *
  * All topics are requested with an empty list in v0 and with null in later versions. A missing topic is created if
- * auto.create.topics.enable and the request (v4+) both allow it. The same response then includes it.
+ * auto.create.topics.enable and the request (v4+) both allow it. The same response then includes it, unless
+ * mqlab.auto.create.topics.wait is off.
  */
 type AskedTopics = RequestOf<typeof Metadata>['topics'];
 type TopicAnswer = ResponseInput<typeof Metadata>['topics'][number];
@@ -26,7 +27,9 @@ export const metadataHandler = handlerOf(Metadata, (broker, request, call) => {
   }
   // Charged to the quota but never rejected, because Metadata has no error for it.
   const { gate } = broker.quotas.mutations.open(call.throttle.holder, false);
+  const early = broker.topicCreation.revealsAtOnce ? null : answer(broker, request, call, asked, new Map());
   return broker.topicCreation.createMissing(names, gate).then((created) => {
+    if (early !== null) return early;
     const failures = new Map([...created].map(([name, { errorCode }]) => [name, failureOf(errorCode)]));
     return answer(broker, request, call, asked, failures);
   });

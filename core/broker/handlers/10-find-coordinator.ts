@@ -49,7 +49,8 @@ async function find(broker: BrokerServices, call: RequestCall, keyType: number, 
   if (keyType === SHARE && (call.apiVersion < SHARE_SINCE || !SHARE_KEY.test(key))) {
     return none(ErrorCode.INVALID_REQUEST, 'A share partition key must have the form groupId:topicId:partition.');
   }
-  const exists = await kind.ensure();
+  const mayUse = broker.topicCreation.revealsAtOnce || broker.image.topics.has(kind.topic);
+  const exists = (await kind.ensure()) && mayUse;
   const partition = broker.image.topics.get(kind.topic)?.partitions[kind.partition()];
   const leader = exists ? (partition?.leader ?? -1) : -1;
   const endPoint = broker.endPointOf(leader, call.listenerName);
