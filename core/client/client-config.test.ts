@@ -38,6 +38,8 @@ test('numeric, boolean and acks config values given as strings are converted', (
 test.each([
   [{ 'linger.m': 5 }, /unknown setting "linger.m"; did you mean linger.ms/],
   [{ nonsense: 5 }, /unknown setting "nonsense"; known settings: acks/],
+  [{ 'partitioner.class': 'com.example.Mine' }, /expected org\.apache\S+RoundRobinPartitioner, or an empty value/],
+  [{ 'transaction.two.phase.commit.enable': true }, /expected false$/],
   [{ acks: '2' }, /acks: invalid value "2"; expected one of all, -1, 0, 1/],
   [{ 'linger.ms': -1 }, /linger.ms: invalid value -1; expected an integer from 0/],
   [{ 'batch.size': '1k' }, /batch.size/],

@@ -56,6 +56,7 @@ const common = {
 const WITHOUT_EFFECT: readonly string[] = [
   'enable.metrics.push',
   'interceptor.classes',
+  'internal.throw.on.fetch.stable.offset.unsupported',
   'key.deserializer',
   'key.serializer',
   'metadata.max.idle.ms',
@@ -63,6 +64,7 @@ const WITHOUT_EFFECT: readonly string[] = [
   'metrics.num.samples',
   'metrics.recording.level',
   'metrics.sample.window.ms',
+  'partitioner.availability.timeout.ms',
   'receive.buffer.bytes',
   'send.buffer.bytes',
   'value.deserializer',
@@ -79,7 +81,10 @@ export function withoutEffect(input: Readonly<Record<string, unknown>>): readonl
 }
 
 function effective<T extends Readonly<Record<string, unknown>>>(input: T, environment: Environment | undefined): T {
-  const used = Object.entries(input).filter(([name]) => !WITHOUT_EFFECT.includes(name));
+  // As in Kafka, an empty client.id stands for the default.
+  const used = Object.entries(input).filter(
+    ([name, value]) => !WITHOUT_EFFECT.includes(name) && !(name === 'client.id' && value === ''),
+  );
   return resolveClientSettings(Object.fromEntries(used) as T, environment);
 }
 
@@ -102,10 +107,12 @@ const producerSettings = {
   'compression.gzip.level': gzipLevel(),
   'compression.lz4.level': integer(9, 1, 17),
   'compression.zstd.level': integer(3, -131_072, 22),
+  'partitioner.class': partitionerClass(),
   'partitioner.ignore.keys': flag(false),
   'partitioner.adaptive.partitioning.enable': flag(true),
   'transactional.id': text(null),
   'transaction.timeout.ms': integer(60_000, 1),
+  'transaction.two.phase.commit.enable': anyCase(choice('false', ['false'])),
 } as const;
 
 const consumerSettings = {
@@ -154,6 +161,17 @@ function gzipLevel(): Setting<number> {
   const levels = integer(-1, -1, 9);
   const parse = (value: unknown) => (levels.parse(value) === 0 ? undefined : levels.parse(value));
   return { ...levels, allowed: 'an integer from 1 to 9, or -1 for the default', parse };
+}
+
+/** Kafka 4 has one partitioner class. Without it, the producer uses the key's hash or the sticky partition. */
+function partitionerClass(): Setting<'round-robin' | null> {
+  const className = 'org.apache.kafka.clients.producer.RoundRobinPartitioner';
+  const parse = (value: unknown): 'round-robin' | null | undefined => {
+    const name = String(value ?? '').trim();
+    if (name === '') return null;
+    return `.${className}`.endsWith(`.${name}`) ? 'round-robin' : undefined;
+  };
+  return { defaultValue: null, allowed: `${className}, or an empty value for the default`, parse };
 }
 
 function resetPolicy(): Setting<string> {

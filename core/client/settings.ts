@@ -74,7 +74,7 @@ export function secret(): Setting<string | null> {
 export function choice<const T extends string>(defaultValue: T, values: readonly T[]): Setting<T> {
   return {
     defaultValue,
-    allowed: `one of ${values.join(', ')}`,
+    allowed: `${values.length > 1 ? 'one of ' : ''}${values.join(', ')}`,
     parse: (value) => values.find((each) => each === String(value).trim()),
   };
 }

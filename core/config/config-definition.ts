@@ -109,7 +109,11 @@ function parseText(definition: ConfigDefinition, text: string): ParsedConfig {
 export function allowedValues(definition: ConfigDefinition): string {
   const { type, min, max, noneOf, oneOf, pattern } = definition;
   if (pattern !== undefined) return pattern.words;
-  if (oneOf !== undefined) return `${type === 'list' ? 'a list of' : 'one of'} ${oneOf.join(', ')}`;
+  if (oneOf !== undefined) {
+    const named = oneOf.filter((each) => each !== '');
+    const choice = type === 'list' ? 'a list of ' : named.length > 1 ? 'one of ' : '';
+    return `${choice}${named.join(', ')}${named.length < oneOf.length ? ', or an empty value' : ''}`;
+  }
   if (type === 'boolean') return 'true or false';
   if (type === 'string' || type === 'list' || type === 'password' || type === 'class') return `a ${type}`;
   const kind = type === 'double' ? 'a number' : `an integer (${type})`;

@@ -22,6 +22,13 @@ test('every default is a valid value for its setting', () => {
   expect([...KNOWN.keys()].filter((name) => DEFINITIONS.has(name))).toEqual([]);
 });
 
+test('an error names an empty value in words', () => {
+  expect(parseConfig({ name: 'a', type: 'string', defaultValue: '', oneOf: ['', 'x', 'y'] }, 'z')).toEqual({
+    ok: false,
+    message: 'Invalid value z for configuration a: one of x, y, or an empty value',
+  });
+});
+
 test("topic defaults match Kafka's in the topic's units, where the broker setting is in hours or unset", () => {
   const defaults = ['retention.ms', 'segment.ms', 'segment.jitter.ms', 'flush.ms', 'max.message.bytes'].map(
     (name) => TOPIC_CONFIGS.get(name)!.defaultValue,

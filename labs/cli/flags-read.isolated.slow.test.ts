@@ -132,6 +132,7 @@ const VALUES: Readonly<Record<string, string>> = {
   '--entity-type': 'topics',
   '--file': pathOfFile('lines.txt'),
   '--reader-property': 'parse.key=false',
+  '--line-reader': 'LineMessageReader',
   '--reader-config': pathOfFile('reader.properties'),
   '--formatter-property': 'print.key=true',
   '--formatter-config': pathOfFile('print.properties'),

@@ -1,8 +1,9 @@
 import type { ConsumerRecord } from '../../client/consumer/fetched-partition.ts';
+import type { DecoderName } from '../dump/decoders.ts';
 import { flagProperty, unescaped } from '../kit/client-options.ts';
 import { jsonLine } from '../kit/output.ts';
 import { UsageError } from '../kit/usage-error.ts';
-import { deserializerOf, type TextOf, utf8Of, visibleBytes } from '../values/record-text.ts';
+import { builtInClass, deserializerOf, type TextOf, utf8Of, visibleBytes } from '../values/record-text.ts';
 
 /**
  * Record formatting for `mqlab consume`.
@@ -14,6 +15,7 @@ export const PROPERTIES = [
   'print.timestamp',
   'print.key',
   'print.offset',
+  'print.delivery',
   'print.epoch',
   'print.partition',
   'print.headers',
@@ -89,7 +91,9 @@ export function asLine(given: Record<string, string>, textOf: Deserializers, isT
   add('print.timestamp', (record) => `${record.timestampType}:${record.timestamp}`);
   add('print.partition', (record) => `Partition:${record.partition}`);
   add('print.offset', (record) => `Offset:${record.offset}`);
-  add('print.epoch', (record) => `Epoch:${record.leaderEpoch}`);
+  // Only records of a share consumer have a delivery count.
+  add('print.delivery', () => 'Delivery:NOT_PRESENT');
+  add('print.epoch', ({ leaderEpoch }) => `Epoch:${leaderEpoch < 0 ? 'NOT_PRESENT' : leaderEpoch}`);
   if (shows('print.headers')) {
     fields.push(({ headers }) => {
       if (headers.length === 0) return Buffer.from('NO_HEADERS');
@@ -116,29 +120,37 @@ function joined(parts: readonly Buffer[], separator: Buffer): Buffer {
   return Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [separator, part])));
 }
 
-/** Kafka's formatters for the internal topics, and the decoder that replaces each. They print JSON. */
-const DECODED = {
-  OffsetsMessageFormatter: 'offsets',
-  GroupMetadataMessageFormatter: 'offsets',
-  TransactionLogMessageFormatter: 'transaction-log',
-  ShareGroupStateMessageFormatter: 'share-group-state',
-} as const;
+interface Decoded {
+  readonly decoder: DecoderName;
+  /** The record types that are printed, from the start of the key. */
+  readonly types: readonly number[];
+}
+
+/** Kafka's formatters. Those for the internal topics print JSON. */
+const FORMATTERS: Readonly<Record<string, Decoded | 'default' | 'nothing'>> = {
+  DefaultMessageFormatter: 'default',
+  LoggingMessageFormatter: 'default',
+  NoOpMessageFormatter: 'nothing',
+  OffsetsMessageFormatter: { decoder: 'offsets', types: [0, 1] },
+  GroupMetadataMessageFormatter: { decoder: 'offsets', types: [2] },
+  ShareGroupMessageFormatter: { decoder: 'offsets', types: [10, 11, 12, 13, 14, 15] },
+  TransactionLogMessageFormatter: { decoder: 'transaction-log', types: [0] },
+  ShareGroupStateMessageFormatter: { decoder: 'share-group-state', types: [0, 1] },
+};
 
 /**
  * Looks up a formatter by class name, including old names such as `kafka.tools.NoOpMessageFormatter`. Returns null for
  * the default.
  */
 export async function formatterOf(name: string): Promise<Format | null> {
-  const short = name.slice(Math.max(name.lastIndexOf('.'), name.lastIndexOf('$')) + 1);
-  if (short === 'DefaultMessageFormatter') return null;
-  if (short === 'NoOpMessageFormatter') return () => '';
-  if (!(short in DECODED)) {
-    const allowed = ['DefaultMessageFormatter', 'NoOpMessageFormatter', ...Object.keys(DECODED)];
-    throw new UsageError(`--formatter ${name}: expected one of ${allowed.join(', ')}`);
-  }
+  const formatter = builtInClass('--formatter', name, FORMATTERS);
+  if (formatter === 'default') return null;
+  if (formatter === 'nothing') return () => '';
   const { DECODERS } = await import('../dump/decoders.ts');
   const { plain } = await import('../dump/plain.ts');
-  const decode = DECODERS[DECODED[short as keyof typeof DECODED]];
-  return ({ topic, partition, offset, key, value }) =>
-    `${jsonLine({ topic, partition, offset, ...decode(key, value) }, plain)}\n`;
+  const decode = DECODERS[formatter.decoder];
+  return ({ topic, partition, offset, key, value }) => {
+    if (key === null || !formatter.types.includes(key.readInt16BE())) return '';
+    return `${jsonLine({ topic, partition, offset, ...decode(key, value) }, plain)}\n`;
+  };
 }

@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
+import { clientTypesWithSetting } from '../../client/client-config.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import type { ConsumerRecord } from '../../client/consumer/fetched-partition.ts';
+import { isProviderSetting } from '../../security/config-providers.ts';
 import { type ClientFlags, clientSettings, jsonFlag, properties, serverFlags } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { note, write } from '../kit/output.ts';
@@ -98,7 +100,7 @@ export function consumeCommand(): Command {
 async function run(options: Options): Promise<void> {
   const { topic, include } = options;
   if (topic === undefined && include === undefined) throw new UsageError('--topic or --include is required');
-  const { settings, groupId } = settingsOf(options);
+  const { settings, adminSettings, groupId } = settingsOf(options);
   const countMax =
     options.maxMessages === undefined || options.maxMessages === '-1'
       ? Number.POSITIVE_INFINITY
@@ -113,8 +115,7 @@ async function run(options: Options): Promise<void> {
   const { Consumer: ConsumerClass } = await import('../../client/consumer/consumer.ts');
   const { realPorts } = await import('../../ports/real/ports.ts');
   const consumer = new ConsumerClass(realPorts(), settings);
-  const topics =
-    groupId === null ? new FollowedTopics(consumer, clientSettings('admin', options), matching ?? topic!) : null;
+  const topics = groupId === null ? new FollowedTopics(consumer, adminSettings, matching ?? topic!) : null;
   let count = 0;
   let stopped = false;
   const stop = () => {
@@ -173,14 +174,19 @@ function settingsOf(options: Options) {
   const settings = {
     'client.id': 'console-consumer',
     ...(options.fromBeginning ? { 'auto.offset.reset': 'earliest' } : {}),
+    'allow.auto.create.topics': groupId !== null,
     ...fromFlags,
     ...(isolationLevel === undefined
       ? {}
       : { 'isolation.level': oneOf('--isolation-level', isolationLevel, ['read_uncommitted', 'read_committed']) }),
-    'allow.auto.create.topics': groupId !== null,
-    ...(groupId === null ? {} : { 'group.id': groupId }),
+    ...(groupId === null ? { 'enable.auto.commit': false } : { 'group.id': groupId }),
   };
-  return { settings, groupId };
+  // Without a group, an admin client finds the partitions. It needs the same connection settings.
+  const shared = Object.entries(fromFlags).filter(
+    ([name]) => clientTypesWithSetting(name).includes('admin') || isProviderSetting(name),
+  );
+  const adminSettings = { ...Object.fromEntries(shared), 'bootstrap.servers': fromFlags['bootstrap.servers'] };
+  return { settings, adminSettings, groupId };
 }
 
 async function formatOf(options: Options): Promise<(record: ConsumerRecord) => Buffer | string> {

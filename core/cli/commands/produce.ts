@@ -8,6 +8,7 @@ import { note } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { warnIfUnreachable } from '../kit/unreachable.ts';
 import { UsageError, wholeNumber } from '../kit/usage-error.ts';
+import { builtInClass } from '../values/record-text.ts';
 import { checkFile, lineParser, linesOf, PROPERTIES } from './produce-lines.ts';
 
 /**
@@ -46,6 +47,7 @@ interface Options extends ClientFlags, Partial<Record<keyof typeof SETTING_FLAGS
   readonly file?: string;
   readonly readerProperty?: readonly string[];
   readonly readerConfig?: string;
+  readonly lineReader?: string;
   readonly commandProperty?: readonly string[];
   readonly partition?: string;
   readonly sync?: boolean;
@@ -101,7 +103,7 @@ export function produceCommand(): Command {
         '--metadata-expiry-ms <ms>',
         'Milliseconds between metadata refreshes. Sets metadata.max.age.ms (default: 300000)',
       ),
-      refused('--line-reader <class>', 'Java classes cannot be loaded; use --reader-property'),
+      flag('--line-reader <class>', 'Name of a Kafka reader. Only the default, LineMessageReader, is built in'),
       refused('--socket-buffer-size <bytes>', 'the operating system sizes socket buffers'),
     ],
   }).action(run);
@@ -112,6 +114,7 @@ async function run(options: Options): Promise<void> {
   if (options.topic === undefined) throw new UsageError('--topic is required');
   const { topic } = options;
   checkFile(options.file);
+  if (options.lineReader !== undefined) builtInClass('--line-reader', options.lineReader, { LineMessageReader: true });
   const partition = options.partition === undefined ? undefined : wholeNumber('--partition', options.partition, 0);
   const parse = lineParser({
     ...(options.readerConfig === undefined

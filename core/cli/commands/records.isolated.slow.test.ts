@@ -156,3 +156,42 @@ test('mqlab groups --delete with conflicting flags deletes nothing, and an expor
     '"currentOffset":0,"logEndOffset":3,"lag":3',
   );
 });
+
+test("mqlab produce accepts Kafka's RoundRobinPartitioner and LineMessageReader by their class names", async () => {
+  await on('topics', '--create', '--topic', 'spread', '--partitions', '3');
+  const partitioner = [
+    '--producer-property',
+    'partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner',
+  ];
+  const reader = ['--line-reader', 'org.apache.kafka.tools.LineMessageReader'];
+  expect((await produce('spread', '1\n2\n3\n4\n5\n6\n', ...partitioner, ...reader)).error).toBeNull();
+  expect((await on('offsets', '--topic', 'spread')).stdout).toBe('spread:0:2\nspread:1:2\nspread:2:2\n');
+});
+
+test("properties that Kafka's console tools ignore cause a warning, and a likely typo is an error", async () => {
+  const sent = await produce(
+    'lenient',
+    'a\n',
+    '--producer-property',
+    'group.id=g',
+    '--property',
+    'schema.registry.url=x',
+  );
+  expect(sent.stderr).toMatch(/ignoring group\.id.*\n.*ignoring the unknown name schema\.registry\.url/);
+  const settings = ['acks=all', 'enable.auto.commit=true', 'client.id='].flatMap((each) => [
+    '--consumer-property',
+    each,
+  ]);
+  const read = await consume(
+    'lenient',
+    1,
+    ...settings,
+    '--property',
+    'parse.key=true',
+    '--property',
+    'print.delivery=true',
+  );
+  expect(read.stdout).toBe('Delivery:NOT_PRESENT\ta\n');
+  expect((await produce('lenient', 'a\n', '--producer-property', 'linger.m=5')).error?.message).toContain('linger.ms');
+  expect((await consume('lenient', 1, '--property', 'print.keys=true')).error?.name).toBe('UsageError');
+});

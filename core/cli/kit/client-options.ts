@@ -1,6 +1,7 @@
 import type { Admin } from '../../client/admin/admin.ts';
-import { addressOf, clientTypesWithSetting } from '../../client/client-config.ts';
+import { addressOf, CLIENT_SETTINGS, clientTypesWithSetting, withoutEffect } from '../../client/client-config.ts';
 import { isClientSecuritySetting } from '../../client/security-settings.ts';
+import { nearestName } from '../../config/config-definition.ts';
 import { isProviderSetting } from '../../security/config-providers.ts';
 import { readCommandConfig, resolveForCommand } from './command-config.ts';
 import { type Flag, flag } from './flags.ts';
@@ -41,7 +42,8 @@ type ClientKind = 'producer' | 'consumer' | 'admin';
 
 /**
  * Builds client settings from `--command-config`, overridden by individual flags. One file can serve several client
- * types, so settings of other types are skipped. Unknown settings cause a warning, as in Kafka's tools.
+ * types, so settings of other types are skipped. Unknown settings cause a warning, as in Kafka's tools, but a likely
+ * typo in a flag is passed on for the client to reject.
  */
 export function clientSettings(
   kind: ClientKind,
@@ -62,7 +64,14 @@ export function clientSettings(
       note(`--command-config ${flags.commandConfig}: ignoring unknown settings: ${unknown.join(', ')}`);
   }
   if (flags.bootstrapServer !== undefined) delete settings['bootstrap.servers'];
-  const resolved = resolveForCommand({ ...settings, ...single });
+  const own = Object.keys(CLIENT_SETTINGS[kind]);
+  for (const [name, value] of Object.entries(single)) {
+    const isTypo = clientTypesWithSetting(name).length === 0 && nearestName(name, own) !== null;
+    const isAccepted = own.includes(name) || withoutEffect({ [name]: value }).length > 0;
+    if (isAccepted || isTypo || isClientSecuritySetting(name) || isProviderSetting(name)) settings[name] = value;
+    else note(`ignoring ${name}, which is not a setting of the ${kind}`);
+  }
+  const resolved = resolveForCommand(settings);
   const servers = flags.bootstrapServer ?? resolved['bootstrap.servers'] ?? fallbackServer;
   return { ...resolved, 'bootstrap.servers': bootstrapServers(servers) };
 }
@@ -88,7 +97,10 @@ export async function withAdmin<T>(
   }
 }
 
-/** Parses the `key=value` pairs of a flag. If `allowed` is given, other keys are rejected. */
+/**
+ * Parses the `key=value` pairs of a flag. If `allowed` is given, other keys are ignored with a warning, because Kafka's
+ * tools ignore them. A likely typo is rejected.
+ */
 export function properties(
   name: string,
   pairs: readonly string[],
@@ -99,10 +111,9 @@ export function properties(
     const at = pair.indexOf('=');
     if (at <= 0) throw new UsageError(`${name} ${pair}: expected NAME=VALUE`);
     const key = pair.slice(0, at);
-    if (allowed !== undefined && !allowed.includes(key)) {
-      throw new UsageError(`${name} ${pair}: unknown name; expected one of ${allowed.join(', ')}`);
-    }
-    result[key] = pair.slice(at + 1);
+    if (allowed === undefined || allowed.includes(key)) result[key] = pair.slice(at + 1);
+    else if (nearestName(key, allowed) === null) note(`${name}: ignoring the unknown name ${key}`);
+    else throw new UsageError(`${name} ${pair}: unknown name; expected one of ${allowed.join(', ')}`);
   }
   checkSettingFiles(Object.entries(result));
   return result;

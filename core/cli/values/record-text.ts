@@ -25,13 +25,23 @@ const DESERIALIZERS: Readonly<Record<string, TextOf>> = {
   FloatDeserializer: fixed('FloatDeserializer', 4, (bytes) => javaNumber(shortestFloat(bytes.readFloatBE()))),
   BooleanDeserializer: fixed('BooleanDeserializer', 1, (bytes) => String(bytes[0] !== 0)),
   UUIDDeserializer: asIs,
+  VoidDeserializer: fixed('VoidDeserializer', 0, () => ''),
 };
+
+/**
+ * Looks up one of Kafka's classes by its simple name, so that the packages of all Kafka versions work. Throws
+ * UsageError for any other class.
+ */
+export function builtInClass<T>(flag: string, name: string, classes: Readonly<Record<string, T>>): T {
+  const simple = name.trim().split(/[.$]/).at(-1)!;
+  if (Object.hasOwn(classes, simple)) return classes[simple]!;
+  const names = Object.keys(classes);
+  throw new UsageError(`${flag} ${name}: expected ${names.length > 1 ? 'one of ' : ''}${names.join(', ')}`);
+}
 
 /** Accepts `org.apache.kafka.common.serialization.LongDeserializer` or the simple class name. */
 export function deserializerOf(flag: string, name: string): TextOf {
-  const found = DESERIALIZERS[name.slice(name.lastIndexOf('.') + 1)];
-  if (found !== undefined) return found;
-  throw new UsageError(`${flag} ${name}: expected one of ${Object.keys(DESERIALIZERS).join(', ')}`);
+  return builtInClass(flag, name, DESERIALIZERS);
 }
 
 const DECODERS: Readonly<Record<string, TextOf>> = {
@@ -43,9 +53,7 @@ const DECODERS: Readonly<Record<string, TextOf>> = {
 
 /** Accepts `org.apache.kafka.tools.api.LongDecoder`, `kafka.serializer.StringDecoder` or the simple class name. */
 export function decoderOf(flag: string, name: string): TextOf {
-  const found = DECODERS[name.slice(name.lastIndexOf('.') + 1)];
-  if (found !== undefined) return found;
-  throw new UsageError(`${flag} ${name}: expected one of ${Object.keys(DECODERS).join(', ')}`);
+  return builtInClass(flag, name, DECODERS);
 }
 
 /** As Java prints it: 5.0, 1.0E10. */

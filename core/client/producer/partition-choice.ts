@@ -1,7 +1,7 @@
 import type { ProducerConfig } from '../client-config.ts';
 import { ClientError } from '../client-error.ts';
 import { partitionForKey } from '../murmur2.ts';
-import type { Partitioner } from './partitioner.ts';
+import { type Partitioner, roundRobinPartitioner } from './partitioner.ts';
 import type { ProducerTopic } from './producer-topic.ts';
 import type { ProducerRecord } from './record.ts';
 
@@ -15,7 +15,7 @@ export class PartitionChoice {
   private readonly isAdaptive: boolean;
 
   constructor(partitioner: Partitioner | null, config: ProducerConfig) {
-    this.partitioner = partitioner;
+    this.partitioner = partitioner ?? (config['partitioner.class'] === 'round-robin' ? roundRobinPartitioner() : null);
     this.ignoresKeys = config['partitioner.ignore.keys'];
     this.isAdaptive = config['partitioner.adaptive.partitioning.enable'];
   }
