@@ -1,5 +1,5 @@
 // The known differences from Apache Kafka, with reasons. Any other difference fails the run. Each row is as narrow as
-// its reason.
+// its reason. `npm run docs` copies the reasons into core/docs/differences.md, so write them for users.
 import type { Difference } from './compare.ts';
 import type { Pair } from './play.ts';
 
@@ -19,7 +19,7 @@ const ownSettings =
 
 export const KNOWN: readonly Known[] = [
   {
-    reason: 'We say in words what is wrong also where Kafka gives the code alone.',
+    reason: 'Errors have a message also where Kafka returns only the code.',
     path: /[eE]rrorMessage$/,
     when: ({ ours, kafka }) => ours === 'some words' && kafka === null,
   },
@@ -36,63 +36,64 @@ export const KNOWN: readonly Known[] = [
     path: /^(supportedFeatures|finalizedFeatures)\.(metadata\.version|streams\.version|kraft\.version)/,
   },
   {
-    reason: 'The ISR is a set. Kafka lists it in the order of a hash set, and this broker in the order of joining.',
+    reason: 'The ISR is listed in the order of joining. Kafka lists it in hash order.',
     flow: /^(eligible leader replicas|reassignments with a stopped broker) /,
     what: /^a member of the ELR is elected$|, after the broker returns$/,
     path: /\.isrNodes\[\d\]$/,
     when: ({ ours, kafka }) => typeof ours === 'number' && typeof kafka === 'number',
   },
   {
-    reason: 'A removed replica deletes its log, so it is not an eligible leader. Kafka lists it in the ELR.',
+    reason:
+      'A replica that a reassignment removes is not an eligible leader, because its log is deleted. Kafka lists it in the ELR.',
     flow: /^reassignments with a stopped broker /,
     what: /^the ISR ends below min\.insync\.replicas$/,
     path: /\.eligibleLeaderReplicas/,
   },
   {
     reason:
-      'A replica that reports an empty disk is not kept as the last known leader. Kafka would elect it once the ELR is empty, and the other replicas would truncate their logs to zero.',
+      'A replica with an empty disk is not elected as the last known leader. Kafka elects it once the ELR is empty, and the other replicas truncate their logs to zero.',
     flow: /^eligible leader replicas /,
     what: /^the last leader returns with an empty disk$/,
     path: /\.lastKnownElr\[0\]$/,
   },
   {
-    reason: 'A load factor with which the cleaner could never fill its map is refused.',
+    reason: 'A negative load factor for the cleaner is rejected. Kafka accepts it.',
     api: 'IncrementalAlterConfigs',
     what: /^a load factor below 0$/,
   },
   {
     reason:
-      'Two names of one request that would share the name of a metric: here the second is refused, as it is by both when they come one after the other.',
+      'Of two topics in one request whose metric names collide, such as `a.b` and `a_b`, the second is rejected. Kafka creates both.',
     api: 'CreateTopics',
     what: /^a name that collides$/,
     path: /^topics\.topics_v\d_made\./,
   },
   {
-    reason:
-      'Where each broker runs, and how it was started: `mqlab broker` starts without a file, and without a listener for controllers.',
+    reason: 'Listeners, directories and voters have the defaults above.',
     api: 'DescribeConfigs',
     path: ownSettings,
   },
   {
-    reason: 'Settings of the broker have their names for documentation here, no texts.',
+    reason: 'Broker settings have no documentation text.',
     api: 'DescribeConfigs',
     path: /\.documentation$/,
     when: ({ ours }) => ours === null,
   },
   {
-    reason: 'Kafka fails over an operation it does not know (UNKNOWN_SERVER_ERROR); here it is an invalid request.',
+    reason: 'An unknown operation gets `INVALID_REQUEST`. Kafka returns `UNKNOWN_SERVER_ERROR`.',
     api: 'IncrementalAlterConfigs',
     what: /^operation 9$/,
   },
   {
-    reason: 'As above: Kafka fails over a rule that only a filter could be.',
+    reason:
+      'An ACL with a value that only a filter may have gets `INVALID_REQUEST`. Kafka returns `UNKNOWN_SERVER_ERROR`.',
     api: 'CreateAcls',
     path: /^results\[\d\]\.errorCode$/,
     what: /^what only a filter may say$/,
   },
   {
     reason:
-      'An expression is resolved in the heartbeat that brings it; Kafka does it beside, and the epoch rises with a later heartbeat.',
+      'A regular expression is resolved in the heartbeat that has it. Kafka bumps the epoch in a later heartbeat.',
     api: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe'],
     path: /([eE]poch)$/,
     flow: /^consumer group v1$/,
@@ -110,7 +111,7 @@ export const KNOWN: readonly Known[] = [
   },
   {
     reason:
-      'A write under another transactional id is refused by the id (49): here each write of a transaction is verified; Kafka leaves out what the log knows to be open, and finds the sequence wrong.',
+      'A write with another transactional id gets `INVALID_PRODUCER_ID_MAPPING`. Kafka does not verify it again, and checks only its sequence.',
     api: 'Produce',
     what: /^of another id$/,
   },
@@ -128,19 +129,19 @@ export const KNOWN: readonly Known[] = [
     when: ({ ours, kafka }) => ours === -1 && kafka === 0,
   },
   {
-    reason: 'Kafka leaves this unanswered (its persister fails over a partition that the topic does not have).',
+    reason: 'A request for an unknown partition gets a response. Kafka sends none.',
     api: 'DescribeShareGroupOffsets',
     what: /^unknown partition$/,
     when: (_, { kafka }) => kafka.kind === 'timeout',
   },
   {
-    reason: 'Topics that the asker may not describe come last; Kafka has them in the order of its hash table.',
+    reason: 'Topics that the client may not describe come last. Kafka lists them in hash order.',
     api: 'DescribeTopicPartitions',
     flow: /^access /,
     path: /^topics\[\d\]\.name$/,
   },
   {
-    reason: 'A batch that contradicts itself is refused before the log is asked where it begins.',
+    reason: 'The error for a negative sequence has no log start offset.',
     api: 'Produce',
     what: /^a negative sequence$/,
     path: /logStartOffset$/,
