@@ -111,7 +111,7 @@ export function allowedValues(definition: ConfigDefinition): string {
   if (pattern !== undefined) return pattern.words;
   if (oneOf !== undefined) {
     const named = oneOf.filter((each) => each !== '');
-    const choice = type === 'list' ? 'a list of ' : named.length > 1 ? 'one of ' : '';
+    const choice = type === 'list' ? 'a list of ' : named.length > 1 ? 'one of ' : 'only ';
     return `${choice}${named.join(', ')}${named.length < oneOf.length ? ', or an empty value' : ''}`;
   }
   if (type === 'boolean') return 'true or false';

@@ -43,7 +43,6 @@ test('a running broker has the files that Kafka has, also for an empty partition
     isInspectable: true,
   });
   const log = manager.getOrCreate('t', 0, 'abcdefghijklmnopqrstuv', DEFAULT_LOG_CONFIG);
-  log.epochs.assign(0, 0);
   dir.clock.advance(ACTIVE_FILES_INTERVAL_MS);
   const names = (path: string) => (): string[] => dir.files.list(path).map(({ name }) => name);
   const segment = ['.index', '.log', '.timeindex'].map((suffix) => offsetFileName(0, suffix));
@@ -110,8 +109,7 @@ test('a round updates a bounded number of logs, and busy logs do not starve the 
   );
   const activeFiles = new ActiveFiles();
   for (const indexed of [LOGS_PER_ROUND_MAX, logs.length]) {
-    // Without a leader epoch there is no checkpoint to fsync.
-    for (const log of logs) log.append(batch(['a']), -1);
+    for (const log of logs) log.append(batch(['a']), 0);
     await writeRound(logs, activeFiles);
     expect(logs.filter((log) => dir.files.exists(pathOf(log, '.index')))).toHaveLength(indexed);
   }

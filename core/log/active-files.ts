@@ -41,8 +41,8 @@ function isBehind(log: Log): boolean {
 }
 
 function write(log: Log): void {
-  log.epochs.save();
   try {
+    log.epochs.saveOrCreate();
     for (const file of activeOf(log).indexFiles) file.save();
   } catch (error) {
     // The entries stay in memory. A lasting disk failure takes the log offline at its next append or roll.

@@ -139,8 +139,13 @@ export class LeaderEpochs {
     return this.list !== this.savedList;
   }
 
-  /** Starts writing the checkpoint file if the entries have changed. */
-  save(): void {
+  /** Starts writing the checkpoint file if the entries have changed, or if it does not exist yet. */
+  saveOrCreate(): void {
+    if (this.isUnsaved && this.list.length === 0 && !this.file.exists()) this.saved = '';
+    this.save();
+  }
+
+  private save(): void {
     if (this.isLoading || !this.isUnsaved) return;
     this.savedList = this.list;
     const { text } = this;

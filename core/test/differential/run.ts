@@ -4,6 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { SMALL_CLEANER } from '@mqlab/bench/peers/kafka/node.ts';
 import { HANDLERS } from '../../broker/handlers/all.ts';
 import { AUTHORIZER } from '../../broker/security/test/guarded-broker.ts';
 import { SaslHandshake } from '../../protocol/messages/17-sasl-handshake.ts';
@@ -27,6 +28,7 @@ import { startRestartableClusters } from './restartable-clusters.ts';
  * during a flow, unless it tests that.
  */
 const SETTINGS = {
+  ...SMALL_CLEANER,
   'auto.create.topics.enable': false,
   'group.initial.rebalance.delay.ms': 0,
   'group.consumer.assignment.interval.ms': 0,

@@ -87,7 +87,7 @@ export class Operations {
 
   private async join(): Promise<Outcome> {
     const member = this.pick(this.members);
-    const topics = this.pick([[TOPICS[0]!], [TOPICS[0]!], TOPICS]);
+    const topics = this.pick<string[]>([[TOPICS[0]!], [TOPICS[0]!], TOPICS]);
     const errorCode = await member.join(topics);
     return [`${member.groupId} ${member.memberId} ${topics}`, errorCode];
   }

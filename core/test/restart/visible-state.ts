@@ -45,7 +45,8 @@ export async function visibleState(coordinators: Coordinators): Promise<VisibleS
     if (isRebalancing || isUnused) transient.push(groupId);
   }
   const transactions = [
-    (await coordinators.send('transaction', ListTransactions, {})).transactionStates,
+    (await coordinators.send('transaction', ListTransactions, { stateFilters: [], producerIdFilters: [] }))
+      .transactionStates,
     (await coordinators.send('transaction', DescribeTransactions, { transactionalIds: TRANSACTIONAL_IDS }))
       .transactionStates,
   ].map(inAnyOrder);
@@ -77,10 +78,11 @@ async function offsetsOf(coordinators: Coordinators, groupId: string): Promise<V
 }
 
 async function descriptionsOf(coordinators: Coordinators, groupId: string): Promise<Record<string, unknown>> {
+  const byId = { groupIds: [groupId], includeAuthorizedOperations: false };
   return {
     classic: inAnyOrder((await coordinators.send('group', DescribeGroups, { groups: [groupId] })).groups),
-    consumer: inAnyOrder((await coordinators.send('group', ConsumerGroupDescribe, { groupIds: [groupId] })).groups),
-    share: inAnyOrder((await coordinators.send('group', ShareGroupDescribe, { groupIds: [groupId] })).groups),
+    consumer: inAnyOrder((await coordinators.send('group', ConsumerGroupDescribe, byId)).groups),
+    share: inAnyOrder((await coordinators.send('group', ShareGroupDescribe, byId)).groups),
   };
 }
 
