@@ -42,6 +42,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   cli: [
     'ports',
     'protocol',
+    'config',
     'security',
     'rpc',
     'faults',
