@@ -35,7 +35,7 @@ export const MEASURED_CLAIMS: readonly MeasuredClaim<Values>[] = [
     claim: 'C50',
     expected: ['confirmed'],
     judge: ({ segments }) => {
-      // mqlab keeps the indexes of the active segment in memory until it rolls.
+      // mqlab writes the indexes of the active segment up to a second late.
       const closed = segments.slice(0, -1);
       const named = closed.filter(
         ({ name, firstOffset, hasIndexes }) => hasIndexes && name === `${firstOffset}`.padStart(20, '0'),

@@ -186,11 +186,12 @@ function folderTable(folder: string): Table {
     title: 'The directory of a partition on a running broker',
     columns: [{ name: 'file' }, { name: 'bytes', align: 'right' }, { name: 'contents' }],
     rows: readdirSync(folder)
+      .filter((name) => !name.endsWith('.tmp'))
       .sort()
       .map((name) => {
         const kind = Object.keys(WHAT).find((suffix) => name.endsWith(suffix)) ?? '';
         return [name, statSync(join(folder, name)).size, WHAT[kind] ?? ''];
       }),
-    note: 'The active segment keeps its indexes in memory until it is rolled or the broker shuts down cleanly. They are rebuilt after a crash.',
+    note: 'The indexes of the active segment are written about once per second. They are rebuilt after a crash.',
   };
 }
