@@ -5,6 +5,7 @@ import {
 } from '../controller/records/metadata-record.ts';
 import { joinPath } from '../log/file-names.ts';
 import type { Files } from '../ports/files.ts';
+import { KRAFT_FEATURE } from '../quorum/control-batches.ts';
 import { readSnapshot, writeSnapshotPart } from '../quorum/snapshot-file.ts';
 import { FINALIZED_FEATURES, isSupported } from './features.ts';
 
@@ -47,7 +48,7 @@ export function readBootstrapFile(files: Files, directory: string): NewMetadataR
         const record = decodeMetadataRecord(value);
         if (record?.kind === 'userScramCredential') found.push(record);
         if (record?.kind !== 'featureLevel' || FINALIZED_FEATURES.get(record.name) === record.featureLevel) continue;
-        if (isSupported(record.name, record.featureLevel)) found.push(record);
+        if (record.name !== KRAFT_FEATURE && isSupported(record.name, record.featureLevel)) found.push(record);
       }
     },
   });

@@ -16,7 +16,13 @@ import { brokerMetrics } from './broker-metrics.ts';
 import { BrokerRole } from './broker-role.ts';
 import type { BrokerConfig } from './config/broker-config.ts';
 import type { EndPoint } from './config/listeners.ts';
-import { clusterIdOfVoters, controllerEndPointsOf, votersOf } from './config/quorum-config.ts';
+import {
+  clusterIdOfVoters,
+  controllerEndPointsOf,
+  isStandalone,
+  namesOnlyItself,
+  votersOf,
+} from './config/quorum-config.ts';
 import { protocolNumber } from './config/security-settings.ts';
 import { Settings } from './config/settings.ts';
 import { BrokerLifecycle, RegistrationError } from './controller-link/broker-lifecycle.ts';
@@ -25,6 +31,7 @@ import type { Handler } from './dispatch/handler.ts';
 import { rangesFor, supportedRanges } from './features.ts';
 import { MetadataNode } from './metadata-node.ts';
 import type { LogView, NodeView } from './node-view.ts';
+import { checkFormatsItself, formatIfSoleVoter } from './quorum-start.ts';
 import { ConnectionQuota } from './quotas/connection-quota.ts';
 import { windowShape } from './quotas/quotas.ts';
 import { SocketServer } from './requests/socket-server.ts';
@@ -59,6 +66,9 @@ export interface BrokerOptions {
   /** Replaces or wraps the handlers of client requests. It is called once per API, at startup. */
   readonly adaptHandler?: (handler: Handler) => Handler;
 }
+
+const NO_QUORUM_HINT =
+  '. Check controller.quorum.bootstrap.servers, and that a controller was formatted with --standalone or --initial-controllers';
 
 export class Broker {
   readonly metrics: BrokerMetrics = newBrokerMetrics();
@@ -149,7 +159,7 @@ export class Broker {
   }
 
   private get isAlone(): boolean {
-    return votersOf(this.config).length === 0;
+    return isStandalone(this.config);
   }
 
   private shutDownBecauseOf(cause: string): void {
@@ -280,6 +290,7 @@ export class Broker {
       onProblem: this.onLog,
     });
     this.metadataDirectory = dirs.metadata;
+    if (namesOnlyItself(this.config)) await formatIfSoleVoter(this.ports, this.config, dirs.metadata);
     this.openNode(dirs, clusterId)
       .whenControllerKnown.then((problem) => (problem === undefined ? confirmClusterId(dirs) : undefined))
       .catch(this.onFatal);
@@ -352,6 +363,7 @@ export class Broker {
   private async enterCluster(dirs: LogDirs, clusterId: string): Promise<void> {
     const { clock, random } = this.ports;
     const { config } = this;
+    if (namesOnlyItself(config)) await formatIfSoleVoter(this.ports, config, dirs.metadata);
     const node = this.openNode(dirs, clusterId);
     const lifecycle = new BrokerLifecycle({
       clock,
@@ -360,7 +372,10 @@ export class Broker {
       clusterId,
       incarnationId: newId(random),
       rack: config.text('broker.rack'),
-      features: () => (votersOf(config).length === 0 ? rangesFor(this.image.features) : supportedRanges()),
+      features: () =>
+        this.isAlone || (namesOnlyItself(config) && this.image.brokers.size <= 1)
+          ? rangesFor(this.image.features)
+          : supportedRanges(),
       endPoints: () => this.endPoints,
       protocolOf: (listener) => protocolNumber(config, listener),
       logDirs: () => dirs.directories.map((each) => each.directoryId),
@@ -374,7 +389,7 @@ export class Broker {
     });
     this.lifecycle = lifecycle;
     const timeoutMs = config.number('initial.broker.registration.timeout.ms');
-    const late = `no active controller was found within ${timeoutMs} ms (initial.broker.registration.timeout.ms)`;
+    const late = `no active controller was found within ${timeoutMs} ms (initial.broker.registration.timeout.ms)${this.isAlone || votersOf(config).length > 0 ? '' : NO_QUORUM_HINT}`;
     const problem = await new Promise<string | undefined>((resolve) => {
       const timer = clock.setTimer(timeoutMs, () => resolve(late));
       void node.whenControllerKnown.then((found) => {
@@ -426,6 +441,7 @@ export class Broker {
     const { files, random } = this.ports;
     const { metadataLogDir, logDirs } = this.config;
     const known = await clusterIdOf(files, [metadataLogDir, ...(this.config.isBroker ? logDirs : [])]);
+    if (known === null) checkFormatsItself(this.config);
     const derived = known === null ? clusterIdOfVoters(this.config) : null;
     return { clusterId: known ?? derived ?? newId(random), isClusterIdProvisional: derived !== null };
   }

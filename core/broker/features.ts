@@ -1,5 +1,6 @@
 import { ELR_FEATURE } from '../controller/eligible-leaders.ts';
 import type { FeatureRange } from '../controller/registration.ts';
+import { DYNAMIC_KRAFT_VERSION, KRAFT_FEATURE } from '../quorum/control-batches.ts';
 
 /**
  * The supported features (KIP-584). Clients change their behavior based on finalized levels, so only implemented
@@ -9,6 +10,7 @@ import type { FeatureRange } from '../controller/registration.ts';
  * - group.version 1 (KIP-848): the consumer group protocol.
  * - share.version 1 (KIP-932): share groups.
  * - eligible.leader.replicas.version 1 (KIP-966): enabled in new clusters, as in Kafka 4.1 and later.
+ * - kraft.version 1 (KIP-853): a dynamic quorum. The quorum has its level, and the metadata image does not.
  * - metadata.version 25 (Kafka 4.0): the level at which the records in `controller/records/` are written.
  */
 export interface SupportedFeature {
@@ -29,6 +31,7 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: 'group.version', minVersion: 0, maxVersion: GROUP_VERSION },
   { name: 'share.version', minVersion: 0, maxVersion: SHARE_VERSION },
   { name: ELR_FEATURE, minVersion: 0, maxVersion: ELR_VERSION },
+  { name: KRAFT_FEATURE, minVersion: 0, maxVersion: DYNAMIC_KRAFT_VERSION },
 ];
 
 export const FINALIZED_FEATURES: ReadonlyMap<string, number> = new Map([
@@ -38,6 +41,11 @@ export const FINALIZED_FEATURES: ReadonlyMap<string, number> = new Map([
   ['share.version', SHARE_VERSION],
   [ELR_FEATURE, ELR_VERSION],
 ]);
+
+/** The levels in the metadata image, and that of the quorum. A level of 0 is omitted. */
+export function finalizedLevels(inImage: ReadonlyMap<string, number>, isDynamic: boolean): ReadonlyMap<string, number> {
+  return isDynamic ? new Map([...inImage, [KRAFT_FEATURE, DYNAMIC_KRAFT_VERSION]]) : inImage;
+}
 
 export function isSupported(feature: string, level: number): boolean {
   return SUPPORTED_FEATURES.some(

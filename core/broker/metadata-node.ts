@@ -7,8 +7,11 @@ import {
   type NewMetadataRecord,
 } from '../controller/records/metadata-record.ts';
 import type { Log } from '../log/log.ts';
+import { LogDirectoryError } from '../log/log-directory.ts';
+import { addressText } from '../ports/address.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Files } from '../ports/files.ts';
+import type { Address } from '../ports/network.ts';
 import type { Ports } from '../ports/ports.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import { MetadataQuorum } from '../quorum/metadata-quorum.ts';
@@ -21,16 +24,25 @@ import type { Caller } from './caller.ts';
 import { brokerConfigRules } from './config/alterations.ts';
 import type { BrokerConfig } from './config/broker-config.ts';
 import type { EndPoint } from './config/listeners.ts';
-import { votersOf } from './config/quorum-config.ts';
+import {
+  advertisedControllerListenersOf,
+  bootstrapServersOf,
+  controllerListenerNameOf,
+  isStandalone,
+  votersOf,
+} from './config/quorum-config.ts';
 import type { Settings } from './config/settings.ts';
 import { ControllerGateway } from './controller-link/controller-gateway.ts';
 import { frameOf } from './controller-link/envelope.ts';
+import { VoterChanges } from './controller-link/voter-changes.ts';
+import { VoterUpkeep } from './controller-link/voter-upkeep.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
 import { FINALIZED_FEATURES } from './features.ts';
 import { CONTROLLER_GUARDS } from './guards/all.ts';
 import { guarded } from './guards/guard.ts';
 import { CONTROLLER_HANDLERS, UNADVERTISED_APIS } from './handlers/all.ts';
 import { type LogHolder, type LogView, logView } from './node-view.ts';
+import { aloneWarning, quorumProblem, staticVotersOf } from './quorum-start.ts';
 import { Quotas } from './quotas/quotas.ts';
 import { THIS_NODE } from './security/authorizer.ts';
 import { authorizerOf } from './security/authorizer-config.ts';
@@ -84,6 +96,8 @@ export class MetadataNode {
   private readonly links: NodeLinks;
   private readonly onProblem: (message: string) => void;
   private readonly isAlone: boolean;
+  /** Only on a controller without static voters. */
+  private readonly upkeep: VoterUpkeep | null = null;
   /** A live view of the local metadata log. */
   readonly view: LogView;
   private isTold = false;
@@ -105,16 +119,19 @@ export class MetadataNode {
     this.files = files;
     this.logDir = parts.logDir;
     this.onProblem = parts.onProblem;
-    const voters = votersOf(config);
     const toControllers = nodeSecurity(ports, settings, 'controllers');
     const timeoutMs = config.number('controller.socket.timeout.ms');
-    this.links = new NodeLinks(toControllers.ports, {
-      login: toControllers.login,
-      clientId: `mqlab-node-${nodeId}`,
-      addressOf: (id) => voters.find((each) => each.nodeId === id) ?? null,
-      requestTimeoutMs: timeoutMs,
-    });
-    const isAlone = voters.length === 0;
+    const linksBy = (addressOf: (id: number) => Address | null): NodeLinks =>
+      new NodeLinks(toControllers.ports, {
+        login: toControllers.login,
+        clientId: `mqlab-node-${nodeId}`,
+        addressOf,
+        requestTimeoutMs: timeoutMs,
+      });
+    this.links = linksBy((id) => this.quorum.addresses.addressOf(id));
+    const listenerName = controllerListenerNameOf(config);
+    const boundPort = (name: string): number => parts.endPoints().find((each) => each.name === name)?.port ?? 0;
+    const isAlone = isStandalone(config);
     this.isAlone = isAlone;
     this.quorum = MetadataQuorum.open({
       clock,
@@ -125,9 +142,13 @@ export class MetadataNode {
       nodeId,
       clusterId,
       directoryId,
-      voters: isAlone
-        ? [{ nodeId, address: null }]
-        : voters.map(({ nodeId: id, host, port }) => ({ nodeId: id, address: { host, port } })),
+      voters: staticVotersOf(files, config, parts.logDir, clusterId),
+      bootstrapServers: isAlone ? [] : bootstrapServersOf(config, { withoutItself: true }),
+      listenerName,
+      listeners: advertisedControllerListenersOf(config).map((each) => ({
+        ...each,
+        port: each.port || boundPort(each.name),
+      })),
       settings: quorumSettingsOf((name) => config.number(name)),
       send: async (peer, api, body, options) => {
         const answer = await this.links.send(peer, api, body, options);
@@ -148,6 +169,11 @@ export class MetadataNode {
       },
     });
     const { quorum } = this;
+    const problem = quorumProblem(config, quorum);
+    if (problem !== null) {
+      quorum.abandon();
+      throw new LogDirectoryError(problem);
+    }
     this.view = logView(new MetadataLogHolder(quorum, nodeId));
     this.controller = new Controller({
       image,
@@ -176,6 +202,11 @@ export class MetadataNode {
       handleHere: (frame, caller) => this.handleHere(frame, caller),
       links: this.links,
     });
+    if (config.isController && !isAlone && votersOf(config).length === 0) {
+      const joinsAutomatically = config.boolean('controller.quorum.auto.join.enable');
+      this.upkeep = new VoterUpkeep({ ...parts, clock, nodeId, quorum, gateway: this.gateway, joinsAutomatically });
+    }
+    const linksTo = (address: Address): NodeLinks => linksBy(() => address);
     this.services = {
       nodeId,
       clusterId,
@@ -186,11 +217,14 @@ export class MetadataNode {
       controller,
       quorum,
       gateway: this.gateway,
+      voterChanges: new VoterChanges({ clock, clusterId, quorum, listenerName, linksTo }),
       controllers: () => {
         const [own] = parts.endPoints();
         if (isAlone) return own === undefined ? [] : [{ nodeId, ...own }];
-        const name = config.list('controller.listener.names')[0] ?? OWN_LISTENER;
-        return voters.map((voter) => ({ name, ...voter }));
+        return [...new Set([...quorum.voters.ids, quorum.leader.leaderId])].flatMap((id) => {
+          const address = id < 0 ? null : quorum.addresses.addressOf(id);
+          return address === null ? [] : [{ name: listenerName, nodeId: id, ...address }];
+        });
       },
       handleForwarded: async (frame, from) => this.dispatch.handle(frame, from, OWN_LISTENER),
       authorizer: authorizerOf(config, image.accessRules, {
@@ -211,22 +245,26 @@ export class MetadataNode {
   }
 
   start(): void {
+    const warning = aloneWarning(this.services.config, this.quorum);
+    if (warning !== null) this.onProblem(warning);
     this.quorum.start();
+    this.upkeep?.start();
   }
 
   /** After its log fails, this node no longer learns the leader, so it tries the voters in turn. */
   private leaderToAsk(): LeaderAndEpoch {
     const { leader, isEnded } = this.quorum;
     if (!isEnded) return leader;
-    const others = votersOf(this.services.config).filter(({ nodeId }) => nodeId !== this.services.nodeId);
+    const others = this.quorum.voters.except(this.services.nodeId);
     if (others.length === 0) return leader;
-    return { ...leader, leaderId: others[this.asked++ % others.length]!.nodeId };
+    return { ...leader, leaderId: others[this.asked++ % others.length]! };
   }
 
   /** Called when a voter reports that this node's cluster id differs from its own. */
   private isStranger(voter: number): void {
     const { clusterId } = this.services;
-    const text = `INCONSISTENT_CLUSTER_ID: controller ${voter} does not belong to cluster ${clusterId}; cluster.id in meta.properties of log.dirs must match the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE`;
+    const name = voter >= 0 ? voter : addressText(this.quorum.addresses.addressOf(voter)!);
+    const text = `INCONSISTENT_CLUSTER_ID: controller ${name} does not belong to cluster ${clusterId}; cluster.id in meta.properties of log.dirs must match the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE`;
     if (!this.isTold) this.onProblem(text);
     this.isTold = true;
     this.controllerKnown(text);
@@ -263,6 +301,7 @@ export class MetadataNode {
 
   /** Rejects if the metadata log could not be closed cleanly. The node is stopped either way. */
   async close(): Promise<void> {
+    this.upkeep?.stop();
     this.controller.deactivate();
     try {
       await this.quorum.close();

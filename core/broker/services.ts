@@ -21,6 +21,7 @@ import type { EndPoint } from './config/listeners.ts';
 import type { Settings } from './config/settings.ts';
 import type { ControllerGateway } from './controller-link/controller-gateway.ts';
 import type { TopicCreation } from './controller-link/topic-creation.ts';
+import type { VoterChanges } from './controller-link/voter-changes.ts';
 import type { FetchSessions } from './fetch/fetch-sessions.ts';
 import type { Quotas } from './quotas/quotas.ts';
 import type { ReplicationThrottle } from './quotas/replication-throttle.ts';
@@ -46,7 +47,8 @@ export interface NodeServices {
   readonly quorum: MetadataQuorum;
   /** Sends requests to the active controller, on this node or another. */
   readonly gateway: ControllerGateway;
-  /** The voters and their addresses. */
+  readonly voterChanges: VoterChanges;
+  /** The voters and the leader, each with the listener on which controllers connect. */
   readonly controllers: () => readonly (EndPoint & { readonly nodeId: number })[];
   /** Handles a request from an Envelope with this node's controller. */
   readonly handleForwarded: (frame: Buffer, from: Caller) => Promise<Reply>;

@@ -177,6 +177,8 @@ export const BROKER_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'unclean.leader.election.interval.ms', type: 'long', defaultValue: '300000', min: 1, isHidden: true },
   { name: 'replica.selector.class', type: 'string', defaultValue: null, oneOf: ['org.apache.kafka.common.replica.RackAwareReplicaSelector', 'org.apache.kafka.common.replica.LeaderSelector'] },
   { name: 'controller.quorum.voters', type: 'list', defaultValue: '' },
+  { name: 'controller.quorum.bootstrap.servers', type: 'list', defaultValue: '' },
+  { name: 'controller.quorum.auto.join.enable', type: 'boolean', defaultValue: 'false' },
   { name: 'controller.quorum.election.timeout.ms', type: 'int', defaultValue: '1000', min: 0 },
   { name: 'controller.quorum.fetch.timeout.ms', type: 'int', defaultValue: '2000', min: 0 },
   { name: 'controller.quorum.election.backoff.max.ms', type: 'int', defaultValue: '1000', min: 0 },

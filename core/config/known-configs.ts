@@ -98,8 +98,6 @@ export const KNOWN_KAFKA_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'share.coordinator.cached.buffer.max.bytes', type: 'int', defaultValue: '1048588', min: 524288, isDynamic: true },
   { name: 'transaction.state.log.load.buffer.size', type: 'int', defaultValue: '5242880', min: 1 },
   { name: 'transaction.two.phase.commit.enable', type: 'boolean', defaultValue: 'false' },
-  { name: 'controller.quorum.bootstrap.servers', type: 'list', defaultValue: '' },
-  { name: 'controller.quorum.auto.join.enable', type: 'boolean', defaultValue: 'false' },
   { name: 'metrics.num.samples', type: 'int', defaultValue: '2', min: 1 },
   { name: 'metrics.sample.window.ms', type: 'long', defaultValue: '30000', min: 1 },
   { name: 'metric.reporters', type: 'list', defaultValue: 'org.apache.kafka.common.metrics.JmxReporter', isDynamic: true },

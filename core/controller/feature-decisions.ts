@@ -36,9 +36,7 @@ export function updateFeatures(
   const levels = new Map<string, number>();
   for (const { feature, level, upgradeType } of updates) {
     const current = levels.get(feature) ?? image.features.get(feature) ?? 0;
-    const problem =
-      problemOf(controllerId, supported, { feature, level, upgradeType }, current) ??
-      unsupportedBy(image, feature, level);
+    const problem = updateProblem(image, controllerId, supported, { feature, level, upgradeType }, current);
     if (problem !== null) {
       const message = `The update failed for all features since the following feature had an error: Invalid update version ${level} for feature ${feature}. ${problem}`;
       return { records: [], response: refused(ErrorCode.INVALID_UPDATE_VERSION, message) };
@@ -46,6 +44,17 @@ export function updateFeatures(
     levels.set(feature, level);
   }
   return { records: featureRecords(image, levels, minInSyncReplicas), response: ACCEPTED };
+}
+
+/** Why a feature cannot go from the level `current` to that of the update, or null. */
+export function updateProblem(
+  image: ClusterImage,
+  controllerId: number,
+  supported: readonly SupportedFeature[],
+  update: FeatureUpdate,
+  current: number,
+): string | null {
+  return problemOf(controllerId, supported, update, current) ?? unsupportedBy(image, update.feature, update.level);
 }
 
 /** The records that finalize `levels`, and what these require. */

@@ -182,12 +182,19 @@ export function layoutProperties(layout: ClusterLayout, node: ClusterNode, logDi
 }
 
 /** Formats a new log directory, like `kafka-storage format`. The node adds the directory ID when it first opens it. */
-export function formatLogDir(files: Files, path: string, clusterId: string, nodeId: number): void {
+export function formatLogDir(
+  files: Files,
+  path: string,
+  clusterId: string,
+  nodeId: number,
+  directoryId?: string,
+): void {
   files.makeDirectory(path);
   const name = `${path}/meta.properties`;
   if (files.exists(name)) return;
   const file = files.open(name, 'createNew');
-  file.append([Buffer.from(`version=1\ncluster.id=${clusterId}\nnode.id=${nodeId}\n`)]);
+  const idLine = directoryId === undefined ? '' : `directory.id=${directoryId}\n`;
+  file.append([Buffer.from(`version=1\ncluster.id=${clusterId}\nnode.id=${nodeId}\n${idLine}`)]);
   file.close();
 }
 

@@ -48,8 +48,8 @@ export class LeaderRole {
   parked: ParkedFetch[] = [];
   /** Voters that have fetched since the last time a majority had. */
   private readonly heard = new Set<number>();
-  private readonly others: number;
-  private readonly majority: number;
+  private readonly self: number;
+  private voterSet: VoterSet;
   private readonly quorumTimeoutMs: number;
   private quorumDeadline: number;
 
@@ -67,29 +67,49 @@ export class LeaderRole {
     this.epochStartOffset = options.epochStartOffset;
     this.grantingVoters = options.grantingVoters;
     this.outbox = new Outbox(others, nowMs);
-    this.others = others.length;
-    this.majority = voters.majority;
+    this.self = self;
+    this.voterSet = voters;
     this.quorumTimeoutMs = options.quorumTimeoutMs;
     this.quorumDeadline = nowMs + options.quorumTimeoutMs;
   }
 
+  /** Adopts a new voter set. A replica keeps its progress when it changes between voter and observer. */
+  setVoters(voters: VoterSet, nowMs: number): void {
+    for (const [id, replica] of this.voters) {
+      if (voters.has(id)) continue;
+      this.voters.delete(id);
+      this.outbox.remove(id);
+      if (replica.lastFetchMs >= 0 && !this.observers.has(id)) this.observers.set(id, replica);
+    }
+    for (const id of voters.except(this.self)) {
+      if (this.voters.has(id)) continue;
+      const observer = this.observers.get(id);
+      this.voters.set(id, observer !== undefined && voters.isVoter(id, observer.directoryId) ? observer : newReplica());
+      this.observers.delete(id);
+      this.outbox.add(id, nowMs);
+    }
+    this.voterSet = voters;
+    this.heard.clear();
+    this.quorumDeadline = nowMs + this.quorumTimeoutMs;
+  }
+
   /** When the leader resigns unless a majority has fetched (check quorum). */
   get quorumDeadlineMs(): number {
-    return this.others === 0 ? Number.POSITIVE_INFINITY : this.quorumDeadline;
+    return this.voters.size === 0 ? Number.POSITIVE_INFINITY : this.quorumDeadline;
   }
 
   /** Records a fetch by a voter. */
-  voterHeard(replicaId: number, nowMs: number): void {
-    if (!this.voters.has(replicaId)) return;
+  voterHeard(replicaId: number, nowMs: number, directoryId?: string): void {
+    if (this.voter(replicaId, directoryId) === undefined) return;
     this.heard.add(replicaId);
-    if (this.heard.size + 1 < this.majority) return;
+    if (this.heard.size + (this.isVoter ? 1 : 0) < this.voterSet.majority) return;
     this.heard.clear();
     this.quorumDeadline = nowMs + this.quorumTimeoutMs;
   }
 
   /** Records that a replica has everything below `fetchOffset`. */
   fetched(replicaId: number, directoryId: string, fetchOffset: number, logEndOffset: number, nowMs: number): void {
-    const replica = this.voters.get(replicaId) ?? this.observer(replicaId, nowMs);
+    const replica = this.voter(replicaId, directoryId) ?? this.observer(replicaId, directoryId, nowMs);
     if (replica === null) return;
     if (fetchOffset >= logEndOffset) replica.lastCaughtUpMs = nowMs;
     else if (replica.lastFetchMs >= 0 && fetchOffset >= replica.leaderEndOffset) {
@@ -101,10 +121,20 @@ export class LeaderRole {
     replica.directoryId = directoryId;
   }
 
-  private observer(replicaId: number, nowMs: number): Replica | null {
+  /** False from the moment the leader appends its own removal. */
+  private get isVoter(): boolean {
+    return this.voterSet.has(this.self);
+  }
+
+  private voter(replicaId: number, directoryId: string | undefined): Replica | undefined {
+    return this.voterSet.isVoter(replicaId, directoryId) ? this.voters.get(replicaId) : undefined;
+  }
+
+  private observer(replicaId: number, directoryId: string, nowMs: number): Replica | null {
     if (replicaId < 0) return null;
     const known = this.observers.get(replicaId);
-    if (known !== undefined) return known;
+    if (known?.directoryId === directoryId) return known;
+    this.observers.delete(replicaId);
     for (const [id, { lastFetchMs }] of this.observers) {
       if (nowMs - lastFetchMs > OBSERVER_EXPIRY_MS) this.observers.delete(id);
     }
@@ -115,13 +145,13 @@ export class LeaderRole {
   }
 
   /**
-   * The offset that a majority has flushed, counting the leader at `flushedOffset`. −1 until that includes a record of
-   * this epoch.
+   * The offset that a majority has flushed, counting the leader at `flushedOffset` if it is a voter. −1 until that
+   * includes a record of this epoch.
    */
   committedOffset(flushedOffset: number): number {
-    const offsets = [flushedOffset];
+    const offsets = this.isVoter ? [flushedOffset] : [];
     for (const { endOffset } of this.voters.values()) offsets.push(endOffset);
-    const offset = offsets.sort((a, b) => b - a)[this.majority - 1]!;
+    const offset = offsets.sort((a, b) => b - a)[this.voterSet.majority - 1]!;
     return offset > this.epochStartOffset ? offset : -1;
   }
 

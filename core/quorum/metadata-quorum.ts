@@ -1,8 +1,8 @@
 import type { Log } from '../log/log.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Files } from '../ports/files.ts';
+import type { Address } from '../ports/network.ts';
 import type { Random } from '../ports/random.ts';
-import { buildControlBatch, ControlType, LeaderChange } from '../protocol/control-record.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import type { Fetch } from '../protocol/messages/01-fetch.ts';
 import type { Vote } from '../protocol/messages/52-vote.ts';
@@ -12,7 +12,10 @@ import type { FetchSnapshot } from '../protocol/messages/59-fetch-snapshot.ts';
 import { RecordBatchBuilder } from '../protocol/record-batch-builder.ts';
 import type { RequestOf, ResponseInput } from '../protocol/schema.ts';
 import { Applier } from './applier.ts';
+import { controlBatch, firstVotersRecords, leaderChangeRecord, votersRecord } from './control-batches.ts';
 import { ElectionStateFile } from './election-state-file.ts';
+import { readInitialVoters } from './initial-voters.ts';
+import { PeerAddresses } from './peer-addresses.ts';
 import {
   type DecodedForVoter,
   decodeBeginEpoch,
@@ -48,11 +51,12 @@ import type {
 } from './raft-events.ts';
 import type { SnapshotId } from './raft-log.ts';
 import { isInstalling } from './raft-responses.ts';
+import { decideVoterChange, NOT_LEADER, type VoterChange, type VoterRefusal } from './raft-voters.ts';
 import type { Role } from './roles.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { Snapshots } from './snapshots.ts';
 import type { StateMachine } from './state-machine.ts';
-import { type Voter, VoterSet } from './voters.ts';
+import { type Voter, type VoterListener, VoterSet } from './voters.ts';
 
 /**
  * This node's member of the metadata quorum, as voter or observer. It connects the Raft core (`raft.ts`) to the log,
@@ -75,7 +79,14 @@ export interface MetadataQuorumOptions {
   readonly clusterId: string;
   /** The id of `logDir`. */
   readonly directoryId: string;
+  /** The static voters, or none. A VotersRecord on disk replaces them. */
   readonly voters: readonly Voter[];
+  /** Where to look for the leader, besides the voters. */
+  readonly bootstrapServers?: readonly Address[];
+  /** The first of controller.listener.names. */
+  readonly listenerName?: string;
+  /** This node's controller listeners, as advertised. The host is empty where the configuration names none. */
+  readonly listeners?: readonly VoterListener[];
   readonly settings: QuorumSettings;
   readonly send: SendToPeer;
   readonly stateMachine: StateMachine;
@@ -94,6 +105,7 @@ export class MetadataQuorum {
   private readonly me: Me;
   /** For inspection; only this class changes it. */
   readonly log: QuorumLog;
+  readonly addresses: PeerAddresses;
   private readonly snapshots: Snapshots;
   private readonly electionState: ElectionStateFile;
   private readonly applier: Applier;
@@ -125,28 +137,51 @@ export class MetadataQuorum {
     const { files, clock, random, nodeId, clusterId, directoryId, settings, logDir } = options;
     this.options = options;
     const voters = new VoterSet(options.voters);
-    this.me = { nodeId, clusterId, directoryId, voters };
     const directory = metadataDirectory(logDir);
     this.electionState = new ElectionStateFile(files, directory, clusterId, voters.ids);
     const election = this.electionState.read();
     this.snapshots = new Snapshots(files, directory);
+    const { latest } = this.snapshots;
     this.log = new QuorumLog({
       ...options,
+      firstVoters: latest === null ? readInitialVoters(files, logDir) : this.snapshots.votersOf(latest),
       snapshots: () => this.snapshots.ids,
       onFailed: (reason) => this.fail(new Error(`${directory}: ${reason}`)),
     });
     this.applier = new Applier(this.log, this.snapshots, options.stateMachine);
     this.schedule = new SnapshotSchedule(options, this.applier, this.log, this.snapshots, (work) => this.write(work));
-    this.raft = new Raft({
+    const addresses = new PeerAddresses({
+      nodeId,
+      staticVoters: voters,
+      bootstrapServers: options.bootstrapServers ?? [],
+      listenerName: options.listenerName ?? '',
+      listeners: options.listeners ?? [],
+      latestVoters: () => this.log.latestVoters,
+      epoch: () => this.raft.epoch,
+    });
+    this.addresses = addresses;
+    const raft = new Raft({
       self: nodeId,
+      directoryId,
       voters,
+      bootstrapIds: addresses.bootstrapIds,
       settings,
       log: this.log,
       random: () => random.float(),
       election,
-      highWatermark: this.snapshots.latest?.offset ?? -1,
+      highWatermark: latest?.offset ?? -1,
       nowMs: clock.monotonic(),
     });
+    this.raft = raft;
+    this.me = {
+      nodeId,
+      clusterId,
+      directoryId,
+      addresses,
+      get voters() {
+        return raft.voters;
+      },
+    };
     this.driver = new RaftDriver({
       clock,
       raft: this.raft,
@@ -188,6 +223,21 @@ export class MetadataQuorum {
 
   get isVoter(): boolean {
     return this.raft.isVoter;
+  }
+
+  /** The latest voters that this node knows. None until a new node has fetched them. */
+  get voters(): VoterSet {
+    return this.raft.voters;
+  }
+
+  /** The static voters in `quorum-state` when it was opened. Null if there was no such file. */
+  get storedVoterIds(): readonly number[] | null {
+    return this.electionState.storedVoterIds;
+  }
+
+  /** Whether the voters are in the log, and can change (kraft.version 1). */
+  get isDynamic(): boolean {
+    return this.log.latestVoters !== null;
   }
 
   /** Whether the quorum is closed or has failed. */
@@ -236,6 +286,39 @@ export class MetadataQuorum {
         new Error(`a metadata batch of ${batch.length} bytes exceeds the limit of ${BATCH_BYTES_MAX}`),
       );
     }
+    return this.asLeader(() => this.log.append(batch, this.raft.epoch));
+  }
+
+  /**
+   * Changes the voters (KIP-853). Resolves with null when the change is committed, or else with the reason. After
+   * NOT_LEADER_OR_FOLLOWER, the next leader may still commit it.
+   */
+  async changeVoters(
+    change: VoterChange,
+    { validateOnly = false, waitsForCommit = true } = {},
+  ): Promise<VoterRefusal | null> {
+    let refusal: VoterRefusal | null = null;
+    const write = (): number | null => {
+      const voters = decideVoterChange(this.raft, change);
+      if (!(voters instanceof VoterSet)) refusal = voters;
+      if (!(voters instanceof VoterSet) || validateOnly) return null;
+      const records = this.isDynamic ? [votersRecord(voters)] : firstVotersRecords(voters);
+      const offset = this.log.appendVoters(controlBatch(records, this.options.clock.now()), this.raft.epoch, voters);
+      if (waitsForCommit) return offset;
+      this.appended();
+      return null;
+    };
+    try {
+      await this.asLeader(write);
+      return refusal;
+    } catch (error) {
+      if (error instanceof NotLeaderError) return NOT_LEADER;
+      throw error;
+    }
+  }
+
+  /** Calls `write` between two steps, and resolves when the offset that it returns, if any, is applied. */
+  private asLeader(write: () => number | null): Promise<{ readonly lastOffset: number }> {
     return new Promise((resolve, reject) => {
       if (this.ended !== null) return reject(new NotLeaderError(this.ended));
       this.unwritten.add(reject);
@@ -244,13 +327,18 @@ export class MetadataQuorum {
           this.unwritten.delete(reject);
           return reject(new NotLeaderError('this node is not the leader of the metadata quorum'));
         }
-        const lastOffset = this.log.append(batch, this.raft.epoch);
+        const lastOffset = write();
         this.unwritten.delete(reject);
+        if (lastOffset === null) return resolve({ lastOffset: -1 });
         this.pending.append(lastOffset).then(resolve, reject);
-        this.flush();
-        this.driver.post({ kind: 'appended' });
+        this.appended();
       });
     });
+  }
+
+  private appended(): void {
+    this.flush();
+    this.driver.post({ kind: 'appended' });
   }
 
   /** Resolves when everything below `offset` is applied. Rejects if the quorum closes first. */
@@ -317,6 +405,12 @@ export class MetadataQuorum {
     }
   }
 
+  /** Closes the files of a quorum that was never started. */
+  abandon(): void {
+    this.end('the metadata quorum was closed');
+    this.log.abandon();
+  }
+
   private resign(): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.options.clock.setTimer(RESIGN_WAIT_MS, resolve);
@@ -379,8 +473,7 @@ export class MetadataQuorum {
         return waiting?.resolve(this.complete(effect.response));
       }
       case 'appendLeaderChange':
-        this.log.append(this.leaderChange(effect.grantingVoters), effect.epoch);
-        return this.flush();
+        return this.appendLeaderChange(effect.epoch, effect.grantingVoters);
       case 'appendFetched':
         return this.appendFetched(effect.records);
       case 'truncate':
@@ -411,7 +504,7 @@ export class MetadataQuorum {
   }
 
   private async persist(state: ElectionState): Promise<void> {
-    await this.electionState.write(state);
+    await this.electionState.write(state, this.raft.isStatic);
     if (!this.isFolderNew) return;
     // The directory's entry in its parent must be flushed too.
     await this.options.files.flushDirectory(this.options.logDir);
@@ -444,14 +537,14 @@ export class MetadataQuorum {
     return response;
   }
 
-  private leaderChange(grantingVoters: readonly number[]): Buffer {
-    const value = LeaderChange.encode(0, {
-      version: 0,
-      leaderId: this.me.nodeId,
-      voters: this.me.voters.ids.map((voterId) => ({ voterId })),
-      grantingVoters: grantingVoters.map((voterId) => ({ voterId })),
-    });
-    return buildControlBatch(ControlType.LEADER_CHANGE, value, this.options.clock.now());
+  /** The first leader of a dynamic quorum also writes the initial voters, which other nodes can only fetch. */
+  private appendLeaderChange(epoch: number, grantingVoters: readonly number[]): void {
+    const { log, raft } = this;
+    const record = leaderChangeRecord(raft.self, raft.voters, grantingVoters);
+    const nowMs = this.options.clock.now();
+    if (log.latestVoters?.offset !== -1) log.append(controlBatch([record], nowMs), epoch);
+    else log.appendVoters(controlBatch([record, ...firstVotersRecords(raft.voters)], nowMs), epoch, raft.voters);
+    this.flush();
   }
 
   /** Flushes the appended records, then notifies the core. */
@@ -476,7 +569,7 @@ export class MetadataQuorum {
     if (this.ended !== null) return;
     this.driver.run(() => {
       if (isValid) {
-        this.log.beginAt(id.offset);
+        this.log.beginAt(id.offset, this.snapshots.votersOf(id));
         this.applier.load(id);
         this.pending.applied(id.offset);
         this.flush();

@@ -16,7 +16,11 @@ export class Outbox {
 
   /** The first requests are due immediately. */
   constructor(nodeIds: readonly number[], nowMs: number) {
-    for (const id of nodeIds) this.peers.set(id, { openId: null, failures: 0, dueMs: nowMs });
+    for (const id of nodeIds) this.add(id, nowMs);
+  }
+
+  add(nodeId: number, nowMs: number): void {
+    this.peers.set(nodeId, { openId: null, failures: 0, dueMs: nowMs });
   }
 
   get isEmpty(): boolean {

@@ -1,3 +1,4 @@
+import type { Address } from '../ports/network.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import type { Fetch } from '../protocol/messages/01-fetch.ts';
 import type { Vote } from '../protocol/messages/52-vote.ts';
@@ -6,6 +7,7 @@ import type { EndQuorumEpoch } from '../protocol/messages/54-end-quorum-epoch.ts
 import type { FetchSnapshot } from '../protocol/messages/59-fetch-snapshot.ts';
 import type { RequestInput, RequestOf, ResponseInput, ResponseOf } from '../protocol/schema.ts';
 import { ZERO_UUID } from '../protocol/writer.ts';
+import type { PeerAddresses } from './peer-addresses.ts';
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from './quorum-log.ts';
 import type {
   BeginEpochRequest,
@@ -19,7 +21,7 @@ import type {
   VoteRequest,
   VoteResponse,
 } from './raft-events.ts';
-import type { VoterSet } from './voters.ts';
+import type { VoterListener, VoterSet } from './voters.ts';
 
 /**
  * Converts the core's requests and responses to and from Kafka's messages. The cluster id, topic and target voter are
@@ -30,6 +32,8 @@ export interface Me {
   readonly clusterId: string;
   readonly directoryId: string;
   readonly voters: VoterSet;
+  /** Without it, the addresses are those of `voters`. */
+  readonly addresses?: PeerAddresses;
 }
 
 const NOTHING = Buffer.alloc(0);
@@ -41,6 +45,15 @@ export type DecodedForVoter<T> = Decoded<T> | { readonly partitionErrorCode: num
 
 function isOtherCluster(me: Me, clusterId: string | null): boolean {
   return clusterId !== null && clusterId !== me.clusterId;
+}
+
+function addressOf(me: Me, leaderId: number): Address | null {
+  return leaderId < 0 ? null : (me.addresses ?? me.voters).addressOf(leaderId);
+}
+
+/** Static voters know each other's addresses, so their leader sends none. */
+function leaderEndpoints(me: Me): readonly VoterListener[] {
+  return me.voters.all[0]?.directoryId === undefined ? [] : (me.addresses?.own ?? []);
 }
 
 /** The metadata partition; null when the request names anything else. */
@@ -62,7 +75,9 @@ export function decodeVote(me: Me, message: RequestOf<typeof Vote>): DecodedForV
   if (!isMeant) return { partitionErrorCode: ErrorCode.INVALID_VOTER_KEY };
   const { replicaId: candidateId, replicaEpoch: epoch, lastOffsetEpoch: lastEpoch } = partition;
   const { lastOffset: endOffset, preVote: isPreVote } = partition;
-  return { request: { kind: 'vote', candidateId, epoch, lastEpoch, endOffset, isPreVote } };
+  const { voterDirectoryId, replicaDirectoryId: candidateDirectoryId } = partition;
+  const ids = voterDirectoryId === ZERO_UUID ? {} : { voterDirectoryId, candidateDirectoryId };
+  return { request: { kind: 'vote', candidateId, epoch, lastEpoch, endOffset, isPreVote, ...ids } };
 }
 
 export function encodeVote(me: Me, to: number, request: VoteRequest): RequestInput<typeof Vote> {
@@ -71,7 +86,7 @@ export function encodeVote(me: Me, to: number, request: VoteRequest): RequestInp
     replicaEpoch: request.epoch,
     replicaId: request.candidateId,
     replicaDirectoryId: me.directoryId,
-    voterDirectoryId: ZERO_UUID,
+    voterDirectoryId: request.voterDirectoryId ?? ZERO_UUID,
     lastOffsetEpoch: request.lastEpoch,
     lastOffset: request.endOffset,
     preVote: request.isPreVote,
@@ -99,7 +114,10 @@ export function decodeBeginEpoch(
   if (partition === null) return { errorCode: ErrorCode.INVALID_REQUEST };
   const isMeant = message.voterId < 0 || message.voterId === me.nodeId;
   if (!isMeant) return { partitionErrorCode: ErrorCode.INVALID_VOTER_KEY };
-  return { request: { kind: 'beginEpoch', leaderId: partition.leaderId, epoch: partition.leaderEpoch } };
+  const { leaderId, leaderEpoch: epoch } = partition;
+  const voterDirectoryId = partition.voterDirectoryId === ZERO_UUID ? undefined : partition.voterDirectoryId;
+  me.addresses?.leaderAt(leaderId, epoch, message.leaderEndpoints);
+  return { request: { kind: 'beginEpoch', leaderId, epoch, voterDirectoryId } };
 }
 
 export function encodeBeginEpoch(
@@ -109,12 +127,12 @@ export function encodeBeginEpoch(
 ): RequestInput<typeof BeginQuorumEpoch> {
   const partition = {
     partitionIndex: PARTITION,
-    voterDirectoryId: ZERO_UUID,
+    voterDirectoryId: request.voterDirectoryId ?? ZERO_UUID,
     leaderId: request.leaderId,
     leaderEpoch: request.epoch,
   };
-  // Endpoints are omitted, because voters are statically configured.
-  return { clusterId: me.clusterId, voterId: to, topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }] };
+  const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
+  return { clusterId: me.clusterId, voterId: to, topics, leaderEndpoints: leaderEndpoints(me) };
 }
 
 export function decodeEndEpoch(me: Me, message: RequestOf<typeof EndQuorumEpoch>): Decoded<EndEpochRequest> {
@@ -134,9 +152,13 @@ export function encodeEndEpoch(me: Me, request: EndEpochRequest): RequestInput<t
     leaderId: request.leaderId,
     leaderEpoch: request.epoch,
     preferredSuccessors: preferredCandidates,
-    preferredCandidates: preferredCandidates.map((candidateId) => ({ candidateId, candidateDirectoryId: ZERO_UUID })),
+    preferredCandidates: preferredCandidates.map((candidateId) => ({
+      candidateId,
+      candidateDirectoryId: me.voters.get(candidateId)?.directoryId ?? ZERO_UUID,
+    })),
   };
-  return { clusterId: me.clusterId, topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }] };
+  const topics = [{ topicName: METADATA_TOPIC, partitions: [partition] }];
+  return { clusterId: me.clusterId, topics, leaderEndpoints: leaderEndpoints(me) };
 }
 
 /** Shared by BeginQuorumEpoch and EndQuorumEpoch. */
@@ -210,10 +232,9 @@ export function encodeFetch(me: Me, request: FetchRequest): RequestInput<typeof 
 
 export function encodeFetchResponse(me: Me, response: FetchResponse): ResponseInput<typeof Fetch> {
   const { diverging, snapshotId, leaderId } = response;
-  const address = leaderId < 0 ? null : me.voters.addressOf(leaderId);
   return {
     errorCode: ErrorCode.NONE,
-    nodeEndpoints: address === null ? [] : [{ nodeId: leaderId, ...address }],
+    ...endpoints(me, leaderId),
     responses: [
       {
         topic: METADATA_TOPIC,
@@ -265,6 +286,7 @@ export function decodeFetchSnapshot(me: Me, message: RequestOf<typeof FetchSnaps
     request: {
       kind: 'fetchSnapshot',
       replicaId: message.replicaId,
+      directoryId: partition.replicaDirectoryId,
       epoch: currentLeaderEpoch,
       snapshotId: { offset: snapshotId.endOffset, epoch: snapshotId.epoch },
       position,
@@ -344,6 +366,6 @@ function responseFields(fields: {
 }
 
 function endpoints(me: Me, leaderId: number) {
-  const address = leaderId < 0 ? null : me.voters.addressOf(leaderId);
+  const address = addressOf(me, leaderId);
   return { nodeEndpoints: address === null ? [] : [{ nodeId: leaderId, ...address }] };
 }

@@ -1,4 +1,4 @@
-import { NetworkError } from '../ports/network.ts';
+import { type Address, NetworkError } from '../ports/network.ts';
 import { Fetch } from '../protocol/messages/01-fetch.ts';
 import { Vote } from '../protocol/messages/52-vote.ts';
 import { BeginQuorumEpoch } from '../protocol/messages/53-begin-quorum-epoch.ts';
@@ -52,24 +52,42 @@ export async function sendPeerRequest(
 ): Promise<PeerResponse | null> {
   const urgent = { timeoutMs, channel: ELECTION_CHANNEL };
   switch (request.kind) {
-    case 'vote':
-      return decodeVoteResponse(await send(to, Vote, encodeVote(me, to, request), urgent), request.isPreVote);
-    case 'beginEpoch':
-      return decodeEpochResponse(
-        'beginEpoch',
-        await send(to, BeginQuorumEpoch, encodeBeginEpoch(me, to, request), urgent),
-      );
-    case 'endEpoch':
-      return decodeEpochResponse('endEpoch', await send(to, EndQuorumEpoch, encodeEndEpoch(me, request), urgent));
+    case 'vote': {
+      const message = await send(to, Vote, encodeVote(me, to, request), urgent);
+      return noteLeader(me, message, decodeVoteResponse(message, request.isPreVote));
+    }
+    case 'beginEpoch': {
+      const message = await send(to, BeginQuorumEpoch, encodeBeginEpoch(me, to, request), urgent);
+      return noteLeader(me, message, decodeEpochResponse('beginEpoch', message));
+    }
+    case 'endEpoch': {
+      const message = await send(to, EndQuorumEpoch, encodeEndEpoch(me, request), urgent);
+      return noteLeader(me, message, decodeEpochResponse('endEpoch', message));
+    }
     case 'fetch': {
       const options = { timeoutMs: timeoutMs + request.maxWaitMs, channel: FETCH_CHANNEL };
-      return decodeFetchResponse(await send(to, Fetch, encodeFetch(me, request), options));
+      const message = await send(to, Fetch, encodeFetch(me, request), options);
+      return noteLeader(me, message, decodeFetchResponse(message));
     }
     case 'fetchSnapshot': {
       const options = { timeoutMs, channel: FETCH_CHANNEL };
-      return decodeFetchSnapshotResponse(await send(to, FetchSnapshot, encodeFetchSnapshot(me, request), options));
+      const message = await send(to, FetchSnapshot, encodeFetchSnapshot(me, request), options);
+      return noteLeader(me, message, decodeFetchSnapshotResponse(message));
     }
   }
+}
+
+/** Every response can have the address of the leader that it names. */
+function noteLeader(
+  me: Me,
+  { nodeEndpoints }: { readonly nodeEndpoints: readonly (Address & { readonly nodeId: number })[] },
+  response: PeerResponse | null,
+): PeerResponse | null {
+  if (response === null) return null;
+  const { leaderId, epoch } = response;
+  const endpoints = nodeEndpoints.filter(({ nodeId }) => nodeId === leaderId);
+  me.addresses?.leaderAt(leaderId, epoch, endpoints);
+  return response;
 }
 
 /** @deprecated Use `sendPeerRequest`. */

@@ -32,7 +32,8 @@ export function describeQuorum(raft: Raft, me: Me, clock: Clock): QuorumDescript
   const time = (ms: number) => (ms < 0 ? -1 : Math.round(nowMs - (sinceMs - ms)));
   const describe = ([replicaId, replica]: [number, Replica]): ReplicaDescription => ({
     replicaId,
-    directoryId: replica.directoryId,
+    directoryId:
+      replica.lastFetchMs < 0 ? (raft.voters.get(replicaId)?.directoryId ?? replica.directoryId) : replica.directoryId,
     logEndOffset: replica.endOffset,
     lastFetchTimestamp: time(replica.lastFetchMs),
     lastCaughtUpTimestamp: time(replica.lastCaughtUpMs),
@@ -44,7 +45,9 @@ export function describeQuorum(raft: Raft, me: Me, clock: Clock): QuorumDescript
     lastFetchTimestamp: nowMs,
     lastCaughtUpTimestamp: nowMs,
   };
-  const voters = [self, ...[...role.voters].map(describe)].sort((a, b) => a.replicaId - b.replicaId);
-  const observers = [...role.observers].map(describe).sort((a, b) => a.replicaId - b.replicaId);
+  const voters = [...role.voters].map(describe);
+  const observers = [...role.observers].map(describe);
+  (raft.isVoter ? voters : observers).push(self);
+  for (const replicas of [voters, observers]) replicas.sort((a, b) => a.replicaId - b.replicaId);
   return { ...base, isLeader: true, voters, observers };
 }

@@ -8,8 +8,11 @@ import type { Files } from '../ports/files.ts';
 import type { Random } from '../ports/random.ts';
 import { batchesIn } from '../protocol/record-batch.ts';
 import { WireError } from '../protocol/wire-error.ts';
+import { voterSetsIn } from './control-batches.ts';
 import type { QuorumSettings } from './quorum-settings.ts';
 import type { OffsetAndEpoch, RaftLog, SnapshotId } from './raft-log.ts';
+import { VoterHistory, type VotersEntry } from './voter-history.ts';
+import type { VoterSet } from './voters.ts';
 
 /**
  * The local metadata log, `__cluster_metadata-0`. It implements `RaftLog` on top of a partition log.
@@ -41,6 +44,8 @@ export interface QuorumLogOptions {
   readonly onFailed: (reason: string) => void;
   /** The snapshots on disk, in ascending order of offset. */
   readonly snapshots: () => readonly SnapshotId[];
+  /** The voters of the latest snapshot, or the initial voters if there is none. Null in a static quorum. */
+  readonly firstVoters?: VoterSet | null;
 }
 
 export class QuorumLog implements RaftLog {
@@ -48,6 +53,7 @@ export class QuorumLog implements RaftLog {
   private readonly files: Files;
   /** For inspection; only this class writes to it. */
   readonly log: Log;
+  readonly voterHistory = new VoterHistory();
   private readonly snapshots: () => readonly SnapshotId[];
   private flushes = 0;
 
@@ -80,6 +86,26 @@ export class QuorumLog implements RaftLog {
     });
     if (this.log.offline !== null) throw new Error(`${this.directory} cannot be used: ${this.log.offline}`);
     this.beginAtSnapshot();
+    this.readVoters(options.firstVoters ?? null);
+  }
+
+  private readVoters(first: VoterSet | null): void {
+    const start = this.latestSnapshot?.offset ?? 0;
+    this.voterHistory.reset(start, first);
+    for (let offset = Math.max(start, this.startOffset), next = offset; offset < this.endOffset; offset = next) {
+      next = this.noteVoters(this.read(offset));
+      if (next <= offset) return;
+    }
+  }
+
+  /** Adds the voter sets of batches that are in the log, and returns the offset after the last batch. */
+  private noteVoters(batches: Buffer): number {
+    let nextOffset = -1;
+    for (const batch of batchesIn(batches)) {
+      for (const { offset, voters } of voterSetsIn(batch)) this.voterHistory.append(offset, voters);
+      nextOffset = batch.nextOffset;
+    }
+    return nextOffset;
   }
 
   /**
@@ -101,6 +127,10 @@ export class QuorumLog implements RaftLog {
     const first = log.epochs.entries[0];
     if (first !== undefined) log.raiseStart(first.startOffset);
     if (latestSnapshot !== null) log.updateHighWatermark(latestSnapshot.offset);
+  }
+
+  get latestVoters(): VotersEntry | null {
+    return this.voterHistory.latest;
   }
 
   get startOffset(): number {
@@ -163,6 +193,13 @@ export class QuorumLog implements RaftLog {
     return result.lastOffset;
   }
 
+  /** Appends a control batch whose last record has these voters. They apply at once. */
+  appendVoters(batch: Buffer, epoch: number, voters: VoterSet): number {
+    const offset = this.append(batch, epoch);
+    this.voterHistory.append(offset, voters);
+    return offset;
+  }
+
   /** Appends records from the leader of `epoch`. Returns why they were rejected, or null. */
   appendFetched(records: Buffer, epoch: number): string | null {
     try {
@@ -173,7 +210,9 @@ export class QuorumLog implements RaftLog {
       throw error;
     }
     const result = this.log.appendAsFollower(records);
-    return result.kind === 'rejected' ? result.message : null;
+    if (result.kind === 'rejected') return result.message;
+    this.noteVoters(records);
+    return null;
   }
 
   private fetchedProblem(records: Buffer, epoch: number): string | null {
@@ -203,6 +242,7 @@ export class QuorumLog implements RaftLog {
 
   updateHighWatermark(offset: number): void {
     this.log.updateHighWatermark(offset);
+    this.voterHistory.committed(offset);
   }
 
   truncateTo(offset: number): void {
@@ -212,10 +252,12 @@ export class QuorumLog implements RaftLog {
       );
     }
     this.log.truncateTo(offset);
+    this.voterHistory.truncateTo(this.endOffset);
   }
 
   /** Empties the log, which continues at the end of a fetched snapshot. */
-  beginAt(offset: number): void {
+  beginAt(offset: number, voters: VoterSet | null = null): void {
+    this.voterHistory.reset(offset, voters);
     this.log.truncateFully(offset);
     this.log.updateHighWatermark(offset);
   }

@@ -10,6 +10,8 @@ export interface ElectionState {
   readonly leaderId: number;
   /** The candidate that this node voted for in the epoch; −1: none. */
   readonly votedId: number;
+  /** That candidate's directory id, in a dynamic quorum. */
+  readonly votedDirectoryId?: string | undefined;
 }
 
 export interface LeaderAndEpoch {
@@ -33,10 +35,15 @@ export interface VoteRequest {
   readonly lastEpoch: number;
   readonly endOffset: number;
   readonly isPreVote: boolean;
+  /** The directory ids are present only in a dynamic quorum. */
+  readonly candidateDirectoryId?: string | undefined;
+  readonly voterDirectoryId?: string | undefined;
 }
 
 export interface BeginEpochRequest {
   readonly kind: 'beginEpoch';
+  /** Present only in a dynamic quorum. */
+  readonly voterDirectoryId?: string | undefined;
   readonly leaderId: number;
   readonly epoch: number;
 }
@@ -66,6 +73,7 @@ export interface FetchRequest {
 export interface FetchSnapshotRequest {
   readonly kind: 'fetchSnapshot';
   readonly replicaId: number;
+  readonly directoryId?: string;
   readonly epoch: number;
   readonly snapshotId: SnapshotId;
   readonly position: number;

@@ -1,3 +1,5 @@
+import type { VotersEntry } from './voter-history.ts';
+
 /** The core's view of the log, and the comparison of two logs (KIP-595, KIP-630). */
 export interface OffsetAndEpoch {
   readonly offset: number;
@@ -20,6 +22,8 @@ export interface RaftLog {
   endOffsetFor(epoch: number): OffsetAndEpoch;
   readonly latestSnapshot: SnapshotId | null;
   readonly oldestSnapshot: SnapshotId | null;
+  /** The latest VotersRecord, committed or not. A static quorum has none. */
+  readonly latestVoters?: VotersEntry | null;
 }
 
 export type FetchPosition =

@@ -1,4 +1,3 @@
-import { ZERO_UUID } from '../protocol/writer.ts';
 import type { Raft } from './raft.ts';
 import { completeExpiredFetches } from './raft-requests.ts';
 import { abandonPreVote } from './raft-responses.ts';
@@ -29,7 +28,7 @@ export function poll(raft: Raft): void {
       return pollFollower(raft, role);
     case 'leader': {
       completeExpiredFetches(raft, role);
-      if (nowMs >= role.quorumDeadlineMs) return raft.becomeResigned();
+      if (nowMs >= role.quorumDeadlineMs || raft.isRemovedLeader) return raft.becomeResigned();
       const silentMs = raft.settings.fetchTimeoutMs / 2;
       for (const id of role.outbox.due(nowMs)) {
         const { lastFetchMs } = role.voters.get(id)!;
@@ -37,7 +36,7 @@ export function poll(raft: Raft): void {
         // A voter that fetches knows the leader already. Compares the sum, not the difference: they may round
         // differently, and a postponed request must not be due at once.
         if (lastFetchMs >= 0 && nowMs < silentFromMs) role.outbox.postpone(id, silentFromMs);
-        else role.outbox.sent(id, raft.send(id, { kind: 'beginEpoch', leaderId: raft.self, epoch: raft.epoch }));
+        else role.outbox.sent(id, sendBeginEpoch(raft, id));
       }
       return;
     }
@@ -50,6 +49,7 @@ export function nextDeadlineMs(raft: Raft): number {
   const { role } = raft;
   switch (role.kind) {
     case 'unattached':
+      if (searchedCount(raft) === 0) return role.electionDeadlineMs;
       return Math.min(role.electionDeadlineMs, fetchDueMs(raft, role.fetch));
     case 'prospective':
     case 'candidate':
@@ -58,6 +58,7 @@ export function nextDeadlineMs(raft: Raft): number {
       if (role.snapshot?.isInstalling === true) return Number.POSITIVE_INFINITY;
       return Math.min(role.fetchDeadlineMs, fetchDueMs(raft, role.fetch));
     case 'leader':
+      if (raft.isRemovedLeader) return raft.nowMs;
       return Math.min(role.quorumDeadlineMs, role.outbox.nextDueMs, role.nextParkedDeadlineMs);
     case 'resigned':
       return Math.min(role.deadlineMs, role.outbox.nextDueMs);
@@ -71,11 +72,24 @@ function fetchDueMs(raft: Raft, fetch: FetchState): number {
 
 function pollUnattached(raft: Raft, role: UnattachedRole): void {
   if (raft.nowMs >= role.electionDeadlineMs) return raft.becomeProspective(-1, 0);
-  const { others, nowMs } = raft;
-  if (others.length === 0 || nowMs < fetchDueMs(raft, role.fetch)) return;
-  const asked = others[raft.nextPolledVoter % others.length]!;
-  raft.nextPolledVoter = (raft.nextPolledVoter + 1) % others.length;
-  sendFetch(raft, role.fetch, asked);
+  if (searchedCount(raft) === 0 || raft.nowMs < fetchDueMs(raft, role.fetch)) return;
+  sendFetch(raft, role.fetch, nextSearched(raft));
+}
+
+function searchedCount({ others, bootstrapIds }: Raft): number {
+  return others.length + bootstrapIds.length;
+}
+
+/** The next node that may know the leader. */
+function nextSearched(raft: Raft): number {
+  const index = raft.nextPolledVoter % searchedCount(raft);
+  raft.nextPolledVoter = index + 1;
+  return raft.others[index] ?? raft.bootstrapIds[index - raft.others.length]!;
+}
+
+function sendBeginEpoch(raft: Raft, to: number): number {
+  const voterDirectoryId = raft.voters.get(to)!.directoryId;
+  return raft.send(to, { kind: 'beginEpoch', leaderId: raft.self, epoch: raft.epoch, voterDirectoryId });
 }
 
 function pollProspective(raft: Raft, { ballot, deadlineMs, leaderId, lostElections }: ProspectiveRole): void {
@@ -97,7 +111,9 @@ function sendVotes(
   const { self, epoch, log } = raft;
   for (const id of ballot.outbox.due(raft.nowMs)) {
     const request = { candidateId: self, epoch, lastEpoch: log.lastEpoch, endOffset: log.endOffset, isPreVote };
-    ballot.outbox.sent(id, raft.send(id, { kind: 'vote', ...request }));
+    const voterDirectoryId = raft.voters.get(id)!.directoryId;
+    const ids = voterDirectoryId === undefined ? {} : { voterDirectoryId, candidateDirectoryId: raft.directoryId };
+    ballot.outbox.sent(id, raft.send(id, { kind: 'vote', ...request, ...ids }));
   }
 }
 
@@ -106,15 +122,20 @@ function pollFollower(raft: Raft, role: FollowerRole): void {
   // Installing a snapshot takes time, in which no fetch is sent: that is not the leader's fault.
   if (role.snapshot?.isInstalling === true) return;
   if (nowMs >= role.fetchDeadlineMs) {
-    if (raft.isVoter) return raft.becomeProspective(role.leaderId, 0);
+    if (raft.isElectable) return raft.becomeProspective(role.leaderId, 0);
     return raft.becomeUnattached(raft.epoch);
   }
   if (nowMs < fetchDueMs(raft, role.fetch)) return;
-  if (role.snapshot === null) return sendFetch(raft, role.fetch, role.leaderId);
+  if (role.snapshot === null) {
+    // The leader and every voter that this node knows may have left the quorum, so every other retry goes elsewhere.
+    role.isSearching = raft.bootstrapIds.length > 0 && role.fetch.failures > 0 && !role.isSearching;
+    return sendFetch(raft, role.fetch, role.isSearching ? nextSearched(raft) : role.leaderId);
+  }
   const { id: snapshotId, position } = role.snapshot;
   role.fetch.openId = raft.send(role.leaderId, {
     kind: 'fetchSnapshot',
     replicaId: raft.self,
+    directoryId: raft.directoryId,
     epoch: raft.epoch,
     snapshotId,
     position,
@@ -127,7 +148,7 @@ function sendFetch(raft: Raft, fetch: FetchState, to: number): void {
   fetch.openId = raft.send(to, {
     kind: 'fetch',
     replicaId: raft.self,
-    directoryId: ZERO_UUID, // The caller fills in the real id.
+    directoryId: raft.directoryId,
     epoch: raft.epoch,
     fetchOffset: log.endOffset,
     lastFetchedEpoch: log.lastEpoch,
@@ -140,8 +161,10 @@ function sendFetch(raft: Raft, fetch: FetchState, to: number): void {
 
 function pollResigned(raft: Raft, role: ResignedRole): void {
   const { nowMs, self, epoch } = raft;
+  // No leader announces itself to a removed voter, so it starts to look for one as soon as it can.
+  const isDone = nowMs >= role.deadlineMs || (!raft.isElectable && role.outbox.isEmpty);
   // It led this epoch, so it can neither vote nor follow in it.
-  if (nowMs >= role.deadlineMs) return raft.becomeUnattached(epoch + 1);
+  if (isDone) return raft.becomeUnattached(epoch + 1);
   for (const id of role.outbox.due(nowMs)) {
     const { preferredCandidates } = role;
     role.outbox.sent(id, raft.send(id, { kind: 'endEpoch', leaderId: self, epoch, preferredCandidates }));

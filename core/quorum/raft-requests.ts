@@ -30,16 +30,32 @@ export function handleRequest(raft: Raft, token: number, request: PeerRequest): 
   }
 }
 
-/** Rejects requests from an older epoch and from nodes that are not voters. */
-function voterError(raft: Raft, nodeId: number, epoch: number): number {
+/**
+ * Whether both nodes have static voters. If not, the sender may know a voter change that this node has yet to fetch, so
+ * this node's voters say nothing about the request.
+ */
+function isAmongStatic(raft: Raft, voterDirectoryId: string | undefined): boolean {
+  return raft.isStatic && voterDirectoryId === undefined;
+}
+
+/** Rejects requests from an older epoch, and in a static quorum those from nodes that are not voters. */
+function voterError(raft: Raft, nodeId: number, epoch: number, voterDirectoryId?: string): number {
   if (nodeId < 0 || epoch < 0) return ErrorCode.INVALID_REQUEST;
   if (epoch < raft.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  return raft.voters.has(nodeId) && nodeId !== raft.self ? ErrorCode.NONE : ErrorCode.INCONSISTENT_VOTER_SET;
+  const isAccepted = raft.voters.has(nodeId) || !isAmongStatic(raft, voterDirectoryId);
+  return isAccepted && nodeId !== raft.self ? ErrorCode.NONE : ErrorCode.INCONSISTENT_VOTER_SET;
+}
+
+/** The request is meant for a disk that this node no longer has. */
+function isForOtherDisk(raft: Raft, voterDirectoryId: string | undefined): boolean {
+  return voterDirectoryId !== undefined && voterDirectoryId !== raft.directoryId;
 }
 
 function handleVote(raft: Raft, token: number, request: VoteRequest): void {
-  const { candidateId, isPreVote } = request;
-  let errorCode = raft.isVoter ? voterError(raft, candidateId, request.epoch) : ErrorCode.INCONSISTENT_VOTER_SET;
+  const { candidateId, isPreVote, voterDirectoryId } = request;
+  let errorCode = voterError(raft, candidateId, request.epoch, voterDirectoryId);
+  if (!raft.isVoter && isAmongStatic(raft, voterDirectoryId)) errorCode = ErrorCode.INCONSISTENT_VOTER_SET;
+  if (isForOtherDisk(raft, voterDirectoryId)) errorCode = ErrorCode.INVALID_VOTER_KEY;
   if (request.endOffset < 0 || request.lastEpoch < 0 || request.lastEpoch > request.epoch) {
     errorCode = ErrorCode.INVALID_REQUEST;
   }
@@ -50,14 +66,14 @@ function handleVote(raft: Raft, token: number, request: VoteRequest): void {
     if (isGranted && !isPreVote && raft.votedId !== candidateId) {
       // Restarts the election timeout: the candidate gets time to win.
       raft.becomeUnattached(raft.epoch);
-      raft.votedId = candidateId;
+      raft.vote(candidateId, request.candidateDirectoryId);
     }
   }
   raft.emit({ kind: 'response', token, response: { kind: 'vote', errorCode, ...raft.leader, isGranted, isPreVote } });
 }
 
 function canGrant(raft: Raft, request: VoteRequest): boolean {
-  const { role, votedId } = raft;
+  const { role, votedId, votedDirectoryId = request.candidateDirectoryId } = raft;
   // This voter may have lost its disk, and cannot tell whether the candidate has everything that was committed.
   if (raft.log.endOffset === 0 && request.endOffset > 0 && raft.nowMs < raft.abstainsUntilMs) return false;
   const isUpToDate = isAsUpToDate(raft.log, { offset: request.endOffset, epoch: request.lastEpoch });
@@ -66,16 +82,19 @@ function canGrant(raft: Raft, request: VoteRequest): boolean {
     const hasLeader = role.kind === 'leader' || (role.kind === 'follower' && role.hasFetchedFromLeader);
     return isUpToDate && !hasLeader;
   }
-  if (votedId >= 0) return votedId === request.candidateId;
+  if (votedId >= 0) return votedId === request.candidateId && votedDirectoryId === request.candidateDirectoryId;
   return isUpToDate && raft.leaderId < 0 && role.kind !== 'resigned';
 }
 
-function handleBeginEpoch(raft: Raft, token: number, { leaderId, epoch }: BeginEpochRequest): void {
-  let errorCode = voterError(raft, leaderId, epoch);
+function handleBeginEpoch(raft: Raft, token: number, request: BeginEpochRequest): void {
+  const { leaderId, epoch, voterDirectoryId } = request;
+  let errorCode = voterError(raft, leaderId, epoch, voterDirectoryId);
   if (errorCode === ErrorCode.NONE && raft.isOtherLeader(leaderId, epoch)) errorCode = ErrorCode.INVALID_REQUEST;
   if (errorCode === ErrorCode.NONE) {
     raft.learn(leaderId, leaderId, epoch);
     raft.leaderHeard(leaderId);
+    // As in Kafka, a node with a new disk still learns the leader from the request.
+    if (isForOtherDisk(raft, voterDirectoryId)) errorCode = ErrorCode.INVALID_VOTER_KEY;
   }
   raft.emit({ kind: 'response', token, response: { kind: 'beginEpoch', errorCode, ...raft.leader } });
 }
@@ -138,7 +157,7 @@ function handleFetch(raft: Raft, token: number, request: FetchRequest): void {
   const errorCode = leaderError(raft, epoch);
   const { role, log, nowMs } = raft;
   if (errorCode !== ErrorCode.NONE || role.kind !== 'leader') return response({ errorCode });
-  role.voterHeard(replicaId, nowMs);
+  role.voterHeard(replicaId, nowMs, request.directoryId);
   const position = validateFetchPosition(log, fetchOffset, lastFetchedEpoch);
   if (position.kind === 'diverging') return response({ diverging: position.end });
   if (position.kind === 'snapshot') return response({ snapshotId: position.id });
@@ -183,7 +202,7 @@ function handleFetchSnapshot(raft: Raft, token: number, request: FetchSnapshotRe
   const isValid = position >= 0 && request.epoch >= 0 && request.maxBytes > 0;
   const errorCode = isValid ? leaderError(raft, request.epoch) : ErrorCode.INVALID_REQUEST;
   const isServed = errorCode === ErrorCode.NONE && raft.role.kind === 'leader';
-  if (isServed && raft.role.kind === 'leader') raft.role.voterHeard(request.replicaId, raft.nowMs);
+  if (isServed && raft.role.kind === 'leader') raft.role.voterHeard(request.replicaId, raft.nowMs, request.directoryId);
   const maxBytes = isServed ? request.maxBytes : 0;
   raft.emit({
     kind: 'response',

@@ -45,7 +45,7 @@ export function handleFailure(raft: Raft, id: number, from: number, isUnreachabl
     case 'follower':
       if (role.fetch.openId !== id) return;
       fetchEnded(raft, role.fetch, true);
-      if (isUnreachable) leaderUnreachable(raft, role);
+      if (isUnreachable && from === role.leaderId) leaderUnreachable(raft, role);
       return;
     case 'unattached':
       if (role.fetch.openId === id) fetchEnded(raft, role.fetch, true);
@@ -76,6 +76,7 @@ function handleVoteResponse(raft: Raft, id: number, from: number, response: Vote
   if (role.kind !== 'candidate' && role.kind !== 'prospective') return;
   // The response belongs to an earlier election.
   if (response.isPreVote !== (role.kind === 'prospective') || response.epoch !== raft.epoch) return;
+  if (!raft.others.includes(from)) return;
   const { granted, rejected, outbox } = role.ballot;
   if (response.errorCode !== ErrorCode.NONE) {
     return outbox.failed(from, id, raft.nowMs, raft.settings.retryBackoffMs);

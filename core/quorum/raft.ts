@@ -1,3 +1,4 @@
+import { ZERO_UUID } from '../protocol/writer.ts';
 import { LeaderRole } from './leader.ts';
 import { Outbox } from './outbox.ts';
 import type { QuorumSettings } from './quorum-settings.ts';
@@ -6,12 +7,13 @@ import type { RaftLog } from './raft-log.ts';
 import { nextDeadlineMs, poll } from './raft-poll.ts';
 import { completeParkedFetches, handleRequest, rejectParkedFetches } from './raft-requests.ts';
 import { handleFailure, handleFlushed, handleInstalled, handleResponse } from './raft-responses.ts';
-import { newBallot, newFetchState, type Role } from './roles.ts';
+import { type Ballot, newBallot, newFetchState, type Role } from './roles.ts';
 import type { VoterSet } from './voters.ts';
 
 /**
  * The Raft core, in KRaft's variant where followers fetch (KIP-595). This file has the state and the role transitions.
- * Requests, responses and timeouts are handled in `raft-requests.ts`, `raft-responses.ts` and `raft-poll.ts`.
+ * Requests, responses and timeouts are handled in `raft-requests.ts`, `raft-responses.ts` and `raft-poll.ts`, and
+ * voter changes in `raft-voters.ts`.
  *
  * The core is pure. Time, the log and random numbers are inputs, and `step` returns effects for the caller to execute.
  *
@@ -21,7 +23,12 @@ import type { VoterSet } from './voters.ts';
  */
 export interface RaftOptions {
   readonly self: number;
+  /** The id of this node's metadata log directory. */
+  readonly directoryId?: string;
+  /** The static voters, which apply while the log has no VotersRecord. */
   readonly voters: VoterSet;
+  /** The ids under which requests are sent to the bootstrap servers. */
+  readonly bootstrapIds?: readonly number[];
   readonly settings: QuorumSettings;
   readonly log: RaftLog;
   /** 0 ≤ x < 1. */
@@ -40,17 +47,20 @@ const ABSTENTION_FETCH_TIMEOUTS = 3;
 
 export class Raft {
   readonly self: number;
-  readonly voters: VoterSet;
-  readonly isVoter: boolean;
-  readonly others: readonly number[];
+  readonly directoryId: string;
+  /** The voters as of the start of the current step. */
+  voters: VoterSet;
+  others: readonly number[];
+  readonly bootstrapIds: readonly number[];
   readonly settings: QuorumSettings;
   readonly log: RaftLog;
   role: Role;
   epoch: number;
   votedId: number;
+  votedDirectoryId: string | undefined;
   /** Everything below is committed, as far as this node knows; −1: unknown. */
   highWatermark: number;
-  /** Index into `others`: the voter that an unattached node fetches from next. */
+  /** Index into `others` and then `bootstrapIds`: where a node that looks for the leader fetches next. */
   nextPolledVoter = 0;
   /** The leader's high watermark, to be applied once the records that came with it are flushed. */
   highWatermarkAfterAppend = -1;
@@ -60,6 +70,7 @@ export class Raft {
   /** Until then, a voter that started with an empty disk votes only for candidates with an empty log. */
   readonly abstainsUntilMs: number;
   private readonly random: () => number;
+  private readonly staticVoters: VoterSet;
   private effects: Effect[] = [];
   private persisted: ElectionState;
   /** The last epoch that this node led. It never leads it again. */
@@ -69,11 +80,13 @@ export class Raft {
   private lastRequestId = 0;
 
   constructor(options: RaftOptions) {
-    const { self, voters, election, nowMs } = options;
+    const { self, election, nowMs } = options;
     this.self = self;
-    this.voters = voters;
-    this.isVoter = voters.has(self);
-    this.others = voters.except(self);
+    this.directoryId = options.directoryId ?? ZERO_UUID;
+    this.staticVoters = options.voters;
+    this.voters = options.log.latestVoters?.voters ?? options.voters;
+    this.others = this.voters.except(self);
+    this.bootstrapIds = options.bootstrapIds ?? [];
     this.settings = options.settings;
     this.log = options.log;
     this.random = options.random;
@@ -84,12 +97,37 @@ export class Raft {
     this.abstainsUntilMs = this.epoch === 0 ? nowMs + ABSTENTION_FETCH_TIMEOUTS * this.settings.fetchTimeoutMs : nowMs;
     const isCurrent = this.epoch === election.epoch;
     this.votedId = isCurrent ? election.votedId : -1;
+    this.votedDirectoryId = isCurrent ? election.votedDirectoryId : undefined;
     this.highWatermark = options.highWatermark;
     this.reportedHighWatermark = options.highWatermark;
     const leaderId = isCurrent ? election.leaderId : -1;
     if (leaderId === self) this.ledEpoch = this.epoch;
     this.role = leaderId >= 0 && leaderId !== self ? this.newFollower(leaderId) : this.newUnattached();
     this.reported = { leaderId: -1, epoch: -1, isLeader: false };
+  }
+
+  get isVoter(): boolean {
+    return this.voters.isVoter(this.self, this.directoryId);
+  }
+
+  /** Whether controller.quorum.voters decides who votes. */
+  get isStatic(): boolean {
+    return this.voters === this.staticVoters && this.voters.ids.length > 0;
+  }
+
+  /**
+   * Whether this node starts elections. A removed voter does until its removal is committed, because its log may be the
+   * only one that can win (section 4.2.2 of Ongaro's dissertation on Raft).
+   */
+  get isElectable(): boolean {
+    if (this.isVoter) return true;
+    const latest = this.log.latestVoters;
+    return !!latest && latest.offset >= this.highWatermark && !!latest.previous?.isVoter(this.self, this.directoryId);
+  }
+
+  /** A leader resigns in the step after the one that commits its removal, so that it can acknowledge the removal. */
+  get isRemovedLeader(): boolean {
+    return this.isLeader && !this.isVoter && this.log.latestVoters!.offset < this.reportedHighWatermark;
   }
 
   get leaderId(): number {
@@ -114,6 +152,7 @@ export class Raft {
 
   step(event: RaftEvent, nowMs: number): readonly Effect[] {
     this.nowMs = Math.max(this.nowMs, nowMs);
+    this.adoptVoters();
     this.handle(event);
     let polls = 0;
     for (let before = null as Role | null; before !== this.role; ) {
@@ -123,6 +162,17 @@ export class Raft {
       poll(this);
     }
     return this.takeEffects();
+  }
+
+  /** The log changes between steps, so its latest voters apply from the next step on. */
+  private adoptVoters(): void {
+    const voters = this.log.latestVoters?.voters ?? this.staticVoters;
+    if (voters === this.voters) return;
+    this.voters = voters;
+    this.others = voters.except(this.self);
+    const { role } = this;
+    if (role.kind === 'leader') role.setVoters(voters, this.nowMs);
+    else if (role.kind !== 'follower' && role.kind !== 'resigned') this.becomeUnattached(this.epoch);
   }
 
   private handle(event: RaftEvent): void {
@@ -158,14 +208,14 @@ export class Raft {
   }
 
   private takeEffects(): Effect[] {
-    const { epoch, leaderId, votedId, isLeader, highWatermark } = this;
+    const { epoch, leaderId, votedId, votedDirectoryId, isLeader, highWatermark } = this;
     const effects = this.effects;
     this.effects = [];
     const before = this.persisted;
     // As in Kafka: a restarted node must see that it led this epoch, or it could lead it again.
     const persistedLeaderId = leaderId < 0 && this.ledEpoch === epoch ? this.self : leaderId;
     if (before.epoch !== epoch || before.leaderId !== persistedLeaderId || before.votedId !== votedId) {
-      this.persisted = { epoch, leaderId: persistedLeaderId, votedId };
+      this.persisted = { epoch, leaderId: persistedLeaderId, votedId, votedDirectoryId };
       effects.unshift({ kind: 'persist', election: this.persisted });
     }
     if (highWatermark > this.reportedHighWatermark) {
@@ -215,8 +265,17 @@ export class Raft {
 
   private raiseEpoch(epoch: number): void {
     if (epoch < this.epoch) throw new Error(`cannot go back from epoch ${this.epoch} to ${epoch}`);
-    if (epoch > this.epoch) this.votedId = -1;
+    if (epoch > this.epoch) this.vote(-1);
     this.epoch = epoch;
+  }
+
+  vote(candidateId: number, directoryId?: string): void {
+    this.votedId = candidateId;
+    this.votedDirectoryId = directoryId;
+  }
+
+  private newBallot(): Ballot {
+    return newBallot(this.isVoter ? this.self : null, this.others, this.nowMs);
   }
 
   private newUnattached(electionDeadlineMs = this.newElectionDeadlineMs()): Role {
@@ -224,14 +283,14 @@ export class Raft {
   }
 
   private newElectionDeadlineMs(): number {
-    if (!this.isVoter) return Number.POSITIVE_INFINITY;
+    if (!this.isElectable) return Number.POSITIVE_INFINITY;
     return this.others.length === 0 ? this.nowMs : this.nowMs + this.electionTimeoutMs();
   }
 
   /** When this node would start an election if it stayed in its role. */
   private electionDueMs(): number {
     const { role } = this;
-    if (!this.isVoter) return Number.POSITIVE_INFINITY;
+    if (!this.isElectable) return Number.POSITIVE_INFINITY;
     switch (role.kind) {
       case 'unattached':
         return role.electionDeadlineMs;
@@ -294,7 +353,7 @@ export class Raft {
       else {
         // This node led the epoch before its restart: it has to wait for the next one.
         if (epoch > this.epoch) this.joinEpoch(epoch);
-        this.votedId = this.self;
+        if (this.votedId !== this.self) this.vote(this.self);
       }
     } else if (epoch > this.epoch) this.joinEpoch(epoch);
   }
@@ -308,7 +367,7 @@ export class Raft {
     this.enter({
       kind: 'prospective',
       leaderId,
-      ballot: newBallot(this.self, this.others, this.nowMs),
+      ballot: this.newBallot(),
       deadlineMs: this.nowMs + this.electionTimeoutMs(),
       lostElections,
     });
@@ -316,10 +375,10 @@ export class Raft {
 
   becomeCandidate(lostElections: number): void {
     this.raiseEpoch(this.epoch + 1);
-    this.votedId = this.self;
+    this.vote(this.self, this.isStatic ? undefined : this.directoryId);
     this.enter({
       kind: 'candidate',
-      ballot: newBallot(this.self, this.others, this.nowMs),
+      ballot: this.newBallot(),
       deadlineMs: this.nowMs + this.electionTimeoutMs(),
       lostElections,
     });

@@ -21,7 +21,7 @@ export function newFetchState(nowMs: number): FetchState {
   return { openId: null, failures: 0, dueMs: nowMs };
 }
 
-/** Knows no leader: waits for one, and sends fetches to the voters in turn to find it. */
+/** Knows no leader: waits for one, and sends fetches to the voters and bootstrap servers in turn to find it. */
 export interface UnattachedRole {
   readonly kind: 'unattached';
   /** When a voter starts an election. Observers never do. */
@@ -36,8 +36,9 @@ export interface Ballot {
   readonly outbox: Outbox;
 }
 
-export function newBallot(self: number, others: readonly number[], nowMs: number): Ballot {
-  return { granted: new Set([self]), rejected: new Set(), outbox: new Outbox(others, nowMs) };
+/** `self` is null if the candidate's own vote does not count. */
+export function newBallot(self: number | null, others: readonly number[], nowMs: number): Ballot {
+  return { granted: new Set(self === null ? [] : [self]), rejected: new Set(), outbox: new Outbox(others, nowMs) };
 }
 
 /** Runs a pre-vote: checks whether it would be elected, without bumping the epoch (KIP-996). */
@@ -67,6 +68,8 @@ export interface FollowerRole {
   readonly fetch: FetchState;
   /** True after a successful fetch, until the leader resigns. Pre-votes are rejected while it is true. */
   hasFetchedFromLeader: boolean;
+  /** The last fetch did not go to the leader, but to a node that may know a later one. */
+  isSearching?: boolean;
   /** A snapshot that is being fetched. */
   snapshot: { readonly id: SnapshotId; position: number; isInstalling: boolean } | null;
 }

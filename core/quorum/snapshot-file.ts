@@ -2,7 +2,6 @@ import { readBatch, scanBatches } from '../log/batch-scan.ts';
 import { joinPath, offsetFileName } from '../log/file-names.ts';
 import type { File, Files } from '../ports/files.ts';
 import {
-  buildControlBatch,
   ControlType,
   decodeControlType,
   decodeControlValue,
@@ -12,10 +11,13 @@ import {
 import { recordsOf } from '../protocol/record.ts';
 import { batchBytesAt, LOG_OVERHEAD_BYTES, type RecordBatch } from '../protocol/record-batch.ts';
 import { RecordBatchBuilder } from '../protocol/record-batch-builder.ts';
+import { type ControlRecord, controlBatch, firstVotersRecords, voterSetsIn } from './control-batches.ts';
 import type { SnapshotId } from './raft-log.ts';
+import type { VoterSet } from './voters.ts';
 
 /**
- * A snapshot file in Kafka's format (KIP-630): a header control batch, record batches, and a footer control batch.
+ * A snapshot file in Kafka's format (KIP-630): a header control batch, record batches, and a footer control batch. In
+ * a dynamic quorum, the first batch also has the voters (KIP-853).
  *
  *     00000000000000001234-0000000005.checkpoint    covers the offsets below 1234; its last record has epoch 5
  *
@@ -45,12 +47,13 @@ export async function writeSnapshotPart(
   id: SnapshotId,
   timestamp: number,
   values: Iterable<Buffer>,
+  voters: VoterSet | null = null,
 ): Promise<string> {
   const path = joinPath(directory, snapshotFileName(id) + PART_SUFFIX);
   const file = files.open(path, 'create');
   try {
     file.truncate(0);
-    writeBatches(file, id.epoch, timestamp, values);
+    writeBatches(file, id.epoch, timestamp, values, voters);
     await file.flush();
   } finally {
     file.close();
@@ -58,18 +61,26 @@ export async function writeSnapshotPart(
   return path;
 }
 
-function writeBatches(file: File, epoch: number, timestamp: number, values: Iterable<Buffer>): void {
+function writeBatches(
+  file: File,
+  epoch: number,
+  timestamp: number,
+  values: Iterable<Buffer>,
+  voters: VoterSet | null,
+): void {
   const header = SnapshotHeader.encode(CONTROL_VERSION, {
     version: CONTROL_VERSION,
     lastContainedLogTimestamp: timestamp,
   });
   let offset = 0;
-  const control = (type: ControlType, value: Buffer): void => {
-    file.append([buildControlBatch(type, value, timestamp, { baseOffset: offset++, partitionLeaderEpoch: epoch })]);
+  const control = (type: ControlType, value: Buffer, more: readonly ControlRecord[] = []): void => {
+    const options = { baseOffset: offset, partitionLeaderEpoch: epoch };
+    file.append([controlBatch([{ type, value }, ...more], timestamp, options)]);
+    offset += 1 + more.length;
   };
   const newBuilder = (): RecordBatchBuilder =>
     new RecordBatchBuilder({ baseOffset: offset, partitionLeaderEpoch: epoch, bytesMax: BATCH_BYTES });
-  control(ControlType.SNAPSHOT_HEADER, header);
+  control(ControlType.SNAPSHOT_HEADER, header, voters === null ? [] : firstVotersRecords(voters));
   let builder = newBuilder();
   const seal = (): void => {
     if (builder.recordCount === 0) return;
@@ -99,6 +110,25 @@ export function snapshotTimestamp(files: Files, path: string): number {
     file.readInto(start, 0);
     const header = recordsOf(readBatch(file, 0, batchBytesAt(start, 0))).next().value;
     return decodeControlValue(SnapshotHeader, header?.value ?? null).lastContainedLogTimestamp;
+  } finally {
+    file.close();
+  }
+}
+
+/** The voters of a snapshot, from its leading control batches. Null if the quorum was static. */
+export function snapshotVoters(files: Files, path: string): VoterSet | null {
+  const file = files.open(path, 'read');
+  try {
+    const start = Buffer.alloc(LOG_OVERHEAD_BYTES);
+    for (let position = 0; file.readInto(start, position) === start.length; ) {
+      const bytes = batchBytesAt(start, 0);
+      if (bytes <= start.length || position + bytes > file.size) break;
+      const batch = readBatch(file, position, bytes);
+      if (!batch.isControl || !batch.isCrcValid) break;
+      for (const { voters } of voterSetsIn(batch)) return voters;
+      position += bytes;
+    }
+    return null;
   } finally {
     file.close();
   }

@@ -71,7 +71,12 @@ export class SnapshotSchedule {
     this.applier.snapshotTaken();
     this.isWriting = true;
     this.write(async () => {
-      await this.snapshots.create(id, appliedTimeMs, this.stateMachine.snapshot());
+      await this.snapshots.create(
+        id,
+        appliedTimeMs,
+        this.stateMachine.snapshot(),
+        this.log.voterHistory.before(offset),
+      );
       this.isWriting = false;
       this.cleanUp();
     });

@@ -8,8 +8,10 @@ import {
   snapshotFileName,
   snapshotIdOf,
   snapshotTimestamp,
+  snapshotVoters,
   writeSnapshotPart,
 } from './snapshot-file.ts';
+import type { VoterSet } from './voters.ts';
 
 /**
  * The metadata snapshots on disk, whether written locally or fetched from the leader.
@@ -44,7 +46,8 @@ export class Snapshots {
         continue;
       }
       const id = snapshotIdOf(name);
-      if (id !== null) this.add(id);
+      // The checkpoint at offset 0 has only the initial voters (`initial-voters.ts`).
+      if (id !== null && id.offset > 0) this.add(id);
     }
   }
 
@@ -74,8 +77,13 @@ export class Snapshots {
   }
 
   /** Writes a snapshot of the current state; the values are taken before the call returns. */
-  async create(id: SnapshotId, timestamp: number, values: Iterable<Buffer>): Promise<void> {
-    await this.publish(id, await writeSnapshotPart(this.files, this.directory, id, timestamp, values));
+  async create(
+    id: SnapshotId,
+    timestamp: number,
+    values: Iterable<Buffer>,
+    voters: VoterSet | null = null,
+  ): Promise<void> {
+    await this.publish(id, await writeSnapshotPart(this.files, this.directory, id, timestamp, values, voters));
     this.add(id);
   }
 
@@ -163,6 +171,10 @@ export class Snapshots {
   /** The append time of the snapshot's last record. */
   timestampOf(id: SnapshotId): number {
     return snapshotTimestamp(this.files, this.path(id));
+  }
+
+  votersOf(id: SnapshotId): VoterSet | null {
+    return snapshotVoters(this.files, this.path(id));
   }
 
   /** Deletes the oldest snapshot. Throws if it is the only one. */

@@ -1,6 +1,6 @@
 import type { LinkPorts } from '../../rpc/link.ts';
 import { loginOf } from '../../security/login-settings.ts';
-import { votersOf } from './quorum-config.ts';
+import { controllerListenerNameOf, isStandalone } from './quorum-config.ts';
 import { hasSasl, jaasName, listenerLookup, protocolOf } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';
 
@@ -13,8 +13,7 @@ const OF_BROKERS = 'sasl.mechanism.inter.broker.protocol';
 const OF_CONTROLLERS = 'sasl.mechanism.controller.protocol';
 
 export function listenerTo(config: NodeConfig, to: 'brokers' | 'controllers'): string {
-  const [controllers = 'CONTROLLER'] = config.list('controller.listener.names');
-  return to === 'brokers' ? config.interBrokerListener : controllers.toUpperCase();
+  return to === 'brokers' ? config.interBrokerListener : controllerListenerNameOf(config);
 }
 
 export const mechanismTo = (config: NodeConfig, to: 'brokers' | 'controllers'): string =>
@@ -26,7 +25,7 @@ export function nodeLogin(config: NodeConfig, listener: string, mechanism: strin
 
 /** Validates the node's own credentials at startup, rather than at its first connection. */
 export function checkNodeSecurity(config: NodeConfig, errors: string[]): void {
-  if (votersOf(config).length === 0) return;
+  if (isStandalone(config)) return;
   for (const to of ['brokers', 'controllers'] as const) {
     if (to === 'brokers' && !config.isBroker) continue;
     const listener = listenerTo(config, to);

@@ -9,7 +9,7 @@ import {
 import { TOPIC_CONFIGS } from '../../log/log-config.ts';
 import { ErrorCode, errorOf } from '../../protocol/errors.ts';
 import type { BrokerConfig } from '../config/broker-config.ts';
-import { votersOf } from '../config/quorum-config.ts';
+import { isStandalone, namesOnlyItself } from '../config/quorum-config.ts';
 
 const SEGMENT_BYTES_MIN = TOPIC_CONFIGS.get('segment.bytes')!.min!;
 
@@ -146,8 +146,9 @@ export class TopicCreation {
     return String(this.isAlone ? Math.min(inSyncMin, replicationFactor) : inSyncMin);
   }
 
+  /** A node that is its own only bootstrap server counts as standalone until another broker registers. */
   private get isAlone(): boolean {
-    return votersOf(this.config).length === 0;
+    return isStandalone(this.config) || (namesOnlyItself(this.config) && this.image.brokers.size <= 1);
   }
 
   /** Not compacted: the coordinator deletes records that its snapshots replace. */

@@ -27,6 +27,8 @@ import { UnregisterBroker } from '../../protocol/messages/64-unregister-broker.t
 import { GetTelemetrySubscriptions } from '../../protocol/messages/71-get-telemetry-subscriptions.ts';
 import { PushTelemetry } from '../../protocol/messages/72-push-telemetry.ts';
 import { ListConfigResources } from '../../protocol/messages/74-list-config-resources.ts';
+import { AddRaftVoter } from '../../protocol/messages/80-add-raft-voter.ts';
+import { RemoveRaftVoter } from '../../protocol/messages/81-remove-raft-voter.ts';
 import { BROKER_LOGGER_RESOURCE } from '../config/logger-decisions.ts';
 import type { Access } from '../security/access.ts';
 import { changed, clusterGuardOf, type Guard, guardOf, openGuardOf } from './guard.ts';
@@ -60,6 +62,8 @@ export const CLUSTER_GUARDS: readonly Guard[] = [
   clusterGuardOf(DescribeQuorum, 'DESCRIBE CLUSTER'),
   clusterGuardOf(UpdateFeatures, 'ALTER CLUSTER'),
   clusterGuardOf(UnregisterBroker, 'ALTER CLUSTER'),
+  clusterGuardOf(AddRaftVoter, 'ALTER CLUSTER'),
+  clusterGuardOf(RemoveRaftVoter, 'ALTER CLUSTER'),
   clusterGuardOf(ListConfigResources, 'DESCRIBE_CONFIGS CLUSTER'),
 
   guardOf(

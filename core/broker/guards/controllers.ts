@@ -11,6 +11,7 @@ import { BrokerHeartbeat } from '../../protocol/messages/63-broker-heartbeat.ts'
 import { AllocateProducerIds } from '../../protocol/messages/67-allocate-producer-ids.ts';
 import { ControllerRegistration } from '../../protocol/messages/70-controller-registration.ts';
 import { AssignReplicasToDirs } from '../../protocol/messages/73-assign-replicas-to-dirs.ts';
+import { UpdateRaftVoter } from '../../protocol/messages/82-update-raft-voter.ts';
 import { clusterGuardOf, type Guard } from './guard.ts';
 
 /** Authorization of controller-only APIs, and of APIs that need a different operation on a controller. */
@@ -27,5 +28,6 @@ export const CONTROLLER_ONLY_GUARDS: readonly Guard[] = [
   clusterGuardOf(AllocateProducerIds, 'CLUSTER_ACTION CLUSTER'),
   clusterGuardOf(ControllerRegistration, 'CLUSTER_ACTION CLUSTER'),
   clusterGuardOf(AssignReplicasToDirs, 'CLUSTER_ACTION CLUSTER'),
+  clusterGuardOf(UpdateRaftVoter, 'CLUSTER_ACTION CLUSTER'),
   clusterGuardOf(DescribeCluster, 'ALTER CLUSTER'),
 ];

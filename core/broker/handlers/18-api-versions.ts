@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../protocol/errors.ts';
 import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import { nodeHandlerOf } from '../dispatch/handler.ts';
-import { SUPPORTED_FEATURES } from '../features.ts';
+import { finalizedLevels, SUPPORTED_FEATURES } from '../features.ts';
 import type { NodeServices } from '../services.ts';
 
 type AnyApi = NodeServices['apis'][number];
@@ -26,7 +26,7 @@ export const apiVersionsHandler = nodeHandlerOf(ApiVersions, (node, request, cal
     supportedFeatures: SUPPORTED_FEATURES.filter(({ minVersion }) => call.apiVersion > 3 || minVersion > 0),
     // Increases with every change. Clients keep the features with the highest epoch.
     finalizedFeaturesEpoch: Math.max(0, node.quorum.lastAppliedOffset - 1),
-    finalizedFeatures: [...node.image.features].map(([name, level]) => ({
+    finalizedFeatures: [...finalizedLevels(node.image.features, node.quorum.isDynamic)].map(([name, level]) => ({
       name,
       maxVersionLevel: level,
       minVersionLevel: level,

@@ -80,6 +80,9 @@ import { shareGroupHeartbeatHandler } from './76-share-group-heartbeat.ts';
 import { shareGroupDescribeHandler } from './77-share-group-describe.ts';
 import { shareFetchHandler } from './78-share-fetch.ts';
 import { shareAcknowledgeHandler } from './79-share-acknowledge.ts';
+import { addRaftVoterHandler } from './80-add-raft-voter.ts';
+import { removeRaftVoterHandler } from './81-remove-raft-voter.ts';
+import { updateRaftVoterHandler } from './82-update-raft-voter.ts';
 import { initializeShareGroupStateHandler } from './83-initialize-share-group-state.ts';
 import { readShareGroupStateHandler } from './84-read-share-group-state.ts';
 import { writeShareGroupStateHandler } from './85-write-share-group-state.ts';
@@ -154,6 +157,8 @@ export const HANDLERS: readonly Handler[] = [
   describeTopicPartitionsHandler,
   shareFetchHandler,
   shareAcknowledgeHandler,
+  addRaftVoterHandler,
+  removeRaftVoterHandler,
   initializeShareGroupStateHandler,
   readShareGroupStateHandler,
   writeShareGroupStateHandler,
@@ -209,6 +214,9 @@ export const CONTROLLER_HANDLERS: readonly Handler<NodeServices>[] = [
   allocateProducerIdsHandler,
   controllerRegistrationHandler,
   assignReplicasToDirsHandler,
+  addRaftVoterHandler,
+  removeRaftVoterHandler,
+  updateRaftVoterHandler,
 ];
 
 /** Served but not listed in ApiVersions. Kafka does the same for telemetry when it has no metrics plugin. */

@@ -2,7 +2,7 @@ import { secured } from '../../ports/network.ts';
 import type { LinkPorts } from '../../rpc/link.ts';
 import type { SaslLogin } from '../../security/sasl-login.ts';
 import { listenerTo, mechanismTo, nodeLogin } from '../config/node-login.ts';
-import { votersOf } from '../config/quorum-config.ts';
+import { isStandalone } from '../config/quorum-config.ts';
 import { hasSasl, hasTls, listenerLookup, protocolOf } from '../config/security-settings.ts';
 import type { Settings } from '../config/settings.ts';
 import { tlsSourceOf } from './listener-security.ts';
@@ -21,7 +21,7 @@ export function nodeSecurity(ports: LinkPorts, settings: Settings, to: 'brokers'
   const listener = listenerTo(config, to);
   const protocol = protocolOf(config, listener) ?? 'PLAINTEXT';
   // A standalone broker makes no outgoing connections.
-  if (protocol === 'PLAINTEXT' || votersOf(config).length === 0) return { ports, login: undefined };
+  if (protocol === 'PLAINTEXT' || isStandalone(config)) return { ports, login: undefined };
   const source = tlsSourceOf(() => listenerLookup(settings.current(), listener));
   const network = hasTls(protocol) ? secured(ports.network, source) : ports.network;
   const parsed = hasSasl(protocol) ? nodeLogin(config, listener, mechanismTo(config, to), ports) : null;

@@ -4,9 +4,9 @@ import { type ClientFlags, serverFlags, withAdmin } from '../kit/client-options.
 import { command, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { type Cell, sayRows } from '../kit/rows.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { voterCommands } from './quorum-voters.ts';
 
-/** `mqlab quorum`: the counterpart of `kafka-metadata-quorum describe`. */
+/** `mqlab quorum`: the counterpart of kafka-metadata-quorum. */
 interface Flags extends ClientFlags {
   readonly status?: boolean;
   readonly replication?: boolean;
@@ -14,14 +14,16 @@ interface Flags extends ClientFlags {
   readonly json?: boolean;
 }
 
-const FIXED = 'the quorum is static; change controller.quorum.voters on every node instead';
-
 export function quorumCommand(): Command {
   const servers = () => [
     ...serverFlags(),
     refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller'),
   ];
-  const quorum = command({ name: 'quorum', about: 'Describe the KRaft controller quorum', flags: servers() });
+  const quorum = command({
+    name: 'quorum',
+    about: 'Describe the KRaft controller quorum, and add or remove controllers',
+    flags: servers(),
+  });
   quorum.addCommand(
     command({
       name: 'describe',
@@ -44,16 +46,7 @@ export function quorumCommand(): Command {
       }),
     ),
   );
-  for (const name of ['add-controller', 'remove-controller'])
-    quorum.addCommand(
-      command({ name, about: `Not supported: ${FIXED}`, flags: servers() })
-        .allowUnknownOption()
-        .allowExcessArguments()
-        .action(() => {
-          throw new UsageError(`${name} is not supported: ${FIXED}`);
-        }),
-      { hidden: true },
-    );
+  for (const each of voterCommands(servers)) quorum.addCommand(each);
   return quorum;
 }
 
@@ -79,7 +72,7 @@ function status(clusterId: string, quorum: QuorumDescription, { json }: Flags): 
 }
 
 function replication({ leaderId, voters, observers }: QuorumDescription, { json, humanReadable }: Flags): void {
-  const end = voters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? 0;
+  const end = [...voters, ...observers].find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? 0;
   const now = Date.now();
   const time = (ms: number): Cell => (ms < 0 ? null : humanReadable ? `${Math.max(0, now - ms)} ms ago` : ms);
   const row = (role: string) => (each: QuorumReplica) => [

@@ -3,24 +3,24 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { formatLogDir } from '../../local-cluster/cluster-layout.ts';
 import { realEnvironment } from '../../ports/real/environment.ts';
+import { KRAFT_FEATURE } from '../../quorum/control-batches.ts';
 import { jsonFlag } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { UsageError } from '../kit/usage-error.ts';
 import { releaseCommands } from './features.ts';
+import type { QuorumFlags } from './storage-quorum.ts';
 import { scramRecord } from './storage-scram.ts';
 
 /**
  * `mqlab storage`: the counterpart of kafka-storage. A broker formats an empty directory automatically, so `format` is
- * only needed to choose the cluster ID, initial users or feature levels.
+ * only needed for a dynamic quorum, or to choose the cluster ID, initial users or feature levels.
  */
-interface FormatFlags {
+interface FormatFlags extends QuorumFlags {
   readonly config?: string;
   readonly clusterId?: string;
   readonly ignoreFormatted?: boolean;
-  readonly standalone?: boolean;
-  readonly initialControllers?: boolean;
   readonly addScram?: readonly string[];
   readonly feature?: readonly string[];
 }
@@ -47,9 +47,15 @@ export function storageCommand(): Command {
         config(),
         flag('-t, --cluster-id <id>', 'Cluster ID, such as one from random-uuid'),
         flag('-g, --ignore-formatted', 'Skip directories that are already formatted'),
-        flag('-s, --standalone', 'Format a node that is the only controller').not('--no-initial-controllers'),
+        flag('-s, --standalone', 'Format the first controller of a dynamic quorum, as its only voter').not(
+          '--initial-controllers',
+          '--no-initial-controllers',
+        ),
+        flag(
+          '-I, --initial-controllers <list>',
+          'The voters of a new dynamic quorum, as comma-separated ID@HOST:PORT:DIRECTORY_ID. Use the same on each',
+        ),
         flag('-N, --no-initial-controllers', 'Format a node that joins an existing quorum'),
-        refused('-I, --initial-controllers <list>', 'set controller.quorum.voters instead'),
         refused('-r, --release-version <release>', 'set individual features with --feature'),
         flag(
           '-f, --feature <name=level>',
@@ -80,7 +86,7 @@ async function configOf(path: string | undefined) {
   const parsed = BrokerConfig.parse(given, realEnvironment());
   if (!parsed.ok) throw new UsageError(parsed.errors.join('\nmqlab: '));
   const { config } = parsed;
-  return { given, config, folders: [...new Set([config.metadataLogDir, ...config.logDirs])].sort() };
+  return { config, folders: [...new Set([config.metadataLogDir, ...config.logDirs])].sort() };
 }
 
 function metaOf(folder: string): Record<string, string> | null {
@@ -105,7 +111,7 @@ async function info(flags: { config?: string; json?: boolean }): Promise<void> {
 }
 
 async function format(flags: FormatFlags): Promise<void> {
-  const { given, config, folders } = await configOf(flags.config);
+  const { config, folders } = await configOf(flags.config);
   const { realPorts } = await import('../../ports/real/ports.ts');
   const { files, random, clock } = realPorts();
   const users = (flags.addScram ?? []).map((text) => scramRecord(text, random));
@@ -117,13 +123,15 @@ async function format(flags: FormatFlags): Promise<void> {
     throw new UsageError(
       `--cluster-id ${clusterId}: expected up to 64 letters, digits, _ or -; generate one with mqlab storage random-uuid`,
     );
-  const quorum = flags.standalone
-    ? '--standalone'
-    : flags.initialControllers === false
-      ? '--no-initial-controllers'
-      : null;
-  if (quorum !== null && given.has('controller.quorum.voters'))
-    throw new UsageError(`${quorum} cannot be used with controller.quorum.voters`);
+  const { newId } = await import('../../controller/controller.ts');
+  const { quorumFormatOf } = await import('./storage-quorum.ts');
+  const quorum = quorumFormatOf(config, flags, newId(random));
+  const kraftLevel = levels.get(KRAFT_FEATURE);
+  levels.delete(KRAFT_FEATURE);
+  if (kraftLevel !== undefined && config.isController && kraftLevel > 0 !== (quorum !== null))
+    throw new UsageError(
+      `--feature ${KRAFT_FEATURE}=${kraftLevel}: the level is 1 with controller.quorum.bootstrap.servers, and 0 otherwise`,
+    );
   const formatted = folders.filter((folder) => metaOf(folder) !== null);
   const other = formatted.find((folder) => metaOf(folder)!['cluster.id'] !== clusterId);
   if (formatted.length > 0 && !flags.ignoreFormatted)
@@ -135,12 +143,19 @@ async function format(flags: FormatFlags): Promise<void> {
   const bootstrapFile = join(config.metadataLogDir, 'bootstrap.checkpoint');
   if (users.length > 0 && !formatted.includes(config.metadataLogDir) && existsSync(bootstrapFile))
     throw new Error(`Refusing to overwrite ${bootstrapFile}. Move it away, or use another directory.`);
+  const { metadataLogDir } = config;
+  if (quorum !== null && !formatted.includes(metadataLogDir)) {
+    const { hasNoQuorumFiles, writeInitialVoters } = await import('../../quorum/initial-voters.ts');
+    if (!hasNoQuorumFiles(files, metadataLogDir))
+      throw new Error(`Refusing to format ${metadataLogDir}, which has a metadata log. Use another directory.`);
+    await writeInitialVoters(files, metadataLogDir, quorum.voters, clock.now());
+  }
   for (const folder of folders) {
     if (formatted.includes(folder)) continue;
-    formatLogDir(files, folder, clusterId, config.nodeId);
+    const directoryId = folder === metadataLogDir && quorum !== null ? quorum.directoryId : newId(random);
+    formatLogDir(files, folder, clusterId, config.nodeId, directoryId);
     say(`Formatted ${folder} for node ${config.nodeId} of cluster ${clusterId}.`);
   }
-  const { metadataLogDir } = config;
   if (users.length + levels.size > 0 && !formatted.includes(metadataLogDir)) {
     const { writeBootstrapFile } = await import('../../broker/bootstrap-file.ts');
     await writeBootstrapFile(files, metadataLogDir, clock.now(), users, levels);

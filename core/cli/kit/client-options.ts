@@ -14,6 +14,8 @@ import { UsageError } from './usage-error.ts';
 export interface ClientFlags {
   readonly bootstrapServer?: string;
   readonly commandConfig?: string;
+  /** `commandConfig` is a node's file, so settings that no client knows are skipped. */
+  readonly isNodeConfig?: boolean;
 }
 
 export function serverFlags(): Flag[] {
@@ -56,6 +58,7 @@ export function clientSettings(
     const unknown: string[] = [];
     for (const [name, value] of readCommandConfig(flags.commandConfig)) {
       const clients = clientTypesWithSetting(name);
+      if (flags.isNodeConfig && clients.length === 0 && !isProviderSetting(name)) continue;
       // An unknown security setting is passed on too, so that the client rejects it.
       if (clients.includes(kind) || isClientSecuritySetting(name) || isProviderSetting(name)) settings[name] = value;
       else if (clients.length === 0) unknown.push(name);

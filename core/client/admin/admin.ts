@@ -48,7 +48,14 @@ import {
 
 export type { AccessRule, AccessRuleFilter, AclBinding, AclBindingFilter } from './acls.ts';
 export type { CallOptions, ClusterDescription } from './admin-calls.ts';
-export type { FeatureDescription, FeatureUpdate, QuorumDescription, QuorumReplica } from './cluster.ts';
+export type {
+  FeatureDescription,
+  FeatureUpdate,
+  NewRaftVoter,
+  QuorumDescription,
+  QuorumReplica,
+  RaftVoter,
+} from './cluster.ts';
 export type { ConfigChange, ConfigChanges, ConfigEntry, ConfigResource } from './configs.ts';
 export type { ScramChange, ScramDescription } from './credentials.ts';
 export type { CommittedOffset, ShareGroupOffset } from './group-positions.ts';

@@ -5,11 +5,15 @@ import type { TopicPartition } from '../consumer/topic-partition.ts';
 import { type AclBinding, type AclBindingFilter, createAcls, deleteAcls, describeAcls } from './acls.ts';
 import { AdminCalls, type CallOptions, type ClusterDescription } from './admin-calls.ts';
 import {
+  addRaftVoter,
   describeFeatures,
   describeQuorum,
   type FeatureDescription,
   type FeatureUpdate,
+  type NewRaftVoter,
   type QuorumDescription,
+  type RaftVoter,
+  removeRaftVoter,
   unregisterBroker,
   updateFeatures,
 } from './cluster.ts';
@@ -65,6 +69,28 @@ export class ClusterAdmin {
    */
   describeQuorum(options: CallOptions = {}): Promise<QuorumDescription> {
     return describeQuorum(this.calls, options);
+  }
+
+  /**
+   * Adds a running controller to a dynamic quorum (KIP-853).
+   *
+   * @param voter The controller, which must be a caught-up observer.
+   * @param options The time limit.
+   * @throws ClientError with DUPLICATE_VOTER, or with REQUEST_TIMED_OUT if the controller is not ready.
+   */
+  addRaftVoter(voter: NewRaftVoter, options: CallOptions = {}): Promise<void> {
+    return addRaftVoter(this.calls, voter, options);
+  }
+
+  /**
+   * Removes a controller from a dynamic quorum (KIP-853). If it keeps running, it becomes an observer.
+   *
+   * @param voter The controller.
+   * @param options The time limit.
+   * @throws ClientError with VOTER_NOT_FOUND.
+   */
+  removeRaftVoter(voter: RaftVoter, options: CallOptions = {}): Promise<void> {
+    return removeRaftVoter(this.calls, voter, options);
   }
 
   /**

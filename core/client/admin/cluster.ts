@@ -2,6 +2,8 @@ import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import { DescribeQuorum } from '../../protocol/messages/55-describe-quorum.ts';
 import { UpdateFeatures } from '../../protocol/messages/57-update-features.ts';
 import { UnregisterBroker } from '../../protocol/messages/64-unregister-broker.ts';
+import { AddRaftVoter } from '../../protocol/messages/80-add-raft-voter.ts';
+import { RemoveRaftVoter } from '../../protocol/messages/81-remove-raft-voter.ts';
 import { SOFTWARE_VERSION } from '../../rpc/software-version.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 
@@ -52,6 +54,34 @@ export function describeQuorum(calls: AdminCalls, options: CallOptions): Promise
     };
   };
   return calls.retrying('describe quorum', ask, options.timeoutMs);
+}
+
+/** Identifies a controller on one disk. */
+export interface RaftVoter {
+  readonly nodeId: number;
+  /** The `directory.id` in the `meta.properties` of its metadata log directory. */
+  readonly directoryId: string;
+}
+
+export interface NewRaftVoter extends RaftVoter {
+  /** Its controller listeners, as other nodes reach them. */
+  readonly listeners: readonly { readonly name: string; readonly host: string; readonly port: number }[];
+}
+
+/** As in Kafka's client, a rejection by the leader is not retried. */
+export async function addRaftVoter(calls: AdminCalls, voter: NewRaftVoter, options: CallOptions): Promise<void> {
+  const { nodeId: voterId, directoryId: voterDirectoryId, listeners } = voter;
+  const body = { timeoutMs: calls.config['request.timeout.ms'], voterId, voterDirectoryId, listeners };
+  const send = () => calls.atController(AddRaftVoter, body);
+  const { errorCode, errorMessage } = await calls.retrying('add voter', send, options.timeoutMs);
+  calls.check(errorCode, `controller ${voterId}`, errorMessage);
+}
+
+export async function removeRaftVoter(calls: AdminCalls, voter: RaftVoter, options: CallOptions): Promise<void> {
+  const send = () =>
+    calls.atController(RemoveRaftVoter, { voterId: voter.nodeId, voterDirectoryId: voter.directoryId });
+  const { errorCode, errorMessage } = await calls.retrying('remove voter', send, options.timeoutMs);
+  calls.check(errorCode, `controller ${voter.nodeId}`, errorMessage);
 }
 
 export interface FeatureRange {

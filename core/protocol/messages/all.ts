@@ -75,6 +75,9 @@ import { ShareGroupHeartbeat } from './76-share-group-heartbeat.ts';
 import { ShareGroupDescribe } from './77-share-group-describe.ts';
 import { ShareFetch } from './78-share-fetch.ts';
 import { ShareAcknowledge } from './79-share-acknowledge.ts';
+import { AddRaftVoter } from './80-add-raft-voter.ts';
+import { RemoveRaftVoter } from './81-remove-raft-voter.ts';
+import { UpdateRaftVoter } from './82-update-raft-voter.ts';
 import { InitializeShareGroupState } from './83-initialize-share-group-state.ts';
 import { ReadShareGroupState } from './84-read-share-group-state.ts';
 import { WriteShareGroupState } from './85-write-share-group-state.ts';
@@ -162,6 +165,9 @@ export const ALL_APIS: readonly Api[] = [
   ShareGroupDescribe,
   ShareFetch,
   ShareAcknowledge,
+  AddRaftVoter,
+  RemoveRaftVoter,
+  UpdateRaftVoter,
   InitializeShareGroupState,
   ReadShareGroupState,
   WriteShareGroupState,

@@ -24,16 +24,15 @@ export const KNOWN: readonly Known[] = [
     when: ({ ours, kafka }) => ours === 'some words' && kafka === null,
   },
   {
-    reason:
-      'Dynamic quorums (AddRaftVoter 80, RemoveRaftVoter 81) belong to the cluster; Kafka Streams’ own groups (88, 89) are not built.',
+    reason: 'Kafka Streams’ own groups (88, 89) are not built.',
     api: 'ApiVersions',
-    path: /^apiKeys\.(80|81|88|89)$/,
+    path: /^apiKeys\.(88|89)$/,
   },
   {
     reason:
-      'The metadata log is written at metadata.version 25 (Kafka 4.0), and only what works is finalized: no streams groups, no dynamic quorum.',
+      'The metadata log is written at metadata.version 25 (Kafka 4.0), and only what works is finalized: no streams groups.',
     api: 'ApiVersions',
-    path: /^(supportedFeatures|finalizedFeatures)\.(metadata\.version|streams\.version|kraft\.version)/,
+    path: /^(supportedFeatures|finalizedFeatures)\.(metadata\.version|streams\.version)/,
   },
   {
     reason: 'The ISR is listed in the order of joining. Kafka lists it in hash order.',

@@ -89,8 +89,7 @@ export const KAFKA_SCRIPTS: readonly KafkaScript[] = [
   {
     name: 'kafka-metadata-quorum',
     main: `${TOOLS}MetadataQuorumCommand`,
-    commands: below('quorum', ['describe'], behindServer),
-    note: 'No `add-controller` or `remove-controller`: the quorum is static',
+    commands: below('quorum', ['describe', 'add-controller', 'remove-controller'], behindServer),
   },
   {
     name: 'kafka-features',

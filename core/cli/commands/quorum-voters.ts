@@ -1,0 +1,84 @@
+import type { Command } from 'commander';
+import type { NewRaftVoter } from '../../client/admin/admin.ts';
+import { addressText } from '../../ports/address.ts';
+import { type ClientFlags, withAdmin } from '../kit/client-options.ts';
+import { command, type Flag, flag } from '../kit/flags.ts';
+import { say } from '../kit/output.ts';
+import { readProperties } from '../kit/text-file.ts';
+import { UsageError } from '../kit/usage-error.ts';
+import { directoryIdOf } from '../values/directory-id.ts';
+
+/** `mqlab quorum add-controller` and `remove-controller`, with the flags and output of kafka-metadata-quorum. */
+interface Flags extends ClientFlags {
+  readonly dryRun?: boolean;
+  readonly controllerId?: string;
+  readonly controllerDirectoryId?: string;
+}
+
+export function voterCommands(servers: () => Flag[]): Command[] {
+  const dryRun = () => flag('--dry-run', 'Print the change, and do not make it');
+  return [
+    command({
+      name: 'add-controller',
+      about: 'Make a running controller a voter. --command-config is its server.properties file',
+      flags: [...servers(), dryRun()],
+    }).action(add),
+    command({
+      name: 'remove-controller',
+      about: 'Remove a controller from the voters',
+      flags: [
+        ...servers(),
+        flag('-i, --controller-id <id>', 'Node ID of the controller'),
+        flag('-d, --controller-directory-id <id>', 'Its directory ID, as in describe --replication'),
+        dryRun(),
+      ],
+    }).action(remove),
+  ];
+}
+
+async function add(flags: Flags): Promise<void> {
+  const voter = await voterOf(flags.commandConfig);
+  if (!flags.dryRun) await withAdmin('quorum', { ...flags, isNodeConfig: true }, (admin) => admin.addRaftVoter(voter));
+  const endpoints = voter.listeners.map((each) => `${each.name}://${addressText(each)}`).join(', ');
+  const verb = flags.dryRun ? 'DRY RUN of adding' : 'Added';
+  say(`${verb} controller ${voter.nodeId} with directory id ${voter.directoryId} and endpoints: ${endpoints}`);
+}
+
+/** The file can also have client settings, so it is not validated as a whole. */
+async function voterOf(path: string | undefined): Promise<NewRaftVoter> {
+  if (path === undefined) throw new UsageError("--command-config is required: the new controller's server.properties");
+  const { ConfigValues } = await import('../../broker/config/values.ts');
+  const { advertisedControllerListenersOf } = await import('../../broker/config/quorum-config.ts');
+  const { readMetaProperties } = await import('../../log/log-directory.ts');
+  const { realPorts } = await import('../../ports/real/ports.ts');
+  const config = new ConfigValues(readProperties('--command-config', path));
+  const listeners = advertisedControllerListenersOf(config).map((each) => ({
+    ...each,
+    host: each.host || 'localhost',
+  }));
+  if (!config.isController || listeners.length === 0) {
+    throw new UsageError(
+      `--command-config ${path}: expected the file of a controller, with process.roles, listeners and controller.listener.names`,
+    );
+  }
+  const meta = readMetaProperties(realPorts().files, config.metadataLogDir);
+  if (meta === null || meta.directoryId === '') {
+    throw new Error(
+      `${config.metadataLogDir} has no meta.properties with a directory.id. Format and start the controller, and run this command on its machine.`,
+    );
+  }
+  return { nodeId: meta.nodeId, directoryId: meta.directoryId, listeners };
+}
+
+async function remove(flags: Flags): Promise<void> {
+  const { controllerId = '', controllerDirectoryId } = flags;
+  if (!/^\d{1,9}$/.test(controllerId)) throw new UsageError('--controller-id is required: the node ID, such as 1');
+  if (controllerDirectoryId === undefined) {
+    throw new UsageError('--controller-directory-id is required; mqlab quorum describe --replication lists the IDs');
+  }
+  const directoryId = directoryIdOf('--controller-directory-id', controllerDirectoryId);
+  const voter = { nodeId: Number(controllerId), directoryId };
+  if (!flags.dryRun) await withAdmin('quorum', flags, (admin) => admin.removeRaftVoter(voter));
+  const verb = flags.dryRun ? 'DRY RUN of removing' : 'Removed';
+  say(`${verb} KRaft controller ${voter.nodeId} with directory id ${directoryId}`);
+}
