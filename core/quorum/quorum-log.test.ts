@@ -155,6 +155,12 @@ describe('with snapshots', () => {
     expect(again.lastEpoch).toBe(4);
   });
 
+  test('a snapshot from before the fetched one says nothing about the epochs in between', () => {
+    const log = open(new SimWorld({ seed: 8 }).process('n'), [{ offset: 10, epoch: 1 }, id]);
+    append(log, 4);
+    expect(validateFetchPosition(log, 45, 2)).toEqual({ kind: 'snapshot', id });
+  });
+
   test('a log that starts after the end of its newest snapshot is unusable', () => {
     const process = new SimWorld({ seed: 8 }).process('n');
     open(process, [id]);

@@ -162,8 +162,9 @@ export class QuorumLog implements RaftLog {
     return this.snapshots().at(-1) ?? null;
   }
 
+  /** The oldest that the log continues. A fetched snapshot leaves a gap after the earlier ones. */
   get oldestSnapshot(): SnapshotId | null {
-    return this.snapshots()[0] ?? null;
+    return this.snapshots().find(({ offset }) => offset >= this.startOffset) ?? this.latestSnapshot;
   }
 
   endOffsetFor(epoch: number): OffsetAndEpoch {

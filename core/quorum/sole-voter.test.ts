@@ -131,7 +131,7 @@ test("the quorum state file has Kafka's format for static voters", async () => {
 test.each([
   ['{"leaderId":', /quorum-state cannot be used: it is not valid JSON/],
   ['[]', /data_version is undefined/],
-  ['{"data_version":1,"leaderEpoch":3}', /data_version is 1, not 0/],
+  ['{"data_version":2,"leaderEpoch":3}', /data_version is 2, not 0 or 1/],
   ['{"data_version":0,"leaderId":7,"leaderEpoch":-3,"votedId":-1,"currentVoters":[]}', /leaderEpoch is -3/],
   ['{"data_version":0,"leaderId":7,"leaderEpoch":3,"votedId":"x","currentVoters":[]}', /votedId is "x"/],
   ['{"data_version":0,"leaderId":7,"leaderEpoch":3,"votedId":-1}', /no currentVoters/],

@@ -55,7 +55,7 @@ export function storageCommand(): Command {
           '-I, --initial-controllers <list>',
           'The voters of a new dynamic quorum, as comma-separated ID@HOST:PORT:DIRECTORY_ID. Use the same on each',
         ),
-        flag('-N, --no-initial-controllers', 'Format a node that joins an existing quorum'),
+        flag('-N, --no-initial-controllers', 'Format a node that joins an existing quorum').not('--initial-controllers'),
         refused('-r, --release-version <release>', 'set individual features with --feature'),
         flag(
           '-f, --feature <name=level>',

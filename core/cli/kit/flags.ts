@@ -189,7 +189,11 @@ function aliasOf(of: Flag, alias: string): Option {
 
 /** Throws a UsageError for the first flag that is given and would have no effect. */
 function checkFlags(made: Command, { actions = [], flags }: CommandShape, values: Given): void {
-  const isGiven = (option: Option): boolean => made.getOptionValueSource(option.attributeName()) === 'cli';
+  // A flag and its --no- form share one value, so only their own events tell them apart.
+  const isShared = (option: Option): boolean =>
+    made.options.some((other) => other.negate !== option.negate && other.attributeName() === option.attributeName());
+  const isGiven = (option: Option): boolean =>
+    isShared(option) ? values.has(option.long!) : made.getOptionValueSource(option.attributeName()) === 'cli';
   const typed = new Map<string, string>();
   for (const each of [...actions, ...flags]) {
     if (values.has(each.long!)) checkRefusal(each);

@@ -1,4 +1,4 @@
-import { SimQuorum } from './sim-quorum.ts';
+import { type DynamicStart, SimQuorum } from './sim-quorum.ts';
 
 /** A seeded fault plan: a period of faults, after which everything heals and must recover within a bound. */
 const FAULTS_MS = 1800;
@@ -10,11 +10,13 @@ export interface PlanResult {
   readonly committed: number;
   readonly epochs: number;
   readonly snapshotsTaken: number;
+  readonly voterChanges: number;
 }
 
-export async function runPlan(seed: number): Promise<PlanResult> {
+export async function runPlan(seed: number, dynamic?: DynamicStart): Promise<PlanResult> {
   const voters = [1, 3, 3, 3, 5][seed % 5]!;
-  const cluster = new SimQuorum({ seed, voters, observers: (seed >>> 3) % 3 });
+  const cluster = new SimQuorum({ seed, voters, observers: dynamic ? 5 - voters : (seed >>> 3) % 3, dynamic });
+  if (dynamic) await cluster.formatAndStart();
   const { world } = cluster;
   const random = world.random('plan');
   const later = (delayMs: number, action: () => void) => world.after(delayMs, action);
@@ -34,6 +36,12 @@ export async function runPlan(seed: number): Promise<PlanResult> {
     later(10 + random.integer(faultEveryMs), fault);
   };
   later(random.integer(400), fault);
+  const changeVoter = (): void => {
+    if (world.timeMs > FAULTS_MS) return;
+    cluster.changeVoter(cluster.all[random.integer(cluster.all.length)]!.id);
+    later(random.integer(random.integer(3) === 0 ? 3 : 100), changeVoter);
+  };
+  if (dynamic) changeVoter();
   await cluster.run(FAULTS_MS);
   cluster.heal();
   for (const { process } of cluster.all) process.disk.flushLatencyMs = [0.1, 0.4];
@@ -42,13 +50,17 @@ export async function runPlan(seed: number): Promise<PlanResult> {
   const isWell = () => {
     const { leader } = cluster;
     if (leader === undefined || acknowledged.length < before + 5) return false;
-    const { highWatermark } = leader.quorum;
-    return cluster.live.every(({ quorum }) => quorum.lastAppliedOffset >= highWatermark - 20);
+    const { highWatermark, isDynamic } = leader.quorum;
+    const voters = leader.quorum.voters.ids.join();
+    return cluster.live.every(
+      ({ quorum }) =>
+        quorum.lastAppliedOffset >= highWatermark - 20 && (!isDynamic || quorum.voters.ids.join() === voters),
+    );
   };
   if (!(await cluster.run(world.timeMs + HEALED_MS, isWell))) {
     const states = cluster.all.map(
       ({ id, quorum }) =>
-        `n${id}: ${quorum.state} ${JSON.stringify(quorum.leader)} ${quorum.lastAppliedOffset}/${quorum.logEndOffset}`,
+        `n${id}: ${quorum.state} ${JSON.stringify(quorum.leader)} ${quorum.lastAppliedOffset}/${quorum.logEndOffset} [${quorum.voters.ids}]`,
     );
     throw new Error(`healed, and no leader that commits within ${HEALED_MS} ms: ${states.join('; ')}`);
   }
@@ -60,6 +72,7 @@ export async function runPlan(seed: number): Promise<PlanResult> {
     committed: cluster.ledger.size,
     epochs,
     snapshotsTaken,
+    voterChanges: cluster.voterChanges,
   };
 }
 

@@ -11,7 +11,7 @@ import type {
   VoteRequest,
 } from '../raft-events.ts';
 import { VoterSet } from '../voters.ts';
-import { ModelLog } from './raft-model.ts';
+import { ModelLog } from './model-log.ts';
 
 /** Helpers for testing single transitions of the core, as node 1 of three. */
 export const ELECTION_MS = 1000; // With random() fixed at 0.5, an election starts after 1.5 times this.

@@ -4,10 +4,13 @@ import { EVENT_NETWORK, SimWorld } from '../../ports/sim/world.ts';
 import { recordsOf } from '../../protocol/record.ts';
 import { batchesIn } from '../../protocol/record-batch.ts';
 import type { Api, ResponseInput } from '../../protocol/schema.ts';
+import { writeInitialVoters } from '../initial-voters.ts';
 import { MetadataQuorum } from '../metadata-quorum.ts';
 import type { SendToPeer } from '../peer-sender.ts';
 import { NotLeaderError } from '../pending-appends.ts';
 import { DEFAULT_QUORUM_SETTINGS, type QuorumSettings } from '../quorum-settings.ts';
+import type { VoterChange } from '../raft-voters.ts';
+import { dynamicVoter, type Voter, VoterSet } from '../voters.ts';
 import { Ledger, TestMachine } from './test-machine.ts';
 
 /**
@@ -28,7 +31,11 @@ export const SIM_SETTINGS: QuorumSettings = {
 };
 
 export const CLUSTER_ID = 'bXFsYWItc2ltdWxhdGVkMA';
-const DIRECTORY_ID = 'AAAAAAAAAAAAAAAAAAAABQ';
+
+/** `initial`: the first voters are formatted as a dynamic quorum. `upgraded`: they start as a static one. */
+export type DynamicStart = 'initial' | 'upgraded';
+
+const LISTENER = 'CONTROLLER';
 
 interface SimNode {
   readonly id: number;
@@ -61,22 +68,59 @@ export class SimQuorum {
   private readonly leaders = new Map<number, number>();
   private readonly votes = new Map<string, number>();
   private readonly checkedLeaders = new Set<string>();
-  private committed = 0;
+  /** The highest high watermark in each epoch. */
+  private readonly committed = new Map<number, number>();
   private proposals = 0;
   isSlow = false;
+  /** Committed voter changes. */
+  voterChanges = 0;
+  private readonly dynamic: DynamicStart | undefined;
+  private readonly ids: readonly number[];
 
   constructor(options: {
     readonly seed: number;
     readonly voters: number;
     readonly observers: number;
     readonly settings?: Partial<QuorumSettings>;
+    /** With this, call `formatAndStart`. */
+    readonly dynamic?: DynamicStart | undefined;
   }) {
     this.world = new SimWorld({ seed: options.seed });
     this.random = this.world.random('cluster');
     this.settings = { ...SIM_SETTINGS, ...options.settings };
     this.voterIds = Array.from({ length: options.voters }, (_, index) => index + 1);
-    for (const id of this.voterIds) this.start(id);
-    for (let index = 0; index < options.observers; index++) this.start(101 + index);
+    this.dynamic = options.dynamic;
+    this.ids = [...this.voterIds, ...Array.from({ length: options.observers }, (_, index) => 101 + index)];
+    if (this.dynamic === undefined) for (const id of this.ids) this.start(id);
+  }
+
+  async formatAndStart(): Promise<void> {
+    const voters = new VoterSet(this.voterIds.map((id) => this.voterOf(id)));
+    for (const id of this.dynamic === 'initial' ? this.voterIds : []) {
+      const process = this.world.process(`n${id}`);
+      let isDone = false;
+      process.spawn(() => writeInitialVoters(process.ports.files, '/', voters, 0).then(() => void (isDone = true)));
+      await this.world.run({ until: () => isDone });
+    }
+    for (const id of this.ids) this.start(id);
+  }
+
+  private voterOf(id: number): Voter {
+    const directoryId = Buffer.from(`directory ${id}`.padEnd(16)).toString('base64url');
+    return dynamicVoter(id, directoryId, [{ name: LISTENER, host: `n${id}`, port: 9093 }]);
+  }
+
+  /** Asks every node that considers itself the leader to add or remove that node, or first to upgrade the quorum. */
+  changeVoter(id: number): void {
+    const voter = this.voterOf(id);
+    for (const { quorum, process } of this.live.filter((each) => each.quorum.state === 'leader')) {
+      let change: VoterChange = { kind: 'add', voter };
+      if (quorum.voters.has(id)) change = { kind: 'remove', nodeId: id, directoryId: voter.directoryId! };
+      if (!quorum.isDynamic) change = { kind: 'upgrade', listenerName: LISTENER };
+      process.spawn(async () => {
+        if ((await quorum.changeVoters(change)) === null) this.voterChanges++;
+      });
+    }
   }
 
   get all(): SimNode[] {
@@ -101,6 +145,7 @@ export class SimQuorum {
     if (before !== undefined && !process.alive) process.restart();
     const machine = new TestMachine(this.ledger, `n${id}`);
     const { clock, random, files } = process.ports;
+    const isStatic = this.dynamic === undefined || (this.dynamic === 'upgraded' && this.voterIds.includes(id));
     const quorum = MetadataQuorum.open({
       clock,
       random,
@@ -110,8 +155,13 @@ export class SimQuorum {
       isClean: before?.wasClean ?? false,
       nodeId: id,
       clusterId: CLUSTER_ID,
-      directoryId: DIRECTORY_ID,
-      voters: this.voterIds.map((nodeId) => ({ nodeId, address: { host: `n${nodeId}`, port: 9093 } })),
+      directoryId: this.voterOf(id).directoryId!,
+      voters: isStatic ? this.voterIds.map((nodeId) => ({ nodeId, address: this.voterOf(nodeId).address })) : [],
+      bootstrapServers: this.dynamic
+        ? this.ids.filter((each) => each !== id).map((each) => this.voterOf(each).address!)
+        : [],
+      listenerName: LISTENER,
+      listeners: this.voterOf(id).listeners!,
       settings: this.settings,
       send: this.sender(id, process),
       stateMachine: machine,
@@ -163,7 +213,10 @@ export class SimQuorum {
   private sender(from: number, process: SimProcess): SendToPeer {
     const { life } = process;
     const { clock } = process.ports;
-    return (to, api, body, { timeoutMs }) => {
+    return (peer, api, body, { timeoutMs }) => {
+      const address = this.nodes.get(from)!.quorum.addresses.addressOf(peer);
+      if (address === null) return Promise.reject(new Error(`the address of node ${peer} is unknown`));
+      const to = Number(address.host.slice(1));
       const response = new Promise<unknown>((resolve, reject) => {
         const fail = (message: string) => () => reject(new Error(message));
         const timer = clock.setTimer(timeoutMs, fail('no answer in time'));
@@ -252,7 +305,9 @@ export class SimQuorum {
   check(): void {
     for (const node of this.live) {
       const { id, quorum, machine } = node;
-      if (quorum.state === 'leader') this.checkLeader(node);
+      const { epoch } = quorum.leader;
+      // A leader acts only after its election is durable, and its first act is to append a record.
+      if (quorum.state === 'leader' && quorum.log.lastEpoch === epoch) this.checkLeader(node);
       if (quorum.highWatermark < node.highWatermark) {
         throw new Error(`the high watermark of n${id} falls from ${node.highWatermark} to ${quorum.highWatermark}`);
       }
@@ -263,7 +318,7 @@ export class SimQuorum {
           throw new Error(`n${id} has another state than the others had at ${node.appliedOffset}`);
         }
       }
-      this.committed = Math.max(this.committed, quorum.highWatermark);
+      this.committed.set(epoch, Math.max(this.committed.get(epoch) ?? 0, quorum.highWatermark));
     }
   }
 
@@ -276,12 +331,14 @@ export class SimQuorum {
     const key = `${id}/${epoch}`;
     if (this.checkedLeaders.has(key)) return;
     this.checkedLeaders.add(key);
-    if (quorum.logEndOffset < this.committed) {
-      throw new Error(`n${id} leads ${epoch} with a log to ${quorum.logEndOffset}; ${this.committed} was committed`);
+    // A delayed vote can elect a leader after a later epoch has started. That leader commits nothing.
+    const committed = Math.max(0, ...[...this.committed].map(([each, offset]) => (each <= epoch ? offset : 0)));
+    if (quorum.logEndOffset < committed) {
+      throw new Error(`n${id} leads ${epoch} with a log to ${quorum.logEndOffset}; ${committed} was committed`);
     }
     const held = this.logOf(quorum);
     for (const { offset, text } of this.acknowledged) {
-      if (offset >= quorum.logStartOffset && held.get(offset) !== text) {
+      if (offset >= quorum.logStartOffset && offset < committed && held.get(offset) !== text) {
         throw new Error(`n${id} leads ${epoch} without what was acknowledged at ${offset}: ${text}`);
       }
     }

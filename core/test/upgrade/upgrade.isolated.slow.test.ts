@@ -10,6 +10,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { AUTHORIZER } from '../../broker/security/test/guarded-broker.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { ELR_FEATURE } from '../../controller/eligible-leaders.ts';
+import { freePorts } from '../../local-cluster/free-ports.ts';
+import { NodeProcess } from '../../local-cluster/node-process.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { startCluster } from '../../testing/test-cluster.ts';
 import { startBroker } from '../foreign/harness.ts';
@@ -154,4 +156,28 @@ test('a client program written against the API of release b052cdd still writes a
   const args = [cluster.bootstrapServers, 'program-b052cdd.ts', cluster.registryUrl!] as const;
   await program('write', ...args);
   expect(JSON.parse(await program('read', ...args))).toMatchObject(expectedOfB052cdd);
+});
+
+test("a released directory opens with Kafka's quickstart file as a static quorum, which can then become dynamic", async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  cpSync(at('written-by-b5f3c82'), directory, { recursive: true });
+  const [port, controllerPort] = await freePorts(2);
+  const node = new NodeProcess({
+    'log.dirs': directory,
+    'offsets.retention.minutes': '2147483647',
+    'controller.quorum.bootstrap.servers': `localhost:${controllerPort}`,
+    listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+  });
+  onTestFinished(() => node.kill());
+  await node.start();
+  const admin = new Admin(realPorts(), { 'bootstrap.servers': `127.0.0.1:${port}` });
+  onTestFinished(() => admin.close());
+  const level = async () => (await admin.describeFeatures()).finalized.get('kraft.version')?.max;
+  expect(await level()).toBeUndefined();
+  await admin.updateFeatures([{ name: 'kraft.version', level: 1 }]);
+  await node.kill();
+  await node.start();
+  expect(await level()).toBe(1);
+  expect(JSON.parse(await program('read', `127.0.0.1:${port}`))).toEqual(expected);
 });
