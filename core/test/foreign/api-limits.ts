@@ -11,7 +11,7 @@ export const LIMITS: Readonly<Record<string, string>> = {
   WriteTxnMarkers: 'Used between brokers, and to abort a hanging transaction.',
   AddPartitionsToTxn: 'Versions 4 and 5 are used between brokers.',
   SaslHandshake: 'No GSSAPI (Kerberos).',
-  DescribeQuorum: 'Static voters only (`kraft.version` 0).',
+  RemoveRaftVoter: 'Rejected if the remaining voters that are online are not a majority.',
   UnregisterBroker: 'A running broker registers again when it restarts.',
   GetTelemetrySubscriptions: NO_TELEMETRY,
   PushTelemetry: NO_TELEMETRY,

@@ -83,7 +83,6 @@ ${brokerRows}
 | Keys | Purpose |
 |---|---|
 | 4–7 | ZooKeeper-era controller requests, which Kafka 4 removed |
-| 80–82 | Dynamic quorum membership (KIP-853) |
 | 88–89 | Streams groups (KIP-1071) |
 ${missing.map(({ key, name }) => `| ${key} | ${name} |\n`).join('')}
 ## Required ACLs

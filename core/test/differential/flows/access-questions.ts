@@ -333,6 +333,8 @@ export const QUESTIONS: Readonly<Record<string, Questions>> = {
   UpdateFeatures: () => [one({ featureUpdates: [{ feature: 'no.such', maxVersionLevel: 1 }] })],
   DescribeCluster: () => [one({ includeClusterAuthorizedOperations: true })],
   UnregisterBroker: () => [one({ brokerId: 99 })],
+  AddRaftVoter: () => [one({ clusterId: null, voterId: 99, listeners: [] })],
+  RemoveRaftVoter: () => [one({ clusterId: null, voterId: 99 })],
   DescribeProducers: (names) => [one({ topics: all(names).map((name) => ({ name, partitionIndexes: [0] })) })],
   DescribeTransactions: (names) => [one({ transactionalIds: [names.open, names.closed] })],
   ListTransactions: () => [one({})],

@@ -9,10 +9,15 @@ import { AlterClientQuotas } from '../../../protocol/messages/49-alter-client-qu
 import { DescribeQuorum } from '../../../protocol/messages/55-describe-quorum.ts';
 import { UpdateFeatures } from '../../../protocol/messages/57-update-features.ts';
 import { UnregisterBroker } from '../../../protocol/messages/64-unregister-broker.ts';
+import { AddRaftVoter } from '../../../protocol/messages/80-add-raft-voter.ts';
+import { RemoveRaftVoter } from '../../../protocol/messages/81-remove-raft-voter.ts';
+import { ZERO_UUID } from '../../../protocol/writer.ts';
 import { GetTelemetrySubscriptions } from '../../../protocol/messages/71-get-telemetry-subscriptions.ts';
 import { PushTelemetry } from '../../../protocol/messages/72-push-telemetry.ts';
 import { each, type Flow, flow, step, type Vars } from '../flow.ts';
 import { batch, topic, UNKNOWN_ID, write } from './setup.ts';
+
+const VOTER = { clusterId: null, voterId: 99, voterDirectoryId: 'bXFsYWItZGlyZWN0b3J5MQ' };
 
 export const operations: readonly Flow[] = [
   flow('log dirs', each(DescribeLogDirs), (v, name) => {
@@ -109,6 +114,23 @@ export const operations: readonly Flow[] = [
       step(DescribeQuorum, v, { topics: [] }, { what: 'none' }),
     ];
   }),
+  flow('add voter', each(AddRaftVoter), (v) => {
+    const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 1 }];
+    const add = (what: string, body: object) =>
+      step(AddRaftVoter, v, { timeoutMs: 5000, ...VOTER, listeners, ...body }, { what });
+    return [
+      add('static quorum', {}),
+      add('another cluster', { clusterId: 'other' }),
+      add('no directory', { voterDirectoryId: ZERO_UUID }),
+      add('negative id', { voterId: -1 }),
+      add('no listener', { listeners: [] }),
+    ];
+  }),
+  flow('remove voter', each(RemoveRaftVoter), (v) => [
+    step(RemoveRaftVoter, v, VOTER, { what: 'static quorum' }),
+    step(RemoveRaftVoter, v, { ...VOTER, clusterId: 'other' }, { what: 'another cluster' }),
+    step(RemoveRaftVoter, v, { ...VOTER, voterDirectoryId: ZERO_UUID }, { what: 'no directory' }),
+  ]),
   flow('features', each(UpdateFeatures), (v) => {
     const update = (what: string, feature: string, maxVersionLevel: number, extra: object = {}, body: object = {}) =>
       step(
