@@ -6,24 +6,16 @@
  * Only static settings count. `cli/broker/zookeeper-peers.ts` finds the brokers that share a ZooKeeper address.
  */
 import { DEFINITIONS } from '../../config/broker-config-lookup.ts';
-import { controllerEndPointsOf } from './quorum-config.ts';
+import { bootstrapServersOf, controllerEndPointsOf, isStandalone, votersOf } from './quorum-config.ts';
 import type { ConfigValues } from './values.ts';
 
 const REPLICA_COUNT = /\.(?:replication\.factor|min\.isr|insync\.replicas)$/;
-/** The implemented settings that name controllers. One that has no effect would leave the node alone. */
-const QUORUM_SETTINGS = [...DEFINITIONS.keys()].filter((name) =>
-  /^controller\.quorum\.(?:voters|bootstrap\.servers)$/.test(name),
-);
-
-export function isStandalone(config: ConfigValues): boolean {
-  return QUORUM_SETTINGS.every((name) => config.list(name).length === 0);
-}
 
 /** Whether the settings name another node. A controller that is named alone may still be joined by brokers. */
 export function hasPeers(config: ConfigValues): boolean {
-  const own = controllerEndPointsOf(config).map(({ port }) => `:${port}`);
-  const named = QUORUM_SETTINGS.map((name) => config.list(name));
-  return named.some((list) => list.length > 1 || list.some((each) => !own.some((port) => each.endsWith(port))));
+  if (isStandalone(config)) return false;
+  const otherVoters = votersOf(config).filter(({ nodeId }) => nodeId !== config.nodeId);
+  return otherVoters.length + bootstrapServersOf(config, { withoutItself: true }).length > 0;
 }
 
 /** The `zookeeper.connect` of a standalone node. Null if there is none, or if the node has a controller quorum. */
@@ -59,4 +51,7 @@ export function checkStandalone(config: ConfigValues, errors: string[], warnings
     else warnings.push(`${alone}: mqlab does not use ZooKeeper, so it finds no other broker there. ${remedy}`);
   } else if (replicated.length > 0) warnings.push(`${alone}, but ${needs}. ${remedy}`);
   else if (controllerEndPointsOf(config).length > 0) warnings.push(`${alone}: it has no controller quorum. ${remedy}`);
+  else if (bootstrapServersOf(config).length > 0) {
+    warnings.push(`${alone}: without a controller listener, it ignores controller.quorum.bootstrap.servers`);
+  }
 }

@@ -61,11 +61,9 @@ export const describeQuorumHandler = forwardedHandlerOf(DescribeQuorum, (node, {
         ],
       },
     ],
-    nodes: node
-      .controllers()
-      .map(({ nodeId, ...listener }) => ({
-        nodeId,
-        listeners: node.quorum.voters.get(nodeId)?.listeners ?? [listener],
-      })),
+    nodes: node.controllers().map(({ nodeId, ...listener }) => ({
+      nodeId,
+      listeners: node.quorum.voters.get(nodeId)?.listeners ?? [listener],
+    })),
   };
 });

@@ -9,8 +9,8 @@ import { command, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { UsageError } from '../kit/usage-error.ts';
+import type { QuorumFlags } from '../values/quorum-format.ts';
 import { releaseCommands } from './features.ts';
-import type { QuorumFlags } from './storage-quorum.ts';
 import { scramRecord } from './storage-scram.ts';
 
 /**
@@ -55,7 +55,9 @@ export function storageCommand(): Command {
           '-I, --initial-controllers <list>',
           'The voters of a new dynamic quorum, as comma-separated ID@HOST:PORT:DIRECTORY_ID. Use the same on each',
         ),
-        flag('-N, --no-initial-controllers', 'Format a node that joins an existing quorum').not('--initial-controllers'),
+        flag('-N, --no-initial-controllers', 'Format a node that joins an existing quorum').not(
+          '--initial-controllers',
+        ),
         refused('-r, --release-version <release>', 'set individual features with --feature'),
         flag(
           '-f, --feature <name=level>',
@@ -124,7 +126,7 @@ async function format(flags: FormatFlags): Promise<void> {
       `--cluster-id ${clusterId}: expected up to 64 letters, digits, _ or -; generate one with mqlab storage random-uuid`,
     );
   const { newId } = await import('../../controller/controller.ts');
-  const { quorumFormatOf } = await import('./storage-quorum.ts');
+  const { formatQuorum, quorumFormatOf } = await import('../values/quorum-format.ts');
   const quorum = quorumFormatOf(config, flags, newId(random));
   const kraftLevel = levels.get(KRAFT_FEATURE);
   levels.delete(KRAFT_FEATURE);
@@ -144,12 +146,7 @@ async function format(flags: FormatFlags): Promise<void> {
   if (users.length > 0 && !formatted.includes(config.metadataLogDir) && existsSync(bootstrapFile))
     throw new Error(`Refusing to overwrite ${bootstrapFile}. Move it away, or use another directory.`);
   const { metadataLogDir } = config;
-  if (quorum !== null && !formatted.includes(metadataLogDir)) {
-    const { hasNoQuorumFiles, writeInitialVoters } = await import('../../quorum/initial-voters.ts');
-    if (!hasNoQuorumFiles(files, metadataLogDir))
-      throw new Error(`Refusing to format ${metadataLogDir}, which has a metadata log. Use another directory.`);
-    await writeInitialVoters(files, metadataLogDir, quorum.voters, clock.now());
-  }
+  if (quorum !== null && !formatted.includes(metadataLogDir)) await formatQuorum({ files, clock }, config, quorum);
   for (const folder of folders) {
     if (formatted.includes(folder)) continue;
     const directoryId = folder === metadataLogDir && quorum !== null ? quorum.directoryId : newId(random);

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { BrokerConfig } from '../../broker/config/broker-config.ts';
 import { readMetaProperties } from '../../log/log-directory.ts';
 import { realPorts } from '../../ports/real/ports.ts';
+import { readInitialVoters } from '../../quorum/initial-voters.ts';
 import { parseJaas } from '../../security/jaas.ts';
 import { type ContainerOptions, containerSetupOf } from './container-setup.ts';
 import { prepareStorage } from './storage.ts';
@@ -217,6 +218,23 @@ describe('log directories', () => {
       await expect(prepare({ KAFKA_LOG_DIRS: data, [name]: 'other' })).rejects.toThrow('belongs to cluster first');
     },
   );
+
+  test('KAFKA_INITIAL_CONTROLLERS formats a controller with those voters, on loopback', async () => {
+    const data = join(directory, 'initial');
+    const [own, other] = ['bXFsYWItZGlyZWN0b3J5MQ', 'bXFsYWItZGlyZWN0b3J5Mg'];
+    const variables = {
+      KAFKA_LOG_DIRS: data,
+      KAFKA_NODE_ID: '1',
+      KAFKA_PROCESS_ROLES: 'broker,controller',
+      KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'one:9093,two:9094',
+      KAFKA_INITIAL_CONTROLLERS: `1@one:9093:${own},2@two:9094:${other}`,
+    };
+    await expect(prepare(variables)).rejects.toThrow('requires KAFKA_CLUSTER_ID');
+    await prepare({ ...variables, KAFKA_CLUSTER_ID: 'a' });
+    expect(readMetaProperties(ports.files, data)?.directoryId).toBe(own);
+    expect(readInitialVoters(ports.files, data)?.addressOf(2)).toEqual({ host: '127.0.0.1', port: 9094 });
+  });
 
   test('a directory in a variable is left untouched if it has other files, or if --data overrides it', async () => {
     const [used, unused, data] = ['used', 'unused', 'data'].map((name) => join(directory, name)) as [

@@ -8,11 +8,13 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeBootstrapFile } from '../../broker/bootstrap-file.ts';
 import type { BrokerConfig } from '../../broker/config/broker-config.ts';
+import { newId } from '../../controller/controller.ts';
 import { formatLogDir } from '../../local-cluster/cluster-layout.ts';
 import { readMetaProperties } from '../../log/log-directory.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { SCRAM, SCRAM_ITERATIONS_MIN, saltedPasswordOf, scramCredential } from '../../security/scram.ts';
 import { UsageError } from '../kit/usage-error.ts';
+import { formatQuorum, quorumFormatOf } from '../values/quorum-format.ts';
 import type { ContainerSetup } from './container-setup.ts';
 
 const MARKER = '.mqlab';
@@ -22,15 +24,11 @@ export async function prepareStorage(setup: ContainerSetup, config: BrokerConfig
   const { files, random, clock } = ports;
   const { clusterId, scramUsers } = setup;
   const { metadataLogDir } = config;
-  if (
-    setup.initialControllers !== undefined &&
-    config.isController &&
-    readMetaProperties(files, metadataLogDir) === null
-  ) {
-    throw new UsageError(
-      'KAFKA_INITIAL_CONTROLLERS needs a formatted directory. ' +
-        `Run mqlab storage format --initial-controllers ${setup.initialControllers}, and name that directory with --data`,
-    );
+  const isNew = readMetaProperties(files, metadataLogDir) === null;
+  const { initialControllers } = setup;
+  const quorum = isNew && initialControllers ? quorumFormatOf(config, { initialControllers }, newId(random)) : null;
+  if (quorum !== null && clusterId === undefined) {
+    throw new UsageError('KAFKA_INITIAL_CONTROLLERS requires KAFKA_CLUSTER_ID, with the same value on every node');
   }
   claim(setup.containerDirectories);
   const directories = [...new Set([metadataLogDir, ...config.logDirs])];
@@ -38,7 +36,8 @@ export async function prepareStorage(setup: ContainerSetup, config: BrokerConfig
     const found = readMetaProperties(files, directory)?.clusterId ?? clusterId;
     if (found !== clusterId) throw new Error(`${directory} belongs to cluster ${found}, not ${clusterId}`);
   }
-  if (readMetaProperties(files, metadataLogDir) !== null) return;
+  if (!isNew) return;
+  if (quorum !== null) await formatQuorum(ports, config, quorum);
   if (scramUsers.length > 0 && config.isController && !existsSync(join(metadataLogDir, 'bootstrap.checkpoint'))) {
     const records = scramUsers.flatMap(({ name, password, mechanism }) =>
       SCRAM.filter((scram) => scram.mechanism === mechanism).map((scram) => {
@@ -51,7 +50,7 @@ export async function prepareStorage(setup: ContainerSetup, config: BrokerConfig
     files.makeDirectory(metadataLogDir);
     await writeBootstrapFile(files, metadataLogDir, clock.now(), records);
   }
-  if (clusterId !== undefined) formatLogDir(files, metadataLogDir, clusterId, config.nodeId);
+  if (clusterId !== undefined) formatLogDir(files, metadataLogDir, clusterId, config.nodeId, quorum?.directoryId);
 }
 
 function claim(directories: readonly string[]): void {

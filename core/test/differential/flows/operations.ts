@@ -9,11 +9,11 @@ import { AlterClientQuotas } from '../../../protocol/messages/49-alter-client-qu
 import { DescribeQuorum } from '../../../protocol/messages/55-describe-quorum.ts';
 import { UpdateFeatures } from '../../../protocol/messages/57-update-features.ts';
 import { UnregisterBroker } from '../../../protocol/messages/64-unregister-broker.ts';
+import { GetTelemetrySubscriptions } from '../../../protocol/messages/71-get-telemetry-subscriptions.ts';
+import { PushTelemetry } from '../../../protocol/messages/72-push-telemetry.ts';
 import { AddRaftVoter } from '../../../protocol/messages/80-add-raft-voter.ts';
 import { RemoveRaftVoter } from '../../../protocol/messages/81-remove-raft-voter.ts';
 import { ZERO_UUID } from '../../../protocol/writer.ts';
-import { GetTelemetrySubscriptions } from '../../../protocol/messages/71-get-telemetry-subscriptions.ts';
-import { PushTelemetry } from '../../../protocol/messages/72-push-telemetry.ts';
 import { each, type Flow, flow, step, type Vars } from '../flow.ts';
 import { batch, topic, UNKNOWN_ID, write } from './setup.ts';
 

@@ -6,9 +6,11 @@ import {
 } from '../../broker/config/quorum-config.ts';
 import type { ConfigValues } from '../../broker/config/values.ts';
 import { soleVoterOf } from '../../broker/quorum-start.ts';
+import type { Ports } from '../../ports/ports.ts';
+import { hasNoQuorumFiles, writeInitialVoters } from '../../quorum/initial-voters.ts';
 import { dynamicVoter, type Voter, VoterSet } from '../../quorum/voters.ts';
 import { UsageError } from '../kit/usage-error.ts';
-import { directoryIdOf } from '../values/directory-id.ts';
+import { directoryIdOf } from './directory-id.ts';
 
 /** The three ways in which `mqlab storage format` prepares a controller for a dynamic quorum (KIP-853). */
 export interface QuorumFlags {
@@ -58,6 +60,18 @@ export function quorumFormatOf(config: ConfigValues, flags: QuorumFlags, directo
   throw new UsageError(
     'a controller without controller.quorum.voters needs one of --standalone (the first controller), --no-initial-controllers (one that joins) or --initial-controllers',
   );
+}
+
+/** Call this before meta.properties is written, which marks the directory as formatted. */
+export async function formatQuorum(
+  { files, clock }: Pick<Ports, 'files' | 'clock'>,
+  { metadataLogDir }: ConfigValues,
+  { voters }: QuorumFormat,
+): Promise<void> {
+  if (!hasNoQuorumFiles(files, metadataLogDir)) {
+    throw new Error(`Refusing to format ${metadataLogDir}, which has a metadata log. Use another directory.`);
+  }
+  await writeInitialVoters(files, metadataLogDir, voters, clock.now());
 }
 
 function parseVoters(config: ConfigValues, list: string): VoterSet {
