@@ -1,9 +1,8 @@
 /** What Bitnami's image adds to its `KAFKA_CFG_*` settings: defaults, SASL users and TLS stores. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { controllerNamesOf } from '../../broker/config/quorum-config.ts';
+import { controllerNamesOf, isStandalone } from '../../broker/config/quorum-config.ts';
 import { jaasName, mechanismsOf } from '../../broker/config/security-settings.ts';
-import { isStandalone } from '../../broker/config/standalone.ts';
 import { ConfigValues } from '../../broker/config/values.ts';
 import { jaasText } from '../../security/jaas.ts';
 import { moduleName } from '../../security/jaas-options.ts';
