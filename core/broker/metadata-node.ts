@@ -28,6 +28,7 @@ import {
   advertisedControllerListenersOf,
   bootstrapServersOf,
   controllerListenerNameOf,
+  defaultControllerHostOf,
   isStandalone,
   votersOf,
 } from './config/quorum-config.ts';
@@ -145,6 +146,7 @@ export class MetadataNode {
       voters: staticVotersOf(files, config, parts.logDir, clusterId),
       bootstrapServers: isAlone ? [] : bootstrapServersOf(config, { withoutItself: true }),
       listenerName,
+      defaultHost: defaultControllerHostOf(config, ports.environment),
       listeners: advertisedControllerListenersOf(config).map((each) => ({
         ...each,
         port: each.port || boundPort(each.name),

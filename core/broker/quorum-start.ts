@@ -1,5 +1,6 @@
 import { type LogDirectory, LogDirectoryError } from '../log/log-directory.ts';
 import { addressText } from '../ports/address.ts';
+import type { Environment } from '../ports/environment.ts';
 import type { Files } from '../ports/files.ts';
 import type { Ports } from '../ports/ports.ts';
 import { ElectionStateFile } from '../quorum/election-state-file.ts';
@@ -10,6 +11,7 @@ import { dynamicVoter, type Voter, VoterSet } from '../quorum/voters.ts';
 import {
   advertisedControllerListenersOf,
   bootstrapServersOf,
+  defaultControllerHostOf,
   isStandalone,
   namesOnlyItself,
   votersOf,
@@ -24,13 +26,11 @@ import type { ConfigValues } from './config/values.ts';
  */
 const FORMAT = 'mqlab storage format --cluster-id ID --config FILE';
 
-/** The node as the only voter, at the address under which others find it. */
-export function soleVoterOf(config: ConfigValues, directoryId: string): VoterSet {
-  const listeners = advertisedControllerListenersOf(config).map((each) => ({
-    ...each,
-    host: each.host || 'localhost',
-  }));
-  return new VoterSet([dynamicVoter(config.nodeId, directoryId, listeners)]);
+/** The node as a voter, with the listeners under which others find it. */
+export function ownVoterOf(config: ConfigValues, directoryId: string, environment?: Environment): Voter {
+  const host = defaultControllerHostOf(config, environment);
+  const listeners = advertisedControllerListenersOf(config).map((each) => ({ ...each, host: each.host || host }));
+  return dynamicVoter(config.nodeId, directoryId, listeners);
 }
 
 /** Throws if the node would have to join a cluster whose id it does not know. Call it for unformatted directories. */
@@ -40,7 +40,7 @@ export function checkFormatsItself(config: ConfigValues): void {
     ? ' and one of --standalone (the first controller), --no-initial-controllers (one that joins) or --initial-controllers'
     : '';
   throw new LogDirectoryError(
-    `${config.metadataLogDir} is not formatted, and controller.quorum.bootstrap.servers names other nodes. Format it with ${FORMAT}${how}. Use the same ID on every node.`,
+    `${config.metadataLogDir} is not formatted, and controller.quorum.bootstrap.servers names other nodes. Format it with ${FORMAT}${how}. Use the same ID on every node. A static quorum, with controller.quorum.voters, needs no formatting.`,
   );
 }
 
@@ -48,7 +48,8 @@ export function checkFormatsItself(config: ConfigValues): void {
 export async function formatIfSoleVoter(ports: Ports, config: ConfigValues, directory: LogDirectory): Promise<void> {
   const { files, clock } = ports;
   if (!hasNoQuorumFiles(files, directory.path)) return;
-  await writeInitialVoters(files, directory.path, soleVoterOf(config, directory.directoryId), clock.now());
+  const voters = new VoterSet([ownVoterOf(config, directory.directoryId, ports.environment)]);
+  await writeInitialVoters(files, directory.path, voters, clock.now());
 }
 
 /** The voters that apply while the directory has no VotersRecord. None for a node that learns them from the leader. */
@@ -58,7 +59,7 @@ export function staticVotersOf(files: Files, config: ConfigValues, logDir: strin
   const { nodeId } = config;
   if (isStandalone(config)) return [{ nodeId, address: null }];
   if (storedVoterIds(files, logDir, clusterId)?.join() !== String(nodeId)) return [];
-  return [{ nodeId, address: soleVoterOf(config, '').addressOf(nodeId) }];
+  return [{ nodeId, address: ownVoterOf(config, '').address }];
 }
 
 function storedVoterIds(files: Files, logDir: string, clusterId: string): readonly number[] | null {

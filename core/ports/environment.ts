@@ -18,6 +18,8 @@ export interface Environment {
   request(request: HttpRequest): Promise<HttpResponse>;
   /** The canonical host name of each address of `host`. An IP address is returned unchanged. */
   canonicalNames(host: string): Promise<readonly string[]>;
+  /** The name of this machine. */
+  hostName?(): string;
   /** Converts a PEM private key, which may be encrypted, to unencrypted PKCS #8. */
   decryptKey(pem: string, passphrase: string | null): Promise<string>;
 }

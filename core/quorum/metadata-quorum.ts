@@ -87,6 +87,7 @@ export interface MetadataQuorumOptions {
   readonly listenerName?: string;
   /** This node's controller listeners, as advertised. The host is empty where the configuration names none. */
   readonly listeners?: readonly VoterListener[];
+  readonly defaultHost?: string;
   readonly settings: QuorumSettings;
   readonly send: SendToPeer;
   readonly stateMachine: StateMachine;
@@ -156,6 +157,7 @@ export class MetadataQuorum {
       bootstrapServers: options.bootstrapServers ?? [],
       listenerName: options.listenerName ?? '',
       listeners: options.listeners ?? [],
+      defaultHost: options.defaultHost ?? 'localhost',
       latestVoters: () => this.log.latestVoters,
       epoch: () => this.raft.epoch,
     });

@@ -14,6 +14,8 @@ export interface PeerAddressesOptions {
   readonly listenerName: string;
   /** This node's controller listeners. The host is empty where the configuration names none. */
   readonly listeners: readonly VoterListener[];
+  /** The host of such a listener, until this node is a voter. */
+  readonly defaultHost: string;
   readonly latestVoters: () => VotersEntry | null;
   readonly epoch: () => number;
 }
@@ -33,10 +35,10 @@ export class PeerAddresses {
 
   /** This node's listeners. One that binds to all interfaces keeps the host under which the voter was added. */
   get own(): readonly VoterListener[] {
-    const { nodeId, listeners, latestVoters } = this.options;
+    const { nodeId, listeners, defaultHost, latestVoters } = this.options;
     const latest = latestVoters();
     const hostOf = (name: string): string =>
-      (latest?.voters.addressOf(nodeId, name) ?? latest?.previous?.addressOf(nodeId, name))?.host ?? 'localhost';
+      (latest?.voters.addressOf(nodeId, name) ?? latest?.previous?.addressOf(nodeId, name))?.host ?? defaultHost;
     return listeners.map((each) => (each.host === '' ? { ...each, host: hostOf(each.name) } : each));
   }
 

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { Environment } from '../../ports/environment.ts';
 import type { Address } from '../../ports/network.ts';
 import { type EndPoint, ipText, isWildcard, parseEndPoint } from './listeners.ts';
 import type { ConfigValues } from './values.ts';
@@ -104,6 +105,12 @@ export function advertisedControllerListenersOf(config: ConfigValues): readonly 
     );
     return [{ ...own, host: named?.host ?? '' }];
   });
+}
+
+/** The host for a controller listener that has none. In a cluster on several machines, it is not localhost. */
+export function defaultControllerHostOf(config: ConfigValues, environment: Environment | undefined): string {
+  if (bootstrapServersOf(config).every(({ host }) => isLoopback(host))) return 'localhost';
+  return advertisedOf(config).find(({ host }) => !isLoopback(host))?.host ?? environment?.hostName?.() ?? 'localhost';
 }
 
 /** The entries of `listeners` that are named in `controller.listener.names`. */

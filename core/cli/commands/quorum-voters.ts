@@ -48,20 +48,18 @@ async function add(flags: Flags): Promise<void> {
 async function voterOf(path: string | undefined): Promise<NewRaftVoter> {
   if (path === undefined) throw new UsageError("--command-config is required: the new controller's server.properties");
   const { ConfigValues } = await import('../../broker/config/values.ts');
-  const { advertisedControllerListenersOf } = await import('../../broker/config/quorum-config.ts');
+  const { ownVoterOf } = await import('../../broker/quorum-start.ts');
   const { readMetaProperties } = await import('../../log/log-directory.ts');
   const { realPorts } = await import('../../ports/real/ports.ts');
   const config = new ConfigValues(readProperties('--command-config', path));
-  const listeners = advertisedControllerListenersOf(config).map((each) => ({
-    ...each,
-    host: each.host || 'localhost',
-  }));
+  const ports = realPorts();
+  const { listeners = [] } = ownVoterOf(config, '', ports.environment);
   if (!config.isController || listeners.length === 0) {
     throw new UsageError(
       `--command-config ${path}: expected the file of a controller, with process.roles, listeners and controller.listener.names`,
     );
   }
-  const meta = readMetaProperties(realPorts().files, config.metadataLogDir);
+  const meta = readMetaProperties(ports.files, config.metadataLogDir);
   if (meta === null || meta.directoryId === '') {
     throw new Error(
       `${config.metadataLogDir} has no meta.properties with a directory.id. Format and start the controller, and run this command on its machine.`,

@@ -1,5 +1,5 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Broker } from '../../broker/broker.ts';
@@ -35,6 +35,8 @@ function node(more: Readonly<Record<string, string>> = {}) {
 test.each([
   [['--standalone'], {}, 'one'],
   [['--standalone'], { 'advertised.listeners': 'PLAINTEXT://one:9092,CONTROLLER://inner:9093' }, 'inner'],
+  [['--standalone'], { 'advertised.listeners': 'PLAINTEXT://10.0.0.1:9092' }, '10.0.0.1'],
+  [['--standalone'], { 'advertised.listeners': 'PLAINTEXT://localhost:9092' }, hostname()],
   [[], { [BOOTSTRAP]: 'localhost:9093' }, 'localhost'],
 ])('format %j with %j makes the node the only voter, at the host %s', async (args, settings, host) => {
   const { data, format } = node(settings);

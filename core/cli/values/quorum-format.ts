@@ -5,8 +5,9 @@ import {
   votersOf,
 } from '../../broker/config/quorum-config.ts';
 import type { ConfigValues } from '../../broker/config/values.ts';
-import { soleVoterOf } from '../../broker/quorum-start.ts';
+import { ownVoterOf } from '../../broker/quorum-start.ts';
 import type { Ports } from '../../ports/ports.ts';
+import { realEnvironment } from '../../ports/real/environment.ts';
 import { hasNoQuorumFiles, writeInitialVoters } from '../../quorum/initial-voters.ts';
 import { dynamicVoter, type Voter, VoterSet } from '../../quorum/voters.ts';
 import { UsageError } from '../kit/usage-error.ts';
@@ -56,7 +57,9 @@ export function quorumFormatOf(config: ConfigValues, flags: QuorumFlags, directo
     return { voters, directoryId: voters.get(config.nodeId)?.directoryId ?? directoryId };
   }
   if (initialControllers === false) return { voters: null, directoryId };
-  if (standalone || namesOnlyItself(config)) return { voters: soleVoterOf(config, directoryId), directoryId };
+  if (standalone || namesOnlyItself(config)) {
+    return { voters: new VoterSet([ownVoterOf(config, directoryId, realEnvironment())]), directoryId };
+  }
   throw new UsageError(
     'a controller without controller.quorum.voters needs one of --standalone (the first controller), --no-initial-controllers (one that joins) or --initial-controllers',
   );

@@ -2,6 +2,7 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { hostname } from 'node:os';
 import { isAbsolute, normalize, sep } from 'node:path';
 import type { Environment } from '../environment.ts';
 import { readUserText } from './user-files.ts';
@@ -14,6 +15,7 @@ export function realEnvironment(variables: Readonly<Record<string, string | unde
     pathComponents: (path) => (isAbsolute(path) ? normalize(path).split(sep).filter(Boolean) : null),
     request: async (request) => (await import('./http.ts')).sendRequest(request),
     canonicalNames,
+    hostName: hostname,
     decryptKey: async (key, passphrase) => {
       const { createPrivateKey } = await import('node:crypto');
       const parsed = createPrivateKey({ key, passphrase: passphrase ?? '' });
