@@ -46,7 +46,7 @@ export function benchCompareCommand(writeReports: ReportWriter): Command {
 }
 
 async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise<void> {
-  const { PEERS: peers } = await import('../peers/peers.ts');
+  const { BENCH_PEERS: peers } = await import('../peers/peers.ts');
   const { loadWorkloads } = await import('../compare/workload.ts');
   const names = flags.workload.length > 0 ? flags.workload : WORKLOADS;
   const workloads = loadWorkloads(names);
@@ -56,7 +56,7 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
     const obstacle = flags.tools ? kafkaToolsMissing() : 'Omit --no-tools.';
     if (obstacle !== null)
       throw new UsageError(`The workload ${production.name} needs Kafka’s performance tools. ${obstacle}`);
-    const other = peers.find(({ name, speaksKafka }) => flags.system.includes(name) && !speaksKafka);
+    const other = peers.find(({ name, startNode }) => flags.system.includes(name) && startNode === undefined);
     if (other !== undefined && workloads.every((workload) => 'client' in workload))
       throw new UsageError(`--system ${other.name}: the workload ${production.name} runs only on mqlab and kafka`);
   }
@@ -123,8 +123,8 @@ function ratioText({ system, ratioToKafka, ratioRange }: BenchResult): string {
 
 export function benchInstallCommand(): Command {
   return new Command('install')
-    .description('Download a system to compare with, or Trogdor (needs Java 17 and Maven)')
-    .argument('<name>', 'The system: kafka, rocketmq, artemis or trogdor')
+    .description('Download a system to compare with, or Trogdor (needs Java 17 and Maven, or Go for kfake)')
+    .argument('<name>', 'The system: kafka, rocketmq, artemis, kfake or trogdor')
     .action(async (name: string) => {
       const { INSTALLS: installs } = await import('../peers/peers.ts');
       await installs[oneOf('bench install', name, Object.keys(installs))]!((line) => console.log(line));

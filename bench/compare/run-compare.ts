@@ -57,7 +57,7 @@ async function compare(options: RunCompareOptions, touched: string): Promise<Ben
   const peers =
     workloads.length > 0
       ? options.peers
-      : options.peers.flatMap((peer) => (peer === mqlab ? mqlabBroker : peer.speaksKafka ? peer : []));
+      : options.peers.flatMap((peer) => (peer === mqlab ? mqlabBroker : peer.startNode === undefined ? [] : peer));
   const { systems, skipped } = await findSystems(peers);
   const isNeutral = options.neutral && workloads.length > 0;
   const toolsMissing = isNeutral || production.length > 0 ? kafkaToolsMissing() : null;

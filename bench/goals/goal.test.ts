@@ -90,7 +90,7 @@ test('a performance goal counts as a regression only if the baseline commit meet
 
 test('every performance goal is relative (a ratio or a percentage) and links to an existing section of the manual', () => {
   for (const { demand, evidence } of GOALS) {
-    expect(demand!.words).toMatch(/× (Kafka|the floor)$|%/);
+    expect(demand!.words).toMatch(/× (Kafka|kfake in memory|the floor)$|%/);
     const [path, section] = evidence.split('#');
     expect(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8').toLowerCase()).toContain(
       `## ${section!.replaceAll('-', ' ')}\n`,

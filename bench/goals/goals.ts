@@ -13,6 +13,7 @@ export const START_WITH_PARTITIONS = 'start-up-1000-partitions';
 export const FAILOVER = 'failover';
 export const SIMULATION = 'simulation';
 export const CORES = 'cores';
+export const ONE_RECORD_BATCHES = 'one-record-batches';
 export const TOPIC_COUNTS = [64, 1000] as const;
 export function topicsWorkload(topics: number): string {
   return `topics-${topics}`;
@@ -24,7 +25,12 @@ function toKafka(bound: Demand['bound'], than: number): Demand {
   return { of: { ratioTo: 'kafka' }, bound, than, words: `${signOf(bound)} ${than} × Kafka` };
 }
 
-const NEAR_FLOOR: Demand = { of: 'floor', bound: 'at most', than: 1.25, words: '≤ 1.25 × the floor' };
+function toFloor(than: number): Demand {
+  return { of: 'floor', bound: 'at most', than, words: `≤ ${than} × the floor` };
+}
+
+const NEAR_FLOOR = toFloor(1.25);
+const BELOW_KFAKE: Demand = { of: { ratioTo: 'kfake' }, bound: 'at most', than: 0.8, words: '≤ 0.8 × kfake in memory' };
 
 /** For samples that are percentages. */
 function percent(bound: Demand['bound'], than: number, of: string): Demand {
@@ -47,6 +53,11 @@ const TOGETHER: Workload = [
   `${ORDERS}, 3 replicas, TLS, zstd, a consumer group`,
   'production-workloads',
 ];
+const ONE_RECORD: Workload = [
+  ONE_RECORD_BATCHES,
+  '1 KB of JSON, 1 partition, acks=all, one record per batch, Kafka’s performance tools',
+  'kfake',
+];
 const PACED: Workload = ['steady-10k', '1 KiB, 10,000/s, open loop', 'client'];
 const EMPTY: Workload = [START_UP, 'an empty data directory', 'startup'];
 const KILLS: Workload = [FAILOVER, '3 brokers, 1,000 partitions, the slowest partition of each kill', 'broker'];
@@ -61,6 +72,8 @@ const START = 'start to first acknowledged produce';
 
 export const GOALS: readonly Goal[] = [
   row(`${CPU}, produce, 3 replicas`, REPLICATED, PRODUCE_CPU, toKafka('at most', 0.25)),
+  row(`${CPU}, produce, 3 replicas, against the floor`, REPLICATED, PRODUCE_CPU, toFloor(2.5)),
+  row('broker CPU time per request, one record per batch', ONE_RECORD, 'produce CPU time per record', BELOW_KFAKE),
   row(
     'acknowledged p50 at full speed, all together',
     TOGETHER,
@@ -116,6 +129,8 @@ export const OTHER_RESULTS: readonly Goal[] = [
   row('produce, MB/s, larger batches', LARGE, 'produce throughput'),
   row('fetch, MB/s, cached', PLAIN, 'drain throughput'),
   row('produce, records/s', ['records-100b', '100 B, mqlab client, batched', 'client'], 'produce rate'),
+  row('produce, records/s, one record per batch', ONE_RECORD, 'produce rate'),
+  row('memory, one record per batch', ONE_RECORD, 'memory peak'),
   row('memory, idle', EMPTY, 'memory idle'),
   row(
     `${START}, 1,000 partitions`,

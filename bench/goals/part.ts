@@ -6,7 +6,8 @@
  */
 import type { Recorder } from '../compare/recorder.ts';
 import type { System } from '../compare/session.ts';
-import type { KafkaTools } from '../peers/kafka/tools.ts';
+import { type KafkaTools, kafkaToolsMissing } from '../peers/kafka/tools.ts';
+import type { Peer } from '../peers/peer.ts';
 
 export interface PartContext {
   /** The installed systems. */
@@ -26,7 +27,14 @@ export interface Part {
   readonly about: string;
   /** No goal depends on it, so it runs only with `--part`. */
   readonly isOptional?: true;
+  /** Systems that this part measures besides mqlab and Kafka. */
+  readonly peers?: readonly Peer[];
   run(context: PartContext): Promise<void>;
+}
+
+export function needTools(): void {
+  const missing = kafkaToolsMissing();
+  if (missing !== null) throw new Error(`Cannot run Kafka’s performance tools. ${missing}`);
 }
 
 /** Selects systems by name. `mqlab` also selects its other revision, which comes after it. */

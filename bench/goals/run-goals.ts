@@ -57,7 +57,8 @@ async function measureGoals(options: RunGoalsOptions, touched: string, other?: S
   const { pairs, quick, progress, onSkipped } = options;
   // The goals apply to one broker on one core. `bench cores` covers scaling.
   const peers = options.peers.map((peer) => (peer.name === mqlabBroker.name ? mqlabBroker : peer));
-  const { systems, skipped } = await findSystems(peers.filter(({ name }) => SYSTEMS.includes(name)));
+  const further = new Set(options.parts.flatMap((part) => part.peers ?? []));
+  const { systems, skipped } = await findSystems([...peers.filter(({ name }) => SYSTEMS.includes(name)), ...further]);
   if (other !== undefined) systems.splice(systems.findIndex(({ peer }) => peer === mqlabBroker) + 1, 0, other);
   for (const each of skipped) onSkipped(each);
   const recorder = new Recorder();
@@ -66,8 +67,9 @@ async function measureGoals(options: RunGoalsOptions, touched: string, other?: S
   await withKafkaTools(async (tools) => {
     for (const part of options.parts) {
       const partBegan = performance.now();
+      const own = systems.filter(({ peer }) => !further.has(peer) || part.peers?.includes(peer));
       await part
-        .run({ systems, tools, pairs, isQuick: quick, recorder, failures, progress })
+        .run({ systems: own, tools, pairs, isQuick: quick, recorder, failures, progress })
         .catch((error: Error) => failures.push(`${part.name}: ${error.message}`));
       seconds.push(`${part.name} (${Math.round((performance.now() - partBegan) / 1000)} s)`);
     }

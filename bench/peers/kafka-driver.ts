@@ -23,7 +23,8 @@ function chunks<T>(all: readonly T[]): T[][] {
   return Array.from({ length: count }, (_, index) => all.slice(index * TOPICS_AT_ONCE, (index + 1) * TOPICS_AT_ONCE));
 }
 
-const driver: PeerDriver = {
+/** @param mayBeIdempotent Whether a producer with acks=all is idempotent. */
+export const kafkaDriver = (mayBeIdempotent: boolean): PeerDriver => ({
   createTopics: (address, topics) =>
     withAdmin(address, async (admin) => {
       for (const some of chunks(topics))
@@ -46,7 +47,7 @@ const driver: PeerDriver = {
       'bootstrap.servers': address,
       'client.id': 'bench-producer',
       acks,
-      'enable.idempotence': acks === 'all',
+      'enable.idempotence': mayBeIdempotent && acks === 'all',
       'linger.ms': lingerMs,
       'batch.size': batchBytes,
       'buffer.memory': 64 * 1024 * 1024,
@@ -87,6 +88,6 @@ const driver: PeerDriver = {
       },
     };
   },
-};
+});
 
-export default driver;
+export default kafkaDriver(true);

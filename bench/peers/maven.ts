@@ -4,11 +4,10 @@
 // Invariant: a jar directory is complete or absent, because Maven fills a temporary directory that is then renamed. Its
 // name includes the hash of the pom, so each version has a separate directory.
 import { spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { installDirectory } from './install-directory.ts';
 
 export type Jars = { readonly classpath: string } | { readonly missing: string };
 
@@ -49,10 +48,7 @@ export function pomVersion(pom: URL, name: string): string {
 }
 
 function jarDirectory(pom: URL): string {
-  const text = readFileSync(pom, 'utf8');
-  const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
-  const cache = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
-  return join(cache, 'mqlab', 'peers', `${basename(dirname(fileURLToPath(pom)))}-${hash}`);
+  return installDirectory(basename(dirname(fileURLToPath(pom))), readFileSync(pom, 'utf8'));
 }
 
 function run(command: string, args: readonly string[]): Promise<void> {

@@ -3,7 +3,7 @@
  * load thread.
  *
  * Invariants: a peer that is not installed says how to install it. A started peer has a separate data directory and
- * exits with its owner. Messages are persistent and acknowledged, and the report lists the settings.
+ * exits with its owner. Messages are acknowledged, and persistent unless the settings in the report say otherwise.
  *
  * To add a peer, create a directory with its `Peer` and driver module, and list it in `peers.ts`.
  */
@@ -27,6 +27,8 @@ export interface RunningPeer {
   readonly address: string;
   /** The Kafka client properties that the address requires, such as those for TLS. */
   readonly clientSettings?: Readonly<Record<string, string>>;
+  /** For Kafka-compatible peers, whose broker ids are consecutive. Default: 1. */
+  readonly firstBrokerId?: number;
   /** All processes of the server. CPU time and memory are summed over them. */
   readonly pids: readonly number[];
   /** The time from starting the first process until the server was ready. */

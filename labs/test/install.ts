@@ -66,7 +66,12 @@ const LISTS: readonly (readonly Step[])[] = [
     registryClient('java'),
     exercises('java'),
   ],
-  [['franz-go', () => goBinaries(at('core/test/foreign/go'))], corpus('go'), registryClient('go')],
+  [
+    ['franz-go', () => goBinaries(at('core/test/foreign/go'))],
+    ['kfake', () => goBinaries(at('bench/peers/kfake/go'))],
+    corpus('go'),
+    registryClient('go'),
+  ],
   [['the Python clients', () => pythonEnvironment(at('core/test/foreign/python/requirements.txt'))], corpus('python')],
   [['the Python frameworks', () => buildPrograms(at('labs/check/defaults'), 'workers')], exercises('python')],
   [registryClient('python'), registryClient('node'), exercises('node')],

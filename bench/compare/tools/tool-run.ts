@@ -39,23 +39,23 @@ const RECORDS_PER_MEGABYTE_MAX = 5_000;
 let topicsCreated = 0;
 
 export async function runToolWorkload(session: Session, load: ToolLoad): Promise<Metrics> {
-  const { address, clientSettings } = session.running;
+  const { address, clientSettings, firstBrokerId = 1 } = session.running;
   const topic = `bench-tools-${topicsCreated++}`;
   if (session.system.isSink) return transfer(session, topic, load);
   const settings = { 'bootstrap.servers': address, ...clientSettings };
   const admin = new Admin(realPorts(), settings);
-  const producer = new Producer(realPorts(), settings);
+  const producer = new Producer(realPorts(), { ...settings, 'enable.idempotence': false });
   try {
     const { partitions: count, replicationFactor: replicas } = load.workload;
     const partitions = Array.from({ length: count }, (_, partition) => partition);
     const assignments = partitions.map((partition) =>
-      Array.from({ length: replicas }, (_, replica) => 1 + ((partition + replica) % replicas)),
+      Array.from({ length: replicas }, (_, replica) => firstBrokerId + ((partition + replica) % replicas)),
     );
     const configs = { 'min.insync.replicas': replicas < 3 ? '1' : '2' };
     await admin.createTopics([{ name: topic, assignments, configs }]);
     await awaitLeaders(producer, { topic, partitions });
     const metrics = await transfer(session, topic, load);
-    metrics[LOG_RATIO] = (await logBytesOn(admin, 1, topic)) / sizeOf(load).bytes;
+    metrics[LOG_RATIO] = (await logBytesOn(admin, firstBrokerId, topic)) / sizeOf(load).bytes;
     await admin.deleteTopics([topic]);
     return metrics;
   } finally {

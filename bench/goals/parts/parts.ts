@@ -7,11 +7,12 @@ import { measureProduction } from '../../compare/tools/production.ts';
 import { shortenedToolWorkload } from '../../compare/tools/tool-workload.ts';
 import { type CompareWorkload, loadWorkload, productionWorkloads, shortened } from '../../compare/workload.ts';
 import { orderPayload } from '../../orders.ts';
-import { kafkaToolsMissing } from '../../peers/kafka/tools.ts';
+import { kfake } from '../../peers/kfake/peers.ts';
 import { GOALS, OTHER_RESULTS } from '../goals.ts';
-import type { Part, PartContext } from '../part.ts';
+import { needTools, type Part, type PartContext } from '../part.ts';
 import { cores } from './cores.ts';
 import { failover } from './failover.ts';
+import { oneRecordBatches } from './one-record-batches.ts';
 import { simulation } from './simulation.ts';
 import { startWithPartitions } from './start-with-partitions.ts';
 import { topics } from './topics.ts';
@@ -35,11 +36,6 @@ function workloadPart(
       await measureWorkload({ ...context, systems: [...context.systems, ...beside] }, workload, context);
     },
   };
-}
-
-function needTools(): void {
-  const missing = kafkaToolsMissing();
-  if (missing !== null) throw new Error(`Cannot run Kafka’s performance tools. ${missing}`);
 }
 
 const tools: Part = {
@@ -77,6 +73,7 @@ function productionPart(name: string, about: string, tls: boolean): Part {
 const startUp: Part = {
   name: 'start-up',
   about: 'Time to the first acknowledged record, and idle memory',
+  peers: [kfake],
   run: (context) => measureStartUps({ ...context, idleMs: IDLE_MS }, context),
 };
 
@@ -94,6 +91,7 @@ const ceilings: Part = {
 export const parts: readonly Part[] = [
   topics,
   tools,
+  oneRecordBatches,
   productionPart('production', 'Replication and compression, on three brokers', false),
   productionPart('production-tls', 'TLS, and everything together, on three brokers', true),
   workloadPart(
