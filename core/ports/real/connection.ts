@@ -4,6 +4,9 @@
  * Invariant: `onClose` is called exactly once, and is the last callback. A peer that has half-closed still receives the
  * queued data. Data that arrives after `end()` is dropped. A paused receiver gets no data, and the peer's orderly
  * close waits for `resume`.
+ *
+ * A receiver that pauses within `onData` usually waits for a response to be ready, and its peer sends nothing until then.
+ * Stopping and restarting the socket costs system calls, so it is stopped only if more data arrives.
  */
 import type net from 'node:net';
 import { addressText } from '../address.ts';
@@ -34,6 +37,7 @@ export class RealConnection implements Connection {
   #receiver: ConnectionReceiver | null = null;
   #state: 'open' | 'ending' | 'ended' | 'closed' = 'open';
   #paused = false;
+  #isSocketReading = false;
   #isPlain = true;
   #peerEnded = false;
   #delivering = false;
@@ -104,7 +108,9 @@ export class RealConnection implements Connection {
 
   pause(): void {
     this.#paused = true;
-    if (this.#state !== 'closed') this.#socket.pause();
+    if (this.#state === 'closed' || this.#delivering) return;
+    this.#isSocketReading = false;
+    this.#socket.pause();
   }
 
   resume(): void {
@@ -112,7 +118,13 @@ export class RealConnection implements Connection {
     if (this.#state === 'closed' || this.#receiver === null) return;
     // The receiver does not expect a callback from within this call.
     if (!this.#held.isEmpty || this.#peerEnded) queueMicrotask(this.#catchUp);
-    else this.#socket.resume();
+    else this.#readOn();
+  }
+
+  #readOn(): void {
+    if (this.#isSocketReading) return;
+    this.#isSocketReading = true;
+    this.#socket.resume();
   }
 
   end(): void {
@@ -145,10 +157,11 @@ export class RealConnection implements Connection {
     if (this.#state !== 'open') return true;
     if (!this.#isReceiving || !this.#held.isEmpty) {
       this.#held.append(chunk);
+      this.#isSocketReading = false;
       return false;
     }
     this.#deliver(chunk);
-    return !this.#paused;
+    return true;
   };
 
   get #isReceiving(): boolean {
@@ -171,7 +184,7 @@ export class RealConnection implements Connection {
     this.#held.drain(this.#deliver);
     if (this.#paused) return;
     if (this.#peerEnded) this.end();
-    else this.#socket.resume();
+    else this.#readOn();
   };
 
   #onPeerEnd = (): void => {

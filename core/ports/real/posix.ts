@@ -1,5 +1,5 @@
 /**
- * System calls that Node lacks or hides behind a stream, called through koffi: sendfile, send, fallocate,
+ * System calls that Node lacks or hides behind a stream, called through koffi: sendfile, send, TCP_CORK, fallocate,
  * sync_file_range, posix_fadvise and fcntl locks.
  *
  * `posix()` or any single call is null if koffi cannot load or the platform lacks it, so every caller has a fallback.
@@ -13,6 +13,8 @@ export interface Posix {
   readonly sendfile: ((socketFd: number, fileFd: number, position: number, length: number) => number) | null;
   /** Sends to a non-blocking socket. `hasMore` sets MSG_MORE. Returns the bytes accepted or a negated errno. */
   readonly send: ((socketFd: number, bytes: Uint8Array, hasMore: boolean) => number) | null;
+  /** Sets TCP_CORK. A corked socket sends only full packets, and uncorking it sends the rest. */
+  readonly cork: ((socketFd: number, isCorked: boolean) => void) | null;
   /** Reserves `bytes` from `position` without changing the file's length. Returns 0 or a negated errno. */
   readonly reserve: ((fd: number, position: number, bytes: number) => number) | null;
   /**
@@ -36,6 +38,8 @@ const POSIX_FADV_DONTNEED = 4;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
+const IPPROTO_TCP = 6;
+const TCP_CORK = 3;
 /** The struct layouts below are for 64-bit Linux. */
 const LINUX_64 = process.platform === 'linux' && ['x64', 'arm64', 'riscv64', 'loong64'].includes(process.arch);
 const DARWIN = process.platform === 'darwin';
@@ -61,6 +65,7 @@ function load(): Posix | null {
     return {
       sendfile: LINUX_64 ? loadSendfile(koffi, libc) : null,
       send: LINUX_64 ? loadSend(koffi, libc) : null,
+      cork: LINUX_64 ? loadCork(libc) : null,
       reserve: LINUX_64 ? loadReserve(koffi, libc) : null,
       writeBackOf: LINUX_64 ? loadWriteBack(libc) : null,
       evict: LINUX_64 ? loadEvict(libc) : null,
@@ -100,6 +105,15 @@ function loadSend(koffi: Koffi, libc: Library): Posix['send'] {
   return (socketFd, bytes, hasMore) => {
     const sent = Number(call(socketFd, bytes, bytes.byteLength, hasMore ? flags | MSG_MORE : flags));
     return sent >= 0 ? sent : -koffi.errno();
+  };
+}
+
+function loadCork(libc: Library): Posix['cork'] {
+  const call = libc.func('int setsockopt(int fd, int level, int name, const void *value, uint32_t length)');
+  const value = new Int32Array(new ArrayBuffer(4));
+  return (socketFd, isCorked) => {
+    value[0] = isCorked ? 1 : 0;
+    call(socketFd, IPPROTO_TCP, TCP_CORK, value, value.byteLength);
   };
 }
 

@@ -6,6 +6,8 @@
  *   would overtake that write.
  * - When the socket is full, the next 64 KiB go through the stream, and its callback resumes sendfile. Spinning on
  *   EAGAIN would cost two thirds of the throughput.
+ * - The socket is corked only within `pump`, so that the bytes after a slice share its last packet. A separate packet
+ *   would wake the peer a second time.
  * - A slice's descriptor is held from `push` until its last byte is sent or the connection closes.
  */
 import type net from 'node:net';
@@ -71,6 +73,7 @@ export class SendQueue {
   #turnPending = false;
   #waited = false;
   #closed = false;
+  #isCorked = false;
 
   constructor(
     socket: net.Socket,
@@ -115,6 +118,18 @@ export class SendQueue {
   /** Sends as much as the OS accepts now, and continues automatically when it accepts more. */
   pump(): void {
     if (this.#closed || this.#writing || this.#turnPending) return;
+    const isDone = this.#sendTurn();
+    if (this.#isCorked) this.#cork(false);
+    if (!isDone) return;
+    this.#items = [];
+    this.#head = 0;
+    if (!this.#waited) return;
+    this.#waited = false;
+    this.#owner.onEmpty();
+  }
+
+  /** Returns true if everything was sent. */
+  #sendTurn(): boolean {
     let turnBytes = 0;
     while (this.#head < this.#items.length) {
       const item = this.#items[this.#head]!;
@@ -128,21 +143,23 @@ export class SendQueue {
       } else {
         blocked = this.#writeGathered();
       }
-      if (this.#closed) return;
+      if (this.#closed) return false;
       if (blocked) {
         this.#waited = true;
-        return;
+        return false;
       }
       if (turnBytes >= TURN_BYTES_MAX && this.#head < this.#items.length) {
         this.#giveWay();
-        return;
+        return false;
       }
     }
-    this.#items = [];
-    this.#head = 0;
-    if (!this.#waited) return;
-    this.#waited = false;
-    this.#owner.onEmpty();
+    return true;
+  }
+
+  #cork(isCorked: boolean): void {
+    this.#isCorked = isCorked;
+    const fd = descriptorOf(this.#socket);
+    if (fd >= 0) posix()?.cork?.(fd, isCorked);
   }
 
   /** Records that data was queued without `pump`, so that `onEmpty` will be called. */
@@ -176,6 +193,7 @@ export class SendQueue {
     const fd = item.file?.fd ?? -1;
     const socketFd = this.#sendfile === null || item.copied || fd < 0 ? -1 : descriptorOf(this.#socket);
     if (socketFd < 0 || this.#sendfile === null) return this.#copySlice(item, COPY_BYTES);
+    if (!this.#isCorked && this.#head + 1 < this.#items.length) this.#cork(true);
     const result = this.#sendfile(socketFd, fd, item.position, Math.min(item.remaining, bytesMax));
     switch (result.kind) {
       case 'sent':

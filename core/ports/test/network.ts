@@ -172,6 +172,25 @@ export function networkContract(open: OpenProcessPair): void {
       );
     }));
 
+  test('a receiver that pauses within onData gets nothing more until it resumes, and the sender is held back', () =>
+    withPair(async ({ pair, client, server }) => {
+      let bytes = 0;
+      const onData = (chunk: Buffer): void => {
+        if (bytes === 0) server.pause();
+        bytes += chunk.byteLength;
+      };
+      server.start({ onData, onClose: () => {} });
+      new Tap(client);
+      client.send([Buffer.from('a')]);
+      while (bytes === 0) await sleep(pair.server.clock, 2);
+      const block = Buffer.alloc(1 << 20);
+      for (let count = 0; count < 16; count += 1) client.send([block]);
+      await sleep(pair.server.clock, 30);
+      expect([bytes, client.queuedBytes > 0]).toEqual([1, true]);
+      server.resume();
+      while (bytes <= 16 << 20) await sleep(pair.server.clock, 2);
+    }));
+
   test('end sends what is queued, and both ends close once without an error', () =>
     withPair(async ({ pair, client, server }) => {
       const atServer = new Tap(server);
