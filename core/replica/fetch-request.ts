@@ -64,24 +64,25 @@ export function fetchRequest(
     isolationLevel: READ_UNCOMMITTED,
     sessionId,
     sessionEpoch,
-    topics: byTopic(named).map(({ partitions, ...topic }) => ({
-      ...topic,
-      partitions: partitions.map((each) => ({ ...each, partitionMaxBytes: settings.fetchBytesMax })),
+    topics: byTopic(named, (each) => ({
+      partition: each.partition,
+      currentLeaderEpoch: each.currentLeaderEpoch,
+      fetchOffset: each.fetchOffset,
+      lastFetchedEpoch: each.lastFetchedEpoch,
+      logStartOffset: each.logStartOffset,
+      partitionMaxBytes: settings.fetchBytesMax,
     })),
-    forgottenTopicsData: byTopic(forgotten).map(({ partitions, ...topic }) => ({
-      ...topic,
-      partitions: partitions.map((each) => each.partition),
-    })),
+    forgottenTopicsData: byTopic(forgotten, (each) => each.partition),
   };
 }
 
 /** Groups adjacent partitions of a topic. The order is kept: the leader fills its response in this order. */
-function byTopic(wanted: readonly WantedPartition[]) {
-  const topics: { readonly topic: string; readonly topicId: string; readonly partitions: WantedPartition[] }[] = [];
+function byTopic<Entry>(wanted: readonly WantedPartition[], entryOf: (partition: WantedPartition) => Entry) {
+  const topics: { readonly topic: string; readonly topicId: string; readonly partitions: Entry[] }[] = [];
   for (const each of wanted) {
     const last = topics.at(-1);
-    if (last?.topicId === each.topicId) last.partitions.push(each);
-    else topics.push({ topic: each.topic, topicId: each.topicId, partitions: [each] });
+    if (last?.topicId === each.topicId) last.partitions.push(entryOf(each));
+    else topics.push({ topic: each.topic, topicId: each.topicId, partitions: [entryOf(each)] });
   }
   return topics;
 }

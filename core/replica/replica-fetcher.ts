@@ -2,6 +2,7 @@ import type { Clock, Timer } from '../ports/clock.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import { Fetch } from '../protocol/messages/01-fetch.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
+import type { SendOptions } from '../rpc/rpc-client.ts';
 import { type FetcherSettings, fetchRequest, wantedOf } from './fetch-request.ts';
 import { FetcherSession, type WantedPartition } from './fetcher-session.ts';
 import { beginAt, takeRecords, truncate, truncateToAgree } from './follower-log.ts';
@@ -14,7 +15,7 @@ import { keyOf, type Partition } from './partition.ts';
  * Invariants:
  * - One request is in flight at a time. A partition's part of the response is dropped if its leader epoch or log end
  *   offset has changed, so partitions may be added and removed during a request.
- * - Fetched records are appended before the next request is sent, because its response reuses their memory.
+ * - Fetched records are appended straight from the receive buffer, before the request's promise resolves.
  * - A partition error delays or stops only that partition. A connection error delays all.
  * - After a truncation, nothing is appended until it is flushed, so that truncated records cannot reappear.
  */
@@ -22,7 +23,7 @@ export type SendToBroker = <Req extends Fields, Res extends Fields>(
   brokerId: number,
   api: Api<Req, Res>,
   body: RequestInput<Api<Req, Res>>,
-  options: { readonly timeoutMs: number; readonly channel: string; readonly isResponseLeased?: boolean },
+  options: SendOptions<ResponseOf<Api<Req, Res>>> & { readonly timeoutMs: number; readonly channel: string },
 ) => Promise<ResponseOf<Api<Req, Res>>>;
 
 export interface FetcherOptions {
@@ -178,27 +179,9 @@ export class ReplicaFetcher {
     const request = this.session.next(wanted);
     const { nodeId } = this.options;
     try {
-      const response = await this.send(Fetch, fetchRequest(request, nodeId, this.options.brokerEpoch(), settings));
-      if (this.isClosed) return;
-      const isSession = this.session.answered(response.errorCode, response.sessionId);
-      if (!isSession && !isOfSession(response.errorCode))
-        throw new Error(`the response has error code ${response.errorCode}`);
-      this.isBroken = false;
       const outOfRange: Followed[] = [];
-      for (const { topicId, partitions } of response.responses) {
-        for (const answer of partitions) {
-          const key = keyOf({ topicId, partition: answer.partitionIndex });
-          const one = asked.get(key);
-          if (one === undefined) continue;
-          if (!this.isCurrent(one, wanted.get(key)!)) {
-            // The leader assumes that this follower has received the high watermark, so reset the session.
-            this.session.broken();
-            continue;
-          }
-          if (answer.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.push(one);
-          else this.take(one, answer);
-        }
-      }
+      const body = fetchRequest(request, nodeId, this.options.brokerEpoch(), settings);
+      await this.send(Fetch, body, (response) => this.takeResponse(response, asked, wanted, outOfRange));
       if (outOfRange.length > 0) await this.findRange(outOfRange);
     } catch (error) {
       if (this.isClosed) return;
@@ -209,10 +192,38 @@ export class ReplicaFetcher {
     }
   }
 
-  private send<Req extends Fields, Res extends Fields>(api: Api<Req, Res>, body: RequestInput<Api<Req, Res>>) {
+  /** Adds the partitions that got OFFSET_OUT_OF_RANGE to `outOfRange`. */
+  private takeResponse(
+    response: ResponseOf<typeof Fetch>,
+    asked: ReadonlyMap<string, Followed>,
+    wanted: ReadonlyMap<string, WantedPartition>,
+    outOfRange: Followed[],
+  ): void {
+    if (this.isClosed) return;
+    const isSession = this.session.answered(response.errorCode, response.sessionId);
+    if (!isSession && !isOfSession(response.errorCode))
+      throw new Error(`the response has error code ${response.errorCode}`);
+    this.isBroken = false;
+    for (const { topicId, partitions } of response.responses) {
+      for (const answer of partitions) {
+        const key = keyOf({ topicId, partition: answer.partitionIndex });
+        const one = asked.get(key);
+        if (one === undefined) continue;
+        // The leader assumes that this follower has received the high watermark, so reset the session.
+        if (!this.isCurrent(one, wanted.get(key)!)) this.session.broken();
+        else if (answer.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.push(one);
+        else this.take(one, answer);
+      }
+    }
+  }
+
+  private send<Req extends Fields, Res extends Fields>(
+    api: Api<Req, Res>,
+    body: RequestInput<Api<Req, Res>>,
+    onResponse?: (response: ResponseOf<Api<Req, Res>>) => void,
+  ) {
     const { send, settings } = this.options;
-    const options = { timeoutMs: settings.requestTimeoutMs, channel: this.channel, isResponseLeased: true };
-    return send(this.leaderId, api, body, options);
+    return send(this.leaderId, api, body, { timeoutMs: settings.requestTimeoutMs, channel: this.channel, onResponse });
   }
 
   /** Whether the partition is still in the state in which `wanted` was sent. */

@@ -10,8 +10,8 @@
  * - No frame is delivered while the receiver is stopped. The rest of the chunk is copied and held.
  *
  * The `ownership` option says how long a frame is valid. It may change between frames.
- * - `borrowed` (servers): only during `onFrame`.
- * - `leased` (followers): until the next frame begins to arrive. It is copied into pooled memory.
+ * - `borrowed` (servers and followers): only during `onFrame`.
+ * - `leased`: until the next frame begins to arrive. It is copied into pooled memory.
  * - `owned` (clients, whose users keep views of fetched records): the receiver keeps it. It is copied into new memory.
  */
 import { releaseMemory, takeMemory } from '../ports/memory-pool.ts';
@@ -21,10 +21,12 @@ const GROW_BYTES_FIRST = 4 * 1024;
 const GROWTH_OWNED = 8;
 const SIZE_BYTES = 4;
 
+export type Ownership = 'borrowed' | 'leased' | 'owned';
+
 export interface FrameAssemblerOptions {
   readonly frameBytesMin: number;
   readonly frameBytesMax: number;
-  readonly ownership: 'borrowed' | 'leased' | 'owned';
+  readonly ownership: Ownership;
   /**
    * Offered the start of each frame that spans chunks. If it returns a function, the frame is not gathered or
    * delivered. That function receives its pieces instead, beginning with `start`. Each is valid only during the call.

@@ -102,7 +102,7 @@ export class Link {
   async request<Req extends Fields, Res extends Fields>(
     api: Api<Req, Res>,
     body: RequestInput<Api<Req, Res>>,
-    options?: SendOptions,
+    options?: SendOptions<ResponseOf<Api<Req, Res>>>,
   ): Promise<ResponseOf<Api<Req, Res>>> {
     const connection = this.fresh() ?? (await this.connectWithin(options?.timeoutMs));
     return connection.send(api, body, options);

@@ -47,7 +47,7 @@ export class NodeLinks {
     nodeId: number,
     api: Api<Req, Res>,
     body: RequestInput<Api<Req, Res>>,
-    options: SendOptions & { readonly channel?: string } = {},
+    options: SendOptions<ResponseOf<Api<Req, Res>>> & { readonly channel?: string } = {},
   ): Promise<ResponseOf<Api<Req, Res>>> {
     const link = this.link(nodeId, options.channel ?? 'main');
     if (link === null) {

@@ -5,7 +5,7 @@ import { ApiVersions } from '../protocol/messages/18-api-versions.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
 import { WireError } from '../protocol/wire-error.ts';
 import { SaslError, type SaslLogin } from '../security/sasl-login.ts';
-import { FrameAssembler } from './frame-assembler.ts';
+import { FrameAssembler, type Ownership } from './frame-assembler.ts';
 import { logIn } from './login.ts';
 import { type AnyApi, decodeResponse, encodeRequest, RESPONSE_BYTES_MIN, readCorrelationId } from './request-codec.ts';
 import { RpcError } from './rpc-error.ts';
@@ -23,7 +23,8 @@ import { SOFTWARE_VERSION } from './software-version.ts';
  *   those in flight complete and the connection has reauthenticated.
  * - An instance serves one connection. The caller reconnects and retries.
  *
- * Responses own their frame, so views of their record data stay valid. `isResponseLeased` is the exception.
+ * Responses own their frame, so views of their record data stay valid. `onResponse` and `isResponseLeased` are the
+ * exceptions.
  *
  * Connection and timeout messages can appear in lab histories. Rewording them changes the hashes in replay tokens.
  */
@@ -57,7 +58,7 @@ export const RPC_CLIENT_DEFAULTS: RpcClientOptions = {
   softwareVersion: SOFTWARE_VERSION,
 };
 
-export interface SendOptions {
+export interface SendOptions<Response = unknown> {
   /** Overrides the client's `requestTimeoutMs`. */
   readonly timeoutMs?: number;
   /** The highest version to use, for requests whose meaning depends on the version. */
@@ -69,6 +70,11 @@ export interface SendOptions {
    * connection. The caller must be the connection's only user, and be done with them before its next request.
    */
   readonly isResponseLeased?: boolean;
+  /**
+   * Called with the response while it is still in the receive buffer, which saves a copy. Its views are valid only during
+   * this call. If it throws, the request rejects with that error.
+   */
+  readonly onResponse?: ((response: Response) => void) | undefined;
 }
 
 export interface VersionRange {
@@ -87,7 +93,7 @@ interface Call {
   readonly correlationId: number;
   readonly parts: readonly Part[];
   readonly timeoutMs: number;
-  readonly isResponseLeased: boolean;
+  readonly ownership: Ownership;
   deadlineMs: number;
   complete(frame: Buffer): void;
   fail(error: RpcError): void;
@@ -98,7 +104,7 @@ export class RpcClient {
   private readonly clock: Clock;
   private readonly options: RpcClientOptions;
   private readonly connection: Connection;
-  private readonly frames: { frameBytesMin: number; frameBytesMax: number; ownership: 'owned' | 'leased' };
+  private readonly frames: { frameBytesMin: number; frameBytesMax: number; ownership: Ownership };
   private readonly assembler: FrameAssembler;
   /** By API key. */
   private readonly versions: (VersionRange | undefined)[] = [];
@@ -207,7 +213,7 @@ export class RpcClient {
   send<Req extends Fields, Res extends Fields>(
     api: Api<Req, Res>,
     body: RequestInput<Api<Req, Res>>,
-    options: SendOptions = {},
+    options: SendOptions<ResponseOf<Api<Req, Res>>> = {},
   ): Promise<ResponseOf<Api<Req, Res>>> {
     const version = this.versionOf(api as AnyApi, options.versionMax, options.versionMin);
     if (version === null) return Promise.reject(this.unsupported(api as AnyApi, options.versionMin));
@@ -309,7 +315,7 @@ export class RpcClient {
     api: Api<Req, Res>,
     version: number,
     body: RequestInput<Api<Req, Res>>,
-    { timeoutMs, isResponseLeased = false }: SendOptions,
+    { timeoutMs, isResponseLeased, onResponse }: SendOptions<ResponseOf<Api<Req, Res>>>,
     decode: (frame: Buffer) => ResponseOf<Api<Req, Res>>,
     isFirst = false,
   ): Promise<ResponseOf<Api<Req, Res>>> {
@@ -327,9 +333,17 @@ export class RpcClient {
         correlationId,
         parts: encodeRequest(api, version, correlationId, this.options.clientId, body),
         timeoutMs: timeoutMs ?? this.options.requestTimeoutMs,
-        isResponseLeased,
+        ownership: onResponse !== undefined ? 'borrowed' : isResponseLeased ? 'leased' : 'owned',
         deadlineMs: Number.POSITIVE_INFINITY,
-        complete: (frame) => resolve(decode(frame)),
+        complete: (frame) => {
+          const response = decode(frame);
+          try {
+            onResponse?.(response);
+            resolve(response);
+          } catch (error) {
+            reject(error);
+          }
+        },
         fail: reject,
       };
       if (isFirst) this.sendNow(call);
@@ -369,7 +383,7 @@ export class RpcClient {
 
   /** The next frame is the response to the oldest request in flight. */
   private expectResponse(): void {
-    this.frames.ownership = this.inFlight[0]?.isResponseLeased === true ? 'leased' : 'owned';
+    this.frames.ownership = this.inFlight[0]?.ownership ?? 'owned';
   }
 
   private armTimer(): void {

@@ -283,3 +283,24 @@ test('a response requested with isResponseLeased is overwritten by the next leas
     },
   );
 });
+
+test('onResponse gets the response before the request resolves, and its error fails only that request', async () => {
+  await inWorld(
+    ({ apiVersion, correlationId, body }) => {
+      const response = { errorCode: 0, assignment: Buffer.from(body.memberId as string) };
+      return { kind: 'send', parts: encodeResponse(SyncGroup, apiVersion, correlationId, response) };
+    },
+    async (ports) => {
+      const client = await RpcClient.connect(ports, SERVER);
+      const seen: string[] = [];
+      const onResponse = ({ assignment }: { assignment: Buffer }): void => {
+        if (seen.push(String(assignment)) === 1) throw new Error('the append failed');
+      };
+      const send = (id: string) => client.send(SyncGroup, { ...member(id), assignments: [] }, { onResponse });
+      await expect(send('first')).rejects.toThrow('the append failed');
+      await send('second');
+      expect(seen).toEqual(['first', 'second']);
+      client.close();
+    },
+  );
+});

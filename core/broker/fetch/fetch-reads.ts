@@ -68,7 +68,7 @@ export function readAll(fetch: FetchCall): Reads {
   const reads = items.map(({ wanted, partition, errorCode }): ItemRead => {
     if (partition === null) {
       hasNews = true;
-      return { ...failedRead(errorCode), preferredReadReplica: NO_PREFERRED_REPLICA };
+      return itemRead(failedRead(errorCode), NO_PREFERRED_REPLICA);
     }
     const preferredReadReplica = preferredReplica(fetch.broker, fetch.call, origin, partition, wanted.fetchOffset);
     const isElsewhere = preferredReadReplica !== NO_PREFERRED_REPLICA;
@@ -88,9 +88,23 @@ export function readAll(fetch: FetchCall): Reads {
     const length = read.slice?.length ?? 0;
     bytes += length;
     bytesLeft -= length;
-    return { ...read, preferredReadReplica };
+    return itemRead(read, preferredReadReplica);
   });
   return { reads, bytes, hasNews, hasNewWatermark };
+}
+
+/** A literal without spread, because this runs for every partition of every fetch. */
+function itemRead(read: PartitionRead, preferredReadReplica: number): ItemRead {
+  return {
+    errorCode: read.errorCode,
+    highWatermark: read.highWatermark,
+    lastStableOffset: read.lastStableOffset,
+    logStartOffset: read.logStartOffset,
+    slice: read.slice,
+    abortedTransactions: read.abortedTransactions,
+    divergingEpoch: read.divergingEpoch,
+    preferredReadReplica,
+  };
 }
 
 /** Applies leader.replication.throttled.rate. Followers in the ISR are exempt. */

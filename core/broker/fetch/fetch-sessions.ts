@@ -82,7 +82,9 @@ export class FetchSession {
   }
 
   partitions(): FetchPartition[] {
-    return [...this.cached.values()].map((each) => each.wanted);
+    const partitions: FetchPartition[] = [];
+    for (const { wanted } of this.cached.values()) partitions.push(wanted);
+    return partitions;
   }
 
   /** Whether the response must include the partition. Remembers what is sent. */
@@ -186,7 +188,7 @@ export class FetchSessions {
   }
 }
 
-interface PartitionName {
+export interface PartitionName {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;

@@ -14,7 +14,7 @@ import {
   readAll,
   recordFollowerPositions,
 } from '../fetch/fetch-reads.ts';
-import { type FetchContext, type FetchPartition, NO_SESSION } from '../fetch/fetch-sessions.ts';
+import { type FetchContext, type FetchPartition, NO_SESSION, type PartitionName } from '../fetch/fetch-sessions.ts';
 import type { Watched } from '../requests/purgatory.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import type { BrokerServices } from '../services.ts';
@@ -132,14 +132,15 @@ function openContext(broker: BrokerServices, request: RequestOf<typeof Fetch>, c
       });
     }
   }
+  const forgotten: PartitionName[] = [];
+  for (const { topic, topicId, partitions: indexes } of request.forgottenTopicsData)
+    for (const partition of indexes) forgotten.push({ topic: nameOf(topic, topicId), topicId, partition });
   return broker.fetchSessions.open({
     sessionId: request.sessionId,
     sessionEpoch: request.sessionEpoch,
     usesTopicIds,
     partitions,
-    forgotten: request.forgottenTopicsData.flatMap(({ topic, topicId, partitions }) =>
-      partitions.map((partition) => ({ topic: nameOf(topic, topicId), topicId, partition })),
-    ),
+    forgotten,
   });
 }
 
