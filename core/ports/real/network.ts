@@ -18,8 +18,8 @@ import { giveSpare, refillSpares } from './spare-handles.ts';
 export const ACCEPT_BACKLOG = 1024;
 /** The maximum delay of `setTimeout`. */
 export const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-/** The default linger.ms of Kafka's producer, so a busy producer's next batch usually arrives within it. */
-const COALESCE_MS = 5;
+/** A busy producer's next batch for a broker usually arrives within this time, also if it writes to several brokers. */
+const COALESCE_MS = 25;
 
 export interface RealNetworkOptions {
   /** `off` copies every FileSlice. Default: MQLAB_SENDFILE, or `auto`. */
