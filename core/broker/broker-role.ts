@@ -39,7 +39,7 @@ import type { MetadataNode } from './metadata-node.ts';
 import { type LogView, logView } from './node-view.ts';
 import { windowShape } from './quotas/quotas.ts';
 import { ReplicationThrottle } from './quotas/replication-throttle.ts';
-import { Purgatory } from './requests/purgatory.ts';
+import { PARKED_MAX, Purgatory } from './requests/purgatory.ts';
 import { nodeSecurity } from './security/node-security.ts';
 import type { BrokerServices } from './services.ts';
 import { clusterPersister } from './shares/cluster-persister.ts';
@@ -186,6 +186,8 @@ export class BrokerRole {
       retryBackoffMs: config.number('add.partitions.to.txn.retry.backoff.ms'),
       retryMsMax: Math.min(config.number('add.partitions.to.txn.retry.backoff.max.ms'), timeoutMs),
     });
+    // The simulator does not coalesce, so that replay tokens keep their histories.
+    const coalesces = (ports.network.coalesceMs ?? 0) > 0;
     this.services = {
       ...node.services,
       replicas,
@@ -201,14 +203,13 @@ export class BrokerRole {
       sharePersister,
       sharePartitions,
       shareSessions: new ShareSessions(() => config.number('group.share.max.share.sessions')),
-      purgatory: new Purgatory(clock),
+      purgatory: new Purgatory(clock, PARKED_MAX, coalesces),
       telemetry: new ClientTelemetry(image, clock, random, config.number('telemetry.max.bytes')),
       fetchSessions: new FetchSessions(clock, random, config.number('max.incremental.fetch.session.cache.slots')),
       // Consumers that are sent to a follower see records only when it has the high watermark.
       watermarkDelayMs:
         config.text('replica.selector.class') === RACK_AWARE_SELECTOR ? 0 : (ports.network.coalesceMs ?? 0),
-      // The simulator does not coalesce, so that replay tokens keep their histories.
-      pipelinesProduce: (ports.network.coalesceMs ?? 0) > 0 && !hasFaultRules,
+      pipelinesProduce: coalesces && !hasFaultRules,
       producerIds,
       topicCreation,
       metrics,

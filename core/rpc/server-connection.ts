@@ -220,7 +220,8 @@ export class ServerConnection {
     reply.then(
       (settled) => {
         entry.reply = settled;
-        if (this.outstanding[0] === entry) this.sendOutstanding();
+        // Requests that were released together get their replies before this runs.
+        if (this.outstanding[0] === entry) void Promise.resolve().then(() => this.sendOutstanding());
       },
       (error: unknown) => this.close(`the handler failed: ${describe(error)}`),
     );
@@ -229,9 +230,20 @@ export class ServerConnection {
   private sendOutstanding(): void {
     this.activeAtMs = this.clock.monotonic();
     this.guarded(() => {
-      while (!this.isClosed && this.outstanding[0]?.reply) this.settle(this.outstanding.shift()!.reply!);
+      while (!this.isClosed && this.outstanding[0]?.reply) this.settle(this.takeReplies());
     });
     this.continueReading();
+  }
+
+  /** Removes the oldest reply, joined with the ordinary responses that follow it, so that they share one write. */
+  private takeReplies(): Reply {
+    let reply = this.outstanding.shift()!.reply!;
+    for (let next = this.outstanding[0]?.reply; next?.kind === 'send'; next = this.outstanding[0]?.reply) {
+      if (reply.kind !== 'send' || reply.muteMs) break;
+      reply = { kind: 'send', parts: reply.parts.concat(next.parts), muteMs: next.muteMs ?? 0 };
+      this.outstanding.shift();
+    }
+    return reply;
   }
 
   private afterParked(settle: () => void): void {

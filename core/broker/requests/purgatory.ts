@@ -30,8 +30,12 @@ export class Purgatory {
   private readonly clock: Clock;
   private parkedMax: number;
   private readonly parked = new Listeners();
+  /** The checks of the requests that were woken in this tick. Null if each is deferred separately. */
+  private woken: (() => void)[] | null;
 
-  constructor(clock: Clock, parkedMax = PARKED_MAX) {
+  /** @param checksTogether Requests that complete in one tick are released together, so that they can share a write. */
+  constructor(clock: Clock, parkedMax = PARKED_MAX, checksTogether = false) {
+    this.woken = checksTogether ? [] : null;
     this.clock = clock;
     this.parkedMax = parkedMax;
   }
@@ -60,7 +64,7 @@ export class Purgatory {
       const wake = (): void => {
         if (isLooking || isReleased) return;
         isLooking = true;
-        this.clock.defer(look);
+        this.checkSoon(look);
       };
       const timer: Timer = this.clock.setTimer(parking.timeoutMs, timeout);
       undo.push(() => timer.cancel());
@@ -70,6 +74,17 @@ export class Purgatory {
       undo.push(parking.connection.whenClosed(() => release('disconnected')));
     });
   }
+
+  private checkSoon(check: () => void): void {
+    if (this.woken === null) this.clock.defer(check);
+    else if (this.woken.push(check) === 1) this.clock.defer(this.checkWoken);
+  }
+
+  private readonly checkWoken = (): void => {
+    const checks = this.woken!;
+    this.woken = [];
+    for (const check of checks) check();
+  };
 
   /** Completes all parked requests with their current result, and parks no more. */
   close(): void {
