@@ -5,7 +5,7 @@
  */
 import { NEUTRAL, NEUTRAL_LARGE_BATCHES } from '../compare/performance-tools.ts';
 import { START_UP } from '../compare/start-up.ts';
-import { DRAIN_CPU, LIVE_CPU, PRODUCE_CPU } from '../compare/tools/tool-run.ts';
+import { DRAIN_CPU, LIVE_CPU, PRODUCE_CPU, RECORD_CPU } from '../compare/tools/tool-run.ts';
 import type { Demand, Goal } from './goal.ts';
 
 /** Names that only the goals use. */
@@ -14,6 +14,7 @@ export const FAILOVER = 'failover';
 export const SIMULATION = 'simulation';
 export const CORES = 'cores';
 export const ONE_RECORD_BATCHES = 'one-record-batches';
+export const FIRST_REQUESTS = 'first-requests';
 export const TOPIC_COUNTS = [64, 1000] as const;
 export function topicsWorkload(topics: number): string {
   return `topics-${topics}`;
@@ -73,7 +74,7 @@ const START = 'start to first acknowledged produce';
 export const GOALS: readonly Goal[] = [
   row(`${CPU}, produce, 3 replicas`, REPLICATED, PRODUCE_CPU, toKafka('at most', 0.25)),
   row(`${CPU}, produce, 3 replicas, against the floor`, REPLICATED, PRODUCE_CPU, toFloor(2.5)),
-  row('broker CPU time per request, one record per batch', ONE_RECORD, 'produce CPU time per record', BELOW_KFAKE),
+  row('broker CPU time per request, one record per batch', ONE_RECORD, RECORD_CPU, BELOW_KFAKE),
   row(
     'acknowledged p50 at full speed, all together',
     TOGETHER,
@@ -129,6 +130,11 @@ export const OTHER_RESULTS: readonly Goal[] = [
   row('produce, MB/s, larger batches', LARGE, 'produce throughput'),
   row('fetch, MB/s, cached', PLAIN, 'drain throughput'),
   row('produce, records/s', ['records-100b', '100 B, mqlab client, batched', 'client'], 'produce rate'),
+  row(
+    'broker CPU time per request, after a start',
+    [FIRST_REQUESTS, 'the first 10,000 batches of one record', 'kfake'],
+    RECORD_CPU,
+  ),
   row('produce, records/s, one record per batch', ONE_RECORD, 'produce rate'),
   row('memory, one record per batch', ONE_RECORD, 'memory peak'),
   row('memory, idle', EMPTY, 'memory idle'),

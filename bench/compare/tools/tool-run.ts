@@ -18,6 +18,7 @@ import type { Session } from '../session.ts';
 import { producerProperties, type ToolWorkload } from './tool-workload.ts';
 
 export const PRODUCE_CPU = 'produce CPU time per GB';
+export const RECORD_CPU = 'produce CPU time per record';
 export const DRAIN_CPU = 'drain CPU time per GB';
 export const LIVE_CPU = 'produce and consume CPU time per GB';
 /** The suffix of a CPU metric that leaves out a JVM's compiler threads. V8's compiler always counts. */
