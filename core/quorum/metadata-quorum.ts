@@ -3,7 +3,6 @@ import type { Clock } from '../ports/clock.ts';
 import type { Files } from '../ports/files.ts';
 import type { Address } from '../ports/network.ts';
 import type { Random } from '../ports/random.ts';
-import { ErrorCode } from '../protocol/errors.ts';
 import type { Fetch } from '../protocol/messages/01-fetch.ts';
 import type { Vote } from '../protocol/messages/52-vote.ts';
 import type { BeginQuorumEpoch } from '../protocol/messages/53-begin-quorum-epoch.ts';
@@ -16,19 +15,8 @@ import { controlBatch, firstVotersRecords, leaderChangeRecord, votersRecord } fr
 import { ElectionStateFile } from './election-state-file.ts';
 import { readInitialVoters } from './initial-voters.ts';
 import { PeerAddresses } from './peer-addresses.ts';
-import {
-  type DecodedForVoter,
-  decodeBeginEpoch,
-  decodeEndEpoch,
-  decodeFetch,
-  decodeFetchSnapshot,
-  decodeVote,
-  encodeEpochResponse,
-  encodeFetchResponse,
-  encodeFetchSnapshotResponse,
-  encodeVoteResponse,
-  type Me,
-} from './peer-messages.ts';
+import type { Me } from './peer-messages.ts';
+import { PeerRequests } from './peer-requests.ts';
 import { isRefusal, type SendToPeer, sendPeerRequest } from './peer-sender.ts';
 import { NotLeaderError, PendingAppends } from './pending-appends.ts';
 import { describeQuorum, type QuorumDescription } from './quorum-description.ts';
@@ -36,19 +24,7 @@ import { BATCH_BYTES_MAX, metadataDirectory, QuorumLog } from './quorum-log.ts';
 import type { QuorumSettings } from './quorum-settings.ts';
 import { Raft } from './raft.ts';
 import { RaftDriver } from './raft-driver.ts';
-import type {
-  BeginEpochResponse,
-  Effect,
-  ElectionState,
-  EndEpochResponse,
-  FetchResponse,
-  FetchSnapshotResponse,
-  HeardLeader,
-  LeaderAndEpoch,
-  PeerRequest,
-  PeerResponse,
-  VoteResponse,
-} from './raft-events.ts';
+import type { Effect, ElectionState, HeardLeader, LeaderAndEpoch, PeerRequest } from './raft-events.ts';
 import type { SnapshotId } from './raft-log.ts';
 import { isInstalling } from './raft-responses.ts';
 import { decideVoterChange, NOT_LEADER, type VoterChange, type VoterRefusal } from './raft-voters.ts';
@@ -114,8 +90,7 @@ export class MetadataQuorum {
   private readonly raft: Raft;
   private readonly driver: RaftDriver;
   private readonly pending = new PendingAppends();
-  private readonly asked = new Map<number, { resolve(response: PeerResponse): void; reject(error: Error): void }>();
-  private lastToken = 0;
+  private readonly requests: PeerRequests;
   private isFolderNew = true;
   private ended: string | null = null;
   /** The disk error that stopped this node, if any. */
@@ -191,6 +166,13 @@ export class MetadataQuorum {
       execute: (effect) => this.execute(effect),
       onStepped: () => this.stepped(),
       onFatal: (error) => this.fail(error),
+    });
+    this.requests = new PeerRequests({
+      me: this.me,
+      raft,
+      driver: this.driver,
+      log: this.log,
+      snapshots: this.snapshots,
     });
   }
 
@@ -350,39 +332,24 @@ export class MetadataQuorum {
     return this.pending.whenApplied(offset);
   }
 
-  async vote(message: RequestOf<typeof Vote>): Promise<ResponseInput<typeof Vote>> {
-    const { me } = this;
-    const decoded = decodeVote(me, message);
-    if ('errorCode' in decoded) return { errorCode: decoded.errorCode, topics: [] };
-    const response = await this.respondTo<VoteResponse>(decoded, { kind: 'vote', isGranted: false, isPreVote: false });
-    return encodeVoteResponse(me, response);
+  vote(message: RequestOf<typeof Vote>): Promise<ResponseInput<typeof Vote>> {
+    return this.requests.vote(message);
   }
 
-  async beginQuorumEpoch(message: RequestOf<typeof BeginQuorumEpoch>): Promise<ResponseInput<typeof BeginQuorumEpoch>> {
-    const { me } = this;
-    const decoded = decodeBeginEpoch(me, message);
-    if ('errorCode' in decoded) return { errorCode: decoded.errorCode, topics: [] };
-    return encodeEpochResponse(me, await this.respondTo<BeginEpochResponse>(decoded, { kind: 'beginEpoch' }));
+  beginQuorumEpoch(message: RequestOf<typeof BeginQuorumEpoch>): Promise<ResponseInput<typeof BeginQuorumEpoch>> {
+    return this.requests.beginQuorumEpoch(message);
   }
 
-  async endQuorumEpoch(message: RequestOf<typeof EndQuorumEpoch>): Promise<ResponseInput<typeof EndQuorumEpoch>> {
-    const { me } = this;
-    const decoded = decodeEndEpoch(me, message);
-    if ('errorCode' in decoded) return { errorCode: decoded.errorCode, topics: [] };
-    return encodeEpochResponse(me, await this.respondTo<EndEpochResponse>(decoded, { kind: 'endEpoch' }));
+  endQuorumEpoch(message: RequestOf<typeof EndQuorumEpoch>): Promise<ResponseInput<typeof EndQuorumEpoch>> {
+    return this.requests.endQuorumEpoch(message);
   }
 
-  /** Handles a Fetch of the metadata log. The request is parked while there is nothing new. */
-  async fetch(message: RequestOf<typeof Fetch>): Promise<ResponseInput<typeof Fetch>> {
-    const decoded = decodeFetch(this.me, message);
-    if ('errorCode' in decoded) return { errorCode: decoded.errorCode, responses: [] };
-    return encodeFetchResponse(this.me, await this.ask<FetchResponse>(decoded.request));
+  fetch(message: RequestOf<typeof Fetch>): Promise<ResponseInput<typeof Fetch>> {
+    return this.requests.fetch(message);
   }
 
-  async fetchSnapshot(message: RequestOf<typeof FetchSnapshot>): Promise<ResponseInput<typeof FetchSnapshot>> {
-    const decoded = decodeFetchSnapshot(this.me, message);
-    if ('errorCode' in decoded) return { errorCode: decoded.errorCode, topics: [] };
-    return encodeFetchSnapshotResponse(this.me, await this.ask<FetchSnapshotResponse>(decoded.request));
+  fetchSnapshot(message: RequestOf<typeof FetchSnapshot>): Promise<ResponseInput<typeof FetchSnapshot>> {
+    return this.requests.fetchSnapshot(message);
   }
 
   describe(): QuorumDescription {
@@ -432,8 +399,7 @@ export class MetadataQuorum {
     this.pending.closed(reason);
     for (const reject of this.unwritten) reject(new NotLeaderError(reason));
     this.unwritten.clear();
-    for (const { reject } of this.asked.values()) reject(new Error(reason));
-    this.asked.clear();
+    this.requests.close(reason);
     this.onResigned?.();
   }
 
@@ -445,35 +411,14 @@ export class MetadataQuorum {
     this.options.onFatal(error);
   }
 
-  /** The core's response, or an error where the request does not reach the core. */
-  private respondTo<A extends PeerResponse>(
-    decoded: Exclude<DecodedForVoter<PeerRequest>, { readonly errorCode: number }>,
-    refusal: Omit<A, 'errorCode' | 'leaderId' | 'epoch'>,
-  ): Promise<A> {
-    if ('request' in decoded) return this.ask<A>(decoded.request);
-    return Promise.resolve({ ...refusal, errorCode: decoded.partitionErrorCode, ...this.leader } as A);
-  }
-
-  private ask<A extends PeerResponse>(request: PeerRequest): Promise<A> {
-    if (this.ended !== null) return Promise.reject(new Error(this.ended));
-    const token = ++this.lastToken;
-    return new Promise<PeerResponse>((resolve, reject) => {
-      this.asked.set(token, { resolve, reject });
-      this.driver.post({ kind: 'request', token, request });
-    }) as Promise<A>;
-  }
-
   private execute(effect: Effect): void {
     switch (effect.kind) {
       case 'persist':
         throw new Error('persist effects must be handled by the driver');
       case 'send':
         return this.send(effect.id, effect.to, effect.request);
-      case 'response': {
-        const waiting = this.asked.get(effect.token);
-        this.asked.delete(effect.token);
-        return waiting?.resolve(this.complete(effect.response));
-      }
+      case 'response':
+        return this.requests.respond(effect.token, effect.response);
       case 'appendLeaderChange':
         return this.appendLeaderChange(effect.epoch, effect.grantingVoters);
       case 'appendFetched':
@@ -523,20 +468,6 @@ export class MetadataQuorum {
       },
       (error: unknown) => failed(isRefusal(error)),
     );
-  }
-
-  /** Adds the bytes that the response carries. */
-  private complete(response: PeerResponse): PeerResponse {
-    if (response.kind === 'fetch' && response.readFrom !== null) {
-      return { ...response, records: this.log.read(response.readFrom.offset, response.readFrom.maxBytes) };
-    }
-    if (response.kind === 'fetchSnapshot' && response.maxBytes > 0) {
-      const piece = this.snapshots.piece(response.snapshotId, response.position, response.maxBytes);
-      if (piece === null) return { ...response, errorCode: ErrorCode.SNAPSHOT_NOT_FOUND };
-      if (response.position >= piece.size) return { ...response, errorCode: ErrorCode.POSITION_OUT_OF_RANGE };
-      return { ...response, ...piece };
-    }
-    return response;
   }
 
   /** The first leader of a dynamic quorum also writes the initial voters, which other nodes can only fetch. */
