@@ -14,6 +14,7 @@ const BETWEEN_NODES: ReadonlySet<string> = new Set([
   'AllocateProducerIds',
   'ControllerRegistration',
   'AssignReplicasToDirs',
+  'UpdateRaftVoter',
   'InitializeShareGroupState',
   'ReadShareGroupState',
   'WriteShareGroupState',

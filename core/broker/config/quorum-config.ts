@@ -75,13 +75,14 @@ export function namesOnlyItself(config: ConfigValues): boolean {
 
 /**
  * Whether the node is a cluster of its own that no other node can join. Kafka's quickstart file is one too if `--port`
- * has replaced its listeners: it has one local bootstrap server, and no controller listener.
+ * has replaced its listeners: it has one bootstrap server on its own host, and no controller listener.
  */
 export function isStandalone(config: ConfigValues): boolean {
   if (votersOf(config).length > 0 || !config.isBroker || !config.isController) return false;
   const [first, ...more] = bootstrapServersOf(config);
   if (first === undefined) return true;
-  return more.length === 0 && isLoopback(first.host) && controllerEndPointsOf(config).length === 0;
+  const isOwnHost = isLoopback(first.host) || advertisedOf(config).some(({ host }) => host === first.host);
+  return more.length === 0 && isOwnHost && controllerEndPointsOf(config).length === 0;
 }
 
 /** The listener on which nodes connect to controllers. */

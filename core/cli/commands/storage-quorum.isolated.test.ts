@@ -53,6 +53,9 @@ test('format --initial-controllers gives the directory its id from the list, whi
     { nodeId: 1, directoryId: FIRST, address: { host: 'one', port: 9093 } },
     { nodeId: 2, directoryId: SECOND, address: { host: '::1', port: 9094 } },
   ]);
+  const checkpoint = join(data, '__cluster_metadata-0', '00000000000000000000-0000000000.checkpoint');
+  const dump = await runHere('dump-log', '--cluster-metadata-decoder', '--files', checkpoint);
+  expect(dump.stdout).toMatch(new RegExp(`KRAFT_VOTERS.*${SECOND}`));
   const { stdout } = await runHere('quorum', '--command-config', file, 'add-controller', '--dry-run');
   expect(stdout).toBe(
     `DRY RUN of adding controller 1 with directory id ${FIRST} and endpoints: CONTROLLER://one:9093\n`,

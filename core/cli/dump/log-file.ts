@@ -1,5 +1,11 @@
 import { openUserFile } from '../../ports/real/user-files.ts';
-import { ControlType, decodeControlType, endTxnMarkerOf } from '../../protocol/control-record.ts';
+import {
+  ControlType,
+  decodeControlType,
+  decodeControlValue,
+  endTxnMarkerOf,
+  Voters,
+} from '../../protocol/control-record.ts';
 import { recordsOf } from '../../protocol/record.ts';
 import { BATCH_HEADER_BYTES, batchBytesAt, RecordBatch } from '../../protocol/record-batch.ts';
 import { type TextOf, utf8Of } from '../values/record-text.ts';
@@ -119,19 +125,20 @@ function* recordLines(batch: RecordBatch, { payload, payloadOnly }: LogDumpOptio
     }
     if (batch.isControl) {
       if (payloadOnly) continue;
-      Object.assign(fields, controlOf(batch, key));
+      Object.assign(fields, controlOf(batch, key, value));
     } else if (payload !== null) Object.assign(fields, payload(key, value));
     yield { kind: 'record', fields };
   }
 }
 
-function controlOf(batch: RecordBatch, key: Buffer | null): Record<string, unknown> {
+function controlOf(batch: RecordBatch, key: Buffer | null, value: Buffer | null): Record<string, unknown> {
   const type = decodeControlType(key);
   const name = Object.keys(ControlType).find((each) => ControlType[each as keyof typeof ControlType] === type);
   const marker = endTxnMarkerOf(batch);
   return {
     control: name ?? `unknown (${type})`,
     ...(marker === undefined ? {} : { coordinatorEpoch: marker.coordinatorEpoch }),
+    ...(type === ControlType.KRAFT_VOTERS ? { voters: decodeControlValue(Voters, value).voters } : {}),
   };
 }
 

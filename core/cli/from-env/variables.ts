@@ -1,7 +1,7 @@
 /**
  * The environment of a Kafka container, and how its variables become settings.
  *
- * Some variables are instructions to the image's scripts. Whoever implements one takes it, and every `KAFKA_*` variable
+ * Some variables are instructions to the image's scripts. The code that implements one takes it, and every `KAFKA_*` variable
  * that is left is a setting.
  */
 import { parseProtocolMap } from '../../broker/config/listeners.ts';
