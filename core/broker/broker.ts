@@ -26,6 +26,7 @@ import {
 import { protocolNumber } from './config/security-settings.ts';
 import { Settings } from './config/settings.ts';
 import { BrokerLifecycle, RegistrationError } from './controller-link/broker-lifecycle.ts';
+import { leaderAdvice } from './controller-link/leader-watch.ts';
 import { ClusterTopicCreator } from './controller-link/topic-creator.ts';
 import type { Handler } from './dispatch/handler.ts';
 import { rangesFor, supportedRanges } from './features.ts';
@@ -66,9 +67,6 @@ export interface BrokerOptions {
   /** Replaces or wraps the handlers of client requests. It is called once per API, at startup. */
   readonly adaptHandler?: (handler: Handler) => Handler;
 }
-
-const NO_QUORUM_HINT =
-  '. Check controller.quorum.bootstrap.servers, and that a controller was formatted with --standalone or --initial-controllers';
 
 export class Broker {
   readonly metrics: BrokerMetrics = newBrokerMetrics();
@@ -389,9 +387,12 @@ export class Broker {
     });
     this.lifecycle = lifecycle;
     const timeoutMs = config.number('initial.broker.registration.timeout.ms');
-    const late = `no active controller was found within ${timeoutMs} ms (initial.broker.registration.timeout.ms)${this.isAlone || votersOf(config).length > 0 ? '' : NO_QUORUM_HINT}`;
+    const hasStaticVoters = this.isAlone || votersOf(config).length > 0;
+    const late = `no active controller was found within ${timeoutMs} ms (initial.broker.registration.timeout.ms)`;
     const problem = await new Promise<string | undefined>((resolve) => {
-      const timer = clock.setTimer(timeoutMs, () => resolve(late));
+      const timer = clock.setTimer(timeoutMs, () =>
+        resolve(hasStaticVoters ? late : `${late}. ${leaderAdvice(node.quorum)}`),
+      );
       void node.whenControllerKnown.then((found) => {
         timer.cancel();
         resolve(found);

@@ -35,6 +35,7 @@ import {
 import type { Settings } from './config/settings.ts';
 import { ControllerGateway } from './controller-link/controller-gateway.ts';
 import { frameOf } from './controller-link/envelope.ts';
+import { LeaderWatch } from './controller-link/leader-watch.ts';
 import { VoterChanges } from './controller-link/voter-changes.ts';
 import { VoterUpkeep } from './controller-link/voter-upkeep.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
@@ -97,8 +98,8 @@ export class MetadataNode {
   private readonly links: NodeLinks;
   private readonly onProblem: (message: string) => void;
   private readonly isAlone: boolean;
-  /** Only on a controller without static voters. */
-  private readonly upkeep: VoterUpkeep | null = null;
+  /** The periodic tasks of a node without static voters. */
+  private readonly tasks: (LeaderWatch | VoterUpkeep)[] = [];
   /** A live view of the local metadata log. */
   readonly view: LogView;
   private isTold = false;
@@ -204,9 +205,11 @@ export class MetadataNode {
       handleHere: (frame, caller) => this.handleHere(frame, caller),
       links: this.links,
     });
-    if (config.isController && !isAlone && votersOf(config).length === 0) {
+    const hasStaticVoters = isAlone || votersOf(config).length > 0;
+    if (!hasStaticVoters) this.tasks.push(new LeaderWatch(clock, quorum, parts.onProblem));
+    if (!hasStaticVoters && config.isController) {
       const joinsAutomatically = config.boolean('controller.quorum.auto.join.enable');
-      this.upkeep = new VoterUpkeep({ ...parts, clock, nodeId, quorum, gateway: this.gateway, joinsAutomatically });
+      this.tasks.push(new VoterUpkeep({ ...parts, clock, nodeId, quorum, gateway: this.gateway, joinsAutomatically }));
     }
     const linksTo = (address: Address): NodeLinks => linksBy(() => address);
     this.services = {
@@ -250,7 +253,7 @@ export class MetadataNode {
     const warning = aloneWarning(this.services.config, this.quorum);
     if (warning !== null) this.onProblem(warning);
     this.quorum.start();
-    this.upkeep?.start();
+    for (const task of this.tasks) task.start();
   }
 
   /** After its log fails, this node no longer learns the leader, so it tries the voters in turn. */
@@ -266,7 +269,7 @@ export class MetadataNode {
   private isStranger(voter: number): void {
     const { clusterId } = this.services;
     const name = voter >= 0 ? voter : addressText(this.quorum.addresses.addressOf(voter)!);
-    const text = `INCONSISTENT_CLUSTER_ID: controller ${name} does not belong to cluster ${clusterId}; cluster.id in meta.properties of log.dirs must match the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE`;
+    const text = `INCONSISTENT_CLUSTER_ID: controller ${name} does not belong to cluster ${clusterId}; cluster.id in meta.properties of log.dirs must match the controller's. Format an empty directory with: mqlab storage format --cluster-id ID --config FILE${voter < 0 ? ' --no-initial-controllers' : ''}`;
     if (!this.isTold) this.onProblem(text);
     this.isTold = true;
     this.controllerKnown(text);
@@ -303,7 +306,7 @@ export class MetadataNode {
 
   /** Rejects if the metadata log could not be closed cleanly. The node is stopped either way. */
   async close(): Promise<void> {
-    this.upkeep?.stop();
+    for (const task of this.tasks) task.stop();
     this.controller.deactivate();
     try {
       await this.quorum.close();

@@ -89,6 +89,6 @@ export function quorumProblem(config: ConfigValues, quorum: MetadataQuorum): str
 export function aloneWarning(config: ConfigValues, { voters, isVoter, isDynamic }: MetadataQuorum): string | null {
   const others = bootstrapServersOf(config, { withoutItself: true });
   if (!isVoter || voters.ids.length > 1 || others.length === 0 || isStandalone(config)) return null;
-  const upgrade = isDynamic ? '' : ' Before that, run: mqlab features upgrade --feature kraft.version=1';
-  return `node ${config.nodeId} is the only voter of its quorum, and does not connect to ${others.map(addressText).join(', ')}. Those controllers join it only if they are formatted with --no-initial-controllers.${upgrade}`;
+  const upgrade = isDynamic ? '' : ' To let them join, first run: mqlab features upgrade --feature kraft.version=1';
+  return `warning: node ${config.nodeId} is the only voter of its quorum, and does not connect to ${others.map(addressText).join(', ')}. That is right only for the first controller of a cluster. On any other, stop the node, move ${config.metadataLogDir} away, and format it with --no-initial-controllers.${upgrade}`;
 }

@@ -73,12 +73,18 @@ function isRecent(raft: Raft, timeMs: number): boolean {
 function added(raft: Raft, role: LeaderRole, voters: VoterSet, voter: Voter): VoterSet | VoterRefusal {
   const { nodeId, directoryId } = voter;
   if (voters.has(nodeId)) {
-    const errorMessage = `Node ${nodeId} is already a voter. ${listed(voters)}`;
+    const earlier = voters.get(nodeId)!.directoryId;
+    const errorMessage =
+      earlier === directoryId
+        ? `Node ${nodeId} is already a voter.`
+        : `Node ${nodeId} is already a voter, with directory id ${earlier}. If that disk is lost, remove that voter first. Otherwise use another node.id.`;
     return { errorCode: ErrorCode.DUPLICATE_VOTER, errorMessage };
   }
   const observer = role.observers.get(nodeId);
   if (observer === undefined || observer.directoryId !== directoryId) {
-    return notYet(`Node ${nodeId} with directory id ${directoryId} is not an observer of this quorum. Start it first.`);
+    return notYet(
+      `Node ${nodeId} with directory id ${directoryId} is not an observer of this quorum. It must be running, and formatted with --no-initial-controllers. With --standalone it leads a cluster of its own.`,
+    );
   }
   if (!isRecent(raft, observer.lastCaughtUpMs)) return notYet(`Node ${nodeId} is lagging behind the leader.`);
   return voters.with(voter);

@@ -241,8 +241,8 @@ function argsFor(
     const taken = complete.slice(at, (at += flag.required ? 2 : 1));
     if (!excluded.has(flag.long!) && !excludes(flag)) base.push(...taken);
   }
-  const servers = flags.some(({ long }) => long === '--bootstrap-server') && each.long !== '--bootstrap-server';
-  const value = each.long === '--bootstrap-server' ? [each.long, server] : given(each);
+  const servers = flags.some(({ long }) => long === '--bootstrap-server') && !excluded.has('--bootstrap-server');
+  const value = each.long!.startsWith('--bootstrap-') ? [each.long!, server] : given(each);
   return [
     ...(action === null ? [] : action.required ? [action.long!, 'x'] : [action.long!]),
     ...(servers ? ['--bootstrap-server', server] : []),

@@ -93,9 +93,15 @@ test('a voter with a new disk is an observer, until it replaces the voter that i
     const { voters, observers } = await operator.admin.describeQuorum();
     expect(voters.at(-1)).toMatchObject({ replicaId: 3, directoryId: before.directoryId });
     expect(observers).toMatchObject([{ replicaId: 3 }]);
+    const again = operator.admin.addRaftVoter({ ...before, directoryId: observers[0]!.directoryId });
+    await expect(again).rejects.toThrow(`with directory id ${before.directoryId}. If that disk is lost, remove`);
+    expect(cluster.logged.join()).not.toContain('no leader');
     // Nodes 1 and 3 are not a majority.
     cluster.kill(2);
-    await cluster.wait(10_000);
+    await cluster.wait(20_000);
+    expect(cluster.lastLines()).toMatch(
+      / 1: the quorum has no leader. It needs 2 of the voters 1 .*A node with a new dir/,
+    );
     expect(() => cluster.controller).toThrow('no controller is active');
     await cluster.start(2);
     cluster.node(3).settings = { 'controller.quorum.auto.join.enable': 'true' };

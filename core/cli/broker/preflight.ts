@@ -20,7 +20,7 @@ export async function preflight(plan: LaunchPlan, options: PreflightOptions): Pr
   const { settings, container } = plan;
   const { log } = options;
   const parsed = BrokerConfig.parse(settings, realEnvironment());
-  if (!parsed.ok) throw new UsageError(parsed.errors.join('\nmqlab: '));
+  if (!parsed.ok) throw new UsageError((await explained(parsed.errors, plan)).join('\nmqlab: '));
   const { config } = parsed;
   const evidence = await evidenceOfCluster(plan, config, options.isTemporary);
   if (evidence !== null) throw new UsageError(zooKeeperClusterError(config, evidence));
@@ -29,6 +29,15 @@ export async function preflight(plan: LaunchPlan, options: PreflightOptions): Pr
   for (const warning of warnings) log(`warning: ${warning}`);
   if (options.isDetached && hasPeers(config)) log(JOINING);
   return config;
+}
+
+async function explained(errors: readonly string[], { container, settings }: LaunchPlan): Promise<readonly string[]> {
+  if (container !== null) {
+    const { withVariable } = await import('../from-env/variables.ts');
+    return errors.map((error) => withVariable(error, Object.keys(process.env)));
+  }
+  const hasVariables = [...settings.keys()].some((name) => name.includes('KAFKA_'));
+  return hasVariables ? [...errors, 'KAFKA_* names are variables: export them, and add --from-env'] : errors;
 }
 
 /** What shows that a ZooKeeper-era broker has peers, other than its settings. Temporary brokers are unrelated. */

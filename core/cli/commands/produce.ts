@@ -138,7 +138,7 @@ async function run(options: Options): Promise<void> {
     stopWatch();
     // Records read before an invalid line are still sent.
     await producer.close({ timeoutMs: CLOSE_TIMEOUT_MS });
-    note(`${tally.sent} records sent to ${topic}`);
+    note(`${tally.sent} ${tally.sent === 1 ? 'record' : 'records'} sent to ${topic}`);
   }
   tally.check();
 }

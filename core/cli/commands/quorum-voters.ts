@@ -1,33 +1,33 @@
 import type { Command } from 'commander';
 import type { NewRaftVoter } from '../../client/admin/admin.ts';
 import { addressText } from '../../ports/address.ts';
-import { type ClientFlags, withAdmin } from '../kit/client-options.ts';
-import { command, type Flag, flag } from '../kit/flags.ts';
+import { command, flag } from '../kit/flags.ts';
 import { say } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { UsageError } from '../kit/usage-error.ts';
 import { directoryIdOf } from '../values/directory-id.ts';
+import { type QuorumFlags, quorumFlags, withQuorum } from './quorum-calls.ts';
 
 /** `mqlab quorum add-controller` and `remove-controller`, with the flags and output of kafka-metadata-quorum. */
-interface Flags extends ClientFlags {
+interface Flags extends QuorumFlags {
   readonly dryRun?: boolean;
   readonly controllerId?: string;
   readonly controllerDirectoryId?: string;
 }
 
-export function voterCommands(servers: () => Flag[]): Command[] {
-  const dryRun = () => flag('--dry-run', 'Print the change, and do not make it');
+export function voterCommands(): Command[] {
+  const dryRun = () => flag('--dry-run', 'Print the change, without contacting the cluster');
   return [
     command({
       name: 'add-controller',
       about: 'Make a running controller a voter. --command-config is its server.properties file',
-      flags: [...servers(), dryRun()],
+      flags: [...quorumFlags(), dryRun()],
     }).action(add),
     command({
       name: 'remove-controller',
       about: 'Remove a controller from the voters',
       flags: [
-        ...servers(),
+        ...quorumFlags(),
         flag('-i, --controller-id <id>', 'Node ID of the controller'),
         flag('-d, --controller-directory-id <id>', 'Its directory ID, as in describe --replication'),
         dryRun(),
@@ -38,7 +38,8 @@ export function voterCommands(servers: () => Flag[]): Command[] {
 
 async function add(flags: Flags): Promise<void> {
   const voter = await voterOf(flags.commandConfig);
-  if (!flags.dryRun) await withAdmin('quorum', { ...flags, isNodeConfig: true }, (admin) => admin.addRaftVoter(voter));
+  if (!flags.dryRun)
+    await withQuorum({ ...flags, isNodeConfig: true }, (calls, { addRaftVoter }) => addRaftVoter(calls, voter, {}));
   const endpoints = voter.listeners.map((each) => `${each.name}://${addressText(each)}`).join(', ');
   const verb = flags.dryRun ? 'DRY RUN of adding' : 'Added';
   say(`${verb} controller ${voter.nodeId} with directory id ${voter.directoryId} and endpoints: ${endpoints}`);
@@ -76,7 +77,7 @@ async function remove(flags: Flags): Promise<void> {
   }
   const directoryId = directoryIdOf('--controller-directory-id', controllerDirectoryId);
   const voter = { nodeId: Number(controllerId), directoryId };
-  if (!flags.dryRun) await withAdmin('quorum', flags, (admin) => admin.removeRaftVoter(voter));
+  if (!flags.dryRun) await withQuorum(flags, (calls, { removeRaftVoter }) => removeRaftVoter(calls, voter, {}));
   const verb = flags.dryRun ? 'DRY RUN of removing' : 'Removed';
   say(`${verb} KRaft controller ${voter.nodeId} with directory id ${directoryId}`);
 }

@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import type { QuorumDescription, QuorumReplica } from '../../client/admin/admin.ts';
-import { type ClientFlags, serverFlags, withAdmin } from '../kit/client-options.ts';
-import { command, flag, refused } from '../kit/flags.ts';
+import { command, flag } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { type Cell, sayRows } from '../kit/rows.ts';
+import { type QuorumFlags, quorumFlags, withQuorum } from './quorum-calls.ts';
 import { voterCommands } from './quorum-voters.ts';
 
 /** `mqlab quorum`: the counterpart of kafka-metadata-quorum. */
-interface Flags extends ClientFlags {
+interface Flags extends QuorumFlags {
   readonly status?: boolean;
   readonly replication?: boolean;
   readonly humanReadable?: boolean;
@@ -15,14 +15,10 @@ interface Flags extends ClientFlags {
 }
 
 export function quorumCommand(): Command {
-  const servers = () => [
-    ...serverFlags(),
-    refused('--bootstrap-controller <server>', 'use --bootstrap-server; brokers forward requests to the controller'),
-  ];
   const quorum = command({
     name: 'quorum',
     about: 'Describe the KRaft controller quorum, and add or remove controllers',
-    flags: servers(),
+    flags: quorumFlags(),
   });
   quorum.addCommand(
     command({
@@ -33,20 +29,20 @@ export function quorumCommand(): Command {
         flag('--replication', 'Show the log end offset and lag of each replica'),
       ],
       flags: [
-        ...servers(),
+        ...quorumFlags(),
         flag('--human-readable', 'Show timestamps as milliseconds ago').with('--replication').not('--json'),
         flag('--json', 'Print JSON: one object, or one per replica with --replication'),
       ],
     }).action((flags: Flags) =>
-      withAdmin('quorum', flags, async (admin) => {
-        const found = await admin.describeQuorum();
+      withQuorum(flags, async (calls, { describeQuorum }) => {
+        const found = await describeQuorum(calls, {});
         if (flags.replication) return replication(found, flags);
-        const { clusterId } = await admin.describeCluster();
+        const { clusterId } = await calls.retrying('describe cluster', () => calls.describeCluster());
         return status(clusterId, found, flags);
       }),
     ),
   );
-  for (const each of voterCommands(servers)) quorum.addCommand(each);
+  for (const each of voterCommands()) quorum.addCommand(each);
   return quorum;
 }
 

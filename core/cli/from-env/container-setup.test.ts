@@ -9,6 +9,7 @@ import { readInitialVoters } from '../../quorum/initial-voters.ts';
 import { parseJaas } from '../../security/jaas.ts';
 import { type ContainerOptions, containerSetupOf } from './container-setup.ts';
 import { prepareStorage } from './storage.ts';
+import { withVariable } from './variables.ts';
 
 type Texts = Record<string, string>;
 
@@ -248,4 +249,11 @@ describe('log directories', () => {
     await prepare({ KAFKA_LOG_DIRS: used, KAFKA_METADATA_LOG_DIR: unused, CLUSTER_ID: 'a' }, { overrides });
     expect([readdirSync(used), existsSync(unused), existsSync(data)]).toEqual([['orders-0'], false, true]);
   });
+});
+
+test('an error about a setting names its variable', () => {
+  const variables = ['HOME', 'KAFKA_NODE_ID', 'KAFKA_CFG_NUM_PARTITONS'];
+  const typo = 'Unknown configuration num.partitons; did you mean num.partitions?';
+  expect(withVariable(typo, variables)).toBe(`KAFKA_CFG_NUM_PARTITONS: ${typo}`);
+  expect(withVariable(typo, ['HOME'])).toBe(typo);
 });

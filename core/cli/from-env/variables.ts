@@ -1,8 +1,8 @@
 /**
  * The environment of a Kafka container, and how its variables become settings.
  *
- * Some variables are instructions to the image's scripts. The code that implements one takes it, and every `KAFKA_*` variable
- * that is left is a setting.
+ * Some variables are instructions to the image's scripts. The code that implements one removes it. Every `KAFKA_*`
+ * variable that is left is a setting.
  */
 import { parseProtocolMap } from '../../broker/config/listeners.ts';
 import { parseJavaProperties } from '../../security/java-properties.ts';
@@ -77,6 +77,13 @@ export class Variables {
 /** The content of a file with one secret, without the final line break. */
 export function readSecret(variable: string, path: string): string {
   return readText(variable, path, 'credentials').replace(/[\r\n]+$/, '');
+}
+
+/** Adds the variable to a message about a setting that it sets, so that the user can find it in a Compose file. */
+export function withVariable(message: string, variables: readonly string[]): string {
+  const setting = /\bconfiguration ([\w.-]*\w)/.exec(message)?.[1];
+  const found = variables.filter((each) => each.startsWith('KAFKA_') && settingName(each) === setting);
+  return found.length === 0 ? message : `${found.join(', ')}: ${message}`;
 }
 
 /** `___` is a hyphen, `__` an underscore, and `_` a dot. */

@@ -30,6 +30,9 @@ export interface CallOptions {
   readonly timeoutMs?: number;
 }
 
+const BROKER_ENDPOINTS = 1;
+const CONTROLLER_ENDPOINTS = 2;
+
 export class AdminCalls {
   readonly config: AdminConfig;
   readonly connections: Connections;
@@ -37,10 +40,12 @@ export class AdminCalls {
   private readonly ports: ClientPorts;
   private readonly coordinators = new Map<string, Coordinator>();
   private readonly timers = new Map<Timer, () => void>();
+  private readonly isToControllers: boolean;
   private closed = false;
 
-  /** Throws ConfigError. */
-  constructor(ports: ClientPorts, config: AdminConfigInput) {
+  /** Throws ConfigError. With `isToControllers`, the bootstrap servers are controllers (KIP-919). */
+  constructor(ports: ClientPorts, config: AdminConfigInput, { isToControllers = false } = {}) {
+    this.isToControllers = isToControllers;
     this.ports = ports;
     this.clock = ports.clock;
     this.config = parseAdminConfig(config, ports.environment);
@@ -80,7 +85,8 @@ export class AdminCalls {
     api: Api<Req, Res>,
     body: RequestInput<Api<Req, Res>>,
   ): Promise<ResponseOf<Api<Req, Res>>> {
-    return this.at(this.connections.any(), api, body);
+    // A controller forwards nothing, so the request must go to the active one.
+    return this.isToControllers ? this.atController(api, body) : this.at(this.connections.any(), api, body);
   }
 
   /** Sends a request to the controller. Under KRaft, any broker forwards it. */
@@ -203,9 +209,10 @@ export class AdminCalls {
   }
 
   private async clusterByDescribeCluster(link: Link, includeFencedBrokers: boolean): Promise<ClusterDescription> {
-    const body = { includeClusterAuthorizedOperations: false, includeFencedBrokers };
+    const endpointType = this.isToControllers ? CONTROLLER_ENDPOINTS : BROKER_ENDPOINTS;
+    const body = { includeClusterAuthorizedOperations: false, includeFencedBrokers, endpointType };
     const response = await this.at(link, DescribeCluster, body, {
-      versionMin: includeFencedBrokers ? 2 : 0,
+      versionMin: includeFencedBrokers ? 2 : this.isToControllers ? 1 : 0,
     });
     this.check(response.errorCode, 'cluster', response.errorMessage);
     const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({

@@ -150,6 +150,16 @@ describe.skipIf(!owned || 'missing' in classpath)('a dynamic quorum', () => {
     );
   }, 180_000);
 
+  test('mqlab quorum finds the leader from any controller', async () => {
+    const { leaderId, voters } = await admin.describeQuorum();
+    const follower = voters.find(({ replicaId }) => replicaId !== leaderId)!;
+    const run = (...args: string[]) =>
+      runHere('quorum', '--bootstrap-controller', controllers[follower.replicaId - 1]!, ...args);
+    expect(JSON.parse((await run('describe', '--status', '--json')).stdout).currentVoters).toHaveLength(2);
+    const again = await run('--command-config', fileOf(follower.replicaId), 'add-controller');
+    expect([again.error?.message, again.stderr]).toEqual([expect.stringContaining('DUPLICATE_VOTER'), '']);
+  });
+
   test('kafka-features shows kraft.version 1, and kafka-dump-log reads every voter change', async () => {
     const features = await java('features', ['--bootstrap-server', brokers.join(), 'describe']);
     expect(features.stdout).toMatch(/kraft\.version.*FinalizedVersionLevel: 1/);
