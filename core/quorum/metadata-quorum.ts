@@ -99,6 +99,8 @@ export class MetadataQuorum {
   private readonly unwritten = new Set<(error: Error) => void>();
   /** Pending writes to files other than the log. */
   private readonly writing = new Set<Promise<void>>();
+  /** A second call of `close` must not resolve before the log is durable. */
+  private closing: Promise<void> | null = null;
   private onResigned: (() => void) | null = null;
 
   /**
@@ -360,7 +362,12 @@ export class MetadataQuorum {
    * Closes the log cleanly. A leader resigns first, so that the others need not wait for their fetch timeout. Rejects
    * if the log has failed or cannot be closed cleanly. The files are closed either way.
    */
-  async close(): Promise<void> {
+  close(): Promise<void> {
+    this.closing ??= this.resignAndClose();
+    return this.closing;
+  }
+
+  private async resignAndClose(): Promise<void> {
     if (this.ended === null) await this.resign();
     if (this.failure !== null) throw this.failure;
     if (this.ended !== null) return;
