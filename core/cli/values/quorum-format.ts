@@ -2,6 +2,7 @@ import {
   controllerListenerNameOf,
   isStandalone,
   namesOnlyItself,
+  parseVoter,
   votersOf,
 } from '../../broker/config/quorum-config.ts';
 import type { ConfigValues } from '../../broker/config/values.ts';
@@ -26,9 +27,6 @@ export interface QuorumFormat {
   /** The id of the metadata log directory. */
   readonly directoryId: string;
 }
-
-const FORM = /^(\d+)@(?:\[([^\]]+)\]|([^:[\]]+)):(\d+):(.*)$/;
-const PORT_MAX = 65535;
 
 /** Returns null if the node has static voters, is a standalone broker, or is only a broker. Throws UsageError. */
 export function quorumFormatOf(config: ConfigValues, flags: QuorumFlags, directoryId: string): QuorumFormat | null {
@@ -82,15 +80,15 @@ function parseVoters(config: ConfigValues, list: string): VoterSet {
   const voters: Voter[] = [];
   for (const text of list.split(',').map((each) => each.trim())) {
     if (text === '' && voters.length > 0) continue;
-    const [, id, ipv6, host = ipv6, port, directory] = FORM.exec(text) ?? [];
-    if (host === undefined || Number(port) > PORT_MAX) {
-      throw new UsageError(`--initial-controllers ${text}: expected ID@HOST:PORT:DIRECTORY_ID`);
-    }
-    const directoryId = directoryIdOf('--initial-controllers', directory!);
-    if (voters.some((each) => each.nodeId === Number(id) || each.directoryId === directoryId)) {
+    const at = text.lastIndexOf(':');
+    const address = parseVoter(text.slice(0, at));
+    if (address === null) throw new UsageError(`--initial-controllers ${text}: expected ID@HOST:PORT:DIRECTORY_ID`);
+    const { nodeId, host, port } = address;
+    const directoryId = directoryIdOf('--initial-controllers', text.slice(at + 1));
+    if (voters.some((each) => each.nodeId === nodeId || each.directoryId === directoryId)) {
       throw new UsageError(`--initial-controllers ${text}: each controller needs its own node id and directory id`);
     }
-    voters.push(dynamicVoter(Number(id), directoryId, [{ name, host, port: Number(port) }]));
+    voters.push(dynamicVoter(nodeId, directoryId, [{ name, host, port }]));
   }
   return new VoterSet(voters);
 }
