@@ -42,6 +42,8 @@ export const BURST_MS = 850;
 export const BACKOFF_MS_MIN = 1200;
 /** Apart from its own work, a service reacts to an error within this time. */
 export const REACTION_MS = 1500;
+/** A client may send a failed commit again for this long. It may first wait 10 s to reconnect. */
+export const COMMIT_RETRY_MS = 15_000;
 /** A member learns of a rebalance from its next heartbeat. The usual interval is 3 s. */
 export const HEARTBEAT_WAIT_MS = 3600;
 /** The usual session timeout, which a rebalance waits for if a client has abandoned its member. */

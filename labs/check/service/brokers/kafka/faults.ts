@@ -57,6 +57,8 @@ export class KafkaFaults {
   onMetadata: (body: Body) => Promise<void> | undefined = () => undefined;
   /** Delivered since the last Fetch request. */
   delivered: Message[] = [];
+  /** When a commit last failed, or a request that the client needs before it can commit. */
+  commitFailedAtMs = -Infinity;
   readonly #instance: Instance;
   readonly #conversation: Conversation;
   readonly #actions = new WeakMap<Body, Decision>();
@@ -100,8 +102,14 @@ export class KafkaFaults {
 
   /** Decides once for each request. */
   actionFor(api: string, body: Body): Decision {
-    if (!this.#actions.has(body)) this.#actions.set(body, this.#decide(api, body));
-    return this.#actions.get(body)!;
+    if (this.#actions.has(body)) return this.#actions.get(body)!;
+    const action = this.#decide(api, body);
+    this.#actions.set(body, action);
+    // A commit may share its connection with any other request.
+    const closesConnection = action === 'disconnect' || action === 'drop-response';
+    if (closesConnection || (action !== 'pass' && COORDINATOR_APIS.test(api)))
+      this.commitFailedAtMs = this.#conversation.now();
+    return action;
   }
 
   #decide(api: string, body: Body): Decision {

@@ -3,7 +3,7 @@
  *
  * Invariant: a commit counts only if the instance could know it. It made the commit, or afterwards asked for the
  * offset, or afterwards joined and chose a new position. A member that has lost a partition without noticing may still
- * fetch what the new owner has committed.
+ * fetch what the new owner has committed. A retried commit can arrive after a newer one, and then lowers the floor.
  */
 
 import type { Placed } from '../../rig/consumption.ts';
@@ -40,13 +40,14 @@ export class Floors {
    * Call it after the broker has stored the commit. Its response may be lost, so only the commit before it counts.
    *
    * @param previous The group's offset until then.
+   * @param mayBeRetry A recent request has failed, so the client may have delayed or repeated this commit.
    */
-  onCommit(place: Place, previous: number): void {
+  onCommit(place: Place, previous: number, mayBeRetry: boolean): void {
     const { lane } = laneOf(place);
     const own = this.#latest.get(lane) ?? 0;
     if (place.offset === own) return;
     this.#latest.set(lane, place.offset);
-    if (place.offset < own && own === previous) this.#offsets.onRewind({ ...place, offset: own });
+    if (place.offset < own && own === previous && !mayBeRetry) this.#offsets.onRewind({ ...place, offset: own });
     this.#raise(place, Math.min(own, this.#offsets.finished(place)));
   }
 

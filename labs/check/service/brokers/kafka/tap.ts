@@ -20,7 +20,7 @@ import { DENIED } from '../../rig/action.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';
 import { laneOf, type Place } from '../../rig/place.ts';
-import { FETCH_WAIT_MS_MAX, HEARTBEAT_MS_MAX } from '../../timing.ts';
+import { COMMIT_RETRY_MS, FETCH_WAIT_MS_MAX, HEARTBEAT_MS_MAX } from '../../timing.ts';
 import {
   batchesOf,
   type CommitRequest,
@@ -428,7 +428,10 @@ export class KafkaTap implements Translator {
           .find((entry) => topicOf(entry, this.#conversation) === topic)
           ?.partitions.some((each) => each.partitionIndex === partition && each.errorCode === ErrorCode.NONE),
       );
-      if (accepted.length < offsets.length) this.#noteRebalance();
+      if (accepted.length < offsets.length) {
+        this.#noteRebalance();
+        this.#parts.faults.commitFailedAtMs = this.#conversation.now();
+      }
       if (isTransactional) this.#offsetsInTransaction.push(...accepted);
       else this.#commit(accepted);
     };
@@ -445,13 +448,14 @@ export class KafkaTap implements Translator {
 
   #commit(offsets: readonly GroupOffset[]): void {
     const conversation = this.#conversation;
+    const mayBeRetry = conversation.now() - this.#parts.faults.commitFailedAtMs < COMMIT_RETRY_MS;
     for (const each of offsets) {
       const { group, topic, partition, offset } = each;
       const previous = conversation.offsets.committed(topic, partition, group);
       const covered = conversation.offsets.recordsBefore(each, previous);
       if (conversation.commit(group, partition, offset, topic))
         conversation.note(this.#instance.name, { type: 'acknowledged', ...covered, group, offset });
-      this.#floors.onCommit(each, previous);
+      this.#floors.onCommit(each, previous, mayBeRetry);
     }
   }
 }

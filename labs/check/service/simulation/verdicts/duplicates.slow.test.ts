@@ -99,6 +99,32 @@ describe('work below the committed offset', () => {
     expect(gistOf(await check(script, 'downtime'))).toEqual(warnsOf('below-commit'));
   });
 
+  test.for(['lost-response', 'retriable-error'])(
+    'is not avoidable if the client retries a commit after a newer one, under %s',
+    async (fault) => {
+      let reordered = 0;
+      // As librdkafka does when it closes: the final commit goes first, and the retry of the failed one follows.
+      const script: Script = async (service) => {
+        const consumer = service.consumer();
+        let failed: ConsumerRecord[] | undefined;
+        for (;;) {
+          const records = await consumer.poll();
+          for (const order of ordersIn(...records)) await charge(service, order);
+          if (records.length === 0) continue;
+          const beganMs = service.now();
+          await consumer.commit(records);
+          if (failed !== undefined) {
+            reordered++;
+            return consumer.commit(failed);
+          }
+          if (service.now() - beganMs >= 50) failed = records;
+        }
+      };
+      expect(gistOf(await check(script, `${fault},duplicate,downtime`))).toEqual(['pass']);
+      expect(reordered).toBeGreaterThan(0);
+    },
+  );
+
   test.for(['evict', 'zombie', 'join', 'kill-after', 'new-group', 'lost-response'])(
     'is not what a consumer does that resumes at the committed offset, under %s',
     async (fault) => {
