@@ -1,7 +1,8 @@
 /** Grades stages of one program, and shrinks a failure. */
+import { availableParallelism } from 'node:os';
 import fc from 'fast-check';
 import { seedOf, shrink } from '../../kit/engine/search.ts';
-import type { Launch } from '../host/program.ts';
+import type { Incarnation, Launch } from '../host/program.ts';
 import { ProgramPool } from '../host/program-pool.ts';
 import { interrupted } from '../plans/crash-variations.ts';
 import type { Plan } from '../plans/plan.ts';
@@ -26,10 +27,13 @@ const SLOW: readonly Failure['kind'][] = ['hang', 'flood', 'event-flood'];
 
 export class Grader {
   readonly #pool: ProgramPool;
+  readonly #isSerial: boolean;
   #trustsReload = true;
 
-  constructor(launch: Launch) {
+  /** @param isSerial Runs one plan at a time. The grade is the same, and needs fewer processes and less CPU time. */
+  constructor(launch: Launch, isSerial = availableParallelism() === 1) {
     this.#pool = new ProgramPool(launch);
+    this.#isSerial = isSerial;
   }
 
   /** Stops at the first plan that fails. The first plan of a stage always runs in new processes. */
@@ -57,20 +61,26 @@ export class Grader {
         onPlan?.(grade.plans, trial);
         return failure === null;
       },
+      this.#isSerial,
     );
     return grade;
   }
 
   run(plan: Plan, trace?: NodeOptions['trace']): Promise<Outcome> {
-    return runPlan(plan, { startProgram: () => this.#pool.start(), trace });
+    return runPlan(plan, { startProgram: () => this.#start(), trace });
   }
 
   get #mayReuse(): boolean {
     return this.#trustsReload && this.#pool.offersReload;
   }
 
+  /** A program that reloads needs few new processes, so spares would mostly go unused. */
+  #start(): Incarnation {
+    return this.#pool.start(!this.#mayReuse);
+  }
+
   #run(plan: Plan, reuses: boolean, trial?: Trial): Promise<Outcome> {
-    return runPlan(plan, { startProgram: () => (reuses ? this.#pool.reuse() : this.#pool.start()) }, trial);
+    return runPlan(plan, { startProgram: () => (reuses ? this.#pool.reuse() : this.#start()) }, trial);
   }
 
   /** Only a run in new processes can fail a program. */

@@ -20,3 +20,19 @@ test('the first failure is that of the earliest plan, even if later plans end so
   expect(accepted).toEqual([0, 1, 2, 3, 4]);
   expect(ended.sort()).toEqual(started);
 });
+
+test('serial trials do not overlap, and none starts after a failure', async () => {
+  const events: string[] = [];
+  await runTrials(
+    (run) => inLanes(Array(20).keys(), (random) => run({ script: { steps: [] }, random })),
+    async ({ random = 0 }) => {
+      events.push(`start ${random}`);
+      await setImmediate();
+      events.push(`end ${random}`);
+      return { hasFailed: random === 1 } as Outcome;
+    },
+    ({ hasFailed }) => !hasFailed,
+    true,
+  );
+  expect(events).toEqual(['start 0', 'end 0', 'start 1', 'end 1']);
+});

@@ -8,17 +8,21 @@ import { setImmediate } from 'node:timers/promises';
 import type { Run, Trial } from '../plans/trial.ts';
 import type { Outcome } from './run.ts';
 
-/** @param accept Gets each outcome in order, and returns whether to continue. */
+/**
+ * @param accept Gets each outcome in order, and returns whether to continue.
+ * @param isSerial Starts a trial only when the one before it has been accepted.
+ */
 export async function runTrials(
   search: (run: Run) => Promise<void>,
   start: (trial: Trial) => Promise<Outcome>,
   accept: (outcome: Outcome, trial: Trial) => boolean,
+  isSerial = false,
 ): Promise<void> {
   const end = Symbol('end');
   const running = new Set<Promise<unknown>>();
   let turn: Promise<unknown> = Promise.resolve();
   const run: Run = (trial) => {
-    const outcome = start(trial);
+    const outcome = isSerial ? turn.then(() => start(trial)) : start(trial);
     const settled: Promise<unknown> = Promise.allSettled([outcome]).then(() => running.delete(settled));
     running.add(settled);
     const result = turn.then(async () => {

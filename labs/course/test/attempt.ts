@@ -30,10 +30,12 @@ export interface Attempt {
   readonly language?: Language;
   readonly edits?: readonly Edit[];
   readonly timeoutMs?: number;
+  /** True by default, because other tests keep the cores busy. */
+  readonly isSerial?: boolean;
 }
 
 export async function withGrader<T>(attempt: Attempt, use: (grader: Grader) => Promise<T>): Promise<T> {
-  const { stage, language = 'node', edits = [], timeoutMs = 60_000 } = attempt;
+  const { stage, language = 'node', edits = [], timeoutMs = 60_000, isSerial = true } = attempt;
   const sources = sourcesOf(stage, language);
   for (const [from, to] of edits) {
     const files = [...sources].filter(([, text]) => text.includes(from));
@@ -49,7 +51,10 @@ export async function withGrader<T>(attempt: Attempt, use: (grader: Grader) => P
   try {
     for (const each of [directory, scratch]) mkdirSync(each);
     for (const [name, text] of sources) writeFileSync(join(directory, name), text);
-    grader = new Grader({ directory, timeoutMs, ...(await buildProgram(language, directory, scratch, 'en')) });
+    grader = new Grader(
+      { directory, timeoutMs, ...(await buildProgram(language, directory, scratch, 'en')) },
+      isSerial,
+    );
     return await use(grader);
   } finally {
     await grader?.close();

@@ -75,7 +75,7 @@ test('three nodes that stall at random and print in pieces have the same history
   ];
   const failureOf = (...more: Edit[]) =>
     withGrader(
-      wrong('ignores an epoch that the leader lacks', ...more),
+      { ...wrong('ignores an epoch that the leader lacks', ...more), isSerial: false },
       async (grader) => (await grader.grade(9)).failure,
     );
   const fast = await failureOf();

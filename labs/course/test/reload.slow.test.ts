@@ -14,6 +14,14 @@ test('a program that reloads gets the same grade from less than half the process
   expect(reloaded.starts).toBeLessThan(restarted.starts / 2);
 });
 
+test('one plan at a time gives the same grade from fewer processes', async () => {
+  const parallel = await gradeCountingStarts({ stage: 8, isSerial: false }, NARROW);
+  const serial = await gradeCountingStarts({ stage: 8, isSerial: true }, NARROW);
+  expect(parallel.grade.failure).toBeNull();
+  expect(serial.grade).toEqual(parallel.grade);
+  expect(serial.starts).toBeLessThan(parallel.starts);
+});
+
 test('a crash in the middle of an event reloads too, even if the program catches every exception', async () => {
   const edit: Edit = ["disk.fsync('log');", "disk.fsync('log'); try { disk.list(); } catch {}"];
   const { grade, starts } = await gradeCountingStarts({ stage: 3, edits: [edit] });

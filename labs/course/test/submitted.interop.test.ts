@@ -26,7 +26,7 @@ function gradeEach(command: readonly string[], env: NodeJS.ProcessEnv): void {
 function gradeNamed(names: readonly string[], commandOf: (name: string) => string[], env: NodeJS.ProcessEnv): void {
   test.each(names)('%s gets the grade in its name, without random plans', async (name) => {
     const [stage, label] = name.split('-');
-    const grader = new Grader({ directory, command: commandOf(name), env, timeoutMs: 60_000 });
+    const grader = new Grader({ directory, command: commandOf(name), env, timeoutMs: 60_000 }, true);
     const { failure } = await grader
       .grade(Number(stage), { seed: 1, runs: 0, breadth: label === 'correct' ? 0.25 : 1 })
       .finally(() => grader.close());

@@ -5,7 +5,7 @@ import type { Failure } from '../../grade/run.ts';
 import { searchOf } from '../../plans/stage-plans.ts';
 import { sourcesOf } from '../../sources.ts';
 import { STAGES } from '../../workspace.ts';
-import { type Edit, withGrader } from '../attempt.ts';
+import { type Attempt, type Edit, withGrader } from '../attempt.ts';
 
 export interface Mutant {
   /** Such as `5 log.cjs roll: this.flush(); => ;`. It has no line number, so most edits of a solution keep it. */
@@ -77,8 +77,8 @@ function mutationsOf(file: string, text: string): (Span & { to: string; within: 
 }
 
 /** Runs the plans of a default `mqlab course check`, starting with the mutant's own stage. */
-export function failureOf({ stage, edit }: Mutant, timeoutMs?: number): Promise<Failure | null> {
-  return withGrader({ stage, edits: [edit], timeoutMs }, async (grader) => {
+export function failureOf({ stage, edit }: Mutant, options: Partial<Attempt> = {}): Promise<Failure | null> {
+  return withGrader({ ...options, stage, edits: [edit] }, async (grader) => {
     for (let each = stage; each >= 1; each--) {
       const { failure } = await grader.grade(each, each === stage ? SEARCH : searchOf(SEARCH.seed, 0));
       if (failure !== null) return failure;
