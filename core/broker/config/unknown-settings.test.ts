@@ -34,7 +34,9 @@ test.each([
   ['kafka.authorizer.class.name', 'authorizer.class.name'],
   ['zookeper.connect', 'zookeeper.connect'],
 ])('%s is rejected as a typo of %s', (name, meant) => {
-  expect(errorsOf({ [name]: '1' })).toBe(`Unknown configuration ${name}; did you mean ${meant}? If not, remove it`);
+  expect(errorsOf({ [name]: '1' })).toBe(
+    `Unknown configuration ${name}; did you mean ${meant}? If not, remove ${name}`,
+  );
 });
 
 test.each([

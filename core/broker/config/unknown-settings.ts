@@ -26,7 +26,8 @@ const LONG_NAME_LETTERS = 12;
 const knownNames = (): string[] => [...DEFINITIONS.keys(), ...KNOWN.keys(), 'zookeeper.connect'];
 
 export function judgeUnknown(name: string, config: ConfigValues): UnknownSetting {
-  if (misspelledName(name) !== null) return { isError: true, message: `${unknownNameError(name)} If not, remove it` };
+  if (misspelledName(name) !== null)
+    return { isError: true, message: `${unknownNameError(name)} If not, remove ${name}` };
   const hint = hintFor(name);
   const cost = costOfIgnoring(name, config);
   if (cost === null) return { isError: false, message: `${name} is ignored: it is not a Kafka broker setting${hint}` };

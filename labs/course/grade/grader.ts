@@ -1,8 +1,7 @@
 /** Grades stages of one program, and shrinks a failure. */
-import { availableParallelism } from 'node:os';
 import fc from 'fast-check';
 import { seedOf, shrink } from '../../kit/engine/search.ts';
-import type { Incarnation, Launch } from '../host/program.ts';
+import type { Launch } from '../host/program.ts';
 import { ProgramPool } from '../host/program-pool.ts';
 import { interrupted } from '../plans/crash-variations.ts';
 import type { Plan } from '../plans/plan.ts';
@@ -31,7 +30,7 @@ export class Grader {
   #trustsReload = true;
 
   /** @param isSerial Runs one plan at a time. The grade is the same, and needs fewer processes and less CPU time. */
-  constructor(launch: Launch, isSerial = availableParallelism() === 1) {
+  constructor(launch: Launch, isSerial = false) {
     this.#pool = new ProgramPool(launch);
     this.#isSerial = isSerial;
   }
@@ -67,20 +66,15 @@ export class Grader {
   }
 
   run(plan: Plan, trace?: NodeOptions['trace']): Promise<Outcome> {
-    return runPlan(plan, { startProgram: () => this.#start(), trace });
+    return runPlan(plan, { startProgram: () => this.#pool.start(), trace });
   }
 
   get #mayReuse(): boolean {
     return this.#trustsReload && this.#pool.offersReload;
   }
 
-  /** A program that reloads needs few new processes, so spares would mostly go unused. */
-  #start(): Incarnation {
-    return this.#pool.start(!this.#mayReuse);
-  }
-
   #run(plan: Plan, reuses: boolean, trial?: Trial): Promise<Outcome> {
-    return runPlan(plan, { startProgram: () => (reuses ? this.#pool.reuse() : this.#start()) }, trial);
+    return runPlan(plan, { startProgram: () => (reuses ? this.#pool.reuse() : this.#pool.start()) }, trial);
   }
 
   /** Only a run in new processes can fail a program. */

@@ -28,9 +28,8 @@ export class ProgramPool {
   }
 
   /** Returns a process that has not been used. */
-  start(keepsSpares: boolean): Program {
-    const wanted = 1 + (keepsSpares ? SPARES : 0);
-    while (this.#unused.length < wanted) this.#unused.push(new Program(this.#processes, this.#launch));
+  start(): Program {
+    while (this.#unused.length <= SPARES) this.#unused.push(new Program(this.#processes, this.#launch));
     this.#first ??= this.#unused[0];
     return this.#unused.shift()!;
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Edit } from './attempt.ts';
+import { type Edit, withGrader } from './attempt.ts';
 import { gradeCountingStarts } from './count-starts.ts';
 
 const NARROW = { seed: 1, runs: 1, breadth: 0.25 };
@@ -14,12 +14,11 @@ test('a program that reloads gets the same grade from less than half the process
   expect(reloaded.starts).toBeLessThan(restarted.starts / 2);
 });
 
-test('one plan at a time gives the same grade from fewer processes', async () => {
-  const parallel = await gradeCountingStarts({ stage: 8, isSerial: false }, NARROW);
-  const serial = await gradeCountingStarts({ stage: 8, isSerial: true }, NARROW);
-  expect(parallel.grade.failure).toBeNull();
-  expect(serial.grade).toEqual(parallel.grade);
-  expect(serial.starts).toBeLessThan(parallel.starts);
+test('one plan at a time gives the same grade as several at once', async () => {
+  const grade = (isSerial: boolean) => withGrader({ stage: 8, isSerial }, (grader) => grader.grade(8, NARROW));
+  const parallel = await grade(false);
+  expect(parallel.failure).toBeNull();
+  expect(await grade(true)).toEqual(parallel);
 });
 
 test('a crash in the middle of an event reloads too, even if the program catches every exception', async () => {
