@@ -90,5 +90,5 @@ export function aloneWarning(config: ConfigValues, { voters, isVoter, isDynamic 
   const others = bootstrapServersOf(config, { withoutItself: true });
   if (!isVoter || voters.ids.length > 1 || others.length === 0 || isStandalone(config)) return null;
   const upgrade = isDynamic ? '' : ' To let them join, first run: mqlab features upgrade --feature kraft.version=1';
-  return `warning: node ${config.nodeId} is the only voter of its quorum, and does not connect to ${others.map(addressText).join(', ')}. That is right only for the first controller of a cluster. On any other, stop the node, move ${config.metadataLogDir} away, and format it with --no-initial-controllers.${upgrade}`;
+  return `warning: node ${config.nodeId} is the only voter of its quorum, and does not connect to ${others.map(addressText).join(', ')}. This is expected on the first controller of a new cluster. On any other, stop the node, move ${config.metadataLogDir} away, and format it with --no-initial-controllers.${upgrade}`;
 }
