@@ -9,6 +9,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
+import { killProgram } from './programs/kill.ts';
 
 const SHELL_PROGRAM = 'while read -r pids; do living=$pids; done; [ -z "$living" ] || kill -9 $living';
 
@@ -16,7 +17,7 @@ const living = new Set<ChildProcess>();
 let watchdog: Socket | null = null;
 
 function killAll(): void {
-  for (const child of living) child.kill('SIGKILL');
+  for (const child of living) killProgram(child);
 }
 
 export function killOnExit(child: ChildProcess): void {

@@ -6,13 +6,14 @@
  * error. A grandchild that holds the output open delays a stop by at most `CLOSE_MS_MAX`.
  */
 
-import { spawn } from 'node:child_process';
 import { connect } from 'node:net';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LIFELINE, requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { killOnExit } from './kill-on-exit.ts';
+import { killProgram } from './programs/kill.ts';
+import { spawnProgram } from './programs/start.ts';
 
 export interface ServerCommand {
   /** The name in error messages. */
@@ -73,7 +74,7 @@ const LINE_CHARS_MAX = 2_000;
 export async function startServer(server: ServerCommand): Promise<RunningServer> {
   const startedAtMs = performance.now();
   const usesLifeline = server.hasLifeline === true && !platformHas('sigterm');
-  const child = spawn(server.command, server.args, {
+  const child = spawnProgram(server.command, server.args, {
     env: { ...process.env, ...server.env, ...(usesLifeline ? { [LIFELINE]: 'stdin' } : {}) },
     cwd: server.cwd,
   });
@@ -87,8 +88,8 @@ export async function startServer(server: ServerCommand): Promise<RunningServer>
   });
   const end = async (first: NodeJS.Signals): Promise<void> => {
     if (usesLifeline && first === 'SIGTERM') requestShutdown(child.stdin);
-    else child.kill(first);
-    const timer = setTimeout(() => child.kill('SIGKILL'), server.stopMsMax);
+    else killProgram(child, first);
+    const timer = setTimeout(() => killProgram(child), server.stopMsMax);
     await ended;
     clearTimeout(timer);
     await Promise.race([closed, delay(CLOSE_MS_MAX, null, { ref: false })]);

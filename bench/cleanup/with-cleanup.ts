@@ -1,5 +1,7 @@
 /** Runs a command so that its cleanups run on success, on an error, and after a signal. For the command line only. */
+
 import { constants } from 'node:os';
+import { killCommand } from '@mqlab/core/cli/kit/kill-command.ts';
 import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { hasCleanups, printLeftovers, runCleanups } from './cleanups.ts';
@@ -62,7 +64,7 @@ export function cleanUpOnSignals(options: CleanupOptions = {}): void {
     else if (signal === 'SIGINT' && performance.now() - stoppedAtMs > REPEAT_MS_MIN) {
       if (!options.finishesCleanup) process.exit(exitCode);
       printLeftovers();
-      note(`mqlab: still cleaning up. To do the above yourself, first run: kill -9 ${process.pid}`);
+      note(`mqlab: still cleaning up. To do the above yourself, first run: ${killCommand(process.pid, 'SIGKILL')}`);
     }
   };
   for (const signal of SIGNALS) process.on(signal, () => onSignal(signal));

@@ -3,10 +3,11 @@
 //
 // Invariant: a jar directory is complete or absent, because Maven fills a temporary directory that is then renamed. Its
 // name includes the hash of the pom, so each version has a separate directory.
-import { spawn } from 'node:child_process';
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { spawnProgram } from '../programs/start.ts';
 import { installDirectory } from './install-directory.ts';
 
 export type Jars = { readonly classpath: string } | { readonly missing: string };
@@ -53,7 +54,7 @@ function jarDirectory(pom: URL): string {
 
 function run(command: string, args: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawnProgram(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => void (output = (output + text).slice(-2000)));

@@ -1,10 +1,12 @@
 // What the Java, Go and Python builds share. Nothing is written beside the sources. Outputs are stored under
 // `node_modules/.cache/mqlab` and named by a hash of their inputs, so a second run builds nothing.
-import { spawn } from 'node:child_process';
+
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { killProgram } from '../programs/kill.ts';
+import { spawnProgram } from '../programs/start.ts';
 
 /** Why a toolchain or a library is not available. Tests print it and skip. */
 export interface Missing {
@@ -56,8 +58,8 @@ export function runTool(
   env?: NodeJS.ProcessEnv,
 ): Promise<ToolResult> {
   return new Promise((resolve) => {
-    const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
-    const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
+    const child = spawnProgram(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    const timer = setTimeout(() => killProgram(child), timeoutMs);
     let text = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (chunk: string) => {

@@ -1,7 +1,9 @@
 // Builds a small Java application from a `pom.xml` and the `*.java` files beside it. Maven downloads the jars that are
 // not in the local repository, unless MQLAB_JAVA=0. It tries offline first, unless MQLAB_JAVA=1.
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { howToInstall } from '../programs/install-advice.ts';
 import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
 import { QUICK_JAVAC } from './jvm.ts';
 
@@ -20,7 +22,7 @@ export type JavaApplication = { readonly classpath: string } | Missing;
 export async function javaApplication(directory: string, others: readonly string[] = []): Promise<JavaApplication> {
   // With -J-version, the JVM exits before it loads the compiler.
   if ((await runTool('javac', ['-J-version'], OFFLINE_MS_MAX)).code !== 0)
-    return { missing: 'javac is not installed. Run: apt-get install default-jdk-headless' };
+    return { missing: `javac is not installed (${howToInstall('jdk')})` };
   const jars = await resolveJars(join(directory, 'pom.xml'));
   return 'missing' in jars ? jars : compile([directory, ...others], jars.classpath);
 }
@@ -47,7 +49,7 @@ export async function resolveJars(pom: string): Promise<JavaApplication> {
     if (found !== undefined) return { classpath: found };
     missing =
       code === undefined
-        ? 'mvn is not installed. Run: apt-get install maven'
+        ? `mvn is not installed (${howToInstall('maven')})`
         : `mvn resolved no classpath: ${text.trim().slice(-300)}`;
     if (code === undefined || (online && code === null)) break;
   }

@@ -1,11 +1,21 @@
 // Creates a Python virtual environment from a `requirements.txt`. MQLAB_PYTHON selects the base interpreter.
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { findProgram } from '../programs/start.ts';
 import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
 
 const INSTALL_MS_MAX = 300_000;
 const INTERPRETER = process.platform === 'win32' ? 'Scripts/python.exe' : 'bin/python';
-const base = process.env.MQLAB_PYTHON ?? 'python3';
+
+/** On Windows, the installer puts only `py` on the PATH by default, and `python` may be a link to the Microsoft Store. */
+export function basePython(): string {
+  if (process.env.MQLAB_PYTHON !== undefined) return process.env.MQLAB_PYTHON;
+  if (process.platform !== 'win32') return 'python3';
+  return findProgram('py') === undefined ? 'python' : 'py';
+}
+
+const base = basePython();
 
 const directoryOf = (requirements: string): string => cachePath('venv', [base, readFileSync(requirements, 'utf8')]);
 

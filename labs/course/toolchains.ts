@@ -4,12 +4,14 @@
  *
  * Invariant: neither the build nor the runtime writes to the learner's directory.
  */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { basePython } from '@mqlab/bench/toolchains/python.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Language } from '../exercises/catalog.ts';
 import type { Lang } from '../exercises/text.ts';
-import { basePython, JVM_FLAGS, javac, requireJdk, type Site, tool } from '../exercises/tools.ts';
+import { JVM_FLAGS, javac, requireJdk, type Site, tool } from '../exercises/tools.ts';
 import { WORDS } from '../exercises/words.ts';
 import type { Launch } from './host/program.ts';
 

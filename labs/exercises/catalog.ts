@@ -8,7 +8,7 @@
  * - A consumer has one fault at its offset commit or acknowledgement, which shows that it sends any.
  */
 import { fileURLToPath } from 'node:url';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { systemShellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { FaultKind } from '../check/service/faults/list.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import type { ServiceResult, StoryLine } from '../check/service/result.ts';
@@ -134,7 +134,7 @@ function api(path: string, delay = 0): ServiceCheck {
 
 /** A service that gets its orders over HTTP. */
 const CHECKOUT: ServiceCheck = {
-  send: `${[process.execPath, exerciseFile('dual-write/place-order.mjs')].map(shellWord).join(' ')} {port} {id}`,
+  send: `${[process.execPath, exerciseFile('dual-write/place-order.mjs')].map(systemShellWord).join(' ')} {port} {id}`,
   env: { PORT: '{port}' },
 };
 

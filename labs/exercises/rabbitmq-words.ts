@@ -1,15 +1,15 @@
 /** The words that take the place of Kafka's in an exercise on RabbitMQ. The English table determines the type. */
+import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
 import type { Obstacle, Symptom } from '../check/service/symptom.ts';
 import type { Lang } from './text.ts';
 
-const INSTALL = '  apt-get install rabbitmq-server\n  brew install rabbitmq';
 const CONTAINER = '  docker run --rm -p 127.0.0.1:5672:5672 rabbitmq:4';
 const URL_FLAG = '--broker amqp://guest:guest@127.0.0.1:5672';
 
 const en = {
   /** @param check The command that grades the exercise. */
   noServer: (check: string) =>
-    `This exercise needs RabbitMQ, and rabbitmq-server was not found. Install it with one of:\n${INSTALL}\nOr start a test server, and give its URL:\n${CONTAINER}\n  ${check} ${URL_FLAG}`,
+    `This exercise needs RabbitMQ, and rabbitmq-server was not found. Install it:\n  ${howToInstall('rabbitmq')}\nOr start a test server, and give its URL:\n${CONTAINER}\n  ${check} ${URL_FLAG}`,
   hasServer:
     'This exercise needs RabbitMQ. Each check starts the installed rabbitmq-server in a temporary directory, unless you add --broker URL.',
   onlyRabbitmq: (name: string) => `--broker is only for the exercises on RabbitMQ. ${name} runs on mqlab's own broker.`,
@@ -59,7 +59,7 @@ const en = {
 
 const zh: typeof en = {
   noServer: (check) =>
-    `这道练习需要 RabbitMQ，但没有找到 rabbitmq-server。可以任选一种方式安装：\n${INSTALL}\n也可以启动一个测试用的 RabbitMQ，再传入它的 URL：\n${CONTAINER}\n  ${check} ${URL_FLAG}`,
+    `这道练习需要 RabbitMQ，但没有找到 rabbitmq-server。请先安装：\n  ${howToInstall('rabbitmq')}\n也可以启动一个测试用的 RabbitMQ，再传入它的 URL：\n${CONTAINER}\n  ${check} ${URL_FLAG}`,
   hasServer:
     '这道练习需要 RabbitMQ。每次检查都会在临时目录里启动本机的 rabbitmq-server，也可以用 --broker URL 指定别的服务器。',
   onlyRabbitmq: (name) => `--broker 只用于 RabbitMQ 的练习，${name} 用的是 mqlab 自带的 broker。`,

@@ -6,10 +6,11 @@
 
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { basePython } from '@mqlab/bench/toolchains/python.ts';
 import { hasText, readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import type { Language } from './catalog.ts';
 import { PROJECTS } from './projects.ts';
-import { basePython, IS_WINDOWS, JVM_FLAGS, javac, requireJdk, requireTool, run, type Site } from './tools.ts';
+import { IS_WINDOWS, JVM_FLAGS, javac, requireJdk, requireTool, run, type Site } from './tools.ts';
 
 interface Toolchain {
   /** The directory that receives the dependencies. */

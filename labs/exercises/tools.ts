@@ -14,7 +14,6 @@ const TOOL_MS_MAX = 600_000;
 const OUTPUT_LINES_SHOWN = 30;
 const JAVA_MIN = 17;
 export const IS_WINDOWS = process.platform === 'win32';
-export const basePython = (): string => process.env.MQLAB_PYTHON ?? (IS_WINDOWS ? 'python' : 'python3');
 /** A check restarts the JVM several times, so these flags favor startup time over peak speed. */
 export const JVM_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'];
 
@@ -25,10 +24,7 @@ export async function requireJdk(site: Site): Promise<void> {
 
 export function tool({ directory }: Site, program: string, args: readonly string[]): Promise<ToolResult> {
   const env = { MAVEN_OPTS: QUICK_JVM.join(' '), ...process.env };
-  // On Windows these two are batch files.
-  return IS_WINDOWS && ['npm', 'mvn'].includes(program)
-    ? runTool('cmd', ['/c', program, ...args], TOOL_MS_MAX, directory, env)
-    : runTool(program, args, TOOL_MS_MAX, directory, env);
+  return runTool(program, args, TOOL_MS_MAX, directory, env);
 }
 
 export async function requireTool(

@@ -1,9 +1,12 @@
 /** A temporary PostgreSQL server for a test, on a free loopback port. */
+
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { chownSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
+import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
+import { findProgram } from '@mqlab/bench/programs/start.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import pg from 'pg';
 
@@ -27,10 +30,9 @@ function ownUser(): { readonly uid: number; readonly gid: number } | undefined {
 
 /** The reason why no server can be started, or null. */
 export function whyNoPostgres(): string | null {
-  const directories = (process.env.PATH ?? '').split(delimiter);
   for (const program of ['initdb', 'postgres']) {
-    if (!directories.some((directory) => existsSync(join(directory, program))))
-      return `${program} is not on the PATH. Run: apt-get install postgresql, and add /usr/lib/postgresql/*/bin to the PATH`;
+    if (findProgram(program) === undefined)
+      return `${program} is not on the PATH. Install PostgreSQL (${howToInstall('postgresql')}), and add its bin directory to the PATH. Debian has it in /usr/lib/postgresql`;
   }
   try {
     ownUser();

@@ -11,11 +11,13 @@ const candidates = [
   '/usr/bin/google-chrome',
   '/usr/bin/google-chrome-stable',
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
+  'C:/Program Files/Google/Chrome/Application/chrome.exe',
+  'C:/Program Files (x86)/Microsoft/Edge/Application/msedge.exe',
 ];
 export const chromiumPath = candidates.find((path) => path !== undefined && existsSync(path));
 if (chromiumPath === undefined)
   console.log(
-    'Chromium was not found, so steps that need a browser are skipped. Run: apt-get install chromium, or set CHROMIUM to its path.',
+    'Chromium was not found, so steps that need a browser are skipped. Install Chromium or Chrome, or set CHROMIUM to its path.',
   );
 
 /** Background network requests are disabled. */

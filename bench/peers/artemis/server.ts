@@ -1,9 +1,11 @@
 // Starts an embedded ActiveMQ Artemis broker in the data directory, with AMQP 1.0 only and no authentication or
 // console.
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { howToInstall } from '../../programs/install-advice.ts';
 import { startServer } from '../../start-server.ts';
 import { findJars, pomVersion } from '../maven.ts';
 import type { Found, PeerStart, RunningPeer } from '../peer.ts';
@@ -17,7 +19,7 @@ export function findArtemis(): Found {
   if (spawnSync('java', ['-version'], { stdio: 'ignore' }).status !== 0)
     return {
       isThere: false,
-      why: 'ActiveMQ Artemis needs Java 17. Install it with: apt-get install openjdk-17-jre-headless',
+      why: `ActiveMQ Artemis needs Java 17 or later (${howToInstall('jdk')})`,
     };
   const jars = findJars(pom);
   return 'missing' in jars

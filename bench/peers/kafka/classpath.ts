@@ -5,13 +5,13 @@
  * Invariants: only `installKafka` uses the network. A cached class path is used only if all of its jars exist.
  */
 
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
+import { spawnProgramSync } from '../../programs/start.ts';
 import { pomVersion } from '../maven.ts';
 
 const pom = fileURLToPath(new URL('pom.xml', import.meta.url));
@@ -81,7 +81,7 @@ function resolve(flags: readonly string[]): string {
   const file = classpathFile();
   mkdirSync(dirname(file), { recursive: true });
   const goal = ['dependency:build-classpath', `-Dmdep.outputFile=${file}`];
-  const { stdout, stderr, error } = spawnSync('mvn', ['-q', '-B', ...flags, '-f', pom, ...goal], {
+  const { stdout, stderr, error } = spawnProgramSync('mvn', ['-q', '-B', ...flags, '-f', pom, ...goal], {
     encoding: 'utf8',
     timeout: MAVEN_MS_MAX,
   });
@@ -89,7 +89,7 @@ function resolve(flags: readonly string[]): string {
 }
 
 function canRun(command: string, flag: string): boolean {
-  return spawnSync(command, [flag], { stdio: 'ignore' }).error === undefined;
+  return spawnProgramSync(command, [flag], { stdio: 'ignore' }).error === undefined;
 }
 
 /** Returns the class path in `file`, or null if the file or one of the jars is missing. */

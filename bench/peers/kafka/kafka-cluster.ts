@@ -16,7 +16,7 @@ import { fileURLToPath } from 'node:url';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
-import { shellWord } from '../../cleanup/shell-word.ts';
+import { posixWord } from '../../cleanup/shell-word.ts';
 import { kafkaClasspath } from './classpath.ts';
 import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes, pidFileOf } from './cluster-directory.ts';
 import { formatStorage, nodeAddresses, nodeSettings, SMALL_CLEANER, SMALL_JVM, STARTED, serverArgs } from './node.ts';
@@ -113,15 +113,15 @@ function bootstrapOf(dir: string): string {
 /** The printed commands send signals with `kill`, which is faster than starting this script. */
 function printCommands(dir: string): void {
   const signal = (name: string): string =>
-    `kill -${name} $(cat ${shellWord(pidFileOf(dir, 0)).replace(/-0(?=\.[^/]*$)/, '-{id}')})`;
+    `kill -${name} $(cat ${posixWord(pidFileOf(dir, 0)).replace(/-0(?=\.[^/]*$)/, '-{id}')})`;
   const self = (action: string): string =>
-    [process.execPath, fileURLToPath(import.meta.url), action, dir].map(shellWord).join(' ');
+    [process.execPath, fileURLToPath(import.meta.url), action, dir].map(posixWord).join(' ');
   const flags = [
     `--bootstrap-server ${bootstrapOf(dir)}`,
-    `--kill-broker ${shellWord(signal('KILL'))}`,
-    `--start-broker ${shellWord(`${self('start')} {id}`)}`,
-    `--pause-broker ${shellWord(signal('STOP'))}`,
-    `--resume-broker ${shellWord(signal('CONT'))}`,
+    `--kill-broker ${posixWord(signal('KILL'))}`,
+    `--start-broker ${posixWord(`${self('start')} {id}`)}`,
+    `--pause-broker ${posixWord(signal('STOP'))}`,
+    `--resume-broker ${posixWord(signal('CONT'))}`,
   ];
   for (const id of nodesIn(dir)) console.log(`node ${id}: pid ${pidOf(dir, id) ?? '(exited)'}`);
   console.log(`\nnpx mqlab lab run acks \\\n  ${flags.join(' \\\n  ')}\n\n${self('down')}`);

@@ -1,8 +1,10 @@
 // Starts nats-server with JetStream on loopback, with its files in the data directory.
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { howToInstall } from '../../programs/install-advice.ts';
 import { startServer } from '../../start-server.ts';
 import type { Found, PeerStart, RunningPeer } from '../peer.ts';
 
@@ -12,8 +14,7 @@ const stopMsMax = 20_000;
 
 export function findNats(): Found {
   const asked = spawnSync(command, ['--version'], { encoding: 'utf8' });
-  if (asked.status !== 0)
-    return { isThere: false, why: 'nats-server is not installed. Run: apt-get install nats-server' };
+  if (asked.status !== 0) return { isThere: false, why: `nats-server is not installed (${howToInstall('nats')})` };
   return { isThere: true, version: /v(\d[\w.-]*)/.exec(asked.stdout)?.[1] ?? asked.stdout.trim() };
 }
 

@@ -1,9 +1,12 @@
 // Starts one RabbitMQ node on loopback. It has a separate node name, cookie, Erlang port mapper, configuration and data
 // directory, so it does not affect an installed service. A restart on the same directory is the same node on other
 // ports.
-import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+
+import { existsSync, mkdirSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { howToInstall } from '../../programs/install-advice.ts';
+import { findProgram } from '../../programs/start.ts';
 import { type ServerCommand, startServers } from '../../start-server.ts';
 import type { Found, RunningPeer } from '../peer.ts';
 
@@ -15,8 +18,7 @@ const stopMsMax = 20_000;
 
 export function findRabbitmq(): Found {
   const server = serverScript();
-  if (server === null)
-    return { isThere: false, why: 'RabbitMQ is not installed. Run: apt-get install rabbitmq-server' };
+  if (server === null) return { isThere: false, why: `RabbitMQ is not installed (${howToInstall('rabbitmq')})` };
   // The scripts are symbolic links into a versioned directory.
   const version = /rabbitmq_server-([\w.-]+)/.exec(realpathSync(server))?.[1];
   return { isThere: true, version: version ?? 'unknown' };
@@ -46,7 +48,7 @@ export async function startRabbitmq(dataDir: string): Promise<RunningPeer> {
 /** Runs the port mapper in the foreground. Otherwise the node would start one that outlives it. */
 export function epmdCommand(port: number): ServerCommand {
   const args = ['-port', `${port}`, '-address', '127.0.0.1'];
-  return { ...limits, name: "RabbitMQ's port mapper", command: 'epmd', args, ready: { ports: [port] } };
+  return { ...limits, name: "RabbitMQ's port mapper", command: epmd(), args, ready: { ports: [port] } };
 }
 
 /** Writes the node's configuration and returns its command. */
@@ -72,6 +74,8 @@ export function nodeCommand(node: RabbitmqNode): ServerCommand {
     args: [],
     env: {
       HOME: homeDir,
+      // Windows keeps the cookie and the defaults of the other paths here.
+      ...(process.platform === 'win32' && { USERPROFILE: homeDir, RABBITMQ_BASE: dataDir }),
       RABBITMQ_NODENAME: name,
       RABBITMQ_DIST_PORT: `${distPort}`,
       RABBITMQ_CONF_ENV_FILE: at('none.conf'),
@@ -97,9 +101,33 @@ export function nodeCommand(node: RabbitmqNode): ServerCommand {
 
 /** A symbolic link is not resolved, because conda-forge's wrapper looks at the name under which it runs. */
 function serverScript(): string | null {
-  const onPath = (process.env.PATH ?? '').split(delimiter).map((dir) => resolve(dir, 'rabbitmq-server'));
-  const first = [...onPath, debianScript].find((path) => existsSync(path));
+  const onPath = findProgram('rabbitmq-server');
+  const first = onPath === undefined ? [debianScript, ...windowsScripts()].find(existsSync) : resolve(onPath);
   if (first === undefined) return null;
   const isDebian = [debianScript, debianWrapper].every((path) => existsSync(path));
   return isDebian && realpathSync(first) === realpathSync(debianWrapper) ? debianScript : first;
+}
+
+/** The installers for Windows do not change the PATH. */
+function windowsScripts(): string[] {
+  const { ProgramFiles } = process.env;
+  if (ProgramFiles === undefined) return [];
+  return entriesOf(join(ProgramFiles, 'RabbitMQ Server'), 'rabbitmq_server-').map((each) =>
+    join(each, 'sbin', 'rabbitmq-server.bat'),
+  );
+}
+
+function epmd(): string {
+  const { ERLANG_HOME, ProgramFiles = '' } = process.env;
+  if (process.platform !== 'win32' || findProgram('epmd') !== undefined) return 'epmd';
+  const [runtime] = entriesOf(ERLANG_HOME ?? join(ProgramFiles, 'Erlang OTP'), 'erts-');
+  return runtime === undefined ? 'epmd' : join(runtime, 'bin', 'epmd.exe');
+}
+
+/** The newest version comes first. */
+function entriesOf(directory: string, prefix: string): string[] {
+  return (existsSync(directory) ? readdirSync(directory) : [])
+    .filter((name) => name.startsWith(prefix))
+    .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+    .map((name) => join(directory, name));
 }

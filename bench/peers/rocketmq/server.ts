@@ -1,10 +1,12 @@
 // Starts RocketMQ 5 on loopback: a name server and one master broker in two JVMs. They write only to the data
 // directory.
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { howToInstall } from '../../programs/install-advice.ts';
 import { startServers } from '../../start-server.ts';
 import { runTool } from '../../toolchains/build.ts';
 import { findJars, pomVersion } from '../maven.ts';
@@ -29,7 +31,7 @@ const stopMsMax = 20_000;
 
 export function findRocketmq(): Found {
   if (spawnSync('java', ['--describe-module', compiler], { stdio: 'ignore' }).status !== 0)
-    return { isThere: false, why: 'RocketMQ needs a JDK. Install it with: apt-get install openjdk-17-jdk-headless' };
+    return { isThere: false, why: `RocketMQ needs a JDK (${howToInstall('jdk')})` };
   const jars = findJars(pom);
   return 'missing' in jars
     ? { isThere: false, why: `RocketMQ: ${jars.missing}` }

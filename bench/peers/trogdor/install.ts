@@ -1,5 +1,5 @@
 /** Installs Trogdor, Apache Kafka's distributed load generator, and builds the commands that start it. */
-import { shellWord } from '../../cleanup/shell-word.ts';
+import { posixWord } from '../../cleanup/shell-word.ts';
 import { findJars, installJars, type Jars } from '../maven.ts';
 
 const POM = new URL('pom.xml', import.meta.url);
@@ -27,7 +27,7 @@ export async function installTrogdor(print: (line: string) => void): Promise<voi
   const jars = trogdorJars();
   if ('missing' in jars) throw new Error(`Cannot use Trogdor: ${jars.missing}`);
   const java = (jvm: readonly string[], role: TrogdorRole): string =>
-    ['java', ...jvm, ...trogdorArgs(jars.classpath, role, 'trogdor.conf', 'node0')].map(shellWord).join(' ');
+    ['java', ...jvm, ...trogdorArgs(jars.classpath, role, 'trogdor.conf', 'node0')].map(posixWord).join(' ');
   print(`
 Warning: Trogdor has no authentication, listens on all interfaces, and runs commands for anyone who can reach it.
 Allow only your own machines to connect to ports 8888 and 8889.

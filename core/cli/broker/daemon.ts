@@ -4,6 +4,7 @@
  * The command follows that file, and returns when the broker is ready or has failed. A node of a cluster cannot be ready
  * before a majority of the controllers runs, and a script may start those next. So for it, the command waits only briefly.
  */
+
 import { spawn } from 'node:child_process';
 import { mkdirSync, openSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -11,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LIFELINE } from '../../local-cluster/lifeline.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { readUserFile } from '../../ports/real/user-files.ts';
+import { killCommand } from '../kit/kill-command.ts';
 import { note, say } from '../kit/output.ts';
 import { UsageError } from '../kit/usage-error.ts';
 import { DAEMON, JOINING } from './daemon-protocol.ts';
@@ -52,7 +54,7 @@ export async function startDaemon(): Promise<void> {
     process.exitCode = exitCode;
     return;
   }
-  note(`The broker runs in the background and logs to ${path}. Stop it with: kill ${child.pid}`);
+  note(`The broker runs in the background and logs to ${path}. Stop it with: ${killCommand(child.pid, 'SIGTERM')}`);
   say(`${READY.exec(text)?.[0] ?? 'starting'} pid=${child.pid}`);
 }
 

@@ -1,5 +1,5 @@
 /** The commands of an action, for Kafka's scripts. mqlab never runs them. */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { posixWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import type { Action, TopicChange } from '../remedy/actions.ts';
 import { isEmpty } from '../remedy/safeguards.ts';
@@ -10,7 +10,7 @@ export function kafkaCommands(action: Action, { bootstrapServer, commandConfig }
   const server = ['--bootstrap-server', bootstrapServer?.replace(/[^,]*@/g, '') ?? 'HOST:PORT'];
   const config = commandConfig === undefined ? [] : ['--command-config', commandConfig];
   const script = (name: string, ...args: readonly (string | number)[]): string =>
-    [`kafka-${name}.sh`, ...server, ...config, ...args].map((word) => shellWord(String(word))).join(' ');
+    [`kafka-${name}.sh`, ...server, ...config, ...args].map((word) => posixWord(String(word))).join(' ');
   const describe = (group: string): string => script('consumer-groups', '--describe', '--group', group);
   const reset = (group: string, ...args: string[]): string =>
     script('consumer-groups', '--reset-offsets', '--group', group, ...args);

@@ -1,5 +1,7 @@
 /** Runs the crashes on a thread pool, and on temporary Redis and PostgreSQL servers. */
+
 import { spawnSync } from 'node:child_process';
+import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { type RunningServer, startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
@@ -22,7 +24,7 @@ function versionOf(program: string): string | undefined {
 
 async function measureRedis(): Promise<Attempt<Results>> {
   const redis = versionOf('redis-server');
-  if (redis === undefined) return { unavailable: 'redis-server is not installed. Run: apt-get install redis-server' };
+  if (redis === undefined) return { unavailable: `redis-server is not installed (${howToInstall('redis')})` };
   if (redis.localeCompare('6.2', 'en', { numeric: true }) < 0)
     return { unavailable: `Redis ${redis} has no BLMOVE or XAUTOCLAIM. Install Redis 6.2 or later` };
   const result = await withRedis('default', ({ url }) =>

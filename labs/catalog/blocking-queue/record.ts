@@ -1,6 +1,8 @@
 /** Runs the Java files that the study guide shows: as they are, and with `signal()` in place of `signalAll()`. */
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { runTool } from '@mqlab/bench/toolchains/build.ts';
 import { QUICK_JAVAC, QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
@@ -19,7 +21,7 @@ export const recorder: LabRecorder<Results> = {
     const { text } = await runTool('javac', ['-version'], TOOL_MS_MAX);
     if (Number(/^javac (\d+)/m.exec(text)?.[1] ?? 0) < JDK_VERSION_MIN)
       return {
-        unavailable: `JDK ${JDK_VERSION_MIN} or later is not installed. Run: apt-get install default-jdk-headless`,
+        unavailable: `JDK ${JDK_VERSION_MIN} or later is not installed (${howToInstall('jdk')})`,
       };
     const shown = await runQueueTest((source) => source);
     if (!shown.includes('result passed')) throw new Error(`QueueTest failed:\n${shown.join('\n')}`);

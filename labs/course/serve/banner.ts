@@ -1,5 +1,7 @@
 /** What the server prints at startup: who does what at this stage, and commands to try. */
+
 import { called } from '@mqlab/core/cli/kit/called.ts';
+import { killCommand } from '@mqlab/core/cli/kit/kill-command.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Lang } from '../../exercises/text.ts';
 import { SINCE } from '../host/stages.ts';
@@ -55,8 +57,8 @@ export function bannerOf(server: CourseServer, { stage, retention }: ServeOption
     `  ${called(`perf consume ${perf}`)}`,
     '',
     text(
-      `If you kill your program (kill -9 ${program.pid}), mqlab restarts it. Press Ctrl-C to stop.`,
-      `强杀程序（kill -9 ${program.pid}）后，mqlab 会重启它。按 Ctrl-C 停止服务。`,
+      `If you kill your program (${killCommand(program.pid, 'SIGKILL')}), mqlab restarts it. Press Ctrl-C to stop.`,
+      `强杀程序（${killCommand(program.pid, 'SIGKILL')}）后，mqlab 会重启它。按 Ctrl-C 停止服务。`,
     ),
   ];
   return lines.filter((line) => line !== false).join('\n');

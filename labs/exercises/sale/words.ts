@@ -1,4 +1,5 @@
 /** What a grade of the flash sale says. The English table determines the type. */
+import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
 import type { Lang } from '../text.ts';
 import type { BreachKind, Click, Order } from './audit.ts';
 
@@ -13,8 +14,7 @@ const commandOf = (call: string): string =>
     .join(' ');
 
 const en = {
-  noServer:
-    'redis-server was not found. Install it (apt-get install redis-server, or brew install redis), or check with --redis redis://HOST:PORT.',
+  noServer: `redis-server was not found. Install it (${howToInstall('redis')}), or check with --redis redis://HOST:PORT.`,
   notUrl: '--redis must be redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], with a number as the database.',
   noRedis: (name: string) => `${name} does not use Redis. Leave out --redis.`,
   unusable:
@@ -102,8 +102,7 @@ const en = {
 export type SaleWords = typeof en;
 
 const zh: SaleWords = {
-  noServer:
-    '找不到 redis-server。请先安装（apt-get install redis-server 或 brew install redis），或者检查时加上 --redis redis://HOST:PORT。',
+  noServer: `找不到 redis-server。请先安装（${howToInstall('redis')}），或者检查时加上 --redis redis://HOST:PORT。`,
   notUrl: '--redis 的格式是 redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE]，其中 DATABASE 是数字。',
   noRedis: (name) => `${name} 用不到 Redis，请去掉 --redis。`,
   unusable: 'Redis 不可用。检查需要单机版 Redis 6 或更高版本，并且账号有权执行 ACL SETUSER 和 ACL DELUSER。',

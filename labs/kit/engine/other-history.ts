@@ -2,6 +2,7 @@
  * Detects that a replay differs from the run that created its token, which can happen after a change to the broker, a
  * client or a lab.
  */
+import { userShell } from '@mqlab/bench/cleanup/shell-word.ts';
 import { commitOf, thisRelease } from '@mqlab/bench/release.ts';
 import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import type { OtherHistory } from '../verdict.ts';
@@ -24,7 +25,7 @@ export function otherHistoryText(release: string): Bilingual {
       zh: `这个 token 就是当前版本 ${release} 生成的，但当时的历史记录与本次不同，说明运行结果不确定。`,
     };
   }
-  const checkout = `git checkout ${commit} && npm ci`;
+  const checkout = `git checkout ${commit}${userShell() === 'posix' ? ' &&' : ';'} npm ci`;
   const way =
     commit === null
       ? { en: 'use the sources that created the token', zh: '使用生成 token 时的源码' }

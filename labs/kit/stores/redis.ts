@@ -7,7 +7,7 @@
  * - One connection per application process, without retries. If it breaks, the request's outcome is unknown.
  */
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { posixWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { Redis } from 'ioredis';
 import type { KeyValueServer, KeyValueSession } from './store.ts';
 
@@ -61,7 +61,7 @@ export async function openRedis(url: string, prefix: string): Promise<KeyValueSe
     },
     leftovers: () =>
       `Keys that start with ${prefix} may be left in Redis. To delete them, with the URL of --redis:\n` +
-      `  redis-cli -u URL --scan --pattern ${shellWord(`${prefix}*`)} | xargs -d '\\n' redis-cli -u URL del`,
+      `  redis-cli -u URL --scan --pattern ${posixWord(`${prefix}*`)} | xargs -d '\\n' redis-cli -u URL del`,
   });
   const claim = async (admin: Redis): Promise<string> => {
     const info = await admin.info('server');

@@ -4,12 +4,14 @@
  * Rejects with the command's output unless it exits with 0 within `COMMAND_MS_MAX`. The output goes to a deleted file.
  * A broker that the command starts in the background would hold a pipe open, and break on it when mqlab exits.
  */
+
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 
 const COMMAND_MS_MAX = 120_000;
@@ -44,7 +46,7 @@ export async function runNodeCommand(command: string, id: number, options: Comma
     const [code, signal] = await once(child, 'exit', { signal: timeout }).catch((error) => {
       if (!timeout.aborted) throw error;
       child.unref();
-      if (!options.mayKeepRunning) process.kill(detached ? -child.pid! : child.pid!);
+      if (!options.mayKeepRunning) detached ? signalQuietly(-child.pid!, 'SIGTERM') : killProgram(child, 'SIGTERM');
       return [null, `timed out after ${COMMAND_MS_MAX / 1000} s`];
     });
     if (code !== 0) throw new Error(`${text}: ${signal ?? `exit code ${code}`}\n${tailOf(output)}`.trim());

@@ -8,7 +8,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type RegisteredCleanup, registerCleanup } from '../../../cleanup/cleanups.ts';
-import { shellWord } from '../../../cleanup/shell-word.ts';
+import { posixWord } from '../../../cleanup/shell-word.ts';
 import type { Coordinator, TaskSpec, TaskState } from './coordinator.ts';
 
 export type TaskStates = ReadonlyMap<string, TaskState>;
@@ -185,8 +185,8 @@ export class Tasks {
     return [
       `Trogdor tasks whose ids start with ${this.#prefix} may be left on ${url}. They expire within ${seconds} s.`,
       'Until they stop, they can create their topics again. List them, and remove each one:',
-      `  curl -s ${shellWord(`${url}/coordinator/tasks`)} | grep -o ${shellWord(`${this.#prefix}[a-z0-9-]*`)}`,
-      `  curl -X DELETE ${shellWord(`${url}/coordinator/tasks?taskId=${first}`)}`,
+      `  curl -s ${posixWord(`${url}/coordinator/tasks`)} | grep -o ${posixWord(`${this.#prefix}[a-z0-9-]*`)}`,
+      `  curl -X DELETE ${posixWord(`${url}/coordinator/tasks?taskId=${first}`)}`,
     ].join('\n');
   }
 }

@@ -1,7 +1,8 @@
 /** Runs the user's `--encode` command, which reads one message on stdin and writes its bytes to stdout. */
+
 import { spawn } from 'node:child_process';
+import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
-import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 
 const RUN_MS_MAX = 30_000;
@@ -28,8 +29,7 @@ function run(command: string, cwd: string, text: string): Promise<Buffer> {
     const chunks: Buffer[] = [];
     let bytes = 0;
     let stderr = '';
-    // It may already have exited.
-    const kill = (): void => void attempt(() => process.kill(detached ? -child.pid! : child.pid!, 'SIGKILL'));
+    const kill = (): void => (detached ? signalQuietly(-child.pid!, 'SIGKILL') : killProgram(child));
     const finish = (problem?: string): void => {
       clearTimeout(timer);
       process.off('exit', kill);

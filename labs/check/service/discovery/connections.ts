@@ -25,9 +25,26 @@ export function portOf(address: string): number {
   return Number(address.slice(address.lastIndexOf(':') + 1));
 }
 
-/** What repeated looks at a process and its descendants have shown. A look is cheap unless there is a new socket. */
-export class Connections {
+/** What repeated looks at a process and its descendants have shown. */
+export interface Watched {
   /** The `HOST:PORT` of each outgoing TCP connection. */
+  readonly remotes: ReadonlySet<string>;
+  readonly listening: ReadonlySet<number>;
+  /** @param isComplete Also finds new child processes, and sockets that were not yet connected at an earlier look. */
+  look(isComplete: boolean): void;
+  /** Only where a look lags behind. It shows the present, and returns false if the system hides the connections. */
+  catchUp?(): boolean;
+  /** Takes a look, and returns the remotes that have none of these ports. */
+  bypassing(allowedPorts: ReadonlySet<number>): string[];
+  /**
+   * The paths of the databases that it reaches by a Unix socket.
+   * @param enter Turns a command line into one for its network namespace.
+   */
+  databaseSockets(enter?: (words: string[]) => string[]): string[];
+}
+
+/** A look is cheap unless there is a new socket. */
+export class Connections implements Watched {
   readonly remotes = new Set<string>();
   readonly listening = new Set<number>();
   readonly #pid: number;
@@ -46,13 +63,11 @@ export class Connections {
     this.#family = proc.familyOf(pid, this.#parents);
   }
 
-  /** Takes a look, and returns the remotes that have none of these ports. */
   bypassing(allowedPorts: ReadonlySet<number>): string[] {
     this.look(false);
     return [...this.remotes].filter((each) => !allowedPorts.has(portOf(each))).sort();
   }
 
-  /** @param isComplete Also finds new child processes, and sockets that were not yet connected at an earlier look. */
   look(isComplete: boolean): void {
     const inodes = this.#inodes(isComplete);
     if (!isComplete && [...inodes].every((each) => this.#known.has(each))) return;
@@ -119,10 +134,7 @@ export class Connections {
     return rows.map(socketOf);
   }
 
-  /**
-   * The paths of the databases that it reaches by a Unix socket. /proc does not show a peer, so this needs `ss`.
-   * @param enter Turns a command line into one for its network namespace.
-   */
+  /** /proc does not show a peer, so this needs `ss`. */
   databaseSockets(enter = (words: string[]): string[] => words): string[] {
     const inodes = this.#inodes(false);
     if (inodes.size === 0) return [];

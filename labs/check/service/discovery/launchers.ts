@@ -14,8 +14,8 @@ interface Reach {
 const SCRIPT_BYTES_MAX = 16 * 1024;
 const PLACES_MAX = 16;
 const SHELL = /^#!.*\b(ba|da|z|k)?sh\b/;
-/** A path may start with a variable or a substitution, such as `$(dirname "$0")/`. Only its rest is known. */
-const EXPANSION_END = /(\$\w+|[)}`])["']?\//g;
+/** A path may start with a variable or a substitution, such as `$(dirname "$0")/` or `%~dp0`. Only its rest is known. */
+const EXPANSION_END = /(\$\w+|[)}`]|%\w+%)["']?[/\\]|%~dp0/g;
 const PATH = /"([^"$`\n]+)"|'([^'\n]+)'|[^\s"'`;&|()<>=]+/g;
 
 /** It does not interpret a script. Any word that names a directory counts, wherever the script has got to. */
@@ -33,7 +33,7 @@ export function reachOf(words: readonly string[], cwd: string): Reach {
         continue;
       }
       const head = readHeadIfAny(path, SCRIPT_BYTES_MAX) ?? '';
-      if (!SHELL.test(head) && !/(\.sh|Makefile)$/.test(path)) {
+      if (!SHELL.test(head) && !/(\.(sh|cmd|bat|ps1)|Makefile)$/i.test(path)) {
         for (const each of scriptsOf([path], base)) scripts.set(path, each);
         continue;
       }

@@ -1,4 +1,5 @@
 /** Starts and stops further instances of a service, for the faults that need two. */
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import type { When } from '../phrases/parts.ts';
 import type { Deed } from '../phrases/sentence.ts';
 import type { Instance } from '../rig/instance.ts';
@@ -84,9 +85,22 @@ export async function workOf({ rig, profile }: Search, instance: Instance): Prom
 }
 
 export async function stopGracefully(search: Search, instance: Instance, fact: Deed): Promise<void> {
+  if (!platformHas('sigterm')) return killWhenIdle(search, instance);
   search.rig.conversation.noteFault(instance.name, 'SIGTERM', fact);
   instance.signal('SIGTERM');
   await awaitExit(search, instance);
+}
+
+/** The nearest thing to a clean stop without SIGTERM. The work that it still interrupts cannot fail the check. */
+async function killWhenIdle({ rig, feed, profile }: Search, instance: Instance): Promise<void> {
+  const { conversation } = rig;
+  const isIdle = (): boolean => rig.now() - conversation.activeAtMs > quietMsOf(profile);
+  await rig.until(() => !instance.isAlive || (conversation.isAllCommitted && isIdle()), TIMER_MS);
+  if (!instance.isAlive) return;
+  for (const { id, places } of feed.sent)
+    if (!places.every((each) => conversation.consumption.isPast(each))) profile.interrupted.add(id);
+  instance.kill();
+  conversation.noteFault(instance.name, 'removed', { type: 'killed', when: { type: 'idle' }, isSpare: true });
 }
 
 /** Stops every instance cleanly, and starts the service again without the offsets that mqlab supplies to a new group. */

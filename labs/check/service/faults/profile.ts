@@ -73,6 +73,8 @@ export interface Profile {
   isBlocked: boolean;
   /** The messages that mqlab has skipped or reset after a stall. They cannot be judged. */
   readonly discarded: Set<Message>;
+  /** The ids that were not committed when an instance was killed, because this system cannot stop it cleanly. */
+  readonly interrupted: Set<string>;
   /** The records of `--input` that the service dead-letters without any fault, with `{id}` in place of their ids. */
   readonly badRecords: Set<string>;
   /** What the check has noticed so far, besides violations. */
@@ -153,6 +155,7 @@ export function initialProfile(stuckMs: number): Profile {
     ledger: EMPTY_LEDGER,
     isBlocked: false,
     discarded: new Set(),
+    interrupted: new Set(),
     badRecords: new Set(),
     warnings: [],
     notes: [],

@@ -1,5 +1,6 @@
 /** Observes how the service uses each topic that it writes, and marks the messages that are dead letters. */
 
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { isInternal, titleOf } from '../broker-terms.ts';
 import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
 import { hasFailedCall } from '../judge/failed-calls.ts';
@@ -41,7 +42,7 @@ export class DeadLetters {
         sign === 'name'
           ? 'by its name'
           : 'which gets a copy of a message after a failure, and which the service does not read';
-      return `The dead-letter ${title}, ${why}. If it is not one, add --expect '${title}=at-least-once'.`;
+      return `The dead-letter ${title}, ${why}. If it is not one, add --expect ${shellQuoted(`${title}=at-least-once`)}.`;
     });
   }
 

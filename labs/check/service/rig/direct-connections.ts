@@ -6,7 +6,7 @@
  * - The first one that is off limits kills every process of the rig, before anything else runs.
  */
 import { isLocalHost } from '../discovery/brokers/known.ts';
-import { type Connections, portOf } from '../discovery/connections.ts';
+import { portOf, type Watched } from '../discovery/connections.ts';
 import { CheckSetupError } from '../result.ts';
 import { BYPASS_INTERVAL_MS, READ_INTERVAL_MS_MIN, STEP_MS } from '../timing.ts';
 import type { Child, Processes } from './child.ts';
@@ -46,11 +46,13 @@ interface Parts {
 export class DirectConnections {
   /** Why the check has stopped. */
   error: OffLimitsError | undefined;
+  /** The system does not show the connections of the service. */
+  isBlind = false;
   /** The ports at which the user's commands reach mqlab. */
   readonly commandPorts = new Set<number>();
   readonly #parts: Parts;
-  readonly #instances = new Map<Instance, Connections>();
-  readonly #producers = new Map<Child, Connections>();
+  readonly #instances = new Map<Instance, Watched>();
+  readonly #producers = new Map<Child, Watched>();
   readonly #paths = new Set<string>();
   /** The remote addresses that are not off limits. */
   readonly #examined = new Set<string>();
@@ -127,6 +129,7 @@ export class DirectConnections {
     const { isolation } = this.#parts.machine;
     this.#isEager = false;
     this.#look(true);
+    for (const instance of this.#parts.running) this.#catchUp(instance);
     for (const each of this.#instances.values())
       for (const path of each.databaseSockets((words) => isolation?.enter(words) ?? words)) this.#paths.add(path);
   }
@@ -137,7 +140,7 @@ export class DirectConnections {
     this.#stop();
   }
 
-  get #producing(): [Child, Connections][] {
+  get #producing(): [Child, Watched][] {
     return [...this.#producers].filter(([{ exitCode, signalCode }]) => exitCode === null && signalCode === null);
   }
 
@@ -166,7 +169,14 @@ export class DirectConnections {
     }
   }
 
-  #examine(subject: string, connections: Connections): void {
+  #catchUp(instance: Instance): void {
+    const connections = this.#instances.get(instance);
+    if (connections?.catchUp === undefined) return;
+    this.isBlind = !connections.catchUp();
+    this.#examine(instance.service || this.#parts.settings.service, connections);
+  }
+
+  #examine(subject: string, connections: Watched): void {
     const { settings, running, processes } = this.#parts;
     if ([...connections.remotes].every((each) => this.#examined.has(each))) return;
     for (const text of this.#remotesOf([connections])) {
@@ -181,7 +191,7 @@ export class DirectConnections {
     for (const each of connections.remotes) this.#examined.add(each);
   }
 
-  #remotesOf(watched: readonly Connections[]): string[] {
+  #remotesOf(watched: readonly Watched[]): string[] {
     const { settings, running } = this.#parts;
     const ofMqlab = new Set([
       ...[...this.#instances.keys(), ...running].flatMap(({ ports }) => [...ports]),

@@ -4,7 +4,7 @@
  */
 import type { Random } from '@mqlab/core/ports/random.ts';
 import type { Clock } from '../clock.ts';
-import type { Connections } from '../discovery/connections.ts';
+import type { Watched } from '../discovery/connections.ts';
 import type { Isolation } from '../isolation/isolation.ts';
 import type { Network } from '../network.ts';
 import type { Login, Store } from '../stores/store.ts';
@@ -46,7 +46,7 @@ export interface Machine {
   /** Default: the reader of that kind of server. */
   readonly openStore?: (login: Login) => Promise<Store>;
   /** Absent if a process cannot bypass its proxies. Returns undefined if the process has not started. */
-  readonly connectionsOf?: (child: Child) => Connections | undefined;
+  readonly connectionsOf?: (child: Child) => Watched | undefined;
   mayHoldFileLock(child: Child, file: string): boolean;
 }
 

@@ -13,6 +13,9 @@ import { addressIn, hardCodedHint, isAccepted, mayBypass, NOT_DATABASES, proxyAd
 import type { Rig } from '../rig/rig.ts';
 import type { Dependency } from '../stores/address.ts';
 
+const BLIND =
+  'Neither lsof nor netstat shows the connections of the service on this system. mqlab cannot tell whether it reached a server without a proxy.';
+
 /** Adds the warnings and notes to the profile. Returns why a pass is inconclusive, if it is. */
 export function reportBypasses({ rig, profile }: Search): string | undefined {
   const { settings } = rig;
@@ -21,6 +24,7 @@ export function reportBypasses({ rig, profile }: Search): string | undefined {
   const shown: string[] = [];
   const nameOf = (address: string): string | undefined =>
     dependencies.find((each) => hasPort(each, portOf(address)))?.name;
+  if (rig.direct.isBlind) profile.gaps.push(BLIND);
   // One server can have several addresses, as for IPv4 and IPv6.
   for (const all of groupBy(addressesOf(rig).sort(), (each) => nameOf(each) ?? String(portOf(each) || each)).values()) {
     const name = nameOf(all[0]!);

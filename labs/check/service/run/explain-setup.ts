@@ -222,7 +222,7 @@ function failureOf(search: Search, batch: readonly Message[]): Problem | null {
     const count = batch.every((each) => lettersOf(each).length > 0) ? 'all' : 'some';
     return {
       text: `Without any fault, ${service} did no work: no message had an effect, and ${count} went to the dead-letter ${[...topics].map(titleOf).join(', ')}.`,
-      advice: `${adviceFor(search, batch)}\nOnly if that ${rig.settings.brokerDefinition.hints.destination} is its normal output, add --expect '${titleOf([...topics][0]!)}=at-least-once'.`,
+      advice: `${adviceFor(search, batch)}\nOnly if that ${rig.settings.brokerDefinition.hints.destination} is its normal output, add --expect ${shellQuoted(`${titleOf([...topics][0]!)}=at-least-once`)}.`,
       symptom: { type: 'dead-letters', topics: [...topics] },
     };
   }

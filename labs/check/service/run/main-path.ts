@@ -3,7 +3,8 @@
  * it, or its error handling, and a verdict would mean nothing.
  */
 
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted, shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { destinationIn, isInternal, titleOf } from '../broker-terms.ts';
 import { restartUnaided } from '../faults/instances.ts';
 import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';
@@ -86,7 +87,7 @@ function requireAnyRecord(search: Search): void {
   profile.relay.isAnonymous = true;
   const name = topics.map(titleOf).find((each) => !isIgnored(each, rig.settings));
   if (name !== undefined)
-    profile.gap ??= `No record in ${name} contains the id of a message. Put {id} in a field that the service publishes, or add --ignore '${name}'.`;
+    profile.gap ??= `No record in ${name} contains the id of a message. Put {id} in a field that the service publishes, or add --ignore ${shellQuoted(name)}.`;
 }
 
 /** @throws CheckSetupError if every message of the batch fails at some step. */
@@ -169,6 +170,8 @@ export async function neverCommits(search: Search, batch: readonly Message[]): P
   const { rig } = search;
   const { conversation, settings } = rig;
   if (!owesCommit(search) || storesOffsets(search)) return false;
+  // It may commit when it is stopped.
+  if (!platformHas('sigterm')) return false;
   // Effects that the user has listed define the main path. Kafka Streams commits every 30 s.
   if (!settings.isAutomatic || conversation.traits.clientNames.has('assignor stream')) return false;
   if (await rig.until(() => !owesCommit(search), Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs))) return false;

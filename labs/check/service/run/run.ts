@@ -24,6 +24,7 @@ import type { Rig } from '../rig/rig.ts';
 import { PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
 import { judged } from './case.ts';
 import { Injection } from './injection.ts';
+import { rejectInterrupted } from './interrupted.ts';
 import { hasDecisions } from './marks.ts';
 import { idsOf, record } from './observe.ts';
 import { awaitMessages, type Patience, type Settled, withReads } from './wait.ts';
@@ -127,6 +128,7 @@ export async function run(
       result = judge();
     }
     if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, result.history, search);
+    rejectInterrupted(search, result.sightings);
     const { skipped, proposals } = injection;
     profile.isBlocked = settled.stuck.length > 0;
     // A total can be split only where nothing is outstanding.

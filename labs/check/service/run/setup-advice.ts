@@ -4,6 +4,7 @@
  * Invariant: advice follows from what the service printed or requested. A database error gets none about the broker.
  */
 
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { DATABASE_PORTS } from '../discovery/addresses.ts';
 import { mentionsBroker } from '../discovery/brokers/known.ts';
 import { type CallEvent, destinationOf, isAnonymous, isRejected } from '../judge/failed-calls.ts';
@@ -195,7 +196,7 @@ function wholeAddressAdvice(
     const name = source === variable ? stem.replace(/[_.]+$/, '') || 'DB' : source;
     const host = /port$/i.test(variable) ? `${stem}HOST` : variable;
     const declared = source === variable ? `--dependency ${name}=ADDRESS ` : '';
-    return `${variable} gets a whole address. If the service expects only a host or a port there, use ${declared}--env '${host}={${name}.host}' --env '${stem}PORT={${name}.port}'.`;
+    return `${variable} gets a whole address. If the service expects only a host or a port there, use ${declared}--env ${shellQuoted(`${host}={${name}.host}`)} --env ${shellQuoted(`${stem}PORT={${name}.port}`)}.`;
   }
   return undefined;
 }

@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
+import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
@@ -244,7 +245,7 @@ function checkMessages(options: ServiceCheck, steps: readonly Step[]): void {
     const others = [...Object.values(step.headers), options.properties ?? ''];
     if (!hasId && !ID.test(step.key ?? '') && !others.some((text) => text.includes('{id}'))) {
       fail(
-        `--message must contain {id} or {uuid}; got: ${step.message}. If only the key has the id, add --key {id}. If the message has none, add --header 'mqlab-id={id}'.`,
+        `--message must contain {id} or {uuid}; got: ${step.message}. If only the key has the id, add --key {id}. If the message has none, add --header ${shellQuoted('mqlab-id={id}')}.`,
       );
     }
   }

@@ -1,10 +1,12 @@
 /** The RabbitMQ that `--broker rabbitmq` starts in a temporary directory. It keeps its port across a restart. */
+
 import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { epmdCommand, findRabbitmq, nodeCommand, type RabbitmqNode } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
 import { type RunningServer, type ServerCommand, startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { CheckSetupError } from '../../result.ts';
@@ -14,8 +16,8 @@ import type { Site } from './virtual-host.ts';
 const OUTPUT_LINES_SHOWN = 15;
 /** A start takes about 10 s of CPU time, which a busy CI runner spreads over minutes. */
 const SERVER_START_MS_MAX = 300_000;
-const NOT_INSTALLED =
-  '--broker rabbitmq: rabbitmq-server is not on the PATH. Install it (apt-get install rabbitmq-server, or brew install rabbitmq), or give a test server as --broker amqp://USER:PASSWORD@HOST:PORT/VHOST.';
+const notInstalled = (): string =>
+  `--broker rabbitmq: rabbitmq-server is not on the PATH. Install it (${howToInstall('rabbitmq')}), or give a test server as --broker amqp://USER:PASSWORD@HOST:PORT/VHOST.`;
 
 export interface OwnServer extends Site {
   /** A clean shutdown, and a start on the same data. */
@@ -33,7 +35,7 @@ export function serverCommand(node: RabbitmqNode): ServerCommand {
 
 /** @throws CheckSetupError */
 export async function startOwnServer(): Promise<OwnServer> {
-  if (!findRabbitmq().isThere) throw new CheckSetupError(NOT_INSTALLED);
+  if (!findRabbitmq().isThere) throw new CheckSetupError(notInstalled());
   const [epmdPort, distPort, port] = (await freePorts(3)) as [number, number, number];
   const dataDir = await mkdtemp(join(tmpdir(), 'mqlab-rabbitmq-'));
   const started: Promise<RunningServer>[] = [];

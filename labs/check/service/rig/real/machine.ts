@@ -1,11 +1,14 @@
 /** The machine on which mqlab runs. */
+
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { realRandom } from '@mqlab/core/ports/real/random.ts';
 import { CLOCK, withoutStarvation } from '../../clock.ts';
 import { Connections } from '../../discovery/connections.ts';
+import { ListedConnections, Listings } from '../../discovery/listed-connections.ts';
 import { NETWORK } from '../../network.ts';
 import { FILE_STORE } from '../../stores/list.ts';
 import type { Machine } from '../machine.ts';
@@ -14,6 +17,8 @@ import { passGate } from './gate.ts';
 import { isolated } from './isolated-machine.ts';
 import { descendantsOf, Processes } from './processes.ts';
 import { checkReachable } from './sockets.ts';
+
+const listings = new Listings();
 
 export const REAL_MACHINE: Machine = {
   network: NETWORK,
@@ -37,6 +42,9 @@ export const REAL_MACHINE: Machine = {
     return { path, write: (name, text) => writeFile(join(path, name), text), remove };
   },
   serveFixedPorts,
-  connectionsOf: ({ pid }) => (pid === undefined ? undefined : new Connections(pid)),
+  connectionsOf({ pid }) {
+    if (pid === undefined) return undefined;
+    return platformHas('proc') ? new Connections(pid) : new ListedConnections(pid, listings);
+  },
   mayHoldFileLock: ({ pid }, file) => pid !== undefined && FILE_STORE.mayHoldLock([pid, ...descendantsOf(pid)], file),
 };

@@ -3,12 +3,17 @@
  *
  * Invariant: no process outlives `close`. If mqlab itself is killed, a watchdog shell kills the groups.
  */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
+import { familyIn, processTable } from '@mqlab/bench/programs/process-table.ts';
+import { spawnProgram } from '@mqlab/bench/programs/start.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { attempt } from '../../attempt.ts';
 import { statOf } from '../../discovery/connections.ts';
+import { CheckSetupError } from '../../result.ts';
 import type * as machine from '../child.ts';
 import type { CommandResult } from '../child.ts';
 import { Origins } from './origins.ts';
@@ -39,11 +44,7 @@ export class Processes implements machine.Processes {
 
   start(command: string | readonly string[], env: NodeJS.ProcessEnv, cwd = this.#cwd): ChildProcess {
     if (this.#isClosed) throw new Error('The check has ended');
-    const options = { cwd, env, detached: platformHas('process-groups') };
-    const child =
-      typeof command === 'string'
-        ? spawn(command, { ...options, shell: true })
-        : spawn(command[0]!, command.slice(1), options);
+    const child = launch(command, { cwd, env, detached: platformHas('process-groups') });
     const closed = new Promise<void>((resolve) => {
       child.on('error', () => {});
       child.once('close', () => {
@@ -83,19 +84,11 @@ export class Processes implements machine.Processes {
     const { pid } = child;
     if (pid === undefined || !this.#running.has(child)) return;
     if (!platformHas('process-groups')) {
-      if (child.exitCode === null) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+      killProgram(child, signal);
       return;
     }
-    // A child can start its own group, as `timeout` and some build tools do.
     const hasExited = child.exitCode !== null || child.signalCode !== null;
-    const strays = hasExited ? [] : descendantsOf(pid).filter((each) => groupOf(each) !== pid);
-    for (const target of [-pid, ...strays]) {
-      try {
-        process.kill(target, signal);
-      } catch {
-        // It has already exited.
-      }
-    }
+    for (const target of [-pid, ...(hasExited ? [] : straysOf(pid))]) signalQuietly(target, signal);
   }
 
   kill(child: ChildProcess): void {
@@ -146,8 +139,23 @@ export function descendantsOf(pid: number): number[] {
   }
 }
 
-function groupOf(pid: number): number {
-  return Number(statOf(pid)[2]);
+/** The descendants that have started their own process group, as `timeout` and some build tools do. */
+function straysOf(pid: number): number[] {
+  if (platformHas('proc')) return descendantsOf(pid).filter((each) => Number(statOf(each)[2]) !== pid);
+  const table = processTable.listSync();
+  const family = familyIn(table, pid);
+  return table.filter((each) => family.includes(each.pid) && each.group !== pid).map((each) => each.pid);
+}
+
+/** Node.js reports a few errors of a start as an event, and throws the others. None is a fault of the service. */
+function launch(command: string | readonly string[], options: SpawnOptions): ChildProcess {
+  const [program = '', ...args] = typeof command === 'string' ? [command] : command;
+  try {
+    return spawnProgram(program, args, { ...options, shell: typeof command === 'string' });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new CheckSetupError(`Cannot start ${program}: ${code ?? message}`);
+  }
 }
 
 function readOrEmpty(path: string): string {
