@@ -224,6 +224,9 @@ export function environment(run: RunData): string[] {
     ['Memory', formatQuantity(machine.memoryBytes, 'bytes')],
     ['Operating system', markdownText(machine.kernel)],
     ['Node.js', markdownText(machine.node)],
+    ...(machine.missingAddons === undefined
+      ? []
+      : [['Native addons that did not load', markdownText(machine.missingAddons.join(', '))] as [string, string]]),
     ...Object.entries(run.versions).map(([name, version]): [string, string] => [
       markdownText(name),
       markdownText(version),

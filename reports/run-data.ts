@@ -52,6 +52,8 @@ const machine = object({
   /** The operating system and its release, such as `Linux 6.12.9`. */
   kernel: text,
   node: text,
+  /** The native addons that did not load, so that slower fallbacks were measured. Absent if all loaded. */
+  missingAddons: v.optional(nonEmptyArray(text)),
 });
 
 /**

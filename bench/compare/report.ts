@@ -119,7 +119,7 @@ function hasNativeZstd(nodeVersion: string): boolean {
 }
 
 interface Conditions extends Pick<CompareReport, 'settings' | 'backgroundLoad' | 'samples'> {
-  readonly machine: Pick<Machine, 'node'>;
+  readonly machine: Pick<Machine, 'node' | 'missingAddons'>;
   readonly workloads?: CompareReport['workloads'];
 }
 
@@ -144,6 +144,9 @@ export function cautionsOf(report: Conditions): string[] {
     ...((backgroundLoad ?? 0) > BACKGROUND_LOAD_MAX
       ? ['Other programs competed for the CPUs during this run. Repeat it on an idle machine.']
       : []),
+    ...(machine.missingAddons === undefined
+      ? []
+      : [`Native addons did not load (${machine.missingAddons.join(', ')}), so mqlab used slower fallbacks.`]),
     ...(isZstdSlow
       ? [`Node.js ${machine.node} has no native zstd, so mqlab used a much slower decoder. Use Node.js 24 or newer.`]
       : []),

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { crc32c } from '@mqlab/core/addons/crc32c.ts';
 import { Log } from '@mqlab/core/log/log.ts';
 import { DEFAULT_LOG_CONFIG } from '@mqlab/core/log/log-config.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
@@ -9,7 +10,6 @@ import { Heartbeat } from '@mqlab/core/protocol/messages/12-heartbeat.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn, CODECS, RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import { RecordBatchBuilder } from '@mqlab/core/protocol/record-batch-builder.ts';
-import { crc32c } from '@node-rs/crc32';
 import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 
 /** One operation that is timed. */

@@ -1,6 +1,6 @@
 /**
  * A script that bundles a start image (`start-image.ts`). Its arguments are the directory, and optionally the name and
- * the entry module of a program other than the broker. Native modules stay external.
+ * the entry module of a program other than the broker. Addons are loaded at run time.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,6 @@ import { join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 import { type ImageManifest, type ImageSource, sourceOf } from './start-image.ts';
 
-const NATIVE = ['@node-rs/crc32', 'koffi', 'lz4-napi', 'snappy'];
 /** Large modules that only TLS and OAuth need. They are loaded when the module that imports them runs. */
 const ON_DEMAND = ['asn1js', 'node-forge', 'pkijs', 'node:http', 'node:https', 'node:tls'];
 /** Left out, because the launcher does not use the image with the flags that need it. */
@@ -21,8 +20,7 @@ const [program = 'broker', input = join(import.meta.dirname, 'broker-main.ts')] 
 const bundle = await rolldown({
   input,
   platform: 'node',
-  external: (source) =>
-    source === FIXTURE || NATIVE.includes(source) || (source.startsWith('node:') && !ON_DEMAND.includes(source)),
+  external: (source) => source === FIXTURE || (source.startsWith('node:') && !ON_DEMAND.includes(source)),
   // A plain external would be required at the top of the image.
   plugins: [
     {

@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '../addons/crc32c.ts';
 import { ProducerEntry } from './producer-entry.ts';
 
 /**

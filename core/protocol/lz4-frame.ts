@@ -1,4 +1,4 @@
-import { nativeCodec } from './native-codec.ts';
+import { lz4Codec } from '../addons/codecs.ts';
 import { WireError } from './wire-error.ts';
 
 /**
@@ -18,16 +18,15 @@ import { WireError } from './wire-error.ts';
  */
 const MAGIC = 0x184d2204;
 const EXPANSION_MAX = 255;
-const lz4 = nativeCodec<typeof import('lz4-napi')>('lz4-napi');
 
 export function compressLz4(bytes: Buffer): Buffer {
-  return lz4().compressFrameSync(bytes);
+  return lz4Codec().compress(bytes);
 }
 
 /** Throws WireError, or the library's error for a corrupt block. */
 export function decompressLz4(bytes: Buffer, bytesMax: number): Buffer {
   checkFrame(bytes, bytesMax);
-  const content = lz4().decompressFrameSync(bytes);
+  const content = lz4Codec().decompress(bytes);
   if (content.length > bytesMax) throw new WireError(`lz4: ${content.length} bytes, at most ${bytesMax} allowed`);
   return content;
 }

@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '../addons/crc32c.ts';
 import { readInt16, readInt32, readInt64, writeInt16, writeInt32, writeInt64 } from './big-endian.ts';
 import type { CompressionType } from './compression.ts';
 import { WireError } from './wire-error.ts';

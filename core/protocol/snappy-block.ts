@@ -1,4 +1,4 @@
-import { nativeCodec } from './native-codec.ts';
+import { snappyCodec } from '../addons/codecs.ts';
 import { WireError } from './wire-error.ts';
 
 /**
@@ -15,7 +15,6 @@ import { WireError } from './wire-error.ts';
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const VERSION = 1;
 export const HEADER_BYTES = MAGIC.length + 8;
-const snappy = nativeCodec<typeof import('snappy')>('snappy');
 /** The block size of the Java client. Readers allocate memory per block. */
 const BLOCK_BYTES = 32 * 1024;
 const EXPANSION_MAX = 22;
@@ -27,7 +26,7 @@ export function compressSnappy(bytes: Buffer): Buffer {
   header.writeInt32BE(VERSION, MAGIC.length + 4);
   const parts: Buffer[] = [header];
   for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
-    const block = snappy().compressSync(bytes.subarray(at, at + BLOCK_BYTES));
+    const block = snappyCodec().compress(bytes.subarray(at, at + BLOCK_BYTES));
     const length = Buffer.allocUnsafe(4);
     length.writeInt32BE(block.length);
     parts.push(length, block);
@@ -63,7 +62,7 @@ function decompressBlock(block: Buffer, bytesMax: number): Buffer {
   if (length > bytesMax) throw new WireError(`snappy: ${length} bytes, at most ${bytesMax} allowed`);
   if (length > block.length * EXPANSION_MAX)
     throw new WireError(`snappy: a block of ${block.length} bytes cannot expand to ${length}`);
-  return snappy().uncompressSync(block, { asBuffer: true }) as Buffer;
+  return snappyCodec().decompress(block);
 }
 
 function declaredBytes(block: Buffer): number {

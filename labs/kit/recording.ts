@@ -58,7 +58,8 @@ export function dayOf({ recordedAt }: Provenance): string {
 /** For example `AMD EPYC, 2 cores, Linux 6.18, shared with other jobs`. */
 export function machineOf({ machine, note }: Provenance): string {
   const kernel = /^\S+ \d+\.\d+/.exec(machine.kernel)?.[0] ?? machine.kernel;
-  return [machine.cpu, `${machine.cores} cores`, kernel, ...(note === undefined ? [] : [note])].join(', ');
+  const addons = machine.missingAddons === undefined ? [] : [`without ${machine.missingAddons.join(' and ')}`];
+  return [machine.cpu, `${machine.cores} cores`, kernel, ...addons, ...(note === undefined ? [] : [note])].join(', ');
 }
 
 /** Labels the results of an earlier run as recorded. Settings keep their label. */

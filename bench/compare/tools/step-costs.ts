@@ -2,8 +2,8 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { crc32c } from '@mqlab/core/addons/crc32c.ts';
 import { compress, decompressBorrowed } from '@mqlab/core/protocol/compression.ts';
-import { crc32c } from '@node-rs/crc32';
 import { withPrefaultedMemory } from '../../load/memory-reserve.ts';
 import { percentile } from '../../measure/statistics.ts';
 import { measureTransfer } from '../../micro/transfer.ts';

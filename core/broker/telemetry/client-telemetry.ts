@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '../../addons/crc32c.ts';
 import { CLIENT_METRICS_DEFAULTS, type Subscription, subscriptionOf } from '../../controller/client-metrics-config.ts';
 import { CLIENT_METRICS_RESOURCE, type ClusterImage } from '../../controller/image.ts';
 import { compileTopicRegex } from '../../groups/topic-regex.ts';

@@ -8,6 +8,7 @@ import { addressText } from '../../ports/address.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { startRegistry } from '../../registry/registry.ts';
 import type { ProcessHost } from '../../testing/process-host.ts';
+import { relaysAddonNotice } from '../kit/addon-notice.ts';
 import { clientSettings } from '../kit/client-options.ts';
 import { sayReady } from '../kit/fixture-flags.ts';
 import { onNpxEnd } from '../kit/npx-end.ts';
@@ -39,7 +40,9 @@ export async function runCluster(run: ClusterRun): Promise<void> {
     layout,
     settings,
     ports: realPorts(),
-    onLog: (node, line) => log(`${node} | ${line}`),
+    onLog: (node, line) => {
+      if (!relaysAddonNotice(line)) log(`${node} | ${line}`);
+    },
     onNote: note,
     ...(host === null ? { onNoneLeft } : { createProcess: supervisedBy(host, isTemporary ? data : undefined) }),
   });

@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import { watchAddons } from './addon-notice.ts';
 import { endQuietly } from './output.ts';
 import { withVersion } from './version.ts';
 import { visible } from './visible.ts';
@@ -19,6 +20,7 @@ export async function runProgram(commands: readonly Command[], usageErrors: read
     .description('A Kafka-compatible broker and a workbench for testing, sizing and studying message queues')
     .showHelpAfterError('(run mqlab --help to list the commands)')
     .configureHelp({ showGlobalOptions: false })
+    .hook('preAction', watchAddons)
     .addHelpCommand(
       new Command('help').argument('[command]').description('Show help for a command').helpGroup('Learn:'),
     );

@@ -10,7 +10,6 @@ import type { Plugin } from 'rolldown';
 
 const HERE = import.meta.dirname;
 const STAND_INS: Readonly<Record<string, string>> = {
-  '@node-rs/crc32': join(HERE, 'crc32.ts'),
   'node:buffer': join(HERE, 'buffer.ts'),
   'node:crypto': join(HERE, 'crypto.ts'),
   'node:fs': join(HERE, 'carried-files.ts'),

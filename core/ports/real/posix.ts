@@ -5,8 +5,8 @@
  * `posix()` or any single call is null if koffi cannot load or the platform lacks it, so every caller has a fallback.
  * koffi is loaded on first use, and failing to load it is not an error.
  */
-import { createRequire } from 'node:module';
 import { constants } from 'node:os';
+import { addon, LINUX_64 } from '../../addons/addons.ts';
 
 export interface Posix {
   /** Returns the bytes sent (0 at the end of the file), or a negated errno. */
@@ -40,8 +40,6 @@ const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
 const IPPROTO_TCP = 6;
 const TCP_CORK = 3;
-/** The struct layouts below are for 64-bit Linux. */
-const LINUX_64 = process.platform === 'linux' && ['x64', 'arm64', 'riscv64', 'loong64'].includes(process.arch);
 const DARWIN = process.platform === 'darwin';
 
 let loaded: Posix | null | undefined;
@@ -58,7 +56,6 @@ export function errnoName(errno: number): string {
 }
 
 function load(): Posix | null {
-  if (!LINUX_64 && !DARWIN) return null;
   try {
     const koffi = loadKoffi();
     const libc = koffi.load(null);
@@ -76,14 +73,11 @@ function load(): Posix | null {
   }
 }
 
-/** Loads only koffi's native module. Its JavaScript wrapper would add 6 ms to a broker's start. */
+/** Throws if koffi does not load, or if this platform does not use it. */
 export function loadKoffi(): Koffi {
-  const require = createRequire(import.meta.url);
-  try {
-    return require(`@koromix/koffi-${process.platform}-${process.arch}`) as Koffi;
-  } catch {
-    return require('koffi') as Koffi;
-  }
+  const koffi = addon('koffi');
+  if (koffi === null) throw new Error('koffi is not available');
+  return koffi;
 }
 
 type Koffi = typeof import('koffi');

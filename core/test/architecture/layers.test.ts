@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { addressesOf, importsOf, isTest, ROOT, type SourceFile, sourceFiles, targetOf } from './source-files.ts';
 
-/** The modules of core, each with the modules that it may import. */
+/** The modules of core, each with the modules that it may import. All may import `addons`. */
 const MODULES: Readonly<Record<string, readonly string[]>> = {
+  addons: [],
   ports: [],
   protocol: [],
   config: [],
@@ -92,7 +93,7 @@ function violations(file: SourceFile): string[] {
       found.push(`${file.path} imports ${target}: a lab may not import another lab`);
     }
     const [targetPack, targetModule] = target.split('/') as [string, string];
-    if (pack !== 'core' || targetPack !== 'core' || module === targetModule) continue;
+    if (pack !== 'core' || targetPack !== 'core' || module === targetModule || targetModule === 'addons') continue;
     const allowed = MODULES[module];
     if (allowed !== undefined && !allowed.includes(targetModule)) {
       found.push(`${file.path} imports ${target}: core/${module} may use ${allowed.join(', ') || 'nothing'}`);

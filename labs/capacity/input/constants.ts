@@ -47,7 +47,14 @@ const text = v.string();
 const savedPlan = v.object({
   constants: v.object({
     ...v.entriesFromList(['system', 'at', 'command', 'method', 'payload'], text),
-    machine: v.object({ cpu: text, cores: amount, memoryBytes: amount, kernel: text, node: text }),
+    machine: v.object({
+      cpu: text,
+      cores: amount,
+      memoryBytes: amount,
+      kernel: text,
+      node: text,
+      missingAddons: v.optional(v.array(text)),
+    }),
     recordBytes: amount,
     backgroundLoad: amount,
     plaintext: costs,

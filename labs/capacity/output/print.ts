@@ -99,12 +99,13 @@ export function planText(
   }
   const { machine } = by;
   const gib = (machine.memoryBytes / 2 ** 30).toFixed(0);
+  const addons = machine.missingAddons ? `, without the native addons ${machine.missingAddons.join(', ')}` : '';
   out.push(bold('Where the numbers come from'));
   const isRecorded = plan.sections.some(({ lines }) => lines.some(({ figure }) => figure?.label === 'recorded'));
   const from: readonly (readonly [string, string])[] = [
     [
       isRecorded ? 'recorded' : 'measured',
-      `${isRecorded ? 'a measurement that ships with mqlab, taken ' : ''}on ${machine.cpu}, ${machine.cores} cores, ${gib} GiB, ${machine.kernel}, on ${by.at.slice(0, 10)} at ${by.at.slice(11, 16)} UTC, with: ${by.command}`,
+      `${isRecorded ? 'a measurement that ships with mqlab, taken ' : ''}on ${machine.cpu}, ${machine.cores} cores, ${gib} GiB, ${machine.kernel}${addons}, on ${by.at.slice(0, 10)} at ${by.at.slice(11, 16)} UTC, with: ${by.command}`,
     ],
     ['derived', 'calculated from other lines with the formula shown'],
     ['borrowed', 'not measured; taken from the source shown'],

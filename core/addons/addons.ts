@@ -1,0 +1,74 @@
+/**
+ * Loads the native addons. No other module does, so this one knows which are missing.
+ *
+ * Invariant: every addon is optional. One that is not installed, throws on load or is disabled by `--no-addons` is
+ * null, and its caller uses a fallback. Each is tried once per thread, on first use, because most processes never need
+ * most of them.
+ */
+import { createRequire } from 'node:module';
+
+interface Addons {
+  '@node-rs/crc32': typeof import('@node-rs/crc32');
+  'lz4-napi': typeof import('lz4-napi');
+  snappy: typeof import('snappy');
+  koffi: typeof import('koffi');
+}
+export type AddonName = keyof Addons;
+
+export const LINUX_64 = process.platform === 'linux' && ['x64', 'arm64', 'riscv64', 'loong64'].includes(process.arch);
+const USES_KOFFI = LINUX_64 || process.platform === 'darwin';
+
+/** The packages to try for each addon, in order. An addon that this platform does not use has none. */
+const PACKAGES: Readonly<Record<AddonName, readonly string[]>> = {
+  '@node-rs/crc32': ['@node-rs/crc32'],
+  'lz4-napi': ['lz4-napi'],
+  snappy: ['snappy'],
+  // koffi's JavaScript wrapper would add 6 ms to a broker's start. The installed package has only the native part.
+  koffi: USES_KOFFI ? [`@koromix/koffi-${process.platform}-${process.arch}`, 'koffi'] : [],
+};
+
+const require = createRequire(import.meta.url);
+const loaded = new Map<AddonName, unknown>();
+let failureListener: (() => void) | null = null;
+
+/** Returns null if the addon does not load, or if this platform does not use it. */
+export function addon<Name extends AddonName>(name: Name): Addons[Name] | null {
+  if (!loaded.has(name)) {
+    loaded.set(name, firstThatLoads(PACKAGES[name]));
+    reportFailure();
+  }
+  return loaded.get(name) as Addons[Name] | null;
+}
+
+/** Lists the addons that this platform uses and that do not load. It tries all of them, which takes about 20 ms. */
+export function missingAddons(): AddonName[] {
+  return (Object.keys(PACKAGES) as AddonName[]).filter((name) => addon(name) === null && hasFailed(name));
+}
+
+/** Calls `listener` once, as soon as an addon has failed to load in this thread. It replaces an earlier listener. */
+export function onAddonFailure(listener: () => void): void {
+  failureListener = listener;
+  reportFailure();
+}
+
+function reportFailure(): void {
+  const listener = failureListener;
+  if (listener === null || ![...loaded.keys()].some(hasFailed)) return;
+  failureListener = null;
+  listener();
+}
+
+function hasFailed(name: AddonName): boolean {
+  return loaded.get(name) === null && PACKAGES[name].length > 0;
+}
+
+function firstThatLoads(packages: readonly string[]): unknown {
+  for (const name of packages) {
+    try {
+      return require(name);
+    } catch {
+      // Try the next package.
+    }
+  }
+  return null;
+}
