@@ -148,7 +148,7 @@ export function cautionsOf(report: Conditions): string[] {
       ? []
       : [`Native addons did not load (${machine.missingAddons.join(', ')}), so mqlab used slower fallbacks.`]),
     ...(isZstdSlow
-      ? [`Node.js ${machine.node} has no native zstd, so mqlab used a much slower decoder. Use Node.js 24 or newer.`]
+      ? [`Node.js ${machine.node} has no native zstd, so mqlab used a slower decoder. Use Node.js 24 or newer.`]
       : []),
     ...(saturated.length > 0
       ? [

@@ -37,6 +37,7 @@ const SKIPPED = new Set([
 ]);
 /** Data files of third-party packages that are read at run time. */
 const DATA = [
+  '@bokuweb/zstd-wasm/dist/common/zstd.wasm',
   '@platformatic/wasm-utils/dist/native.wasm',
   'vega-datasets/data/flights-20k.json',
   'node-sqlite3-wasm/dist/node-sqlite3-wasm.js',
@@ -110,6 +111,7 @@ for (const name of VERSIONED) {
   writeFileSync(join(folder(join(made, 'packages', name)), 'package.json'), JSON.stringify({ name, version }));
 }
 for (const path of DATA) {
+  if (path.endsWith('.wasm')) modules.add(join(TOP, 'node_modules', path));
   cpSync(join(TOP, 'node_modules', path), join(folder(join(made, 'packages', dirname(path))), basename(path)));
 }
 writeFileSync(join(folder(join(made, dirname(SHIPPED))), basename(SHIPPED)), await bundleEngine(modules));

@@ -17,5 +17,6 @@ export function licencesOf(modules: ReadonlySet<string>): string {
     const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each));
     return `${name} ${version} (${license})\n\n${file === undefined ? '' : readFileSync(join(folder, file), 'utf8').trim()}\n`;
   });
+  texts.push(readFileSync(join(import.meta.dirname, 'older-node/zstd/libzstd-licence.txt'), 'utf8'));
   return `Third-party software in this package, and its licenses.\n\n${texts.join('\n---\n\n')}`;
 }

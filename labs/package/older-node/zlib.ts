@@ -1,13 +1,11 @@
-/** `node:zlib` with a fallback for Zstandard, which is missing before Node 22.15. */
+/** `node:zlib` with a substitute for Zstandard, which is missing before Node 22.15. */
 import zlib from 'node:zlib';
-import { contentOf, frameOf } from '@mqlab/core/ports/browser/zstd.ts';
+import * as substitute from './zstd/substitute.ts';
 
 export const {
   brotliDecompressSync,
-  constants,
   crc32,
   createGunzip,
-  createZstdDecompress,
   deflateRawSync,
   gunzipSync,
   gzipSync,
@@ -15,5 +13,6 @@ export const {
   unzipSync,
 } = zlib;
 
-export const zstdCompressSync: typeof zlib.zstdCompressSync = zlib.zstdCompressSync ?? frameOf;
-export const zstdDecompressSync: typeof zlib.zstdDecompressSync = zlib.zstdDecompressSync ?? contentOf;
+export const constants = { ...substitute.constants, ...zlib.constants };
+export const { createZstdDecompress, zstdCompressSync, zstdDecompressSync } =
+  typeof zlib.zstdCompressSync === 'function' ? zlib : substitute;
