@@ -31,7 +31,7 @@ const CARRIED = [
 ];
 /** Native modules, third-party clients and targets with real processes cannot run in a browser. */
 const ABSENT =
-  /^(?:koffi|snappy|lz4-napi|rolldown|piscina|commander|ioredis|pg|kafkajs|@platformatic\/kafka|csv-parse|hdr-histogram-js|asn1js|pkijs|node-forge)(?:\/|$)|\/(?:local|external)-target\.ts$/;
+  /^(?:koffi|snappy|lz4-napi|rolldown|piscina|commander|ioredis|pg|kafkajs|@platformatic\/kafka|csv-parse|hdr-histogram-js|asn1js|pkijs|node-forge|cross-spawn|which)(?:\/|$)|\/(?:local|external)-target\.ts$/;
 
 /** @param modules Receives the path of every bundled module, for the license list. */
 export async function bundleEngine(modules = new Set<string>()): Promise<Buffer> {
