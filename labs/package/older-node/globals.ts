@@ -3,21 +3,27 @@
  * test API run in users' processes and do not need them.
  */
 type AnySet = ReadonlySet<unknown>;
-
-function define(owner: object, name: string, value: unknown): void {
-  if (!(name in owner)) Object.defineProperty(owner, name, { value, writable: true, configurable: true });
+/** What the methods of a set accept, such as a map. */
+interface SetLike {
+  readonly size: number;
+  has(value: unknown): boolean;
+  keys(): Iterator<unknown>;
 }
 
-define(Promise, 'withResolvers', <T>() => {
+function keysOf(other: SetLike): unknown[] {
+  return [...{ [Symbol.iterator]: () => other.keys() }];
+}
+
+function withResolvers<T>(this: PromiseConstructor): PromiseWithResolvers<T> {
   let resolve!: (value: T | PromiseLike<T>) => void;
   let reject!: (reason?: unknown) => void;
-  const promise = new Promise<T>((...both) => {
+  const promise = new this<T>((...both) => {
     [resolve, reject] = both;
   });
   return { promise, resolve, reject };
-});
+}
 
-define(Map, 'groupBy', <T, K>(items: Iterable<T>, keyOf: (item: T, at: number) => K) => {
+function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T, at: number) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   let at = 0;
   for (const item of items) {
@@ -27,20 +33,35 @@ define(Map, 'groupBy', <T, K>(items: Iterable<T>, keyOf: (item: T, at: number) =
     else group.push(item);
   }
   return groups;
-});
+}
 
-const SET_METHODS: Readonly<Record<string, (a: AnySet, b: AnySet) => unknown>> = {
-  union: (a, b) => new Set([...a, ...b]),
-  intersection: (a, b) => new Set([...a].filter((each) => b.has(each))),
+const SET_METHODS: Readonly<Record<string, (a: AnySet, b: SetLike) => unknown>> = {
+  union: (a, b) => new Set([...a, ...keysOf(b)]),
+  // The result has the order of the smaller set.
+  intersection: (a, b) =>
+    new Set(a.size <= b.size ? [...a].filter((each) => b.has(each)) : keysOf(b).filter((each) => a.has(each))),
   difference: (a, b) => new Set([...a].filter((each) => !b.has(each))),
   symmetricDifference: (a, b) =>
-    new Set([...[...a].filter((each) => !b.has(each)), ...[...b].filter((each) => !a.has(each))]),
+    new Set([...[...a].filter((each) => !b.has(each)), ...keysOf(b).filter((each) => !a.has(each))]),
   isSubsetOf: (a, b) => [...a].every((each) => b.has(each)),
-  isSupersetOf: (a, b) => [...b].every((each) => a.has(each)),
+  isSupersetOf: (a, b) => keysOf(b).every((each) => a.has(each)),
   isDisjointFrom: (a, b) => ![...a].some((each) => b.has(each)),
 };
-for (const [name, method] of Object.entries(SET_METHODS)) {
-  define(Set.prototype, name, function (this: AnySet, other: AnySet) {
-    return method(this, other);
-  });
+
+/** Adds what the classes lack. */
+export function complete(classes: Readonly<Record<'Promise' | 'Map' | 'Set', { readonly prototype: object }>>): void {
+  define(classes.Promise, 'withResolvers', withResolvers);
+  define(classes.Map, 'groupBy', groupBy);
+  for (const [name, method] of Object.entries(SET_METHODS)) {
+    define(classes.Set.prototype, name, function (this: AnySet, other: SetLike) {
+      if (typeof other?.size !== 'number') throw new TypeError(`The argument of ${name} must be set-like`);
+      return method(this, other);
+    });
+  }
 }
+
+function define(owner: object, name: string, value: unknown): void {
+  if (!(name in owner)) Object.defineProperty(owner, name, { value, writable: true, configurable: true });
+}
+
+complete(globalThis);

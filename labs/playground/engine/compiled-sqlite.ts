@@ -7,36 +7,46 @@ import type * as Wasm from 'node-sqlite3-wasm';
 type Value = string | number | bigint | Uint8Array | null;
 type Named = Record<string, Value>;
 
-const ROWS = /^\s*(?:select|with|pragma|values)\b|\breturning\b/i;
+/** The library has no public form of these. Its version is pinned, and the contract test covers both. */
+interface Statement extends Wasm.Statement {
+  _getColumnNames(): string[];
+  _reset(): boolean;
+}
 
 class CompiledStatement {
-  readonly #statement: Wasm.Statement;
-  readonly #hasRows: boolean;
+  readonly #statement: Statement;
 
-  constructor(statement: Wasm.Statement, sql: string) {
-    this.#statement = statement;
-    this.#hasRows = ROWS.test(sql);
+  constructor(statement: Wasm.Statement) {
+    this.#statement = statement as Statement;
   }
 
-  columns(): readonly unknown[] {
-    return this.#hasRows ? ['?'] : [];
+  columns(): readonly { readonly name: string }[] {
+    return this.#statement._getColumnNames().map((name) => ({ name }));
   }
 
   get(...values: readonly (Value | Named)[]): unknown {
-    // The library's `get` leaves the statement running, which blocks VACUUM, DROP TABLE and checkpoints.
-    return this.all(...values)[0];
+    return this.#once(() => this.#statement.get(bound(values))) ?? undefined;
   }
 
   all(...values: readonly (Value | Named)[]): unknown[] {
-    return this.#statement.all(bound(values));
+    return this.#once(() => this.#statement.all(bound(values)));
   }
 
   run(...values: readonly (Value | Named)[]): Wasm.RunResult {
-    return this.#statement.run(bound(values));
+    return this.#once(() => this.#statement.run(bound(values)));
   }
 
   finalize(): void {
     this.#statement.finalize();
+  }
+
+  /** The library does not reset a statement. One that still runs blocks VACUUM, and one that has failed fails again. */
+  #once<T>(execute: () => T): T {
+    try {
+      return execute();
+    } finally {
+      if (!this.#statement.isFinalized) this.#statement._reset();
+    }
   }
 }
 
@@ -53,13 +63,14 @@ export class CompiledDatabase {
   }
 
   prepare(sql: string): CompiledStatement {
-    const statement = new CompiledStatement(this.#database.prepare(sql), sql);
+    const statement = new CompiledStatement(this.#database.prepare(sql));
     this.#statements.add(statement);
     return statement;
   }
 
   close(): void {
     for (const statement of this.#statements) statement.finalize();
+    this.#statements.clear();
     this.#database.close();
   }
 }

@@ -92,3 +92,10 @@ test('a missing database file gives an empty snapshot, and a file that is not SQ
   writeFileSync(path, 'id,amount\n');
   await expect(snapshot()).rejects.toThrow(/^Cannot read sqlite \(.*shop\.db\): the file is not a SQLite database/);
 });
+
+test('an id after a NUL in a text is read', async () => {
+  const { path, table } = await open();
+  using db = new DatabaseSync(path);
+  db.exec("CREATE TABLE notes (body TEXT); INSERT INTO notes VALUES ('a' || char(0) || 'order-1')");
+  expect(JSON.stringify((await table('notes'))!.entries)).toContain('order-1');
+});

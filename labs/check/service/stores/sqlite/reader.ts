@@ -86,9 +86,10 @@ class SqliteStore implements Store {
     };
     const unique = [...primaryKey, ...indexed];
     const types = Object.fromEntries(columns.map((each) => [each.name, typeOf(each)]));
-    // Integers are read as text, because they have 64 bits.
+    // Integers are read as text, because they have 64 bits. The WebAssembly build would end text at a NUL.
     const exact = (value: string): string =>
-      `CASE typeof(${value}) WHEN 'integer' THEN CAST(${value} AS TEXT) ELSE ${value} END`;
+      `CASE typeof(${value}) WHEN 'integer' THEN CAST(${value} AS TEXT)
+        WHEN 'text' THEN iif(instr(${value}, char(0)), CAST(${value} AS BLOB), ${value}) ELSE ${value} END`;
     const list = columns.map((each) => `${exact(quote(each.name))} AS ${quote(each.name)}`).join();
     const versionOf = (pages: readonly Pick<TreePage, 'index'>[]): string =>
       `${pages.length} ${pages.reduce((newest, { index }) => Math.max(newest, this.#copy.generations[index]!), 0)}`;
