@@ -43,10 +43,14 @@ export class UnmetError extends Error {
   }
 }
 
+/** Ends a check whose own fault has gone wrong, so that what follows would say nothing about the service. */
+export class InconclusiveError extends Error {}
+
 const SALE_FAULTS = [
   'sale-race',
   'sale-lost-response',
   'sale-kill',
+  'sale-expiry',
   'sale-kafka-outage',
   'sale-redis-outage',
   'sale-database-outage',
@@ -106,6 +110,8 @@ export interface Exercise {
   readonly hasRedis?: true;
   /** All must pass. */
   readonly checks: readonly Check[];
+  /** The fault that gives the service its chance to meet `unmet`. */
+  readonly unmetNeeds?: TicketFault;
   unmet?(result: ServiceResult): Unmet | null;
 }
 
@@ -220,6 +226,7 @@ export const EXERCISES: readonly Exercise[] = [
     question: 'keeps-failing',
     deadLetterTopic: 'orders-dlt',
     checks: [{ ...ORDERS, ...api('/receipts'), expect: 'at-least-once', faults: [...NO_LOSS.faults, 'bad-record'] }],
+    unmetNeeds: 'bad-record',
     // A service that sends a bad record to the API has not lost it.
     unmet: ({ deadLetters }) =>
       deadLetters >= BAD_RECORDS ? null : { kind: 'dead-letters', actual: deadLetters, expected: BAD_RECORDS },
@@ -296,6 +303,7 @@ export const EXERCISES: readonly Exercise[] = [
         ],
       },
     ],
+    unmetNeeds: 'bad-message',
     unmet: ({ deadLetters }) => (deadLetters > 0 ? null : { kind: 'dead-letters', actual: 0, expected: 1 }),
   },
   {

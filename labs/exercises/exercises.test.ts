@@ -8,7 +8,7 @@ import { settingsOf } from '../check/service/setup/settings.ts';
 import { SLOW_CALL_MS } from '../check/service/timing.ts';
 import { EXERCISES, LANGUAGES, WORST_CASE } from './catalog.ts';
 import { addTicketFaults } from './faults/list.ts';
-import { failureOf } from './grade.ts';
+import { failureOf, gradeOfPasses } from './grade.ts';
 import { paragraph } from './layout.ts';
 import { PROJECTS, sourcesOf } from './projects.ts';
 import { ATTEMPTS } from './test/attempts.ts';
@@ -51,6 +51,7 @@ const PROMISES: Readonly<Record<string, readonly [string, string]>> = {
     `连续 ${WORST_CASE.rejectionSeconds} 秒匹配不到`,
   ],
   'sale-race': [`delayed by ${WORST_CASE.delaySeconds} second`, `延迟 ${WORST_CASE.delaySeconds} 秒`],
+  'sale-expiry': ['time to live may have expired', '可能都已经过期'],
   'sale-lost-response': ['take effect and lose its response', '已经生效，响应却丢了'],
   'sale-redis-outage': [
     `unreachable for ${WORST_CASE.rejectionSeconds} seconds`,
@@ -140,6 +141,29 @@ describe('a check that passes', () => {
   test("is inconclusive if the ticket's worst case did not happen", () => {
     expect(verdictOf({ runs: [run('evict', 'pass'), run('failing-call', 'pass')] })).toBe('pass');
     expect(verdictOf({ runs: [run('evict', 'pass'), run('failing-call', 'untried')] })).toBe('inconclusive');
+  });
+
+  test.for([
+    ['poison-message', 'bad-record'],
+    ['rabbitmq-consumer', 'bad-message'],
+  ] as const)('%s fails for a missing dead letter only if its bad record was sent', ([name, kind]) => {
+    const exercise = EXERCISES.find((each) => each.name === name)!;
+    const gradeOf = (...runs: ServiceResult['runs']) => failureOf({ ...resultWith('pass', ''), runs }, exercise, 'en');
+    expect(gradeOf(run(kind, 'pass'))).toMatchObject({ verdict: 'fail', kind: 'dead-letters' });
+    expect(gradeOf(run(kind, 'pass'), { ...run(kind, 'untried'), reason: 'It was not sent.' })).toEqual({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('It was not sent.'),
+    });
+  });
+
+  test('fails for never committing only if the service sent no commit, and not if a fault missed one', () => {
+    const gradeOf = (hasCommitted: boolean, outcome: 'pass' | 'untried') => {
+      const runs = [run('evict@OffsetCommit#1', outcome)];
+      return gradeOfPasses([{ ...resultWith('pass', ''), runs, hasCommitted }], EXERCISES[0]!, 'en');
+    };
+    expect(gradeOf(false, 'untried')).toEqual({ verdict: 'fail', kind: 'no-commit' });
+    expect(gradeOf(true, 'untried').verdict).toBe('inconclusive');
+    expect(gradeOf(true, 'pass').verdict).toBe('pass');
   });
 
   test('is inconclusive if the service stalled once', () => {

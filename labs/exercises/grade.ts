@@ -2,6 +2,7 @@
  * Grades a learner's service with the engine of `mqlab check`.
  *
  * Invariant: a grade says what was observed. It leaves out the checker's cause and fix, which give the solution away.
+ * Invariant: a fault that did not fire never fails a service. The grade is then inconclusive, and names the fault.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -10,11 +11,18 @@ import { join } from 'node:path';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { ACK } from '../check/service/broker-terms.ts';
 import type { CheckProgress } from '../check/service/options.ts';
-import { CheckSetupError, type ServiceResult, type StoryLine, type ViolationKind } from '../check/service/result.ts';
-import { type Exercise, isOnRabbitmq, TICKET_FAULTS, type Unmet, UnmetError } from './catalog.ts';
+import {
+  CheckSetupError,
+  type ServiceResult,
+  type StoryLine,
+  type TriedFault,
+  type ViolationKind,
+} from '../check/service/result.ts';
+import { type Exercise, InconclusiveError, isOnRabbitmq, TICKET_FAULTS, type Unmet, UnmetError } from './catalog.ts';
 import { errorReasonOf, inconclusiveReasonOf, storyNamesOf } from './observation.ts';
 import { OBSERVATION_WORDS } from './observation-words.ts';
 import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
+import type { Checked } from './run-check.ts';
 import type { Lang } from './text.ts';
 
 export type Grade =
@@ -68,6 +76,7 @@ export async function grade(submission: Submission): Promise<Grade> {
     return await runChecks(submission, await submission.command(scratch), scratch);
   } catch (error) {
     if (error instanceof UnmetError) return { verdict: 'fail', ...error.unmet };
+    if (error instanceof InconclusiveError) return { verdict: 'inconclusive', reason: error.message };
     if (!(error instanceof CheckSetupError)) throw error;
     const { exercise, lang = 'en' } = submission;
     if (ABOUT_SERVER.test(error.message)) throw new UsageError(`${RABBITMQ_WORDS[lang].unusable}\n${error.message}`);
@@ -90,19 +99,27 @@ async function runChecks(submission: Submission, command: readonly string[], scr
     onProgress,
     ...(broker && { broker }),
   };
-  const results: ServiceResult[] = [];
+  const results: Checked[] = [];
   for (const [at, check] of exercise.checks.entries()) {
     const result = await runCheck(exercise, check, join(scratch, `shop-${at}`), given, submission.redis);
     const failure = failureOf(result, exercise, lang);
     if (failure !== null) return failure;
     results.push(result);
   }
+  return gradeOfPasses(results, exercise, lang);
+}
+
+/** The grade if no check has failed. */
+export function gradeOfPasses(results: readonly Checked[], exercise: Exercise, lang: Lang): Grade {
   const tried = results.flatMap(({ runs }) => runs).filter(({ outcome }) => outcome === 'pass');
   // A consumer that never commits loses nothing, because it starts from the beginning every time.
   const isConsumer = exercise.checks.every(({ send }) => send === undefined);
-  const commit = isOnRabbitmq(exercise) ? ACK : 'OffsetCommit';
-  if (isConsumer && !tried.some(({ fault }) => fault.includes(`${commit}#`)))
-    return { verdict: 'fail', kind: 'no-commit' };
+  const isAtCommit = ({ fault }: TriedFault): boolean =>
+    fault.includes(`${isOnRabbitmq(exercise) ? ACK : 'OffsetCommit'}#`);
+  if (isConsumer && !tried.some(isAtCommit)) {
+    const committed = results.find(({ hasCommitted }) => hasCommitted);
+    return committed === undefined ? { verdict: 'fail', kind: 'no-commit' } : notCovered(committed, lang);
+  }
   const isRestartLeftOut =
     exercise.checks.some(({ faults }) => faults.includes(RESTART)) && !tried.some(({ kind }) => kind === RESTART);
   return { verdict: 'pass', faults: tried.length, ...(isRestartLeftOut && { untested: [RESTART] }) };
@@ -119,7 +136,8 @@ export function failureOf(result: ServiceResult, exercise: Exercise, lang: Lang)
   }
   if (result.verdict === 'inconclusive') return { verdict: 'inconclusive', reason: inconclusiveReasonOf(result, lang) };
   const unmet = exercise.unmet?.(result);
-  if (unmet) return { verdict: 'fail', ...unmet };
+  const hadNoChance = result.runs.some(({ kind, outcome }) => kind === exercise.unmetNeeds && outcome === 'untried');
+  if (unmet) return hadNoChance ? notCovered(result, lang) : { verdict: 'fail', ...unmet };
   // The checker can pass although a kind of fault was not tried. A grade needs every worst case of the ticket.
   const isMissed = (kind: string): boolean => {
     const own = result.runs.filter((each) => each.kind === kind);
@@ -127,8 +145,11 @@ export function failureOf(result: ServiceResult, exercise: Exercise, lang: Lang)
     // Each scenario of a sale is a different worst case.
     return untried > 0 && (untried === own.length || exercise.hasRedis === true);
   };
-  if ([...TICKET_FAULTS, RESTART].some(isMissed))
-    return { verdict: 'inconclusive', reason: inconclusiveReasonOf({ ...result, reasonId: 'coverage' }, lang) };
+  if ([...TICKET_FAULTS, RESTART].some(isMissed)) return notCovered(result, lang);
   const hasStalled = result.warnings.some(({ kind }) => kind === 'stall');
   return hasStalled ? { verdict: 'inconclusive', reason: OBSERVATION_WORDS[lang].stalledOnce } : null;
+}
+
+function notCovered(result: ServiceResult, lang: Lang): Grade {
+  return { verdict: 'inconclusive', reason: inconclusiveReasonOf({ ...result, reasonId: 'coverage' }, lang) };
 }

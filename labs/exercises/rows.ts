@@ -25,3 +25,16 @@ export async function rowsIn<Column extends string>(
     database.close();
   }
 }
+
+/** The names of the service's ordinary tables. */
+export async function tablesIn(copy: SqliteCopy): Promise<string[]> {
+  await copy.refresh();
+  const database = new DatabaseSync(copy.path);
+  try {
+    const isOrdinary = "type = 'table' AND name NOT LIKE 'sqlite%' AND sql NOT LIKE 'CREATE VIRTUAL%'";
+    const rows = database.prepare(`SELECT name FROM sqlite_master WHERE ${isOrdinary}`).all();
+    return rows.map(({ name }) => String(name));
+  } finally {
+    database.close();
+  }
+}

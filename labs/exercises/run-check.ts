@@ -1,14 +1,21 @@
 /** Runs one check of an exercise with the engine of `mqlab check`. */
 import { availableParallelism } from 'node:os';
-import { queueNamed } from '../check/service/broker-terms.ts';
+import { ACK, queueNamed } from '../check/service/broker-terms.ts';
 import { checkAndCollect } from '../check/service/check-service.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { CheckSetupError, type ServiceResult } from '../check/service/result.ts';
+import type { Rig } from '../check/service/rig/rig.ts';
 import { SqliteCopy } from '../check/service/stores/sqlite/copy.ts';
 import { type Check, type Exercise, isOnRabbitmq } from './catalog.ts';
+import { withDatabases } from './database/database.ts';
 import { addTicketFaults } from './faults/list.ts';
 import { rowsIn } from './rows.ts';
 import { withShops } from './sale/shop.ts';
+
+export interface Checked extends ServiceResult {
+  /** The service has sent an offset commit or an acknowledgement, whether or not a fault has hit one. */
+  readonly hasCommitted: boolean;
+}
 
 const ENV = { NODE_NO_WARNINGS: '1', KAFKAJS_NO_PARTITIONER_WARNING: '1' };
 const JOBS = 4;
@@ -27,16 +34,18 @@ export async function runCheck(
   stem: string,
   given: ServiceCheck,
   redis?: string,
-): Promise<ServiceResult> {
+): Promise<Checked> {
   // Each job would start its own RabbitMQ, which takes longer than it saves.
   const hasOwnServer = isOnRabbitmq(exercise) && given.broker === undefined;
   const jobs = Math.min(
     given.jobs ?? (hasOwnServer ? 1 : Math.min(JOBS, 2 * availableParallelism())),
     check.faults.length,
   );
-  const run = (count: number, path: string): Promise<ServiceResult> => {
-    const checkWith = (added: ServiceCheck): Promise<ServiceResult> =>
-      checkOn(count, exercise, { ...added, ...check, env: { ...added.env, ...check.env } }, path, given);
+  const run = (count: number, path: string): Promise<Checked> => {
+    const checkWith = (added: ServiceCheck): Promise<Checked> =>
+      withDatabases(databasesOf(count, path), given.cwd ?? '.', () =>
+        checkOn(count, exercise, { ...added, ...check, env: { ...added.env, ...check.env } }, path, given),
+      );
     return exercise.hasRedis
       ? withShops(databasesOf(count, path), redis, given.lang ?? 'en', checkWith)
       : checkWith({});
@@ -61,7 +70,7 @@ async function checkOn(
   { overlapping, ...check }: Check,
   stem: string,
   given: ServiceCheck,
-): Promise<ServiceResult> {
+): Promise<Checked> {
   addTicketFaults();
   const copies = databasesOf(jobs, stem).map((file) => new SqliteCopy(file));
   const options: ServiceCheck = {
@@ -81,8 +90,10 @@ async function checkOn(
     strict: true,
     stuckTimeout: check.stuckTimeout ?? STUCK_SECONDS,
   };
+  const rigs: Rig[] = [];
   try {
-    return await checkAndCollect(options, undefined, {
+    const result = await checkAndCollect(options, undefined, {
+      onRig: (rig) => rigs.push(rig),
       isBrief: true,
       ownsStores: true,
       plansMax: 1,
@@ -99,6 +110,8 @@ async function checkOn(
         typeof original.value !== 'string' &&
         value === String(original.value ?? ''),
     });
+    const apis = rigs.flatMap(({ conversation }) => [...conversation.traits.apis]);
+    return { ...result, hasCommitted: apis.some((api) => api === ACK || api.endsWith('OffsetCommit')) };
   } finally {
     for (const copy of copies) copy.close();
   }

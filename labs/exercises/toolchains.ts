@@ -24,8 +24,8 @@ interface Toolchain {
   command(site: Site, scratch: string): Promise<string[]>;
 }
 
-const PYTHON = join('.venv', IS_WINDOWS ? 'Scripts/python.exe' : 'bin/python');
-const CLASSPATH = 'target/mqlab/classpath.txt';
+export const PYTHON = join('.venv', IS_WINDOWS ? 'Scripts/python.exe' : 'bin/python');
+export const CLASSPATH = 'target/mqlab/classpath.txt';
 const CLASSES = 'target/mqlab/classes';
 
 const node: Toolchain = {
@@ -93,6 +93,6 @@ export async function install(language: Language, site: Site, onInstall?: () => 
   writeFileSync(stamp, manifest);
 }
 
-function jarsOf({ directory }: Site): string[] {
+export function jarsOf({ directory }: Pick<Site, 'directory'>): string[] {
   return readUserText(join(directory, CLASSPATH), 'source').trim().split(delimiter);
 }

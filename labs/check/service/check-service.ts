@@ -35,12 +35,17 @@ export function checkService(options: ServiceCheck): Promise<ServiceResult> {
 /**
  * `checkService`, which also gives its runs to a collector.
  *
- * @param tuning `combined` are the kinds that the rules and the random plans may use.
+ * @param tuning `combined` are the kinds that the rules and the random plans may use. `onRig` gets each rig.
  */
 export async function checkAndCollect(
   options: ServiceCheck,
   collector?: HistoryCollector,
-  { combined, footprint = new Footprint(), ...tuning }: Tuning & { readonly combined?: readonly string[] } = {},
+  {
+    combined,
+    onRig,
+    footprint = new Footprint(),
+    ...tuning
+  }: Tuning & { readonly combined?: readonly string[]; onRig?(rig: Rig): void } = {},
 ): Promise<ServiceResult> {
   checkTypes(options);
   const resolved = resolveSecrets(options);
@@ -53,6 +58,11 @@ export async function checkAndCollect(
       ...tuning,
       faults: { ...each.faults, ...(combined && combining(combined)) },
     }));
-    return checkOnRigs(tuned, Rig.open, { only, found, collector, tokenFor: (fault) => tokenOf(options, fault) });
+    const open: typeof Rig.open = async (...args) => {
+      const rig = await Rig.open(...args);
+      onRig?.(rig);
+      return rig;
+    };
+    return checkOnRigs(tuned, open, { only, found, collector, tokenFor: (fault) => tokenOf(options, fault) });
   });
 }

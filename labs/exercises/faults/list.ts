@@ -16,6 +16,7 @@ import { overlappingPublishes } from './overlapping-publishes.ts';
 import { publishedTwice } from './published-twice.ts';
 import { rebalance } from './rebalance.ts';
 import { rejectedWrite } from './rejected-write.ts';
+import { saleExpiry } from './sale-expiry.ts';
 import { saleDatabaseOutage, saleKafkaOutage, saleRedisOutage } from './sale-outages.ts';
 import { saleRace } from './sale-race.ts';
 import { saleKill, saleLostResponse } from './sale-steps.ts';
@@ -40,6 +41,7 @@ const TICKET_FAULTS: Readonly<Record<TicketFault, FaultPlugin>> = {
   'no-binding': noBinding,
   'sale-race': saleRace,
   'sale-lost-response': saleLostResponse,
+  'sale-expiry': saleExpiry,
   'sale-kill': saleKill,
   'sale-kafka-outage': saleKafkaOutage,
   'sale-redis-outage': saleRedisOutage,

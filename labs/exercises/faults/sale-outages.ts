@@ -7,9 +7,9 @@
 import type { FaultPlugin, Scene } from '../../check/service/faults/plugin.ts';
 import type { Interceptor, Outage } from '../../check/service/rig/conversation.ts';
 import { WORST_CASE } from '../catalog.ts';
+import { Database } from '../database/database.ts';
 import { Sale } from '../sale/sale.ts';
 import { REDIS } from '../sale/shop.ts';
-import { write } from './kill-in-transaction.ts';
 import { isRedisWrite, loseResponse } from './sale-steps.ts';
 import { endure } from './steps.ts';
 
@@ -76,14 +76,16 @@ export const saleRedisOutage = outageOf('Redis is unreachable after a write.', [
 /** The kill finds an order that waits only in memory. The run without it finds a consumer that has stopped. */
 export const saleDatabaseOutage = outageOf('Inserts keep failing.', ['errors', 'kill', CROWD], async (scene, sale) => {
   const { rig, fault } = scene;
-  if (!(await write(scene, (database) => database.exec(FAIL_INSERTS)))) return scene.skip(sale.words.staysLocked);
+  const database = await Database.of(scene);
+  if (!(await database?.inject(() => [FAIL_INSERTS]))) return;
   sale.noteFault('', sale.words.failing(SECONDS));
-  const restore = (): Promise<boolean> => write(scene, (database) => database.exec('DROP TRIGGER mqlab_outage'));
-  const heal = async (): Promise<void> => {
-    // A service that retries inside its transaction keeps the lock that ending the fault needs.
-    if (fault.point !== 'kill' && (await restore())) return;
+  const kill = (): void => {
     for (const instance of rig.running) sale.kill(instance, sale.words.killed(instance.name));
-    await restore();
+  };
+  const heal = (): Promise<void> => {
+    if (fault.point === 'kill') kill();
+    // A service that retries inside its transaction keeps the lock that ending the fault needs.
+    return database!.heal(['DROP TRIGGER IF EXISTS mqlab_outage'], kill);
   };
   await buyDuring(scene, sale, () => true, heal);
 });

@@ -1,11 +1,10 @@
 /** Races between two instances. Each call waits for one of the other instance, so both check before either writes. */
-import { DatabaseSync } from 'node:sqlite';
-import { attempt } from '../../check/service/attempt.ts';
 import type { FaultPlugin, Scene } from '../../check/service/faults/plugin.ts';
 import type { Interceptor } from '../../check/service/rig/conversation.ts';
 import type { Instance } from '../../check/service/rig/instance.ts';
 import { START_MS_MAX } from '../../check/service/timing.ts';
 import { WORST_CASE } from '../catalog.ts';
+import { Database } from '../database/database.ts';
 import { Sale } from '../sale/sale.ts';
 import { REDIS } from '../sale/shop.ts';
 import { SALE_WORDS } from '../sale/words.ts';
@@ -89,12 +88,11 @@ function lockstep({ rig }: Scene, sale: Sale, onMeeting: () => void): Intercepto
 }
 
 /** No proxy sees SQLite. Its write lock holds the writes, and lets the reads pass. */
-async function whileLocked({ rig, profile, skip }: Scene, sale: Sale, work: () => Promise<unknown>): Promise<void> {
-  const database = new DatabaseSync(rig.settings.env!.DATABASE_FILE!);
-  const lock = (): boolean => attempt(() => database.prepare('BEGIN IMMEDIATE').run()) !== undefined;
-  if (await rig.until(lock, profile.stuckMs)) sale.noteFault('', sale.words.locked);
-  else skip(sale.words.staysLocked);
-  await Promise.all([work(), rig.clock.sleep(DELAY_MS).finally(() => database.close())]);
+async function whileLocked(scene: Scene, sale: Sale, work: () => Promise<unknown>): Promise<void> {
+  const database = await Database.of(scene);
+  if (!(await database?.lock())) return;
+  sale.noteFault('', sale.words.locked);
+  await Promise.all([work(), scene.rig.clock.sleep(DELAY_MS).finally(() => database!.unlock())]);
 }
 
 /** The instance that publishes an order is killed, and none starts in its place. Recovery at startup is not enough. */

@@ -10,10 +10,11 @@ import type { FaultPlugin, Scene } from '../../check/service/faults/plugin.ts';
 import type { Action, Call, Interceptor } from '../../check/service/rig/conversation.ts';
 import { STEP_MS } from '../../check/service/timing.ts';
 import { WORST_CASE } from '../catalog.ts';
+import { Database } from '../database/database.ts';
+import { killInWrite, ROWS_MAX } from '../database/stall.ts';
 import { Sale } from '../sale/sale.ts';
 import { REDIS } from '../sale/shop.ts';
 import { SALE_WORDS } from '../sale/words.ts';
-import { addTriggers, dropTriggers, ROWS_MAX, write } from './kill-in-transaction.ts';
 
 interface Purchase {
   readonly total: number;
@@ -147,24 +148,33 @@ function stepNamer(sale: Sale, includesRelay: boolean): (call: Call) => string[]
 
 /** A trigger stalls the first row that is written for an order, then the second, and so on. */
 async function killAtEachRow(scene: Scene): Promise<void> {
-  const { rig } = scene;
-  for (let row = 1, isStalled = true; isStalled && row <= ROWS_MAX; row++) {
-    isStalled = false;
+  const database = await Database.of(scene);
+  for (let row = 1, isKilled = true; database !== undefined && isKilled && row <= ROWS_MAX; row++) {
     await Sale.run(scene, 1, async (sale) => {
       await sale.instance();
-      if (!(await write(scene, (database) => addTriggers(database, row)))) return scene.skip(sale.words.staysLocked);
-      let isOver = false;
-      const killIfStalled = async (): Promise<void> => {
-        while (!isStalled && !isOver) {
-          await rig.wait(STEP_MS / 2);
-          isStalled = !(await write(scene, () => {}, 2 * STEP_MS));
-        }
-        if (!isStalled && (await write(scene, dropTriggers))) return;
-        for (const instance of rig.running) sale.kill(instance, sale.words.killedInWrite(instance.name, row));
-        await write(scene, dropTriggers);
-      };
-      const purchase = sale.buy(1).then(() => sale.settle());
-      await Promise.all([killIfStalled(), purchase.finally(() => (isOver = true))]);
+      let purchase: Promise<unknown> | undefined;
+      let state: 'working' | 'finished' | 'overdue' = 'working';
+      const result = await killInWrite(scene, database, {
+        row,
+        start() {
+          purchase = sale.buy(1).then(() => sale.settle());
+          purchase.then(
+            () => (state = 'finished'),
+            () => (state = 'overdue'),
+          );
+          return () => state;
+        },
+        kill: (instance, isInWrite) =>
+          sale.kill(
+            instance,
+            isInWrite ? sale.words.killedInWrite(instance.name, row) : sale.words.killed(instance.name),
+          ),
+      });
+      isKilled = result === 'killed';
+      // After a skip, the sale is judged again, when no trigger can be the cause.
+      if (result !== 'skipped') await purchase;
     });
+    // Every order has a first row.
+    if (row === 1 && !isKilled) scene.skip(database.words.notSeen);
   }
 }

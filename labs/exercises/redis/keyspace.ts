@@ -83,6 +83,16 @@ export async function openKeyspace(url: string): Promise<Keyspace> {
   return { prefix, url: `redis://127.0.0.1:${gateway.port}`, redis: own.redis, close: cleanup.run };
 }
 
+/** The keys with this prefix that have a time to live. */
+export async function expiringKeysOf(redis: Redis, prefix: string): Promise<Buffer[]> {
+  const expiring: Buffer[] = [];
+  for await (const keys of redis.scanBufferStream({ match: `${prefix}*`, count: 1000 }) as AsyncIterable<Buffer[]>) {
+    const times = await Promise.all(keys.map((key) => redis.pttl(key)));
+    expiring.push(...keys.filter((_, at) => times[at]! >= 0));
+  }
+  return expiring;
+}
+
 function requireSuitable(info: string): void {
   if (/^cluster_enabled:1/m.test(info)) throw new Error('It is a Redis Cluster.');
   if (/^role:slave/m.test(info)) throw new Error('It is a replica.');

@@ -129,6 +129,10 @@ export class Sale {
     this.noteFault(instance.name, [text, 'SIGKILL']);
   }
 
+  namesItem(text: string): boolean {
+    return text.match(/item-\d+/g)?.includes(this.#item) ?? false;
+  }
+
   #isIn(text: string): boolean {
     const names = [this.#item, ...this.#clicks.flatMap(({ message, buyer }) => [message.id, buyer])];
     return text.match(/(item|order|buyer)-\d+/g)?.some((name) => names.includes(name)) ?? false;

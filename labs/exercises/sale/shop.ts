@@ -5,7 +5,7 @@ import type { ServiceCheck } from '../../check/service/options.ts';
 import type { Rig } from '../../check/service/rig/rig.ts';
 import { SqliteCopy } from '../../check/service/stores/sqlite/copy.ts';
 import { PLENTIFUL_ITEM } from '../catalog.ts';
-import { type Keyspace, openKeyspace } from '../redis/keyspace.ts';
+import { expiringKeysOf, type Keyspace, openKeyspace } from '../redis/keyspace.ts';
 import { startOwnRedis } from '../redis/server.ts';
 import { rowsIn } from '../rows.ts';
 import type { Lang } from '../text.ts';
@@ -22,6 +22,9 @@ export interface Shop {
   readonly prefix: string;
   offer(item: string, total: number): Promise<void>;
   stocksOf(items: readonly string[]): Promise<(string | null)[]>;
+  /** The keys that have a time to live. */
+  expiringKeys(): Promise<Buffer[]>;
+  expire(keys: readonly Buffer[]): Promise<void>;
   orders(): Promise<(Order & { readonly item: string })[]>;
 }
 
@@ -60,6 +63,10 @@ export async function withShops<T>(
           await redis.mset(`${prefix}stock:${item}`, total, `${prefix}total:${item}`, total).catch(unusable);
         },
         stocksOf: (items) => redis.mget(items.map((item) => `${prefix}stock:${item}`)).catch(unusable),
+        expiringKeys: () => expiringKeysOf(redis, prefix).catch(unusable),
+        async expire(keys) {
+          if (keys.length > 0) await redis.unlink(...keys).catch(unusable);
+        },
         orders: () => rowsIn(copy, 'orders', ['id', 'item', 'buyer']),
       });
       await SHOPS.get(prefix)!.offer(PLENTIFUL_ITEM, PLENTY);

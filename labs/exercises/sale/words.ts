@@ -92,11 +92,14 @@ const en = {
     `Inserts into the table orders failed for the next ${seconds} s.`,
     'inserts fail',
   ],
+  expired: (key: string): Wording => [
+    `Much later, every key with a time to live had expired, including ${key}.`,
+    'keys expire',
+  ],
   healed: ['The fault ended.', 'fault ends'] as Wording,
   noSecond: 'A second instance did not start. Two must be able to run at once.',
   noStep: 'The service made no call at which the fault could happen.',
   tooManySteps: 'The service makes too many different calls to try a fault at each.',
-  staysLocked: 'The service keeps its database locked.',
 };
 
 export type SaleWords = typeof en;
@@ -158,11 +161,11 @@ const zh: SaleWords = {
   rejecting: (seconds) => [`接下来 ${seconds} 秒，Kafka 拒绝写入这件商品的订单。`, '拒绝写入'],
   unreachable: (seconds) => [`接下来 ${seconds} 秒连不上 Redis。`, '连不上'],
   failing: (seconds) => [`接下来 ${seconds} 秒，往 orders 表插入都会报错。`, '写库失败'],
+  expired: (key) => [`很久以后，设了过期时间的 key 都过期了，包括 ${key}。`, 'key 过期'],
   healed: ['故障结束。', '故障结束'],
   noSecond: '第二个实例没能启动。服务必须能同时运行两个实例。',
   noStep: '服务没有发出可以注入这个故障的调用。',
   tooManySteps: '服务发出的调用种类太多，无法逐个注入故障。',
-  staysLocked: '服务一直锁着数据库。',
 };
 
 export const SALE_WORDS: Readonly<Record<Lang, SaleWords>> = { en, zh };

@@ -35,7 +35,7 @@ const watching = (onConflict: string): Edit => [
     own.disconnect();
   }`,
 ];
-const IN_CI = ['a lock in the process', 'returns the stock after a failed send'];
+const IN_CI = ['remembers a buyer for a day', 'a lock in the process', 'returns the stock after a failed send'];
 
 function variant(what: string, expected: Variant['expected'], ...edits: Edit[]): Variant {
   return {
@@ -72,6 +72,7 @@ export const SALE_VARIANTS: readonly Variant[] = [
   ),
   variant('checks the stock before the buyer', 'unwanted-order', [/( {2}if redis.call.*\n)(.*\n)/, '$2$1']),
   variant('remembers a buyer for 5 seconds', 'ordered-twice', [PENDING, "$& redis.call('EXPIRE', KEYS[2], 5)"]),
+  variant('remembers a buyer for a day', 'ordered-twice', [PENDING, "$& redis.call('EXPIRE', KEYS[2], 86400)"]),
   variant('keeps the last unit', 'refused', ['<= 0', '<= 1']),
   variant('refuses everybody', 'error', [RESERVE, 'throw new Conflict();']),
   variant('a script and then a send', ['stranded', 'no-order'], ...sendingInline('await retry(() => publish(body))')),
@@ -96,6 +97,45 @@ export const SALE_VARIANTS: readonly Variant[] = [
   variant('says sold out after a conflict', ['unwanted-order', 'refused'], watching('throw new Conflict();')),
   variant('no primary key', 'ordered-twice', [' PRIMARY KEY', '']),
   variant('commits before the insert', 'no-order', [STORE, 'void $&']),
+  variant(
+    'a relay with a lease, and a cache that expires',
+    'pass',
+    [
+      'async function relay() {',
+      `$&
+      await redis.set(key('lease'), process.pid, 'PX', 3000, 'NX');
+      if ((await redis.get(key('lease'))) !== String(process.pid)) return;`,
+    ],
+    [PENDING, "$& redis.call('SET', KEYS[2] .. ':last', ARGV[1], 'EX', 3600)"],
+  ),
+  variant(
+    'a log of clicks in SQLite ranks the buyers, without Lua',
+    'pass',
+    [
+      'function store(',
+      "database.exec('CREATE TABLE IF NOT EXISTS clicks (id, item, buyer, total, isSent, UNIQUE (item, buyer))');\n$&",
+    ],
+    [
+      RESERVE,
+      `const total = Number(await redis.get(key('total:' + item)));
+      database.prepare('INSERT OR IGNORE INTO clicks VALUES (?, ?, ?, ?, 0)').run(JSON.parse(body).id, item, buyer, total);
+      const first = database.prepare('SELECT buyer FROM clicks WHERE item = ? ORDER BY rowid LIMIT ?').all(item, total);
+      if (!first.some((row) => row.buyer === buyer)) throw new Conflict();`,
+    ],
+    [
+      RELAY,
+      `async function relay() {
+        const ranked = 'SELECT *, row_number() OVER (PARTITION BY item ORDER BY rowid) AS place FROM clicks';
+        const due = database.prepare('SELECT * FROM (' + ranked + ') WHERE place <= total AND NOT isSent').all();
+        for (const { id, item, buyer, total, place } of due) {
+          await redis.zadd(key('sold:' + item), place, buyer);
+          await redis.set(key('stock:' + item), total - (await redis.zcard(key('sold:' + item))));
+          await publish(JSON.stringify({ id, item, buyer }));
+          database.prepare('UPDATE clicks SET isSent = 1 WHERE id = ?').run(id);
+        }
+      }`,
+    ],
+  ),
   variant('WATCH and MULTI', 'pass', watching('')),
   variant(
     'a stream with a consumer group',
