@@ -45,6 +45,7 @@ export default defineConfig({
     // `vi.mock` replaces only the imports of a module that Vitest loads.
     server: { deps: { external: [productCode], inline: [/\/labs\/cli\/(?:lab|exercise)-run\.ts$/] } },
     setupFiles: ['core/test/save-compile-cache.ts', 'labs/test/setup.ts'],
+    globalSetup: ['labs/test/run-directory.ts'],
     sequence: { sequencer: KindByKind },
     reporters: [new Summary(), ...(process.env.MQLAB_NO_SKIPS === '1' ? [new NoSkips()] : [])],
     projects: TEST_KINDS.map((kind) => ({

@@ -79,6 +79,9 @@ const programs: Record<string, string> = {
   'core/testing/test-node': join(TOP, 'core/testing/test-node.ts'),
 };
 for (const name of labNames()) programs[`labs/catalog/${name}/lab`] = join(TOP, 'labs/catalog', name, 'lab.ts');
+// CI grades the course's solutions with these.
+for (const name of ['grade/grader', 'sources', 'toolchains'])
+  programs[`labs/course/${name}`] = join(TOP, 'labs/course', `${name}.ts`);
 const tool = await rolldown({ ...common, input: programs, plugins: [placesPlugin(TOP, 'esm', modules)] });
 await tool.write({
   ...output,

@@ -25,22 +25,21 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { kafkaClasspath } from '../../core/test/foreign/java.ts';
 import { githubScript } from '../docs/test/ci-recipes.ts';
 import { MANUALS, parse, read } from '../docs/test/markdown.ts';
-import { required, runAsUser, systemNode } from './test/run-as-user.ts';
+import { hasJest, INSTALL_MS_MAX, installedPackage } from './test/installed.ts';
+import { runAsUser, systemNode } from './test/run-as-user.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const EXAMPLES = join(ROOT, 'core/testing/examples');
-const INSTALL_MS_MAX = 600_000;
 /** On a busy machine. */
 const TEST_MS_MAX = 300_000;
-const JEST = 'jest@30';
-const hasJest = process.env.MQLAB_JEST !== '0';
 /** What @platformatic/kafka needs. */
 const PLATFORMATIC_SINCE = 22;
 
 const nodes = [systemNode, ...(process.env.MQLAB_NODES ?? '').split(delimiter).filter((path) => path !== '')];
 
 const tempDir = mkdtempSync(join(tmpdir(), 'mqlab-package-'));
-const app = join(tempDir, 'app');
+let app: string;
+let tarball: string;
 let problem: string | null = null;
 
 const run = (command: string, args: readonly string[], node = systemNode, cwd = app) =>
@@ -53,20 +52,13 @@ async function expectRun(command: string, args: readonly string[], node?: string
 }
 
 beforeAll(async () => {
-  mkdirSync(app);
-  writeFileSync(join(app, 'package.json'), '{ "private": true }');
-  const packed = await run('npm', ['pack', '--pack-destination', tempDir], systemNode, ROOT);
-  expect(packed.code, packed.errors).toBe(0);
-  const file = readdirSync(tempDir).find((name) => name.endsWith('.tgz'))!;
-  const source = process.env.MQLAB_GIT === '1' ? `git+file://${ROOT}` : join(tempDir, file);
-  const more = hasJest ? [JEST] : [];
-  const installed = await run('npm', ['install', '--prefer-offline', source, ...more]);
-  if (required !== undefined) expect(installed.code, installed.errors).toBe(0);
-  if (installed.code !== 0) {
-    problem = `nothing can be installed here: ${installed.errors.split('\n')[0]}`;
+  const installed = await installedPackage();
+  if ('missing' in installed) {
+    problem = installed.missing;
     console.log(`package: skipped, ${problem}`);
     return;
   }
+  ({ app, tarball } = installed);
   // The user's other packages are taken from the checkout.
   for (const name of ['kafkajs', '@platformatic/kafka', 'vitest', '@types/node', 'undici-types']) {
     const place = join(app, 'node_modules', name);
@@ -321,8 +313,7 @@ test('the package type-checks in strict TypeScript, and works with vitest', asyn
 test("the CI recipes install the command and the tutorial's service without a package.json", async ({ skip }) => {
   if (problem !== null) skip(problem);
   const cwd = mkdtempSync(join(tempDir, 'recipe-'));
-  const packed = readdirSync(tempDir).find((name) => name.endsWith('.tgz'))!;
-  cpSync(join(tempDir, packed), join(cwd, 'ci/mqlab.tgz'));
+  cpSync(tarball, join(cwd, 'ci/mqlab.tgz'));
   const script = [
     'export npm_config_prefix="$PWD/global" npm_config_prefer_offline=true',
     githubScript('push')[0],

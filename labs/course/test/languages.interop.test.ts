@@ -5,20 +5,16 @@ import { runTool } from '@mqlab/bench/toolchains/build.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import fc from 'fast-check';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { skipped } from '../../../core/test/foreign/harness.ts';
-import { WORDS } from '../../exercises/words.ts';
 import { type Grader, SEARCH } from '../grade/grader.ts';
 import type { Failure } from '../grade/run.ts';
 import { sourcesOf } from '../sources.ts';
 import { buildProgram, MAIN_FILES } from '../toolchains.ts';
-import { createCourse, STAGES } from '../workspace.ts';
-import { type Attempt, type Edit, NEXT_FAILURES, withGrader } from './attempt.ts';
+import { createCourse } from '../workspace.ts';
+import { type Attempt, type Edit, withGrader } from './attempt.ts';
 import { gradeCountingStarts } from './count-starts.ts';
+import { isMissing, MISSING, type Ported } from './missing.ts';
 
-type Ported = 'python' | 'java';
 type Mistake = readonly [title: string, stage: number, kind: Failure['kind'], edit: Edit];
-
-const MISSING = { python: WORDS.en.missing.python39, java: WORDS.en.missing.jdk };
 
 const MISTAKES: Readonly<Record<Ported, readonly Mistake[]>> = {
   python: [
@@ -64,13 +60,6 @@ function grade(attempt: Attempt): Promise<Failure | null> {
   return withGrader(attempt, (grader) => failureOf(grader, attempt.stage));
 }
 
-async function isMissing(language: Ported): Promise<boolean> {
-  return withGrader({ stage: 0, language }, async () => false).catch((error: Error) => {
-    if (error.message !== MISSING[language]) throw error;
-    return skipped(`the course in ${language}`, error.message);
-  });
-}
-
 function workspace(language: Ported): { directory: string; scratch: string } {
   const scratch = mkdtempSync(join(tmpdir(), 'mqlab course '));
   onTestFinished(() => rmSync(scratch, { recursive: true, force: true }));
@@ -90,13 +79,6 @@ const skips = { python: await isMissing('python'), java: await isMissing('java')
 
 for (const language of ['python', 'java'] as const) {
   describe.skipIf(skips[language])(language, () => {
-    test.for([0, ...STAGES])('the program of stage %i passes its stage and fails the next', (stage) =>
-      withGrader({ stage, language }, async (grader) => {
-        if (stage > 0) expect(await failureOf(grader, stage)).toBeNull();
-        if (stage < STAGES.length) expect((await failureOf(grader, stage + 1))?.kind).toBe(NEXT_FAILURES[stage]);
-      }),
-    );
-
     test.for(MISTAKES[language])('%s fails stage %i', async ([, stage, kind, edit]) => {
       vi.stubEnv('PYTHONHASHSEED', '0');
       expect((await grade({ stage, language, edits: [edit] }))?.kind).toBe(kind);

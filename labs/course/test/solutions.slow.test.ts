@@ -8,10 +8,10 @@ import { type Search, searchOf } from '../plans/stage-plans.ts';
 import { elect, ONE } from '../plans/steps.ts';
 import { planOfToken, tokenOf } from '../plans/token.ts';
 import { STAGES } from '../workspace.ts';
-import { NEXT_FAILURES, withGrader } from './attempt.ts';
+import { withGrader } from './attempt.ts';
 import { OTHER_DESIGNS } from './other-designs.ts';
 
-async function expectPass(grader: Grader, stage: number, search?: Search): Promise<void> {
+async function expectPass(grader: Grader, stage: number, search: Search): Promise<void> {
   const { failure, crashes } = await grader.grade(stage, search, (_, { script }) => {
     const plan = { stage, seed: 1, ...script };
     expect(planOfToken(tokenOf(plan))).toEqual(plan);
@@ -19,15 +19,6 @@ async function expectPass(grader: Grader, stage: number, search?: Search): Promi
   expect(failure && feedbackOf(failure, 'en').join('\n\n')).toBeNull();
   expect(crashes > 0).toBe(stage > 1);
 }
-
-test.each([0, ...STAGES])(
-  'the Node solution of stage %i passes it, and fails the next for the reason in its story',
-  (stage) =>
-    withGrader({ stage }, async (grader) => {
-      if (stage > 0) await expectPass(grader, stage);
-      if (stage < STAGES.length) expect((await grader.grade(stage + 1)).failure?.kind).toBe(NEXT_FAILURES[stage]);
-    }),
-);
 
 test.each(STAGES.slice(0, -1))('the last solution still passes stage %i', (stage) =>
   withGrader({ stage: STAGES.length }, (grader) => expectPass(grader, stage, searchOf(2, 0))),

@@ -1,9 +1,11 @@
+// Every grade runs from the installed package, on MQLAB_PACKAGE_NODE.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
 import amqp from 'amqplib';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { skipped } from '../../../core/test/foreign/harness.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../check/harness/rabbitmq.ts';
+import { INSTALL_MS_MAX, installedPackage, packageNode } from '../../package/test/installed.ts';
 import { isOnRabbitmq } from '../catalog.ts';
 import { ATTEMPTS, type Attempt } from './attempts.ts';
 import { CHECK_MS_MAX, dependenciesOf, type Outcome, submit } from './submit.ts';
@@ -14,6 +16,7 @@ const NO_VERDICT = ['no grade', 'error', 'inconclusive'];
 const WITH_JOBS = /^(early-commit|double-charge|dual-write) node (starter|solution)$/;
 /** The step that a story must have, because it is the cause. */
 const CAUSES: Readonly<Record<string, RegExp>> = {
+  'flash-sale node remembers a buyer for a day': /had expired, including buyers:item-\d+/,
   'dual-write node starter': /had already written order-\d+ to the table orders/,
   'double-charge node wrong-offset-key-parallel-calls': /\(Idempotency-Key: ([^)]+)\).*\(Idempotency-Key: (?!\1\))/,
 };
@@ -48,22 +51,25 @@ async function checkQueue(url: string, queue: string): Promise<void> {
 async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> {
   const missing = isOnRabbitmq(attempt.exercise) ? whyNoRabbitmq() : null;
   if (missing !== null) return { missing };
+  const installed = await installedPackage();
+  if ('missing' in installed) return installed;
   const url = urlFor(attempt);
   nextStartAtMs = Math.max(performance.now(), nextStartAtMs + START_INTERVAL_MS);
   await sleep(Math.max(0, nextStartAtMs - performance.now()));
   // Many checks already share the cores, and each further job costs a start and a run without faults.
   const jobs = WITH_JOBS.test(attempt.title) ? undefined : 1;
-  const outcome = await submit(attempt, { broker: url, jobs });
+  const outcome = await submit(attempt, { broker: url, jobs, launcher: installed.launcher, node: packageNode });
   const isUnjudged = 'grade' in outcome && NO_VERDICT.includes(outcome.grade);
   return isUnjudged && tries > 1 ? gradeOf(attempt, tries - 1) : outcome;
 }
 
 beforeAll(async () => {
+  await installedPackage();
   for (const { exercise, language } of attempts) await dependenciesOf(exercise, language);
   // Beside running grades, the server would get little CPU time, and those that wait for it would hold up the others.
   if (whyNoRabbitmq() === null)
     rabbitmq = await startSharedRabbitmq(attempts.filter(({ exercise }) => isOnRabbitmq(exercise)).length);
-}, CHECK_MS_MAX);
+}, INSTALL_MS_MAX + CHECK_MS_MAX);
 afterAll(() => rabbitmq?.stop());
 
 test.concurrent.for(attempts.map((each) => [each.title, each.expected.join(' or '), each] as const))(

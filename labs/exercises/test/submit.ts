@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildOnce, cachePath, type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { gradeEnv } from '../../package/test/installed.ts';
 import type { Exercise, Language } from '../catalog.ts';
 import { PROJECTS } from '../projects.ts';
 import { isRedisInstalled } from '../redis/server.ts';
@@ -47,11 +48,13 @@ interface Options {
   readonly jobs?: number | undefined;
   /** The `mqlab.js` to run. */
   readonly launcher?: string;
+  /** The Node.js that runs it, and a service in JavaScript. */
+  readonly node?: string;
 }
 
 export async function submit(
   { exercise, language, source }: Attempt,
-  { broker, jobs, launcher = CLI }: Options = {},
+  { broker, jobs, launcher = CLI, node = process.execPath }: Options = {},
 ): Promise<Outcome | Missing> {
   if (exercise.hasRedis && !isRedisInstalled()) return { missing: SALE_WORDS.en.noServer };
   const dependencies = await dependenciesOf(exercise, language);
@@ -67,7 +70,7 @@ export async function submit(
     const beganMs = performance.now();
     const flags = Object.entries({ broker, jobs }).flatMap(([name, value]) => (value ? `--${name}=${value}` : []));
     const args = [launcher, 'exercise', 'check', directory, '--json', ...flags];
-    const { code, text } = await runTool(process.execPath, args, CHECK_MS_MAX);
+    const { code, text } = await runTool(node, args, CHECK_MS_MAX, undefined, gradeEnv());
     const { kind, verdict = 'no grade', untested = [] } = JSON.parse(/^\{"exercise".*/m.exec(text)?.[0] ?? '{}');
     // A service that did not start must not count as one that did nothing.
     const isIdle = verdict === 'error' && /none of them (appeared|reached)/.test(text);
