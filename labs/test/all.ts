@@ -10,6 +10,7 @@ const STEPS: readonly (readonly [script: string, env?: Record<string, string>])[
   ['lint'],
   ['test'],
   ['test:long'],
+  ['test:platforms'],
   ['test:interop -- core/test/foreign', { MQLAB_FOREIGN_PROXY: '1' }],
   [`generated-services -- --seed ${seed}`],
   [`generated-services -- --bugs --seed ${seed}`],

@@ -1,5 +1,6 @@
 // `npm run test:install`: downloads and builds the libraries that `npm run test:interop` needs. It writes only to
 // caches. Java, Maven, Go and Python must be installed. Exits with 1 if a step fails, after it has run the others.
+
 import { join, resolve } from 'node:path';
 import { type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
 import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
@@ -11,6 +12,7 @@ import { CLIENTS } from '@mqlab/core/test/registry/clients.ts';
 import { buildPrograms, type Language } from '../check/harness/programs.ts';
 import { EXERCISES, type Language as ExerciseLanguage } from '../exercises/catalog.ts';
 import { dependenciesOf } from '../exercises/test/submit.ts';
+import { ARM64, runtimeOf, WINDOWS } from '../package/platforms/test/systems.ts';
 
 type Step = readonly [name: string, run: () => Promise<object | Missing>];
 
@@ -75,6 +77,7 @@ const LISTS: readonly (readonly Step[])[] = [
   [['the Python clients', () => pythonEnvironment(at('core/test/foreign/python/requirements.txt'))], corpus('python')],
   [['the Python frameworks', () => buildPrograms(at('labs/check/defaults'), 'workers')], exercises('python')],
   [registryClient('python'), registryClient('node'), exercises('node')],
+  [WINDOWS, ARM64].map((each): Step => [`Node.js for ${each.os} on ${each.cpu}`, () => runtimeOf(each)]),
 ];
 
 async function install(steps: readonly Step[]): Promise<void> {

@@ -27,7 +27,7 @@ const INTEROP_CALL =
 
 const files = sourceFiles();
 const tests = files.filter(({ path }) => path.endsWith('.test.ts'));
-const isInterop = ({ path }: SourceFile): boolean => path.endsWith('.interop.test.ts');
+const isInterop = ({ path }: SourceFile): boolean => /\.(interop|platforms)\.test\.ts$/.test(path);
 
 /** What a test uses besides Node.js, directly or through test helpers. */
 function outsideNeeds(start: SourceFile): string[] {

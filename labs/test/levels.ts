@@ -1,7 +1,9 @@
 /** What the name of a test file says about it. `labs/docs/contributing.md` explains how to choose one. */
 
+/** The levels that CI runs. */
 export const LEVELS = ['quick', 'slow', 'interop'] as const;
-export type Level = (typeof LEVELS)[number];
+/** Only `npm run test:platforms` runs the last. */
+export type Level = (typeof LEVELS)[number] | 'platforms';
 
 export interface TestKind {
   /** The name of its Vitest project. */
@@ -21,6 +23,7 @@ export const TEST_KINDS: readonly TestKind[] = [
   { name: 'waiting', suffix: '.waiting.interop.test.ts', level: 'interop', isolation: 'process' },
   { name: 'slow', suffix: '.slow.test.ts', level: 'slow', isolation: 'shared' },
   { name: 'alone', suffix: '.alone.interop.test.ts', level: 'interop', isolation: 'machine' },
+  { name: 'platforms', suffix: '.platforms.test.ts', level: 'platforms', isolation: 'machine' },
 ];
 
 /** The longest suffix that matches decides. Returns undefined if the file is not a test. */

@@ -4,11 +4,13 @@
  * mqlab has no native SQLite before Node.js 22.13, but a service that runs has one. So each language's own library is
  * a candidate, and no exercise needs anything that its service does not need.
  */
+
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { basePython } from '@mqlab/bench/toolchains/python.ts';
 import { exerciseFile } from '../catalog.ts';
 import { CLASSPATH, jarsOf, PYTHON } from '../toolchains.ts';
-import { basePython, JVM_FLAGS } from '../tools.ts';
+import { JVM_FLAGS } from '../tools.ts';
 
 export type Command = readonly [program: string, ...args: string[]];
 

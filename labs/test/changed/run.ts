@@ -26,7 +26,7 @@ if (changed.length === 0) {
 const exists = (path: string): boolean => existsSync(join(ROOT, path));
 const read = (path: string): string => (exists(path) ? readFileSync(join(ROOT, path), 'utf8') : '');
 const selection = new TestSelector(paths, read).select(changed);
-const tests = [...selection.keys()].filter(exists);
+const tests = [...selection.keys()].filter((path) => exists(path) && kindOf(path)?.level !== 'platforms');
 const counts = LEVELS.map((level) => {
   const isOfLevel = (path: string): boolean => kindOf(path)?.level === level && exists(path);
   return `${tests.filter(isOfLevel).length} of ${paths.filter(isOfLevel).length} ${level}`;
