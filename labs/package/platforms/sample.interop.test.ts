@@ -11,7 +11,7 @@ import { onArm64, underWine } from './test/systems.ts';
 import { addressOf, outputOf, useSystem } from './test/use-system.ts';
 
 const TOPIC = { topic: 'orders', partition: 0 };
-const BROKER = ['broker', '--port', '0', '--dir', 'data'];
+const BROKER = ['broker', '--port', '0', '--data', 'data'];
 
 /** It charges before it commits, without an idempotency key. Under Wine 8, `fetch` cannot connect. */
 const SERVICE = `const { request } = require('node:http');
