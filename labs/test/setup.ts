@@ -12,6 +12,9 @@ declare module 'vitest' {
 
 const TICKS_PER_SECOND = 100;
 
+// The tests expect printed commands for a POSIX shell, also on Windows.
+process.env.SHELL ??= 'sh';
+
 // Files that share a worker share the product code. Each gets its own test helpers, whose hooks belong to one file.
 vi.resetModules();
 

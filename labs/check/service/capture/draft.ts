@@ -1,11 +1,12 @@
 /** Turns a published message into the options that would send exactly that message again. */
 import { attempt } from '../attempt.ts';
+import { escapedBytes, UNESCAPE } from '../codecs/escaped-bytes.ts';
 import { isText } from '../codecs/schemaless.ts';
 import { formatNote, keyIn } from '../codecs/suggest.ts';
 import { splitFrame } from '../codecs/wire-format.ts';
 import type { ServiceCheck } from '../options.ts';
 import type { Publication } from '../rig/publication.ts';
-import { escapedBytes, fieldsInBytes, UNESCAPE } from './fields.ts';
+import { fieldsInBytes } from './fields.ts';
 import { CaptureError } from './producer.ts';
 
 export type Draft = ServiceCheck & { readonly message: string; readonly headers: Readonly<Record<string, string>> };

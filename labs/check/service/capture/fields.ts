@@ -38,15 +38,6 @@ export function fieldsInBytes(escaped: string): Field[] {
   }));
 }
 
-/** The command that turns `escapedBytes` back into bytes. */
-export const UNESCAPE = 'printf %b "$(cat)"';
-
-export function escapedBytes(bytes: Buffer): string {
-  return bytes
-    .toString('latin1')
-    .replace(/[^\w .,:;/@-]/g, (each) => `\\0${each.charCodeAt(0).toString(8).padStart(3, '0')}`);
-}
-
 function wordsIn(text: string, path: readonly string[], offset: number): Field[] {
   const words = [...text.matchAll(WORD)].filter((each) => each[1]);
   return words.map(({ 0: word, index: start }, index) => {

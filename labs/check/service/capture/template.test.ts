@@ -1,5 +1,5 @@
-import { execSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
+import { commandEncoder } from '../codecs/encode-command.ts';
 import { extractSecrets } from '../secrets/extract.ts';
 import { resolveSecrets } from '../secrets/resolve.ts';
 import { maskerOf } from '../secrets/sources.ts';
@@ -122,13 +122,13 @@ describe('the id of a captured message', () => {
     expect(templateFor(() => '{"action":"refresh"}')).toBeUndefined();
   });
 
-  test('can be a UUID in a binary format, whose other bytes stay as they are', () => {
+  test('can be a UUID in a binary format, whose other bytes stay as they are', async () => {
     const bytesWith = (id: string) =>
       Buffer.concat([Buffer.from(Array.from({ length: 256 }, (_, at) => 255 - at)), Buffer.from(`7$${id}t\n`)]);
     const { options } = templateFor((run) =>
       draftOf({ body: bytesWith(uuid('a', run)), headers: {}, routes: new Map(), notes: [] }, []),
     )!;
-    expect(execSync(options.encode!, { input: options.message.replace('{id}', uuid('b', 3)) })).toEqual(
+    expect(await commandEncoder(options.encode!, '.')(options.message.replace('{id}', uuid('b', 3)))).toEqual(
       bytesWith(uuid('b', 3)),
     );
   });

@@ -4,12 +4,14 @@ import { spawn } from 'node:child_process';
 import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { CheckSetupError } from '../result.ts';
+import { UNESCAPE, unescapedBytes } from './escaped-bytes.ts';
 
 const RUN_MS_MAX = 30_000;
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 
 /** The returned function runs one process at a time, however many messages are waiting. */
 export function commandEncoder(command: string, cwd: string): (text: string) => Promise<Buffer> {
+  if (command === UNESCAPE && !platformHas('posix-shell')) return async (text) => unescapedBytes(text);
   let previous: Promise<unknown> = Promise.resolve();
   return (text) => {
     const result = previous.then(() => run(command, cwd, text));

@@ -59,7 +59,9 @@ export function classPathOf(words: readonly string[], cwd: string, classPathVari
   // A build tool or a script starts the service from its project.
   if (entries.length === 0) {
     entries.push(join(cwd, 'src/main/resources'));
-    const isNative = /^(node|python|ruby|go|npm|npx|deno|bun|dotnet|php)[\d.]*(\.exe)?$/.test(basename(words[0] ?? ''));
+    const isNative = /^(node|py|python|ruby|go|npm|npx|deno|bun|dotnet|php)[\d.]*(\.exe|\.cmd)?$/.test(
+      basename(words[0] ?? ''),
+    );
     if (isNative) return { files, libraries: '', notes };
     libraries.push(...BUILD_FILES.flatMap((name) => readHeadIfAny(join(cwd, name)) ?? []));
   }

@@ -13,6 +13,8 @@ interface Reach {
 
 const SCRIPT_BYTES_MAX = 16 * 1024;
 const PLACES_MAX = 16;
+/** Windows starts a batch file without its extension. */
+const EXTENSIONS = process.platform === 'win32' ? ['', '.cmd', '.bat'] : [''];
 const SHELL = /^#!.*\b(ba|da|z|k)?sh\b/;
 /** A path may start with a variable or a substitution, such as `$(dirname "$0")/` or `%~dp0`. Only its rest is known. */
 const EXPANSION_END = /(\$\w+|[)}`]|%\w+%)["']?[/\\]|%~dp0/g;
@@ -24,8 +26,9 @@ export function reachOf(words: readonly string[], cwd: string): Reach {
   const scripts = new Map(scriptsOf(words, cwd).map((each) => [each.path, each]));
   const followed = new Set<string>();
   const visit = (word: string): void => {
-    for (const base of [...directories]) {
-      const path = resolve(base, word === 'make' ? 'Makefile' : word);
+    const names = word === 'make' ? ['Makefile'] : EXTENSIONS.map((each) => word + each);
+    for (const [base, name] of [...directories].flatMap((each) => names.map((name) => [each, name] as const))) {
+      const path = resolve(base, name);
       const stat = attempt(() => statSync(path, { throwIfNoEntry: false }));
       if (stat === undefined || followed.has(path) || directories.size + followed.size >= PLACES_MAX) continue;
       if (stat.isDirectory()) {

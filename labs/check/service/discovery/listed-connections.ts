@@ -12,7 +12,7 @@ import { portOf, type Watched } from './connections.ts';
 /** The pause after a listing, as a multiple of the time that it took. */
 const PAUSE_FACTOR = 2;
 
-export interface Tables {
+interface Tables {
   readonly sockets: Pick<typeof socketTable, 'list' | 'listSync'>;
   readonly processes: Pick<typeof processTable, 'list' | 'listSync'>;
 }

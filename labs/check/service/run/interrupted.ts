@@ -2,7 +2,7 @@
 import { retiresGracefully } from '../faults/instances.ts';
 import type { Search } from '../faults/profile.ts';
 import type { Sighting } from '../judge/sightings.ts';
-import { NoReferenceError } from './reference.ts';
+import { NoReferenceError } from './no-reference.ts';
 
 const REASON =
   'This system has no SIGTERM, so mqlab had to kill an instance that had not committed its work. That may have caused what it saw next, and crashes are not among the faults of this check. Add kill to --faults, or run the check on Linux, WSL or macOS.';

@@ -19,9 +19,6 @@ import type { Sample, Sampler } from './sampler.ts';
 const BURST_SIZES = [4, 7];
 const REPEATED_RECORDS = 5;
 
-/** No effect is left by which to judge a message. */
-export class NoReferenceError extends Error {}
-
 /** The first of the `samples` is a warm-up. `deviant` are the bursts that ended differently from them. */
 type Samples = { readonly samples: readonly Sample[]; readonly deviant?: readonly Sample[] };
 

@@ -15,7 +15,7 @@ import type { Finding } from '../judge/verdict.ts';
 import { faultName, faultTitle, isFaultless } from '../plan/fault.ts';
 import { MORE_DATA } from '../rig/accounts.ts';
 import { judgedNames } from '../run/accounting.ts';
-import { NoReferenceError } from '../run/reference.ts';
+import { NoReferenceError } from '../run/no-reference.ts';
 import type { Run } from '../run/run.ts';
 import { withdrawn } from '../stores/audit.ts';
 import { UNSTEADY, unaccounted } from '../stores/effect.ts';

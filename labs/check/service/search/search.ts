@@ -39,7 +39,7 @@ import { OverflowError } from '../rig/history-bound.ts';
 import { InterruptedError, type Rig, TimeLimitError } from '../rig/rig.ts';
 import { judgedNames } from '../run/accounting.ts';
 import { isAtomic } from '../run/atomic-writes.ts';
-import { NoReferenceError } from '../run/reference.ts';
+import { NoReferenceError } from '../run/no-reference.ts';
 import { LateWorkError } from '../run/relearn.ts';
 import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';

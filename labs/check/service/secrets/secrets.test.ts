@@ -1,5 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These are references to variables.
+
 import { execFileSync } from 'node:child_process';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { expect, test } from 'vitest';
 import type { ServiceCheck } from '../options.ts';
 import { extractSecrets } from './extract.ts';
@@ -56,19 +58,21 @@ test.each<ServiceCheck>([
   { seed: "psql <<'END'\ncreate user a password 'Hun77x'\nEND" },
 ])('the secrets of %j are replaced and restored', (given) => expect(roundTrip(given).resolved).toEqual(given));
 
-test.each([
-  'PGPASSWORD=Hun,77x psql',
-  "PGPASSWORD='Hun $ 77x' psql",
-  "PGPASSWORD='Hun'\\''77x' psql",
-  'psql "postgres://app:Hun\\$77x@localhost/shop" -c "select 1"',
-  "psql 'host=localhost password=Hun$77x' -c 'select 1'",
-  "psql 'password=Hun77x host=localhost'",
-  'mysql -uapp -pHun77x shop',
-  "mysql -uapp -p'Hun 77x' shop",
-  'redis-cli -a Hun77x flushall',
-  "curl -u 'app:Hun77x' -H 'Authorization: Bearer Hun.77x' -H \"X-Api-Key: Hun-77x\" localhost",
-  'curl -d "{\\"password\\":\\"Hun77x\\"}" --token Hun\\ 77x',
-])('the shell passes the same arguments after the secrets of %s are replaced', (line) => {
+test
+  .runIf(platformHas('posix-shell'))
+  .each([
+    'PGPASSWORD=Hun,77x psql',
+    "PGPASSWORD='Hun $ 77x' psql",
+    "PGPASSWORD='Hun'\\''77x' psql",
+    'psql "postgres://app:Hun\\$77x@localhost/shop" -c "select 1"',
+    "psql 'host=localhost password=Hun$77x' -c 'select 1'",
+    "psql 'password=Hun77x host=localhost'",
+    'mysql -uapp -pHun77x shop',
+    "mysql -uapp -p'Hun 77x' shop",
+    'redis-cli -a Hun77x flushall',
+    "curl -u 'app:Hun77x' -H 'Authorization: Bearer Hun.77x' -H \"X-Api-Key: Hun-77x\" localhost",
+    'curl -d "{\\"password\\":\\"Hun77x\\"}" --token Hun\\ 77x',
+  ])('the shell passes the same arguments after the secrets of %s are replaced', (line) => {
   const seed = `printf '<%s>' ${line}`;
   const { resolved, env } = roundTrip({ seed });
   const run = (command: string): string => execFileSync('/bin/sh', ['-c', command], { env, encoding: 'utf8' });

@@ -10,6 +10,10 @@ test.each([
   ['java -jar target/billing.jar', 'billing.jar'],
   ['java -cp lib/* -Xmx1g shop.Billing', 'shop.Billing'],
   ['npm run worker', 'npm run worker'],
+  ['npm.cmd start', 'npm start'],
+  ['C:\\nodejs\\node.exe C:\\shop\\billing.js', 'billing.js'],
+  ['.venv\\Scripts\\python.exe -m billing', 'billing'],
+  ['py -m billing', 'billing'],
   ['./billing -m fast -queue orders:paid', 'billing'],
 ])('the service of %s is named %s', (command, name) => {
   expect(serviceName(command, '.')).toBe(name);

@@ -23,7 +23,7 @@ export function serviceName(command: string | readonly string[], cwd: string): s
 }
 
 /** The same on every system: `npm` for `C:\nodejs\npm.cmd`. */
-export function programName(word: string): string {
+function programName(word: string): string {
   return win32.basename(word).replace(/\.(exe|cmd|bat)$/i, '');
 }
 

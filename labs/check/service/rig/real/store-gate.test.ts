@@ -73,6 +73,7 @@ test.for<[string, Texts]>([
   ['./produce.sh', { 'produce.sh': 'cd ../api && python send.py' }],
   ['bin/produce', { 'bin/produce': '#!/usr/bin/env bash\ncd "$(dirname "$0")/../../api"\n./send' }],
   ['sh a.sh', { 'a.sh': './b.sh', 'b.sh': 'ROOT=..\npushd "${ROOT}/api"\n./a.sh' }],
+  ['produce.cmd', { 'produce.cmd': '@echo off\r\ncd /d %~dp0../api\r\npy send.py' }],
   ['make order', { Makefile: 'order:\n\t$(MAKE) -C ../api send' }],
   ['npm --prefix ../api run send', { 'package.json': '{}' }],
 ])('the gate reads the env file of the directory to which %s leads', async ([command, scripts], context) => {
