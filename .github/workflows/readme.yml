@@ -1,0 +1,43 @@
+# Runs the README's commands on each system, with the oldest supported Node.js. `.ci/run` has the whole test suite.
+name: README
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      # One command per step, because PowerShell reports only the exit code of the last one.
+      - run: npm ci
+      - run: npm start
+      - run: npx mqlab lab run backlog --set keys=5000 --set produce-rate=0 --sweep "hot-key=0,10%,50%"
+      - run: npx mqlab lab new my-lab.mjs
+      - run: npx mqlab lab run my-lab.mjs
+      - run: npx mqlab check --example
+      - run: npx mqlab capacity --ingress 100MB/s --retention 7d --optimize
+      - run: npx mqlab backlog --records 14.5M --messages-per-second 110 --consumer-ms-per-record 180 --partitions 3
+      - run: npx mqlab exercise start early-commit shipping --language java
+      - run: npx mqlab course start my-queue --language python
+      - name: Install the package
+        shell: bash
+        run: npm pack && npm install --global ./mqlab-*.tgz
+      - run: mqlab check --example
+        working-directory: ${{ runner.temp }}
+      - run: git clean -fd
+      - run: npm test

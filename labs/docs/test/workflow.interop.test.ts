@@ -1,0 +1,24 @@
+/** Checks the GitHub workflow of this repository, and the one in the CI manual. Neither runs here. */
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { parse as parseYaml } from 'yaml';
+import { GITHUB } from './ci-recipes.ts';
+import { read } from './markdown.ts';
+
+const WORKFLOW = read('.github/workflows/readme.yml');
+
+test.for([
+  ['this repository', WORKFLOW],
+  ['the CI manual', JSON.stringify(GITHUB, null, 2)],
+])('actionlint accepts the workflow of %s', ([, input], { skip }) => {
+  const { error, status, stdout } = spawnSync('actionlint', ['-shellcheck=', '-'], { input, encoding: 'utf8' });
+  if (error !== undefined) skip('actionlint is not installed. conda-forge has it');
+  expect(status, stdout).toBe(0);
+});
+
+test("the workflow's npm and npx commands are in the README", () => {
+  const steps: { run?: string }[] = parseYaml(WORKFLOW).jobs.readme.steps;
+  const commands = steps.flatMap(({ run = '' }) => (/^np[mx] /.test(run) ? run : []));
+  expect(commands.length).toBeGreaterThan(10);
+  expect(commands.filter((each) => !read('README.md').includes(each))).toEqual([]);
+});
