@@ -15,7 +15,7 @@ for (const [name, system] of [
   ['record locks', undefined],
   ['pid files', null],
 ] as const) {
-  test(`${name}: another process's file lock is detected, and is released when that process is killed`, async () => {
+  test(`${name}: another process's file lock is detected with and without the addon, and is released when that process is killed`, async () => {
     const file = path.join(directory, `${name.replace(' ', '-')}.lock`);
     const module = new URL('./file-lock.ts', import.meta.url).href;
     const script = `
@@ -31,7 +31,7 @@ for (const [name, system] of [
         holder.stdout.once('data', (data) => resolve(String(data))),
       );
       expect(output.trim()).toBe('held');
-      expect(lockFile(file, system)).toBeNull();
+      expect([lockFile(file), lockFile(file, null)]).toEqual([null, null]);
     } finally {
       const gone = new Promise((resolve) => holder.once('exit', resolve));
       holder.kill('SIGKILL');
@@ -43,3 +43,11 @@ for (const [name, system] of [
     lock!.release();
   });
 }
+
+test('a pid file with the pid of this process is left from an earlier incarnation', () => {
+  const file = path.join(directory, 'restarted.lock');
+  fs.writeFileSync(`${file}.pid`, String(process.pid));
+  const lock = lockFile(file, null);
+  expect(lock).not.toBeNull();
+  lock!.release();
+});

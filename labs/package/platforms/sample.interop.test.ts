@@ -59,13 +59,14 @@ function processesWith(word: string): string[] {
 describe('under Wine', () => {
   const system = useSystem(underWine);
 
-  test('a broker that is killed under load restarts with all acknowledged records', async (context) => {
+  test('a broker locks its data, and restarts with all acknowledged records after it is killed under load', async (context) => {
     const { mqlab } = system(context);
     const first = mqlab(...BROKER);
     const servers = { 'bootstrap.servers': await addressOf(first) };
     const admin = new Admin(realPorts(), servers);
     await admin.createTopics([{ name: 'orders', partitions: 1, configs: { 'segment.bytes': '1048576' } }]);
     await admin.close();
+    expect(await outputOf(mqlab(...BROKER), 1)).toMatch(/lock|in use/i);
     const producer = new Producer(realPorts(), servers);
     const acknowledged: string[] = [];
     for (let id = 0; id < 6000; id++) {

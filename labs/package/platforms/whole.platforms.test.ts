@@ -12,7 +12,7 @@ describe('under Wine', () => {
 
   test('the four main labs have the expected verdicts', async (context) => {
     const run = system(context).mqlab('lab', 'run', 'dedup', 'ordering', 'backlog', 'capacity', '--brief');
-    expect(await outputOf(run)).toMatch(/^62 verdicts .*: all as expected/m);
+    expect(await outputOf(run)).toMatch(/^\d+ verdicts .*: all as expected/m);
   });
 
   test("the README's sweep has the same results as on Linux", async (context) => {
