@@ -3,7 +3,10 @@
  * this.
  */
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { RunData } from '@mqlab/reports/run-data.ts';
+
+const SAVED_PLOTS = fileURLToPath(new URL('../../node_modules/.cache/mqlab-plots.json', import.meta.url));
 
 type Options = {
   /** New runs. They are merged with the run data already in the directory. */
@@ -24,12 +27,14 @@ export async function checkReportDirectory(out: string, reports: readonly string
 export async function writeReports(out: string, { onProblem, ...options }: Options = {}): Promise<string[]> {
   const { buildReports, loadQuestions } = await import('@mqlab/reports/index.ts');
   const { enginePack } = await import('../playground/engine/engine.ts');
-  return buildReports({
+  const { withSavedPlots } = await import('@mqlab/reports/charts/plot-cache.ts');
+  const build = {
     ...options,
     runDataDir: join(out, 'data'),
     outDir: out,
     questions: loadQuestions(),
     engine: await enginePack(onProblem ?? ((problem) => console.error(problem))),
     ...(onProblem === undefined ? {} : { onProblem }),
-  });
+  };
+  return withSavedPlots(SAVED_PLOTS, () => buildReports(build));
 }

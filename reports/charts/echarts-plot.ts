@@ -5,6 +5,7 @@
  * The output is deterministic. The instance numbers and hover styles of echarts are removed, and clip paths get the
  * chart's id. Each instance is disposed immediately, because its timer would keep the process alive.
  */
+import { createHash } from 'node:crypto';
 import { BarChart, CustomChart, LineChart, ScatterChart } from 'echarts/charts';
 import { GridSimpleComponent, MarkLineComponent } from 'echarts/components';
 import * as echarts from 'echarts/core';
@@ -12,6 +13,7 @@ import { LabelLayout } from 'echarts/features';
 import { SVGRenderer } from 'echarts/renderers';
 import type { Axis, ChartSpec } from '../chart-spec.ts';
 import { compactNumber } from '../format.ts';
+import { cachedPlot } from './plot-cache.ts';
 import { axisTitle, cutMiddle, linesOf, textWidth } from './svg.ts';
 import { chartWidth, color, fontFamily, fontSize } from './theme.ts';
 
@@ -21,19 +23,15 @@ export type Option = Record<string, unknown>;
 echarts.use([BarChart, CustomChart, LineChart, ScatterChart]);
 echarts.use([GridSimpleComponent, MarkLineComponent, LabelLayout, SVGRenderer]);
 
-const PLOTS_MAX = 500;
-const plots = new Map<string, string>();
-
 /**
  * Plots are cached, because the page and the Markdown files show the same plot with different ids and frames.
  *
- * @param option Must depend only on the chart and the current width, and not on the chart's title, source or caption.
+ * @param option Its functions must depend only on the chart and the current width, and not on the chart's title, source or caption.
  */
 export function plot(chart: ChartSpec, id: string, height: number, option: Option): string {
-  const key = JSON.stringify([chartWidth(), { ...chart, title: '', source: '', caption: undefined }]);
-  const svg = plots.get(key) ?? render(height, option);
-  if (plots.size === PLOTS_MAX) plots.clear();
-  plots.set(key, svg);
+  const inputs = [chartWidth(), height, option, { ...chart, title: '', source: '', caption: undefined }];
+  const key = createHash('sha256').update(JSON.stringify(inputs)).digest('base64');
+  const svg = cachedPlot(key, () => render(height, option));
   return cleaned(svg, id, height);
 }
 

@@ -27,7 +27,8 @@ const ALLOWED = {
     labs/course/sources.ts labs/course/workspace.ts labs/exercises/projects.ts labs/kit/drivers/versions.ts
     labs/kit/engine/lab-data.ts labs/kit/engine/recorded-costs.ts labs/kit/mutations/ labs/kit/quoted-code.ts
     labs/package/ labs/playground/engine/ reports/content.ts reports/page/ reports/story/ reports/study/
-    reports/write-sample.ts labs/check/service/secrets/phrasebook.ts core/addons/wasm-file.ts`,
+    reports/write-sample.ts labs/check/service/secrets/phrasebook.ts core/addons/wasm-file.ts
+    reports/charts/plot-cache.ts`,
   "the learner's program": 'labs/course/stages/',
 };
 

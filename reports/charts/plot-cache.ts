@@ -1,0 +1,76 @@
+/**
+ * Keeps the plots that echarts has drawn. Drawing takes a third of the time of a build, and every build draws the same
+ * plots for the study guide.
+ *
+ * Invariant: the cache only affects speed. A file is used only by the code that wrote it, and a file that cannot be
+ * read or written is ignored.
+ */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+const PLOTS_MAX = 500;
+/** What the drawing depends on outside this directory. The manifest has the exact version of echarts. */
+const OTHER_SOURCES = ['../format.ts', '../escape.ts', '../package.json'];
+
+/** The least recently used plot is first. */
+const plots = new Map<string, string>();
+let drawnCount = 0;
+
+export function cachedPlot(key: string, draw: () => string): string {
+  const cached = plots.get(key);
+  if (cached === undefined) drawnCount++;
+  const svg = cached ?? draw();
+  keep(key, svg);
+  return svg;
+}
+
+/** Runs `build` with the plots that earlier processes saved in `file`, and saves the new ones. Only in a checkout. */
+export function withSavedPlots<Result>(file: string, build: () => Result): Result {
+  const version = codeVersion();
+  if (version === null) return build();
+  load(file, version);
+  const drawnBefore = drawnCount;
+  const result = build();
+  if (drawnCount > drawnBefore) save(file, version);
+  return result;
+}
+
+function keep(key: string, svg: string): void {
+  plots.delete(key);
+  plots.set(key, svg);
+  if (plots.size > PLOTS_MAX) plots.delete(plots.keys().next().value!);
+}
+
+/** Returns null in the installed package, which has no sources. */
+function codeVersion(): string | null {
+  try {
+    const hash = createHash('sha256').update(process.version);
+    for (const name of [...OTHER_SOURCES, ...readdirSync(import.meta.dirname).sort()])
+      hash.update(readFileSync(join(import.meta.dirname, name)));
+    return hash.digest('hex');
+  } catch {
+    return null;
+  }
+}
+
+function load(file: string, version: string): void {
+  try {
+    const saved = JSON.parse(readFileSync(file, 'utf8')) as { version: string; plots: [string, string][] };
+    if (saved.version === version) for (const [key, svg] of saved.plots) keep(key, svg);
+  } catch {
+    // The file is missing or corrupt, so the plots are drawn again.
+  }
+}
+
+/** Replaces the file atomically, because builds can run at the same time. */
+function save(file: string, version: string): void {
+  const temporary = `${file}.${process.pid}.tmp`;
+  try {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(temporary, JSON.stringify({ version, plots: [...plots] }));
+    renameSync(temporary, file);
+  } catch {
+    // The directory is not writable.
+  }
+}
