@@ -47,10 +47,10 @@ export class UnmetError extends Error {
 export class InconclusiveError extends Error {}
 
 const SALE_FAULTS = [
+  'sale-expiry',
   'sale-race',
   'sale-lost-response',
   'sale-kill',
-  'sale-expiry',
   'sale-kafka-outage',
   'sale-redis-outage',
   'sale-database-outage',

@@ -14,7 +14,7 @@ const TOTALS = [2, 1];
 
 export const saleExpiry: FaultPlugin = {
   description: 'A buyer clicks again after every key with a time to live has expired.',
-  phase: 'restart',
+  phase: 'no restart',
   kills: 'later',
   points: () => [{ point: 'keys' }],
   smallerSizes: () => [],
