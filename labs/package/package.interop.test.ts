@@ -21,7 +21,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { thisRelease } from '@mqlab/bench/release.ts';
 import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
 import { kafkaClasspath } from '../../core/test/foreign/java.ts';
 import { githubScript } from '../docs/test/ci-recipes.ts';
 import { MANUALS, parse, read } from '../docs/test/markdown.ts';
@@ -52,7 +52,7 @@ async function expectRun(command: string, args: readonly string[], node?: string
 }
 
 beforeAll(async () => {
-  const installed = await installedPackage();
+  const installed = await installedPackage(inject('runDirectory'));
   if ('missing' in installed) {
     problem = installed.missing;
     console.log(`package: skipped, ${problem}`);

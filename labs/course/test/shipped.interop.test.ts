@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { beforeAll, describe, expect, type TestContext, test } from 'vitest';
+import { beforeAll, describe, expect, inject, type TestContext, test } from 'vitest';
 import { LANGUAGES, type Language } from '../../exercises/catalog.ts';
 import { gradeEnv, INSTALL_MS_MAX, installedPackage, packageNode } from '../../package/test/installed.ts';
 import { SEARCH } from '../grade/grader.ts';
@@ -25,10 +25,10 @@ interface Graded {
 /** The other languages are ports of the Node.js programs. */
 const SEARCH_OF_PORTS: Search = { ...SEARCH, runs: 0, breadth: 0.2 };
 
-beforeAll(async () => void (await installedPackage()), INSTALL_MS_MAX);
+beforeAll(async () => void (await installedPackage(inject('runDirectory'))), INSTALL_MS_MAX);
 
 async function grade(language: Language, program: number, stages: number[], context: TestContext): Promise<Graded[]> {
-  const installed = await installedPackage();
+  const installed = await installedPackage(inject('runDirectory'));
   if ('missing' in installed) return context.skip(installed.missing);
   const top = mkdtempSync(join(tmpdir(), 'mqlab-course-test-'));
   context.onTestFinished(() => rmSync(top, { recursive: true, force: true }));

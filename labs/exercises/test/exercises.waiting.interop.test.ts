@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
 import amqp from 'amqplib';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest';
 import { skipped } from '../../../core/test/foreign/harness.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../check/harness/rabbitmq.ts';
 import { INSTALL_MS_MAX, installedPackage, packageNode } from '../../package/test/installed.ts';
@@ -51,7 +51,7 @@ async function checkQueue(url: string, queue: string): Promise<void> {
 async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> {
   const missing = isOnRabbitmq(attempt.exercise) ? whyNoRabbitmq() : null;
   if (missing !== null) return { missing };
-  const installed = await installedPackage();
+  const installed = await installedPackage(inject('runDirectory'));
   if ('missing' in installed) return installed;
   const url = urlFor(attempt);
   nextStartAtMs = Math.max(performance.now(), nextStartAtMs + START_INTERVAL_MS);
@@ -64,7 +64,7 @@ async function gradeOf(attempt: Attempt, tries = 2): Promise<Outcome | Missing> 
 }
 
 beforeAll(async () => {
-  await installedPackage();
+  await installedPackage(inject('runDirectory'));
   for (const { exercise, language } of attempts) await dependenciesOf(exercise, language);
   // Beside running grades, the server would get little CPU time, and those that wait for it would hold up the others.
   if (whyNoRabbitmq() === null)

@@ -26,12 +26,10 @@ export const hasJest = process.env.MQLAB_JEST !== '0';
 /**
  * The first caller installs the package, and the others wait for it.
  *
- * @param parent A directory that the caller deletes. Default: that of the test run.
+ * @param parent A directory that the caller deletes. A test gives `inject('runDirectory')`.
  * @returns Why it is missing, if nothing can be installed here and MQLAB_PACKAGE_NODE does not require it.
  */
-export async function installedPackage(
-  parent = process.env.MQLAB_TEST_RUN!,
-): Promise<Installed | { readonly missing: string }> {
+export async function installedPackage(parent: string): Promise<Installed | { readonly missing: string }> {
   const directory = join(parent, 'package');
   const record = join(directory, 'outcome.json');
   if (claim(directory)) {
