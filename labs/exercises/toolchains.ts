@@ -33,7 +33,8 @@ const node: Toolchain = {
   isIntact: () => true,
   require: (site) => requireTool(site, 'npm', ['--version'], site.words.missing.npm),
   async install(site) {
-    const args = ['install', '--prefix', site.directory, '--no-audit', '--no-fund', '--prefer-offline'];
+    // The directory may be inside a workspace. With `--prefix`, npm on Windows would install it into itself.
+    const args = ['install', '--workspaces=false', '--no-audit', '--no-fund', '--prefer-offline'];
     await run(site, 'npm', args);
   },
   command: async () => [process.execPath, PROJECTS.node.service],
