@@ -5,6 +5,7 @@
  * null, and its caller uses a fallback. Each is tried once per thread, on first use, because most processes never need
  * most of them.
  */
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
 interface Addons {
@@ -27,6 +28,9 @@ const PACKAGES: Readonly<Record<AddonName, readonly string[]>> = {
   koffi: USES_KOFFI ? [`@koromix/koffi-${process.platform}-${process.arch}`, 'koffi'] : [],
 };
 
+/** See getauxval(3). */
+const [AT_HWCAP, HWCAP_ATOMICS] = [16n, 1n << 8n];
+
 const require = createRequire(import.meta.url);
 const loaded = new Map<AddonName, unknown>();
 let failureListener: (() => void) | null = null;
@@ -34,7 +38,7 @@ let failureListener: (() => void) | null = null;
 /** Returns null if the addon does not load, or if this platform does not use it. */
 export function addon<Name extends AddonName>(name: Name): Addons[Name] | null {
   if (!loaded.has(name)) {
-    loaded.set(name, firstThatLoads(PACKAGES[name]));
+    loaded.set(name, name === 'snappy' && !canRunSnappy() ? null : firstThatLoads(PACKAGES[name]));
     reportFailure();
   }
   return loaded.get(name) as Addons[Name] | null;
@@ -71,4 +75,17 @@ function firstThatLoads(packages: readonly string[]): unknown {
     }
   }
   return null;
+}
+
+/** On an ARMv8.0 processor, as in a Raspberry Pi 4, loading it kills the process with an illegal instruction. */
+function canRunSnappy(): boolean {
+  if (process.platform !== 'linux' || process.arch !== 'arm64') return true;
+  try {
+    const pairs = readFileSync('/proc/self/auxv');
+    for (let at = 0; at < pairs.length; at += 16)
+      if (pairs.readBigUInt64LE(at) === AT_HWCAP) return (pairs.readBigUInt64LE(at + 8) & HWCAP_ATOMICS) !== 0n;
+  } catch {
+    // The processor is unknown.
+  }
+  return false;
 }

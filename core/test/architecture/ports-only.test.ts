@@ -16,7 +16,7 @@ const FORBIDDEN: readonly (readonly [RegExp, string])[] = [
 
 /** The code that may use the operating system directly. */
 const ALLOWED = [
-  /^core\/addons\/wasm-file\.ts$/,
+  /^core\/addons\/(?:addons|wasm-file)\.ts$/,
   /^core\/ports\/real\//,
   /^core\/cli\//,
   /^core\/local-cluster\//,

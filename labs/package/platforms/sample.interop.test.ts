@@ -75,7 +75,7 @@ describe('under Wine', () => {
         if (!error && acknowledged.push(value) === 3000) first.child.kill('SIGKILL');
       });
     }
-    await first.ended;
+    await first.exitCode;
     await producer.close({ timeoutMs: 0 }).catch(() => {});
     expect(acknowledged.length).toBeGreaterThanOrEqual(3000);
     const values = await valuesAt(await addressOf(mqlab(...BROKER)));

@@ -46,7 +46,9 @@ describe('under Wine', () => {
 describe('on arm64', () => {
   const system = useSystem(onArm64);
 
-  test('the ordering lab has the expected verdicts', async (context) => {
-    expect(await outputOf(system(context).mqlab('lab', 'run', 'ordering', '--brief'))).toContain('all as expected');
+  test('the ordering lab has the expected verdicts, without the addon that needs a newer processor', async (context) => {
+    const output = await outputOf(system(context).mqlab('lab', 'run', 'ordering', '--brief'));
+    expect(output).toContain('all as expected');
+    expect(output).toContain('addons did not load (snappy)');
   });
 });

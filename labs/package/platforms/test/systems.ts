@@ -20,7 +20,7 @@ export interface Running {
   readonly child: ChildProcess;
   /** Both of its streams until now. */
   output(): string;
-  readonly ended: Promise<{ readonly code: number | null; readonly output: string }>;
+  readonly exitCode: Promise<number | null>;
 }
 
 export interface System {
@@ -129,7 +129,7 @@ async function open(target: Target, prepare: (top: string, modules: string) => P
     closeSync(fd);
     children.push(child);
     const output = (): string => readFileSync(file, 'utf8');
-    return { child, output, ended: once(child, 'exit').then(([code]) => ({ code, output: output() })) };
+    return { child, output, exitCode: once(child, 'exit').then(([code]) => code) };
   };
   const close = (): void => {
     for (const child of children) child.kill('SIGKILL');

@@ -13,10 +13,9 @@ export function useSystem(open: () => Promise<System | Missing>): (context: Pick
   return ({ skip }) => ('missing' in opened! ? skip(opened.missing) : opened!);
 }
 
-export async function outputOf({ ended }: Running, exitCode = 0): Promise<string> {
-  const { code, output } = await ended;
-  expect(code, output).toBe(exitCode);
-  return output;
+export async function outputOf({ exitCode, output }: Running, expected = 0): Promise<string> {
+  expect(await exitCode, output()).toBe(expected);
+  return output();
 }
 
 /** The address in a broker's `ready` line. */
