@@ -17,10 +17,10 @@ export function checkCommand(): Command {
       '--config <file>',
       'A YAML or JSON file with these options (default: mqlab.yaml, if it exists). Flags override it',
     ),
-    flag('--init', 'Write mqlab.yaml from the flags and from what mqlab finds, and check nothing').not(
-      '--replay',
-      '--config',
-    ),
+    flag(
+      '--init',
+      'Write mqlab.yaml from the flags and from what mqlab finds. It may start the service, but injects no fault',
+    ).not('--replay', '--config'),
     flag(
       '--capture <command>',
       "Take the message from its producer. This shell command gets the service's addresses, and runs twice",
