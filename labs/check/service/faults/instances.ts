@@ -84,8 +84,12 @@ export async function workOf({ rig, profile }: Search, instance: Instance): Prom
   await rig.until(() => !instance.isReady || (isIdle() && hasHadTime()), TIMER_MS + 2 * profile.workMs);
 }
 
+export function canStopGracefully(): boolean {
+  return platformHas('sigterm');
+}
+
 export async function stopGracefully(search: Search, instance: Instance, fact: Deed): Promise<void> {
-  if (!platformHas('sigterm')) return killWhenIdle(search, instance);
+  if (!canStopGracefully()) return killWhenIdle(search, instance);
   search.rig.conversation.noteFault(instance.name, 'SIGTERM', fact);
   instance.signal('SIGTERM');
   await awaitExit(search, instance);

@@ -4,9 +4,8 @@
  */
 
 import { shellQuoted, shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { destinationIn, isInternal, titleOf } from '../broker-terms.ts';
-import { restartUnaided } from '../faults/instances.ts';
+import { canStopGracefully, restartUnaided } from '../faults/instances.ts';
 import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';
 import { alwaysRejected, destinationOf } from '../judge/failed-calls.ts';
 import { eventsOf } from '../judge/history.ts';
@@ -171,7 +170,7 @@ export async function neverCommits(search: Search, batch: readonly Message[]): P
   const { conversation, settings } = rig;
   if (!owesCommit(search) || storesOffsets(search)) return false;
   // It may commit when it is stopped.
-  if (!platformHas('sigterm')) return false;
+  if (!canStopGracefully()) return false;
   // Effects that the user has listed define the main path. Kafka Streams commits every 30 s.
   if (!settings.isAutomatic || conversation.traits.clientNames.has('assignor stream')) return false;
   if (await rig.until(() => !owesCommit(search), Math.max(COMMIT_WAIT_MS, settings.stuckTimeoutMs))) return false;
