@@ -49,9 +49,9 @@ export async function installFor({ os, cpu }: Target, directory: string, args: s
   return code === 0 ? undefined : { missing: `npm install for ${os} on ${cpu} failed: ${text.slice(-300)}` };
 }
 
-export async function underWine(): Promise<System | Missing> {
+export async function underWine(runDirectory: string): Promise<System | Missing> {
   if (findProgram('wine') === undefined) return { missing: 'Wine is not installed. Run: apt-get install wine wine64' };
-  return open(WINDOWS, async (top, modules) => {
+  return open(WINDOWS, runDirectory, async (top, modules) => {
     // The layout of Node's installer, which npm.cmd expects.
     const nodejs = join(top, 'nodejs');
     cpSync(join(modules, 'npm'), join(nodejs, 'node_modules/npm'), { recursive: true });
@@ -77,10 +77,10 @@ export async function underWine(): Promise<System | Missing> {
   });
 }
 
-export async function onArm64(): Promise<System | Missing> {
+export async function onArm64(runDirectory: string): Promise<System | Missing> {
   if (findProgram('qemu-aarch64') === undefined)
     return { missing: 'QEMU is not installed. Run: apt-get install qemu-user libstdc++6-arm64-cross' };
-  return open(ARM64, async (top, modules) => {
+  return open(ARM64, runDirectory, async (top, modules) => {
     // The kernel cannot start an arm64 program, so Node.js must start its children through the emulator too.
     const [node, preload] = [join(top, 'node'), join(top, 'exec-path.cjs')];
     const script = '#!/bin/sh\nexec qemu-aarch64 -cpu cortex-a72 "$ARM64_NODE" "$@"\n';
@@ -104,8 +104,8 @@ interface Runtime {
   stop?(): void;
 }
 
-async function open(target: Target, prepare: (top: string, modules: string) => Promise<Runtime>) {
-  const [installed, found] = await Promise.all([installedPackage(), runtimeOf(target)]);
+async function open(target: Target, runDirectory: string, prepare: (top: string, modules: string) => Promise<Runtime>) {
+  const [installed, found] = await Promise.all([installedPackage(runDirectory), runtimeOf(target)]);
   if ('missing' in installed) return installed;
   if ('missing' in found) return found;
   const top = mkdtempSync(join(tmpdir(), 'mqlab-platform-'));

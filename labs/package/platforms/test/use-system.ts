@@ -1,12 +1,14 @@
 import type { Missing } from '@mqlab/bench/toolchains/build.ts';
-import { afterAll, beforeAll, expect, type TestContext } from 'vitest';
+import { afterAll, beforeAll, expect, inject, type TestContext } from 'vitest';
 import { INSTALL_MS_MAX } from '../../test/installed.ts';
 import type { Running, System } from './systems.ts';
 
 /** Opens a system for a suite. The result skips a test if the system is missing. */
-export function useSystem(open: () => Promise<System | Missing>): (context: Pick<TestContext, 'skip'>) => System {
+export function useSystem(
+  open: (runDirectory: string) => Promise<System | Missing>,
+): (context: Pick<TestContext, 'skip'>) => System {
   let opened: System | Missing | undefined;
-  beforeAll(async () => void (opened = await open()), INSTALL_MS_MAX);
+  beforeAll(async () => void (opened = await open(inject('runDirectory'))), INSTALL_MS_MAX);
   afterAll(() => {
     if (opened !== undefined && !('missing' in opened)) opened.close();
   });
