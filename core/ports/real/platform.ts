@@ -80,6 +80,8 @@ function knowsPauseSignals(): boolean {
 }
 
 function canReadProc(): boolean {
+  // Wine shows that of Linux, which has other pids.
+  if (!isPosix()) return false;
   try {
     return fs.readFileSync('/proc/self/stat').length > 0;
   } catch {

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { attempt } from '../attempt.ts';
 import { SERVERS } from '../stores/list.ts';
 
@@ -222,5 +223,5 @@ function addressOf(text: string): Address {
 
 /** Empty if it cannot be read. A process can exit at any moment, and other systems have no /proc. */
 export function procText(path: string): string {
-  return attempt(() => readFileSync(`/proc/${path}`, 'latin1')) ?? '';
+  return (platformHas('proc') && attempt(() => readFileSync(`/proc/${path}`, 'latin1'))) || '';
 }

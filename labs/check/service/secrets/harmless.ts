@@ -29,6 +29,7 @@ const IDENTIFIER_WORDS_MAX = 3;
 const WORD_CHARACTERS_MAX = 15;
 const SIGNIFICANT_DIGITS_MAX = 5;
 const PATH = /^[\w.@+*~ -]*(\/[\w.@+*~ -]*)+$/;
+const DRIVE = /^[a-z]:(?=[/\\])/i;
 /** `https://` and `jdbc:postgresql://`, the user, the hosts, and the rest. */
 export const URL_PARTS = /^([a-z][a-z\d+:.-]*:\/\/)(?:([^\s/?]*)@)?([\w.:,[\]-]*)([/?;#]\S*)?$/i;
 
@@ -37,12 +38,17 @@ export function isHarmless(value: string): boolean {
   if (isHarmlessItem(value)) return true;
   if (value.startsWith('-') && value.split(/ +/).every(isPlainOption)) return true;
   const items = value.replace(/^\[(.*)\]$/, '$1').split(/, ?/);
-  const entries = value.split(':');
+  const entries = entriesOf(value);
   return (
     items.every((item) => isHarmlessItem(item.replace(/^(["'])(.*)\1$/, '$2'))) ||
     // A search path, or a URL such as `jdbc:sqlite:/tmp/shop.db`.
     (entries.some(isPath) && entries.every((entry) => isPath(entry) || isName(entry) || /^\.?$/.test(entry)))
   );
+}
+
+/** The entries of a search path, with slashes and without drives. On Windows, semicolons separate them. */
+export function entriesOf(value: string): string[] {
+  return value.includes('\\') ? value.split(';').map(withSlashes) : value.split(':');
 }
 
 /** Under a key such as `type` or `ORDERS_QUEUE`, a name may have any number of words. */
@@ -70,13 +76,13 @@ export function hasLongName(value: string): boolean {
 
 /** An address, a number or a path: no name makes it a secret that only mentions one, as `TOKEN_URL` does. */
 export function isTechnical(value: string): boolean {
-  return (/^\d{0,5}$|:\/\/|^\.{0,2}\//.test(value) || QUANTITY.test(value)) && isHarmless(value);
+  return (/^\d{0,5}$|:\/\/|^(\.{0,2}|[a-z]:)[/\\]/i.test(value) || QUANTITY.test(value)) && isHarmless(value);
 }
 
 /** An absolute path that starts in a directory of this machine. Build tools give their directories random names. */
 export function isLocalPath(value: string): boolean {
-  const top = /^(\/[\w.-]{2,})(\/|$)/.exec(value)?.[1];
-  return top !== undefined && !/[\n=;]|:(?!\/)/.test(value) && existsSync(top);
+  const top = /^(\/[\w.-]{2,})(\/|$)|^([a-z]:[/\\][^/\\]{2,})([/\\]|$)/i.exec(value);
+  return top !== null && !/[\n=;]|:(?!\/)/.test(value.replace(DRIVE, '')) && existsSync(top[1] ?? top[3]!);
 }
 
 /** Such as `-Xmx512m`, `-XX:+UseG1GC` or `--max-old-space-size=4096`. */
@@ -128,8 +134,13 @@ function isPlainToken(token: string): boolean {
   );
 }
 
-function isPath(value: string): boolean {
-  if (isLocalPath(value)) return true;
+function withSlashes(path: string): string {
+  return path.replace(DRIVE, '').replaceAll('\\', '/');
+}
+
+function isPath(given: string): boolean {
+  if (isLocalPath(given)) return true;
+  const value = withSlashes(given);
   return (
     PATH.test(value) && !value.includes(' ') && /[a-z]{3}|^[./~]+$/.test(value) && tokensOf(value).every(isPlainToken)
   );

@@ -1,7 +1,7 @@
 /** Finds the parts of a text that look random. Whatever they are called, they may be keys or tokens. */
 import querystring from 'node:querystring';
 import { attempt } from '../attempt.ts';
-import { isHarmless, JVM_OPTION, URL_PARTS, withoutDatabase } from './harmless.ts';
+import { entriesOf, isHarmless, JVM_OPTION, URL_PARTS, withoutDatabase } from './harmless.ts';
 import { isNoise, isRandom, type Span, shifted, spansOf, tokensOf } from './words.ts';
 
 /** In code, a shorter token is more often a name than a key. */
@@ -40,7 +40,7 @@ export function opaqueInFlag(flag: string): Span[] {
 /** A command that names a build's file or a short option must stay readable. */
 export function opaqueInArgument(word: string): Span[] {
   return word.length < NOISE_CHARACTERS_MIN ||
-    word.split(':').every((each) => FILE_NAME.test(each) || /\/\*$/.test(each))
+    entriesOf(word).every((each) => FILE_NAME.test(each) || /\/\*$/.test(each))
     ? []
     : opaqueInValue(word);
 }

@@ -112,3 +112,20 @@ test('an error names each variable that is used and not set, or not declared', (
   );
   expect(() => resolveSecrets({ dependencies: { DB: '${URL}' } }, {})).toThrow('add "secrets: [URL]"');
 });
+
+test.each([
+  String.raw`C:\shop\services\billing-fixed.js`,
+  String.raw`.venv\Scripts\python.exe`,
+  String.raw`target\billing-1.0-SNAPSHOT.jar`,
+  String.raw`target\classes;C:\shop\lib\*`,
+  String.raw`..\shared\config`,
+])('the Windows path %s is not a secret', (path) => {
+  expect(extractSecrets({ command: ['run', path], env: { DIR: path } }, {}).variables).toEqual([]);
+});
+
+test.each([String.raw`x7Gq\9fKz2LmP`, String.raw`C:\q8Zr4TmW1xKv9BnY`])(
+  '%s is a secret despite its backslash',
+  (word) => {
+    expect(extractSecrets({ command: ['run', word] }, {}).variables).toHaveLength(1);
+  },
+);

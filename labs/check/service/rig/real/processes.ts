@@ -99,12 +99,12 @@ export class Processes implements machine.Processes {
   }
 
   originOf(socket: Socket, insidePid?: number): machine.Origin | undefined {
-    return this.#origins.of(socket, insidePid);
+    return platformHas('proc') ? this.#origins.of(socket, insidePid) : undefined;
   }
 
   usageOf({ pid }: ChildProcess): machine.Usage {
     const usage = { cpuMs: 0, fileBytes: 0 };
-    for (const each of pid === undefined ? [] : [pid, ...descendantsOf(pid)]) {
+    for (const each of pid === undefined || !platformHas('proc') ? [] : [pid, ...descendantsOf(pid)]) {
       // User and system time, also of the children that have exited.
       for (const ticks of statOf(each).slice(11, 15)) usage.cpuMs += CLOCK_TICK_MS * Number(ticks);
       for (const fd of attempt(() => readdirSync(`/proc/${each}/fd`)) ?? [])
@@ -130,6 +130,7 @@ export class Processes implements machine.Processes {
 
 /** Empty without /proc. */
 export function descendantsOf(pid: number): number[] {
+  if (!platformHas('proc')) return [];
   try {
     const lists = readdirSync(`/proc/${pid}/task`).map((task) => readOrEmpty(`/proc/${pid}/task/${task}/children`));
     const children = lists.join(' ').match(/\d+/g) ?? [];

@@ -4,11 +4,13 @@
  * With a rollback journal, any lock on the database blocks a commit. In WAL mode, every connection holds read locks,
  * and only a write lock blocks. See https://www.sqlite.org/lockingv3.html and https://www.sqlite.org/walformat.html.
  */
+
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 
 /** Also returns true if the system does not show locks. Only Linux does. */
 export function mayHoldSqliteLock(pids: readonly number[], database: string): boolean {
-  if (!existsSync('/proc/locks')) return true;
+  if (!platformHas('proc') || !existsSync('/proc/locks')) return true;
   if (!existsSync(database)) return false;
   try {
     const path = realpathSync(database);
