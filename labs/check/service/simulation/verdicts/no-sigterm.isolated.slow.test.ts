@@ -18,7 +18,7 @@ const committingEvery =
   (ms: number): Script =>
   async (service) => {
     // mqlab stops the service to try an outage of this database at a start.
-    await retry(service, () => service.db.select('prices', 'pen'));
+    await retry(service, () => service.db.select('prices', {}));
     const consumer = service.consumer();
     const charge = async (order: object) => expect(await service.http.post('/charges', order)).toBeLessThan(300);
     let isStopping = false;
