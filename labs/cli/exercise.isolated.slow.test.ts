@@ -121,12 +121,13 @@ test('a directory without an exercise, or with a damaged exercise.json, is rejec
 test.each([
   ['java', '', /JDK 17 or newer/],
   ['java', 'javac 11.0.2', /JDK 17 or newer/],
-  ['java', 'javac 21.0.1', /apt-get install maven/],
-  ['python', '', /python3-venv/],
+  ['java', 'javac 21.0.1', /brew install maven/],
+  ['python', '', /brew install python/],
 ])('a missing toolchain for %s (%s) gets one line that says what to install', async (language, javac, message) => {
   const directory = started(language);
   const path = join(directory, 'bin');
   mkdirSync(path);
+  writeFileSync(join(path, 'brew'), '', { mode: 0o755 });
   if (javac !== '') writeFileSync(join(path, 'javac'), `#!/bin/sh\necho ${javac}\n`, { mode: 0o755 });
   const { code, stderr } = await mqlab(['check', directory], { PATH: path, MQLAB_PYTHON: undefined });
   expect({ code, lines: stderr.trim().split('\n') }).toEqual({ code: 2, lines: [expect.stringMatching(message)] });
@@ -148,8 +149,8 @@ test.each([
 });
 
 test.each([
-  ['en', /apt-get install rabbitmq-server.*exercise check .* --broker amqp:/s],
-  ['zh', /没有找到 rabbitmq-server.*apt-get install.*--broker amqp:/s],
+  ['en', /Install it:\n.*rabbitmq.*exercise check .* --broker amqp:/s],
+  ['zh', /没有找到 rabbitmq-server.*请先安装：\n.*rabbitmq.*--broker amqp:/s],
 ])('without rabbitmq-server, start and check say in %s how to install it or give a URL', async (lang, message) => {
   const directory = mkdtempSync(join(top, 'queue-'));
   expect(printed(() => run.start('rabbitmq-publisher', directory, { language: 'node', lang }))).toMatch(message);
@@ -171,7 +172,7 @@ test('without redis-server, check says in one line how to get it', async () => {
   printed(() => run.start('flash-sale', directory, { language: 'node' }));
   const { code, stderr } = await mqlab(['check', directory], { PATH: top });
   expect(code).toBe(2);
-  expect(stderr.trim()).toMatch(/^.*apt-get install redis-server.*--redis redis:.*$/);
+  expect(stderr.trim()).toMatch(/^.*https:\/\/redis\.io.*--redis redis:.*$/);
 });
 
 test.each([
