@@ -22,10 +22,18 @@ const en = {
   noFile: (path: string) => `${path} is missing. To check a service in another language, add -- COMMAND.`,
   missing: {
     npm: 'npm was not found. Install Node.js 20 or newer, which includes it.',
-    python: `Python 3 with venv was not found. Install it (${howToInstall('python')}).`,
-    python39: `Python 3.9 or newer was not found. Install it (${howToInstall('python')}).`,
-    jdk: `A JDK 17 or newer was not found. Install one (${howToInstall('jdk')}).`,
-    maven: `Maven was not found. Install it (${howToInstall('maven')}).`,
+    get python() {
+      return `Python 3 with venv was not found. Install it (${howToInstall('python')}).`;
+    },
+    get python39() {
+      return `Python 3.9 or newer was not found. Install it (${howToInstall('python')}).`;
+    },
+    get jdk() {
+      return `A JDK 17 or newer was not found. Install one (${howToInstall('jdk')}).`;
+    },
+    get maven() {
+      return `Maven was not found. Install it (${howToInstall('maven')}).`;
+    },
   },
   violations: {
     lost: 'A message is missing from a place that must have it.',
@@ -92,10 +100,18 @@ const zh: Words = {
   noFile: (path) => `找不到 ${path}。如果换了别的语言，请在命令末尾加上 -- 启动命令。`,
   missing: {
     npm: '找不到 npm。请安装 Node.js 20 或更高版本，其中自带 npm。',
-    python: `找不到带 venv 的 Python 3。请先安装（${howToInstall('python')}）。`,
-    python39: `找不到 Python 3.9 或更高版本。请先安装（${howToInstall('python')}）。`,
-    jdk: `找不到 JDK 17 或更高版本。请先安装（${howToInstall('jdk')}）。`,
-    maven: `找不到 Maven。请先安装（${howToInstall('maven')}）。`,
+    get python() {
+      return `找不到带 venv 的 Python 3。请先安装（${howToInstall('python')}）。`;
+    },
+    get python39() {
+      return `找不到 Python 3.9 或更高版本。请先安装（${howToInstall('python')}）。`;
+    },
+    get jdk() {
+      return `找不到 JDK 17 或更高版本。请先安装（${howToInstall('jdk')}）。`;
+    },
+    get maven() {
+      return `找不到 Maven。请先安装（${howToInstall('maven')}）。`;
+    },
   },
   violations: {
     lost: '有消息丢失了。经过如下：',

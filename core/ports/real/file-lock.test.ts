@@ -44,10 +44,9 @@ for (const [name, system] of [
   });
 }
 
-test('a pid file with the pid of this process is left from an earlier incarnation', () => {
+test('a pid file with the pid of this process is respected, because its holder may be in another container', () => {
   const file = path.join(directory, 'restarted.lock');
   fs.writeFileSync(`${file}.pid`, String(process.pid));
-  const lock = lockFile(file, null);
-  expect(lock).not.toBeNull();
-  lock!.release();
+  expect([lockFile(file), lockFile(file, null)]).toEqual([null, null]);
+  expect(fs.existsSync(`${file}.pid`)).toBe(true);
 });

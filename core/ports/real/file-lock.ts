@@ -109,10 +109,10 @@ function holdPidFile(path: string): (() => void) | null {
   return null;
 }
 
-/** In a container, a restarted broker gets the pid that it had before. */
+/** The pid of this process counts too, because a broker in another container may have the same one. */
 function hasLiveHolder(pidFile: string): boolean {
   const pid = Number(textOf(pidFile));
-  if (!Number.isInteger(pid) || pid <= 0 || pid === process.pid) return false;
+  if (!Number.isInteger(pid) || pid <= 0) return false;
   try {
     process.kill(pid, 0);
     return true;

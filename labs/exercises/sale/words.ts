@@ -14,7 +14,9 @@ const commandOf = (call: string): string =>
     .join(' ');
 
 const en = {
-  noServer: `redis-server was not found. Install it (${howToInstall('redis')}), or check with --redis redis://HOST:PORT.`,
+  get noServer() {
+    return `redis-server was not found. Install it (${howToInstall('redis')}), or check with --redis redis://HOST:PORT.`;
+  },
   notUrl: '--redis must be redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], with a number as the database.',
   noRedis: (name: string) => `${name} does not use Redis. Leave out --redis.`,
   unusable:
@@ -105,7 +107,9 @@ const en = {
 export type SaleWords = typeof en;
 
 const zh: SaleWords = {
-  noServer: `找不到 redis-server。请先安装（${howToInstall('redis')}），或者检查时加上 --redis redis://HOST:PORT。`,
+  get noServer() {
+    return `找不到 redis-server。请先安装（${howToInstall('redis')}），或者检查时加上 --redis redis://HOST:PORT。`;
+  },
   notUrl: '--redis 的格式是 redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE]，其中 DATABASE 是数字。',
   noRedis: (name) => `${name} 用不到 Redis，请去掉 --redis。`,
   unusable: 'Redis 不可用。检查需要单机版 Redis 6 或更高版本，并且账号有权执行 ACL SETUSER 和 ACL DELUSER。',

@@ -34,11 +34,19 @@ export function createZstdDecompress(): object {
     /** The unused bytes of the output, and of the input. */
     _writeState: new Uint32Array(2),
     _handle: {
-      writeSync(_flush: number, input: Buffer, at: number, bytes: number, output: Buffer, to: number, room: number) {
+      writeSync(
+        _flush: number,
+        input: Buffer,
+        at: number,
+        bytes: number,
+        output: Buffer,
+        to: number,
+        outputBytesMax: number,
+      ) {
         try {
-          const content = decompressBorrowed(input.subarray(at, at + bytes), room);
+          const content = decompressBorrowed(input.subarray(at, at + bytes), outputBytesMax);
           output.set(content, to);
-          stream._writeState[0] = room - content.length;
+          stream._writeState[0] = outputBytesMax - content.length;
         } catch {
           stream.destroyed = true;
         }

@@ -20,7 +20,7 @@ const NO_KEEP_ALIVE = `require('node:net').Socket.prototype.setKeepAlive = funct
 
 export interface Running {
   readonly child: ChildProcess;
-  /** Both of its streams until now. */
+  /** What it has written to stdout and stderr. */
   output(): string;
   readonly exitCode: Promise<number | null>;
 }
