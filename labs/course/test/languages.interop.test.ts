@@ -12,7 +12,7 @@ import { buildProgram, MAIN_FILES } from '../toolchains.ts';
 import { createCourse } from '../workspace.ts';
 import { type Attempt, type Edit, withGrader } from './attempt.ts';
 import { gradeCountingStarts } from './count-starts.ts';
-import { isMissing, MISSING, type Ported } from './missing.ts';
+import { adviceFor, isMissing, type Ported } from './missing.ts';
 
 type Mistake = readonly [title: string, stage: number, kind: Failure['kind'], edit: Edit];
 
@@ -118,7 +118,8 @@ for (const language of ['python', 'java'] as const) {
       const { directory, scratch } = workspace(language);
       vi.stubEnv('PATH', scratch);
       vi.stubEnv('MQLAB_PYTHON', undefined);
-      await expect(buildProgram(language, directory, scratch, 'en')).rejects.toEqual(new UsageError(MISSING[language]));
+      const refusal = new UsageError(adviceFor(language));
+      await expect(buildProgram(language, directory, scratch, 'en')).rejects.toEqual(refusal);
     });
   });
 }

@@ -4,12 +4,13 @@ import { withGrader } from './attempt.ts';
 
 export type Ported = 'python' | 'java';
 
-export const MISSING = { python: WORDS.en.missing.python39, java: WORDS.en.missing.jdk };
+/** The advice depends on the package managers that are on the PATH at the time of the call. */
+export const adviceFor = (language: Ported): string => WORDS.en.missing[language === 'java' ? 'jdk' : 'python39'];
 
 /** Whether the toolchain is not installed. It then prints what to install. */
 export async function isMissing(language: Ported): Promise<boolean> {
   return withGrader({ stage: 0, language }, async () => false).catch((error: Error) => {
-    if (error.message !== MISSING[language]) throw error;
+    if (error.message !== adviceFor(language)) throw error;
     return skipped(`the course in ${language}`, error.message);
   });
 }
