@@ -1,7 +1,9 @@
 /** Running clusters for tests. */
+import { assessFullest } from '../model/balance/fullest.ts';
 import type { PlacedPartition, Placement } from '../model/balance/placement.ts';
 import { sum } from '../model/demand.ts';
 import type { Hardware, Policy, Question } from '../model/question.ts';
+import { assessCluster } from '../model/size-cluster.ts';
 import { question } from './questions.ts';
 
 export interface Layout {
@@ -52,4 +54,12 @@ export function clusterOf(
     }),
     { brokers: brokers.filter(({ id }) => !down.includes(id)), down, partitions, isReassigning: false },
   ];
+}
+
+/** The cluster, assessed as if its load were even and by its fullest broker. */
+export function assess(...args: Parameters<typeof clusterOf>) {
+  const [question, placement] = clusterOf(...args);
+  const even = assessCluster(question, args[0].disks.length, 1e-4);
+  const { plan, balance } = assessFullest(question, even, placement);
+  return { question, placement, even, plan, ...balance };
 }
