@@ -6,6 +6,7 @@ import { type Record, recordsOf } from './record.ts';
 import { BATCH_HEADER_BYTES, batchesIn, CODECS, RecordBatch, writeBatchHeader } from './record-batch.ts';
 import { buildBatch, RecordBatchBuilder } from './record-batch-builder.ts';
 import { validateRecords } from './record-validation.ts';
+import { unicodeText } from './test/unicode-text.ts';
 import { WireError } from './wire-error.ts';
 
 const blob = fc.option(
@@ -16,7 +17,7 @@ const input = fc.record({
   timestamp: fc.oneof(fc.nat(), fc.integer({ min: 0, max: 2 ** 52 })),
   key: blob,
   value: blob,
-  headers: fc.array(fc.record({ key: fc.string({ unit: 'binary', maxLength: 10 }), value: blob }), { maxLength: 3 }),
+  headers: fc.array(fc.record({ key: unicodeText(10), value: blob }), { maxLength: 3 }),
 });
 const codec = fc.constantFrom<CompressionType>(...CODECS);
 

@@ -1,11 +1,12 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { readText } from './short-text.ts';
+import { unicodeText } from './test/unicode-text.ts';
 
 const text = fc.oneof(
   fc.constantFrom('', 'orders', 'orders-dlq', 'a\0b', 'größe', '订单', '🙂'),
   fc.string({ maxLength: 40 }),
-  fc.string({ unit: 'binary', maxLength: 40 }),
+  unicodeText(40),
 );
 
 test.prop([fc.array(text, { maxLength: 50 })], { numRuns: 200 })(

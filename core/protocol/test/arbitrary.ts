@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { type AnyField, type Fields, includes, isField, type Message, type PrimitiveName } from '../schema.ts';
+import { unicodeText } from './unicode-text.ts';
 
 /**
  * Generates arbitrary messages from their schema, for tests.
@@ -14,7 +15,7 @@ function integer(max: number): fc.Arbitrary<number> {
 }
 
 const text = fc.oneof(
-  { weight: 8, arbitrary: fc.string({ unit: 'binary', maxLength: 12 }) },
+  { weight: 8, arbitrary: unicodeText(12) },
   { weight: 1, arbitrary: fc.constantFrom('x'.repeat(127), 'x'.repeat(128), 'é'.repeat(300)) },
 );
 const blob = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes));

@@ -1,6 +1,7 @@
 // amqplib encodes the frames, so the decoder is compared with an implementation that it shares no code with.
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import { unicodeText } from '@mqlab/core/protocol/test/unicode-text.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { AmqpError, tableOf } from './fields.ts';
@@ -12,7 +13,7 @@ const library = (name: string) => require(join(dirname(require.resolve('amqplib'
 const defs = library('defs.js');
 const { makeBodyFrame, HEARTBEAT_BUF } = library('frame.js');
 
-const name = fc.string({ unit: 'binary', maxLength: 20 });
+const name = unicodeText(20);
 const tag = fc.maxSafeNat();
 const flag = fc.boolean();
 const { table } = fc.letrec((tie) => ({
