@@ -1,9 +1,10 @@
+import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
-import { Corpus } from './corpus.ts';
+import { type CheckOptions, Corpus } from './corpus.ts';
 import type { Service } from './rows/row.ts';
 import { SERVICES } from './services.ts';
 
@@ -23,8 +24,23 @@ const correct = ['spring-inbox', 'python-store-after-write', 'go-amqp-auto-ack-f
 /** Every second check is isolated, which must not change its verdict. */
 const flagsOf = (index: number): string[] => (index % 2 === 0 ? ['--isolate', 'auto'] : []);
 
-// A check mostly waits for the service's timers, so several run at once.
-vi.setConfig({ maxConcurrency: 5 });
+/** A job mostly waits for the service's timers, so several run at once. */
+const JOBS_MAX = 7;
+vi.setConfig({ maxConcurrency: JOBS_MAX });
+const freed = new EventEmitter();
+let jobsFree = JOBS_MAX;
+
+async function checkInTurn(corpus: Corpus, service: Service, options: CheckOptions) {
+  const { jobs = 1 } = options;
+  while (jobsFree < jobs) await once(freed, 'jobs');
+  jobsFree -= jobs;
+  try {
+    return await corpus.check(service, options);
+  } finally {
+    jobsFree += jobs;
+    freed.emit('jobs');
+  }
+}
 
 describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
   let directory: string;
@@ -44,7 +60,11 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
     'passes the correct sample service $name in a default check with two jobs',
     { timeout: CHECK_MS_MAX },
     async (service, { skip }) => {
-      const result = await corpus.check(service, { state: true, jobs: 2, flags: flagsOf(correct.indexOf(service)) });
+      const result = await checkInTurn(corpus, service, {
+        state: true,
+        jobs: 2,
+        flags: flagsOf(correct.indexOf(service)),
+      });
       if ('missing' in result) return skip(skipped(service.name, result.missing) && result.missing);
       expect(result.mismatch, readFileSync(result.log, 'utf8')).toBeNull();
       expect(result.faults!.tried).toBeGreaterThan(20);
@@ -55,7 +75,7 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
     'gives the verdict "$expected" for the sample service $name',
     { timeout: CHECK_MS_MAX },
     async (service, { skip }) => {
-      const result = await corpus.check(service, {
+      const result = await checkInTurn(corpus, service, {
         quick: true,
         allowsRaces: true,
         flags: flagsOf(services.indexOf(service)),
