@@ -20,7 +20,7 @@ export interface Layout {
 }
 
 /** One topic whose logs no longer grow. */
-export function clusterOf(
+function clusterOf(
   layout: Layout,
   hardware: Partial<Hardware> = {},
   policy: Partial<Policy> = {},

@@ -19,7 +19,7 @@ function codePointOf(text: unknown): number {
 
 /**
  * Any well-formed string. With fast-check's `unit: 'binary'`, most characters take four bytes, and each process first
- * spends a second on a map of all code points.
+ * builds a map of all code points.
  */
 export function unicodeText(maxLength: number): fc.Arbitrary<string> {
   return fc.string({ unit: character, maxLength });
