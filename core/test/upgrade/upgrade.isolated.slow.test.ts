@@ -181,3 +181,24 @@ test("a released directory opens with Kafka's quickstart file as a static quorum
   expect(await level()).toBe(1);
   expect(JSON.parse(await program('read', `127.0.0.1:${port}`))).toEqual(expected);
 });
+
+test('a dynamic quorum of release a6f2e6e1 opens with all data, and without the controller that it removed', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  cpSync(at('written-by-a6f2e6e1'), directory, { recursive: true });
+  const [port, controllerPort] = await freePorts(2);
+  const node = new NodeProcess({
+    'log.dirs': directory,
+    'controller.quorum.bootstrap.servers': `127.0.0.1:${controllerPort}`,
+    listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+  });
+  onTestFinished(() => node.kill());
+  await node.start();
+  const admin = new Admin(realPorts(), { 'bootstrap.servers': `127.0.0.1:${port}` });
+  onTestFinished(() => admin.close());
+  expect((await admin.describeFeatures()).finalized.get('kraft.version')?.max).toBe(1);
+  expect((await admin.describeQuorum()).voters).toMatchObject([
+    { replicaId: 1, directoryId: 'MHaHlKkXSVK-D_IScS5ppw' },
+  ]);
+  expect(await read3f08882(`127.0.0.1:${port}`)).toEqual(expectedOf3f08882);
+});

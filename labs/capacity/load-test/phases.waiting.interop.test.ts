@@ -8,6 +8,7 @@ import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startCluster, type TestCluster } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { missingFields } from '../../cli/test/upgrade/fields.ts';
 import { capacity, directory, flat, planOf } from '../test/command.ts';
 
 const MQLAB = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));
@@ -50,7 +51,10 @@ test('the peak holds through a catch-up and a killed broker, and the report has 
     /also through a catch-up and the loss of a broker.* drained in .* page cache.* Full ISR/,
   );
   const data = join(OUT, 'data/capacity-load-test.json');
-  const { steps, catchUp, brokerLoss } = JSON.parse(readFileSync(data, 'utf8'));
+  const result = JSON.parse(readFileSync(data, 'utf8'));
+  const released = new URL('../../cli/test/upgrade/load-test-a6f2e6e1/capacity-load-test.json', import.meta.url);
+  expect(missingFields(JSON.parse(readFileSync(released, 'utf8')), result)).toEqual([]);
+  const { steps, catchUp, brokerLoss } = result;
   expect(steps).toHaveLength(1);
   expect(catchUp.measured.backlogBytes).toBeGreaterThan(30_000);
   // With three replicas on three brokers, each broker stores everything.
