@@ -87,10 +87,13 @@ export function plain(markdown: string): string {
 const OPENING_WORDS_MIN = 15;
 
 /** The sentences of an answer that its card shows. A short first sentence, such as "They can.", says too little. */
-export function openingOf(markdown: string): string {
+export function openingOf(markdown: string, wordsMin = OPENING_WORDS_MIN): string {
   const line = markdown.replace(/\s+/g, ' ').trim();
   const openings = [...line.matchAll(/[.!?](?=\s)|[。！？]/g)].map(({ index }) => line.slice(0, index + 1));
-  return openings.find((opening) => countWords(opening) >= OPENING_WORDS_MIN) ?? line;
+  return openings.find((opening) => countWords(opening) >= wordsMin) ?? line;
 }
+
+/** @deprecated Use `openingOf`. */
+export const firstSentence = (markdown: string): string => openingOf(markdown, 0);
 
 export { escapeXml };

@@ -1,26 +1,14 @@
 /** The linter finds a declaration that its own file does not use, but only if it is not exported. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { relative, sep } from 'node:path';
 import { expect, test } from 'vitest';
+import { readReleased } from '../surface/released.ts';
+import { Surface } from '../surface/surface.ts';
 import { importsOf, isTest, ROOT, type SourceFile, sourceFiles, targetOf } from './source-files.ts';
 
 const ENGINE = 'labs/check/service/';
 const DECLARED = /^export (?:async |abstract )*(?:function\*?|const|let|class|interface|type) (\w+)/gm;
 const LISTED = /^export (?:type )?\{([^}]*)\}/gm;
 const COMMENT = /\/\*\*[\s\S]*?\*\/|^\s*\/\/.*/gm;
-/** The types of release 3f08882 that no other file names. `exports-3f08882.txt` has only the runtime exports. */
-const RELEASED_TYPES: Readonly<Record<string, readonly string[]>> = {
-  'deprecated/confirm.ts': ['Confirmed'],
-  'deprecated/settle.ts': ['Settled'],
-  'deprecated/effects.ts': ['Effect', 'EffectSource'],
-  'deprecated/judge.ts': ['Sighting'],
-  'deprecated/launch.ts': ['Surroundings'],
-  'deprecated/scripts.ts': ['Moment'],
-  'report/clients.ts': ['ClientFixes'],
-  'rig/conversation.ts': ['Traits'],
-  'rig/real/processes.ts': ['CommandResult'],
-  'search/search.ts': ['Attempted'],
-};
 
 function exportsOf({ text }: SourceFile): string[] {
   const listed = [...text.matchAll(LISTED)].flatMap(([, list]) => list!.match(/\w+(?=\s*(,|$))/g) ?? []);
@@ -46,15 +34,15 @@ function unusedIn(files: readonly SourceFile[], released: ReadonlyMap<string, re
 
 /** By the file that has them now. */
 function releasedExports(): Map<string, string[]> {
-  const { exports } = JSON.parse(readFileSync(join(ROOT, 'labs/package.json'), 'utf8'));
-  const lines = readFileSync(new URL('exports-3f08882.txt', import.meta.url), 'utf8').split('\n');
-  return new Map(
-    lines.map((line) => {
-      const [path, ...names] = line.split(' ') as [string, ...string[]];
-      const current: string = exports[path.replace(/^labs/, '.')]?.replace(/^\./, 'labs') ?? path;
-      return [current, [...names, ...(RELEASED_TYPES[current.slice(ENGINE.length)] ?? [])]];
-    }),
-  );
+  const surface = new Surface(ROOT);
+  const byFile = new Map<string, string[]>();
+  for (const [path, names] of readReleased()) {
+    const file = path.startsWith(ENGINE) ? surface.fileOf(path) : undefined;
+    if (file === undefined) continue;
+    const current = relative(ROOT, file).replaceAll(sep, '/');
+    byFile.set(current, [...(byFile.get(current) ?? []), ...names.keys()]);
+  }
+  return byFile;
 }
 
 test('the engine of mqlab check exports only what another file uses, or a release had', () => {

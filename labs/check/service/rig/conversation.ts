@@ -5,6 +5,7 @@
  * point, and the interceptors decide what happens to it.
  */
 
+import type { StoreData } from '../../../kit/history/history.ts';
 import { type BrokerName, type BrokerProtocol, COMMIT_APIS, IMPLIED_BROKER } from '../broker-terms.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
@@ -97,6 +98,12 @@ export interface Outage {
   affects(instance: Instance): boolean;
   /** When each request or connection failed, and whose it was. For Kafka, only FindCoordinator requests. */
   readonly failures: { readonly instance: Instance; readonly atMs: number }[];
+}
+
+/** @deprecated A history has the `EventData` of `judge/history.ts`. */
+export interface RequestData extends StoreData {
+  readonly to: string;
+  readonly label: string;
 }
 
 /** What the service revealed about itself. */
