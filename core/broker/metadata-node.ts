@@ -209,7 +209,9 @@ export class MetadataNode {
     if (!hasStaticVoters) this.tasks.push(new LeaderWatch(clock, quorum, parts.onProblem));
     if (!hasStaticVoters && config.isController) {
       const joinsAutomatically = config.boolean('controller.quorum.auto.join.enable');
-      this.tasks.push(new VoterUpkeep({ ...parts, clock, nodeId, quorum, gateway: this.gateway, joinsAutomatically }));
+      this.tasks.push(
+        new VoterUpkeep({ ...parts, clock, random, nodeId, quorum, gateway: this.gateway, joinsAutomatically }),
+      );
     }
     const linksTo = (address: Address): NodeLinks => linksBy(() => address);
     this.services = {

@@ -187,7 +187,7 @@ test('process.roles, controller.quorum.voters and listeners that contradict each
   );
 });
 
-test('the inter-broker listener is chosen by name, then by security protocol, then as the first listener', () => {
+test('the inter-broker listener is chosen by name, then by security protocol, then as PLAINTEXT or the first', () => {
   const given = {
     listeners: 'A://127.0.0.1:1,B://127.0.0.1:2,C://127.0.0.1:3',
     'listener.security.protocol.map': 'A:PLAINTEXT,B:SASL_PLAINTEXT,C:PLAINTEXT',
@@ -198,6 +198,9 @@ test('the inter-broker listener is chosen by name, then by security protocol, th
     return parsed.ok ? parsed.config.interBrokerListener : parsed.errors.join();
   };
   expect(chosen({})).toBe('A');
+  const map = 'listener.security.protocol.map';
+  const last = { listeners: `${given.listeners},PLAINTEXT://127.0.0.1:4`, [map]: `${given[map]},PLAINTEXT:PLAINTEXT` };
+  expect(chosen(last)).toBe('PLAINTEXT');
   const plain = BrokerConfig.parse(new Map(Object.entries(given)));
   expect(plain.ok && ['A', 'B'].map((name) => protocolNumber(plain.config, name))).toEqual([0, 2]);
   expect(chosen({ 'inter.broker.listener.name': 'c' })).toBe('C');

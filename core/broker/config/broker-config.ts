@@ -5,11 +5,10 @@ import { parseConfig } from '../../config/config-definition.ts';
 import type { Environment } from '../../ports/environment.ts';
 import { resolveSettings } from '../../security/config-providers.ts';
 import { droppedWarning, withSuccessors } from './dropped.ts';
-import { parseListeners } from './listener-config.ts';
+import { interBrokerListenerOf, parseListeners } from './listener-config.ts';
 import type { EndPoint } from './listeners.ts';
 import { checkRules } from './rules.ts';
 import { checkListenerPrefixes, prefixedSecuritySetting, securitySettingProblem } from './security-audit.ts';
-import { protocolOf } from './security-settings.ts';
 import { checkStandalone } from './standalone.ts';
 import { judgeUnknown, unknownNameError } from './unknown-settings.ts';
 import { ConfigValues } from './values.ts';
@@ -89,17 +88,8 @@ export class BrokerConfig extends ConfigValues {
     return this.startedWith;
   }
 
-  /**
-   * The listener named by inter.broker.listener.name, else the one with security.inter.broker.protocol, else the first.
-   */
   get interBrokerListener(): string {
-    const named = this.text('inter.broker.listener.name');
-    if (named !== null) return named.toUpperCase();
-    const protocol = this.given.get('security.inter.broker.protocol')?.trim();
-    const ofProtocol =
-      protocol === undefined ? [] : this.endPoints.filter((each) => protocolOf(this, each.name) === protocol);
-    const found = ofProtocol.find(({ name }) => name === protocol) ?? ofProtocol[0] ?? this.endPoints[0];
-    return found?.name ?? 'PLAINTEXT';
+    return interBrokerListenerOf(this, this.endPoints);
   }
 }
 

@@ -41,6 +41,23 @@ export function parseListeners(config: ConfigValues, errors: string[], warnings:
   return { endPoints, advertised };
 }
 
+/**
+ * The listener named by inter.broker.listener.name. Otherwise Kafka uses the one that is named like
+ * security.inter.broker.protocol, which defaults to PLAINTEXT. Where Kafka would not start because there is none, this
+ * is the first listener with the configured protocol, or else the first.
+ */
+export function interBrokerListenerOf(
+  config: ConfigValues,
+  endPoints: readonly EndPoint[] = endPointsOf(config, []),
+): string {
+  const named = config.text('inter.broker.listener.name');
+  if (named !== null) return named.toUpperCase();
+  const protocol = config.given.get('security.inter.broker.protocol')?.trim();
+  const candidates = endPoints.filter(({ name }) => protocol === undefined || protocolOf(config, name) === protocol);
+  const found = candidates.find(({ name }) => name === (protocol ?? 'PLAINTEXT')) ?? candidates[0] ?? endPoints[0];
+  return found?.name ?? 'PLAINTEXT';
+}
+
 function endPointsOf(config: ConfigValues, errors: string[]): EndPoint[] {
   const protocols = parseProtocolMap(config.text('listener.security.protocol.map') ?? '');
   const controllerNames = controllerNamesOf(config);

@@ -16,7 +16,7 @@ export function listenerTo(config: NodeConfig, to: 'brokers' | 'controllers'): s
   return to === 'brokers' ? config.interBrokerListener : controllerListenerNameOf(config);
 }
 
-export const mechanismTo = (config: NodeConfig, to: 'brokers' | 'controllers'): string =>
+export const mechanismTo = (config: ConfigValues, to: 'brokers' | 'controllers'): string =>
   config.text(to === 'brokers' ? OF_BROKERS : OF_CONTROLLERS) ?? '';
 
 export function nodeLogin(config: NodeConfig, listener: string, mechanism: string, ports: LinkPorts) {

@@ -27,17 +27,27 @@ export const describeClusterHandler = handlerOf(DescribeCluster, (broker, reques
   };
 });
 
-export const controllerDescribeClusterHandler = nodeHandlerOf(DescribeCluster, (node, request) => {
+export const controllerDescribeClusterHandler = nodeHandlerOf(DescribeCluster, (node, request, call) => {
   const { endpointType } = request;
   if (endpointType !== CONTROLLERS) return refusal(endpointType, 'CONTROLLER', 'BROKER');
+  // The quorum has the current address of a voter. An observer is known only from its registration.
+  const voters = node.controllers();
+  const observers = [...node.image.controllers.values()].flatMap(({ controllerId: nodeId, endPoints }) => {
+    const endPoint = endPoints.find(({ name }) => name === call.listenerName);
+    return endPoint === undefined || voters.some((each) => each.nodeId === nodeId) ? [] : [{ nodeId, ...endPoint }];
+  });
   return {
     errorCode: ErrorCode.NONE,
     endpointType,
     clusterId: node.clusterId,
     controllerId: node.quorum.leader.leaderId,
-    brokers: node
-      .controllers()
-      .map(({ nodeId, host, port }) => ({ brokerId: nodeId, host, port, rack: null, isFenced: false })),
+    brokers: [...voters, ...observers].map(({ nodeId, host, port }) => ({
+      brokerId: nodeId,
+      host,
+      port,
+      rack: null,
+      isFenced: false,
+    })),
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations ? CLUSTER_OPERATIONS : undefined,
   };
 });

@@ -2,6 +2,8 @@
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/admin/admin.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
+import { DescribeCluster } from '../../protocol/messages/60-describe-cluster.ts';
+import { RpcClient } from '../../rpc/rpc-client.ts';
 import { type SimTestCluster, withCluster } from '../../sim-cluster/test-cluster.ts';
 
 const DYNAMIC = { 'controller.quorum.voters': '', 'controller.quorum.bootstrap.servers': 'broker-1:9093' };
@@ -59,6 +61,21 @@ test('a quorum grows from one voter to three, removes its leader, and keeps its 
     await cluster.startAll();
     expect(await operator.voters()).toEqual([2, 3]);
     expect((await admin.describeTopics(null)).map(({ name }) => name).sort()).toEqual(['after', 'before']);
+  }));
+
+test('a controller lists every registered controller, and DescribeQuorum has the endpoints of the voters only', () =>
+  withQuorum(DYNAMIC, async (cluster, operator) => {
+    await operator.add(2);
+    await cluster.wait(3000);
+    for (const id of cluster.ids) {
+      const client = await RpcClient.connect(cluster.ports, { host: `broker-${id}`, port: 9093 }, { clientId: 'test' });
+      const { brokers } = await client.send(DescribeCluster, { endpointType: 2 });
+      client.close();
+      expect(brokers.map(({ brokerId, host, port }) => `${brokerId}@${host}:${port}`)).toEqual(
+        cluster.ids.map((each) => `${each}@broker-${each}:9093`),
+      );
+    }
+    expect((await operator.admin.describeQuorum()).nodes.map(({ nodeId }) => nodeId)).toEqual([1, 2]);
   }));
 
 test('a change that is invalid, or would leave the quorum without a majority, is rejected with its reason', () =>

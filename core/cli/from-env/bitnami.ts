@@ -1,30 +1,18 @@
 /** What Bitnami's image adds to its `KAFKA_CFG_*` settings: defaults, SASL users and TLS stores. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { controllerNamesOf, isStandalone } from '../../broker/config/quorum-config.ts';
-import { jaasName, mechanismsOf } from '../../broker/config/security-settings.ts';
+import { controllerNamesOf } from '../../broker/config/quorum-config.ts';
 import { ConfigValues } from '../../broker/config/values.ts';
-import { jaasText } from '../../security/jaas.ts';
-import { moduleName } from '../../security/jaas-options.ts';
 import { UsageError } from '../kit/usage-error.ts';
-import { listenersWith, listenersWithSasl, listenersWithTls, requireSaslListener, supply } from './secure-listeners.ts';
+import { addUsers, type ScramUser } from './bitnami-users.ts';
+import { listenersWith, listenersWithSasl, listenersWithTls, supply } from './secure-listeners.ts';
 import { readSecret, type Settings, type Variables } from './variables.ts';
-
-export interface User {
-  readonly name: string;
-  readonly password: string;
-}
-
-export interface ScramUser extends User {
-  readonly mechanism: string;
-}
 
 const OF_BITNAMI =
   /^(?:KAFKA_(?:CFG_|KRAFT_|TLS_|ENABLE_KRAFT|CLIENT_USERS|BROKER_USER|INTER_BROKER_USER)|ALLOW_PLAINTEXT_LISTENER)/;
 /** These configure ZooKeeper, the image's client files, and the formatting that the broker does automatically. */
 const WITHOUT_EFFECT =
   /^KAFKA_(?:ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|CLIENT_LISTENER(?:_NAME)?|CLIENT_SASL_MECHANISM|ZOOKEEPER_(?:PROTOCOL|USER|PASSWORD|TLS_\w+))$/;
-const DEFAULT_PASSWORD = 'bitnami';
 const CERTS = ['/bitnami/kafka/config/certs', '/opt/bitnami/kafka/config/certs'];
 
 /** From the server.properties that the image starts with. */
@@ -107,60 +95,8 @@ export class Bitnami {
     }
   }
 
-  /**
-   * Adds the JAAS settings that are missing, and returns the SCRAM users of a new cluster. The image's default users
-   * exist only if the configuration has no JAAS entry of its own.
-   */
+  /** Adds the JAAS settings that are missing, and returns the SCRAM users of a new cluster. */
   addUsers(settings: Settings, warnings: string[]): ScramUser[] {
-    const [named] = [...this.taken.keys()].filter((name) => /_USERS?$/.test(name));
-    if (named !== undefined) requireSaslListener(settings, named);
-    const config = new ConfigValues(settings);
-    const hasOwnJaas = [...settings.keys()].some((name) => /^listener\.name\..*\.sasl\.jaas\.config$/.test(name));
-    const defaults = new Set<string>();
-    const usersOf = (users: string, passwords: string, name: string, isNeeded: boolean): User[] => {
-      if (!this.taken.has(users) && !this.taken.has(passwords) && (hasOwnJaas || !isNeeded)) return [];
-      if (!this.taken.has(passwords)) defaults.add(passwords);
-      const listOf = (text: string): string[] => (users.endsWith('S') ? text.split(/[,;\s]+/).filter(Boolean) : [text]);
-      const names = listOf(this.taken.get(users) ?? name);
-      const secrets = listOf(this.taken.get(passwords) ?? DEFAULT_PASSWORD);
-      if (names.length !== secrets.length)
-        throw new UsageError(`${passwords} must have one password for each user in ${users}`);
-      return names.map((each, index) => ({ name: each, password: secrets[index]! }));
-    };
-    const hasPeers = !isStandalone(config);
-    const interBroker = interBrokerListenerOf(settings);
-    const scramUsers = new Map<string, ScramUser>();
-    for (const listener of listenersWithSasl(settings)) {
-      const isOfControllers = controllerNamesOf(config).has(listener);
-      const [node] = isOfControllers
-        ? usersOf('KAFKA_CONTROLLER_USER', 'KAFKA_CONTROLLER_PASSWORD', 'controller_user', true)
-        : listener === interBroker
-          ? usersOf('KAFKA_INTER_BROKER_USER', 'KAFKA_INTER_BROKER_PASSWORD', 'user', hasPeers)
-          : [];
-      const clients = isOfControllers ? [] : usersOf('KAFKA_CLIENT_USERS', 'KAFKA_CLIENT_PASSWORDS', 'user', true);
-      const users = node === undefined ? clients : [...clients, node];
-      for (const mechanism of users.length === 0 ? [] : mechanismsOf(config, listener)) {
-        const isScram = mechanism.startsWith('SCRAM-');
-        if (isScram) for (const user of users) scramUsers.set(`${mechanism} ${user.name}`, { ...user, mechanism });
-        if (isScram || mechanism === 'PLAIN')
-          supply(settings, jaasName(listener, mechanism), jaasOf(mechanism, node, users));
-      }
-    }
-    for (const name of defaults) warnings.push(`${name} is not set: using the image's well-known default password`);
-    return [...scramUsers.values()];
+    return addUsers(settings, this.taken, warnings);
   }
-}
-
-function interBrokerListenerOf(settings: Settings): string | undefined {
-  const wanted = settings.get('security.inter.broker.protocol')?.trim();
-  const named = settings.get('inter.broker.listener.name')?.trim().toUpperCase();
-  return named ?? listenersWith(settings, (protocol) => protocol === (wanted ?? protocol))[0];
-}
-
-/** `node` is how this node authenticates to others. Only PLAIN lists the users that it accepts. */
-function jaasOf(mechanism: string, node: User | undefined, users: readonly User[]): string {
-  const options = new Map<string, string>();
-  if (node !== undefined) options.set('username', node.name).set('password', node.password);
-  if (mechanism === 'PLAIN') for (const { name, password } of users) options.set(`user_${name}`, password);
-  return jaasText({ module: moduleName(mechanism), options });
 }

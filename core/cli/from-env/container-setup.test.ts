@@ -144,6 +144,28 @@ describe('addresses', () => {
     expect(setupOf(KRAFT, { isTemporary: true }).values.listeners).toBe('HOST://127.0.0.1:0,INSIDE://127.0.0.1:0');
   });
 
+  const { KAFKA_CONTROLLER_QUORUM_VOTERS: _, ...WITHOUT_VOTERS } = KRAFT;
+  const DYNAMIC = { ...WITHOUT_VOTERS, KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'queue:29093' };
+  const INITIAL = '1@queue:29093:bXFsYWItZGlyZWN0b3J5MQ';
+
+  test.each([
+    ['its only bootstrap server', DYNAMIC],
+    ['its only voter and bootstrap server', { ...KRAFT, ...DYNAMIC }],
+    ['its only initial controller', { ...DYNAMIC, KAFKA_INITIAL_CONTROLLERS: INITIAL }],
+  ])('a temporary broker that is %s has no fixed port', (_, variables) => {
+    const { values, initialControllers } = setupOf(variables, { isTemporary: true });
+    expect([values.listeners, initialControllers]).toEqual(['HOST://127.0.0.1:0,INSIDE://127.0.0.1:0', undefined]);
+  });
+
+  test.each([
+    ['a bootstrap server', { KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'queue:29093,other:29094' }, {}],
+    ['an initial controller', { KAFKA_INITIAL_CONTROLLERS: `${INITIAL},2@other:29094:bXFsYWItZGlyZWN0b3J5Mg` }, {}],
+    ['--set', {}, { 'controller.quorum.bootstrap.servers': '127.0.0.1:29093' }],
+  ])('a temporary broker keeps its controller port for %s', (_, variables, overrides) => {
+    const { values } = setupOf({ ...DYNAMIC, ...variables }, { isTemporary: true, overrides: mapOf(overrides) });
+    expect(values.listeners).toContain('CONTROLLER://127.0.0.1:29093');
+  });
+
   test('controllers that would share a port on this machine are rejected', () => {
     const voters = { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:29093,2@b:29093' };
     expect(() => setupOf({ ...KRAFT, ...voters })).toThrow('a and b both use port 29093');
@@ -186,6 +208,56 @@ describe('security', () => {
     expect(byDefault.warnings.join()).toContain('default password');
     const own = { KAFKA_CFG_LISTENER_NAME_SASL_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG: `${PLAIN_MODULE} \\\n user_c="d";` };
     expect(setupOf({ ...SASL, ...own }).scramUsers).toEqual([]);
+  });
+
+  /** Every listener uses SASL, and every user has the default name of the clients' and brokers' user. */
+  const bitnami = (mechanism: string, passwords: Texts) =>
+    setupOf({
+      KAFKA_CFG_NODE_ID: '0',
+      KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '0@queue:9093',
+      KAFKA_CFG_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+      KAFKA_CFG_LISTENERS: 'CLIENT://:9092,INTERNAL://:9094,CONTROLLER://:9093',
+      KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP:
+        'CLIENT:SASL_PLAINTEXT,INTERNAL:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+      KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL: mechanism,
+      KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL: mechanism,
+      KAFKA_CONTROLLER_USER: 'user',
+      ...passwords,
+    });
+  const jaasOfListener = (values: Texts, listener: string, mechanism: string): Texts =>
+    jaasOptions(values[`listener.name.${listener}.${mechanism.toLowerCase()}.sasl.jaas.config`]);
+
+  test("Bitnami's default password does not replace a client's, with PLAIN or SCRAM", () => {
+    const { values, scramUsers } = bitnami('PLAIN', { KAFKA_CLIENT_PASSWORDS: 'tcp://mine' });
+    expect(scramUsers.map(({ password }) => password)).toEqual(['tcp://mine', 'tcp://mine']);
+    expect(jaasOfListener(values, 'internal', 'PLAIN')).toMatchObject({
+      password: 'tcp://mine',
+      user_user: 'tcp://mine',
+    });
+  });
+
+  test.each(['KAFKA_CLIENT_PASSWORDS', 'KAFKA_INTER_BROKER_PASSWORD', 'KAFKA_CONTROLLER_PASSWORD'])(
+    'a SCRAM user that several roles share has the password in %s, and the node authenticates with it',
+    (variable) => {
+      const mechanism = 'SCRAM-SHA-512';
+      const { values, scramUsers } = bitnami(mechanism, { [variable]: 'mine' });
+      expect(scramUsers.filter((user) => user.mechanism === mechanism)).toMatchObject([{ password: 'mine' }]);
+      for (const listener of ['internal', 'controller'])
+        expect(jaasOfListener(values, listener, mechanism)).toEqual({ username: 'user', password: 'mine' });
+    },
+  );
+
+  test("brokers that use PLAIN get no SCRAM user, which would let clients in with the image's default password", () => {
+    const { scramUsers } = bitnami('PLAIN', { KAFKA_CLIENT_USERS: 'ann', KAFKA_CLIENT_PASSWORDS: 'a' });
+    expect(scramUsers.map(({ name }) => name)).toEqual(['ann', 'ann']);
+  });
+
+  test('two passwords for one SCRAM user are rejected without showing them', () => {
+    const passwords = { KAFKA_CLIENT_PASSWORDS: 'hunter2', KAFKA_INTER_BROKER_PASSWORD: 'hunter3' };
+    expect(() => bitnami('SCRAM-SHA-256', passwords)).toThrow(
+      /^(?!.*hunter).*different passwords for the SCRAM-SHA-256/,
+    );
+    expect(jaasOfListener(bitnami('PLAIN', passwords).values, 'client', 'PLAIN')).toEqual({ user_user: 'hunter2' });
   });
 
   test("the TLS variables name the stores and their password files, and Bitnami's require a client certificate", () => {

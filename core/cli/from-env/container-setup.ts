@@ -8,9 +8,17 @@
 import type { NewTopic } from '../../client/admin/admin.ts';
 import { checkSettingFiles } from '../kit/setting-files.ts';
 import { UsageError } from '../kit/usage-error.ts';
-import { Bitnami, type ScramUser } from './bitnami.ts';
+import { Bitnami } from './bitnami.ts';
+import type { ScramUser } from './bitnami-users.ts';
 import { addJaasFile } from './jaas-file.ts';
-import { controllersOnLoopback, deriveListeners, moveListenersToLoopback, type PortChoice } from './listeners.ts';
+import {
+  CONTROLLER_LISTS,
+  controllersOnLoopback,
+  deriveListeners,
+  isOnlyController,
+  moveListenersToLoopback,
+  type PortChoice,
+} from './listeners.ts';
 import { addSecretFiles, takeSecretFiles } from './secret-files.ts';
 import { takeTopics } from './topic-list.ts';
 import { type Settings, Variables } from './variables.ts';
@@ -36,7 +44,6 @@ export interface ContainerSetup {
 }
 
 const DIRECTORIES = ['log.dirs', 'log.dir', 'metadata.log.dir'];
-const CONTROLLER_LISTS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers'];
 const INITIAL_CONTROLLERS = 'KAFKA_INITIAL_CONTROLLERS';
 /** The variables from which Kafka's scripts and the JVM take system properties. Later ones have precedence. */
 const JAVA_OPTIONS = ['JAVA_TOOL_OPTIONS', 'EXTRA_ARGS', 'KAFKA_JVM_PERFORMANCE_OPTS', 'KAFKA_JMX_OPTS', 'KAFKA_OPTS'];
@@ -68,8 +75,13 @@ export function containerSetupOf(
   const settings: Settings = new Map([...file, ...own, ...overrides]);
   deriveListeners(settings);
   if (!options.keepsAddresses) {
-    moveToLoopback(settings, options, warnings);
-    initialControllers &&= controllersOnLoopback(INITIAL_CONTROLLERS, initialControllers);
+    // A temporary node that no other node must find needs no controller listener, whose port may be in use.
+    const isAlone =
+      options.isTemporary &&
+      !['listeners', ...CONTROLLER_LISTS].some((name) => overrides.has(name)) &&
+      isOnlyController(settings, initialControllers);
+    moveToLoopback(settings, options, isAlone, warnings);
+    initialControllers &&= isAlone ? undefined : controllersOnLoopback(INITIAL_CONTROLLERS, initialControllers);
   }
 
   bitnami?.addDefaults(settings);
@@ -99,10 +111,10 @@ function skipCommands(variables: Variables, warnings: string[]): void {
   }
 }
 
-function moveToLoopback(settings: Settings, options: ContainerOptions, warnings: string[]): void {
+function moveToLoopback(settings: Settings, options: ContainerOptions, isAlone: boolean, warnings: string[]): void {
   const { overrides } = options;
   const before = settings.get('listeners');
-  if (!overrides.has('listeners')) moveListenersToLoopback(settings, options);
+  if (!overrides.has('listeners')) moveListenersToLoopback(settings, options, isAlone);
   else settings.delete('advertised.listeners');
   for (const name of CONTROLLER_LISTS) {
     const list = settings.get(name);

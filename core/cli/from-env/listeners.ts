@@ -5,8 +5,14 @@
  * they would be unusable, or open to everyone. So every address moves to the loopback interface. A listener gets its
  * advertised port, which is the one that the container publishes. Names and security protocols never change.
  */
+import { interBrokerListenerOf } from '../../broker/config/listener-config.ts';
 import { type EndPoint, parseEndPoint } from '../../broker/config/listeners.ts';
-import { controllerNamesOf, parseVoter } from '../../broker/config/quorum-config.ts';
+import {
+  bootstrapServersOf,
+  controllerEndPointsOf,
+  controllerNamesOf,
+  votersOf,
+} from '../../broker/config/quorum-config.ts';
 import { ConfigValues } from '../../broker/config/values.ts';
 import { addressText } from '../../ports/address.ts';
 import { UsageError } from '../kit/usage-error.ts';
@@ -21,7 +27,7 @@ export interface PortChoice {
 
 const LOOPBACK = '127.0.0.1';
 const DEFAULT_PORT = '9092';
-const VOTERS = 'controller.quorum.voters';
+export const CONTROLLER_LISTS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers'];
 const ADVERTISED = 'advertised.listeners';
 const INTER_BROKER = 'inter.broker.listener.name';
 
@@ -60,7 +66,8 @@ export function deriveListeners(settings: Settings): void {
   settings.set(ADVERTISED, `PLAINTEXT://${advertisedHost ?? host ?? ''}:${advertisedPort ?? port ?? DEFAULT_PORT}`);
 }
 
-export function moveListenersToLoopback(settings: Settings, { port, isTemporary }: PortChoice): void {
+/** Moves the listeners. `isAlone` removes the controller listeners, and with them the quorum's settings. */
+export function moveListenersToLoopback(settings: Settings, { port, isTemporary }: PortChoice, isAlone: boolean): void {
   const [listeners, advertised] = [endPointsOf(settings, 'listeners'), endPointsOf(settings, ADVERTISED)];
   if (listeners === null || advertised === null) return;
   const controllerNames = controllerNamesOf(new ConfigValues(settings));
@@ -70,12 +77,11 @@ export function moveListenersToLoopback(settings: Settings, { port, isTemporary 
   // The `ready` line shows the first listener, so that is the one which the container offers to its host.
   const clients = [...given].sort((a, b) => isForHost(b) - isForHost(a));
   if (clients[0] !== given[0] && !settings.has(INTER_BROKER) && !settings.has('security.inter.broker.protocol'))
-    settings.set(INTER_BROKER, (given.find(({ name }) => name === 'PLAINTEXT') ?? given[0]!).name);
+    settings.set(INTER_BROKER, interBrokerListenerOf(new ConfigValues(settings), given));
 
-  const isOwnQuorum = isTemporary && clients.length > 0 && isOnlyVoter(settings);
-  if (isOwnQuorum) settings.delete(VOTERS);
+  if (isAlone) for (const name of CONTROLLER_LISTS) settings.delete(name);
   const controllers = listeners
-    .filter(({ name }) => controllerNames.has(name) && !isOwnQuorum)
+    .filter(({ name }) => controllerNames.has(name) && !isAlone)
     .map((each) => ({ ...each, host: boundHost(each.host) }));
   const taken = new Set(controllers.map((each) => each.port));
   const moved = clients.map((listener, index): EndPoint => {
@@ -96,11 +102,28 @@ export function moveListenersToLoopback(settings: Settings, { port, isTemporary 
   else settings.delete(ADVERTISED);
 }
 
-function isOnlyVoter(settings: Settings): boolean {
-  const voters = (settings.get(VOTERS) ?? '').split(',');
-  const nodeId = settings.get('node.id') ?? settings.get('broker.id');
-  return voters.length === 1 && parseVoter(voters[0]!)?.nodeId === Number(nodeId);
+/**
+ * Whether the node is a broker and the only controller that any of its settings names. On loopback, a bootstrap server
+ * is this node if it has the port of a controller listener.
+ */
+export function isOnlyController(settings: Settings, initialControllers: string | undefined): boolean {
+  const config = new ConfigValues(settings);
+  const ports = controllerEndPointsOf(config).map(({ port }) => port);
+  const voters = [...votersOf(config).map(({ nodeId }) => nodeId), ...idsIn(initialControllers ?? '')];
+  const servers = bootstrapServersOf(config);
+  return (
+    config.isBroker &&
+    config.isController &&
+    voters.length + servers.length > 0 &&
+    voters.every(
+      (nodeId) => nodeId === Number(settings.get('node.id') ?? settings.get('broker.id') ?? config.nodeId),
+    ) &&
+    new Set(servers.map(({ host }) => host)).size <= 1 &&
+    servers.every(({ port }) => ports.includes(port))
+  );
 }
+
+const idsIn = (list: string): number[] => [...list.matchAll(/(\d+)@/g)].map(([, id]) => Number(id));
 
 /** Replaces the hosts in a list of controllers: `HOST:PORT` or `ID@HOST:PORT`, with anything after the port. */
 export function controllersOnLoopback(name: string, list: string): string {

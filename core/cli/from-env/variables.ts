@@ -34,7 +34,8 @@ export class Variables {
   constructor(environment: Readonly<Record<string, string | undefined>>) {
     for (const [name, value] of Object.entries(environment)) {
       if (value === undefined || (value.trim() === '' && !MAY_BE_EMPTY.test(name))) continue;
-      if (!SERVICE_LINK.test(name) && !value.startsWith('tcp://')) this.left.set(name, value);
+      const isLink = SERVICE_LINK.test(name) || (name.endsWith('_PORT') && value.startsWith('tcp://'));
+      if (!isLink) this.left.set(name, value);
     }
   }
 
