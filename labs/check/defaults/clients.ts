@@ -9,7 +9,7 @@ export interface Usage {
   readonly code: string;
   /** The change that SAFE=1 applies, in Markdown. */
   readonly change?: string;
-  /** Set if the client cannot prevent a duplicate write, so the change is checked only for loss. */
+  /** Set if the client cannot safely prevent a duplicate write, so the change is checked only for loss. */
   readonly lacksIdempotence?: true;
 }
 
@@ -114,7 +114,11 @@ export const CLIENTS: readonly Client[] = [
     program: 'kafkajs.mjs',
     version: installed('kafkajs'),
     consumer: { code: '`eachMessage`' },
-    producer: { code: '`await send()`', change: 'Set `idempotent: true`' },
+    producer: {
+      code: '`await send()`',
+      change: 'Leave `idempotent` off, and deduplicate by id in the consumers',
+      lacksIdempotence: true,
+    },
   },
   {
     name: '@platformatic/kafka',
@@ -125,6 +129,9 @@ export const CLIENTS: readonly Client[] = [
       code: '`for await` over `consume()`',
       change: "Set `mode: 'committed'` and `autocommit: false`, and call `message.commit()` after the work",
     },
-    producer: { code: '`await send()`', change: 'Set `idempotent: true`' },
+    producer: {
+      code: '`await send()`',
+      change: 'Set `idempotent: true`, and start each `send()` only after the previous one has finished',
+    },
   },
 ];

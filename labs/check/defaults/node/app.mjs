@@ -22,3 +22,13 @@ export function serve(publish) {
       ),
   ).listen(Number(process.env.PORT), '127.0.0.1');
 }
+
+/** Starts each call of `send` when the previous one has finished. */
+export function oneAtATime(send) {
+  let previous = Promise.resolve();
+  return (...args) => {
+    const result = previous.then(() => send(...args));
+    previous = result.catch(() => {});
+    return result;
+  };
+}

@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs';
-import { brokers, handle, isConsumer, safe, serve } from './app.mjs';
+import { brokers, handle, isConsumer, serve } from './app.mjs';
 
 const kafka = new Kafka({ clientId: 'billing', brokers });
 
@@ -9,7 +9,7 @@ if (isConsumer) {
   await consumer.subscribe({ topic: 'orders', fromBeginning: true });
   await consumer.run({ eachMessage: ({ message }) => handle(message.value) });
 } else {
-  const producer = kafka.producer(safe ? { idempotent: true } : {});
+  const producer = kafka.producer();
   await producer.connect();
   serve((value) => producer.send({ topic: 'orders', messages: [{ value }] }));
 }

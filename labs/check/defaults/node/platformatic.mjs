@@ -1,5 +1,5 @@
 import { Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
-import { brokers, handle, isConsumer, safe, serve } from './app.mjs';
+import { brokers, handle, isConsumer, oneAtATime, safe, serve } from './app.mjs';
 
 const client = { clientId: 'billing', bootstrapBrokers: brokers };
 
@@ -12,5 +12,6 @@ if (isConsumer) {
   }
 } else {
   const producer = new Producer({ ...client, serializers: stringSerializers, ...(safe ? { idempotent: true } : {}) });
-  serve((value) => producer.send({ messages: [{ topic: 'orders', value }] }));
+  const send = (value) => producer.send({ messages: [{ topic: 'orders', value }] });
+  serve(safe ? oneAtATime(send) : send);
 }

@@ -84,7 +84,12 @@ export const ADVICE: readonly Advice[] = [
     ['resumed-late', ...EARLY],
     "Pass mode: 'committed' and autocommit: false to consume(), and await message.commit() after the work has finished.",
   ],
-  ['platformatic-idempotence', '@platformatic/kafka', ['producer-retry'], 'Create the producer with idempotent: true.'],
+  [
+    'platformatic-idempotence',
+    '@platformatic/kafka',
+    ['producer-retry', 'own-retry'],
+    'Create the producer with idempotent: true, and start each send() only after the previous one has finished. In version 2.12.1, overlapping sends can still write a duplicate. If your code repeats a failed send, deduplicate by id in the consumers of that topic.',
+  ],
   [
     'java-transaction',
     'the Java client',

@@ -20,7 +20,8 @@ export const ADVICE_ZH: Readonly<Record<string, string>> = {
     '如果是消费者崩溃了，请监听 consumer.events.CRASH，在 payload.restart 为 false 时退出进程。kafkajs 并非遇到任何错误都会重启。如果是处理函数卡住了，请给其中的调用设置超时。',
   'platformatic-resume':
     "给 consume() 传入 mode: 'committed' 和 autocommit: false，处理完之后再 await message.commit()。",
-  'platformatic-idempotence': '创建生产者时设置 idempotent: true。',
+  'platformatic-idempotence':
+    '创建生产者时设置 idempotent: true，并且等上一次 send() 完成后再发起下一次。在 2.12.1 版本中，并发发送仍可能写入重复消息。如果你的代码会重发失败的消息，请在该 topic 的消费端按 id 去重。',
   'java-transaction':
     '在事务里写入输出，并用 sendOffsetsToTransaction(offsets, consumer.groupMetadata()) 提交 offset。',
   'streams-exactly-once': '设置 processing.guarantee=exactly_once_v2。',

@@ -175,7 +175,7 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
   'producer-retry': [
     'stored-twice',
     'The producer retried without idempotence after a lost response.',
-    'Turn on the idempotent producer. If the client has none, deduplicate by id in the consumers of that topic.',
+    'Turn on the idempotent producer, unless the client is kafkajs, which can then lose acknowledged records. Without idempotence, deduplicate by id in the consumers of that topic.',
   ],
   'own-retry': [
     'stored-twice',
@@ -245,7 +245,7 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
   'overtaken-produce': [
     'order',
     'A retried Produce request was overtaken by a later one.',
-    'Turn on the idempotent producer, or allow only one request in flight.',
+    'Turn on the idempotent producer, or allow only one request in flight. With kafkajs and @platformatic/kafka, neither keeps the order. Instead, wait for each send before the next one with the same key.',
   ],
   'split-key': [
     'order',

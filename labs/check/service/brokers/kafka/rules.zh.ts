@@ -124,7 +124,7 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
   ],
   'producer-retry': [
     '响应丢失后，生产者在没有开启幂等的情况下重试了。',
-    '开启幂等生产者。如果客户端不支持，就在该 topic 的消费端按 id 去重。',
+    '开启幂等生产者，但 kafkajs 除外，它开启后可能丢失已确认的消息。不能开启幂等时，就在该 topic 的消费端按 id 去重。',
   ],
   'own-retry': [
     '消息被重新发送时带了新的序列号，幂等生产者识别不了这种重复。',
@@ -174,7 +174,7 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
   redelivered: ['offset 没有提交，消息被重新投递，而处理逻辑不是幂等的。', IDEMPOTENT],
   'overtaken-produce': [
     '一个重试的 Produce 请求被后面的请求超过了。',
-    '开启幂等生产者，或者同一时间只允许一个未完成的请求。',
+    '开启幂等生产者，或者同一时间只允许一个未完成的请求。对 kafkajs 和 @platformatic/kafka，这两种办法都不能保证顺序，请改为等上一次发送完成，再发送同一个 key 的下一条消息。',
   ],
   'split-key': [
     'Kafka 只保证分区内有序。输出的消息没有 key，或者换了 key，或者分区器没有使用 key。',
