@@ -1,5 +1,14 @@
 import { expect, test } from 'vitest';
-import { type ClusterSpace, excessOf, limitOf, type Placement, placedNeeds, plannedNeeds } from './limit.ts';
+import {
+  type ClusterSpace,
+  excessOf,
+  limitOf,
+  type Placement,
+  placedNeeds,
+  plannedNeeds,
+  unguardedDisksText,
+  withEarlierDisks,
+} from './limit.ts';
 
 const disk = (broker: number, freeBytes: number, path = '/data') => ({
   broker,
@@ -16,6 +25,13 @@ test('by default a run may use half of each disk, and with a given total at most
   expect(bytesOf(limitOf(EVEN, given(299e9)))).toEqual([299, 90, 90, 90]);
   expect(bytesOf(limitOf({ ...EVEN, disks: [disk(1, 10e9)] }))).toEqual([100, 5]);
   expect(() => limitOf(EVEN, given(301e9))).toThrow('only 300 GB of disk space are free');
+});
+
+test('a broker that reports no free space is named, and keeps the limits of an earlier reading', () => {
+  const partial = { ...EVEN, disks: [disk(1, 10e9)] };
+  expect(unguardedDisksText(EVEN.brokers, limitOf(EVEN))).toBeNull();
+  expect(unguardedDisksText(EVEN.brokers, limitOf(partial))).toMatch(/brokers 2, 3, .* total limit of 100 GB/);
+  expect(limitOf(withEarlierDisks(partial, EVEN)).disks.map(({ bytes }) => bytes / 1e9)).toEqual([5, 50, 50]);
 });
 
 test.each([

@@ -76,10 +76,27 @@ export function batchBytesMax(uncompressedBytes: number): number {
   return Math.ceil(uncompressedBytes * 1.02) + 64;
 }
 
+function unknownBrokersOf({ brokers, disks }: ClusterSpace): number[] {
+  return brokers.filter((id) => !disks.some(({ broker }) => broker === id));
+}
+
 /** Returns the free space of all brokers, or null if one of them does not report it. */
-function freeBytesOf({ brokers, disks }: ClusterSpace): number | null {
-  const isKnown = brokers.every((id) => disks.some(({ broker }) => broker === id));
-  return isKnown ? disks.reduce((total, { freeBytes }) => total + freeBytes, 0) : null;
+function freeBytesOf(space: ClusterSpace): number | null {
+  return unknownBrokersOf(space).length > 0 ? null : space.disks.reduce((total, { freeBytes }) => total + freeBytes, 0);
+}
+
+/** A broker that no longer reports its disks keeps those of an earlier reading. */
+export function withEarlierDisks(space: ClusterSpace, earlier: ClusterSpace): ClusterSpace {
+  const unknown = unknownBrokersOf(space);
+  return { ...space, disks: [...space.disks, ...earlier.disks.filter(({ broker }) => unknown.includes(broker))] };
+}
+
+/** Returns a sentence about the brokers whose disks have no limit of their own, or null if there are none. */
+export function unguardedDisksText(brokers: readonly number[], { total, disks }: WriteLimit): string | null {
+  const ids = unknownBrokersOf({ brokers, disks: disks.map(({ disk }) => disk) }).sort((a, b) => a - b);
+  if (ids.length === 0) return null;
+  const named = `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
+  return `mqlab cannot read the free disk space of ${named}, which needs Describe on the cluster. Only the total limit of ${sizeText(total.bytes)} protects those disks.`;
 }
 
 /**

@@ -4,14 +4,34 @@
  * The budget alone bounds the run's own bytes. The watch covers what the budget cannot know: other writers, replicas
  * that move, and brokers on different hosts that share a volume.
  */
+import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { registerCleanup } from '../cleanup/cleanups.ts';
 import { type Budget, budgetOf, closeBudget, reachedBound } from './budget.ts';
 import { readDirectories, readPlacement, readSpace } from './cluster-disks.ts';
-import { boundText, type ClusterSpace, diskText, limitOf, sizeText, type WriteLimit } from './limit.ts';
+import {
+  boundText,
+  type ClusterSpace,
+  diskText,
+  limitOf,
+  sizeText,
+  unguardedDisksText,
+  type WriteLimit,
+} from './limit.ts';
 
 const WATCH_MS = 1000;
+
+/** A benchmark opens a guard for each of its runs. */
+const announced = new Set<string>();
+
+/** Says on stderr which disks only the total protects. */
+export function announceUnguardedDisks(brokers: readonly number[], limit: WriteLimit): void {
+  const text = unguardedDisksText(brokers, limit);
+  if (text === null || announced.has(text)) return;
+  announced.add(text);
+  note(text);
+}
 
 export class WriteGuard {
   readonly #calls: AdminCalls;
@@ -29,7 +49,9 @@ export class WriteGuard {
   static async open(calls: AdminCalls, choose: (space: ClusterSpace) => WriteLimit = limitOf): Promise<WriteGuard> {
     try {
       const space = await readSpace(calls);
-      return new WriteGuard(calls, space.brokers, choose(space));
+      const limit = choose(space);
+      announceUnguardedDisks(space.brokers, limit);
+      return new WriteGuard(calls, space.brokers, limit);
     } catch (error) {
       calls.close();
       throw error;
@@ -46,6 +68,11 @@ export class WriteGuard {
       calls.close();
     };
     this.close = registerCleanup({ run, leftovers: () => null }).run;
+  }
+
+  /** A sentence about the disks that only the total protects, or null. */
+  get unguarded(): string | null {
+    return unguardedDisksText(this.#brokers, this.#budget.limit);
   }
 
   /** Admits the topics that were placed so far. */
@@ -80,14 +107,15 @@ export class WriteGuard {
     );
   }
 
-  /** Returns the size of each partition's largest replica by `keyOf`, or null unless every broker reports its logs. */
+  /** Returns the size of each partition's largest replica by `keyOf`, or null if a broker or a partition is missing. */
   async logSizes(): Promise<Map<string, number> | null> {
     const directories = await readDirectories(this.#calls, this.#brokers, this.#budget.placement);
     if (new Set(directories.map(({ broker }) => broker)).size < this.#brokers.length) return null;
     const largest = new Map<string, number>();
     for (const { sizes } of directories)
       for (const [key, bytes] of sizes) largest.set(key, Math.max(bytes, largest.get(key) ?? 0));
-    return largest;
+    const placed = [...this.#budget.placement.values()].reduce((total, each) => total + each.partitions.length, 0);
+    return largest.size < placed ? null : largest;
   }
 
   /** Runs every second. */

@@ -2,7 +2,14 @@
 
 import { type ClusterAccess, ClusterResources, connectTo } from '../../cleanup/cluster-resources.ts';
 import type { Budget } from '../../write-limit/budget.ts';
-import { type Bound, limitOf, type Need, placedNeeds } from '../../write-limit/limit.ts';
+import {
+  type Bound,
+  type ClusterSpace,
+  limitOf,
+  type Need,
+  placedNeeds,
+  withEarlierDisks,
+} from '../../write-limit/limit.ts';
 import { WriteGuard } from '../../write-limit/write-guard.ts';
 import { type FittedSchedule, fitSchedule, type GeneratorKind, logBytesOf } from './estimate.ts';
 import { CLIENT_ID, type CreatedTopic, type OpenGenerator, type TestTopic } from './generator.ts';
@@ -18,6 +25,8 @@ export interface LoadTestOptions {
   readonly generatorKind: GeneratorKind;
   /** The total that the user allows. Null if the free space decides. */
   readonly maxBytes: Bound | null;
+  /** What the confirmed limit was derived from. A reading that fails later must not raise the limit. */
+  readonly confirmedSpace?: ClusterSpace;
   /** Called with the steps that fit the disks on which the brokers have placed the partitions. */
   readonly observerOf: (fitted: FittedSchedule) => StepObserver;
   /** For a cluster that is deleted after the test. Ctrl-C may already have stopped its brokers. */
@@ -94,7 +103,9 @@ export async function runLoadTest(options: LoadTestOptions): Promise<LoadTestRun
   const access = { ...options.access, clientId: CLIENT_ID };
   const resources = new ClusterResources(access);
   if (options.keepsTopics) resources.keep();
-  const guard = await WriteGuard.open(connectTo(access), (space) => limitOf(space, options.maxBytes));
+  const guard = await WriteGuard.open(connectTo(access), (space) =>
+    limitOf(withEarlierDisks(space, options.confirmedSpace ?? space), options.maxBytes),
+  );
   // The plan's names may be too long, or have characters that Kafka rejects.
   const topics = options.topics.map((each, index) => ({ ...each, topic: `${resources.prefix}${index}` }));
   const [{ phases }, names] = [options, topics.map(({ topic }) => topic)];
@@ -127,6 +138,6 @@ export async function runLoadTest(options: LoadTestOptions): Promise<LoadTestRun
     await guard.close();
     await resources.remove();
   };
-  const { name, differences } = generator;
-  return { generator: name, differences, schedule, steps, stopReason, ...(await afterSteps()), cleanUp };
+  const differences = [...generator.differences, ...(guard.unguarded === null ? [] : [guard.unguarded])];
+  return { generator: generator.name, differences, schedule, steps, stopReason, ...(await afterSteps()), cleanUp };
 }

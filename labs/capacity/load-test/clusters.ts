@@ -94,7 +94,7 @@ async function announceKill(
   const calls = connectTo({ ...access, clientId: CLIENT_ID });
   const replication = await readReplication(calls).finally(() => calls.close());
   const chosen = brokerToKill(replication);
-  note(killNotice(chosen, { kill, start }, replication));
+  note(killNotice(chosen, { kill, start }));
   // The topics must be deleted even if the only bootstrap server does not come back.
   const survivor = addressText(replication.brokers.find((each) => each !== chosen)!);
   return {

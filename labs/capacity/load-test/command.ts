@@ -25,6 +25,7 @@ import { survivorsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { P99_MS_DEFAULT } from '@mqlab/bench/capacity/model/question.ts';
 import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { boundText, limitOf, plannedNeeds } from '@mqlab/bench/write-limit/limit.ts';
+import { announceUnguardedDisks } from '@mqlab/bench/write-limit/write-guard.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -170,6 +171,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
       `It stops before it exceeds ${boundText(limit.total)}.\n` +
       `The warm-up and the steps run for up to ${time(secondsOf(schedule))}, at up to ${rate(peak.bytesPerSecond * highest)} (${percent(highest)} of the peak).`,
   );
+  announceUnguardedDisks(cluster.space.brokers, limit);
   if (phases !== null) note(phaseNotice(phases, schedule.phaseSeconds!));
   if (omission !== null) note(visible(omission));
 
@@ -186,6 +188,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
       openGenerator,
       generatorKind,
       maxBytes,
+      confirmedSpace: cluster.space,
       observerOf(placed) {
         display.clear();
         if (placed.omission !== null) note(visible(placed.omission));

@@ -1,12 +1,13 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { manualAcls } from '@mqlab/bench/capacity/load-test/test/manual-acls.ts';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { startCluster, type TestCluster } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { missingFields } from '../../cli/test/upgrade/fields.ts';
 import { capacity, directory, flat, planOf } from '../test/command.ts';
@@ -14,16 +15,35 @@ import { capacity, directory, flat, planOf } from '../test/command.ts';
 const MQLAB = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));
 const OUT = join(directory, 'report');
 const PATIENT = { timeout: 120_000, interval: 200 };
-let cluster: TestCluster;
+const DATA = join(directory, 'cluster');
+const SETTINGS = [
+  'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'broker.heartbeat.interval.ms=500',
+  'broker.session.timeout.ms=3000',
+  'group.initial.rebalance.delay.ms=0',
+  'offsets.topic.num.partitions=5',
+];
+/** The test runs as this user, who has exactly the ACLs of the manual. */
+const ACLS = manualAcls('User:app');
+let cluster: ChildProcess;
+let bootstrap: string;
+let controlUrl: string;
 let admin: Admin;
 
 beforeAll(async () => {
-  cluster = await startCluster({ controlPort: 0 });
-  admin = new Admin(realPorts(), { 'bootstrap.servers': cluster.bootstrapServers });
+  const flags = ['--secure', '--data', DATA, '--control-port', '0', ...SETTINGS.flatMap((each) => ['--set', each])];
+  cluster = spawn(process.execPath, [MQLAB, 'cluster', ...flags], { stdio: ['ignore', 'pipe', 'ignore'] });
+  for await (const line of createInterface({ input: cluster.stdout! })) {
+    if (!line.startsWith('ready ')) continue;
+    [bootstrap, controlUrl] = line.slice('ready '.length).split(' control=') as [string, string];
+    break;
+  }
+  admin = new Admin(commandPorts(join(DATA, 'security/client.properties')), { 'bootstrap.servers': bootstrap });
+  await admin.createAcls(ACLS);
 });
 afterAll(async () => {
-  await admin.close();
-  await cluster.stop();
+  await admin?.close();
+  if (cluster.kill()) await once(cluster, 'exit');
 });
 afterEach(async () => {
   await expect.poll(() => admin.listTopics()).toEqual([]);
@@ -31,9 +51,9 @@ afterEach(async () => {
 });
 
 const flagsOf = (own: string): string =>
-  `--load-test --bootstrap-server ${cluster.bootstrapServers} --ingress 20KB/s --producers 1 --cores 2 --steps 100% --p99 20s --out ${OUT} ${own}`;
+  `--load-test --bootstrap-server ${bootstrap} --command-config ${join(DATA, 'security/app.properties')} --ingress 20KB/s --producers 1 --cores 2 --steps 100% --p99 20s --out ${OUT} ${own}`;
 const fault = (action: string): string =>
-  `${shellWord(process.execPath)} ${shellWord(MQLAB)} fault ${action} {id} --control ${cluster.controlUrl}`;
+  `${shellWord(process.execPath)} ${shellWord(MQLAB)} fault ${action} {id} --control ${controlUrl}`;
 
 function start(flags: string, kill: string) {
   const args = [...flagsOf(flags).split(' '), '--kill-broker', kill, '--start-broker', fault('start')];
@@ -96,4 +116,12 @@ test("no broker is killed if a user's topic would go offline", async () => {
   const { code, stderr } = await start('--yes', fault('kill')).ended;
   await admin.deleteTopics(['orders']);
   expect([code, stderr]).toEqual([2, expect.stringContaining('Refusing to kill a broker')]);
+});
+
+test('without Describe on the cluster, no broker is killed, and the test says that only the total limit applies', async () => {
+  await admin.deleteAcls(ACLS.filter(({ resourceType }) => resourceType === 'CLUSTER'));
+  const refused = async () => (await start('--max-bytes 1GB', fault('kill')).ended).stderr;
+  // The brokers learn of the deletion a moment later.
+  await expect.poll(refused, PATIENT).toMatch(/Only the total limit of 1 GB[\s\S]*Refusing to kill a broker.*quorum/);
+  await admin.createAcls(ACLS);
 });

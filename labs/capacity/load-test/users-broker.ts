@@ -35,15 +35,14 @@ export function brokerToKill(replication: Replication): BrokerMetadata {
   throw new UsageError(`Refusing to kill a broker: ${objection}. Nothing was written`);
 }
 
-export function killNotice(broker: BrokerMetadata, commands: BrokerCommands, { voters }: Replication): string {
+export function killNotice(broker: BrokerMetadata, commands: BrokerCommands): string {
   const { nodeId, host, port } = broker;
   const lines = [
     `It kills broker ${nodeId} (${host}:${port}), which stalls every client of that broker until the failover:`,
     `  ${nodeCommandText(commands.kill, nodeId)}`,
     'It starts the broker again, also after Ctrl-C:',
     `  ${nodeCommandText(commands.start, nodeId)}`,
-    'No topic that these credentials can see goes offline or below min.insync.replicas.',
-    ...(voters === null ? ['The controller quorum was not checked, because the cluster does not describe it.'] : []),
+    'No topic goes offline or below min.insync.replicas, and the controller quorum keeps its majority.',
   ];
   return lines.map((line) => visible(line)).join('\n');
 }

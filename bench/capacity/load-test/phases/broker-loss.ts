@@ -105,7 +105,7 @@ export async function runBrokerLoss(
     const spared = `broker ${broker.id} was not killed`;
     if (stages[0]!.shortfall !== null) throw new Error(spared);
     const objection = await watch.objection();
-    if (objection !== null) throw new Error(`${spared}, because ${objection}`);
+    if (objection !== null) throw new Error(`mqlab refused to kill broker ${broker.id}, because ${objection}`);
     await recorder.read();
     const { leaders } = watch.state();
     const down = await takeDown(recorder, broker, watch, stages);

@@ -1,13 +1,21 @@
-/** Decides whether a broker can be killed without making a partition or the controller quorum unavailable. */
+/**
+ * Decides whether a broker can be killed without making a partition or the controller quorum unavailable.
+ *
+ * Invariant: a read that is denied, unsupported, late or incomplete is an objection to every broker.
+ */
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { describeQuorum } from '@mqlab/core/client/admin/cluster.ts';
 import { describeConfigsEach } from '@mqlab/core/client/admin/configs.ts';
+import { isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { fetchMetadata } from '@mqlab/core/client/admin/topics.ts';
 import type { BrokerMetadata } from '@mqlab/core/client/metadata.ts';
+import { ApiVersions } from '@mqlab/core/protocol/messages/18-api-versions.ts';
+import { SOFTWARE_VERSION } from '@mqlab/core/rpc/software-version.ts';
+import { checkNoneHidden, readLogs } from './hidden-topics.ts';
 
 export interface Replication {
   readonly brokers: readonly BrokerMetadata[];
-  /** Of all topics that the credentials may describe, with the internal ones. */
+  /** Of all topics, with the internal ones. */
   readonly partitions: readonly {
     readonly topic: string;
     readonly replicas: readonly number[];
@@ -15,44 +23,68 @@ export interface Replication {
     /** Null if it is unreadable. */
     readonly minIsr: number | null;
   }[];
-  /** Null if the cluster does not describe its quorum. */
+  /** Empty under ZooKeeper, and null if the quorum is unreadable. */
   readonly voters: readonly { readonly id: number; readonly isLive: boolean }[] | null;
+  /** The first thing that could not be read, as a clause. The other fields may then be incomplete. */
+  readonly unread?: string | undefined;
 }
 
 const MIN_ISR = 'min.insync.replicas';
 /** A follower of the metadata log fetches twice per second. */
 const VOTER_SILENCE_MS_MAX = 5000;
+/** Only a broker in ZooKeeper mode serves this API. */
+const LEADER_AND_ISR = 4;
+const ACLS = 'The check needs Describe on the cluster, and Describe and DescribeConfigs on all topics';
+
+async function usesZooKeeper(calls: AdminCalls): Promise<boolean> {
+  const body = { clientSoftwareName: 'mqlab', clientSoftwareVersion: SOFTWARE_VERSION };
+  return (await calls.atAny(ApiVersions, body)).apiKeys.some(({ apiKey }) => apiKey === LEADER_AND_ISR);
+}
 
 async function votersOf(calls: AdminCalls): Promise<Replication['voters']> {
   try {
     const { voters, leaderId } = await describeQuorum(calls, {});
+    if (voters.length === 0) return null;
     const latest = Math.max(...voters.map((each) => each.lastCaughtUpTimestamp));
-    return voters.map(({ replicaId: id, lastCaughtUpTimestamp }) => ({
+    return voters.map(({ replicaId: id, lastCaughtUpTimestamp: at }) => ({
       id,
-      isLive: id === leaderId || latest - lastCaughtUpTimestamp <= VOTER_SILENCE_MS_MAX,
+      isLive: id === leaderId || (at >= 0 && latest - at <= VOTER_SILENCE_MS_MAX),
     }));
   } catch (error) {
-    // A quorum that times out is unhealthy. Other errors come from ZooKeeper mode or a missing ACL.
-    if ((error as { retriable?: boolean }).retriable) throw error;
-    return null;
+    if (isUnsupported(error) && (await usesZooKeeper(calls))) return [];
+    throw error;
   }
 }
 
 export async function readReplication(calls: AdminCalls): Promise<Replication> {
+  let unread: string | undefined;
+  const read = <T>(what: string, reading: Promise<T>): Promise<T | null> =>
+    reading.catch(({ message }: Error) => {
+      unread ??= `mqlab cannot read ${what} (${message.replace(/\.$/, '')}). ${ACLS}`;
+      return null;
+    });
+  const cluster = await calls.retrying('describe cluster', () => calls.describeCluster());
+  const ids = cluster.brokers.map(({ nodeId }) => nodeId);
+  const voters = await read('the controller quorum', votersOf(calls));
+  const logs = await read('which partitions the brokers store', readLogs(calls, ids));
   const { brokers, topics } = await calls.retrying('describe topics', () => fetchMetadata(calls, null));
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name: name! }));
   const configs = await describeConfigsEach(calls, resources, { names: [MIN_ISR] });
   const partitions = topics.flatMap(({ name, partitions }) => {
     const entries = configs.get(`topic:${name}`);
     const value = entries instanceof Error ? null : entries?.find((each) => each.name === MIN_ISR)?.value;
-    const minIsr = value ? Number(value) : null;
-    return partitions.map((each) => ({ topic: name!, replicas: each.replicaNodes, isr: each.isrNodes, minIsr }));
+    const minIsr = Number(value) || null;
+    return partitions.map(({ partitionIndex: partition, replicaNodes: replicas, isrNodes: isr }) => {
+      return { topic: name!, partition, replicas, isr, minIsr };
+    });
   });
-  return { brokers, partitions, voters: await votersOf(calls) };
+  if (logs !== null) await read('all topics', checkNoneHidden(calls, logs, partitions));
+  return { brokers, partitions, voters, unread };
 }
 
 /** Returns why the broker must not be killed, as a clause, or null if it may be. */
-export function objectionTo(id: number, { brokers, partitions, voters }: Replication): string | null {
+export function objectionTo(id: number, { brokers, partitions, voters, unread }: Replication): string | null {
+  if (unread !== undefined || voters === null) return unread ?? 'the controller quorum is unreadable';
   const live = new Set(brokers.map(({ nodeId }) => nodeId));
   if (!live.has(id)) return `broker ${id} is already down`;
   const weak = partitions.find(({ replicas, isr }) => replicas.some((each) => !isr.includes(each) || !live.has(each)));
@@ -60,10 +92,10 @@ export function objectionTo(id: number, { brokers, partitions, voters }: Replica
   for (const { topic, isr, minIsr } of partitions) {
     if (!isr.includes(id)) continue;
     if (isr.length === 1) return `topic ${topic} would go offline without broker ${id}`;
-    if (minIsr === null) return `${MIN_ISR} of topic ${topic} is unreadable (it needs the DescribeConfigs ACL)`;
+    if (minIsr === null) return `${MIN_ISR} of topic ${topic} is unreadable. ${ACLS}`;
     if (isr.length <= minIsr) return `topic ${topic} would fall below ${MIN_ISR}=${minIsr} without broker ${id}`;
   }
-  if (voters !== null && voters.filter((each) => each.isLive && each.id !== id).length <= voters.length / 2)
+  if (voters.length > 0 && voters.filter((each) => each.isLive && each.id !== id).length <= voters.length / 2)
     return `the controller quorum would have no majority without broker ${id}`;
   return null;
 }
