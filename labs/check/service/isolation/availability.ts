@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
+import { SETUP } from './routes.ts';
 
 export interface Recipe {
   /** Runs the command that follows in a new namespace. It needs `env`. */
@@ -14,15 +15,6 @@ export interface Recipe {
 type Choice = Pick<ServiceCheck, 'isolate'>;
 
 const PROBE_MS_MAX = 60_000;
-/** Without a second address, `getaddrinfo` with AI_ADDRCONFIG finds no host, and id generators find no private IP. */
-const OWN_ADDRESS = '10.254.0.1';
-/** Every address is local. A listener can therefore have any address, and a connection to another is refused at once. */
-const SETUP = `set -e
-ip link set lo up
-ip address add ${OWN_ADDRESS}/32 dev lo
-ip route add local 0.0.0.0/0 dev lo src ${OWN_ADDRESS}
-{ ip -6 route add local ::/0 dev lo && echo 1 >/proc/sys/net/ipv6/ip_nonlocal_bind; } 2>/dev/null || true
-exec "$@"`;
 const PACKAGES = { unshare: 'util-linux', nsenter: 'util-linux', ip: 'iproute2' };
 /** In a user namespace, root would lose access to the files of other users. */
 const AS_ROOT = { create: [], enter: [] };
@@ -71,7 +63,7 @@ function probe(): Recipe | string {
   }
   let problem = '';
   for (const flags of process.getuid!() === 0 ? [AS_ROOT, AS_USER] : [AS_USER]) {
-    const create = [paths.unshare!, '--net', ...flags.create, '/bin/sh', '-c', SETUP, 'sh'];
+    const create = [paths.unshare!, '--net', ...flags.create, ...SETUP];
     const trial = [paths.nsenter!, '--net=/proc/self/ns/net', '/bin/sh', '-c', ':'];
     const { status, stderr, error } = spawnSync(create[0]!, [...create.slice(1), ...trial], options);
     if (status === 0) return { create, enter: [paths.nsenter!, '--net', ...flags.enter], env };

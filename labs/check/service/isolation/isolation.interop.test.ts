@@ -1,7 +1,8 @@
 // Other hosts than loopback are named only inside a namespace, which has no route to them.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { hostname } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
@@ -59,6 +60,16 @@ test("a process inside reaches the check's listeners and the allowed addresses, 
   expect([real.seen.connections, ...isolation.reached]).toEqual([0, `localhost:${allowed.port}`]);
 });
 
+test('an allowed host other than localhost is relayed on its port only', async (context) => {
+  const real = createServer((socket) => socket.end('allowed')).listen(0, '127.0.0.2');
+  context.onTestFinished(() => void real.close());
+  await once(real, 'listening');
+  const { port } = real.address() as AddressInfo;
+  const isolation = await open(context, [{ host: '127.0.0.2', port }]);
+  expect(await greetings(isolation, ['127.0.0.2', port], ['127.0.0.2', 1])).toEqual(['allowed', 'ECONNREFUSED']);
+  expect(await isolation.close()).toEqual([{ host: '127.0.0.2', port: 1 }]);
+});
+
 test("one job's namespace does not have another job's listeners", async (context) => {
   const [first, second] = await Promise.all([open(context), open(context)]);
   const { port, close } = await first.network.listen((each) => each.end('first'));
@@ -79,6 +90,23 @@ test("the service's port can be published, and the attempts before it listens ar
   await isolation.publishPorts();
   expect(await text(connect(port, '127.0.0.1').end('order'))).toBe('order');
   expect(await isolation.close()).toEqual([]);
+});
+
+test('a service on 0.0.0.0 answers for its own addresses, and a call to another host on that port is blocked', async (context) => {
+  const isolation = await open(context, [{ host: 'api.provider.test', port: 443 }]);
+  const port = isolation.assign((await freePorts(1))[0]!);
+  const serve = `net.createServer((each) => each.end('service')).listen(${port}, '0.0.0.0', () => console.log())`;
+  const [program, ...words] = isolation.enter([process.execPath, '-e', serve]);
+  const child = spawn(program!, words, { env: {} });
+  context.onTestFinished(() => void child.kill());
+  await once(child.stdout, 'data');
+  const own = ['127.0.0.1', 'localhost', '0.0.0.0', hostname()];
+  const others = ['127.0.0.2', '203.0.113.7', 'billing.provider.test', 'api.provider.test'];
+  expect(await greetings(isolation, ...[...own, ...others].map((host): [string, number] => [host, port]))).toEqual([
+    ...own.map(() => 'service'),
+    ...others.map(() => 'ECONNREFUSED'),
+  ]);
+  expect(await isolation.close()).toEqual(others.map((host) => ({ host, port })));
 });
 
 test('no command starts after the process that holds the namespace has exited', async (context) => {

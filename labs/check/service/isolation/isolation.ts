@@ -8,6 +8,7 @@ import { HERE, type Listener, NETWORK, type Network, networkOn, type Site, type 
 import { CheckSetupError } from '../result.ts';
 import type { Recipe } from './availability.ts';
 import { Namespace } from './namespace.ts';
+import { OWN_ADDRESSES } from './routes.ts';
 
 const CONNECTIONS_MAX = 1000;
 
@@ -92,7 +93,7 @@ export class Isolation {
     for (const socket of this.#sockets) socket.destroy();
     await this.#namespace.close();
     const isOwn = (port: number): boolean => this.#served.has(port) || this.#ofService.has(port);
-    return refused?.filter(({ host, port }) => !(isLoopbackHost(host) && isOwn(port)));
+    return refused?.filter(({ host, port }) => !(OWN_ADDRESSES.includes(host) && isOwn(port)));
   }
 
   async #withdraw(port: number): Promise<void> {

@@ -5,11 +5,13 @@
  */
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { connect, createServer, Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, Server, type Socket } from 'node:net';
+import { hostname } from 'node:os';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { splice } from '../network.ts';
 import { watchRefusals } from './refusals.ts';
 import { Resolver } from './resolver.ts';
+import { keepInside, OWN_ADDRESSES } from './routes.ts';
 
 export type Operations = typeof operations;
 
@@ -26,13 +28,19 @@ export interface Response {
 }
 
 const resolver = new Resolver();
-const started = resolver.start();
-const refusals = watchRefusals();
+/** The addresses of this machine, and as `HOST PORT` those on which mqlab listens. */
+const own = new Set(OWN_ADDRESSES);
+const started = resolver.start().then(async () => {
+  for (const host of await operations.addressesOf(hostname())) await keepInside(host).then(() => own.add(host));
+});
+const refusals = watchRefusals(({ host, port }) => own.has(host) || own.has(`${host} ${port}`));
 
 const operations = {
   async listen({ host, port }: Address): Promise<Server> {
     const server = createServer();
     await once(server.listen(port, host), 'listening');
+    if (!own.has(host))
+      await keepInside(host, port).then(() => own.add(`${(server.address() as AddressInfo).address} ${port}`));
     return server;
   },
   /** The addresses that a program in the namespace may get for a host, from the system or from DNS alone. */

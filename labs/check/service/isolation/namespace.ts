@@ -1,7 +1,7 @@
 /**
  * A network namespace, seen from outside. `keeper.ts` is the process in it.
  *
- * Invariant: it has no interface but loopback. Bytes leave it only through a listener that `listen` has returned.
+ * Invariant: no interface of it leads to the machine's network. Bytes leave it only through a listener that `listen` has returned.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Server, Socket } from 'node:net';

@@ -32,8 +32,12 @@ const FILTER = [
   [RETURN, 0, 0, 0],
 ] as const;
 
-/** Returns a function that lists them so far, or undefined without the native module. */
-export function watchRefusals(): (() => Address[]) | undefined {
+/**
+ * Returns a function that lists them so far, or undefined without the native module.
+ *
+ * @param isOwn Whether a listener belongs at an address. Anywhere else, the service has answered for another host.
+ */
+export function watchRefusals(isOwn: (address: Address) => boolean): (() => Address[]) | undefined {
   const fd = attempt(openPacketSocket);
   if (fd === undefined) return undefined;
   const refused = new Map<string, Address>();
@@ -50,7 +54,7 @@ export function watchRefusals(): (() => Address[]) | undefined {
       const key = `${address.host === '::1' ? '127.0.0.1' : address.host} ${address.port}`;
       // The reset of an open connection has a sequence number.
       if (!(flags & SYN) && bytes.readUInt32BE(tcpAt + SEQUENCE_AT) !== 0) continue;
-      if (flags & SYN) {
+      if (flags & SYN && isOwn(address)) {
         if (accepting.size < ADDRESSES_MAX) accepting.add(key);
       } else if (refused.size < ADDRESSES_MAX && refused.get(key)?.host !== '127.0.0.1') refused.set(key, address);
     }
