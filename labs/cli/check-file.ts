@@ -1,6 +1,6 @@
 /** Converts the spellings of a config file to the options of `checkService`. */
 import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { isJsonObject, jsonText } from '../check/service/codecs/json.ts';
@@ -13,8 +13,8 @@ import { OPTIONS, optionOf } from '../check/service/setup/option-table.ts';
 
 export const DEFAULT_CONFIG = 'mqlab.yaml';
 
-export function existingConfig(): string | undefined {
-  return [DEFAULT_CONFIG, 'mqlab.yml'].find((name) => existsSync(name));
+export function existingConfig(directory = '.'): string | undefined {
+  return [DEFAULT_CONFIG, 'mqlab.yml'].map((name) => join(directory, name)).find((path) => existsSync(path));
 }
 
 /** Keys may be written as options (`effectsTopic`) or as flags (`effects-topic`). */

@@ -10,6 +10,7 @@ import { flagOf, type OptionKey, type Output, optionOf } from '../check/service/
 import { checkTypes } from '../check/service/setup/option-types.ts';
 import { savedOptions } from './check-cache.ts';
 import { existingConfig, fileOptions, keyOf, pairsIn } from './check-file.ts';
+import { withIsolationOfFiles, withIsolationOfToken } from './check-replay.ts';
 
 export { saveOptions } from './check-cache.ts';
 export { DEFAULT_CONFIG } from './check-file.ts';
@@ -41,8 +42,10 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
       '--replay: this token was not created on this machine. Add the options and the command of the check. To see its result without the service, use --judge on its check-history.json.',
     );
   }
-  const base: ServiceCheck = saved ?? (file === undefined ? {} : fileOptions(file));
+  let base: ServiceCheck = saved ?? (file === undefined ? {} : fileOptions(file));
   checkTypes(base, true);
+  if (given.replay !== undefined && switchOf(given.isolate) !== false)
+    base = saved === undefined ? withIsolationOfToken(base, given.replay) : withIsolationOfFiles(base);
   const options: Record<string, unknown> = { cwd: process.cwd(), ...base };
   // A path in a flag is relative to the current directory, also with a config file elsewhere.
   const isElsewhere = options.cwd !== process.cwd();
