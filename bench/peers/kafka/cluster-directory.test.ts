@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes } from './cluster-directory.ts';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes, pidFileOf, pidOf } from './cluster-directory.ts';
 import { CLUSTER_ID } from './node.ts';
 
 const tempDir = mkdtempSync(join(tmpdir(), 'mqlab-kafka-directory-'));
@@ -44,4 +44,14 @@ test('ownNodes() recognizes a Kafka data directory from an earlier mqlab release
   writeFileSync(configOf(dir, 1), 'node.id=1\n');
   writeFileSync(join(dataOf(dir, 1), 'meta.properties'), `cluster.id=${CLUSTER_ID}\n`);
   expect(ownNodes(dir)).toEqual([1]);
+});
+
+test('a node whose process ps cannot show does not count as stopped', () => {
+  const dir = join(tempDir, 'running');
+  createNodes(dir, NODES);
+  writeFileSync(pidFileOf(dir, 1), String(process.pid));
+  vi.stubEnv('PATH', dir);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(() => pidOf(dir, 1)).toThrow('Cannot tell whether node 1 is running');
+  expect(pidOf(dir, 2)).toBeNull();
 });

@@ -4,6 +4,7 @@
  * Invariant: only the files of nodes that `kafka-cluster.ts` created are overwritten or deleted. The directory itself
  * is deleted only if that program created it and it is empty.
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -32,6 +33,24 @@ export function ownNodes(dir: string): readonly number[] {
         textOf(join(dataOf(dir, id), 'meta.properties')).includes(`cluster.id=${CLUSTER_ID}`),
     )
     .sort((a, b) => a - b);
+}
+
+/**
+ * Returns null if the node's process has exited, or its pid now belongs to another program.
+ *
+ * @throws UsageError if that is unknown. The node's files must not be deleted then.
+ */
+export function pidOf(dir: string, id: number): number | null {
+  const pid = Number(textOf(pidFileOf(dir, id)));
+  if (!(pid > 0)) return null;
+  const { stdout } = spawnSync('ps', ['-ww', '-o', 'args=', '-p', String(pid)], { encoding: 'utf8' });
+  if (stdout) return stdout.includes(configOf(dir, id)) ? pid : null;
+  try {
+    process.kill(pid, 0);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return null;
+  }
+  throw new UsageError(`Cannot tell whether node ${id} is running, because ps does not show process ${pid}.`);
 }
 
 /** @throws UsageError if a file of one of the nodes already exists. Nothing is written then. */

@@ -8,8 +8,8 @@
  * Invariant: a signal is sent only to a pid that this script wrote to DIR and that still runs that node's configuration.
  */
 
-import { spawn, spawnSync } from 'node:child_process';
-import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -18,7 +18,7 @@ import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { posixWord } from '../../cleanup/shell-word.ts';
 import { kafkaClasspath } from './classpath.ts';
-import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes, pidFileOf } from './cluster-directory.ts';
+import { configOf, createNodes, dataOf, deleteNodes, logOf, ownNodes, pidFileOf, pidOf } from './cluster-directory.ts';
 import { formatStorage, nodeAddresses, nodeSettings, SMALL_CLEANER, SMALL_JVM, STARTED, serverArgs } from './node.ts';
 
 const BROKERS_DEFAULT = 3;
@@ -45,15 +45,6 @@ const SETTINGS: Readonly<Record<string, string>> = {
   'auto.leader.rebalance.enable': 'false',
   'auto.create.topics.enable': 'false',
 };
-
-/** Returns null if the process has exited or the pid now belongs to another program. */
-function pidOf(dir: string, id: number): number | null {
-  const file = pidFileOf(dir, id);
-  if (!existsSync(file)) return null;
-  const pid = Number(readFileSync(file, 'utf8'));
-  const { stdout } = spawnSync('ps', ['-o', 'args=', '-p', String(pid)], { encoding: 'utf8' });
-  return stdout.includes(configOf(dir, id)) ? pid : null;
-}
 
 function nodesIn(dir: string): readonly number[] {
   const ids = ownNodes(dir);

@@ -50,3 +50,10 @@ test('a pid file with the pid of this process is respected, because its holder m
   expect([lockFile(file), lockFile(file, null)]).toEqual([null, null]);
   expect(fs.existsSync(`${file}.pid`)).toBe(true);
 });
+
+test('a pid file that cannot be read is respected', () => {
+  const file = path.join(directory, 'unreadable.lock');
+  // Unlike a missing permission, this also stops root.
+  fs.mkdirSync(`${file}.pid`);
+  expect([lockFile(file), lockFile(file, null)]).toEqual([null, null]);
+});

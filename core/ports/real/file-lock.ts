@@ -91,7 +91,7 @@ function hasRecordLock(path: string): boolean {
   const { dev, ino } = fs.statSync(path, { bigint: true });
   const [major, minor] = [(dev >> 8n) & 0xfffn, (dev & 0xffn) | ((dev >> 12n) & 0xfff00n)];
   const device = [major, minor].map((each) => each.toString(16).padStart(2, '0')).join(':');
-  return textOf('/proc/locks').includes(` ${device}:${ino} `);
+  return textOf('/proc/locks')?.includes(` ${device}:${ino} `) === true;
 }
 
 function holdPidFile(path: string): (() => void) | null {
@@ -109,9 +109,14 @@ function holdPidFile(path: string): (() => void) | null {
   return null;
 }
 
-/** The pid of this process counts too, because a broker in another container may have the same one. */
+/**
+ * The pid of this process counts too, because a broker in another container may have the same one. So does a file that
+ * cannot be read, such as that of another user.
+ */
 function hasLiveHolder(pidFile: string): boolean {
-  const pid = Number(textOf(pidFile));
+  const text = textOf(pidFile);
+  if (text === null) return fs.existsSync(pidFile);
+  const pid = Number(text);
   if (!Number.isInteger(pid) || pid <= 0) return false;
   try {
     process.kill(pid, 0);
@@ -121,10 +126,10 @@ function hasLiveHolder(pidFile: string): boolean {
   }
 }
 
-function textOf(path: string): string {
+function textOf(path: string): string | null {
   try {
     return fs.readFileSync(path, 'latin1');
   } catch {
-    return '';
+    return null;
   }
 }
