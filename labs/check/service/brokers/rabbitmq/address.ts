@@ -33,7 +33,7 @@ export function parseAmqpUrl(text: string): AmqpAddress {
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port: Number(url.port || 5672),
     username: querystring.unescape(url.username) || GUEST.username,
-    password: url.username === '' ? GUEST.password : querystring.unescape(url.password),
+    password: url.username === '' && url.password === '' ? GUEST.password : querystring.unescape(url.password),
     vhost: querystring.unescape(url.pathname.slice(1)) || GUEST.vhost,
   };
 }
