@@ -8,6 +8,7 @@ import { basename, resolve } from 'node:path';
 import { MIB } from '@mqlab/core/ports/real/file-limits.ts';
 import { utf16Of } from '@mqlab/core/ports/real/text-encoding.ts';
 import { type OpenFile, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { attempt } from '../attempt.ts';
 import { OversizedFileError, readTextIfAny } from './text-file.ts';
 
 export interface CommandFile {
@@ -44,11 +45,11 @@ export function commandFilesOf(words: readonly string[], cwd: string): CommandFi
     try {
       const text = readTextIfAny(file);
       if (text !== undefined) return { path, text };
-      const note = `${path} is not a readable file, so it was not searched for real brokers and secrets.`;
+      const note = `${path} is not a regular file, so it was not searched for real brokers and secrets.`;
       return existsSync(file) ? { path, text: '', note } : [];
     } catch (error) {
       const isData = MAY_BE_DATA.test(path) && ![flag, basename(path)].some((each) => CONFIG_WORD.test(each));
-      const text = isData && error instanceof OversizedFileError ? excerptOf(file) : undefined;
+      const text = isData && error instanceof OversizedFileError ? attempt(() => excerptOf(file)) : undefined;
       if (text === undefined) throw error;
       const note = `${path} is too large for a config file, so it was searched only for brokers as a URL or HOST:PORT.`;
       return { path, text, note };

@@ -35,6 +35,8 @@ export interface Watched {
   look(isComplete: boolean): void;
   /** Only where a look lags behind. It shows the present, and returns false if the system hides the connections. */
   catchUp?(): boolean;
+  /** Whether the system denies a look at one of its processes. */
+  isHidden?(): boolean;
   /** Takes a look, and returns the remotes that have none of these ports. */
   bypassing(allowedPorts: ReadonlySet<number>): string[];
   /**
@@ -62,6 +64,12 @@ export class Connections implements Watched {
     this.#pid = pid;
     this.#proc = proc;
     this.#family = proc.familyOf(pid, this.#parents);
+  }
+
+  isHidden(): boolean {
+    // The descriptors of a process that is exiting are unreadable too. It has no command line.
+    const isDenied = (pid: number): boolean => attempt(() => readdirSync(`/proc/${pid}/fd`)) === undefined;
+    return this.#family.some((pid) => isDenied(pid) && procText(`${pid}/cmdline`) !== '');
   }
 
   bypassing(allowedPorts: ReadonlySet<number>): string[] {

@@ -36,14 +36,14 @@ export function readNamedText(name: string, path: string, kind: FileKind = 'sett
 
 /**
  * Reads a config file. Undefined if there is none: `.env`, for example, is often the directory of a Python environment.
- * @throws OversizedFileError
+ * @throws OversizedFileError, also if the file is unreadable.
  */
 export function readTextIfAny(path: string, kind?: FileKind): string | undefined {
   try {
     return isFile(path) ? readNamedText(path, path, kind) : undefined;
   } catch (error) {
-    if (error instanceof OversizedFileError) throw uninspected(error);
-    return undefined;
+    // The service may still read it, for example through sudo or in a container.
+    throw uninspected(error as Error);
   }
 }
 

@@ -48,6 +48,8 @@ export class DirectConnections {
   error: OffLimitsError | undefined;
   /** The system does not show the connections of the service. */
   isBlind = false;
+  /** It denies a look at a process of the service, as after sudo or with file capabilities. */
+  isHidden = false;
   /** The ports at which the user's commands reach mqlab. */
   readonly commandPorts = new Set<number>();
   readonly #parts: Parts;
@@ -130,6 +132,7 @@ export class DirectConnections {
     this.#isEager = false;
     this.#look(true);
     for (const instance of this.#parts.running) this.#catchUp(instance);
+    this.isHidden ||= this.#parts.running.some((each) => this.#instances.get(each)?.isHidden?.());
     for (const each of this.#instances.values())
       for (const path of each.databaseSockets((words) => isolation?.enter(words) ?? words)) this.#paths.add(path);
   }

@@ -11,14 +11,15 @@
  */
 
 import { resolve } from 'node:path';
-import type { ProtocolName } from '../protocols/protocol.ts';
+import type { ProtocolName, Request } from '../protocols/protocol.ts';
 import { smtp } from '../protocols/smtp.ts';
 import type { Collection, Snapshot } from '../stores/collection.ts';
+import type { Baseline } from '../stores/existing/baseline.ts';
 import { Census, numbersIn, OFFSETS_PER_CHECK } from '../stores/existing/census.ts';
 import { Changes } from '../stores/existing/changes.ts';
 import type { GuardContext } from '../stores/existing/guard.ts';
 import { SERVERS } from '../stores/list.ts';
-import { State, type StoreTarget } from '../stores/state.ts';
+import { openBlindGuard, State, type StoreTarget } from '../stores/state.ts';
 import { storedOffsetsIn } from '../stores/stored-offsets.ts';
 import { unqualified } from '../stores/wire.ts';
 import type { Conversation } from './conversation.ts';
@@ -98,17 +99,10 @@ export class ExistingData {
     this.#conversation.guards.onProtocol = (name, protocol) => this.#onProtocol(name, protocol);
     await this.tasks.open();
     this.#conversation.guards.otherwise = (name, request, protocol) => {
-      for (const baseline of [...this.#before.keys()].flatMap((state) => state.baselinesOf(name))) {
-        const write = {
-          dependency: name,
-          request,
-          hasTable: (table: string) => this.#hadTable(name, table),
-          ...baseline.scopeOf(request),
-        };
-        const refusal = otherDatabaseRefusal(write, this.#settings, this.#machine.isolation !== undefined);
-        if (refusal !== undefined) return Promise.resolve(refusal);
-        baseline.note(request);
-      }
+      const baselines = [...this.#before.keys()].flatMap((state) => state.baselinesOf(name));
+      const refusal = this.#otherDatabaseRefusal(name, request, protocol, baselines[0]);
+      if (refusal !== undefined) return Promise.resolve(refusal);
+      for (const baseline of baselines) baseline.note(request);
       const isUnknown =
         protocol === 'http' && !this.#watched.has(name) && dependencies.some((each) => each.name === name);
       if (isUnknown && /^(PUT|DELETE) /.test(request.shape))
@@ -165,6 +159,24 @@ export class ExistingData {
     return this.#hasCensus ? !this.census.isEmpty : this.#mayHaveData([]);
   }
 
+  /** @param baseline Undefined if mqlab could not read the store. */
+  #otherDatabaseRefusal(
+    dependency: string,
+    request: Request,
+    protocol: ProtocolName,
+    baseline: Baseline | undefined,
+  ): string | undefined {
+    const reachOf = SERVERS.find((each) => each.protocol.name === protocol)?.reachOf;
+    if (baseline === undefined && reachOf === undefined) return undefined;
+    const scope = baseline?.scopeOf(request) ?? {
+      alters: reachOf!(request, this.#conversation.messages).length > 0,
+      existing: undefined,
+    };
+    const hasTable = (table: string): boolean => baseline === undefined || this.#hadTable(dependency, table);
+    const isIsolated = this.#machine.isolation !== undefined;
+    return otherDatabaseRefusal({ dependency, request, hasTable, ...scope }, this.#settings, isIsolated);
+  }
+
   #hadTable(dependency: string, table: string): boolean {
     const isSame = ({ store, name }: Collection): boolean =>
       store === dependency && unqualified(name) === unqualified(table);
@@ -208,18 +220,23 @@ export class ExistingData {
   /** Returns whether the dependency is a store that mqlab can read. */
   async #openReader(target: StoreTarget): Promise<boolean> {
     const { name } = target;
-    const { messages, wire, probes } = this.#conversation;
+    const { messages, wire, probes, guards } = this.#conversation;
     try {
       const state = await State.open([{ ...target, probes, isOnlyWatched: true }], this.#settings.cwd, messages, wire);
       this.#gaps.delete(name);
       if (state.withoutLogin.length > 0)
         this.#noteGap(name, `mqlab has no login for it. Add --reader ${name}=http://USER:PASSWORD@HOST:PORT`);
       if (state.reads(name)) await this.#watch(target, state);
-      return state.reads(name);
+      if (state.withoutLogin.length === 0) return state.reads(name);
     } catch (error) {
       this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`);
-      return false;
     }
+    // It fails for a server that is not up yet. The service's first request leads here again.
+    const guard =
+      guards.all.get(name) ??
+      (await openBlindGuard({ ...target, probes }, this.#contextFor(name)).catch(() => undefined));
+    if (guard !== undefined) guards.all.set(name, guard);
+    return false;
   }
 
   async #watch({ name }: StoreTarget, state: State): Promise<void> {
@@ -229,10 +246,13 @@ export class ExistingData {
     await state
       .openBaseline(name, this.changes)
       .catch((error: unknown) => this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`));
+    if (state.baselinesOf(name).some(({ isPartial }) => isPartial)) this.census.isComplete = false;
     const guard = await state
       .openGuard(name, this.#contextFor(name))
       .catch((error: unknown) => void this.#noteGap(name, `its first read failed. ${sentenceOf(error)}`));
-    if (guard !== undefined) this.#conversation.guards.all.set(name, guard);
+    if (guard === undefined) return;
+    await this.#conversation.guards.all.get(name)?.close();
+    this.#conversation.guards.all.set(name, guard);
   }
 
   #contextFor(name: string): GuardContext {

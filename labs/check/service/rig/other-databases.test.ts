@@ -11,6 +11,8 @@ interface Case extends ServiceCheck {
   readonly database?: string;
   readonly table?: string;
   readonly kind?: Access['kind'];
+  /** mqlab may not list all databases. */
+  readonly isBlind?: boolean;
 }
 
 test.for<[Case, boolean]>([
@@ -25,10 +27,14 @@ test.for<[Case, boolean]>([
   [{ isolate: true, kind: 'read' }, false],
   [{ isolate: true, database: 'copy' }, false],
   [{ isolate: true, database: 'new' }, false],
+  [{ isolate: true, database: 'new', isBlind: true }, true],
+  [{ isolate: true, database: 'copy', isBlind: true }, false],
+  [{ table: 'accounts', isBlind: true }, true],
+  [{ isBlind: true }, false],
   [{ isolate: true, dependencies: { DB: SERVER } }, false],
   [{ isolate: true, dependencies: { DB: `${SERVER}/copy`, SHOP: `${SERVER}/shop` } }, false],
 ])('with %j, a request to the server of a copy is refused: %s', ([given, isRefused]) => {
-  const { dotenv = {}, database = 'shop', kind = 'set', table = 'audit', ...options } = given;
+  const { dotenv = {}, database = 'shop', kind = 'set', table = 'audit', isBlind, ...options } = given;
   const settings = settingsOf({ command: 'app', topic: 'orders', dependencies: { DB: `${SERVER}/copy` }, ...options });
   const configured = Object.entries(dotenv).map(([name, value]) => ({ name, value, origin: '.env' }));
   const request = { database, accesses: [{ kind, name: table }] };
@@ -36,7 +42,7 @@ test.for<[Case, boolean]>([
     dependency: 'DB',
     request,
     alters: false,
-    existing: ['shop'],
+    existing: isBlind ? undefined : ['shop'],
     hasTable: (name: string) => name === 'accounts',
   };
   expect(otherDatabaseRefusal(write, { ...settings, configured }, options.isolate === true) !== undefined).toBe(

@@ -4,6 +4,8 @@
  *
  * An isolated service may write to no other existing database. Without isolation, a released command line may rely on
  * one, so only an original is refused: the configuration has it in place of the dependency's, or both have the table.
+ *
+ * Invariant: a database or a table that mqlab cannot see counts as existing.
  */
 import { attempt } from '../attempt.ts';
 import { isDatabaseName } from '../discovery/addresses.ts';
@@ -21,7 +23,7 @@ interface Write {
   readonly request: Pick<Request, 'accesses' | 'database'>;
   /** It may change existing data without an access, as DDL does. */
   readonly alters: boolean;
-  /** The other databases that the server had before the check, if mqlab may list them. */
+  /** The other databases that the server had before the check, if mqlab may list them all. */
   readonly existing: readonly string[] | undefined;
   /** Whether the dependency's own database had a table of that name. */
   hasTable(name: string): boolean;
@@ -44,11 +46,13 @@ export function otherDatabaseRefusal(write: Write, settings: Settings, isIsolate
     const [setting, ofOwn] = [database, own.database].map((each) => settingOf(each, settings));
     const isGiven = settings.services.some(({ env }) => Object.values(env).includes(database));
     // A statement that names another database, as for an archive table, does so on purpose.
-    const isTwin =
-      database === request.database && existing?.includes(database) && stored.some(({ name }) => hasTable(name));
+    const mayExist = existing?.includes(database) ?? true;
+    const isTwin = database === request.database && mayExist && stored.some(({ name }) => hasTable(name));
     const isOriginal = (setting !== undefined || isTwin) && ofOwn === undefined && !isGiven;
-    if (!isOriginal && !(isIsolated && existing?.includes(database))) continue;
-    const source = setting === undefined ? '' : ` That name is in ${setting.name} in ${setting.origin}.`;
+    if (!isOriginal && !(isIsolated && mayExist)) continue;
+    const unlisted =
+      existing === undefined ? ' It may have data, because mqlab cannot list all databases with this login.' : '';
+    const source = setting === undefined ? unlisted : ` That name is in ${setting.name} in ${setting.origin}.`;
     const flag = setting?.value === database ? ` with --env ${setting.name}=${own.database}` : '';
     return (
       `${settings.service} tried to write to the database ${database} on the server of ${dependency}, and mqlab did not forward that request.${source}\n` +

@@ -209,6 +209,7 @@ export function targetsOf(settings: Settings, machine: Pick<Machine, 'env' | 'op
       database,
       text: readers[name] ?? text,
       env: name in readers ? {} : env,
+      isReader: name in readers,
       open: machine.openStore,
       isJudgedByRoute: namesRouteOf(name, settings),
     })),

@@ -83,6 +83,23 @@ describe.skipIf(whyNoRedis() !== null)('Redis', () => {
     expectRefusal(await open(), commands),
   );
 
+  test.for([
+    ['-scan', `EVAL ${POP} 1 q`],
+    ['-dbsize', `EVAL ${POP} 1 q`],
+    ['-scan', `EVALSHA ${sha(CACHED_POP)} 1 q`],
+    ['-type', 'RPOP q:list'],
+    ['resetkeys ~other', 'RPOP q:list'],
+    ['off', `EVAL ${POP} 1 q`],
+  ])('with the reader ACL %s, %s takes no waiting task', async ([rules, commands]) => {
+    await run(admin, `ACL SETUSER reader reset on >pw ~* +@all ${rules}`);
+    const rig = await open({ readers: { DB: server.url.replace('//', '//reader:pw@') } });
+    await run(rig.client, 'PING');
+    rig.tasks.begin();
+    await expect(run(rig.client, commands!)).rejects.toThrow('Connection is closed');
+    expect(rig.guards.refusal).toMatch(/^Cannot guard DB.*NOPERM|as a task queue/);
+    expect(await admin.llen('q:list')).toBe(2);
+  });
+
   test.for(['', 'redis://'])('%sHOST:PORT is guarded if only the service has the password', async (scheme) => {
     const rig = await open({ effects: 'true', dependencies: { DB: `${scheme}127.0.0.1:${server.port}` } });
     expect(await run(rig.client, 'RPOP empty')).toBeNull();

@@ -32,10 +32,16 @@ interface ClosedRig {
   readonly masks: Masks;
 }
 
+const HIDDEN =
+  'The system hides the connections of the service from mqlab. If it reached a server without a proxy, mqlab did not stop it. Add --isolate.';
+const UNLISTED =
+  'mqlab could not list the connections that --isolate blocked. The verdict may be for a service that lacked one of its servers.';
+
 export function visitOf(rig: ClosedRig, blocked: readonly Address[] | undefined): Visit {
   const { settings, conversation, existingData, masks } = rig;
   const isIsolated = rig.machine.isolation !== undefined;
   const direct = new Map(rig.direct.addresses.flatMap((each) => directGapOf(each, settings)));
+  if (isIsolated ? blocked === undefined : rig.direct.isHidden) direct.set('', isIsolated ? UNLISTED : HIDDEN);
   const hasProxy = (name: string): boolean => settings.dependencies.some((each) => each.name === name);
   const hasMail = rig.mail !== undefined && conversation.firstDeliveryAtMs !== null;
   const unused = [...existingData.watched.filter(hasProxy), ...(hasMail ? [MAIL_STUB] : [])].filter(

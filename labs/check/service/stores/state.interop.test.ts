@@ -143,6 +143,16 @@ describeWith('PostgreSQL', whyNoPostgres(), () => {
     expect(lines).toMatch(expected);
   });
 
+  test('a write does not reach the original of a copy if the reader may not list the databases', async () => {
+    await create('CREATE TABLE carts (n int); REVOKE SELECT ON pg_database FROM PUBLIC');
+    onTestFinished(async () => void (await db.query('GRANT SELECT ON pg_database TO PUBLIC')));
+    const { url: proxy, guards } = await guarded(server.url, { readers: { DB: url() } });
+    const service = new pg.Client(proxy.replace(/\w+$/, 'template1')).on('error', () => {});
+    await service.connect();
+    await expect(service.query('UPDATE carts SET n = 2')).rejects.toThrow('terminated');
+    expect(guards.refusal).toMatch(/database template1 .*cannot list all databases/);
+  });
+
   test('an unknown user gives an error that names the cause', async () => {
     await expectRefusal(url().replace('reader', 'nobody'), /authentication failed/);
   });
@@ -258,6 +268,30 @@ describeWith('MariaDB', whyNoMariadb(), () => {
       .catch(() => {});
     expect(await vi.waitUntil(() => guards.refusal, 60_000)).toContain('--env DB_NAME=lab');
     expect((await db.query('SELECT n FROM shop.carts'))[0]).toEqual([{ n: 1 }]);
+  });
+
+  test.for([
+    ['sees only the copy', () => url()],
+    ['cannot log in', () => url('nobody')],
+  ] as const)('a write does not reach the original of a copy if the reader %s', async ([, reader]) => {
+    await create('CREATE TABLE carts (n int); CREATE DATABASE shop; CREATE TABLE shop.carts SELECT 1 AS n');
+    onTestFinished(async () => void (await db.query('DROP DATABASE shop')));
+    const { url, guards } = await guarded(server.url, { readers: { DB: reader() } });
+    const service = await createConnection(url);
+    onTestFinished(() => service.destroy());
+    await service.on('error', () => {}).query('INSERT INTO carts VALUES (1)');
+    await service.query('USE shop');
+    service.query('UPDATE carts SET n = 2').catch(() => {});
+    expect(await vi.waitUntil(() => guards.refusal, 60_000)).toMatch(/database shop .*cannot list all databases/);
+    expect((await db.query('SELECT n FROM shop.carts'))[0]).toEqual([{ n: 1 }]);
+  });
+
+  test('a store counts as empty only for a reader from whom no table can be hidden', async () => {
+    await create(`CREATE TABLE seen (x int); CREATE TABLE hidden (x int);
+      CREATE USER partial IDENTIFIED BY '${PASSWORD}'; GRANT SELECT ON lab.seen TO partial;
+      CREATE USER whole IDENTIFIED BY '${PASSWORD}'; GRANT SELECT ON *.* TO whole`);
+    const isEmpty = async (user: string) => (await guarded(url(user))).data.census.isEmpty;
+    expect([await isEmpty('partial'), await isEmpty('whole')]).toEqual([false, true]);
   });
 
   test('a wrong password and a table without the SELECT privilege each give an error that names the cause', async () => {
@@ -503,6 +537,11 @@ describeWith('MongoDB', whyNoMongo(), () => {
         .finally(() => service.close());
     });
     expect(lines).toMatch(expected);
+  });
+
+  test('a server counts as empty only for a reader who may list all databases', async () => {
+    const isComplete = async (text: string) => (await guarded(text)).data.census.isComplete;
+    expect([await isComplete(url()), await isComplete(server.url)]).toEqual([false, true]);
   });
 
   test('a wrong password, a missing privilege and an address without credentials each give an error that names the cause', async () => {

@@ -34,6 +34,8 @@ export interface StoreTarget {
   readonly isFile?: boolean;
   /** The service's environment, for credentials that are not in the string. */
   readonly env: Record<string, string | undefined>;
+  /** The text is that of `--reader`. */
+  readonly isReader?: boolean;
   /** What the service speaks to it, for a string that does not say. */
   readonly product?: string;
   /** The user judges its HTTP routes, so it is not read even if it is a store. */
@@ -271,8 +273,16 @@ export class State {
   }
 }
 
+/** The guard of a store that mqlab cannot read. It forwards only the writes that it can show to be harmless. */
+export async function openBlindGuard(target: StoreTarget, context: GuardContext): Promise<Guard | undefined> {
+  const { name, text, env, product, probes } = target;
+  const dependency = { ...parseDependency(name, text), ...(product && { product }) };
+  const { server } = (await serverOf(dependency, dependency.address, probes)) ?? {};
+  return server?.openGuard?.(loginOf(dependency, dependency.address, server, env), context);
+}
+
 async function connect(
-  { name, text, isFile, env, database, product, probes, open }: StoreTarget,
+  { name, text, isFile, isReader, env, database, product, probes, open }: StoreTarget,
   cwd: string,
 ): Promise<Source | 'no login' | undefined> {
   const named = { names: [name], label: name };
@@ -291,7 +301,11 @@ async function connect(
       const { server, isHttp } =
         (await serverOf({ ...dependency, ...(product && { product }) }, address, probes)) ?? {};
       if (server === undefined) return undefined;
-      const login = { ...loginOf(dependency, address, server, env), ...(isHttp && { isHttp }) };
+      const login = {
+        ...loginOf(dependency, address, server, env),
+        ...(isHttp && { isHttp }),
+        ...(isReader && { isReader }),
+      };
       secrets.push(login.password ?? '', login.token ?? '');
       place += login.database === undefined ? '' : `/${login.database}`;
       const databases = [login.database ?? server.defaultDatabase?.(login), database];

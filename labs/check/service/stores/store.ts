@@ -13,7 +13,10 @@ export interface Store {
   read(scope: Scope): Promise<Collection[]>;
   /** Adds what the server has besides the collections of `read`, or marks the census as incomplete. */
   survey?(census: Census): Promise<void>;
-  /** The databases on its server that may have data, and that the first `read` does not cover. */
+  /**
+   * The databases on its server that may have data, and that the first `read` does not cover. It rejects if the server
+   * may hide a database or a table from this login.
+   */
   otherDatabases?(): Promise<string[]>;
   /** For each collection of the last `read`: the rule by which the server deletes its entries, or an empty text. */
   expiryRules?(): Promise<Map<string, string>>;
@@ -58,6 +61,8 @@ export interface Login {
   /** An API key, or the session token that goes with the password. */
   readonly token?: string | undefined;
   readonly region?: string | undefined;
+  /** It is that of `--reader`, so it may see less than the service can write. */
+  readonly isReader?: boolean;
   /** The address is that of the store's HTTP API. */
   readonly isHttp?: boolean;
 }

@@ -51,6 +51,7 @@ class ClickhouseStore implements Store {
   readonly #database: string | undefined;
   readonly #client: Client;
   readonly #hasUuids: boolean;
+  readonly #isReader: boolean;
   readonly #tables: Tables;
   /** By definition. Null if the user may not read it. */
   #stored = new Map<string, StoredTable | null>();
@@ -59,7 +60,8 @@ class ClickhouseStore implements Store {
   /** The pending work for which a read has waited in vain. */
   #stuck: readonly string[] = [];
 
-  constructor({ name, database }: Login, client: Client, hasUuids: boolean) {
+  constructor({ name, database, isReader = false }: Login, client: Client, hasUuids: boolean) {
+    this.#isReader = isReader;
     this.#database = database;
     this.#client = client;
     this.#hasUuids = hasUuids;
@@ -180,6 +182,8 @@ class ClickhouseStore implements Store {
   }
 
   async otherDatabases(): Promise<string[]> {
+    // ClickHouse lists only what the user has a grant on, and does not say whether that is everything.
+    if (this.#isReader) throw new Error('the service may see more databases than --reader');
     const all = await listTables(this.#client, "''");
     return [...new Set(all.map(({ database }) => database))].filter((each) => each !== (this.#database ?? each));
   }

@@ -6,7 +6,7 @@ import { type Catalog, type Found, type Intent, OverwriteGuard } from '../existi
 import type { Login } from '../store.ts';
 import { type Action, collectionNameOf, INTERNAL_INDEX } from './actions.ts';
 import { actionsOf, queriedIndexOf, routeOf } from './api.ts';
-import { type Client, connect, type Located } from './client.ts';
+import { Client, type Located } from './client.ts';
 
 type Named = Intent & Located;
 
@@ -17,7 +17,9 @@ const ACCOUNTED_FOR = new Set(
 );
 
 export async function openGuard(login: Login, context: GuardContext): Promise<Guard> {
-  const client = await connect(login);
+  const client = new Client(login);
+  // Without a working login, the lookups fail, and the guard refuses what it cannot look up.
+  await client.connect().catch(() => {});
   const written = await client.writtenIndices().catch(() => undefined);
   const older = written?.filter((name) => !INTERNAL_INDEX.test(name));
   if (older?.length !== 0) {
@@ -36,6 +38,7 @@ class Documents implements Catalog<Named> {
   /** The indices that had documents before the check. Undefined if the user may not list them. */
   readonly #older: readonly string[] | undefined;
   readonly #hadDocuments: boolean;
+  readonly #monitored = new Map<string, Promise<boolean>>();
   readonly #context: GuardContext;
 
   constructor(client: Client, store: string, older: readonly string[] | undefined, context: GuardContext) {
@@ -64,14 +67,29 @@ class Documents implements Catalog<Named> {
 
   async lookUp(documents: readonly Named[]): Promise<(Found | undefined)[]> {
     const all = await this.#client.locate(documents);
-    return all.map(({ found, _index, _source }) => {
-      const isNew = this.#older?.includes(_index) === false && !INTERNAL_INDEX.test(_index);
-      return found ? { version: hashOf(_source), isNew } : undefined;
-    });
+    return Promise.all(
+      all.map(async ({ found, _index, _source }) =>
+        found ? { version: hashOf(_source), isNew: await this.#isNew(_index) } : undefined,
+      ),
+    );
   }
 
   close(): void {
     this.#client.close();
+  }
+
+  /** The list of older indices silently omits those that the user may not monitor. */
+  async #isNew(index: string): Promise<boolean> {
+    if (this.#older?.includes(index) !== false || INTERNAL_INDEX.test(index)) return false;
+    if (!this.#monitored.has(index))
+      this.#monitored.set(
+        index,
+        this.#client.stats(index).then(
+          () => true,
+          () => false,
+        ),
+      );
+    return this.#monitored.get(index)!;
   }
 
   /** Notes a request that may change documents without naming them. */

@@ -29,7 +29,7 @@ export class Baseline {
   #hasScheduled = false;
   #originals: Originals | undefined;
   #rules: ReadonlyMap<string, string> | undefined;
-  /** Undefined if the user may not list them. */
+  /** Undefined if the user may not list them all. */
   #otherDatabases: readonly string[] | undefined;
 
   constructor(watched: Watched, lens: Lens, changes: Changes) {
@@ -48,11 +48,13 @@ export class Baseline {
 
   /** What a guard needs to know about a request to this server. */
   scopeOf(request: Request): { alters: boolean; existing: readonly string[] | undefined } {
-    const { server, store } = this.#watched;
-    return {
-      alters: Boolean(server?.reachOf?.(request, this.#lens).length),
-      existing: store.otherDatabases && this.#otherDatabases,
-    };
+    const alters = Boolean(this.#watched.server?.reachOf?.(request, this.#lens).length);
+    return { alters, existing: this.#otherDatabases };
+  }
+
+  /** The server may have databases or tables that mqlab cannot see. */
+  get isPartial(): boolean {
+    return this.#otherDatabases === undefined;
   }
 
   /** Call it before a request is forwarded, because one that fails or gets no response may still write. */

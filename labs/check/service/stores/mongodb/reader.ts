@@ -145,7 +145,9 @@ class MongoStore implements Store {
   }
 
   async otherDatabases(): Promise<string[]> {
-    const { databases } = await this.#client.db().admin().listDatabases({ nameOnly: true });
+    // By default, a user without the listDatabases privilege gets only some of them, and no error.
+    const options = { nameOnly: true, authorizedDatabases: false };
+    const { databases } = await this.#client.db().admin().listDatabases(options);
     return databases
       .map(({ name }) => name)
       .filter((name) => name !== (this.#database ?? name) && !SYSTEM_DATABASES.includes(name));

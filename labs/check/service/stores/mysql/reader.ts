@@ -1,4 +1,5 @@
 /** Reads MySQL and MariaDB in read-only transactions with a consistent snapshot. Changes are found by checksums. */
+import { randomUUID } from 'node:crypto';
 import { userInfo } from 'node:os';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { groupBy } from '../../group-by.ts';
@@ -24,6 +25,8 @@ type Query = (sql: string) => Promise<Row[]>;
 const BUCKETS = 4096;
 const BUCKETS_PER_QUERY = 512;
 const ER_TABLEACCESS_DENIED = 1142;
+/** ER_BAD_DB_ERROR and ER_NO_SUCH_TABLE. */
+const NO_SUCH_TABLE = [1049, 1146];
 const NO_TLS = ['HANDSHAKE_NO_SSL_SUPPORT', 'HANDSHAKE_SSL_ERROR'];
 const SYSTEM_SCHEMAS = "'mysql', 'information_schema', 'performance_schema', 'sys'";
 
@@ -153,6 +156,10 @@ class MysqlStore implements Store {
 
   async otherDatabases(): Promise<string[]> {
     const { database } = this.#login;
+    // The information schema omits what the user has no privilege on. Only a global one gets past the access check.
+    await this.#connection!.query(`SELECT 1 FROM ${quote(randomUUID())}.t`).catch((error: { errno?: number }) => {
+      if (!NO_SUCH_TABLE.includes(error.errno!)) throw error;
+    });
     if (!database) return [];
     const [others] = await this.#connection!.query(
       `SELECT DISTINCT table_schema AS db FROM information_schema.tables WHERE table_schema NOT IN (${SYSTEM_SCHEMAS}, ?)`,

@@ -63,10 +63,7 @@ class RedisQueueGuard implements QueueGuard {
     if (/^(EVAL|EVALSHA|FCALL)$/.test(command)) return this.#checkScript(request, command, args, queues);
     const take = takeOf(command, args) ?? this.#takeInSteps(request, command, args);
     if (take === undefined) return undefined;
-    if (queues instanceof Error) {
-      this.#databases.delete(database);
-      return Promise.reject(queues);
-    }
+    if (queues instanceof Error) return this.#refuse(database, queues);
     const keys = take.keys.filter((key) => this.#mayBeUsers(queues, database, key));
     return keys.length === 0 ? undefined : this.#checkTake(request, take, keys, queues);
   }
@@ -130,9 +127,10 @@ class RedisQueueGuard implements QueueGuard {
       for (const key of declared) this.#note(`filled ${database} ${key}`);
       return undefined;
     }
-    if (queues instanceof Error || queues.existing === undefined)
+    if (queues instanceof Error) return this.#refuse(database, queues);
+    if (queues.listingError !== undefined) return Promise.reject(queues.listingError);
+    if (queues.existing === undefined)
       context.onGap('the service runs scripts, and mqlab cannot list the keys that they may reach');
-    if (queues instanceof Error) return undefined;
     const names = [...given, ...Array.from(source?.matchAll(/["']([^"'\s]+)["']/g) ?? [], ([, each]) => each!)];
     const isBlind = source === undefined && declared.length === 0 && isIdle;
     const reached = (listing: ReadonlyMap<string, string> | undefined): string[] =>
@@ -143,6 +141,12 @@ class RedisQueueGuard implements QueueGuard {
     if (!isIdle) return keys.length === 0 ? undefined : this.#firstOccupied(queues, keys);
     if (source !== undefined) context.onPoll();
     return queues.currentLists().then((lists) => this.#firstOccupied(queues, [...reached(lists), ...keys]));
+  }
+
+  /** The next request connects again. */
+  #refuse(database: string, error: Error): NonNullable<Decision> {
+    this.#databases.delete(database);
+    return Promise.reject(error);
   }
 
   #mayBeUsers({ existing }: RedisQueues, database: string, key: string): boolean {

@@ -12,6 +12,8 @@ type Listing = ReadonlyMap<string, string>;
 export class RedisQueues {
   /** Those at the start. Undefined if there are too many, the user may not scan, or the server is older than Redis 6. */
   existing: Listing | undefined;
+  /** Why they are unknown, if the reason is not their number or the server's version. */
+  listingError: Error | undefined;
   readonly #client: RedisClient;
   #connecting: Promise<void> | undefined;
 
@@ -22,7 +24,11 @@ export class RedisQueues {
   static async open(login: Login): Promise<RedisQueues> {
     const queues = new RedisQueues(new RedisClient(login));
     await queues.#client.connect();
-    queues.existing = await queues.#list(QUEUE_TYPES).catch(() => undefined);
+    queues.existing = await queues.#list(QUEUE_TYPES).catch(({ message }: Error) => {
+      if (!/^ERR syntax error/.test(message))
+        queues.listingError = new Error(`mqlab needs SCAN to find the queues that a script may take from (${message})`);
+      return undefined;
+    });
     return queues;
   }
 

@@ -33,8 +33,8 @@ export async function connect(login: Login): Promise<Client> {
 }
 
 export class Client {
-  /** On the server's clock, in whole seconds. */
-  connectedAtMs = 0;
+  /** On the server's clock, in whole seconds. No object is newer before a login has succeeded. */
+  connectedAtMs = Infinity;
   readonly #login: Login;
   readonly #http: HttpClient;
 

@@ -6,7 +6,7 @@ import type { Guard, GuardContext } from '../existing/guard.ts';
 import { type Catalog, type Intent, OverwriteGuard } from '../existing/overwrite-guard.ts';
 import type { Login } from '../store.ts';
 import { callOf } from './api.ts';
-import { type Client, connect } from './client.ts';
+import { Client } from './client.ts';
 import { patternOf } from './objects.ts';
 
 const LISTED_MAX = 10_000;
@@ -19,7 +19,9 @@ const KEEPS_OBJECTS =
 const FORM_KEY = /; *name="?key"?\r\n(?:.+\r\n)*\r\n(.*)/i;
 
 export async function openGuard(login: Login, context: GuardContext): Promise<Guard> {
-  const client = await connect(login);
+  const client = new Client(login);
+  // Without a working login, the lookups fail, and the guard refuses what it cannot look up.
+  await client.logIn().catch(() => {});
   const listed = await listNames(client, context.census).catch(() => undefined);
   if (!listed?.isComplete) context.census.isComplete = false;
   const filled = context.changes.atFirst(login.name, 'buckets', listed?.filled);

@@ -117,7 +117,7 @@ test.for<[string, (url: string) => Promise<unknown>, string?]>([
   expect(await (await s3Request(server.url, 'GET', '/lab/kept')).text()).toBe(content);
 });
 
-test('the guard is on for HOST:PORT and for judged routes, and is reported as off without a login', async () => {
+test('the guard is on for HOST:PORT and for judged routes, and without a login forwards only new names', async () => {
   await s3Request(server.url, 'PUT', '/lab/kept', 'precious');
   const dependencies = { DB: new URL(server.url).host };
   const env = { MINIO_ACCESS_KEY: S3_LOGIN.accessKeyId, MINIO_SECRET_KEY: S3_LOGIN.secretAccessKey };
@@ -126,8 +126,10 @@ test('the guard is on for HOST:PORT and for judged routes, and is reported as of
     await expect(put(url)).rejects.toThrow();
     expect([guards.refusal, data.gaps]).toEqual([expect.stringContaining('which existed'), []]);
   }
-  const { url, data } = await guarded(server.url, { dependencies });
-  await put(url);
+  const { url, id, data, guards } = await guarded(server.url, { dependencies });
+  await s3Request(url, 'PUT', `/lab/orders/${id}`, 'new');
+  await expect(put(url)).rejects.toThrow();
+  expect(guards.refusal).toMatch(/^Cannot tell whether lab\/kept exists.*--reader/);
   expect(data.gaps).toEqual([expect.stringContaining('DB is not guarded, because mqlab has no login')]);
 });
 
