@@ -100,6 +100,13 @@ describe.skipIf(whyNoRedis() !== null)('Redis', () => {
     expect(await admin.llen('q:list')).toBe(2);
   });
 
+  test('a script is forwarded if mqlab can read the server by then', async () => {
+    await run(admin, 'ACL SETUSER reader reset on >pw ~* +@all -dbsize');
+    const { client } = await open({ readers: { DB: server.url.replace('//', '//reader:pw@') } });
+    await run(admin, 'ACL SETUSER reader +dbsize');
+    expect(await run(client, `EVAL ${POP} 1 empty`)).toBeNull();
+  });
+
   test.for(['', 'redis://'])('%sHOST:PORT is guarded if only the service has the password', async (scheme) => {
     const rig = await open({ effects: 'true', dependencies: { DB: `${scheme}127.0.0.1:${server.port}` } });
     expect(await run(rig.client, 'RPOP empty')).toBeNull();

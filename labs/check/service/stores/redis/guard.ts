@@ -35,6 +35,7 @@ class RedisQueueGuard implements QueueGuard {
   readonly #databases = new Map<string, RedisQueues | Error | Promise<void>>();
   /** What the service has done, as `VERB DATABASE NAME`. */
   readonly #notes = new Set<string>();
+  readonly #retried = new WeakSet<Request>();
   #isClosed = false;
 
   constructor(login: Login, context: QueueContext) {
@@ -63,7 +64,7 @@ class RedisQueueGuard implements QueueGuard {
     if (/^(EVAL|EVALSHA|FCALL)$/.test(command)) return this.#checkScript(request, command, args, queues);
     const take = takeOf(command, args) ?? this.#takeInSteps(request, command, args);
     if (take === undefined) return undefined;
-    if (queues instanceof Error) return this.#refuse(database, queues);
+    if (queues instanceof Error) return this.#retryOrRefuse(request, queues);
     const keys = take.keys.filter((key) => this.#mayBeUsers(queues, database, key));
     return keys.length === 0 ? undefined : this.#checkTake(request, take, keys, queues);
   }
@@ -127,7 +128,7 @@ class RedisQueueGuard implements QueueGuard {
       for (const key of declared) this.#note(`filled ${database} ${key}`);
       return undefined;
     }
-    if (queues instanceof Error) return this.#refuse(database, queues);
+    if (queues instanceof Error) return this.#retryOrRefuse(request, queues);
     if (queues.listingError !== undefined) return Promise.reject(queues.listingError);
     if (queues.existing === undefined)
       context.onGap('the service runs scripts, and mqlab cannot list the keys that they may reach');
@@ -143,10 +144,12 @@ class RedisQueueGuard implements QueueGuard {
     return queues.currentLists().then((lists) => this.#firstOccupied(queues, [...reached(lists), ...keys]));
   }
 
-  /** The next request connects again. */
-  #refuse(database: string, error: Error): NonNullable<Decision> {
-    this.#databases.delete(database);
-    return Promise.reject(error);
+  /** The server may have started since the error, so each request gets one new connection. */
+  #retryOrRefuse(request: Request, error: Error): Decision {
+    this.#databases.delete(request.database ?? '0');
+    if (this.#retried.has(request)) return Promise.reject(error);
+    this.#retried.add(request);
+    return this.check(request);
   }
 
   #mayBeUsers({ existing }: RedisQueues, database: string, key: string): boolean {
