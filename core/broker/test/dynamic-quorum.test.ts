@@ -69,7 +69,10 @@ test('a controller lists every registered controller, and DescribeQuorum has the
     await cluster.wait(3000);
     for (const id of cluster.ids) {
       const client = await RpcClient.connect(cluster.ports, { host: `broker-${id}`, port: 9093 }, { clientId: 'test' });
-      const { brokers } = await client.send(DescribeCluster, { endpointType: 2 });
+      const { brokers } = await client.send(DescribeCluster, {
+        endpointType: 2,
+        includeClusterAuthorizedOperations: false,
+      });
       client.close();
       expect(brokers.map(({ brokerId, host, port }) => `${brokerId}@${host}:${port}`)).toEqual(
         cluster.ids.map((each) => `${each}@broker-${each}:9093`),

@@ -5,7 +5,8 @@ import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { Producer, stringSerializers } from '@platformatic/kafka';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { oneAtATime } from './node/app.mjs';
+
+const { oneAtATime } = await import(new URL('node/app.mjs', import.meta.url).href);
 
 const topics = ['overlap', 'keyless', 'failed', 'plain', 'overtaken', 'serial'];
 const kafka = await startBroker({ topics: topics.map((name) => ({ name, partitions: name === 'keyless' ? 2 : 1 })) });
@@ -24,7 +25,7 @@ async function logOf(topic: string): Promise<string[]> {
   const count = [...(await consumer.endOffsets(partitions)).values()].reduce((sum, offset) => sum + offset, 0);
   consumer.assign(partitions);
   const values = [];
-  while (values.length < count) values.push(...(await consumer.poll(1000)).map(({ value }) => value));
+  while (values.length < count) values.push(...(await consumer.poll(1000)).map(({ value }) => value!));
   return values.sort();
 }
 
@@ -86,7 +87,7 @@ test('idempotent @platformatic/kafka writes a duplicate if five sends overtake a
   const retry = Promise.withResolvers<() => void>();
   // The client sets its timer right after this call. The test takes that timer, and decides when it fires.
   const retryDelay = () => {
-    vi.spyOn(globalThis, 'setTimeout').mockImplementationOnce((fire) => retry.resolve(fire));
+    vi.spyOn(globalThis, 'setTimeout').mockImplementationOnce(((fire: () => void) => retry.resolve(fire)) as never);
     return 0;
   };
   const send = await platformatic('overtaken', { retryDelay });
