@@ -19,5 +19,6 @@ export type WarningKind =
   | 'avoidable-duplicate'
   | 'held-acks'
   | 'poll-interval'
+  | 'heartbeat'
   | 'producer-buffer'
   | 'old-client';

@@ -191,6 +191,7 @@ export interface ServiceLimit {
     | 'poll-interval'
     | 'batch'
     | 'session-timeout'
+    | 'heartbeat'
     | 'prefetch'
     | 'fetch-size'
     | 'producer-buffer'

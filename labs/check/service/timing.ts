@@ -69,6 +69,8 @@ export const DEEP_BACKLOG_MS_MAX = 12_000;
 export const LARGE_MESSAGE_MS_MAX = 1.5;
 /** A backlog does not outlast a longer `max.poll.interval.ms`. */
 export const POLL_INTERVAL_MS_MAX = 30_000;
+/** A call that hangs does not outlast a longer heartbeat timeout. */
+export const HEARTBEAT_TIMEOUT_MS_MAX = 30_000;
 /** In the quick profile, errors and a plan last this long. That outlasts Spring's retries and an automatic commit. */
 export const QUICK_FAULT_MS = 7000;
 export const SOAK_ROUND_MS = 300_000;

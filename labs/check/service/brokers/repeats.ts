@@ -28,7 +28,7 @@ const NOTHING: readonly Cause[] = [
   ...(['no-deduplication', 'redelivered', 'repeated-call', 'two-instances', 'repeated-work', 'kept-buffer'] as const),
   ...(['producer-retry', 'own-retry', 'republished', 'no-transaction', 'transaction-offsets', 'off-by-one'] as const),
   ...(['below-commit', 'repeated-after-commit', 'needless-redelivery', 'uncommitted-on-shutdown'] as const),
-  ...(['never-commits', 'stale-checkpoint', 'poll-interval', 'stale-check'] as const),
+  ...(['never-commits', 'stray-commits', 'stale-checkpoint', 'poll-interval', 'stale-check'] as const),
   ...(['extra-write', 'only-together'] as const),
 ];
 

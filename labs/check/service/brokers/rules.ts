@@ -150,6 +150,11 @@ export const GENERAL_RULES = {
     'Without any fault, the service kept running but stopped processing. A call or a worker may hang, or an error may have ended its loop.',
     `Take a thread dump, or read its log, to see where it waits. Give calls a timeout, and exit when the consumer has stopped. ${LONGER}`,
   ],
+  'unreleased-claim': [
+    'keeps-failing',
+    'The service had dead-lettered a message, and never finished a second copy of it. Its calls for that copy succeeded, so it may be waiting for a lock or a claim that the failed attempt left behind.',
+    'When you give up on a message, release its claim or record that it has failed. A copy of it must then be processed, skipped or dead-lettered, and must not wait.',
+  ],
   'left-behind': [
     'keeps-failing',
     'After the fault, the service processed other messages, but never finished this one.',

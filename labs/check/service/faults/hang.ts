@@ -4,6 +4,7 @@ import { eventsOf } from '../judge/history.ts';
 import { sentence } from '../phrases/sentence.ts';
 import { lastingMsOf, QUICK_FAULT_MS } from '../timing.ts';
 import { stageOf } from './conditions/stage.ts';
+import { HEARTBEATS_MISSED, Heartbeats } from './heartbeat.ts';
 import { NO_CALLS } from './obstacles.ts';
 import { firstCalls } from './outage.ts';
 import type { FaultDefinition } from './plugin.ts';
@@ -19,10 +20,10 @@ export const hang: FaultDefinition = {
   description: 'A request gets no response, while its partition keeps receiving messages.',
   queueDescription: 'A request gets no response, while the queue keeps receiving messages.',
   details:
-    'Its connection closes after 12 s, or after 36 s if the service makes other calls meanwhile. A consumer that works past it gets [more messages than its window holds](check-faults.md#a-call-that-hangs).',
+    'Its connection closes after 12 s, or after 36 s if the service makes other calls meanwhile. It also outlasts a [heartbeat timeout](check-faults.md#the-limits-of-a-service) of up to 30 s. A consumer that works past it gets [more messages than its window holds](check-faults.md#a-call-that-hangs).',
   title: 'a call that hangs',
   titleZh: '调用没有响应',
-  sentences: [HUNG_UP],
+  sentences: [HUNG_UP, HEARTBEATS_MISSED],
   phase: 'waiting',
   cost: 15,
   confirms: 'overlap',
@@ -43,6 +44,7 @@ export const hang: FaultDefinition = {
     const { hang: shortMs, longHang: longMs } = lastingMsOf(rig.settings);
     const hasGivenUp = (): boolean => eventsOf(history, 'fault').some(({ label }) => label === 'gives up');
     stageOf(moment).note(call, 'delayed', { type: 'no-response', request: requestName(moment) });
+    const heartbeats = new Heartbeats(moment, call.instance);
     const wait = async (): Promise<void> => {
       await hold(moment, hasGivenUp, Math.min(shortMs, profile.isQuick ? QUICK_FAULT_MS : Infinity));
       if (profile.isQuick) return;
@@ -50,12 +52,14 @@ export const hang: FaultDefinition = {
       const isConcurrent =
         feed.source.isLog && eventsOf(rig.conversation.eventsSince(sinceMs), 'request').some(({ ids }) => ids[0]);
       if (isConcurrent) await hold(moment, hasGivenUp, longMs - shortMs);
+      await heartbeats.outlast(hasGivenUp);
     };
     if (fault.variant === WINDOW) {
       let isOver = false;
       const traffic = withTraffic(moment, wait, windowFillerOf(moment)).finally(() => (isOver = true));
       await Promise.all([traffic, watchWindow(moment, () => isOver || hasGivenUp())]);
     } else await withTraffic(moment, wait);
+    heartbeats.note();
     if (hasGivenUp() || !call.instance.isAlive) return;
     noteFailure(moment, 'connection closed', HUNG_UP({}));
     call.abort!();

@@ -13,6 +13,7 @@ import { lastingMsOf, QUICK_FAULT_MS, REACTION_MS } from '../timing.ts';
 import { CLOSED, errorsOf, type Failure, failing, type Selector, transientFailureOf } from './conditions/calls.ts';
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
+import { FAILED_COPY, sendFailedAgain } from './failed-copy.ts';
 import { DESTINATION_MISSING, NO_DESTINATION, proposeMissing, withoutDestination } from './missing-destination.ts';
 import { NO_WORK } from './obstacles.ts';
 import type { FaultDefinition, Moment } from './plugin.ts';
@@ -42,7 +43,7 @@ export const lastingError: FaultDefinition = {
     [FALLBACK]: "One message's call keeps failing, and the write that puts it aside fails too.",
     [NO_DESTINATION]: 'The table, index, alias or bucket of a write is missing for a while.',
   },
-  sentences: [FALLBACK_FAILED, DESTINATION_MISSING],
+  sentences: [FALLBACK_FAILED, DESTINATION_MISSING, FAILED_COPY],
   phase: 'waiting',
   showsPolicy: true,
   cost: 20.1,
@@ -60,7 +61,7 @@ export const lastingError: FaultDefinition = {
     if (moment.fault.variant === NO_DESTINATION) return withoutDestination(moment);
     if (moment.fault.variant === FALLBACK) return keepFailing(moment, transientFailureOf);
     proposeMissing(moment);
-    return keepFailing(moment);
+    return keepFailing(moment, undefined, () => sendFailedAgain(moment));
   },
 
   step: {

@@ -3,6 +3,7 @@ import { isWorkOrCommit, quietlySlow, slow } from './conditions/calls.ts';
 import { together, under } from './conditions/condition.ts';
 import { stageOf } from './conditions/stage.ts';
 import { deepSizeWithin, LARGE, MARGIN } from './dose.ts';
+import { Heartbeats } from './heartbeat.ts';
 import { buildBacklog, giveBacklog, measurePace } from './pace.ts';
 import type { FaultDefinition } from './plugin.ts';
 import { isRemovedIn, notePolls, pollIntervalMsOf } from './polls.ts';
@@ -48,12 +49,15 @@ export const latency: FaultDefinition = {
     rig.conversation.noteFault(rig.latest!.name, 'slow calls', { type: 'slow-calls', ms, size });
     const endMs = Math.max(ownMsOf(scene), lastingMsOf(rig.settings).hang);
     const { history } = rig.conversation;
+    const heartbeats = new Heartbeats(scene, rig.runningOf(scene.fault.service ?? '')[0] ?? rig.latest!);
     let isHealed = false;
     // A long delay ends with the fault.
     const delay = async (): Promise<void> => void (await rig.until(() => isHealed, ms).catch(() => {}));
     await under({ ...stageOf(scene), ...(latencyMs && { delay }) }, quietlySlow(isWork, ms), async () => {
       await (latencyMs === undefined ? giveBacklog : buildBacklog)(scene, size);
-      await rig.until(() => isOver() || !rig.isUp || (latencyMs !== undefined && isRemovedIn(history)), endMs);
+      const hasCrossed = (): boolean => heartbeats.areMissed || (latencyMs !== undefined && isRemovedIn(history));
+      await rig.until(() => isOver() || !rig.isUp || hasCrossed(), endMs);
+      heartbeats.note(ms);
     });
     isHealed = true;
   },

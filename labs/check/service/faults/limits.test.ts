@@ -9,7 +9,14 @@ import { initialProfile, type Reach, type Search } from './profile.ts';
 function rowsOf(client: string, isLog: boolean, reach: Partial<Reach> = {}) {
   const batch = { records: 10, bytes: 500 };
   const traits = {
-    ...{ clientNames: [`software ${client} 1`], pollIntervalMs: 10_000, sessionMs: 0, prefetch: 0, fetchBytes: [] },
+    ...{
+      clientNames: [`software ${client} 1`],
+      pollIntervalMs: 10_000,
+      sessionMs: 0,
+      heartbeatMs: 0,
+      prefetch: 0,
+      fetchBytes: [],
+    },
     largestBatch: { fetched: batch, produced: batch },
   };
   const profile = { ...initialProfile(1000), commitsPromptly: true };

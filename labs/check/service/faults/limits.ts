@@ -7,6 +7,7 @@ import type { RetryPolicy, ServiceLimit } from '../result.ts';
 import type { ClientDefaults } from '../rig/broker-facts.ts';
 import { BACKLOG_MAX, FIRST_SHARE, FULL, MARGIN } from './dose.ts';
 import { fillMsMaxOf, hasOutbox } from './full-buffer.ts';
+import { SILENT_TIMEOUTS, worstOf } from './heartbeat.ts';
 import { clientDefaultsOf, pollIntervalMsOf } from './polls.ts';
 import { isWork, messageMsOf, type Reach, type Search } from './profile.ts';
 
@@ -80,6 +81,18 @@ const LIMITS: Readonly<Record<ServiceLimit['name'], (evidence: Evidence) => Row 
     if (ms === 0) return [];
     const crossing = { options: `--faults broker-outage --outage ${Math.ceil((MARGIN * ms) / 1000)}s`, ms: 4 * ms };
     return { value: ms / 1000, unit: 'seconds', source: 'traffic', isCrossed: reach.brokerOutageMs > ms, crossing };
+  },
+
+  heartbeat({ rig, reach, profile, feed }) {
+    const ms = rig.conversation.traits.heartbeatMs;
+    if (ms === 0) return [];
+    const options = `--faults latency --latency ${Math.ceil((SILENT_TIMEOUTS * ms) / 1000)}s`;
+    const isCrossed = reach.heartbeats === 'missed';
+    return {
+      ...{ value: ms / 1000, unit: 'seconds', source: 'traffic', isCrossed, isAvoided: reach.heartbeats === 'kept' },
+      ...(isCrossed && { risk: 'seen' }),
+      crossing: feed.source.isLog && profile.points.some(isWork) ? { options, ms: SILENT_TIMEOUTS * ms } : undefined,
+    };
   },
 
   prefetch(evidence) {
@@ -157,6 +170,7 @@ export function reachOf(jobs: readonly Search[]): Reach {
   const merged: Reach = Object.assign({}, ...all);
   for (const key of ['outageMs', 'brokerOutageMs', 'backlog', 'laneBacklog'] as const)
     merged[key] = Math.max(...all.map((each) => each[key]));
+  merged.heartbeats = worstOf(all.map(({ heartbeats }) => heartbeats));
   return merged;
 }
 

@@ -65,6 +65,8 @@ export interface Profile {
   stuckMs: number;
   /** One of its own timers has outlasted a wait, so later runs do not wait for it. */
   hasLongTimer?: boolean;
+  /** The same for the claim of a paused instance. */
+  hasLongClaim?: boolean;
   /** By service: why two instances cannot run together, once that has been seen. */
   singleInstance: Map<string, { readonly reason: string; readonly isFenced: boolean }>;
   /** Where the unfinished messages stood at the latest read. */
@@ -124,6 +126,8 @@ export interface Reach {
   batch?: { readonly records: number; readonly isWhole: boolean; readonly isSequential: boolean };
   /** What became of a member whose work outlasted its poll interval. */
   latePoll?: 'removed' | 'kept';
+  /** What became of its heartbeats while a call was pending. `silent` was too short to cost the connection. */
+  heartbeats?: 'missed' | 'silent' | 'kept' | undefined;
   /** The messages that a producer took while the broker took none, how fast, and what it did then. */
   buffered?: { readonly messages: number; readonly messageMs: number; readonly hasPushedBack: boolean };
 }

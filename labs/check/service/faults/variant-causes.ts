@@ -1,8 +1,10 @@
 /** The causes that only a variant of a fault shows. It reads only a history. */
 import type { Case, Cause } from '../judge/cause.ts';
+import { hasFailed } from '../judge/disturbances.ts';
 import { isAnonymous, isCall, shapeOf } from '../judge/failed-calls.ts';
 import { eventsOf, finalReadOf, scenarioOf } from '../judge/history.ts';
 import { BETWEEN, type Between } from './between.ts';
+import { FAILED_COPY } from './failed-copy.ts';
 import { BUFFER_FILLED, type Filled } from './full-buffer.ts';
 import { DESTINATION_MISSING } from './missing-destination.ts';
 import { OWN_CALL, type OwnCall } from './own-call.ts';
@@ -26,12 +28,15 @@ export function variantCauseOf(given: Case, usual: (given: Case) => Cause): Caus
   // The first message found an empty buffer, so its loss is that of a timeout or an exit.
   const isDropped = filled && finding.kind === 'lost' && !finding.ids.includes(filled.first) && !factOf('killed');
   if (filled && (finding.kind === 'stuck' || isDropped)) return 'full-buffer';
+  const copy = factOf(FAILED_COPY.type) as { readonly id: string } | undefined;
+  if (copy && finding.kind === 'stuck' && isCopyWaiting(given, copy.id)) return 'unreleased-claim';
   const own = factOf(OWN_CALL.type) as OwnCall | undefined;
   if (own !== undefined)
     return causeAtOwnCall(given, own, usual({ ...given, fault: { ...fault, kinds: [own.failure] } }));
   const between = factOf(BETWEEN.type) as Between | undefined;
   if (between === undefined || between.ids.includes(id) || finding.kind === 'stuck') {
     const cause = usual(given);
+    if (copy?.id === id && (cause === 'redelivered' || cause === 'no-transaction')) return 'no-deduplication';
     if (cause === 'two-instances' && scenarioOf(history).fault.name.endsWith(BETWEEN_READS)) return 'stale-check';
     const isMissing = factOf(DESTINATION_MISSING.type) && !factOf('closed-instead');
     return isMissing && DROPS.includes(cause) ? 'missing-destination' : cause;
@@ -39,6 +44,17 @@ export function variantCauseOf(given: Case, usual: (given: Case) => Cause): Caus
   if (finding.kind === 'lost' && isMistaken(given, between)) return 'wrong-item';
   if (finding.kind === 'lost' && isPassedBySkip(given, between)) return 'skip-ahead';
   return usual({ ...given, fault: { ...fault, kinds: [between.failure] } });
+}
+
+/** Whether the service has looked up the copy of a dead letter, and has then neither finished it nor failed. */
+function isCopyWaiting({ history }: Case, id: string): boolean {
+  const after = history.slice(
+    history.findIndex((each) => each.type === 'fault' && each.fact?.type === FAILED_COPY.type),
+  );
+  const calls = after.filter(isCall).filter((each) => !isAnonymous(each) && each.ids.includes(id));
+  const isOpen = finalReadOf(history).messages.some((each) => each.id === id && !each.isCommitted);
+  const hasExited = eventsOf(after, 'fault').some(({ label }) => label === 'exit');
+  return isOpen && !hasExited && calls.length > 0 && !calls.some(hasFailed);
 }
 
 /** @param usual What the failure would explain without an unusual record. */

@@ -11,6 +11,7 @@ import { excuseBlockedBy, excuseResumed, hasUnknownStore, holdsFileLock } from '
 import type { FaultDefinition, Scene } from './plugin.ts';
 import { isWork } from './profile.ts';
 import { awaitBatch, during, requestName } from './steps.ts';
+import { awaitTakeover } from './takeover.ts';
 
 const PAUSE_TIMES = [0.12, 0.41, 0.29, 0.56];
 export const BETWEEN_READS = 'between-reads';
@@ -38,6 +39,7 @@ const RESUMED = sentence('resumed', {
 export const zombie: FaultDefinition = {
   description: 'The instance is paused, loses its partitions to a second one, and resumes.',
   queueDescription: 'The instance is paused, loses its connection and its messages to a second one, and resumes.',
+  details: 'The pause [outlasts a lease](check-faults.md#a-paused-instance).',
   title: 'a paused instance that resumes',
   titleZh: '实例假死后恢复',
   variantDescriptions: {
@@ -72,6 +74,7 @@ export const zombie: FaultDefinition = {
     rig.conversation.noteFault(instance.name, 'paused', PAUSED({ when }));
     const isInHiddenCall = request === 'none' && hasUnknownStore(moment, instance);
     const unblock = isInHiddenCall || holdsFileLock(moment, instance) ? excuseBlockedBy(moment, instance) : undefined;
+    let hasWaited = false;
     try {
       // The next owner's batch is then longer, and the late write may replace it.
       const { isPut } = moment.call;
@@ -80,10 +83,12 @@ export const zombie: FaultDefinition = {
       // It cannot fetch while the paused instance has offsets in an open transaction.
       const isUp = ({ isReady, joinAtMs }: Instance): boolean =>
         isReady || (joinAtMs !== null && rig.now() - joinAtMs > HEARTBEAT_WAIT_MS + rig.startMs / 2);
-      await workOf(moment, await startSecond(moment, instance, isUp));
+      const second = await startSecond(moment, instance, isUp);
+      await workOf(moment, second);
+      hasWaited = unblock === undefined && (await awaitTakeover(moment, second));
       if (isPut) await awaitBatch(moment, moment.profile.stuckMs / 2);
     } finally {
-      if (isInHiddenCall) excuseResumed(moment, instance);
+      if (isInHiddenCall || hasWaited) excuseResumed(moment, instance);
       instance.signal('SIGCONT');
       unblock?.();
     }

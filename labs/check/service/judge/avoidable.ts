@@ -13,6 +13,7 @@ import { type Disturbances, disturbancesIn, hasFailed } from './disturbances.ts'
 import { isAnonymous, stepOf } from './failed-calls.ts';
 import { eventsOf, finalReadOf, type History, type MessageState, scenarioOf } from './history.ts';
 import type { Sighting } from './sightings.ts';
+import { rereadIn } from './stray-commits.ts';
 import { TOLERANCE } from './tally.ts';
 import { type Delivery, type Trail, trailsIn } from './trails.ts';
 import { deviationsOf } from './verdict.ts';
@@ -25,6 +26,7 @@ export type AvoidableCause =
   | 'uncommitted-on-shutdown'
   | 'stale-checkpoint'
   | 'never-commits'
+  | 'stray-commits'
   | 'off-by-one'
   | 'poll-interval';
 
@@ -68,12 +70,17 @@ export function avoidableIn(history: History): Avoidable[] {
   const states = new Map(read.messages.map((each) => [each.id, each]));
   const duplicates = duplicatesIn(history);
   const isInSum = isSumConclusive(history, trails, facts);
+  const reread = rereadIn(history, habits);
+  const isInOtherGroup = habits.strayCommits?.sent.some(({ group }) => group !== habits.strayCommits!.group);
   const found = [...trails].flatMap(([id, trail]): Avoidable[] => {
     const [state, effect] = [states.get(id), duplicates.get(id)];
     const rewind = rewindOf(trail, effect !== undefined || isInSum);
+    // The offset that it has read below is that of another group.
+    if (reread.has(id) || (rewind !== undefined && isInOtherGroup)) return [{ cause: 'stray-commits', id, effect }];
     if (rewind !== undefined)
       return [{ cause: 'below-commit', id, effect, committed: { lane: rewind.lane, offset: rewind.committed! } }];
-    if (habits.neverCommits && isReadAgain(trail, state)) return [{ cause: 'never-commits', id, effect }];
+    if (habits.neverCommits && isReadAgain(trail, state))
+      return [{ cause: habits.strayCommits ? 'stray-commits' : 'never-commits', id, effect }];
     if (state === undefined || state.isPoison || trail.isSentAgain) return [];
     // A sum, or records that differ in size, do not show which message was repeated. Its redelivery does.
     const isVague = effect === undefined || setup.hasVariedInput === true;

@@ -6,11 +6,20 @@ import { blockerOf } from './blocker.ts';
 import type { Habits } from './context.ts';
 import { isErased, isLocated, overwrittenIn } from './erasure.ts';
 import { isExtraWrite, isUndone } from './extra-write.ts';
-import { failedOnlyInside200, isAnonymous, isConflict, shapeOf, unnoticedWriteOf } from './failed-calls.ts';
+import {
+  failedOnlyInside200,
+  isAnonymous,
+  isCall,
+  isConflict,
+  shapeOf,
+  stepOf,
+  unnoticedWriteOf,
+} from './failed-calls.ts';
 import { focused } from './focus.ts';
 import { covers, type Event, eventsOf, finalReadOf, type History, REGISTRY, slotsOf } from './history.ts';
 import { ledgerOf } from './ledger.ts';
 import { hasConcurrentWork, hasEarlyUpdate, hasLostUpdate } from './overlap.ts';
+import { premised } from './premises.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
 import type { Finding } from './verdict.ts';
 
@@ -86,6 +95,7 @@ export type Cause =
   | 'no-offset'
   | 'skipped-on-shutdown'
   | 'commit-first'
+  | 'commit-ahead'
   | 'out-of-order-commit'
   | 'rebalance-commit'
   | 'shutdown-commit'
@@ -124,6 +134,7 @@ export type Cause =
   | 'tombstone'
   | 'crash-loop'
   | 'orphaned-lock'
+  | 'unreleased-claim'
   | 'stopped-after-rebalance'
   | 'left-paused'
   | 'left-behind'
@@ -191,7 +202,7 @@ export function causeOf(given: Case, correct?: (general: Cause, own: Case) => Ca
   if ((kind === 'lost' || kind === 'stuck') && hasEarlyUpdate(given.history, given.id, effect)) return 'early-update';
   if (kind === 'lost' && isSum && !given.habits.isProducer && hasLostUpdate(given.history, effect!)) return 'race';
   const own = narrowed(given);
-  const general = supported(generalCauseOf(given, factsOf(own)), own);
+  const general = supported(premised(generalCauseOf(given, factsOf(own)), own), own);
   const cause = correct?.(general, { ...given, history: own.history }) ?? general;
   return isFailure(cause) && failedOnlyInside200(own.history, given.id) ? 'unread-error' : cause;
 }
@@ -270,6 +281,9 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
   const putAside = eventsOf(history, 'published').filter(
     ({ to: topic, ids }) => ids.includes(id) && !habits.outputTopics.includes(topic),
   );
+  const exits = eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length;
+  const copies = eventsOf(history, 'stored').filter(({ isCopy }) => isCopy);
+  const steps = history.flatMap((each) => (isCall(each) && isWork(each, id) ? stepOf(each) : []));
   const blocker = blockerOf(history, id);
   const failing = finding.kind === 'stuck' ? (blocker ?? id) : id;
   return {
@@ -323,10 +337,18 @@ function factsOf({ finding, id, history, fault, habits, isLasting }: Case) {
     isRepeated: has(['duplicate', ...FAILURES]) || new Set(slots).size < slots.length,
     mayHaveRaced: () => hasConcurrentWork(history),
     isKilled: Number.isFinite(faultAt('SIGKILL')),
-    exits: eventsOf(history, 'fault').filter(({ label }) => label === 'exit').length,
+    exits,
     isNeverResumed: restart.length > 0 && !restart.some((each) => each.type === 'acknowledged' || isWork(each, id)),
     isBlocked: blocker !== undefined,
-    isRepeating: history.filter((each) => isWork(each, id)).length > 1,
+    isRepeating: new Set(steps).size < steps.length,
+    /** A member that has missed its poll interval learns of that. One that only exits has not missed it. */
+    mayBeEvicted: exits === 0 || history.some(({ type }) => type === 'rebalanced'),
+    isEarlier: message?.isEarlier === true,
+    /** Among overlapping faults, only some messages are sent twice. */
+    mayBeCopied:
+      finding.isAnonymous === true ||
+      copies.length === 0 ||
+      copies.some(({ records }) => records.some((each) => each.id === id)),
     isTriedOnce: !isRefused && eventsOf(history, 'failed').filter(({ ids }) => ids.includes(id)).length === 1,
     isLeftBehind: ledgerOf(history).entries.get(id)?.stall?.isOvertaken === true,
     isPolling:
@@ -399,7 +421,7 @@ function lostByConsumer(facts: Facts): Cause {
     const mayHaveRetried = has(['broker-outage']) || (has(['outage']) && !facts.isTriedOnce);
     return !isStarted ? 'skipped' : mayHaveRetried ? 'gave-up' : 'unawaited-failure';
   }
-  if (facts.isAtProduce) return 'unawaited-produce';
+  if (facts.isAtProduce && (isStarted || !isInterrupted)) return 'unawaited-produce';
   if (has(['join', 'leave'])) return 'rebalance-commit';
   if (has(SHUTDOWNS) && facts.isCommittedAfterSignal) return isStarted ? 'shutdown-commit' : 'skipped-on-shutdown';
   if (facts.isOvertaken && !commitsOnTimer) return 'out-of-order-commit';
@@ -420,7 +442,7 @@ function lostByProducer(facts: Facts): Cause {
 
 function duplicated(facts: Facts): Cause {
   const { has, isRedelivered } = facts;
-  if (has(['duplicate'])) return 'no-deduplication';
+  if (has(['duplicate']) && facts.mayBeCopied) return 'no-deduplication';
   if (
     facts.isOutput &&
     has(['lost-response', 'broker-outage']) &&
@@ -431,8 +453,8 @@ function duplicated(facts: Facts): Cause {
     return facts.producer?.isIdempotent ? 'own-retry' : 'producer-retry';
   }
   if (facts.isProducer && !facts.isConsumed) return 'republished';
-  if (facts.commitsOneShort) return 'off-by-one';
-  if (has(['backlog']) && isRedelivered) return 'poll-interval';
+  if (facts.commitsOneShort && (isRedelivered || facts.isEarlier)) return 'off-by-one';
+  if (has(['backlog']) && isRedelivered && facts.mayBeEvicted) return 'poll-interval';
   if (facts.isOutput) return facts.commitsOffsetsInTransaction ? 'transaction-offsets' : 'no-transaction';
   if (has(['join', 'leave']) && isRedelivered && !facts.isKilled) return 'kept-buffer';
   if (facts.isRedeliveredElsewhere && has(['zombie'])) return 'two-instances';
@@ -456,7 +478,7 @@ function stuck(facts: Facts): Cause {
   if (has(['tombstone'])) return 'tombstone';
   if (hasPoison) return 'poison';
   if (has(['none'])) return exits > 0 || isRedelivered || isRepeating ? 'poison' : 'hung';
-  if (has(['backlog']) && (isRepeating || isRedelivered)) return 'poll-interval';
+  if (has(['backlog']) && (isRepeating || isRedelivered) && facts.mayBeEvicted) return 'poll-interval';
   if (facts.hasConflict && (isRepeating || isBlocked))
     return facts.outputTopics.length > 0 ? 'retry-conflict' : 'crash-loop';
   if (exits >= CRASH_LOOP_EXITS || isBlocked || (has(['duplicate']) && !isRedelivered)) return 'crash-loop';

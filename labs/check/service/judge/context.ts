@@ -52,6 +52,7 @@ export interface Habits {
   readonly commitsOneShort: boolean;
   /** It has committed nothing, not even at a clean stop, and then read its messages again. */
   readonly neverCommits?: boolean;
+  readonly strayCommits?: StrayCommits;
   /** It asks the broker for committed records only. */
   readonly readsCommitted?: boolean;
   /** Messages like these had all of their effects when they came one at a time. */
@@ -68,6 +69,25 @@ export interface Habits {
   /** The topics that it writes without faults. */
   readonly outputTopics: readonly string[];
   readonly readTopics: readonly string[];
+}
+
+/** An input partition for which the group that reads it has no offset, although the service has sent commits. */
+export interface StrayCommits {
+  readonly source: string;
+  readonly lane: string;
+  readonly group: string;
+  /** Its first message. */
+  readonly firstId: string;
+  /** Where the commits went, with the broker's latest error for each, and how many offsets they had in all. */
+  readonly sent: readonly SentCommit[];
+  readonly count: number;
+}
+
+export interface SentCommit {
+  readonly source: string;
+  readonly lane: string;
+  readonly group: string;
+  readonly error?: string;
 }
 
 /** A write that a dependency has committed. */

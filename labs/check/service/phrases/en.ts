@@ -1,5 +1,7 @@
 /** The English words of a violation. This table determines the type, so `zh.ts` does not compile without an entry. */
+
 import { isQueued, titleOf } from '../broker-terms.ts';
+import type { SentCommit } from '../judge/context.ts';
 import type { ViolationKind } from '../kinds.ts';
 import { FAULTS_EN } from './faults.en.ts';
 import type { Phrase } from './parts.ts';
@@ -152,6 +154,12 @@ export const EN = {
     avoidableCount: (count: number): string =>
       `${count} ${count === 1 ? 'message was' : 'messages were'} processed more than once, and no failure explains it.`,
     avoidable: 'No failure explains this duplicate, so at-least-once still gives the warning avoidable-duplicate.',
+    strayCommits: (lane: string, group: string, sent: readonly SentCommit[]): string => {
+      const each = sent.map(
+        (to) => `${to.lane}${to.group === group ? '' : ` in the group ${to.group}`}${to.error ? ` (${to.error})` : ''}`,
+      );
+      return `It reads ${lane} in the group ${group}, and its commits were for ${each.join(', ')}.`;
+    },
     writesWith: (to: string, setting: string): string => `It writes to ${to} with ${setting}.`,
     useSetting: (setting: string): string => `Use ${setting}.`,
     onlyIn: (effects: readonly string[]): string => `In this run, that affected only ${effects.join(', ')}.`,

@@ -132,6 +132,12 @@ export const ZH: Phrases = {
   remarks: {
     avoidableCount: (count) => `有 ${count} 条消息被重复处理，而且没有任何故障可以解释。`,
     avoidable: '没有任何故障可以解释这次重复，所以即使改为 at-least-once，也会有 avoidable-duplicate 警告。',
+    strayCommits: (lane, group, sent) => {
+      const each = sent.map(
+        (to) => `${to.group === group ? '' : t`消费者组${to.group}的 `}${to.lane}${to.error ? `（${to.error}）` : ''}`,
+      );
+      return t`它以消费者组${group}读取${lane}，提交的却是${each.join('、')}。`;
+    },
     writesWith: (to, setting) => t`它写入${to}时用的是${setting}。`,
     useSetting: (setting) => t`改用${setting}。`,
     onlyIn: (effects) => t`这一次只影响了${effects.join('、')}。`,

@@ -5,6 +5,7 @@ import { PHRASES } from '../phrases/phrases.ts';
 import type { EffectResult, StoryLine, Violation, Warning } from '../result.ts';
 import type { AvoidableFinding } from '../search/avoidable.ts';
 import { ruleOf } from './advice.ts';
+import { whereCommitsWent } from './diagnosis.ts';
 import { storyEndingWith } from './story.ts';
 import type { Telling } from './voice.ts';
 
@@ -14,7 +15,11 @@ export function avoidableWarningOf(finding: AvoidableFinding, telling: Telling =
   const { remarks, grammar } = PHRASES[telling.lang ?? 'en'];
   return {
     kind: 'avoidable-duplicate',
-    text: grammar.joined([remarks.avoidableCount(ids.size), cause]),
+    text: grammar.joined([
+      remarks.avoidableCount(ids.size),
+      cause,
+      ...whereCommitsWent(example.cause, history, telling.lang),
+    ]),
     fix,
     causeId: example.cause,
     count: ids.size,

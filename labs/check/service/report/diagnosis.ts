@@ -12,11 +12,12 @@ import { avoidableCauseOf } from '../judge/avoidable.ts';
 import { type Cause, type EffectCause, isTopic } from '../judge/cause.ts';
 import { withoutColumns } from '../judge/columns.ts';
 import { unnoticedWriteOf } from '../judge/failed-calls.ts';
-import { brokerIn, finalReadOf, scenarioOf } from '../judge/history.ts';
+import { brokerIn, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
 import { type EffectKind, exposedIn, kindOf } from '../judge/idempotence.ts';
 import { attemptsOf } from '../judge/policy.ts';
 import { safeguardsIn } from '../judge/safeguards.ts';
 import { type Sighting, sightingsFrom } from '../judge/sightings.ts';
+import { strayCommitsOf } from '../judge/stray-commits.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import type { Violation } from '../result.ts';
 import { scenarioFor } from '../run/case.ts';
@@ -32,6 +33,9 @@ export { QUESTIONS } from './advice.ts';
 const BY_ID: readonly Cause[] = ['marked-early', 'no-deduplication', 'redelivered', 'repeated-call', 'two-instances'];
 /** The general fix for those causes, an atomic step, suits these effects. */
 const ATOMIC_KINDS: readonly EffectKind[] = ['write', 'unknown', 'publish'];
+
+const WITHOUT_OFFSET: readonly Cause[] = ['stray-commits', 'resumed-late'];
+const COMMITS_MAX = 4;
 
 type Diagnosis = Pick<Violation, 'cause' | 'causeId' | 'fix'> & { readonly question: string };
 
@@ -88,6 +92,7 @@ export function diagnosisOf(
   const only = untold.length === 0 ? partAffected(sighting) : [];
   const causes = [
     cause,
+    ...whereCommitsWent(causeId, history, lang),
     unnoticed && words.writesWith(unnoticed.to, unnoticed.unacknowledged!.setting),
     only.length > 0 && words.onlyIn(only),
     ...others.map(([each, effects]) => about(effects, ruleOf(each, broker, lang)[1], lang)),
@@ -114,6 +119,13 @@ export function diagnosisOf(
     fix: mailFixOf(sighting, causeId, joined(fixes), lang) ?? joined(fixes),
     question,
   };
+}
+
+/** The names that explain why a group has no offset. */
+export function whereCommitsWent(cause: Cause, history: History, lang: Language = 'en'): string[] {
+  const stray = WITHOUT_OFFSET.includes(cause) ? strayCommitsOf(scenarioOf(history).habits) : undefined;
+  if (stray === undefined) return [];
+  return [PHRASES[lang].remarks.strayCommits(stray.lane, stray.group, stray.sent.slice(0, COMMITS_MAX))];
 }
 
 /** Whether the remedies for the effects are the whole fix. */

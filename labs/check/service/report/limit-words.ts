@@ -13,6 +13,7 @@ const en = {
     'poll-interval': 'poll interval',
     batch: 'batch',
     'session-timeout': 'session timeout',
+    heartbeat: 'heartbeat timeout',
     prefetch: 'prefetch',
     'fetch-size': 'fetch size',
     'producer-buffer': 'producer buffer',
@@ -40,6 +41,10 @@ const en = {
   unseenBatch: (options?: string) =>
     ` mqlab did not see the size of a batch, so check that setting${options ? `, or add ${options}` : ''}.`,
   pollFix: 'Take fewer records per poll, or raise max.poll.interval.ms, until a full batch takes less than half of it.',
+  heartbeat: (timeout: string) =>
+    `The service sends no heartbeat while a call is pending. Slow calls outlasted its heartbeat timeout of ${timeout}, and the broker closed the connection and requeued the message. A message whose call is always that slow is processed again and again.`,
+  heartbeatFix:
+    'Run the handler on another thread than the connection, and acknowledge through the thread of the connection. Or give each call a timeout, so that the whole handler ends within the heartbeat timeout.',
   buffer: (size: string) =>
     `The service accepted every message while the broker was down, without back pressure. A longer outage fills its buffer of ${size}, and what it does then is untested.`,
   bufferFix: (options?: string) =>
@@ -53,6 +58,7 @@ const zh: typeof en = {
     'poll-interval': 'poll 间隔',
     batch: '每批条数',
     'session-timeout': '会话超时',
+    heartbeat: '心跳超时',
     prefetch: 'prefetch',
     'fetch-size': '单次拉取大小',
     'producer-buffer': '生产者缓冲区',
@@ -77,6 +83,10 @@ const zh: typeof en = {
   measured: (time) => t`实测每条${time}。`,
   unseenBatch: (options) => `mqlab 没有观察到实际的每批条数，请核对这项配置${options ? `，或者加上 ${options}` : ''}。`,
   pollFix: '减少每次 poll 的条数，或者调大 max.poll.interval.ms，让满载一批的耗时不到它的一半。',
+  heartbeat: (timeout) =>
+    t`调用未返回期间，服务不发送心跳。慢调用超过了${timeout}的心跳超时，broker 因此关闭了连接，消息重新入队。如果某条消息的调用总是这么慢，它就会被反复处理。`,
+  heartbeatFix:
+    '把处理函数放到连接所在线程之外执行，再通过连接的线程确认消息。或者给每次调用设置超时，让整个处理函数在心跳超时之内结束。',
   buffer: (size) =>
     t`broker 不可用期间，服务接受了所有消息，没有任何背压。生产者缓冲区的容量是${size}，故障再久一些就会写满，而写满之后的行为没有测过。`,
   bufferFix: (options) =>

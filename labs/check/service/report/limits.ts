@@ -53,11 +53,12 @@ export function limitWarnings(limits: readonly ServiceLimit[], lang: Language = 
   const words = LIMIT_WORDS[lang];
   return limits
     .filter(({ risk }) => risk === 'seen')
-    .map((limit) =>
-      limit.name === 'poll-interval'
-        ? { kind: limit.name, text: budgetLines(limits, lang).join(), fix: words.pollFix }
-        : { kind: 'producer-buffer', text: words.buffer(valueText(limit, lang)), fix: words.bufferFix(limit.options) },
-    );
+    .map((limit): Warning => {
+      const [kind, value] = [limit.name, valueText(limit, lang)];
+      if (kind === 'poll-interval') return { kind, text: budgetLines(limits, lang).join(), fix: words.pollFix };
+      if (kind === 'heartbeat') return { kind, text: words.heartbeat(value), fix: words.heartbeatFix };
+      return { kind: 'producer-buffer', text: words.buffer(value), fix: words.bufferFix(limit.options) };
+    });
 }
 
 export function limitGaps(limits: readonly ServiceLimit[], lang: Language = 'en'): string[] {

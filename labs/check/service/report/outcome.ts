@@ -66,7 +66,7 @@ function stallOf({ id, history }: Sighting, { phrases: { outcomes } }: Voice): s
   const seconds = Math.round(idleMs / 1000);
   const { deadLetter } = finalReadOf(history).messages.find((each) => each.id === id) ?? {};
   if (exits >= CRASH_LOOP_EXITS) return outcomes.crashLoop(id, exits);
-  if (deadLetter !== undefined) return outcomes.allDeadLetters(seconds, deadLetter);
+  if (deadLetter !== undefined && isProbe) return outcomes.allDeadLetters(seconds, deadLetter);
   if (isOvertaken) return outcomes.leftBehind(id, seconds);
   const last = history.findLast((each) => 'records' in each && each.records.some((record) => record.id === id));
   if (hasQueues(history) && last?.type === 'delivered') return outcomes.unsettled(id, seconds);

@@ -132,6 +132,8 @@ export interface Traits {
   pollIntervalMs: number;
   /** The longest one in its JoinGroup requests, or 0. */
   sessionMs: number;
+  /** The shortest heartbeat timeout that a connection of its consumers has negotiated, or 0. */
+  heartbeatMs: number;
   /** Its limits on a Fetch response, and on one partition in it. */
   readonly fetchBytes: Set<number>;
   /** The batches with the most messages that it has fetched and produced. */
@@ -201,6 +203,7 @@ export class Conversation {
     readsUncommitted: false,
     pollIntervalMs: Number.POSITIVE_INFINITY,
     sessionMs: 0,
+    heartbeatMs: 0,
     fetchBytes: new Set(),
     largestBatch: { fetched: { records: 0, bytes: 0 }, produced: { records: 0, bytes: 0 } },
     prefetch: 0,

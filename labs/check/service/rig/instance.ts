@@ -36,6 +36,8 @@ export class Instance {
   signAtMs: number;
   /** When it last learned of a rebalance. */
   rebalanceAtMs = 0;
+  /** When the broker last closed the connection of one of its consumers, because it had missed its heartbeats. */
+  silencedAtMs = 0;
   /** Returns a promise to delay a heartbeat until it resolves. */
   beforeHeartbeat: (() => Promise<void> | undefined) | undefined;
   /** The same for a Fetch request. */
@@ -149,6 +151,8 @@ export interface Session {
   end?(others: readonly Instance[]): Promise<void>;
   /** The timers that the instance may be waiting for, if it has made no progress since then. They may have ended. */
   timersSince?(sinceMs: number): Timer[];
+  /** When the most silent connection of its consumers last sent anything. Absent without a negotiated heartbeat. */
+  lastHeardAtMs?(): number | undefined;
   /** Called when the broker is reachable again. */
   onOutageEnded?(): void;
 }

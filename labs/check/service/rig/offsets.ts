@@ -1,10 +1,13 @@
 /** Where the messages are in each topic, and how far each consumer group has committed. */
 
 import type { Clock } from '../clock.ts';
+import type { SentCommit, StrayCommits } from '../judge/context.ts';
 import type { Records } from '../judge/history.ts';
 import { MEMBER_SILENCE_MS } from '../timing.ts';
 import type { Consumption, Placed, Reader } from './consumption.ts';
 import { laneOf, type Place } from './place.ts';
+
+const SENT_COMMITS_MAX = 100;
 
 interface GroupUser {
   readonly service: string;
@@ -29,10 +32,14 @@ export class Offsets<Message extends Placed> implements Consumption {
   readonly #newest = new Map<string, GroupUser>();
   /** The number of commits at the last record of an input partition, and past it. */
   readonly #commits = { short: 0, full: 0 };
+  /** By group and lane, the commits that the broker has responded to. */
+  readonly #sent = new Map<string, { readonly commit: SentCommit; readonly count: number }>();
+  readonly #partitions: number;
   readonly #clock: Clock;
 
   constructor(inputs: readonly string[], partitions: number, clock: Clock) {
     this.#clock = clock;
+    this.#partitions = partitions;
     this.inputs = new Set(inputs);
     this.pipeline = new Set(inputs);
     for (const topic of inputs) this.logOf(topic, partitions - 1);
@@ -111,6 +118,32 @@ export class Offsets<Message extends Placed> implements Consumption {
     if (lag <= 1 && offset > previous) this.#commits[lag === 1 ? 'short' : 'full']++;
     this.#committed.set(topic, groups.set(group, offsets));
     return previous;
+  }
+
+  onCommitResponse(group: string, place: Place, error?: string): void {
+    const commit = { ...laneOf(place), group, ...(error && { error }) };
+    const key = `${group} ${commit.lane}`;
+    const { count = 0 } = this.#sent.get(key) ?? {};
+    if (count > 0 || this.#sent.size < SENT_COMMITS_MAX) this.#sent.set(key, { commit, count: count + 1 });
+  }
+
+  /** The commits for another topic that is read do not count, and neither does a partition that a fault has added. */
+  get strayCommits(): StrayCommits | undefined {
+    for (const topic of this.inputs) {
+      const readers = [...(this.#readers.get(topic)?.keys() ?? [])];
+      const sent = [...this.#sent.values()].filter(
+        ({ commit: { source } }) => source === topic || !this.#readers.has(source),
+      );
+      for (let partition = 0; partition < this.#partitions && readers.length > 0 && sent.length > 0; partition++) {
+        const own = laneOf({ topic, partition });
+        const first = this.logOf(topic, partition).find((each) => each !== undefined);
+        const isStored = (group: string): boolean => this.#committed.get(topic)?.get(group)?.[partition] !== undefined;
+        if (first === undefined || readers.some(isStored)) continue;
+        const count = sent.reduce((sum, each) => sum + each.count, 0);
+        return { ...own, group: readers.at(-1)!, firstId: first.id, sent: sent.map(({ commit }) => commit), count };
+      }
+    }
+    return undefined;
   }
 
   groupsOf(topic: string): string[] {

@@ -11,10 +11,12 @@ import { withstoodAfter } from '../judge/idempotence.ts';
 import { type Sighting, sightingsIn, toleratesStall, warningKindOf } from '../judge/sightings.ts';
 import { channelOf, type Fault, faultName } from '../plan/fault.ts';
 import { nameOf } from '../rig/effect-source.ts';
+import { isIgnored } from '../rig/expectations.ts';
 import { OverflowError } from '../rig/history-bound.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import { judgedEffects } from './accounting.ts';
+import { NO_COMMIT } from './main-path.ts';
 import { readOf } from './observe.ts';
 import type { Settled } from './wait.ts';
 
@@ -70,6 +72,7 @@ export function promisesUnder(fault: Fault, search: Search): Promises {
 export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent {
   const { rig, feed, profile } = search;
   const { traits, broker, wire } = rig.conversation;
+  const strayCommits = isIgnored(NO_COMMIT, rig.settings) ? undefined : rig.conversation.offsets.strayCommits;
   const work = profile.points.filter(isWork);
   const produces = work.filter(({ channel }) => isPublish(channel));
   const hasDatabase = work.some(
@@ -103,6 +106,7 @@ export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent
       commitsOffsetsInTransaction: traits.apis.has('TxnOffsetCommit'),
       commitsOneShort: rig.conversation.offsets.isOneShort,
       ...(profile.uncommittedRestart && rig.conversation.commitAtMs === null && { neverCommits: true }),
+      ...(strayCommits && { strayCommits }),
       ...(profile.hasReference && rig.settings.input === undefined && { hasReference: true }),
       hasDatabase,
       hasHiddenStore: rig.settings.sqlite.length > 0,

@@ -22,7 +22,7 @@ import { idsOf } from './observe.ts';
 import { evidenceAdvice, LOGGED_ERRORS, rejectionAdvice } from './setup-advice.ts';
 
 /** The name by which `--ignore` accepts a service that commits nothing. */
-const NO_COMMIT = 'no-commit';
+export const NO_COMMIT = 'no-commit';
 const UNKNOWN_TOPIC = /unknown.?topic|topic.{0,80}not (present|found|exist)/i;
 
 function topicHintOf({ rig }: Search): string {

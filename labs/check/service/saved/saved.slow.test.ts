@@ -6,6 +6,7 @@ import { keyed } from '../judge/test/histories.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { violationLine } from '../report/wording.ts';
 import { masked } from '../secrets/data.ts';
+import { unsupportedIn } from '../simulation/test/agreement.ts';
 import { historyText, parseHistory, type SavedHistory } from './format.ts';
 import { judgeAgain } from './judge-again.ts';
 import { DIRECTORY, kept, resultOf } from './test/kept.ts';
@@ -29,6 +30,15 @@ function withWait(name: string, change: (wait: BatchWait) => Partial<BatchWait>)
 
 test.for(NAMES)('the saved history %s gives its verdict, cause and advice', (name) => {
   expect(resultOf(kept(name))).toBe(kept(name).expected);
+});
+
+test('the cause of each saved history agrees with its story', () => {
+  const claims = NAMES.flatMap((name) =>
+    judgeAgain(kept(name))
+      .violations.flatMap(unsupportedIn)
+      .map((each) => `${name}: ${each}`),
+  );
+  expect(claims).toEqual([]);
 });
 
 test.for(['SIGKILL', 'stopped', 'exit'])('the end of another member (%s) can interrupt a retry', (label) => {

@@ -158,6 +158,13 @@ function scenarioOf(flag: v.GenericSchema) {
       ...all(maybe, 'readsCommitted neverCommits hasHiddenStore hasReference'),
       ...all(flag, 'isProducer commitsOnTimer commitsOffsetsInTransaction commitsOneShort'),
       ...all(flag, 'hasDatabase hasRelay isVisible isSequence'),
+      strayCommits: v.optional(
+        object({
+          ...all(text, 'source lane group firstId'),
+          sent: v.array(object({ ...all(text, 'source lane group'), error: v.optional(text) })),
+          count,
+        }),
+      ),
       producer: v.nullable(object({ acks: number, isIdempotent: flag })),
     }),
     setup: object({

@@ -1,5 +1,6 @@
 /** Decides whether the search goes on after a violation, and whether two violations are one bug. */
 import { causeIn } from '../brokers/list.ts';
+import { FAILED_COPY } from '../faults/failed-copy.ts';
 import { type Acceptance, isAccepted } from '../judge/accepted.ts';
 import type { Cause } from '../judge/cause.ts';
 import { eventsOf, finalReadOf } from '../judge/history.ts';
@@ -26,6 +27,8 @@ const REPEATS: readonly Cause[] = [
 export function needsCopy({ history, finding }: Sighting): boolean {
   // Only first effects can overtake each other.
   if (finding.overtakenBy !== undefined) return false;
+  // The copy of a dead letter comes last, so the failure before it may explain the finding.
+  if (eventsOf(history, 'fault').some(({ fact }) => fact?.type === FAILED_COPY.type)) return false;
   const isAlone = eventsOf(history, 'fault').every(({ step }) => step === undefined);
   return isAlone && eventsOf(history, 'stored').some(({ isCopy }) => isCopy);
 }

@@ -26,6 +26,7 @@ export const HAS_EFFECT: Readonly<Record<AcceptEntry['kind'], boolean>> = {
   'delivery-limit': false,
   'held-acks': false,
   'poll-interval': false,
+  heartbeat: false,
   'producer-buffer': false,
 };
 

@@ -119,6 +119,7 @@ const OF_KAFKA: readonly Cause[] = [
     'own-retry',
     'below-commit',
     'never-commits',
+    'stray-commits',
   ] as const),
   ...(['transaction-offsets', 'off-by-one', 'split-key', 'tombstone', 'mishandled-abort', 'read-uncommitted'] as const),
 ];

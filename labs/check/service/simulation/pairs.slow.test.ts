@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { FAULTS, type FaultKind } from '../faults/list.ts';
 import type { ServiceResult } from '../result.ts';
 import { simulate } from './simulate.ts';
+import { unsupportedIn } from './test/agreement.ts';
 import { PAIRS, SHORT_WAITS } from './test/pairs.ts';
 
 describe.for(Object.keys(FAULTS) as FaultKind[])('%s', (kind) => {
@@ -18,6 +19,7 @@ describe.for(Object.keys(FAULTS) as FaultKind[])('%s', (kind) => {
     expect(verdict).toBe('fail');
     expect(violations.map((each) => each.kind)).toEqual([pair.finds]);
     expect(failed).toContain(violations[0]!.fault);
+    expect(violations.flatMap(unsupportedIn)).toEqual([]);
     expect(violations[0]!.reproduced).toBeGreaterThan(0);
   });
 

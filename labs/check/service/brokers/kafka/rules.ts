@@ -107,6 +107,11 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
     'The service commits an offset before it does the work.',
     'Commit after the work for a message has finished, not before.',
   ],
+  'commit-ahead': [
+    'lost',
+    'When the service had finished one message, it committed an offset that also covered others, which it had not started.',
+    `${PREFIX} Name that offset in the commit, because a commit without one covers everything that the consumer has polled.`,
+  ],
   'out-of-order-commit': [
     'lost',
     'Messages are processed concurrently, and an offset was committed before the work for an earlier message had finished.',
@@ -231,6 +236,11 @@ export const RULES: Readonly<Record<Exclude<Cause, QueueCause | keyof typeof GEN
     'consume-once',
     'The service commits no offsets, so every restart processes all messages again.',
     'Commit after the work. If it reads the whole topic at each start on purpose, add --ignore no-commit.',
+  ],
+  'stray-commits': [
+    'consume-once',
+    'The service sends commits, but its group has no offset for a partition that it reads. Every restart processes that partition again.',
+    'Commit each offset under the topic and partition of its record, in the group that reads them. Check the result of each commit.',
   ],
   'off-by-one': [
     'consume-once',

@@ -79,6 +79,10 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
     '停机时只提交已处理的消息，或者先把这一批处理完。',
   ],
   'commit-first': ['服务先提交 offset，再处理业务。', '先处理完消息，再提交 offset。'],
+  'commit-ahead': [
+    '服务处理完一条消息后提交了 offset，而这次提交还覆盖了它尚未开始处理的其他消息。',
+    `${PREFIX}提交时要显式指定这个 offset，不带参数的提交会覆盖消费者已经 poll 到的全部消息。`,
+  ],
   'out-of-order-commit': ['消息是并发处理的，前面的消息还没处理完，后面的 offset 就已经提交了。', PREFIX],
   'rebalance-commit': [
     'rebalance 期间，服务提交了还没处理完的消息。',
@@ -166,6 +170,10 @@ export const RULES_ZH: Readonly<Record<keyof typeof RULES, RuleZh>> = {
   'never-commits': [
     '服务从不提交 offset，所以每次重启都会重新处理全部消息。',
     '处理完成后提交 offset。如果服务本来就要在每次启动时读取整个 topic，请加上 --ignore no-commit。',
+  ],
+  'stray-commits': [
+    '服务发出了提交请求，但它的消费者组在所读的某个分区上没有任何 offset，所以每次重启都会重新处理这个分区。',
+    '提交 offset 时，要使用消息自身的 topic 和分区，以及读取它的那个消费者组。同时检查每次提交的结果。',
   ],
   'off-by-one': [
     '服务提交的是刚处理完的那条消息的 offset。消费者组会从已提交的 offset 继续，所以这条消息会再来一次。',

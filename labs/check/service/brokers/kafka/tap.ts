@@ -423,11 +423,15 @@ export class KafkaTap implements Translator {
       this.#conversation.traits.members.add(this.#instance.service);
     }
     return ({ topics }: ResponseOf<typeof OffsetCommit>) => {
-      const accepted = offsets.filter(({ topic, partition }) =>
+      const errorCodeOf = ({ topic, partition }: Place) =>
         topics
           .find((entry) => topicOf(entry, this.#conversation) === topic)
-          ?.partitions.some((each) => each.partitionIndex === partition && each.errorCode === ErrorCode.NONE),
-      );
+          ?.partitions.find((each) => each.partitionIndex === partition)?.errorCode;
+      const accepted = offsets.filter((each) => errorCodeOf(each) === ErrorCode.NONE);
+      for (const each of offsets) {
+        const code = errorCodeOf(each);
+        this.#conversation.offsets.onCommitResponse(each.group, each, code ? errorOf(code).name : undefined);
+      }
       if (accepted.length < offsets.length) {
         this.#noteRebalance();
         this.#parts.faults.commitFailedAtMs = this.#conversation.now();

@@ -212,6 +212,7 @@ export class RabbitMq implements Broker {
     return {
       evict: async () => this.#proxyOf(instance).disconnect(),
       timersSince: () => this.#proxyOf(instance).timers,
+      lastHeardAtMs: () => this.#proxies.get(instance)?.heardAtMs,
     };
   }
 

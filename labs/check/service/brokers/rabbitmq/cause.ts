@@ -2,6 +2,7 @@
 import type { Case, Cause, QueueCause } from '../../judge/cause.ts';
 import { isAnonymous, isCall } from '../../judge/failed-calls.ts';
 import { type Event, eventsOf, finalReadOf, type History } from '../../judge/history.ts';
+import { hasRunToItsEnd } from '../../judge/premises.ts';
 import type { Finding } from '../../judge/verdict.ts';
 
 /** By the reason for which a message left its last queue. */
@@ -26,6 +27,7 @@ const STALE_TAG = /unknown delivery tag/;
 /** On a queue, the causes that are about commits and rebalances come down to these. */
 export const ON_QUEUES: Readonly<Partial<Record<Cause, Cause>>> = {
   'commit-first': 'early-ack',
+  'commit-ahead': 'early-ack',
   'out-of-order-commit': 'early-ack',
   'rebalance-commit': 'early-ack',
   'shutdown-commit': 'early-ack',
@@ -104,7 +106,8 @@ function lost(history: History, id: string, { effect, isAnonymous: isInSum }: Fi
   const suspects = sinceDelivery.filter(
     (each) => each.type !== 'published' || !arrived.some(({ name }) => name === each.to),
   );
-  return unstored(history, suspects) ?? (acknowledgement?.by === 'multiple' ? 'multiple-ack' : undefined);
+  const isPassed = acknowledgement?.by === 'multiple' && !hasRunToItsEnd({ history, id });
+  return unstored(history, suspects) ?? (isPassed ? 'multiple-ack' : undefined);
 }
 
 /** Whether an instance lost a channel with deliveries, and then acknowledged before the work, which it rarely does. */

@@ -25,6 +25,8 @@ export class Link {
   readonly sessions = new Map<number, Session>();
   /** The negotiated heartbeat timeout, or 0. */
   heartbeatMs = 0;
+  /** When the service last sent anything. */
+  heardAtMs = 0;
   /** When mqlab cut it without a word, which a client may notice only by its heartbeat. */
   resetAtMs: number | undefined;
   readonly #parts: Client;
@@ -55,6 +57,7 @@ export class Link {
     client.on('data', (chunk: Buffer) =>
       this.#guarded(() => {
         let bytes = chunk;
+        this.heardAtMs = parts.conversation.now();
         if (header !== undefined) {
           header = Buffer.concat([header, chunk]);
           if (header.length < PROTOCOL_HEADER.length) return;
@@ -77,6 +80,12 @@ export class Link {
       if (!this.#isPumping) this.reset();
     });
     this.ended = new Promise((resolve) => this.#server.on('close', () => resolve(this.#onServerClose())));
+  }
+
+  /** Whether RabbitMQ requeues deliveries if the service misses its heartbeats. Control traffic does not count. */
+  get needsHeartbeats(): boolean {
+    const queues = [...this.sessions.values()].flatMap(({ consumer }) => consumer.queues);
+    return this.heartbeatMs > 0 && !this.#isCut && queues.some((queue) => !this.#parts.host.isControl(queue));
   }
 
   /** Cuts the connection, as a network failure does. Requests that are held never arrive. */
@@ -125,6 +134,9 @@ export class Link {
   }
 
   #onServerClose(): void {
+    const { conversation, instance } = this.#parts;
+    const isSilent = this.needsHeartbeats && conversation.now() - this.heardAtMs > this.heartbeatMs;
+    if (isSilent && !this.#isClosing) instance.silencedAtMs = conversation.now();
     if (!this.#isCut) this.#client.end();
     this.#cut();
   }

@@ -50,6 +50,12 @@ export class AmqpProxy {
     );
   }
 
+  /** See `Session.lastHeardAtMs`. */
+  get heardAtMs(): number | undefined {
+    const times = [...this.#links].flatMap((each) => (each.needsHeartbeats ? each.heardAtMs : []));
+    return times.length === 0 ? undefined : Math.min(...times);
+  }
+
   get #sessions(): Session[] {
     return [...this.#links].flatMap(({ sessions }) => [...sessions.values()]);
   }
@@ -118,11 +124,14 @@ export class AmqpProxy {
     const { host, conversation, instance, readiness } = this.#parts;
     const { queues } = this;
     const hasInput = queues.filter((queue) => host.isInput(queue)).length > 0;
+    const { traits } = conversation;
+    for (const { needsHeartbeats, heartbeatMs } of this.#links)
+      if (needsHeartbeats) traits.heartbeatMs = Math.min(traits.heartbeatMs || Infinity, heartbeatMs);
     instance.positions.clear();
     for (const queue of queues) instance.positions.set(laneOf({ topic: queueNamed(queue), partition: 0 }).lane, 0);
     if (readiness === 'none' || queues.length === 0) return;
     if (readiness === 'input' && !hasInput && host.queues.inputs.size > 0) return;
-    for (const services of [conversation.traits.consumers, conversation.traits.members]) services.add(instance.service);
+    for (const services of [traits.consumers, traits.members]) services.add(instance.service);
     conversation.ready(instance);
   }
 }

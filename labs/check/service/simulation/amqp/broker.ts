@@ -17,7 +17,7 @@ export async function openQueueBroker(
   network: Network,
   queues: Queues,
 ): Promise<Broker> {
-  const { port, close } = await network.listen((socket) => new ServerConnection(socket, queues));
+  const { port, close } = await network.listen((socket) => new ServerConnection(socket, queues, conversation.clock));
   return new RabbitMq(settings, conversation, {
     address: { ...GUEST, host: '127.0.0.1', port },
     network,

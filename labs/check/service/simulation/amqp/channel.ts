@@ -6,6 +6,7 @@ import type { Process } from '../process.ts';
 import { CHANNEL, contentFrames, tableFor } from './content.ts';
 
 const NOTHING = Buffer.alloc(0);
+const HEARTBEAT = Buffer.from([8, 0, 0, 0, 0, 0, 0, 0xce]);
 const CAPABILITIES = Buffer.from('\x0ccapabilitiesF\0\0\0\x19\x16consumer_cancel_notifyt\x01', 'latin1');
 
 export class AmqpError extends Error {
@@ -19,8 +20,10 @@ export class AmqpError extends Error {
 }
 
 export interface ChannelOptions {
-  /** It is only announced. Default: none. */
+  /** The heartbeat timeout. Default: none. */
   readonly heartbeatSeconds?: number;
+  /** It sends heartbeats only inside `poll`, as a client without a thread for its connection does. */
+  readonly isBlocking?: boolean;
   /** Default: true. Without confirms, `publish` resolves at once. */
   readonly confirms?: boolean;
 }
@@ -52,9 +55,10 @@ export class Channel {
   #published = 0;
   #error: AmqpError | undefined;
   #isCancelled = false;
+  #isPolling = false;
   #wake = (): void => {};
 
-  constructor(process: Process, { confirms = true, heartbeatSeconds: heartbeat = 0 }: ChannelOptions) {
+  constructor(process: Process, { confirms = true, heartbeatSeconds: heartbeat = 0, isBlocking }: ChannelOptions) {
     const reader = new CommandReader();
     this.#process = process;
     this.#hasConfirms = confirms;
@@ -70,6 +74,7 @@ export class Channel {
     this.#send({ name: 'connection.open', vhost: '/', capabilities: '', insist: false }, 0);
     this.#send({ name: 'channel.open' });
     if (confirms) this.#send({ name: 'confirm.select' });
+    if (heartbeat > 0) void this.#sendHeartbeats(500 * heartbeat, isBlocking === true);
   }
 
   async declare(queue: string, { isDurable: durable = true, deadLetterQueue }: QueueOptions = {}): Promise<void> {
@@ -104,7 +109,9 @@ export class Channel {
     if (this.#deliveries.length === 0 && this.#error === undefined && !this.#isCancelled) {
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#wake = resolve;
+      this.#isPolling = true;
       await promise.finally(this.#process.after(waitMs, resolve));
+      this.#isPolling = false;
     }
     if (this.#error !== undefined) throw this.#error;
     if (this.#isCancelled) throw new AmqpError('cancel', 'The consumer was cancelled');
@@ -141,6 +148,11 @@ export class Channel {
   /** What has been sent still arrives. */
   close(): void {
     this.#socket.destroy();
+  }
+
+  async #sendHeartbeats(intervalMs: number, isBlocking: boolean): Promise<void> {
+    while (await this.#process.sleep(intervalMs).then(() => this.#socket.writable))
+      if (this.#isPolling || !isBlocking) this.#socket.write(HEARTBEAT);
   }
 
   #send(method: Known, channel = CHANNEL): void {

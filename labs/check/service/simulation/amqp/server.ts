@@ -7,6 +7,7 @@ import { tableOf } from '../../brokers/rabbitmq/fields.ts';
 import { type Command, CommandReader, methodFrame, PROTOCOL_HEADER } from '../../brokers/rabbitmq/frames.ts';
 import type { Known, MethodOf } from '../../brokers/rabbitmq/methods.ts';
 import { REPLY } from '../../brokers/rabbitmq/replies.ts';
+import type { Clock } from '../../clock.ts';
 import type { Socket } from '../../network.ts';
 import { CHANNEL, contentFrames } from './content.ts';
 import type { Queues, Stored, Subscriber } from './queues.ts';
@@ -23,13 +24,17 @@ export class ServerConnection {
   /** Undefined without confirms. */
   #published: number | undefined;
   #isChannelOpen = true;
+  readonly #clock: Clock;
+  #isHeard = true;
 
-  constructor(socket: Socket, queues: Queues) {
+  constructor(socket: Socket, queues: Queues, clock: Clock) {
+    this.#clock = clock;
     const reader = new CommandReader();
     this.#socket = socket;
     this.#queues = queues;
     socket.on('error', () => {}).on('close', () => this.#closeChannel());
     socket.on('data', (chunk: Buffer) => {
+      this.#isHeard = true;
       if (!chunk.equals(PROTOCOL_HEADER)) for (const command of reader.read(chunk)) this.#onCommand(command);
     });
   }
@@ -41,6 +46,8 @@ export class ServerConnection {
       return this.#write(methodFrame(0, { name: 'connection.close-ok' }));
     }
     switch (this.#isChannelOpen && method?.name) {
+      case 'connection.tune-ok':
+        return this.#expectHeartbeats(1000 * (method as MethodOf<'connection.tune-ok'>).heartbeat);
       case 'queue.declare': {
         const { queue, durable: isDurable, table } = method as MethodOf<'queue.declare'>;
         queues.topology.queues.set(queue, {
@@ -88,6 +95,14 @@ export class ServerConnection {
         return this.#settle(method as MethodOf<'basic.ack' | 'basic.reject'>);
       default:
     }
+  }
+
+  /** As RabbitMQ, it looks once per timeout, and closes the socket if it has heard nothing twice in a row. */
+  #expectHeartbeats(timeoutMs: number, silences = 0): void {
+    if (silences === 2) return void this.#socket.destroy();
+    if (timeoutMs === 0 || !this.#socket.writable) return;
+    this.#isHeard = false;
+    this.#clock.after(timeoutMs, () => this.#expectHeartbeats(timeoutMs, this.#isHeard ? 0 : silences + 1));
   }
 
   #consume({ queue, consumerTag, noAck, exclusive: isExclusive }: MethodOf<'basic.consume'>): void {

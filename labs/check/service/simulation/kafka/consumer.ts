@@ -101,13 +101,14 @@ export class Consumer {
 
   /**
    * Commits the offsets after these records, or after all that `poll` has returned.
+   * @param groupId Another group, in which it is no member.
    * @throws KafkaError if the group has moved on without this member.
    */
-  async commit(records?: readonly ConsumerRecord[]): Promise<void> {
+  async commit(records?: readonly ConsumerRecord[], groupId?: string): Promise<void> {
     const ends = records?.map((each) => ({ ...each, position: each.offset + 1 })) ?? this.#partitions;
     const last = [...new Map(ends.map((each) => [`${each.topic}-${each.partition}`, each])).values()];
     const topics = byTopic(last, (each) => ({ partitionIndex: each.partition, committedOffset: each.position }));
-    const membership = this.#membership;
+    const membership = groupId === undefined ? this.#membership : { groupId, memberId: '', generationId: -1 };
     if (last.length === 0) return;
     await this.#atCoordinator(
       () => this.#coordinator.request('OffsetCommit', { ...membership, topics }),

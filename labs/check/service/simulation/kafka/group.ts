@@ -77,8 +77,10 @@ export class Group {
   }
 
   /** A member of the current generation may commit, also while a rebalance waits for it. */
-  admit({ memberId, generationId }: Membership): ErrorCode {
+  admit({ memberId, generationId }: Membership, isCommit = false): ErrorCode {
     const member = this.#members.get(memberId);
+    // A group without members only stores offsets.
+    if (generationId < 0 && this.#members.size === 0 && memberId === '' && isCommit) return ErrorCode.NONE;
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
     if (generationId !== this.#generationId) return ErrorCode.ILLEGAL_GENERATION;
     if (member.respond === undefined) this.#renew(member);

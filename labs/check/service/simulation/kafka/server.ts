@@ -90,7 +90,7 @@ export class KafkaServer {
     }),
     OffsetCommit: (request: InGroup & Membership & Topics<{ partitionIndex: number; committedOffset: number }>) => {
       const group = this.group(request.groupId);
-      const errorCode = group.admit(request);
+      const errorCode = group.admit(request, true);
       const topics = eachPartition(request, (topic, { partitionIndex, committedOffset }) => {
         if (errorCode === NONE) group.offsets.set(`${topic}-${partitionIndex}`, committedOffset);
         return { partitionIndex, errorCode };

@@ -291,6 +291,57 @@ describe('a clean stop', () => {
   });
 });
 
+describe('a service whose commits miss the partition that it reads', () => {
+  type Target = (record: ConsumerRecord) => ConsumerRecord;
+  const committing =
+    (targetOf: Target, groupId?: string): Script =>
+    async (service) => {
+      const consumer = service.consumer();
+      for (;;) {
+        for (const record of await consumer.poll()) {
+          for (const order of ordersIn(record)) await chargeAgain(service, order);
+          await consumer.commit([targetOf(record)], groupId);
+        }
+      }
+    };
+
+  test.for<[string, Script, string]>([
+    ['topic', committing((each) => ({ ...each, topic: 'clicks' })), 'were for clicks-0'],
+    ['partition', committing((each) => ({ ...each, partition: each.partition + 2 })), 'were for orders-2'],
+    ['group', committing((each) => each, 'audit'), 'were for orders-0 in the group audit'],
+  ])('is told which other %s gets them, also from the saved history', async ([, script, text]) => {
+    const collector = new HistoryCollector();
+    const options = { ...SHORT_WAITS, faults: 'kill-before' };
+    const result = await simulate(script, { ...options, expect: 'at-least-once' }, { collector });
+    const again = judgeAgain(parseHistory(historyText(collector.saved(null)), 'history'));
+    for (const each of [result, again]) {
+      expect(gistOf(each)).toEqual(warnsOf('stray-commits'));
+      expect(each.warnings[0]!.text).toContain(text);
+    }
+    const { violations } = await simulate(script, options);
+    expect(violations).toMatchObject([{ causeId: 'stray-commits', cause: expect.stringContaining(text) }]);
+  });
+
+  test('is told so if it commits only its first partition', async () => {
+    const script = committing((each) => ({ ...each, partition: 0 }));
+    const { warnings } = await check(script, 'kill-before');
+    const text = expect.stringContaining('It reads orders-1 in the group billing, and its commits were for orders-0.');
+    expect(warnings).toContainEqual(expect.objectContaining({ causeId: 'stray-commits', text }));
+  });
+
+  test('passes if it also commits in its own group', async () => {
+    const script: Script = async (service) => {
+      const consumer = service.consumer();
+      for (;;) {
+        const records = await consumer.poll();
+        for (const order of ordersIn(...records)) await chargeAgain(service, order);
+        for (const groupId of ['audit', undefined]) await consumer.commit(records, groupId);
+      }
+    };
+    expect(gistOf(await check(script, 'kill-before'))).toEqual(['pass']);
+  });
+});
+
 describe('a service that never commits', () => {
   const never: Script = async (service) => {
     const consumer = service.consumer();

@@ -8,7 +8,16 @@ import { parseHistory, sealedText } from '../../saved/format.ts';
 import { judgeAgain } from '../../saved/judge-again.ts';
 import { type Script, SEND, type Service } from '../script.ts';
 import { simulate } from '../simulate.ts';
-import { charge, consuming, forwarding, type Handler, ordersIn, retry } from '../test/parts.ts';
+import {
+  charge,
+  chargeAgain,
+  consuming,
+  forwarding,
+  type Handler,
+  ordersIn,
+  retry,
+  subscribing,
+} from '../test/parts.ts';
 
 const BACKLOG = { faults: ['backlog'] };
 
@@ -90,6 +99,62 @@ describe('the poll interval', () => {
   test('is a gap if a slow handler got too few messages to show its batch', async () => {
     const gaps = [expect.stringMatching(/500 messages \(client default\) outlasts the poll interval.*--backlog 600/)];
     expect(await simulate(polling(1000, 50), BACKLOG)).toMatchObject({ warnings: [], gaps });
+  });
+});
+
+describe('the heartbeat timeout', () => {
+  const HANG = { faults: ['hang'], broker: 'rabbitmq' };
+  const beating = (heartbeatSeconds: number, isBlocking: boolean, handle: Handler = charge): Script =>
+    subscribing(handle, { heartbeatSeconds, isBlocking });
+  const gistOf = (result: ServiceResult) => [
+    result.verdict,
+    limitIn(result, 'heartbeat')?.status,
+    ...result.warnings.map(({ kind }) => kind),
+  ];
+
+  test.for([2, 5, 30])(
+    'of %i s is crossed by a call that hangs, if that call stops the heartbeats',
+    async (seconds) => {
+      expect(gistOf(await simulate(beating(seconds, true), HANG))).toEqual(['pass', 'crossed', 'heartbeat']);
+      expect(gistOf(await simulate(beating(seconds, false), HANG))).toEqual(['pass', 'avoided']);
+    },
+  );
+
+  test('of 60 s is not crossed, and the options that the result gives find the bug', async () => {
+    const result = await simulate(beating(60, true), HANG);
+    expect(gistOf(result)).toEqual(['pass', 'not-crossed']);
+    expect(limitIn(result, 'heartbeat')!.options).toBe('--faults latency --latency 192s');
+    const crossing = { ...HANG, faults: ['latency'], latency: '192s' };
+    expect(gistOf(await simulate(beating(60, true), crossing))).toEqual(['pass', 'crossed', 'heartbeat']);
+    expect(gistOf(await simulate(beating(60, false), crossing))).toEqual(['pass', 'avoided']);
+  });
+
+  test('is not avoided by the traffic between short calls', async () => {
+    expect(gistOf(await simulate(beating(5, true), { ...HANG, faults: ['latency'] }))).toEqual(['pass', 'not-crossed']);
+  });
+
+  test('is no warning if a blocking call has a shorter timeout', async () => {
+    const calling: Handler = (service, order) => service.http.post('/push', order, { timeoutMs: 8000 });
+    const result = await simulate(beating(10, true, calling), { ...HANG, dependencies: {} });
+    expect(result).toMatchObject({ verdict: 'pass', warnings: [] });
+  });
+
+  test('is not avoided if only the calls to one dependency have a timeout', async () => {
+    const calling: Handler = async (service, order) => {
+      await charge(service, order);
+      await service.http.post('/push', order, { timeoutMs: 5000, idempotencyKey: order.id }).catch(() => {});
+    };
+    const accept = [{ kind: 'lost', effect: 'POST /push', reason: 'A push is optional.' }] as const;
+    expect(gistOf(await simulate(beating(60, true, calling), { ...HANG, accept }))).toEqual(['pass', 'not-crossed']);
+  });
+
+  test('is in the story of a duplicate that it causes', async () => {
+    const { violations } = await simulate(beating(5, true, chargeAgain), { ...HANG, faults: ['latency'], latency: 16 });
+    expect(violations[0]!.story.map(({ text }) => text).join()).toContain('sent no heartbeats');
+  });
+
+  test('is no limit if it is turned off', async () => {
+    expect(gistOf(await simulate(beating(0, true), HANG))).toEqual(['pass', undefined]);
   });
 });
 
