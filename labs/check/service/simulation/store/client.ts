@@ -13,8 +13,9 @@ interface Response {
 
 interface Selection {
   readonly where?: Row;
-  /** Exclusive upper bounds. */
+  /** Exclusive bounds. */
   readonly below?: Row;
+  readonly above?: Row;
   readonly limit?: number;
   /** `FOR UPDATE SKIP LOCKED`. `wait` is `FOR UPDATE`, and needs an `id` in `where`. */
   readonly locks?: boolean | 'wait';
@@ -62,8 +63,10 @@ export class Statements {
   }
 
   /** In the order of `id`. */
-  async select(table: string, { where = {}, below = {}, limit, locks }: Selection = {}): Promise<Row[]> {
-    const filter = [pairsOf(where, ' AND '), pairsOf(below, ' AND ', '<')].filter(Boolean).join(' AND ');
+  async select(table: string, { where = {}, below = {}, above = {}, limit, locks }: Selection = {}): Promise<Row[]> {
+    const filter = [pairsOf(where, ' AND '), pairsOf(below, ' AND ', '<'), pairsOf(above, ' AND ', '>')]
+      .filter(Boolean)
+      .join(' AND ');
     const parts = [filter && `WHERE ${filter}`, 'ORDER BY id', limit && `LIMIT ${limit}`, locks && 'FOR UPDATE'];
     const sql = [`SELECT * FROM ${table}`, ...parts, locks === true && 'SKIP LOCKED'].filter(Boolean).join(' ');
     return (await this.#query(sql)).rows;

@@ -19,7 +19,12 @@ export class SqlError extends Error {
   }
 }
 
+/** The rows that one transaction has inserted or updated. */
+export type Commit = { readonly table: string; readonly row: Row }[];
+
 export class Table {
+  readonly name: string;
+  readonly database: Database;
   /** The committed rows, by id. */
   readonly rows = new Map<Value, Row>();
   /** Each row that a commit has deleted, for an oracle. */
@@ -29,13 +34,20 @@ export class Table {
   version = 0;
   /** The last serial id. As with a sequence, a rollback does not return one. */
   serial = 0;
+
+  constructor(name: string, database: Database) {
+    this.name = name;
+    this.database = database;
+  }
 }
 
 export class Database {
   readonly tables = new Map<string, Table>();
+  /** In their order, for an oracle. */
+  readonly commits: Commit[] = [];
 
   table(name: string): Table {
-    return this.tables.get(name) ?? this.tables.set(name, new Table()).get(name)!;
+    return this.tables.get(name) ?? this.tables.set(name, new Table(name, this)).get(name)!;
   }
 }
 
@@ -81,12 +93,15 @@ export class Transaction {
   }
 
   commit(): void {
+    const commit: Commit = [];
+    [...this.#writes.keys()][0]?.database.commits.push(commit);
     for (const [table, writes] of this.#writes) {
       table.version++;
       for (const [id, row] of writes) {
         if (row === null && table.rows.has(id)) table.deleted.push(table.rows.get(id)!);
         if (row === null) table.rows.delete(id);
         else table.rows.set(id, row);
+        if (row !== null) commit.push({ table: table.name, row });
       }
     }
     this.rollBack();

@@ -10,7 +10,7 @@ export interface Result {
 const LITERAL = /'(?:[^']|'')*'|-?\d+(?:\.\d+)?/g;
 /** `column = 'value'` or `column = table.column + 5`. */
 const ASSIGNMENT = new RegExp(`(\\w+) = ([\\w.]+ \\+ )?(${LITERAL.source})`, 'g');
-const UPPER_BOUND = new RegExp(`(\\w+) < (${LITERAL.source})`, 'g');
+const BOUND = new RegExp(`(\\w+) ([<>]) (${LITERAL.source})`, 'g');
 const INSERT = /^INSERT INTO (\w+) \((.*?)\) VALUES \((.*?)\)(?: ON CONFLICT \(id\) DO (NOTHING|UPDATE SET .*))?$/s;
 const UPDATE = /^UPDATE (\w+) SET (.*) WHERE (id = .*)$/s;
 const DELETE = /^DELETE FROM (\w+) WHERE (id = .*)$/s;
@@ -55,15 +55,13 @@ async function insert(
 async function select(table: Table, transaction: Transaction, [where = '', limit, locks]: string[]): Promise<Result> {
   const wanted = assigned({}, where);
   if (locks === ' FOR UPDATE') await transaction.lock(table, wanted.id!);
-  const bounds = Array.from(
-    where.matchAll(UPPER_BOUND),
-    ([, column, bound]) => [column!, parseLiteral(bound!)] as const,
-  );
+  const bounds = Array.from(where.matchAll(BOUND), ([, column, operator, literal]) => {
+    const bound = parseLiteral(literal!);
+    return (row: Row): boolean => (operator === '<' ? row[column!]! < bound : row[column!]! > bound);
+  });
   const candidates =
     wanted.id === undefined ? transaction.scan(table) : [transaction.get(table, wanted.id) ?? []].flat();
-  const matching = candidates.filter(
-    (row) => matches(row, wanted) && bounds.every(([column, bound]) => row[column]! < bound),
-  );
+  const matching = candidates.filter((row) => matches(row, wanted) && bounds.every((holds) => holds(row)));
   const rows: Row[] = [];
   for (const row of matching.sort((a, b) => (a.id! < b.id! ? -1 : 1)))
     if (rows.length < Number(limit ?? Infinity) && (!locks || transaction.tryLock(table, row.id!))) rows.push(row);

@@ -8,6 +8,8 @@ interface Definition {
   readonly fits: Fits;
   /** The kinds of fault that should trigger it. */
   readonly faults: readonly FaultKind[];
+  /** It imitates a rejection, so its service needs a rule that rejects orders. */
+  readonly rejects?: true;
 }
 
 const CRASHES = ['hold-then-kill', 'kill-before'] as const;
@@ -19,6 +21,9 @@ const OVERLAPS = ['slow-call', 'duplicate'] as const;
 const REDELIVERIES = ['duplicate', 'kill-after'] as const;
 
 const retriesInPlace = ({ onError }: Stage): boolean => onError !== 'exit' && onError !== 'redeliver';
+/** The row of an order, or else its inbox row, records what a rule has decided. */
+export const decides = (stage: Stage): boolean => hasInbox(stage) || ['row', 'forward', 'call'].includes(stage.work);
+const retriesDecision = (stage: Stage): boolean => decides(stage) && retriesInPlace(stage);
 const buffers = ({ loop, flushMs }: Stage): boolean => loop === 'pool' || flushMs > 0;
 /** The first service of a pipeline passes none on. */
 const getsBadRecords = ({ name }: Stage): boolean => name === 'billing';
@@ -91,6 +96,13 @@ const DEFINITIONS = {
   /** It returns a unit to the stock. A service without a stock credits a wallet. */
   'credit-on-redelivery': { fits: hasInbox, faults: REDELIVERIES },
 
+  // The rejection of a business rule, for an order that has only met a fault
+  'rejects-on-error': { fits: retriesDecision, faults: [...ERRORS, 'lost-response'], rejects: true },
+  'rejects-after-retries': { fits: retriesDecision, faults: ['lasting-error', 'outage'], rejects: true },
+  'rejects-until-restart': { fits: retriesDecision, faults: ERRORS, rejects: true },
+  'rejects-on-timeout': { fits: decides, faults: ['slow-call', 'hang'], rejects: true },
+  'rejects-on-redelivery': { fits: decides, faults: [...REDELIVERIES, 'kill-before'], rejects: true },
+
   // Stuck until a restart
   'mutex-never-released': { fits: ({ onError }) => onError !== 'exit', faults: [...ERRORS, 'nack'] },
   'breaker-never-closes': { fits: retriesInPlace, faults: [...ERRORS, 'nack'] },
@@ -122,6 +134,10 @@ export function withBug(design: Design, bug: Bug): Design<Variant>[] {
 /** Whether its inbox rows are missing, or written outside the transaction of the work. */
 export function breaksInbox({ bug }: Variant): boolean {
   return bug === 'no-deduplication' || bug === 'inbox-before-work' || bug === 'inbox-after-work';
+}
+
+export function imitatesRejection({ bug }: Pick<Variant, 'bug'>): boolean {
+  return bug !== undefined && 'rejects' in DEFINITIONS[bug];
 }
 
 export function faultsFor(bug: Bug): readonly string[] {

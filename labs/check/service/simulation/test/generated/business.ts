@@ -7,7 +7,7 @@ import type { Service } from '../../script.ts';
 import type { Statements } from '../../store/client.ts';
 import { Database, type Row } from '../../store/database.ts';
 import type { Order } from '../parts.ts';
-import { type Design, hasStock, PRICES, type Rule, TIER } from './designs.ts';
+import { type Design, failsScreening, hasStock, PRICES, type Rule, TIER } from './designs.ts';
 
 const SKU = 'widget';
 const CUSTOMER = 'acme';
@@ -23,7 +23,7 @@ export function seededDatabase({ stages }: Design): Database {
 }
 
 /** Applies the rule to a new order. Returns the columns that it adds to the order's row. */
-export async function decide(sql: Statements, rule: Rule, order: Order, nowMs: number): Promise<Row> {
+export async function decide(sql: Statements, rule: Rule, table: string, order: Order, nowMs: number): Promise<Row> {
   const { name, limit, periodMs, epochMs } = rule;
   const confirmed = { status: 'CONFIRMED', created_at: new Date(nowMs).toISOString() };
   const rejected = { ...confirmed, status: 'REJECTED' };
@@ -45,6 +45,14 @@ export async function decide(sql: Statements, rule: Rule, order: Order, nowMs: n
       await sql.add('quotas', id, 'used', 1);
       return confirmed;
     }
+    case 'rate-limit': {
+      await sql.select('limits', { where: { id: CUSTOMER }, locks: 'wait' });
+      const above = { created_at: new Date(nowMs - periodMs).toISOString() };
+      const recent = await sql.select(table, { where: { status: 'CONFIRMED' }, above, limit });
+      return recent.length < limit ? confirmed : rejected;
+    }
+    case 'screening':
+      return failsScreening(rule, order.id) ? rejected : confirmed;
     case 'tier': {
       const spent = await addToCustomer(sql, 'spent', order.amount);
       return { ...confirmed, discount: spent > limit * TIER.amount ? TIER.discount : 0 };

@@ -4,9 +4,9 @@ import fc from 'fast-check';
 import { definitionOf, FAULTS } from '../../../faults/list.ts';
 import type { ServiceCheck } from '../../../options.ts';
 import type { Conditions } from '../../simulate.ts';
-import { BUGS, type Bug, faultsFor, type Variant, withBug } from './bugs.ts';
+import { BUGS, type Bug, faultsFor, imitatesRejection, type Variant, withBug } from './bugs.ts';
 import { type Design, designs } from './designs.ts';
-import { type Feature, fits, withFeatures } from './rules.ts';
+import { type Feature, fits, REJECTING, SEPARATE, withFeatures } from './rules.ts';
 
 export interface Case {
   readonly design: Design<Variant>;
@@ -53,7 +53,8 @@ export function correctCase(seed: number, index: number, feature?: Feature): Cas
 export function bugsWith(feature?: Feature): Bug[] {
   if (feature === undefined) return BUGS;
   const sample = fc.sample(designs, { seed: 1, numRuns: 2000, unbiased: true }).filter((each) => fits(each, feature));
-  return BUGS.filter((bug) => sample.some((each) => withBug(each, bug).length > 0));
+  const possible = BUGS.filter((bug) => REJECTING.includes(feature) || !imitatesRejection({ bug }));
+  return possible.filter((bug) => sample.some((each) => withBug(each, bug).length > 0));
 }
 
 /** The bugs take turns. A whole check would cost several times as much as the faults that suit the bug. */
@@ -77,7 +78,14 @@ function allExcluded(except: readonly string[]): string {
 /** The features have a separate seed, so that `none` gives the same case without them. */
 function drawCase(cases: fc.Arbitrary<Case>, seed: number, index: number, feature?: Feature): Case {
   const plain = draw(cases, seed, String(index));
-  return { ...plain, design: draw(withFeatures(plain.design, feature), seed, `features of ${index}`) };
+  const only = feature ?? draw(separateRules(plain.design), seed, `rule of ${index}`);
+  return { ...plain, design: draw(withFeatures(plain.design, only), seed, `features of ${index}`) };
+}
+
+function separateRules(design: Design<Variant>): fc.Arbitrary<Feature | undefined> {
+  if (design.stages.some(imitatesRejection)) return fc.constantFrom(...REJECTING);
+  const fitting = SEPARATE.filter((each) => fits(design, each));
+  return fc.constantFrom(...fitting, ...Array<undefined>(12).fill(undefined));
 }
 
 /** In one long sample of fast-check, the first choice of each case is far from uniform. */

@@ -1,4 +1,5 @@
 /** The choices from which correct services are generated. */
+import { hash } from 'node:crypto';
 import fc from 'fast-check';
 
 /** The topics or queues, the tables and the HTTP route of each service. */
@@ -50,6 +51,7 @@ export type Work = (typeof STANDALONE)[number] | 'pending' | 'pending-outbox' | 
  * - `stock` rejects orders once `limit` units are sold. With `restock`, a job refills a low stock once per period.
  * - `expiry` has such a stock, and a job that cancels the orders older than a period and returns their units.
  * - `quota` accepts `limit` orders in total, and `window-quota` that many per period.
+ * - `rate-limit` accepts that many in any period, and keeps no counter. `screening` rejects about one order in `limit`.
  * - `purge` deletes the rows older than a period, and `archive` moves them to another table.
  * - `tier` gives a discount above a total, `bonus` rewards one order in `limit`, and `balance` stores a running total.
  * - `price` changes with each period. `day` sums the sales of a business day, which ends after the first period.
@@ -61,6 +63,8 @@ export interface Rule {
     | 'expiry'
     | 'quota'
     | 'window-quota'
+    | 'rate-limit'
+    | 'screening'
     | 'purge'
     | 'archive'
     | 'tier'
@@ -135,6 +139,8 @@ export type Role = Pick<Stage, 'name' | 'work' | 'rule'>;
 export const hasInbox = ({ work }: Role): boolean => ['inbox', 'optimistic', 'outbox'].includes(work);
 export const hasOutbox = ({ work }: Stage): boolean => work === 'outbox' || work === 'pending-outbox';
 export const hasStock = ({ name }: Rule): boolean => ['stock', 'restock', 'expiry'].includes(name);
+export const failsScreening = ({ limit }: Rule, id: string): boolean =>
+  hash('sha1', id, 'buffer').readUInt32BE() % limit === 0;
 export const writesRows = ({ work }: Stage): boolean => work !== 'forward' && work !== 'call';
 
 function stages(name: Stage['name'], ...works: readonly Work[]): fc.Arbitrary<Stage> {

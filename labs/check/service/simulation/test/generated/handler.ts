@@ -1,6 +1,7 @@
 /** What a service does with a bad message, and when its work fails. */
 import { SqlError } from '../../store/database.ts';
 import { ordersIn } from '../parts.ts';
+import { withRejections } from './rejections.ts';
 import { isBad, type Message, throwIfFatal } from './sources.ts';
 import { type Instance, work, writeEach } from './work.ts';
 
@@ -22,7 +23,8 @@ export async function handle(instance: Instance, messages: readonly Message[]): 
       // A batch is cheaper per message than single messages.
       await service.sleep(handlerMs * Math.sqrt(valid.length) * (0.5 + service.random()));
       const step = onError === 'retry-table' && attempts > 1 ? storeForRetry : work;
-      await instance.guard(() => step(instance, valid), attempts > 1);
+      const attempt = () => withRejections(instance, ordersIn(...valid), attempts, () => step(instance, valid));
+      await instance.guard(attempt, attempts > 1);
       return 'finished';
     } catch (error) {
       throwIfFatal(error);

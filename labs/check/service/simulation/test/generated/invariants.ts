@@ -2,6 +2,7 @@
 import type { MachineState } from '../../state.ts';
 import type { Row, Value } from '../../store/database.ts';
 import { hasInbox, NAMES, PRICES, type Role, type Rule, TIER } from './designs.ts';
+import { needlessRejections } from './needless.ts';
 
 type Equation = readonly [subject: string, actual: number, expected: number];
 
@@ -49,7 +50,8 @@ export function rejectedIds(stage: Role, state: MachineState): Value[] {
 }
 
 /** A table keeps its rows in commit order, which is also the order of the decisions. */
-function equationsOf({ name, limit, periodMs, epochMs }: Rule, stage: Role, state: MachineState): Equation[] {
+function equationsOf(rule: Rule, stage: Role, state: MachineState): Equation[] {
+  const { name, limit, periodMs, epochMs } = rule;
   const { rows } = NAMES[stage.name];
   const accepted = acceptedRows(stage, state);
   const total = (table: string, column: string, expected: number): Equation => [
@@ -71,7 +73,9 @@ function equationsOf({ name, limit, periodMs, epochMs }: Rule, stage: Role, stat
     return none(`wrong values of ${key}`, wrong);
   };
   const periodOf = (row: Row): number => Math.floor((Date.parse(String(row.created_at)) - epochMs) / periodMs);
-  const needless = none('rejections below the limit', accepted.length < limit ? rejectedIds(stage, state) : []);
+  const replayed = state.databases.flatMap((database) => needlessRejections(stage, rule, database));
+  const isBelowLimit = accepted.length < limit && name !== 'screening';
+  const needless = none('rejections below the limit', isBelowLimit ? rejectedIds(stage, state) : replayed);
   switch (name) {
     case 'stock':
     case 'restock':
@@ -86,6 +90,9 @@ function equationsOf({ name, limit, periodMs, epochMs }: Rule, stage: Role, stat
       const excess = windows.flatMap((own) => own.slice(limit));
       return [total('quotas', 'used', accepted.length), none('orders above the quota', excess), needless];
     }
+    case 'rate-limit':
+    case 'screening':
+      return [needless];
     case 'tier':
       return [
         total('customers', 'spent', sumOf(accepted, 'amount')),

@@ -1,11 +1,8 @@
 /** The business rules and audit logs that a service can have. `business.ts` has their code. */
 import fc from 'fast-check';
 import { VirtualClock } from '../../virtual-clock.ts';
-import { breaksInbox, type Variant } from './bugs.ts';
+import { breaksInbox, decides, imitatesRejection, type Variant } from './bugs.ts';
 import { type Audit, type Design, hasInbox, type Rule, type Stage, writesRows } from './designs.ts';
-
-/** Without an inbox, the row of an order records the decision, and detects a duplicate. */
-const decides = (stage: Stage): boolean => hasInbox(stage) || ['row', 'forward', 'call'].includes(stage.work);
 
 const RULE_FITS: Record<Rule['name'], (stage: Stage) => boolean> = {
   stock: decides,
@@ -20,6 +17,8 @@ const RULE_FITS: Record<Rule['name'], (stage: Stage) => boolean> = {
   balance: decides,
   price: decides,
   day: decides,
+  'rate-limit': decides,
+  screening: decides,
 };
 const AUDIT_FITS: Record<Audit, (stage: Stage) => boolean> = {
   'duplicate-log': hasInbox,
@@ -28,6 +27,18 @@ const AUDIT_FITS: Record<Audit, (stage: Stage) => boolean> = {
 };
 const FITS = { ...RULE_FITS, ...AUDIT_FITS, none: () => true };
 const RULES = Object.keys(RULE_FITS) as Rule['name'][];
+/** The rules that reject orders. */
+export const REJECTING: readonly Feature[] = [
+  'stock',
+  'restock',
+  'expiry',
+  'quota',
+  'window-quota',
+  'rate-limit',
+  'screening',
+];
+/** `cases.ts` draws these separately, so that they leave the other cases of a seed as they are. */
+export const SEPARATE: readonly Feature[] = ['rate-limit', 'screening'];
 const AUDITS = Object.keys(AUDIT_FITS) as Audit[];
 
 /** A value of `--rule`. */
@@ -43,7 +54,7 @@ function rules(stage: Variant, names: readonly Rule['name'][]): fc.Arbitrary<Rul
   const refusals: Rule['onRejected'][] = ['status'];
   if (hasInbox(stage)) refusals.push('table');
   // Only an intact inbox tells the oracle which orders the statistic has counted.
-  if (hasInbox(stage) && !breaksInbox(stage)) refusals.push('count');
+  if (hasInbox(stage) && !breaksInbox(stage) && !imitatesRejection(stage)) refusals.push('count');
   return fc.record({
     name: fc.constantFrom(...names),
     limit: spread(2, 8, 20, 50, 120, 400, 5000),
@@ -62,7 +73,8 @@ export function fits({ stages }: Design, feature: Feature = 'none'): boolean {
 export function withFeatures(design: Design<Variant>, only?: Feature): fc.Arbitrary<Design<Variant>> {
   const { stages } = design;
   const variants = stages.flatMap((stage, at) => {
-    const isWanted = (name: Feature): boolean => (only ?? name) === name && FITS[name](stage);
+    if (stages.some(imitatesRejection) && !imitatesRejection(stage)) return [];
+    const isWanted = (name: Feature): boolean => (only ? only === name : !SEPARATE.includes(name)) && FITS[name](stage);
     const [names, audits] = [RULES.filter(isWanted), AUDITS.filter(isWanted)];
     if (names.length + audits.length === 0) return [];
     const inPercent = <T>(weight: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>

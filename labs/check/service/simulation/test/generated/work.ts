@@ -18,6 +18,8 @@ export interface Instance {
   readonly guard: Guard;
   /** The orders of the handler that began last. Only a bug reads it. */
   current: readonly Order[];
+  /** An attempt has failed. Only a bug reads it. */
+  hasFailed?: boolean;
 }
 
 class ConflictError extends Error {}
@@ -75,7 +77,7 @@ async function decideAndPassOn(instance: Instance, rule: Rule, messages: readonl
     for (const order of orders) isNew.push(await sql.claim(names.rows, { ...order, status: 'NEW' }));
     for (const [at, order] of orders.entries()) {
       const decision = isNew[at]
-        ? await decide(sql, rule, order, service.wall())
+        ? await decide(sql, rule, names.rows, order, service.wall())
         : (await sql.select(names.rows, { where: { id: order.id } }))[0]!;
       if (isNew[at]) await sql.update(names.rows, order.id, decision);
       if (decision.status !== 'REJECTED') found.push(messages[at]!);
@@ -167,7 +169,7 @@ async function onDuplicate({ service, stage, names }: Instance, sql: Statements,
 
 /** Stores a new order. Returns whether it is accepted. */
 async function store({ service, stage: { rule }, names }: Instance, sql: Statements, order: Order): Promise<boolean> {
-  const decision = rule && (await decide(sql, rule, order, service.wall()));
+  const decision = rule && (await decide(sql, rule, names.rows, order, service.wall()));
   const refusal = decision?.status === 'REJECTED' ? rule?.onRejected : undefined;
   const row = { order_id: order.id, amount: order.amount, ...decision };
   if (refusal === 'count') await sql.add('sales', 'main', 'rejected', 1);
