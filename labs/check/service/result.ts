@@ -330,6 +330,17 @@ export interface ServiceResult {
   readonly exits?: number;
   /** The HTTP requests that did not count, because they repeated an `Idempotency-Key`. Absent if there were none. */
   readonly repeatedKeys?: number;
+  /** Absent if every message was processed as the first ones were. */
+  readonly otherOutcomes?: OtherOutcomes;
+}
+
+/** The messages that a business rule has decided differently, such as rejected orders. */
+export interface OtherOutcomes {
+  readonly messages: number;
+  /** All valid messages of the check. A soak leaves out its rounds without another outcome. */
+  readonly total: number;
+  /** What tells each outcome from the usual one, such as `orders.status = rejected`. */
+  readonly marks: readonly string[];
 }
 
 /** The options are invalid, or the service does not work without faults. `mqlab check` exits with 2. */

@@ -50,8 +50,11 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
   const distinct = <T>(all: readonly T[], keyOf: (each: T) => string): T[] =>
     [...groupBy(all, keyOf).values()].map((same) => same.at(-1)!);
   const weaker = b.effects.filter(({ observed }) => observed !== 'exactly once');
+  const marks = [...new Set([a, b].flatMap(({ otherOutcomes }) => otherOutcomes?.marks ?? []))];
+  const count = (key: 'messages' | 'total'): number => sum(({ otherOutcomes }) => otherOutcomes?.[key] ?? 0);
   return {
     ...a,
+    ...(marks.length > 0 && { otherOutcomes: { messages: count('messages'), total: count('total'), marks } }),
     verdict: b.verdict,
     reason: b.reason,
     ...(b.isInterrupted && { isInterrupted: true, reasonId: b.reasonId }),

@@ -118,5 +118,7 @@ export const SIZING_MS_MAX = 10_000;
 /** The time for the repeats of one violation. */
 export const REPEATS_MS = 45_000;
 export const QUICK_REPEATS_MS = 15_000;
+/** A little more than the longest usual window of a rate limit. */
+export const RATE_WINDOW_MS = 62_000;
 /** For how long the last control of a finding gives messages. A shorter `--outage` shortens it. */
 export const LONG_CONTROL_MS = 10_000;

@@ -14,7 +14,7 @@ import type { AcceptEntry } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
 import type { AcceptResult, ServiceResult, Violation, Warning } from '../result.ts';
 import { expectedOf, judgedEffects, judgedNames } from '../run/accounting.ts';
-import { outcomeLines } from '../search/control/bypassed.ts';
+import { otherOutcomesOf, outcomeLines } from '../search/control/bypassed.ts';
 import { byCopy } from '../search/extent.ts';
 import type { Job } from '../search/job.ts';
 import type { Confirmed } from '../search/repeat.ts';
@@ -131,6 +131,7 @@ export function resultOf(
   const excludedKinds = kindsOn(settings.brokerDefinition).filter((kind) => !settings.faults.selected.includes(kind));
   const repeatedKeys = sum(({ rig }) => (rig.http?.repeatedKeys ?? 0) + rig.httpRoutes.repeatedKeys);
   const overdue = overdueOf(jobs);
+  const otherOutcomes = otherOutcomesOf(jobs);
   const result: ServiceResult = {
     verdict:
       violations.length > 0 ? 'fail' : interruption === null ? (failsOnWarning ? 'fail' : 'pass') : 'inconclusive',
@@ -217,6 +218,7 @@ export function resultOf(
     starts: sum((job) => job.rig.starts),
     exits: sum((job) => job.rig.exits),
     ...(repeatedKeys > 0 && { repeatedKeys }),
+    ...(otherOutcomes && { otherOutcomes }),
   };
   return { ...jobs.reduce((masked, job) => job.rig.masked(masked), result), ...footprint };
 }

@@ -12,6 +12,7 @@ import { kindOf, kindsText, leftOutHeading, outOfReachOf, placeOf } from './faul
 import { limitBlocks } from './limits.ts';
 import { networkLines } from './network.ts';
 import { alsoLines, gapLines, whatToDo } from './opening.ts';
+import { outcomeFields } from './other-outcomes.ts';
 import {
   duplicateLines,
   effectColumns,
@@ -49,7 +50,7 @@ export function outlineOf(result: ServiceResult, diagrams: readonly string[]): B
     first === undefined ? fields('bad') : fields('bad', [headings.cause, first.cause], [headings.fix, first.fix]),
     fields('bad', ...alsoLines(result).map((text): Field => ['Other faults', text])),
     { type: 'fields', items: next === undefined ? [] : [['Next step', next]] },
-    fields('warn', ...gapLines(result).map((text): Field => ['Gap', text])),
+    fields('warn', ...outcomeFields(result), ...gapLines(result).map((text): Field => ['Gap', text])),
     fields(
       result.network?.isIsolated ? 'good' : 'warn',
       ...networkLines(result).map((text): Field => ['Network', text]),

@@ -18,6 +18,7 @@ import { limitTexts } from './limits.ts';
 import { essenceOf } from './log-excerpt.ts';
 import { networkLines } from './network.ts';
 import { alsoLines, gapLines, whatToDo } from './opening.ts';
+import { outcomeFields } from './other-outcomes.ts';
 import {
   commandName,
   completed,
@@ -65,6 +66,7 @@ export function summaryLines(given: ServiceResult, report: string, isVerbose = f
     [
       ...labeled('Other faults', alsoLines(result)),
       ...labeled('Next', step === undefined ? [] : [step]),
+      ...outcomeFields(result).map(([label, text]) => hanging(padded(`${label} `, NAME_WIDTH), text)),
       ...labeled('Gap', gapLines(result)),
       ...labeled('Network', networkLines(result)),
       ...labeled('Data', dataLines(result)),

@@ -98,6 +98,7 @@ export class Messages implements Lens {
   readonly #customers = new Map<number, number>();
   #number: number | undefined;
   #inputAt = 0;
+  #pinnedAt: number | undefined;
   /** By id, the position of its record in the input file. */
   readonly #inputPlaces = new Map<string, number>();
 
@@ -145,11 +146,18 @@ export class Messages implements Lens {
     this.#inputAt = this.#inputPlaces.get(id) ?? this.#inputAt;
   }
 
+  /** During the work, each new message has the input record of an earlier one. */
+  withRecordOf<T>(id: string, work: () => Promise<T>): Promise<T> {
+    this.#pinnedAt = this.#inputPlaces.get(id);
+    return work().finally(() => (this.#pinnedAt = undefined));
+  }
+
   next(partition: number): Message {
     const { steps, ordered, keys, partitions, properties } = this.#settings;
-    const input = this.#input[this.#inputAt++ % this.#input.length];
+    const at = this.#pinnedAt ?? this.#inputAt++;
+    const input = this.#input[at % this.#input.length];
     const id = input === undefined ? this.#newId() : this.#idFor(input.key);
-    if (input !== undefined) this.#inputPlaces.set(id, this.#inputAt - 1);
+    if (input !== undefined) this.#inputPlaces.set(id, at);
     const record = input && withId(input.value, this.#settings.id!, input.key, id);
     const count = this.#counts[partition] ?? 0;
     this.#counts[partition] = count + 1;

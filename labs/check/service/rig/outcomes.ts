@@ -5,6 +5,7 @@
  */
 import type { Applied } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
+import type { Fault } from '../plan/fault.ts';
 import { EVICTED } from '../stores/effect.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Message } from './messages.ts';
@@ -34,6 +35,10 @@ export class Outcomes {
   readonly known: Outcome[] = [];
   /** The messages that had all of their effects before the first fault, with the writes that they had made by then. */
   readonly reference = new Map<Message, readonly Write[]>();
+  /** The messages whose call a fault has failed or held, or that it had delivered again, with the run that did so. */
+  readonly touched = new Map<Message, { readonly fault: Fault; readonly size: number }>();
+  /** They have the marks of an outcome, but a fault has caused those. */
+  readonly denied = new Set<Message>();
   readonly #current = new Map<Message, Outcome>();
   readonly #first = new Map<Message, Outcome>();
 
@@ -76,7 +81,7 @@ export class Outcomes {
             ([...times].every(([source, count]) => count > 0 || !measure(message, source)?.times) &&
               hasWritten(message))),
       );
-      if (outcome === undefined) continue;
+      if (outcome === undefined || this.denied.has(message)) continue;
       this.#current.set(message, outcome);
       if (!outcome.isLater) this.#first.set(message, outcome);
     }

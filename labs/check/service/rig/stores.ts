@@ -77,7 +77,7 @@ export class Stores {
 
   learn(batches: readonly Batch[], control?: LearnOptions['control']): Learned {
     const options = { ...this.options, control };
-    const all = learn(batches, options);
+    const all = learn(batches, { ...options, hasOutcomes: !options.isSequence });
     const [effects, masked] = [this.#apart(all.effects), this.#apart(all.masked)];
     this.#learned = { effects, masked, batches };
     const isListed = ({ name, collection }: StateEffect): boolean =>

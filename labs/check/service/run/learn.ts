@@ -36,6 +36,7 @@ import { beforeStall } from './before-stall.ts';
 import { noEffectsError } from './explain-setup.ts';
 import { learnOutputs } from './outputs.ts';
 import { subjectsOf, takeSamples } from './reference.ts';
+import { learnRejections } from './rejections.ts';
 import { watchForLateWork } from './relearn.ts';
 import { markBadRecords } from './run.ts';
 import { type Sample, Sampler } from './sampler.ts';
@@ -68,6 +69,7 @@ export async function learnEffects(search: Search, first: Message, origin: Snaps
   const isWork = (name: string): boolean => !isFailureRecord(name.split('.')[0]!) || isExpected(name) || isAmount(name);
   if (!judged.some(isWork))
     throw noEffectsError(search, feed.sent.slice(feed.sent.indexOf(first)).slice(0, FULL_SIZE), judged);
+  await learnRejections(rig, samples);
   const readings = [...(await readEffects(rig))];
   rig.totals.checkpoint((each) => finished === undefined || subjectsOf(finished).includes(each));
   rig.totals.include(subjectsOf(deviant), ({ name }) => {

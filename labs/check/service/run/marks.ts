@@ -1,5 +1,9 @@
 /** Tells a message that the service has decided differently from one that it has left unfinished. */
+import { hasFailed } from '../judge/disturbances.ts';
+import { isCall } from '../judge/failed-calls.ts';
+import { eventsOf, type History, scenarioOf } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
+import { redeliveredIdsIn } from '../judge/overlap.ts';
 import { labelOf } from '../protocols/text.ts';
 import { isSameTable } from '../rig/background.ts';
 import { type EffectSource, nameOf } from '../rig/effect-source.ts';
@@ -36,6 +40,14 @@ export async function hasDecisions(rig: Rig, messages: readonly Message[], readi
   const lacking = messages.filter((each) => lacksEffect(each, readings, rig));
   if (lacking.length === 0 || rig.settings.sequence !== undefined || rig.settings.isBrief) return false;
   return (await examplesIn(rig, lacking, readings)).some((each) => !isFailure(each));
+}
+
+/** Those of the messages of a run whose processing its fault may have changed. The others are its controls. */
+export function touchedIn(history: History, messages: readonly Message[]): Message[] {
+  const failed = history.filter(isCall).filter(hasFailed);
+  const named = [...eventsOf(history, 'fault'), ...failed].flatMap(({ ids = [] }) => ids);
+  const ids = new Set([scenarioOf(history).target, ...named, ...redeliveredIdsIn(history)]);
+  return messages.filter(({ id, hasFailedCall, isPoison }) => !isPoison && (hasFailedCall || ids.has(id)));
 }
 
 export function isFailure({ values, places }: Marks): boolean {

@@ -25,7 +25,7 @@ import { PROBE_INTERVAL_MS, SESSION_MS, TIMER_MS } from '../timing.ts';
 import { judged } from './case.ts';
 import { Injection } from './injection.ts';
 import { rejectInterrupted } from './interrupted.ts';
-import { hasDecisions } from './marks.ts';
+import { hasDecisions, touchedIn } from './marks.ts';
 import { idsOf, record } from './observe.ts';
 import { awaitMessages, type Patience, type Settled, withReads } from './wait.ts';
 import { Watch } from './watch.ts';
@@ -59,6 +59,8 @@ interface RunOptions {
   /** Another run follows, and shows whether a restarted service works. */
   readonly isFollowed?: boolean;
   readonly patience?: Patience;
+  /** It has no fault, and needs no probe. */
+  readonly isControl?: boolean;
 }
 
 export { UnreadableError } from '../rig/readings.ts';
@@ -119,7 +121,7 @@ export async function run(
     const isWorthProbing = sufferer?.isAlive && (profile.workMs < TIMER_MS / 2 || rig.runningOf(service).length > 1);
     // It may take a further message to flush one that is held, so the wait for that must not begin without one.
     const isFollowed = options.isFollowed === true && !batch.some(({ id }) => profile.ledger.entries.has(id));
-    const isUnprobed = isOpen && !isWorthProbing && isFollowed;
+    const isUnprobed = isOpen && (options.isControl === true || (!isWorthProbing && isFollowed));
     if (isOpen && !isUnprobed) {
       if (!options.keepsPair && fault.plan === undefined) await keepOnly(search, sufferer, service);
       const ignoresTotals = settled.readings.shortfall?.withHeld === true;
@@ -129,6 +131,8 @@ export async function run(
     }
     if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, result.history, search);
     rejectInterrupted(search, result.sightings);
+    for (const each of isFaultless(fault) ? [] : touchedIn(result.history, feed.sent.slice(first)))
+      rig.outcomes.touched.set(each, { fault: watch.played(fault), size });
     const { skipped, proposals } = injection;
     profile.isBlocked = settled.stuck.length > 0;
     // A total can be split only where nothing is outstanding.

@@ -123,7 +123,12 @@ function readOf(flag: v.GenericSchema) {
   });
   const wait = v.variant('kind', [
     batch,
-    object({ kind: v.literal('final'), ids: texts, beganAtMs: number, limits: object(all(number, 'graceMs lateMs')) }),
+    object({
+      kind: v.picklist(['final', 'again']),
+      ids: texts,
+      beganAtMs: number,
+      limits: object(all(number, 'graceMs lateMs')),
+    }),
     object({ kind: v.picklist(['start', 'again']), ids: texts, limits: v.optional(v.never()) }),
     object({ kind: v.literal('probes'), ids: texts, beganAtMs: number, stuckMs: number }),
   ]);

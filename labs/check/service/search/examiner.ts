@@ -9,7 +9,7 @@ import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
 import { type Entry, idsWith } from '../judge/ledger.ts';
 import { isAbsence, isMinor, type Sighting, sightingsFrom, toleratedAs, weigh } from '../judge/sightings.ts';
-import { acceptedFindingsOf, type Finding } from '../judge/verdict.ts';
+import { acceptedFindingsOf, deviationsOf, type Finding } from '../judge/verdict.ts';
 import type { EarlyFinding } from '../options.ts';
 import { type Fault, faultName } from '../plan/fault.ts';
 import type { TriedFault } from '../result.ts';
@@ -17,13 +17,14 @@ import { readEffects } from '../rig/readings.ts';
 import { judgedNames } from '../run/accounting.ts';
 import { NoReferenceError } from '../run/no-reference.ts';
 import { idsOf } from '../run/observe.ts';
-import { type Run, startOver } from '../run/run.ts';
+import { run as play, type Run, startOver } from '../run/run.ts';
 import type { Activity } from '../symptom.ts';
 import { Announcer, overdueText } from './announcer.ts';
 import { AvoidableDuplicates } from './avoidable.ts';
 import { confirmFinding, type Found } from './confirm-finding.ts';
 import { controlWarning, StaleReferenceError } from './control/control.ts';
 import { ExtraWrites } from './control/extra-writes.ts';
+import { Imitations } from './control/imitations.ts';
 import { afterEarlyControl, judgeLater } from './control/judge-later.ts';
 import { decisionsIn, learnOutcomes, noteReference } from './control/learn.ts';
 import { Unexplained } from './control/unexplained.ts';
@@ -54,12 +55,15 @@ export class Examiner {
   since = 0;
   readonly overdue: Overdue;
   readonly announcer: Announcer;
+  readonly imitations: Imitations;
   readonly #search: Search;
   readonly #report: Report;
   readonly #extraWrites: ExtraWrites;
   readonly #unexplained: Unexplained;
   #previous: Run | undefined;
   #examined: Run | undefined;
+  /** A run for `imitations` has ended the search. */
+  #isOver = false;
   /** For the run whose sightings are being pursued. */
   #judgeAgain!: () => Promise<Run>;
 
@@ -69,6 +73,7 @@ export class Examiner {
     this.overdue = new Overdue(search);
     this.#extraWrites = new ExtraWrites(search);
     this.#unexplained = new Unexplained(search);
+    this.imitations = new Imitations(search, (fault, size) => this.#play(fault, size));
     this.#search = search;
     this.#report = report;
   }
@@ -92,7 +97,11 @@ export class Examiner {
   }
 
   /** Returns true if the search is over. */
-  async examine(given: Run): Promise<boolean> {
+  async examine(run: Run): Promise<boolean> {
+    return (await this.#examine(run)) || this.#reviewOutcomes();
+  }
+
+  async #examine(given: Run): Promise<boolean> {
     const search = this.#search;
     const { length } = search.rig.outcomes.known;
     this.#examined = given;
@@ -122,9 +131,42 @@ export class Examiner {
 
   /** Waits for what may still be held, and judges everything once more. Returns true if the search is over. */
   async finalRead(): Promise<boolean> {
-    const isOver = await this.#resolve(() => true);
+    const isOver = (await this.#resolve(() => true)) || (await this.#reviewOutcomes());
     if (!isOver) this.overdue.close();
     return isOver;
+  }
+
+  /** Finds the faults that give a message a learned outcome, which is a loss. Returns true if the search is over. */
+  async #reviewOutcomes(): Promise<boolean> {
+    const { imitations, outcomes, found } = this;
+    const mayRepeat = (fault: Fault): boolean => !outcomes.has(faultName(fault));
+    while (!this.#isOver && ![...found.values()].some(({ sighting }) => sighting.kind === 'lost')) {
+      const imitation = await imitations.next(mayRepeat);
+      if (imitation === undefined) break;
+      const { run, suspect, repeats: attempts } = imitation;
+      const sighting = weigh(run.sightings).failures.find(({ kind }) => kind === 'lost');
+      this.#noteExcused(run);
+      // Otherwise the user allows that loss.
+      if (!deviationsOf(run.history).some(({ kind }) => kind === 'lost')) imitations.doubt(suspect);
+      if (sighting === undefined) continue;
+      const counts = { reproduced: attempts, attempts, control: { reproduced: 0, attempts } };
+      found.set(this.#keyOf(sighting), { run, sighting, ...counts, state: 'confirmed' });
+      outcomes.set(faultName(run.fault), 'fail');
+      this.#keep(run.history);
+      return !this.#search.rig.settings.all;
+    }
+    return this.#isOver;
+  }
+
+  async #play(fault: Fault, size: number): Promise<Run | undefined> {
+    const search = this.#search;
+    if (this.#isOver || search.profile.isBlocked) return undefined;
+    const run = await play(search, fault, size, this.since, { isControl: fault.kind === 'none' });
+    // A message in a retry table has no outcome yet.
+    const isOwn = ({ id }: Entry): boolean => run.batch.some((each) => each.id === id);
+    const isUnfinished = (): boolean => [...search.profile.ledger.entries.values()].some(isOwn);
+    this.#isOver = (await this.#examine(run)) || (isUnfinished() && (await this.#resolve(isOwn)));
+    return this.#isOver || isUnfinished() ? undefined : run;
   }
 
   async #resolve(isAwaited: (entry: Entry) => boolean): Promise<boolean> {

@@ -21,7 +21,7 @@ import { fullSizeOf, type Run, run } from '../run/run.ts';
 import { auditBackground, awaitSlowBackground } from '../run/slow-background.ts';
 import { Feed } from '../sources/feed.ts';
 import type { Activity } from '../symptom.ts';
-import { type Hits, hitIn } from './control/bypassed.ts';
+import { hitIn } from './control/bypassed.ts';
 import { Examiner } from './examiner.ts';
 
 export class Job implements Search {
@@ -33,7 +33,6 @@ export class Job implements Search {
   readonly examiner: Examiner;
   /** By dependency. */
   readonly policies = new Map<string, RetryPolicy>();
-  readonly hits: Hits = new Map();
   activity: Activity = { type: 'baseline' };
   /** When it began its latest scenario, in real time. */
   scenarioAtMs = 0;
@@ -75,7 +74,7 @@ export class Job implements Search {
     const result = await run(this, fault, fullSizeOf(fault, this), this.examiner.since, options);
     rig.requireRunning();
     this.#notePolicy(result);
-    this.hits.set(faultName(listed), hitIn(result));
+    this.examiner.imitations.hits.set(faultName(listed), hitIn(result));
     const { hasFired, skipped, confirmed, sightings, isUnprobed = false, proposals = [] } = result;
     const measured = { ms: rig.clock.real() - beganMs, startMs: rig.startMs, hasSightings: sightings.length > 0 };
     const suspicions = this.suspicionsOf(result);

@@ -104,7 +104,7 @@ export function scenarioTimeOf(history: History): number {
   return (eventsOf(history, 'scenario')[0]?.atMs ?? 0) - (history[0]?.atMs ?? 0);
 }
 
-function sizesOf(search: Search, fault: Fault, kind: ViolationKind): number[] {
+export function sizesOf(search: Search, fault: Fault, kind: ViolationKind): number[] {
   const full = fullSizeOf(fault, search);
   // These depend on timing, or on which records of `--input` a batch has.
   if (fault.point.startsWith(TIMED) || fault.point === BUSY_COMMIT || kind === 'slow') return [full];

@@ -45,7 +45,7 @@ import { lastOutputOf, type Run, UnreadableError } from '../run/run.ts';
 import type { Feed } from '../sources/feed.ts';
 import { REPORT_INTERVAL_MS, SIZING_MS_MAX } from '../timing.ts';
 import { errorOfJob, requireSeparateState, whyUnusable } from './apart.ts';
-import { type Bypassed, bypassedIn, bypassNoticeOf, ruleGapsOf } from './control/bypassed.ts';
+import { type Bypassed, bypassedIn, bypassNoticeOf, majorityGapOf, ruleGapsOf } from './control/bypassed.ts';
 import { isSameBug, needsCopy } from './extent.ts';
 import { Job } from './job.ts';
 import { progressOf } from './progress.ts';
@@ -239,14 +239,16 @@ export class FaultSearch implements Search {
     const bypasses = new Set(jobs.map((job) => job.finish(this.faults.length > 0)));
     for (const other of jobs.slice(1)) if (currentOf(this.#plan, other.number)) rig.accounts.addAll(other.rig.accounts);
     const hasReference = this.found.size === 0 && !(this.#stop?.cause instanceof NoReferenceError);
-    const bypassed = hasReference ? bypassedIn(jobs, this.faults) : undefined;
+    const hits = jobs.map((job) => ({ rig: job.rig, hits: job.examiner.imitations.hits }));
+    const bypassed = hasReference ? bypassedIn(hits, this.faults) : undefined;
     // It is also why the faults at that write were never reached.
     const isBypassed = bypassed?.isDecisive === true && (ending === null || ending === coverageOf(this.faults).gap);
     this.#bypassed = bypassed;
     if (bypassed !== undefined && !isBypassed) this.profile.gaps.push(bypassed.text);
     if (hasReference && !isBypassed) this.profile.gaps.push(...ruleGapsOf(rig));
     const reasons = isBypassed ? [bypassed.text] : [ending, (hasReference || this.found.size > 0) && rig.accounts.gap];
-    this.interruption = [...bypasses, ...reasons].filter(Boolean).join(' ') || null;
+    this.interruption =
+      [...bypasses, ...reasons].filter(Boolean).join(' ') || (hasReference ? majorityGapOf(jobs) : null);
     const kinds = (isComplete ? rig.settings.faults.selected : []).map(
       (kind) => [kind, this.#unlisted.get(kind)] as const,
     );
@@ -288,7 +290,9 @@ export class FaultSearch implements Search {
   #ending(): string | null {
     if (this.#stop === undefined) {
       if (this.#plan.endsAt !== undefined) return null;
-      const gaps = this.jobs.map(({ profile, rig }) => profile.gap ?? rig.broker.incompatibility);
+      const gaps = this.jobs.map(
+        ({ profile, rig, examiner }) => profile.gap ?? examiner.imitations.gap ?? rig.broker.incompatibility,
+      );
       return gaps.find((each) => each !== undefined) ?? this.#coverageGap();
     }
     const { cause, job, where } = this.#stop;

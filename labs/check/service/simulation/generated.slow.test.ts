@@ -57,6 +57,15 @@ test.for([
   expect([outcomeWithBug(trial), trial.causes]).toEqual(['damaged, FAIL', ['race']]);
 });
 
+test.for([
+  ['rejects-on-error', 7],
+  ['rejects-on-timeout', 0],
+] as const)('the bug %s fails its check, although a business rule rejects orders too', async ([bug, index]) => {
+  const trial = await trialOf(buggyCase(SEED, index, bug));
+  expect(trial.damage).toEqual([expect.stringContaining('rejections below the limit')]);
+  expect(outcomeWithBug(trial)).toBe('damaged, FAIL');
+});
+
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
   expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });

@@ -4,6 +4,7 @@ import { KafkaServer } from './kafka/server.ts';
 import { LogState } from './kafka/state.ts';
 import { Database, type Row, Transaction } from './store/database.ts';
 import type { Rule, Work } from './test/generated/designs.ts';
+import { needlessRejections } from './test/generated/needless.ts';
 import { damageOf } from './test/generated/oracle.ts';
 import { isAcceptable, outcomeWithBug, outcomeWithoutBug } from './test/generated/outcomes.ts';
 import { VirtualClock } from './virtual-clock.ts';
@@ -79,7 +80,7 @@ const both = (column: string, a: Row[string], b: Row[string]): Row[] => [
 ];
 const SOLD_OUT = { charges: both('status', 'CONFIRMED', 'REJECTED'), stock: [{ units: 0 }] };
 const SPENT = { customers: [{ spent: 10, orders: 2 }] };
-const INTACT: Record<Exclude<Rule['name'], 'purge'>, Tables> = {
+const INTACT: Record<Exclude<Rule['name'], 'purge' | 'rate-limit' | 'screening'>, Tables> = {
   stock: SOLD_OUT,
   restock: { charges: [A, B], deliveries: [{ units: 3 }], stock: [{ units: 2 }] },
   expiry: { ...SOLD_OUT, charges: both('status', 'EXPIRED', 'CONFIRMED') },
@@ -133,6 +134,20 @@ test.for<[Rule['onRejected'], Tables]>([
   const tables = { ...SOLD_OUT, charges: [A], inbox: [A, B] };
   expect(damageUnder({ onRejected }, { tables: { ...tables, ...record } })).toEqual([]);
   expect(damageUnder({ onRejected }, { tables })).toHaveLength(1);
+});
+
+test.for<[Rule['name'], number, number]>([
+  ['rate-limit', 9999, 0],
+  ['rate-limit', 10_000, 1],
+  ['window-quota', 4999, 0],
+  ['window-quota', 5000, 1],
+  ['quota', 60_000, 0],
+])('under a full %s, a rejection %i ms later counts as %i needless ones', ([name, afterMs, count]) => {
+  const rule: Rule = { name, limit: 1, periodMs: 10_000, epochMs: 0, jobMs: 0, onRejected: 'status' };
+  const database = new Database();
+  for (const [status, ms] of Object.entries({ CONFIRMED: 5000, REJECTED: 5000 + afterMs }))
+    database.commits.push([{ table: 'charges', row: { id: status, status, created_at: new Date(ms).toISOString() } }]);
+  expect(needlessRejections({ name: 'billing', work: 'row' }, rule, database)).toHaveLength(count);
 });
 
 test('exactly the accepted orders must be published', () => {

@@ -64,6 +64,8 @@ export interface StateEffect {
   readonly mayAccumulate?: boolean;
   /** It is known to add up a field of the messages. */
   readonly isRunningAmount?: boolean;
+  /** What some messages of learning had in place of the usual value, because the service had rejected them. */
+  readonly otherValues?: readonly string[];
   /** Measures it in the current state of its collection. */
   read(collection: Collection, subjects: readonly Subject[]): Measurement;
 }
@@ -100,6 +102,8 @@ export interface Study {
   /** Undefined if no decoded request names it, as with a trigger or SQLite. */
   readonly usage: Usage | undefined;
   readonly isSequence: boolean;
+  /** See `LearnOptions`. */
+  readonly hasOutcomes?: boolean;
   /** The entries that `setup` creates for an id. */
   readonly prepared?: readonly Entry[] | undefined;
   isExpected(name: string): boolean;

@@ -1,4 +1,5 @@
 /** Learns what one column of a message's own entries must hold: an amount, a value, or anything at all. */
+import { groupBy } from '../group-by.ts';
 import { isSecretName, MASK } from '../protocols/masking.ts';
 import { BINARY, labelOf } from '../protocols/text.ts';
 import { type Amount, ARITHMETIC_ERROR, fieldsOf, fitAmount, isAmount } from './amounts.ts';
@@ -21,7 +22,16 @@ import {
   unaccounted,
   whyKey,
 } from './effect.ts';
-import { isBookkeeping, isLock, isOutbox, isStatus, RECORDS_PATH, recordsPath, whyNoAmount } from './names.ts';
+import {
+  isBookkeeping,
+  isLock,
+  isOutbox,
+  isRefusal,
+  isStatus,
+  RECORDS_PATH,
+  recordsPath,
+  whyNoAmount,
+} from './names.ts';
 import { roundingErrorOf } from './precision.ts';
 import { isIncremented, mayAccumulate } from './wire.ts';
 
@@ -42,6 +52,7 @@ export interface Check {
   /** It is a value that the next message of a sequence can replace. */
   readonly mayBeOverwritten?: boolean;
   readonly amount?: Amount;
+  readonly otherValues?: readonly string[];
   read(entries: readonly Entry[], subject: Subject): Reading;
 }
 
@@ -51,7 +62,7 @@ export const PARTIAL = 0.5;
 const INCIDENTAL = /\d{3}|[\da-f]{8}|\d:\d\d|worker|instance|consumer|\bnode\b|\bpod\b/i;
 
 export function learnColumn(
-  { collection, usage, isExpected, changes, prepared = [] }: Study,
+  { collection, usage, isExpected, changes, hasOutcomes, prepared = [] }: Study,
   column: string,
   columns: readonly string[],
   samples: readonly Sample[],
@@ -106,7 +117,9 @@ export function learnColumn(
         ({ subject, after }) => BINARY.test(textOf(after)) || hasAmount(textOf(after), subject),
       );
       const mayHoldAmount = isComputed || (isSerialized && mayAccumulate(usage, column) && !usage?.kinds.has('insert'));
-      const check = valueCheck(column, samples, mayHoldAmount);
+      const check =
+        valueCheck(column, samples, mayHoldAmount) ??
+        (hasOutcomes && !mayHoldAmount ? decisionCheck(column, samples) : undefined);
       if (check !== undefined || column === '$key' || whyKey(collection, column)) return check ?? isSet;
       return mask((mayHoldAmount && usage ? unaccounted : setAside)(name, VARIES)) ?? isSet;
     }
@@ -180,6 +193,19 @@ function valueCheck(column: string, samples: readonly Sample[], mayHoldAmount: b
       return { times: isRight ? 1 : 0, actual: entries.length === 0 ? MISSING : shown(actual) || NOT_SET };
     },
   };
+}
+
+/** A column with one usual value. The others are rejections, or it is a status with only two values. */
+function decisionCheck(column: string, samples: readonly Sample[]): Check | undefined {
+  const groups = [...groupBy(samples, ({ after }) => valuesOf(after, column).join(', '))];
+  const values = groups.toSorted(([, a], [, b]) => b.length - a.length).map(([value]) => value);
+  const [usual, ...more] = values.filter((each) => !isRefusal(each));
+  const isBinary = isStatus(column) && values.length === 2;
+  const isLabel = values.every((each) => !isBlank(each)) && !isSecretName(column);
+  if (usual === undefined || values.length < 2 || !isLabel || (more.length > 0 && !isBinary)) return undefined;
+  const check = valueCheck(column, new Map(groups).get(usual)!, false);
+  const otherValues = values.flatMap((each) => (each === usual ? [] : labelOf(each)));
+  return check && { ...check, isPartOfEntry: false, otherValues };
 }
 
 export interface Fit {

@@ -82,6 +82,7 @@ export function learnKeyed(study: Study, warmUp: Change): Keyed {
     amountOf: (subject) => check.amount?.of(subject) ?? 1,
     isBookkeeping: isBookkeeping(collection.name, check.column),
     isTentative,
+    ...(check.otherValues && { otherValues: check.otherValues }),
     isRunningAmount: [check, ...parts].some(
       ({ amount, column }) => amount?.field !== undefined && isIncremented(usage, column),
     ),

@@ -39,6 +39,8 @@ export const UNKNOWN_ORIGIN = 'older entries changed before mqlab had copied the
 export interface LearnOptions {
   /** Each subject is an entity with several messages, which may overwrite each other's values. */
   readonly isSequence?: boolean | undefined;
+  /** The caller accepts the `otherValues` of an effect. Otherwise a column that has some is set aside. */
+  readonly hasOutcomes?: boolean;
   /** An id that has had its `setup` and no message, and the state after that. */
   readonly control?: { readonly id: string; readonly after: Snapshot } | undefined;
   /** Whether the user has named exactly this effect, which overrules a guess. */
@@ -51,7 +53,7 @@ export interface LearnOptions {
  */
 export function learn(
   batches: readonly Batch[],
-  { isSequence = false, control, isExpected = () => false }: LearnOptions = {},
+  { isSequence = false, hasOutcomes = false, control, isExpected = () => false }: LearnOptions = {},
 ): Learned {
   const last = batches.at(-1)!.after;
   const all = collectionsIn(batches.map(({ after }) => after)).map((found) => {
@@ -66,6 +68,7 @@ export function learn(
       changes,
       usage: usageIn(last, store, name),
       isSequence,
+      hasOutcomes,
       prepared: control && entriesOf(collectionIn(control.after, store, name), control.id),
       isExpected,
     };

@@ -5,6 +5,7 @@ import { coverageOf } from '../../judge/coverage.ts';
 import { scenarioOf } from '../../judge/history.ts';
 import { faultName } from '../../plan/fault.ts';
 import type { Attempted } from '../../plan/plan.ts';
+import type { OtherOutcomes } from '../../result.ts';
 import { MORE_DATA } from '../../rig/accounts.ts';
 import type { Message } from '../../rig/messages.ts';
 import type { Rig } from '../../rig/rig.ts';
@@ -33,7 +34,7 @@ export interface Bypassed {
 }
 
 export function bypassedIn(
-  jobs: readonly (Search & { readonly hits: Hits })[],
+  jobs: readonly { readonly rig: Rig; readonly hits: Hits }[],
   faults: readonly Attempted[],
 ): Bypassed | undefined {
   const bypassed = new Map<string, string[]>();
@@ -48,7 +49,8 @@ export function bypassedIn(
     };
     for (const [name, messages] of hits) {
       const valid = messages.filter(({ isPoison, deadLetter }) => !isPoison && deadLetter === undefined);
-      if (valid.length > 0 && valid.every((each) => omittedIn(each).length > 0))
+      const isDecided = (each: Message): boolean => !rig.settings.isBrief && rig.outcomes.firstOf(each) !== undefined;
+      if (valid.length > 0 && valid.every((each) => isDecided(each) || omittedIn(each).length > 0))
         bypassed.set(name, omittedIn(valid[0]!));
     }
   }
@@ -58,12 +60,35 @@ export function bypassedIn(
   );
   const omitted = withoutColumns([...new Set([...bypassed.values()].flat())]);
   const names = omitted.length > SHOWN_MAX ? firstOf(omitted) : omitted.join(', ');
-  const reason = `It hit only messages for which the service skips ${names}.`;
+  const [reason, what] =
+    names === ''
+      ? ['It hit only messages with another outcome.', 'the usual outcome, because later messages had another']
+      : [
+          `It hit only messages for which the service skips ${names}.`,
+          `the write to ${names}, because the service skipped it for later messages`,
+        ];
   return {
-    text: `${rest.tried === 0 ? 'No fault' : `Only ${rest.tried} of ${rest.total} faults`} tested the write to ${names}, because the service skipped it for later messages, even without a fault. ${MORE_DATA}`,
+    text: `${rest.tried === 0 ? 'No fault' : `Only ${rest.tried} of ${rest.total} faults`} tested ${what}, even without a fault. ${MORE_DATA}`,
     isDecisive: rest.gap !== null,
     reasons: new Map([...bypassed.keys()].map((name) => [name, reason])),
   };
+}
+
+/** A message whose entry a job has changed since was processed like the reference, and does not count. */
+export function otherOutcomesOf(jobs: readonly Search[]): OtherOutcomes | undefined {
+  const all = jobs.flatMap(({ rig, feed }) =>
+    feed.sent.filter(({ isPoison }) => !isPoison).map((each) => rig.outcomes.firstOf(each)),
+  );
+  const others = all.filter((each) => each !== undefined);
+  const marks = [...new Set([...new Set(others)].map(marksText))];
+  return others.length === 0 ? undefined : { messages: others.length, total: all.length, marks };
+}
+
+/** Why the check is inconclusive, if most messages had another outcome. */
+export function majorityGapOf(jobs: readonly Search[]): string | null {
+  const { messages = 0, total = 0 } = otherOutcomesOf(jobs) ?? {};
+  if (2 * messages <= total || jobs[0]!.rig.settings.isBrief) return null;
+  return `Most messages (${messages} of ${total}) had another outcome, so the check tested little. ${MORE_DATA}`;
 }
 
 /** The other gaps that a business rule leaves. */
@@ -93,7 +118,7 @@ export function outcomeLines({ outcomes: { known }, masks }: Rig): string[] {
   const lines = known.map((each) => {
     const gone = withoutColumns([...each.times.keys()].map(({ name, flag }) => name ?? flag));
     if (each.hasWritten) return `The service later deletes the entries of a message from ${firstOf(gone)}.`;
-    return `Without a fault, a message can ${each.isLater ? 'later' : 'also'} end with ${masks.text(marksText(each))}, as ${each.example.id} did. mqlab accepts that outcome.`;
+    return `Without a fault, a message can ${each.isLater ? 'later' : 'also'} end with ${masks.text(marksText(each))}, as ${each.example.id} did. mqlab accepts that outcome${each.isLater ? '' : ', unless a fault causes it'}.`;
   });
   const more = lines.length - SHOWN_MAX;
   return more > 1 ? [...lines.slice(0, SHOWN_MAX), `mqlab accepts ${more} more such outcomes.`] : lines;

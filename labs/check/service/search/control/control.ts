@@ -47,6 +47,8 @@ export class Control {
   isRejected = false;
   /** They have the marks of an outcome. */
   #isMarked = false;
+  /** They have other values or entries, even if those speak of a failure. */
+  #hasMarks = false;
   readonly #search: Search;
   readonly #run: Run;
   readonly #sighting: Sighting;
@@ -78,6 +80,7 @@ export class Control {
     if (this.#isStall) return;
     const own = sighting.ids.map((id) => rig.conversation.messages.get(id)!);
     const examples = await examplesIn(rig, own, run.settled.readings);
+    this.#hasMarks = examples.length > 0;
     this.#isMarked = rig.settings.sequence === undefined && examples.some((each) => !isFailure(each));
     const effects = sighting.finding.isAnonymous || sighting.kind === 'duplicated' ? [] : effectsOf(sighting);
     const isRejected = (each: Message): boolean => isNewlyRejected(rig, each);
@@ -145,7 +148,10 @@ export class Control {
   }
 
   #give(load: Partial<Load> = {}, patience = BRIEF): Promise<Run> {
-    return runControl(this.#search, { lane: this.#lane, ...load }, patience);
+    const give = (): Promise<Run> => runControl(this.#search, { lane: this.#lane, ...load }, patience);
+    // With `--input`, a rule may reject just that record.
+    const isSame = this.#hasMarks && load.size === undefined;
+    return isSame ? this.#search.rig.conversation.messages.withRecordOf(this.#sighting.id, give) : give();
   }
 
   #count(differs: boolean): void {

@@ -96,9 +96,9 @@ test('a topic for rejected orders is an outcome, although its first records foll
 });
 
 test.for([
-  ['inconclusive', 'no control shows it', Infinity],
-  ['pass', 'a later control shows it too', 3],
-] as const)('another value under one fault is %s if %s', async ([verdict, , startsMin]) => {
+  ['no control shows it', Infinity],
+  ['only a much later control shows it too', 3],
+] as const)('another value under one fault is inconclusive if %s', async ([, startsMin]) => {
   let [starts, failures] = [0, 0];
   const script: Script = (service) => {
     starts++;
@@ -108,7 +108,7 @@ test.for([
       return retry(service, () => service.db.claim('orders', { id, tier }), onError).then(() => service.sleep(40));
     })(service);
   };
-  expect((await check(script)).verdict).toBe(verdict);
+  expect((await check(script)).verdict).toBe('inconclusive');
 });
 
 test('a pass names a stock that was gone before the check', async () => {

@@ -23,7 +23,7 @@ export function needlessRejections(stage: Role, rule: Rule, { commits }: Databas
       if (table === 'stock') units = Number(row.units);
       if (table === rows && row.status === 'CONFIRMED') acceptedAtMs.push(timeOf(row));
     }
-    const decisions = changes.flatMap(({ table, row }) => (table === rows || table === 'rejections' ? row : []));
+    const decisions = changes.filter(({ table }) => table === rows || table === 'rejections').map(({ row }) => row);
     return decisions.filter((row) => row.status === 'REJECTED' && hasRoom(row));
   });
 }
