@@ -66,6 +66,12 @@ test.for([
   expect(outcomeWithBug(trial)).toBe('damaged, FAIL');
 });
 
+test('a fault whose own messages exceed a rate limit does not fail a correct service', async () => {
+  const { design, ...rest } = correctCase(9, 53, 'window-quota');
+  const stages = design.stages.map((each) => ({ ...each, rule: { ...each.rule!, limit: 16, periodMs: 13_100 } }));
+  expect(outcomeWithoutBug(await trialOf({ ...rest, design: { ...design, stages } }))).toBe('inconclusive');
+});
+
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
   expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });

@@ -133,6 +133,7 @@ export class Control {
   async atLength(runsMs: number, sizeMax: number): Promise<void> {
     if (this.isBroken || this.#isStall) return;
     const { rig, feed, profile } = this.#search;
+    if (this.isRejected && !isFaultless(this.#run.fault)) await this.#atSameRate();
     const isBurst = this.#isMarked && sizeMax > MESSAGES_MAX && !hasConcurrentWork(this.#run.history);
     const givingMs = Math.min(LONG_CONTROL_MS, rig.settings.outageMs);
     const affordable = isBurst
@@ -145,6 +146,14 @@ export class Control {
     const findings = this.#findingsOf(control).filter((each) => this.#isExcusable(each, control));
     if (findings.length > 0 && !isBurst) this.#withdraw(findings);
     this.#count(this.#findingsOf(control).length > 0);
+  }
+
+  /** The messages of a run can exceed a rate limit by themselves. Twice as many do so even if a window ends among them. */
+  async #atSameRate(): Promise<void> {
+    const { rig, profile } = this.#search;
+    const control = await this.#give({ size: Math.min(MESSAGES_MAX, 2 * this.#run.batch.length), isBurst: true });
+    await this.#learn(await decisionsIn(rig, control), 'control');
+    if (control.batch.some((each) => isNewlyRejected(rig, each))) profile.rejectsByRule = true;
   }
 
   #give(load: Partial<Load> = {}, patience = BRIEF): Promise<Run> {
