@@ -1,5 +1,6 @@
 /** Sends instant queries to a Prometheus server. It uses only `GET /api/v1/query`. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import * as v from 'valibot';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -16,13 +17,17 @@ export type Query = (expression: string, time?: number) => Promise<Sample[]>;
 
 const QUERY_MS_MAX = 120_000;
 const RESPONSE_BYTES_MAX = 64e6;
+const WARNING_CHARACTERS_MAX = 200;
 
 const pointSchema = v.tuple([v.number(), v.string()]);
 const labelsSchema = v.record(v.string(), v.string());
 const responseSchema = v.union([
-  v.object({ status: v.literal('error'), error: v.string() }),
+  v.object({ status: v.literal('error'), errorType: v.optional(v.string()), error: v.string() }),
   v.object({
     status: v.literal('success'),
+    warnings: v.nullish(v.array(v.string())),
+    /** VictoriaMetrics sets this in place of a warning. */
+    isPartial: v.optional(v.boolean()),
     data: v.object({
       result: v.array(
         v.union([
@@ -50,16 +55,37 @@ async function textOf({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-function parsed(text: string): v.InferOutput<typeof responseSchema> | null {
+export type Result =
+  | { readonly error: string; readonly isInvalid: boolean }
+  | { readonly samples: Sample[]; readonly warnings: readonly string[] };
+
+/** Parses a response of the query API. Returns null for any other text. The samples include those that are NaN. */
+export function resultOf(text: string): Result | null {
+  let response: v.InferOutput<typeof responseSchema>;
   try {
-    return v.parse(responseSchema, JSON.parse(text));
+    response = v.parse(responseSchema, JSON.parse(text));
   } catch {
     return null;
   }
+  if (response.status === 'error') return { error: response.error, isInvalid: response.errorType === 'bad_data' };
+  const samples = response.data.result.flatMap((series) =>
+    ('value' in series ? [series.value] : series.values).map(
+      (point): Sample => ({ labels: series.metric, time: point[0], value: Number(point[1]) }),
+    ),
+  );
+  // Prometheus 2 also sends hints about the query as warnings.
+  const warnings = (response.warnings ?? [])
+    .filter((each) => !each.startsWith('PromQL info'))
+    .map((each) => visibleName(each.replace(/(?<=:\/\/)[^\s/]*@|\?[^\s"]+/g, '').slice(0, WARNING_CHARACTERS_MAX)));
+  return { samples, warnings: response.isPartial ? [...warnings, 'partial response'] : warnings };
 }
 
-/** Queries without a time are all evaluated at the same one. A user and password in the address use Basic auth. */
-export function connect(address: string): Query {
+/**
+ * Queries without a time are all evaluated at the same one. A user and password in the address use Basic auth.
+ *
+ * @param warnings Collects the warnings of all responses.
+ */
+export function connect(address: string, warnings = new Set<string>()): Query {
   const name = `--prometheus ${withoutCredentials(address)}`;
   const complete = address.includes('://') ? address : `http://${address}`;
   if (!/^https?:/i.test(complete) || !URL.canParse(complete))
@@ -82,16 +108,34 @@ export function connect(address: string): Query {
     }
     if (status === 401 || status === 403)
       throw new Error(`${name}: access denied (HTTP ${status}). Write the address as https://USER:PASSWORD@HOST`);
-    const result = parsed(text);
+    const result = resultOf(text);
     if (result === null)
       throw new Error(`${name}: the response (HTTP ${status}) is not that of Prometheus's query API`);
-    if (result.status === 'error') throw new UsageError(`${name}: Prometheus rejected a query: ${result.error}`);
-    return result.data.result
-      .flatMap((series) =>
-        ('value' in series ? [series.value] : series.values).map(
-          (point): Sample => ({ labels: series.metric, time: point[0], value: Number(point[1]) }),
-        ),
-      )
-      .filter(({ value }) => Number.isFinite(value));
+    if ('error' in result) {
+      if (result.isInvalid || status === 400)
+        throw new UsageError(`${name}: Prometheus rejected a query: ${visibleName(result.error)}`);
+      throw new Error(`${name}: the query failed (HTTP ${status}): ${visibleName(result.error)}`);
+    }
+    for (const each of result.warnings) warnings.add(each);
+    return result.samples.filter(({ value }) => Number.isFinite(value));
   };
+}
+
+/**
+ * Runs `read`, and returns its result with the warnings of all its queries. A warning means that series may be missing,
+ * as when a remote store is down. Metrics that are not found are then a failure, and not a mistake in the flags.
+ */
+export async function withWarnings<T>(
+  address: string,
+  read: (query: Query) => Promise<T>,
+): Promise<readonly [result: T, warnings: readonly string[]]> {
+  const warnings = new Set<string>();
+  try {
+    return [await read(connect(address, warnings)), [...warnings]];
+  } catch (error) {
+    if (!(error instanceof UsageError) || warnings.size === 0) throw error;
+    throw new Error(`${error.message}. The response of Prometheus is incomplete: ${[...warnings][0]}`, {
+      cause: error,
+    });
+  }
 }

@@ -54,7 +54,7 @@ interface Source {
 }
 
 const OFFSETS = 'kafka_topic_partition_current_offset';
-const SOURCE_LABELS = ['cluster', 'job', 'namespace'];
+const SOURCE_LABELS = ['cluster', 'cluster_name', 'kafka_cluster', 'env', 'environment', 'job', 'namespace'];
 /** Recent topics are reported if the load with them exceeds the average by this factor. */
 const GROWTH_REPORTED = 1.1;
 

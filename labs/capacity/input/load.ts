@@ -2,7 +2,7 @@
 import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
 import type { BrokerShares } from '@mqlab/bench/capacity/model/balance/shares.ts';
 import type { Hardware, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
-import { connect, withoutCredentials } from '@mqlab/bench/capacity/prometheus/query.ts';
+import { withoutCredentials, withWarnings } from '@mqlab/bench/capacity/prometheus/query.ts';
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { type ObservedTopic, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
 import { withTieredStorage } from '@mqlab/bench/capacity/providers/limits.ts';
@@ -93,9 +93,14 @@ async function fromCluster(flags: QuestionFlags): Promise<Load> {
 /** A flag replaces what the metrics say. */
 async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Load> {
   const defaults = topicOf('', { ...flags, ingress: '1MB/s' });
-  const [query, period] = [connect(address), durationSeconds('--period', flags.period ?? '7d')];
-  note(`Querying ${withoutCredentials(address)}`);
-  const observed = await readLoad(query, period, flags.selector);
+  const period = durationSeconds('--period', flags.period ?? '7d');
+  const [observed, warnings] = await withWarnings(address, (query) => {
+    note(`Querying ${withoutCredentials(address)}`);
+    return readLoad(query, period, flags.selector);
+  });
+  const doubts = warnings
+    .slice(0, 1)
+    .map((text) => `The metrics are incomplete, so this plan may be too small. Prometheus warns: ${text}.`);
   const topics = observed.topics.map((each): TopicLoad => {
     const { name, bytesIn, messagesIn = 0 } = each;
     const seen = (field: 'peakFactor' | 'replicas' | 'consumerGroups' | 'partitions'): number | undefined =>
@@ -124,5 +129,5 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
   for (const each of notes) note(each);
   const source = `The load is that of ${time(observed.seconds)} in Prometheus. The peak is the busiest ${time(observed.windowSeconds)}.`;
   const { cpu, cpuNote, shares } = observed;
-  return { topics, notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])], cpu, shares };
+  return { topics, notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])], doubts, cpu, shares };
 }

@@ -42,6 +42,8 @@ export const LOAD_NOTES: Messages = {
   'The load is that of {} in Prometheus': '负载来自 Prometheus 中{0}的数据',
   'The peak is the busiest {}': '峰值取最繁忙的{0}',
   'Assumed, because the metrics do not say': '指标中没有这些值，暂按默认',
+  'The metrics are incomplete, so this plan may be too small': '指标不完整，本方案可能偏小',
+  'Prometheus warns: {@}': 'Prometheus 警告：{0}',
   'The metrics cover {n} of the period': '指标只覆盖了该时段的{0}',
   'The gaps are left out, and may hide a peak': '缺失的时段没有计入，可能漏掉峰值',
   'On average, {n} of the brokers were scraped': '平均只采集到{0}的 broker',
