@@ -6,14 +6,19 @@ import { type Consumer, secondsOf, slowestOf, utilizationOf } from '@mqlab/bench
 import { isPredictable, loadOf } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { type HotKey, hottestKey, type Outcome, outcomeOf } from '@mqlab/bench/capacity/drain/remedies.ts';
 import { expiredAt, type LongerRetention, type Loss, lossOf } from '@mqlab/bench/capacity/drain/retention.ts';
+import { omissionsOf } from './omissions.ts';
 import { type Range, rangeOf } from './range.ts';
 import { type Note, noteOn, type Situation, STANDSTILLS } from './situation.ts';
 import { type Repair, repairOf } from './slow-members.ts';
 
 export type Status = 'caught-up' | 'delayed' | 'draining' | 'never' | 'stuck' | 'no-members' | 'unknown';
 
+const REASSURING: readonly Status[] = ['caught-up', 'delayed', 'draining'];
+
 export interface Forecast extends Situation {
   readonly status: Status;
+  /** The reassuring status of what was read, if an omission makes that of the group `unknown`. */
+  readonly withheld: Status | null;
   readonly goal: Goal;
   readonly current: Outcome;
   /** The drain times that the errors of the sample allow. Null for given numbers. */
@@ -49,14 +54,18 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
     backlog.consumers,
     sampled === null ? goal : { ...goal, downstreamRate: Infinity },
   );
-  const status = statusOf(situation, current);
-  const isBehind = status === 'draining' || status === 'never';
+  const seen = statusOf(situation, current);
+  const withheld = REASSURING.includes(seen) && omissionsOf(situation).length > 0 ? seen : null;
+  const status = withheld === null ? seen : 'unknown';
+  const isBehind = seen === 'draining' || seen === 'never';
   const repair = isBehind ? repairOf(situation, goal.withinSeconds) : null;
   const canScale =
     isComplete(situation) &&
     (isBehind || status === 'no-members') &&
     backlog.partitions.every(({ consumeRate }) => consumeRate > 0);
-  const advice = canScale && (goal.chosen !== null || !repair?.isEnough) ? adviceFor(backlog, current, goal) : null;
+  const sized = canScale && (goal.chosen !== null || !repair?.isEnough) ? adviceFor(backlog, current, goal) : null;
+  // If a part of the group needs a remedy, so does the whole. That a part needs none proves nothing.
+  const advice = withheld !== null && (sized?.recommended ?? sized?.fastest)?.name === 'wait' ? null : sized;
   const plan =
     advice && (advice.remedies.find(({ name }) => name === goal.chosen?.name) ?? advice.recommended ?? advice.fastest);
   const loss = lossOf(isComplete(situation) ? current.readers : []);
@@ -64,12 +73,13 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
   return {
     ...situation,
     notes: [...situation.notes, ...(advice === null ? [] : adviceNotes(situation, current, advice, goal))],
-    ...(status === 'delayed' && observed),
+    ...(seen === 'delayed' && observed),
     status,
+    withheld,
     repair,
     goal,
     current,
-    range: sampled !== null && isBehind ? rangeOf(situation, behind) : null,
+    range: sampled !== null && isBehind && withheld === null ? rangeOf(situation, behind) : null,
     slowest: behind.length === 0 || status === 'unknown' ? null : slowestOf(behind),
     consumersNeeded:
       advice !== null ? Math.max(1, Math.ceil(utilizationOf(backlog.partitions.map(loadOf)) - 1e-9)) : null,
@@ -81,6 +91,8 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
     hotKey: advice !== null ? hottestKey(backlog) : null,
   };
 }
+
+export const isRabbitMq = ({ history }: Situation): boolean => history?.saved?.system === 'rabbitmq';
 
 /** Saved readings may lack what the remedies and the retention depend on. */
 export const isComplete = ({ history }: Situation): boolean =>

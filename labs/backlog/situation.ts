@@ -2,6 +2,7 @@
 import type { Backlog, FrequentKey } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { History, HistoryNoteKind } from './history/findings.ts';
+import type { OmissionKind } from './omissions.ts';
 
 /** Kafka's default. */
 export const RETENTION_SECONDS_DEFAULT = 7 * 86_400;
@@ -21,6 +22,7 @@ export interface Given {
 
 export type NoteKind =
   | HistoryNoteKind
+  | OmissionKind
   | 'rate-from-age'
   | 'age-in-minutes'
   | 'not-consuming'

@@ -18,19 +18,16 @@ export function backlogCommand(): Command {
       'mqlab backlog --bootstrap-server kafka:9092 --group billing --rehearse --out reports',
     ],
     flags: [
-      flag(
-        '--from <file>',
-        'Saved output of --describe or consumerProgress, or a CSV of lags. Repeatable, and - is stdin',
-      )
+      flag('--from <file>', 'Saved output of a lag tool, a scrape or a CSV of lags. Repeatable, and - is stdin')
         .many()
         .not('--bootstrap-server', '--prometheus'),
       flag('--interval <time>', 'Time between readings that have no time of their own, such as 5m').with('--from'),
-      flag('--prometheus <url>', 'Read the lag history from the metrics of kafka_exporter or kafka-lag-exporter').not(
+      flag('--prometheus <url>', 'Read the lag history from the metrics of a lag exporter, Redpanda or RabbitMQ').not(
         '--bootstrap-server',
       ),
       flag('--period <time>', 'Time to read from Prometheus (default: 7d)').with('--prometheus'),
-      flag('--selector <labels>', 'Label matchers of one cluster, such as job="kafka"').with('--prometheus'),
-      flag('--topic <name>', 'Use only the readings of this topic').with('--from', '--prometheus'),
+      flag('--selector <labels>', 'Label matchers of one cluster, such as job="kafka"').with('--prometheus', '--from'),
+      flag('--topic <name>', 'Use only the readings of this topic or queue').with('--from', '--prometheus'),
       flag('--group <id>', 'The consumer group to measure (read-only), or to select from the readings'),
       flag('--bootstrap-server <servers>', 'Comma-separated HOST:PORT addresses of brokers').with('--group'),
       flag('--command-config <file>', 'Properties file with client settings, such as those for TLS and SASL').with(

@@ -12,6 +12,7 @@ const AGE_PER_OBSERVED_MAX = 200;
 /** The allowed change in seconds of age per second, which depends on the noise. */
 const DRIFT = { min: 0.005, max: 0.03 } as const;
 const JITTER_SECONDS = 2.5;
+const RISE_MIN = 1.005;
 /** An age that rose and then fell also fits a level line, but it scatters more. */
 const SCATTER_MAX = { ofAge: 0.15, ofSpan: 0.01 } as const;
 
@@ -35,5 +36,16 @@ export function delayOf(curves: readonly Curve[]): number | null {
   const isLevel = Math.abs(slope) <= Math.min(DRIFT.max, Math.max(DRIFT.min, JITTER_SECONDS / span, 3 * slopeError));
   const scatter = Math.min(SCATTER_MAX.ofAge * age, SCATTER_MAX.ofSpan * span);
   const isCertain = slopeError <= DRIFT.max && residual <= Math.max(JITTER_SECONDS, scatter);
-  return isLevel && isCertain && age >= DELAY_SECONDS_MIN && age <= AGE_PER_OBSERVED_MAX * span ? age : null;
+  // Over days, even a tiny slope adds up.
+  const isRising = slope > Math.max((2 * JITTER_SECONDS) / span, 3 * slopeError);
+  return isLevel && !isRising && isCertain && age >= DELAY_SECONDS_MIN && age <= AGE_PER_OBSERVED_MAX * span
+    ? age
+    : null;
+}
+
+/** Whether each quarter of these ages or lags, which span the whole history, is clearly above the one before it. */
+export function keepsRising(ages: readonly number[]): boolean {
+  if (ages.length < 4) return false;
+  const quarters = [0, 1, 2, 3].map((at) => median(ages.slice((at * ages.length) >> 2, ((at + 1) * ages.length) >> 2)));
+  return quarters.slice(1).every((age, before) => age > RISE_MIN * quarters[before]! + JITTER_SECONDS);
 }

@@ -17,7 +17,7 @@ const JUMP_RATIO = 10;
 const SLOWDOWN_RATIO = 2;
 const FROZEN_READINGS = 4;
 /** Events before these last readings are no news. */
-const RECENT_READINGS = 30;
+export const RECENT_READINGS = 30;
 /** A trend leaves out its first readings, so the one before it ends this much earlier. */
 const TREND_MARGIN = 1.25;
 

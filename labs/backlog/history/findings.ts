@@ -26,6 +26,7 @@ export type HistoryNoteKind =
   | 'no-assignment'
   | 'given-traffic'
   | 'measured-rate'
+  | 'retention-seen'
   | 'age-before-readings'
   | 'delay-topic';
 

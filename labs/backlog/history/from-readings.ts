@@ -7,8 +7,18 @@ import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { median } from '@mqlab/bench/measure/statistics.ts';
 import { RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import { assumedTopic, placedKeys, rateOfOneConsumer } from '../numbers.ts';
-import { mergedNotes, type Note, noteOn, type Sampled, type Situation, STANDSTILLS, type Stall } from '../situation.ts';
+import {
+  mergedNotes,
+  type Note,
+  noteOn,
+  RETENTION_SECONDS_DEFAULT,
+  type Sampled,
+  type Situation,
+  STANDSTILLS,
+  type Stall,
+} from '../situation.ts';
 import { errorOf } from './arrivals.ts';
+import { deletedOffsetsOf, retentionSeen } from './coverage.ts';
 import { eventsOfLags, eventsOfOffsets } from './events.ts';
 import { negligibleLag } from './lag-only.ts';
 import { type Additions, type Layout, layoutOf } from './layout.ts';
@@ -170,9 +180,15 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
   // These matter only if there are remedies.
   const assumed: Note[] = given.keys === null ? [{ kind: 'even-keys' }] : [];
   if (system === 'rocketmq') assumed.push({ kind: 'rocketmq' });
-  const retentionSeconds = given.retentionSeconds ?? (system === 'rocketmq' ? ROCKETMQ_RETENTION_SECONDS : null);
+  const retentionOf = (topic: string): number | null => {
+    if (given.retentionSeconds !== null) return given.retentionSeconds;
+    const seen = retentionSeen(readings, topic);
+    if (seen >= RETENTION_SECONDS_DEFAULT) return system === 'rocketmq' ? ROCKETMQ_RETENTION_SECONDS : null;
+    assumed.push({ kind: 'retention-seen', names: [topic], value: seen });
+    return seen;
+  };
   const read = [...Map.groupBy(tracks, ({ topic }) => topic)].flatMap(([name, own]) =>
-    partitionsOf(own, traffic.get(name), { ...given, retentionSeconds }, assumed),
+    partitionsOf(own, traffic.get(name), { ...given, retentionSeconds: retentionOf(name) }, assumed),
   );
   if (!isSingle && read.some(({ written }) => (written[0]?.[0] ?? 0) <= -seconds))
     assumed.push({ kind: 'age-before-readings' });
@@ -195,6 +211,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
   const arrivals = new Map(isReplaced ? [] : [...traffic].map(([name, each]) => [name, each.arrivals]));
   const delays = [...traffic].flatMap(([name, { delay }]) => (delay === null ? [] : [[name, delay] as const]));
   const consumers = counted ?? members.size - Number(members.has(null));
+  const isRebalancing = notes.some(({ kind }) => kind === 'during-rebalance');
   const relativeError = ({ rate, error, commitError }: Member): number => rate && ((error ?? 0) + commitError) / rate;
   return {
     backlog: { partitions, consumers, assignor: 'range' },
@@ -205,10 +222,14 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
       endedAtMs: endedAtMs ?? Date.now(),
       fetchedBytes: 0,
       offsetLag: Math.round(lagOf(read)),
-      deletedOffsets: 0,
+      deletedOffsets: deletedOffsetsOf(readings),
       freeDiskBytes: Infinity,
       stalls,
-      doubt: consumers === 0 ? null : doubtOf(read, partitions, stalls, notes, isSingle),
+      doubt: isRebalancing
+        ? 'rebalancing'
+        : consumers === 0
+          ? null
+          : doubtOf(read, partitions, stalls, notes, isSingle),
       errors: new Map([...members].map(([name, each]) => [name ?? '', relativeError(each)])),
       knownRetention: new Set(),
     },
@@ -230,7 +251,8 @@ function doubtOf(
   isSingle: boolean,
 ): Sampled['doubt'] {
   if (notes.some(({ kind }) => STANDSTILLS.includes(kind))) return null;
-  if (lagOf(partitions) === 0 && notes.some(({ kind }) => kind === 'lag-dropped')) return 'lag-vanished';
+  if (lagOf(partitions) === 0 && notes.some(({ kind }) => kind === 'lag-dropped' || kind === 'offsets-jumped'))
+    return 'lag-vanished';
   const isUnmeasured = partitions.some(
     ({ member, lag, consumeRate }) => member !== null && lag > 0 && consumeRate === 0,
   );

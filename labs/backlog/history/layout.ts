@@ -1,6 +1,7 @@
 /** Combines saved readings with the user's flags: which partitions count, and who reads them. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Given, type Note, noteOn } from '../situation.ts';
+import { isEmptyLog, omissionsOfReadings } from './coverage.ts';
 import type { Saved } from './findings.ts';
 import { hasRate, type KnownRates, withEnds } from './lag-only.ts';
 import type { Readings, Series } from './readings.ts';
@@ -23,14 +24,16 @@ export interface Layout extends Pick<Saved, 'hasOffsets' | 'hasRates' | 'hasPart
 /** A series that is missing in this many of the last readings no longer exists. */
 const GONE_READINGS = 5;
 
-function seriesOf({ times, series: all }: Readings, { partitions }: Additions, notes: Note[]): Series[] {
+function seriesOf({ times, system, series: all }: Readings, { partitions }: Additions, notes: Note[]): Series[] {
   const isPresent = ({ lags }: Series): boolean =>
     lags.subarray(-GONE_READINGS).some(Number.isFinite) &&
     lags.filter(Number.isFinite).length >= Math.min(2, times.length);
   const series = all.filter(isPresent);
   if (series.length === 0)
     throw new UsageError('The readings show no lag of any partition. A group has none before it commits an offset');
-  notes.push(...noteOn('no-lag', all.filter((each) => !isPresent(each)).map(seriesName)));
+  notes.push(...noteOn('no-lag', all.filter((each) => !isPresent(each) && !isEmptyLog(each)).map(seriesName)));
+  if (partitions !== null && system === 'rabbitmq')
+    throw new UsageError('--partitions cannot be used with the queues of RabbitMQ');
   if (partitions !== null && series.length === 1 && series[0]!.partition === null) {
     notes.push({ kind: 'even-partitions' });
     return divided(series[0]!, partitions);
@@ -41,20 +44,24 @@ function seriesOf({ times, series: all }: Readings, { partitions }: Additions, n
   );
 }
 
-/** A topic that no member reads has offsets from an earlier subscription. */
+/** A topic that no member reads has offsets from an earlier subscription, or its consumers have stopped. */
 function subscribed(drafts: readonly Draft[], notes: Note[]): readonly Draft[] {
   const read = new Set(drafts.flatMap(({ member, topic }) => (member === null ? [] : topic)));
   if (read.size === 0) return drafts;
-  const others = drafts.flatMap(({ topic, name }) => (read.has(topic) ? [] : name));
-  notes.push(...noteOn('unassigned', others));
+  const others = drafts.filter(({ topic }) => !read.has(topic));
+  const waiting = others.filter(({ lags, partition }) => lags.at(-1)! > (partition === null ? 0 : 1));
+  const namesOf = (own: readonly Draft[]): string[] => own.map(({ name }) => name);
+  notes.push(...noteOn('unassigned', namesOf(others)), ...noteOn('no-consumer', namesOf(waiting)));
   return drafts.filter(({ topic }) => read.has(topic));
 }
 
 export function layoutOf(readings: Readings, given: Additions): Layout {
   const { times } = readings;
-  const notes: Note[] = [];
+  const notes: Note[] = omissionsOfReadings(readings);
   const series = seriesOf(readings, given, notes);
   const hasPartitions = series.every(({ partition }) => partition !== null);
+  if (readings.system === 'rabbitmq' && (given.consumers || given.consumeRate))
+    throw new UsageError('For RabbitMQ, give the speed of all consumers of a queue, with --consume-rate');
   if (!hasPartitions && (given.consumers || given.consumeRate))
     throw new UsageError(
       'The readings do not show the partitions, which the speed or the number of consumers needs. Add --partitions',
@@ -64,7 +71,9 @@ export function layoutOf(readings: Readings, given: Additions): Layout {
     throw new UsageError('--consume-rate cannot be used with readings whose offsets show that rate');
   // Clients that call assign() commit offsets without being members.
   const isMoving =
-    hasOffsets && series.some(({ ends, lags }) => ends!.at(-1)! - lags.at(-1)! > ends!.at(-2)! - lags.at(-2)!);
+    hasOffsets &&
+    !readings.hasLostMembers &&
+    series.some(({ ends, lags }) => ends!.at(-1)! - lags.at(-1)! > ends!.at(-2)! - lags.at(-2)!);
   const hasMembers =
     given.consumers === null &&
     (series.some(({ member }) => member) || (series.every(({ member }) => member === null) && !isMoving));

@@ -38,6 +38,7 @@ export const UNKNOWN_MEMBER: Member = {
 const MOVE_MIN = 1e-3;
 /** A client turns to its next partition after a fetch of 1 MiB, which rarely has more records. */
 const TURN_RECORDS_MAX = 100_000;
+const IN_FLIGHT_MIN = 20;
 const LEVEL_READINGS_MIN = 6;
 /** The variation of a level lag, relative to its mean. */
 const LEVEL_SHARE_MAX = 0.15;
@@ -135,7 +136,19 @@ export function memberOfLags(times: Float64Array, own: readonly Track[], negligi
   const later = lags.slice(last >> 1);
   const isLevel = lags.length >= LEVEL_READINGS_MIN && [lags, later].every((each) => hasLevel(each, noise));
   const least = isLevel ? later.reduce((low, [, lag]) => Math.min(low, lag), Infinity) : lags[last]![1];
-  const keepsUp = least <= (isLevel ? Math.max(POLL_RECORDS * own.length, noise / 4) : negligible * own.length);
+  // Messages that the consumers hold are no backlog, unless they pile up.
+  const isInFlight = own.every(
+    (each) =>
+      each.isDelivered &&
+      each.lags[last]! <
+        Math.max(
+          IN_FLIGHT_MIN,
+          largest(lags.slice(0, last), ([, lag]) => lag),
+        ) &&
+      each.lags[last]! <= POLL_RECORDS,
+  );
+  const keepsUp =
+    isInFlight || least <= (isLevel ? Math.max(POLL_RECORDS * own.length, noise / 4) : negligible * own.length);
   return { ...UNKNOWN_MEMBER, rate: rate < MOVE_MIN ? 0 : rate, error, seconds, keepsUp, isLevel };
 }
 

@@ -1,4 +1,5 @@
 /** The lag of one consumer group over time. Pasted output, exported tables and Prometheus all become this. */
+import type { Omission } from '../omissions.ts';
 
 /** The arrays are in the order of `Readings.times`. NaN is a missing value. */
 export interface Series {
@@ -16,11 +17,15 @@ export interface Series {
   readonly lags: Float64Array;
   /** The log end offsets, or null if the source has none. The committed offset is this minus the lag. */
   readonly ends: Float64Array | null;
+  /** The log start offsets, if the source has them. */
+  readonly starts?: Float64Array;
+  /** Whether all that remains in a queue of RabbitMQ is already at its consumers. */
+  readonly isDelivered?: boolean;
 }
 
 /** Invariant: no record counts in two series. */
 export interface Readings {
-  readonly system: 'kafka' | 'rocketmq';
+  readonly system: 'kafka' | 'rocketmq' | 'rabbitmq';
   readonly group: string | null;
   /** In seconds, strictly ascending. There is at least one. */
   readonly times: Float64Array;
@@ -28,8 +33,12 @@ export interface Readings {
   readonly endedAtMs: number | null;
   /** kafka_exporter counts the members, but does not name them. */
   readonly memberCount?: number;
+  /** Whether the group had members shortly before a last reading without any. */
+  readonly hasLostMembers?: boolean;
   readonly series: readonly Series[];
-  /** What was left out or assumed while reading, as sentences. */
+  /** What the source says is missing. `coverage.ts` adds what the series themselves show. */
+  readonly omissions?: readonly Omission[];
+  /** What was assumed while reading, or skipped without harm, as sentences. */
   readonly remarks: readonly Readonly<Record<'en' | 'zh', string>>[];
 }
 

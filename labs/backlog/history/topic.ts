@@ -3,7 +3,7 @@ import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { indexAfter, sum, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
 import { type Arrivals, arrivalsOf } from './arrivals.ts';
 import { type Curve, fitOf, increaseOf, listOf, spanOf } from './curve.ts';
-import { delayOf } from './delay.ts';
+import { delayOf, keepsRising } from './delay.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
 
 export interface Traffic {
@@ -15,6 +15,7 @@ export interface Traffic {
 
 const AGE_POINTS = 16;
 const DELAY_READINGS = 60;
+const HISTORY_AGES = 200;
 
 /** Needs two readings. */
 export function trafficOf(times: Float64Array, own: readonly Track[], horizonSeconds: number): Traffic {
@@ -30,7 +31,7 @@ export function trafficOf(times: Float64Array, own: readonly Track[], horizonSec
   const total = sum(found, ({ weight }) => weight);
   return {
     arrivals,
-    delay: delayOf(found.map(({ ages }) => ages)),
+    delay: found.some(({ isRising }) => isRising) ? null : delayOf(found.map(({ ages }) => ages)),
     partitions: found.map(({ weight, written }) => ({
       produceRate: weight && (arrivals.rate * weight) / total,
       written,
@@ -39,10 +40,13 @@ export function trafficOf(times: Float64Array, own: readonly Track[], horizonSec
 }
 
 /** Before the first reading, records are assumed to have arrived at the mean rate of the readings. */
-function agesOf(track: Track, ends: Curve): { readonly written: Point[]; readonly ages: Point[] } {
+function agesOf(
+  track: Track,
+  ends: Curve,
+): { readonly written: Point[]; readonly ages: Point[]; readonly isRising: boolean } {
   const last = ends.length - 1;
   const [lag, [start, firstEnd]] = [track.lags[last]!, ends[0]!];
-  if (lag <= 1) return { written: [], ages: [] };
+  if (lag <= 1) return { written: [], ages: [], isRising: false };
   const rate = increaseOf(ends, spanOf(ends)) / spanOf(ends);
   const byOffset = ends.map(([time, offset]): Point => [offset, time]);
   const timeOf = (offset: number): number =>
@@ -52,11 +56,14 @@ function agesOf(track: Track, ends: Curve): { readonly written: Point[]; readonl
   const count = Math.min(needed, Math.max(3, ends.length >> 1), ends.length);
   const stride = Math.ceil(count / DELAY_READINGS);
   const recent = listOf(Math.floor(count / stride), (ago) => last - ago * stride);
+  const ageAt = (at: number): number => ends[at]![0] - timeOf(committedAt(track, at));
+  const spread = Math.min(ends.length, HISTORY_AGES);
   return {
     written: listOf(AGE_POINTS + 1, (at) => (lag * at) / AGE_POINTS).map((n) => [
       timeOf(committedAt(track, last) + n),
       n,
     ]),
-    ages: recent.map((at) => [ends[at]![0], ends[at]![0] - timeOf(committedAt(track, at))]),
+    ages: recent.map((at) => [ends[at]![0], ageAt(at)]),
+    isRising: keepsRising(listOf(spread, (at) => ageAt(Math.round((at * last) / (spread - 1))))),
   };
 }

@@ -12,6 +12,7 @@ export interface Track {
   readonly name: string;
   readonly member: string | null;
   readonly isReassigned?: boolean;
+  readonly isDelivered?: boolean;
   readonly lags: Float64Array;
   readonly ends: Float64Array;
 }
@@ -59,6 +60,7 @@ export function draftsOf(times: Float64Array, series: readonly Series[], consume
           partition: each.partition,
           name,
           isReassigned: each.isReassigned,
+          isDelivered: each.isDelivered,
           member: consumers === null ? (each.member ?? null) : consumers === 0 ? null : assumed,
           lags: filled(times, each.lags),
           ends: each.ends?.some(Number.isFinite) ? filled(times, each.ends) : null,

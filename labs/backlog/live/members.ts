@@ -4,7 +4,7 @@ import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { type Note, noteOn, type Stall } from '../situation.ts';
 import { type Commits, commitsOf } from './commits.ts';
-import { hasMoved, type Poll, positionOf, type Sample, spanOf } from './sample.ts';
+import { hasMoved, isBehind, type Poll, positionOf, type Sample, spanOf } from './sample.ts';
 import type { Records } from './sample-records.ts';
 import { type Speed, type Speeds, speedsOf } from './speeds.ts';
 import { COMMIT_SECONDS, mayBeDone, POLL_RECORDS, silenceLimit, stallOf, type Wait, waitOf } from './stalls.ts';
@@ -99,7 +99,9 @@ function assignmentOf(sample: Sample): { assignment: (readonly [string | null, r
   const nameAt = (at: number): string => keyOf(places[at]!);
   if (owners.some((owner) => owner !== null)) {
     byOwner.delete(null);
-    return { assignment: [...byOwner], notes: noteOn('unassigned', unowned.map(nameAt)) };
+    const waiting = unowned.filter((at) => isBehind(polls.at(-1)!, polls.at(-1)!, at));
+    const notes = [...noteOn('unassigned', unowned.map(nameAt)), ...noteOn('no-consumer', waiting.map(nameAt))];
+    return { assignment: [...byOwner], notes };
   }
   if (!unowned.some((at) => hasMoved(polls[0]!, polls.at(-1)!, at))) return { assignment: [...byOwner], notes: [] };
   const isParallel = commitsOf(sample, unowned, () => 1).steady.length > 1;
@@ -224,7 +226,15 @@ function partitionNotes(group: Group, partitions: readonly PartitionState[], com
   const [first, last, span] = [sample.polls[0]!, sample.polls.at(-1)!, spanOf(sample)];
   const nameOf = ({ at }: PartitionState): string => keyOf(sample.places[at]!);
   const old = partitions.filter(({ wait }) => wait.stillSeconds === span);
+  const idle = partitions.filter(({ lag }) => lag === 0);
+  const lacksCommit = ({ at }: PartitionState): boolean => Number.isNaN(last.committed[at]) && isBehind(last, last, at);
+  const lostRecords = ({ at }: PartitionState): boolean =>
+    sample.polls.some(({ starts, committed }) => starts[at]! > committed[at]! + 1);
   const notes = [
+    ...noteOn('no-commit', old.filter((each) => each.lag === 0 && lacksCommit(each)).map(nameOf)),
+    ...noteOn('below-log-start', idle.filter(lostRecords).map(nameOf)),
+    ...noteOn('beyond-log-end', idle.filter(({ at }) => last.committed[at]! > last.ends[at]! + 1).map(nameOf)),
+    ...noteOn('log-reset', partitions.filter(({ at }) => last.ends[at]! < first.ends[at]!).map(nameOf)),
     ...noteOn('uncommitted', old.filter(({ at, lag }) => lag > 0 && Number.isNaN(last.committed[at])).map(nameOf)),
     ...noteOn('ignored', old.filter(({ lag }) => lag === 0).map(nameOf)),
   ];

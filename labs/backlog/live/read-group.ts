@@ -99,6 +99,7 @@ function situationOfSample(
     notes: mergedNotes([
       ...(rebalances > 0 ? [{ kind: 'rebalanced', value: spanOf(sample) } as const] : []),
       ...notes,
+      ...noteOn('missing-partition', sample.added),
       ...past.notes,
       ...members.flatMap((member) => member.notes),
       ...recordNotes(sample, records, states, given),

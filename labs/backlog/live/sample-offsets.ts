@@ -46,6 +46,7 @@ export async function sampleOffsets({ admin, clock }: Source, watch: Watch): Pro
     partitions.map(({ index }) => ({ topic: name, partition: index })),
   );
   const keys = places.map(keyOf);
+  const initial = new Set([...keys, ...description.members.flatMap(({ partitions }) => partitions.map(keyOf))]);
   const offsets = async (at: 'earliest' | 'latest', isStable = false): Promise<Float64Array> => {
     const found = await admin.listOffsetsEach(
       places.map(({ topic, partition }) => ({ topic, partition, at })),
@@ -98,6 +99,7 @@ export async function sampleOffsets({ admin, clock }: Source, watch: Watch): Pro
         polls,
         stable,
         owners,
+        added: members.flatMap(({ partitions }) => partitions.map(keyOf)).filter((key) => !initial.has(key)),
         members: members.length,
         assignor,
         rebalances,

@@ -19,6 +19,8 @@ export interface Sample {
   readonly stable: Float64Array;
   /** The name of each partition's member. */
   readonly owners: readonly (string | null)[];
+  /** The partitions that were assigned during the sample, and are not among its places. */
+  readonly added: readonly string[];
   readonly members: number;
   readonly assignor: string;
   readonly rebalances: number;

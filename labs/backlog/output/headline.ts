@@ -4,8 +4,9 @@ import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { losesTombstones } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { produceRateOf, utilizationOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
-import type { Forecast } from '../forecast.ts';
+import { type Forecast, isRabbitMq } from '../forecast.ts';
 import { WARNINGS } from '../history/findings.ts';
+import { OMISSIONS, omissionsOf } from '../omissions.ts';
 import type { Note, NoteKind } from '../situation.ts';
 import { noteText, sentences } from './facts.ts';
 import { isLevel, trafficCaveats } from './history.ts';
@@ -13,6 +14,7 @@ import type { Words } from './words.en.ts';
 
 /** These notes are not repeated below the answer. */
 export const IN_HEADLINE: readonly NoteKind[] = [
+  ...OMISSIONS,
   ...WARNINGS,
   'not-consuming',
   'age-in-minutes',
@@ -31,17 +33,21 @@ export function headline(forecast: Forecast, words: Words): string {
   const isOneOfMany = history?.saved?.hasRates === false && backlog.partitions.length > 1;
   const waiting = noteOf(forecast, 'waiting')?.names ?? [];
   const ignored = (noteOf(forecast, 'ignored') ?? noteOf(forecast, 'no-lag'))?.names?.length ?? 0;
+  const omissions: readonly Note[] = omissionsOf(forecast);
+  const others = notes.filter((note) => IN_HEADLINE.includes(note.kind) && !omissions.includes(note));
   return sentences(
     words,
     statusText(forecast, words),
+    ...omissions.map((note) => noteText(note, words)),
+    forecast.withheld === 'draining' && words.omitted.rest(forecast.current.seconds),
     isOneOfMany && slowest && words.history.decidedBy(nameOf(slowest[0]!.partition!)),
     repair && words.history.slow(words.list(repair.members.map(({ member }) => member))),
-    ...notes.filter(({ kind }) => IN_HEADLINE.includes(kind)).map((note) => noteText(note, words)),
+    ...others.map((note) => noteText(note, words)),
     reversalText(forecast, words),
     ...trafficCaveats(forecast, words),
     status === 'draining' && waiting.length > 0 && words.unlessStuck(words.list(waiting)),
-    ignored > 0 && words.without(ignored),
-    status === 'draining' && loss && words.losesFirst,
+    ignored > 0 && omissions.length === 0 && words.without(ignored),
+    (forecast.withheld ?? status) === 'draining' && loss && words.losesFirst,
     status === 'draining' && forecast.compaction.some(losesTombstones) && words.losesTombstones,
     status === 'draining' && forecast.current.rateLimit !== null && words.withRateLimit,
     rangeText(forecast, words),
@@ -61,6 +67,7 @@ function reversalText(forecast: Forecast, words: Words): string | false {
     const most = largest(current.consumers, (each) => utilizationOf(each.map((load) => ({ ...load, produceRate }))));
     return words.neverFrom(1 / most);
   }
+  if (isRabbitMq(forecast)) return false;
   if (noteOf(forecast, 'even-partitions') || forecast.history?.saved?.hasPartitions === false)
     return words.history.hidesSkew;
   const isEven = noteOf(forecast, 'even-keys') !== undefined && !forecast.sampled?.seconds;
@@ -99,6 +106,6 @@ function statusText(forecast: Forecast, words: Words): string {
     case 'no-members':
       return words.noMembers(group);
     case 'unknown':
-      return words.doubts[sampled!.doubt!](group, sampled!.seconds);
+      return sampled!.doubt ? words.doubts[sampled!.doubt](group, sampled!.seconds) : words.omitted.withheld(group);
   }
 }

@@ -33,6 +33,8 @@ const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => 
     `Used the speed in the readings where they show it: ${about(1000 / rate)} ms per record.`,
   rocketmq: () =>
     "The names are Kafka's. In RocketMQ, a partition is a queue, and n in-memory queues mean n times the consumer's threads. The retention is fileReservedTime, assumed to be 48 h without --retention.",
+  'retention-seen': (topics, seconds) =>
+    `The log start offset of ${topics} moves, so assumed a retention of ${time(seconds)} (--retention). The cause can also be retention.bytes.`,
   'age-before-readings': () => 'For the age of older records, assumed the same produce rate before the first reading.',
   'delay-topic': (topics) => `That leaves out ${topics}, whose lag has a constant age, as on a delay topic.`,
 };
@@ -45,6 +47,8 @@ export const historyEn = {
     'If the consumers do not wait on purpose, they have no spare capacity. --remedy queues then compares the remedies.',
   slow: (members: string) => `Much slower than the other members: ${members}.`,
   level: 'The lag is about level. On a delay topic, or if it equals a few seconds of traffic, it needs no remedy.',
+  risen: (from: number, to: number, seconds: number) =>
+    `The lag rose from ${count(from)} to ${count(to)} in ${time(seconds)}, so the consumers have no spare capacity.`,
   short: (seconds: number) => `The history of ${time(seconds)} is too short to show a daily cycle.`,
   lagAlone: 'The lag alone hides the spare capacity of quiet hours, so the drain can be much faster.',
   keepsPace: (group: string) => `${group} keeps pace, but never catches up at these rates.`,
@@ -89,6 +93,8 @@ export const historyEn = {
 
   secondReading:
     'A second reading, five minutes later, adds both rates, stuck partitions, the drain time and the remedies: --from FIRST --from SECOND --interval 5m.',
+  secondListing: 'A second reading, five minutes later, adds the drain time: --from FIRST --from SECOND --interval 5m.',
+  noRemedies: 'For RabbitMQ, mqlab sizes no remedies. For one queue alone, add --topic.',
   laterReading: 'Add a reading at least five minutes later. A working consumer commits within that time.',
   needs: (flags: readonly string[]) => `To check the retention and size the remedies, add ${flags.join(' and ')}.`,
   noSteps: 'mqlab has steps and commands only for Kafka.',

@@ -28,6 +28,8 @@ export const historyZh: typeof historyEn = {
     'measured-rate': (_, rate) => `能从读数算出速度的成员以读数为准：每条 ${about(1000 / rate)} ms。`,
     rocketmq: () =>
       '这里用的是 Kafka 的术语：分区对应 RocketMQ 的队列，n 个内存队列相当于把消费线程数加到 n 倍。保留时间即 fileReservedTime，没有给出 --retention 时按 48 小时计算。',
+    'retention-seen': (topics, seconds) =>
+      `${topics} 的日志起始 offset 在前移，据此假设保留时间为 ${time(seconds)}（--retention），原因也可能是 retention.bytes。`,
     'age-before-readings': () => '推算消息等了多久时，假设第一次读数之前的生产速率也一样。',
     'delay-topic': (topics) => `${topics} 的消费延迟固定不变，像是延迟队列，未计入。`,
   },
@@ -35,6 +37,7 @@ export const historyZh: typeof historyEn = {
   notOnPurpose: '如果不是有意延迟，说明消费能力已经没有余量，加 --remedy queues 可以对比各方案。',
   slow: (members) => `${members} 明显比其他成员慢。`,
   level: '积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则不用处理。',
+  risen: (from, to, seconds) => `${time(seconds)}内积压从 ${count(from)} 涨到了 ${count(to)}，消费能力已经没有余量。`,
   short: (seconds) => `历史只有 ${time(seconds)}，看不出每天的高峰和低谷。`,
   lagAlone: '只看积压量看不出低谷时有多少余量，实际可能快得多。',
   keepsPace: (group) => `${group}跟得上新消息，但按目前的速率消化不了积压。`,
@@ -77,6 +80,8 @@ export const historyZh: typeof historyEn = {
 
   secondReading:
     '五分钟后再取一次读数，就能得到生产和消费速率、卡住的分区、消化时间和处理方案：--from 第一次 --from 第二次 --interval 5m。',
+  secondListing: '五分钟后再取一次读数，就能得到消化时间：--from 第一次 --from 第二次 --interval 5m。',
+  noRemedies: 'RabbitMQ 不提供方案估算。如果只看一个队列，请加 --topic。',
   laterReading: '至少隔五分钟再补一次读数，正常的消费者在这段时间内会提交。',
   needs: (flags) => `要检查过期风险并估算各方案，请加上 ${flags.join(' 和 ')}。`,
   noSteps: '操作步骤和命令只支持 Kafka。',

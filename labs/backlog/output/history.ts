@@ -4,9 +4,12 @@ import { lagOf, produceRateOf, utilizationOf } from '@mqlab/bench/capacity/drain
 import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
-import type { Forecast } from '../forecast.ts';
+import { type Forecast, isRabbitMq } from '../forecast.ts';
 import type { Arrivals } from '../history/arrivals.ts';
+import { keepsRising } from '../history/delay.ts';
 import { trendOf } from '../history/trend.ts';
+import { POLL_RECORDS } from '../live/stalls.ts';
+import { omissionsOf } from '../omissions.ts';
 import { hidesCapacity } from '../range.ts';
 import { type Fact, sentences } from './facts.ts';
 import { NAMES_SHOWN_MAX } from './quantities.ts';
@@ -14,6 +17,7 @@ import type { Words } from './words.en.ts';
 
 /** Of the consume rate. */
 const LEVEL_SHARE = 0.02;
+const RISEN_RATIO = 1.5;
 const NOTABLE_SHARE = 0.05;
 /** A longer drain depends on the time of day. */
 const LONG_SECONDS = 2 * 3600;
@@ -58,7 +62,12 @@ export function isLevel({ slowest, range }: Forecast, share: number): boolean {
 export function trafficCaveats(forecast: Forecast, words: Words): (string | false)[] {
   const { status, history, current, sampled } = forecast;
   if (history === undefined || !['draining', 'never', 'no-members'].includes(status)) return [];
-  if (isLevel(forecast, LEVEL_SHARE)) return [words.history.level];
+  if (isLevel(forecast, LEVEL_SHARE)) {
+    const lags = history.saved?.lags.map(([, lag]) => lag) ?? [];
+    const hasRisen = keepsRising(lags) || lags.at(-1)! > RISEN_RATIO * lags[0]! + POLL_RECORDS;
+    if (status === 'never' && hasRisen) return [words.history.risen(lags[0]!, lags.at(-1)!, history.seconds)];
+    return [omissionsOf(forecast).length === 0 && words.history.level];
+  }
   const arrivals = unsteadyTopics(forecast)[0]?.[1];
   const observed = Math.max(history.seconds, sampled!.seconds);
   const isLong = observed > 0 && status !== 'no-members' && current.seconds > LONG_SECONDS;
@@ -113,7 +122,11 @@ function skewText({ backlog: { partitions }, history, status }: Forecast, words:
   return sentences(
     words,
     words.history.skew(nameOf(most), most.lag, most.lag / lag, ratio < SKEW_RATIO_MIN ? null : ratio),
-    saved.hasMembers && member !== null && members.length > 1 && words.history.memberShare(member, lagOf(own) / lag),
+    saved.hasMembers &&
+      saved.hasPartitions &&
+      member !== null &&
+      members.length > 1 &&
+      words.history.memberShare(member, lagOf(own) / lag),
   );
 }
 
@@ -130,10 +143,17 @@ export function repairFacts({ repair, advice }: Forecast, words: Words): Fact[] 
 }
 
 /** What would make the answer complete. */
-export function missingInput({ history, status, sampled, advice }: Forecast, words: Words): string | null {
+export function missingInput(forecast: Forecast, words: Words): string | null {
+  const { history, status, withheld, sampled, advice, backlog } = forecast;
   const saved = history?.saved;
+  if (withheld !== null) {
+    const hasOthers = omissionsOf(forecast).some(({ kind }) => kind === 'no-consumer');
+    const hasTopics = hasOthers || backlog.partitions.some(({ topic }, _, all) => topic !== all[0]!.topic);
+    return sentences(words, words.omitted.next, Boolean(saved) && hasTopics && words.omitted.orTopic);
+  }
   if (status === 'delayed') return words.history.notOnPurpose;
   if (!saved || status === 'caught-up' || sampled!.doubt === 'lag-vanished') return null;
+  if (isRabbitMq(forecast)) return saved.lags.length === 1 ? words.history.secondListing : words.history.noRemedies;
   if (saved.lags.length === 1 && advice === null) return words.history.secondReading;
   if (status === 'unknown' || sampled!.stalls.some(({ cause }) => cause === 'no-commit'))
     return words.history.laterReading;

@@ -6,8 +6,9 @@ import { lagOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { keylessLagShare, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Loss } from '@mqlab/bench/capacity/drain/retention.ts';
-import { memberOf } from '../forecast.ts';
+import { isRabbitMq, memberOf } from '../forecast.ts';
 import type { History } from '../history/findings.ts';
+import { omissionsOf } from '../omissions.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
 import { procedureOf } from '../remedy/procedure.ts';
 import { noteText } from './facts.ts';
@@ -83,12 +84,19 @@ export function answerJson(view: View, rehearsal: Rehearsal | null): object {
     headline: headline(forecast, words),
     drainSeconds: status === 'unknown' || status === 'delayed' ? null : finite(current.seconds),
     drainSecondsRange: forecast.range?.map(finite) ?? null,
+    leftOut: omissionsOf(forecast).map((note) => ({
+      kind: note.kind,
+      names: note.names ?? [],
+      text: noteText(note, words),
+    })),
+    partialDrainSeconds: forecast.withheld === 'draining' ? finite(current.seconds) : null,
     delaySeconds: status === 'delayed' ? finite(Math.max(...history!.delays.values())) : null,
     lag: history?.saved ? sampled!.offsetLag : Math.round(lagOf(backlog.partitions)),
     producedPerSecond: produced && finite(produced),
     consumedPerSecond: consumed && finite(consumed),
     partitions: history?.saved?.hasPartitions === false ? null : backlog.partitions.length,
-    consumers: history?.saved?.hasMembers === false && advice === null ? null : backlog.consumers,
+    consumers:
+      isRabbitMq(forecast) || (history?.saved?.hasMembers === false && advice === null) ? null : backlog.consumers,
     consumersToKeepUp: forecast.consumersNeeded,
     slowest: slowest && {
       member: memberOf(slowest),

@@ -8,7 +8,8 @@ import { type CompactionRisk, losesTombstones } from '@mqlab/bench/capacity/drai
 import { lagOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { LongerRetention } from '@mqlab/bench/capacity/drain/retention.ts';
-import type { Forecast } from '../forecast.ts';
+import { type Forecast, isRabbitMq } from '../forecast.ts';
+import { omissionsOf } from '../omissions.ts';
 import { compactionDuring, isKafka, mayReset, withoutValidOffset } from '../remedy/safeguards.ts';
 import type { NoteKind } from '../situation.ts';
 import { partitionText, sentences } from './facts.ts';
@@ -25,10 +26,13 @@ export function lossText(forecast: Forecast, words: Words): string {
   const isRead = behind.every(({ topic }) => topic.compaction !== undefined && sampled?.knownRetention.has(topic.name));
   const [tombstones, tiered] = [compaction.filter(losesTombstones), behind.filter(({ topic }) => topic.isTiered)];
   const isSafe = loss === null && compaction.length === 0;
+  const isPartial = omissionsOf(forecast).length > 0;
+  const mayPromise = isSafe && !isPartial && !isUnchecked && !sampled?.deletedOffsets;
   return sentences(
     words,
-    isUnchecked ? words.lossUnchecked : isSafe && (isRead ? words.noLoss : words.noLossAssumed),
-    status === 'unknown' && !isSafe && words.ifStill,
+    isUnchecked ? words.lossUnchecked : isPartial && isSafe && words.omitted.retention,
+    mayPromise && (isRead ? words.noLoss : words.noLossAssumed),
+    Boolean(sampled?.doubt) && !isSafe && words.ifStill,
     loss && words.loss(loss, partitionText(forecast, loss.partition, words)),
     loss && (status === 'draining' || status === 'never') && words.lossIfLatest(loss.recordsIfLatest),
     tombstones.length > 0 &&
@@ -69,7 +73,7 @@ export function firstText(forecast: Forecast, words: Words): string {
     words,
     retention.length > 0 && raiseText(forecast, retention, words),
     risks.length > 0 && delayText(risks, words),
-    mayReset(forecast) && isKafka(forecast) && words.resetFirst,
+    mayReset(forecast) && isKafka(forecast) && !isRabbitMq(forecast) && words.resetFirst,
     invalid.length > 0 && words.wouldSkip(words.list(invalid.map(nameOf)), lagOf(invalid)),
   );
 }

@@ -13,10 +13,11 @@ export function stateFacts(forecast: Forecast, words: Words): Fact[] {
   const { partitions, consumers } = backlog;
   const { labels } = words;
   const saved = forecast.history?.saved;
-  const records = saved || status === 'caught-up' ? (sampled?.offsetLag ?? 0) : lagOf(partitions);
+  const records =
+    saved || (forecast.withheld ?? status) === 'caught-up' ? (sampled?.offsetLag ?? 0) : lagOf(partitions);
   const lag = sentences(
     words,
-    saved && !saved.hasMembers && advice === null
+    saved && !(saved.hasMembers && saved.hasPartitions) && advice === null
       ? words.history.lag(records, saved.hasPartitions ? partitions.length : null)
       : words.lag(records, partitions.length, consumers),
     advice !== null && consumers > current.consumers.length && words.idle(consumers - current.consumers.length),

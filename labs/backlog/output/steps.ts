@@ -2,7 +2,7 @@
 import { longerRetention, type Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
-import type { Forecast } from '../forecast.ts';
+import { type Forecast, isRabbitMq } from '../forecast.ts';
 import type { Action, Routing, Start } from '../remedy/actions.ts';
 import { procedureOf } from '../remedy/procedure.ts';
 import { compactionDuring, isEmpty, isKafka } from '../remedy/safeguards.ts';
@@ -30,7 +30,7 @@ const step = (text: string, ...commands: string[]): Step => ({ text, commands })
 export const planSteps = (view: View): Step[] => remedySteps(view, view.forecast.plan);
 
 export function remedySteps(view: View, remedy: Remedy | null): Step[] {
-  if (!isKafka(view.forecast)) return [step(view.words.history.noSteps)];
+  if (!isKafka(view.forecast) || isRabbitMq(view.forecast)) return [step(view.words.history.noSteps)];
   return procedureOf(view.forecast, remedy).actions.flatMap((action) =>
     action.kind === 'start'
       ? startSteps(view, action, remedy)

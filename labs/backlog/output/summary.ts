@@ -6,6 +6,7 @@ import { consumeRateFor } from '@mqlab/bench/capacity/drain/drain.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { keylessLagShare, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Forecast } from '../forecast.ts';
+import { omissionsOf } from '../omissions.ts';
 import type { Rehearsal } from '../rehearsal/rehearse.ts';
 import { startsOf } from '../remedy/actions.ts';
 import { procedureOf } from '../remedy/procedure.ts';
@@ -28,6 +29,7 @@ export const remedyTitle = (
 
 export function remedyRows(forecast: Forecast, words: Words): string[][] {
   const { remedies } = forecast.advice!;
+  const isPartial = omissionsOf(forecast).length > 0;
   return remedies.map((remedy) => {
     const { name, size, seconds, loss, callsPerSecond, limit } = remedy;
     const { order, duplicates } = procedureOf(forecast, remedy);
@@ -36,7 +38,7 @@ export function remedyRows(forecast: Forecast, words: Words): string[][] {
     return [
       name === 'consumers' && size === remedies[0]!.size ? words.moreConsumers : remedyTitle(remedy, words),
       words.time(seconds),
-      loss === null && isCompacted ? words.compacted : expired,
+      loss === null && isCompacted ? words.compacted : loss === null && isPartial ? '?' : expired,
       about(callsPerSecond),
       words.orders[order],
       words.duplicates[duplicates],

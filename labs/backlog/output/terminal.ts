@@ -23,7 +23,7 @@ export function answerText(view: View, showsFlags: boolean): string {
   const notes = noteTexts(forecast, words);
   const closing = [...repairFacts(forecast, words), ...adviceFacts(forecast, words), ...missingFacts(forecast, words)];
   if (notes.length > 0) closing.push([words.labels.notes, sentences(words, ...notes)]);
-  if (showsFlags && forecast.plan !== null) closing.push([words.labels.next, words.next]);
+  if (showsFlags && forecast.plan !== null && forecast.withheld === null) closing.push([words.labels.next, words.next]);
   return [
     `${paragraph(visibleName(headline(forecast, words)))}\n${factsText(stateFacts(forecast, words), words)}`,
     forecast.advice && table(words.columns, remedyRows(forecast, words)),

@@ -1,12 +1,14 @@
 /** The English text of `mqlab backlog`. It is plain text, which the report escapes. */
 import type { NoteKind } from '../situation.ts';
 import { historyEn } from './history-words.en.ts';
+import { omissionEn } from './omission-words.en.ts';
 import { about, count, NAMES_SHOWN_MAX, percent } from './quantities.ts';
 import { remedyEn } from './remedy-words.en.ts';
 import { counted, time, units } from './units.en.ts';
 
 const notes: Readonly<Record<NoteKind, (names: string, value: number) => string>> = {
   ...historyEn.notes,
+  ...omissionEn.notes,
   'rate-from-age': (_, rate) =>
     `Assumed that ${about(rate)} records/s keep arriving, as during --lag (--messages-per-second).`,
   'age-in-minutes': (text, n) => `Read --lag ${text} as ${n} minutes. For ${n} million records, use --records ${n}M.`,
@@ -59,6 +61,7 @@ export const en = {
   ...remedyEn,
   language: 'en' as 'en' | 'zh',
   history: historyEn,
+  omitted: omissionEn,
   units,
   time,
   notes,

@@ -1,6 +1,7 @@
 /** The Chinese text of `mqlab backlog`. */
 
 import { historyZh } from './history-words.zh.ts';
+import { omissionZh } from './omission-words.zh.ts';
 import { about, count, NAMES_SHOWN_MAX, percent } from './quantities.ts';
 import { remedyZh } from './remedy-words.zh.ts';
 import { messages, time, units } from './units.zh.ts';
@@ -10,10 +11,12 @@ export const zh: Words = {
   ...remedyZh,
   language: 'zh',
   history: historyZh,
+  omitted: omissionZh,
   units,
   time,
   notes: {
     ...historyZh.notes,
+    ...omissionZh.notes,
     'rate-from-age': (_, rate) => `假设每秒仍有 ${about(rate)} 条写入，与 --lag 期间相同（--messages-per-second）。`,
     'age-in-minutes': (text, n) => `--lag ${text} 按 ${n} 分钟理解。如果指的是条数，请用 --records ${n}M。`,
     'not-consuming': () =>

@@ -15,6 +15,8 @@ export interface Incident {
   readonly commitSeconds?: number;
   readonly delaySeconds?: number;
   readonly partitions?: number;
+  /** For how long after the last reading it looks for the drain time. */
+  readonly futureSeconds?: number;
 }
 
 const FUTURE_SECONDS = 3 * 86_400;
@@ -28,7 +30,12 @@ export function simulate(incident: Incident): { readonly readings: Readings; rea
     const [lags, ends] = [times.slice(), times.slice()];
     const written = [lag];
     let [position, committed, time] = [0, 0, 0];
-    for (; time <= times.at(-1)! || (position < written.at(-1)! && time < seconds + FUTURE_SECONDS); time += step) {
+    for (
+      ;
+      time <= times.at(-1)! ||
+      (position < written.at(-1)! && time < seconds + (incident.futureSeconds ?? FUTURE_SECONDS));
+      time += step
+    ) {
       const end = written.at(-1)!;
       if ((time + step * partition) % commitSeconds < step) committed = Math.floor(position);
       if (time % interval === 0 && time <= seconds)

@@ -64,7 +64,7 @@ export class Counts {
       throw errorAt(place, `${quoted(cell)} is not a number of records. Expected a value such as 2150000 or 2.15 Mil`);
     if (sign !== '') {
       if (value === 1) return;
-      values.set(row, 0);
+      values.set(row, -value);
       this.#negative ??= cell;
       return;
     }

@@ -1,5 +1,5 @@
 /**
- * Parses the headers and rows of `kafka-consumer-groups --describe` and `mqadmin consumerProgress`.
+ * Parses the headers and rows of `kafka-consumer-groups --describe`, `rpk group describe` and `mqadmin consumerProgress`.
  *
  * A paste loses its alignment, so a row is split into words and verified by lag = log end offset − committed offset.
  */
@@ -11,15 +11,18 @@ const NAMES = {
   topic: 'topic',
   broker: 'brokername',
   partition: 'partition|pid|qid',
-  other: 'leaderepoch|logstartoffset|inflight',
+  other: 'leaderepoch|inflight',
+  start: 'logstartoffset',
   committed: '(?:current|consumer|committed)?offset',
   end: '(?:logend|end|broker)offset|logsize',
   lag: 'lag|diff',
   member: 'consumerid|memberid',
   owner: 'owner',
-  host: 'host|clientid|instanceid',
+  host: 'host',
+  clientId: 'clientid|instanceid',
   client: 'clientip',
   lastTime: 'lasttime',
+  error: 'error$',
 } as const;
 type Column = keyof typeof NAMES;
 export type Layout = readonly Column[];
@@ -31,6 +34,7 @@ const HEADERLESS: readonly Layout[] = [
   ['group', 'topic', 'partition', 'committed', 'end', 'lag', 'member'],
   ['topic', 'partition', 'committed', 'end', 'lag', 'member'],
   ['group', 'topic', 'partition', 'other', 'committed', 'end', 'lag', 'member'],
+  ['topic', 'partition', 'committed', 'start', 'end', 'lag', 'member', 'clientId', 'host'],
   ['topic', 'broker', 'partition', 'end', 'committed', 'lag'],
   ['topic', 'broker', 'partition', 'end', 'committed', 'client', 'lag'],
 ];
@@ -38,6 +42,10 @@ const HEADERLESS: readonly Layout[] = [
 export interface Row extends Identity {
   readonly lag: number;
   readonly end: number;
+  readonly start?: number;
+  /** rpk counts the whole log as the lag of a partition without a commit. */
+  readonly isUncommitted?: boolean;
+  readonly error?: string;
   readonly member: string | null | undefined;
   /** False if a column that matters is cut off, or continues on the next line. */
   readonly isWhole: boolean;
@@ -46,6 +54,9 @@ export interface Row extends Identity {
 const ABSENT = /^(-|–|—|unknown|none|n\/a|null)$/i;
 const INTEGER = /^-?\d+(,\d{3})*$/;
 const TOPIC = /^[\p{L}\d_.%<>*…-]+$/u;
+const HOST = /^(\/|-$|\d+\.)/;
+/** The name of a Kafka error, or what rpk says about a partition that a response lacks. */
+const ERROR = /\b[A-Z]+(_[A-Z]+)+(:|$).*|\b(missing|unable|error|context|dial) .*/;
 const LAST_TIME = /(\d\d:\d\d:\d\d|N\/A)[\s|]*$/;
 
 export function wordsOf(line: string): string[] {
@@ -118,7 +129,7 @@ function rowOfWords(words: string[], layout: Layout, line: string): Row | null {
   if (committed === undefined || end === undefined) return null;
   let lag = offsetOf(cell('lag'));
   let isWhole = !layout.includes('lastTime') || LAST_TIME.test(line);
-  if (committed < 0) lag = Number.NaN;
+  if (committed < 0 || end < 0) lag = Number.NaN;
   else if (!Number.isNaN(end - committed) && lag !== end - committed && !(lag === 0 && end < committed)) {
     const isCut =
       words.length === layout.indexOf('lag') + 1 &&
@@ -133,15 +144,24 @@ function rowOfWords(words: string[], layout: Layout, line: string): Row | null {
   if (glued !== null) words.splice(layout.indexOf('member'), 1, glued[1]!, glued[2]!);
   // RocketMQ prints N/A for every client unless it runs with `-s true`.
   let member = cell('member') ?? cell('owner') ?? (ABSENT.test(cell('client') ?? '') ? undefined : cell('client'));
-  if (layout.includes('member') && !isWholeMember(member, words[layout.indexOf('member') + 1])) member = undefined;
+  const after = words.slice(layout.indexOf('member') + 1);
+  const error = layout.includes('error')
+    ? ERROR.exec(words.slice(layout.indexOf('lag') + 1).join(' '))?.[0]
+    : undefined;
+  // rpk prints the host after the client id.
+  const host = layout[layout.indexOf('member') + 1] === 'clientId' ? after.find((word) => HOST.test(word)) : after[0];
+  if (layout.includes('member') && !isWholeMember(member, host)) member = undefined;
   if (member === undefined && (layout.includes('member') || layout.includes('owner'))) isWhole = false;
   return {
     group: cell('group') ?? null,
     topic,
     partition: Number(cell('partition')),
     rest: cell('broker') ?? '',
-    lag: Math.max(0, lag ?? Number.NaN),
+    lag: committed > end && end >= 0 ? end - committed : lag! >= 0 ? lag! : Number.NaN,
     end,
+    start: offsetOf(cell('start')),
+    isUncommitted: layout.includes('committed') && Number.isNaN(committed),
+    error,
     member: member !== undefined && ABSENT.test(member) ? null : member,
     isWhole,
   };
@@ -150,5 +170,5 @@ function rowOfWords(words: string[], layout: Layout, line: string): Row | null {
 /** Member ids differ only in the UUID at their end, so ids that are cut would look like one member. */
 function isWholeMember(id: string | undefined, host: string | undefined): boolean {
   if (id === undefined || /(\.\.\.|…)$/.test(id)) return false;
-  return /^(\/|-$|\d+\.)/.test(host ?? '') || ABSENT.test(id) || /-[\da-f]{12}$/.test(id);
+  return HOST.test(host ?? '') || ABSENT.test(id) || /-[\da-f]{12}$/.test(id);
 }

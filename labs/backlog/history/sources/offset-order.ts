@@ -1,6 +1,7 @@
 /** Checks the order of the readings against their log end offsets, which only grow. */
-import { errorAt, listed, type Place, type Remark, where } from './messages.ts';
+import { errorAt, listed, type Place, where } from './messages.ts';
 import type { Candidate } from './overlaps.ts';
+import type { Sheet } from './sheet.ts';
 
 /** An exporter can report a stale offset for a few readings after a leader change. */
 const DIP_READINGS_MAX = 10;
@@ -35,7 +36,7 @@ export function checkOrder(series: readonly Candidate[], places: readonly Place[
 }
 
 /** Erases a short dip, or else everything before the step back. */
-export function eraseStepsBack(series: readonly Candidate[], remark: Remark): void {
+export function eraseStepsBack(series: readonly Candidate[], sheet: Sheet): void {
   const names = new Set<string>();
   for (const { ends, lags, name } of series) {
     if (ends === null) continue;
@@ -44,13 +45,14 @@ export function eraseStepsBack(series: readonly Candidate[], remark: Remark): vo
       if (ends[at]! < highest) {
         names.add(name);
         const recovers = ends.subarray(at, at + DIP_READINGS_MAX).some((end) => end >= highest);
+        if (!recovers && at >= ends.length - DIP_READINGS_MAX) sheet.omit('log-reset', name || 'lag');
         for (const values of [ends, lags]) values.fill(Number.NaN, recovers ? at : 0, recovers ? at + 1 : at);
       }
       if (ends[at]! >= 0) highest = ends[at]!;
     }
   }
   if (names.size === 0) return;
-  remark(
+  sheet.remark(
     `The log end offset of ${listed(names)} goes back. The readings that contradict later ones are left out.`,
     `${listed(names)} 的日志末端位移出现回退，已忽略前后矛盾的读数。`,
   );

@@ -1,12 +1,17 @@
 /** Chooses the series to keep, so that no record counts twice: no copies, and no total beside its parts. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { POLL_RECORDS } from '../../live/stalls.ts';
 import type { Series } from '../readings.ts';
-import { listed, quoted, type Remark } from './messages.ts';
+import { listed, quoted } from './messages.ts';
 import type { Sheet } from './sheet.ts';
 
 export interface Candidate extends Series {
   readonly name: string;
   readonly rest: string;
+  /** By how much the last committed offset is beyond the log end offset. */
+  readonly excess: number;
+  /** Whether it has an owner in the reading before the last. */
+  readonly hadMember: boolean;
 }
 
 /** Formatted values have three digits. */
@@ -30,7 +35,7 @@ function agree(a: Float64Array, b: Float64Array, tolerance: number): boolean {
 }
 
 export function withoutOverlaps(all: readonly Candidate[], sheet: Sheet): Candidate[] {
-  const series = withoutTotals(withoutCopies(selected(all, sheet)), sheet.remark);
+  const series = withoutTotals(withoutCopies(selected(all, sheet)), sheet);
   const unknown = series.filter(({ partition, rest }) => partition === null && rest !== '');
   if (unknown.length > 0 && series.length > 1) {
     sheet.remark(
@@ -93,7 +98,8 @@ function merged(first: Candidate, second: Candidate): Candidate {
   };
 }
 
-function withoutTotals(all: readonly Candidate[], remark: Remark): Candidate[] {
+function withoutTotals(all: readonly Candidate[], sheet: Sheet): Candidate[] {
+  const { remark } = sheet;
   const kept = new Set(all);
   const dropped: Candidate[] = [];
   const sums = all.filter(({ partition }) => partition === null);
@@ -112,7 +118,12 @@ function withoutTotals(all: readonly Candidate[], remark: Remark): Candidate[] {
       dropped.push(total);
       continue;
     }
-    for (const part of parts) kept.delete(part);
+    const exceeds = sumOf(parts).at(-1)! > (1 + DRIFT) * total.lags.at(-1)! + POLL_RECORDS;
+    for (const part of parts) {
+      kept.delete(part);
+      const lags = part.lags.filter(Number.isFinite);
+      if (exceeds || lags.at(-1)! > lags[0]! + POLL_RECORDS) sheet.omit('total-only', part.name);
+    }
     const [whole, others] = [namesOf([total]), namesOf(parts)];
     remark(
       `${whole} is not the sum of ${others}, so only ${whole} is read.`,

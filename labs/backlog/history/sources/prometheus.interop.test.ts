@@ -1,7 +1,12 @@
 // Each group is one case. In all of them, 100 records per second arrive and the lag shrinks by 10.
+
+import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { isMissing, startPrometheus } from '../../../kit/test/prometheus-server.ts';
 import { remarksOf } from '../../test/history-files.ts';
+import { type Case, cases, expectHonest, isVisible, readingsOf } from '../../test/simulated-gaps.ts';
+import { forecastFrom } from '../../test/simulated-readings.ts';
+import { EXPORTER_FORMATS, type Format, RABBITMQ_PLUGIN } from '../../test/tool-formats.ts';
 import type { HistoryFlags, Readings } from '../readings.ts';
 import { readHistory } from './read-history.ts';
 
@@ -23,7 +28,23 @@ function scrape(
   }
 }
 
+/** Each case of the property has its own job. Warnings are tested on saved responses. */
+const SIMULATED = Object.entries({ ...EXPORTER_FORMATS, RabbitMQ: RABBITMQ_PLUGIN }).flatMap(([name, format], at) => {
+  const seed = fc.readConfigureGlobal().seed! + at;
+  const visible = cases.filter((each) => isVisible(each, format) && each.damage !== 'error');
+  const [first, ...others] = fc.sample(visible, { seed, numRuns: Number(process.env.MQLAB_PLANS ?? 5) });
+  const all: Case[] = [{ ...first!, trouble: 'none', damage: 'none' }, ...others];
+  return all.map((each, number) => ({ name, format, each: { ...each, interval: 120 }, job: `${at}-${number}` }));
+});
+
+function scrapeAll(format: Format, each: Case, job: string): void {
+  for (const reading of readingsOf(each, format, NOW))
+    for (const line of format.print(reading).match(/^\w.*/gm)!)
+      lines.push(`${line.replace('{', `{job="${job}",`)} ${reading.time}`);
+}
+
 function backfill(): void {
+  for (const { format, each, job } of SIMULATED) scrapeAll(format, each, job);
   scrape('days', { from: 2 * 86_400, every: 30 });
   scrape('young', { from: 180, every: 5 });
   scrape('twice', { from: 6000 });
@@ -102,6 +123,18 @@ describe.skipIf(isMissing)('--prometheus', () => {
     expectExact(moved);
     expect(remarksOf(moved)).toContain('retired-0');
   });
+
+  test.each(SIMULATED)(
+    'with $name, the answer names what is missing, or reassures: $each',
+    async ({ format, each, job }) => {
+      const readings = readHistory({
+        prometheus,
+        group: format.isQueues ? undefined : 'billing',
+        selector: `job="${job}"`,
+      });
+      await expectHonest(each, format, readings.then(forecastFrom), /warning/);
+    },
+  );
 
   test('an unknown group or topic is an error that lists the known ones', async () => {
     await expect(read('day')).rejects.toThrow(/no lag in the last 7d.*"days"/);

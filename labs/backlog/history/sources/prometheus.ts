@@ -3,12 +3,23 @@
  *
  * Invariant: a reading has the time of its scrape and not that of the query's step, so no scrape counts twice.
  */
+
+import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
-import { connect, type Labels, type Sample, withoutCredentials } from '@mqlab/bench/capacity/prometheus/query.ts';
+import {
+  type Labels,
+  type Query,
+  type Sample,
+  withoutCredentials,
+  withWarnings,
+} from '@mqlab/bench/capacity/prometheus/query.ts';
 import { Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
+import { POLL_RECORDS } from '../../live/stalls.ts';
 import { type Expressions, findSource, type Source } from './exporters.ts';
-import { listed } from './messages.ts';
-import { type Sheet, setOwner, type Track } from './sheet.ts';
+import { listed, quoted } from './messages.ts';
+import { remarkOnReady } from './queues.ts';
+import { measureOf, setMember, setValue, storeContext, trackOf } from './samples.ts';
+import type { Measure, Sheet, Track } from './sheet.ts';
 import { exactStamp } from './stamps.ts';
 
 /** Oldest first. A tier takes longer steps if it would otherwise exceed its number of values. */
@@ -22,21 +33,31 @@ const VALUES_PER_QUERY = 20_000;
 const STALE_SECONDS = 300;
 /** Twice the default poll interval of kafka-lag-exporter. */
 const POLL_SECONDS_MAX = 60;
+const SCRAPE_SECONDS_MAX = 10;
+/** A topic whose series ended this long ago is no longer the group's. */
+const RETIRED = { idle: 3600, behind: 86_400 } as const;
+
+type TrackFor = (labels: Labels) => Track;
 
 export async function readPrometheus(sheet: Sheet, address: string): Promise<void> {
+  const [, warnings] = await withWarnings(address, (query) => readGroup(sheet, address, query));
+  for (const each of warnings.slice(0, 1)) sheet.omit('source-warning', quoted(each));
+}
+
+async function readGroup(sheet: Sheet, address: string, client: Query): Promise<void> {
   const { period = '7d', selector = '' } = sheet.flags;
   const now = Date.now() / 1000;
-  const reader = new Reader(connect(address), durationSeconds('--period', period), [
-    selector.trim().replace(/^\{|\}$/g, ''),
-  ]);
+  const reader = new Reader(client, durationSeconds('--period', period), [selector.trim().replace(/^\{|\}$/g, '')]);
   const source = await findSource(reader, sheet.flags);
-  const { lastScrape } = source;
+  const { exporter, level, lastScrape } = source;
+  sheet.system = exporter.system ?? 'kafka';
+  const trackFor: TrackFor = (labels) => trackOf(sheet, exporter, labels, exporter.labels.group && sheet.flags.group)!;
   const newest = await reader.query(source.recent.newest, lastScrape);
   const partitions = Math.max(1, newest.length);
   const times: number[] = [];
 
   const read = async (
-    { scrapeTime, lags, ends }: Expressions,
+    { scrapeTime, values, end, start }: Expressions,
     query: (expression: string) => Promise<Sample[]>,
   ): Promise<void> => {
     const rows = new Map<number, number>();
@@ -46,8 +67,9 @@ export async function readPrometheus(sheet: Sheet, address: string): Promise<voi
       rows.set(time, sheet.addMoment({ file: withoutCredentials(address), line: 1 }, exactStamp(value, 'utc')));
     }
     if (rows.size === 0) return;
-    store(sheet, 'lag', await query(lags), rows);
-    store(sheet, 'end', await query(ends), rows);
+    store(trackFor, measureOf(level), await query(values), rows);
+    if (end !== undefined) store(trackFor, 'end', await query(end), rows);
+    if (start !== undefined) store(trackFor, 'start', await query(start), rows);
   };
   for (const [at, tier] of TIERS.entries()) {
     const start = Math.floor(Math.max(0, now - reader.seconds, lastScrape - tier.seconds));
@@ -63,29 +85,19 @@ export async function readPrometheus(sheet: Sheet, address: string): Promise<voi
   }
   await read(source.recent, (expression) => reader.query(expression, lastScrape));
 
+  omitRepeated(sheet, trackFor, await reader.query(source.sampleTimes, lastScrape), lastScrape);
   dropEnded(sheet, times);
-  const lastRow = source.polls ? eraseRepeatedPolls([...sheet.tracks.values()], times) : times.length - 1;
-  await readOwners(sheet, reader, source, newest, lastRow);
-  if (now - lastScrape <= STALE_SECONDS) return;
-  const time = `${new Date(1000 * lastScrape).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-  sheet.remark(
-    `Prometheus has no reading of this group since ${time}. The answer describes that time. Check the exporter.`,
-    `Prometheus 在 ${time} 之后没有该消费组的读数，结论只反映当时的情况。请检查 exporter。`,
-  );
-}
-
-function trackOf(sheet: Sheet, { topic, partition = '' }: Labels): Track {
-  return sheet.track({
-    group: null,
-    topic: topic ?? null,
-    partition: /^\d+$/.test(partition) ? Number(partition) : null,
-    rest: '',
-  })!;
+  const lastRow = exporter.polls ? eraseRepeatedPolls([...sheet.tracks.values()], times) : times.length - 1;
+  for (const { labels } of newest) setMember(trackFor(labels), lastRow, labels);
+  await readContext(sheet, reader, source, lastRow);
+  if (level === 'ready') remarkOnReady(sheet);
+  if (now - lastScrape > STALE_SECONDS)
+    sheet.omit('stale', `${new Date(1000 * lastScrape).toISOString().slice(0, 16).replace('T', ' ')} UTC`);
 }
 
 function store(
-  sheet: Sheet,
-  measure: 'lag' | 'end',
+  trackFor: TrackFor,
+  measure: Measure,
   samples: readonly Sample[],
   rows: ReadonlyMap<number, number>,
 ): void {
@@ -93,24 +105,33 @@ function store(
   for (const { labels, time, value } of samples) {
     const row = rows.get(time);
     if (row === undefined) continue;
-    if (!tracks.has(labels)) tracks.set(labels, trackOf(sheet, labels));
-    const track = tracks.get(labels)!;
-    // -1 stands for no committed offset. A lower lag comes from a commit after the exporter read the log end offset.
-    track[measure].set(row, value === -1 ? Number.NaN : Math.max(0, value));
-    if (track.lag.isEmpty) track.lag.set(row, Number.NaN);
+    if (!tracks.has(labels)) tracks.set(labels, trackFor(labels));
+    setValue(tracks.get(labels)!, measure, row, value);
   }
 }
 
-/** Drops the topics that the group no longer consumes. */
+/** Drops the series that have ended. A group can leave a topic, but then all of its partitions end. */
 function dropEnded(sheet: Sheet, times: readonly number[]): void {
-  const recent = [...times.keys()].filter((row) => times[row]! >= times.at(-1)! - STALE_SECONDS);
-  const ended = [...sheet.tracks].filter(
-    ([, { lag, end }]) => !recent.some((row) => lag.at(row) >= 0 || end.at(row) >= 0),
-  );
-  if (ended.length === 0) return;
-  for (const [key] of ended) sheet.tracks.delete(key);
-  const names = listed(ended.map(([, { name }]) => name));
-  sheet.remark(`Left out, without a recent lag: ${names}.`, `${names} 没有最近的积压读数，已忽略。`);
+  const tracks = [...sheet.tracks].map(([key, track]) => {
+    const { lag, end, committed } = track;
+    const row = times.findLastIndex((_, at) => !Number.isNaN(lag.at(at)) || end.at(at) >= 0 || committed.at(at) >= 0);
+    return {
+      key,
+      track,
+      age: times.at(-1)! - (times[row] ?? times.at(-1)!),
+      lag: lag.at(row) || end.at(row) - committed.at(row) || 0,
+    };
+  });
+  const topics = new Set(tracks.flatMap(({ track, age }) => (age > STALE_SECONDS ? [] : [track.topic])));
+  const left: string[] = [];
+  for (const { key, track, age, lag } of tracks.filter(({ age }) => age > STALE_SECONDS)) {
+    sheet.tracks.delete(key);
+    const isRetired = !topics.has(track.topic) && age > (lag <= POLL_RECORDS ? RETIRED.idle : RETIRED.behind);
+    if (isRetired) left.push(track.name);
+    else sheet.omit('not-current', track.name);
+  }
+  if (left.length > 0)
+    sheet.remark(`The group no longer has a lag for ${listed(left)}.`, `${listed(left)} 已不再有积压读数，已忽略。`);
 }
 
 /** Returns the last row that remains. */
@@ -126,16 +147,27 @@ function eraseRepeatedPolls(tracks: readonly Track[], times: readonly number[]):
   return kept;
 }
 
-async function readOwners(
-  sheet: Sheet,
-  reader: Reader,
-  source: Source,
-  newest: readonly Sample[],
-  row: number,
-): Promise<void> {
-  sheet.memberCount = await reader.number(source.memberCount, source.lastScrape);
-  for (const { labels } of newest) {
-    const member = labels.consumer_id;
-    setOwner(trackOf(sheet, labels), row, sheet.memberCount === 0 || member === 'unknown' ? null : member);
+/** Stores the members, and what the exporter's other metrics say about the last reading. */
+async function readContext(sheet: Sheet, reader: Reader, source: Source, row: number): Promise<void> {
+  const { exporter, level, context, lastScrape } = source;
+  const samples: Sample[] = [];
+  for (const expression of Object.values(context))
+    for (const each of await reader.query(expression, lastScrape)) samples.push(each);
+  storeContext(sheet, exporter, level, row, samples);
+  if (sheet.members.at(row) !== 0) return;
+  const earlier = await reader.number(`max(max_over_time(${context.members}[${STALE_SECONDS}s:15s]))`, lastScrape);
+  sheet.hadMembers = (earlier ?? 0) > 0;
+}
+
+/** Prometheus repeats a sample for five minutes, unless it has marked the series as stale. */
+function omitRepeated(sheet: Sheet, trackFor: TrackFor, samples: readonly Sample[], lastScrape: number): void {
+  const byTarget = Map.groupBy(samples, ({ labels }) => `${labels.job} ${labels.instance}`);
+  const current = new Set<Track>();
+  for (const own of byTarget.values()) {
+    const latest = largest(own, ({ value }) => value);
+    for (const { labels, value } of own)
+      if (value >= Math.max(latest - SCRAPE_SECONDS_MAX, lastScrape - STALE_SECONDS / 2)) current.add(trackFor(labels));
   }
+  for (const { labels } of samples)
+    if (!current.has(trackFor(labels))) sheet.omit('not-current', trackFor(labels).name);
 }

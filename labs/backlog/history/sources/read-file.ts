@@ -1,10 +1,14 @@
-/** Streams one file of `--from` into the sheet. Its first lines decide whether it is a paste or a table. */
+/** Streams one file of `--from` into the sheet. Its first lines decide which tool wrote it. */
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { InputError } from '../../../kit/records-file/input-error.ts';
 import { decoded, textOf } from '../../../kit/records-file/text.ts';
 import { DescribeReader, guessLayout, hasOffsetsHeader } from './describe.ts';
+import { isJson, JsonReader } from './json.ts';
+import { EXPORTER_NAMES } from './lag-metrics.ts';
 import { errorAt, quoted } from './messages.ts';
+import { isBareListing, isListing, ListingReader } from './queues.ts';
+import { isScrape, ScrapeReader } from './scrape.ts';
 import { labelOf } from './series-names.ts';
 import type { Sheet } from './sheet.ts';
 import { TableReader } from './table.ts';
@@ -14,8 +18,21 @@ const HEAD_LINES = 300;
 const HEAD_CHARACTERS = 2_000_000;
 const LINE_CHARACTERS_MAX = 1_000_000;
 
+interface LineReader {
+  read(lines: readonly string[]): void;
+  end(): void;
+}
+
+/** rabbitmqctl draws its frames in the terminal's line drawing set, where `x` is a vertical line. */
+function plain(line: string): string {
+  if (!line.includes('\x1b')) return line;
+  const [first, ...drawn] = line.split('\x1b(0');
+  return stripVTControlCharacters(
+    first + drawn.map((part) => part.replace(/^[a-z]+/, (run) => (run === 'x' ? '│' : ''))).join(''),
+  );
+}
+
 async function* linesOf(file: string, text: AsyncIterable<string>): AsyncGenerator<string[]> {
-  const plain = (line: string): string => (line.includes('\x1b') ? stripVTControlCharacters(line) : line);
   let rest = '';
   let line = 1;
   try {
@@ -33,14 +50,18 @@ async function* linesOf(file: string, text: AsyncIterable<string>): AsyncGenerat
   yield [plain(rest.trimEnd())];
 }
 
-function readerFor(sheet: Sheet, file: string, head: readonly string[]): DescribeReader | TableReader {
+function readerFor(sheet: Sheet, file: string, head: readonly string[]): LineReader {
+  if (isScrape(head)) return new ScrapeReader(sheet, file);
+  if (isJson(head)) return new JsonReader(sheet, file);
   if (hasOffsetsHeader(head)) return new DescribeReader(sheet, file, head);
+  if (isListing(head)) return new ListingReader(sheet, file);
   let shape = shapeOf(head, 'delimited');
   if (!shape?.timeColumns.length) {
     shape ??= shapeOf(head, 'spaces');
     // The names in a header are more reliable than a guess from the rows.
     if (!shape?.header.some((name) => labelOf(name) === 'partition') && guessLayout(head) !== null) shape = null;
   }
+  if (shape === null && isBareListing(head)) return new ListingReader(sheet, file);
   return shape === null ? new DescribeReader(sheet, file, head) : new TableReader(sheet, file, shape);
 }
 
@@ -72,7 +93,8 @@ export async function readFile(sheet: Sheet, path: string): Promise<void> {
   throw errorAt(
     { file, line: Math.max(at, 0) + 1 },
     `${at < 0 ? 'the file is empty' : `found ${quoted(head[at]!)}, but no lag${wanted ? ` of ${quoted(wanted)}` : ''}`}. ` +
-      'Expected the output of kafka-consumer-groups --describe up to its LAG column, that of mqadmin consumerProgress, ' +
+      'Expected the output of kafka-consumer-groups --describe up to its LAG column, rpk group describe, ' +
+      `mqadmin consumerProgress or rabbitmqctl list_queues, Burrow's JSON, a scrape (${EXPORTER_NAMES}), ` +
       'or a table with a row for each time',
   );
 }

@@ -1,16 +1,18 @@
 /** Reads the history that the flags name. Every source fills a sheet, which is then sorted by time and checked. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { HistoryFlags, Readings, Series } from '../readings.ts';
-import { errorAt, listed, quoted, type Remark, where } from './messages.ts';
+import { omissionsOfSheet } from './gaps.ts';
+import { errorAt, quoted, where } from './messages.ts';
 import { checkOrder, eraseStepsBack } from './offset-order.ts';
 import { type Candidate, withoutOverlaps } from './overlaps.ts';
 import { readPrometheus } from './prometheus.ts';
 import { readFile } from './read-file.ts';
-import { Sheet, type Track } from './sheet.ts';
+import { Sheet, type Track, type Values } from './sheet.ts';
 import { timelineOf } from './timeline.ts';
 
 /** The share of times that may have two different values, as when a script samples twice within a second. */
 const REPEATED_SHARE_MAX = 0.05;
+const RECENT_MEMBERS = 5;
 
 /** @throws UsageError if the history is ambiguous, or has no lag. */
 export async function readHistory(flags: HistoryFlags): Promise<Readings> {
@@ -23,6 +25,7 @@ export async function readHistory(flags: HistoryFlags): Promise<Readings> {
   if (prometheus !== undefined) await readPrometheus(sheet, prometheus);
   for (const path of from) await readFile(sheet, path);
   sheet.checkNames();
+  if (sheet.moments.length === 0) throw new UsageError('The source has no reading with a lag');
 
   const { seconds, kind } = timelineOf(sheet);
   const tracks = [...sheet.tracks.values()].filter(
@@ -44,23 +47,31 @@ export async function readHistory(flags: HistoryFlags): Promise<Readings> {
       readings.map(([row]) => sheet.moments[row!]!),
       kind !== 'interval',
     );
-  eraseStepsBack(series, sheet.remark);
-  remarkOnMissingPartitions(series, sheet.remark);
+  eraseStepsBack(series, sheet);
   const times = Float64Array.from(readings, ([row]) => seconds[row!]!);
+  const counts = Array.from(valuesOf(sheet.members, readings)).slice(-RECENT_MEMBERS);
+  const memberCount = counts.findLast(Number.isFinite);
+  const isEmpty = memberCount === 0 || series.every(({ member }) => member === null);
+  const omissions = omissionsOfSheet(sheet, seconds, times, series);
   return {
     system: sheet.system,
-    group: flags.group ?? [...sheet.groups][0] ?? null,
+    group: sheet.system === 'rabbitmq' ? null : (flags.group ?? [...sheet.groups][0] ?? null),
     times,
     endedAtMs: kind === 'epoch' ? Math.round(1000 * times.at(-1)!) : null,
-    series: series.sort(byName).map(seriesOf),
-    memberCount: sheet.memberCount,
+    series: series.sort(byName).map((each) => seriesOf(memberCount === 0 ? { ...each, member: null } : each)),
+    memberCount,
+    hasLostMembers:
+      isEmpty && (sheet.hadMembers || counts.some((count) => count > 0) || series.some(({ hadMember }) => hadMember)),
+    omissions,
     remarks: sheet.remarks,
   };
 }
 
 /** The rows of each time, oldest first. Rows without any value are left out. */
 function rowsByTime(tracks: readonly Track[], seconds: readonly number[]): number[][] {
-  const rows = [...seconds.keys()].filter((row) => tracks.some(({ lag, end }) => lag.at(row) >= 0 || end.at(row) >= 0));
+  const rows = [...seconds.keys()].filter((row) =>
+    tracks.some(({ lag, end }) => !Number.isNaN(lag.at(row)) || end.at(row) >= 0),
+  );
   const readings: number[][] = [];
   for (const row of rows.sort((a, b) => seconds[a]! - seconds[b]!)) {
     const last = readings.at(-1);
@@ -70,13 +81,19 @@ function rowsByTime(tracks: readonly Track[], seconds: readonly number[]): numbe
   return readings;
 }
 
+function valuesOf(values: Values, readings: readonly (readonly number[])[]): Float64Array {
+  return Float64Array.from(readings, (rows) => values.at(rows.findLast((row) => values.at(row) >= 0) ?? -1));
+}
+
 function candidateOf(track: Track, readings: readonly (readonly number[])[], { moments }: Sheet): Candidate {
   const lags = new Float64Array(readings.length).fill(Number.NaN);
   const ends = track.end.isEmpty && track.committed.isEmpty ? null : lags.slice();
-  let repeats = 0;
+  let [repeats, excess] = [0, 0];
   for (let at = 0; at < readings.length; at++) {
     for (const row of readings[at]!) {
-      const lag = track.lag.isEmpty ? Math.max(0, track.end.at(row) - track.committed.at(row)) : track.lag.at(row);
+      const difference = track.end.at(row) - track.committed.at(row);
+      const lag = Math.max(0, Number.isNaN(track.lag.at(row)) ? difference : track.lag.at(row));
+      if (at === readings.length - 1) excess = Math.max(excess, -difference || 0, -track.lag.at(row) || 0);
       const end = track.end.isEmpty ? track.committed.at(row) + lag : track.end.at(row);
       if (Math.abs(lag - lags[at]!) > 0 && ++repeats > REPEATED_SHARE_MAX * readings.length) {
         throw errorAt(
@@ -99,6 +116,10 @@ function candidateOf(track: Track, readings: readonly (readonly number[])[], { m
     rest,
     lags,
     ends,
+    excess,
+    hadMember: Boolean(previous),
+    ...(track.start.isEmpty ? {} : { starts: valuesOf(track.start, readings) }),
+    ...(track.ready.at(readings.at(-1)!.at(-1)!) === 0 && { isDelivered: true }),
     ...(member === undefined ? {} : { member }),
     ...(isReassigned && { isReassigned }),
   };
@@ -109,20 +130,6 @@ function byName(a: Candidate, b: Candidate): number {
   return first === second ? (a.partition ?? 0) - (b.partition ?? 0) : first < second ? -1 : 1;
 }
 
-function seriesOf({ name, rest, ...series }: Candidate): Series {
+function seriesOf({ name, rest, excess, hadMember, ...series }: Candidate): Series {
   return rest === '' ? series : { ...series, label: name };
-}
-
-function remarkOnMissingPartitions(series: readonly Candidate[], remark: Remark): void {
-  const gone = listed(
-    series.flatMap(({ lags, name }) => (Number.isNaN(lags.at(-1)) && lags.some((lag) => lag > 0) ? name : [])),
-  );
-  if (gone !== '') remark(`The last reading has no lag for ${gone}.`, `最后一次读数缺少 ${gone} 的积压。`);
-  const keys = new Set(series.map(({ topic, rest, partition }) => `${topic} ${rest} ${partition}`));
-  const next = series.find(({ topic, rest, partition }) => partition && !keys.has(`${topic} ${rest} ${partition - 1}`));
-  if (next === undefined) return;
-  remark(
-    `The partition before ${quoted(next.name)} is not in the readings, so the group's lag may be larger.`,
-    `读数中缺少 ${quoted(next.name)} 之前的分区，消费组的实际积压可能更大。`,
-  );
 }

@@ -39,6 +39,7 @@ const TRAFFIC =
 const STATISTIC = /\b(max|min|avg|mean|median|average|maximum|minimum|p9\d)\b|最大|平均/;
 const END =
   /\b((log )?end|latest|newest|broker|max|topic partition current) offsets?\b|\b(high ?water ?mark|log size|log end|leo)\b|^end$/;
+const START = /\b(log start|earliest|oldest) offsets?\b|\blow ?water ?mark\b/;
 const COMMITTED = /\b(current|committed|consumer|group) offsets?\b|^(offset|committed|current)$/;
 /** A name of only these words stands for the whole group. */
 const GENERAL =
@@ -88,7 +89,7 @@ export function meaningOf(name: string, given: Partial<Record<Label, string>> = 
     !LAG.test(words) &&
     measureOf(words.split(' ').at(-1)!, false) === 'unnamed';
   const partition = /^\d+(\.0+)?$/.test(labels.partition ?? '') ? Number(labels.partition) : null;
-  const specific = words.replace(END, '').replace(COMMITTED, '').replace(GENERAL, '').trim();
+  const specific = words.replace(START, '').replace(END, '').replace(COMMITTED, '').replace(GENERAL, '').trim();
   const isTotal = (value = ''): boolean => /^(|-1?|\*|_*(total|all|sum)_*|[合总]计)$/i.test(value);
   const rest = partition === null ? [specific && text, !isTotal(labels.partition) && labels.partition, ...unknown] : [];
   return {
@@ -106,6 +107,7 @@ function measureOf(words: string, isPartition: boolean): Meaning['measure'] {
   // The largest lag of any partition is not the lag of the group.
   const isStatistic = STATISTIC.test(words) && !isPartition && !/\b(sum|total)\b/.test(words);
   if (LAG.test(words)) return isStatistic ? 'other' : 'lag';
+  if (START.test(words)) return 'start';
   if (END.test(words)) return 'end';
   if (COMMITTED.test(words)) return 'committed';
   return isStatistic || TRAFFIC.test(words) || /\boffsets?\b/.test(words) ? 'other' : 'unnamed';

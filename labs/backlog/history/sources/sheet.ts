@@ -1,6 +1,8 @@
 /** Collects values in the order of the source: a row per reading, and a track per series. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import type { OmissionKind } from '../../omissions.ts';
 import type { HistoryFlags, Readings } from '../readings.ts';
+import { Clusters } from './clusters.ts';
 import { listed, type Place, quoted, type Remark } from './messages.ts';
 import type { Stamp } from './stamps.ts';
 
@@ -40,23 +42,42 @@ export interface Identity {
   readonly rest: string;
   /** Labels that may differ between two copies of a series, such as the exporter's address. */
   readonly origin?: string;
+  /** Of a queue of RabbitMQ, which is stored as a topic. */
+  readonly vhost?: string;
 }
 
-export type Measure = 'lag' | 'end' | 'committed';
+/** A lag is negative if the committed offset is beyond the log end offset. */
+export type Measure = 'lag' | 'end' | 'committed' | 'start';
 
 export interface Track extends Identity, Readonly<Record<Measure, Values>> {
   readonly name: string;
+  /** The messages of a queue that no consumer has received yet. */
+  readonly ready: Values;
   /** The owners in the first two and the last two rows, because either may be the newest. */
   readonly owners: { readonly row: number; readonly member: string | null | undefined }[];
 }
 
 export interface Moment extends Place {
   stamp: Stamp | null;
+  /** A time that the values themselves suggest. It applies only if there is no other. */
+  readonly fallback?: Stamp;
+}
+
+/** Something that the source lacks in one row, or in all of them. */
+export interface Gap {
+  readonly kind: OmissionKind;
+  readonly name: string;
+  readonly row: number | undefined;
 }
 
 export class Sheet {
   system: Readings['system'] = 'kafka';
-  memberCount: number | undefined;
+  /** The number of members in each row, if the source counts them. */
+  readonly members = new Values();
+  /** Whether a group without members had some shortly before. */
+  hadMembers = false;
+  readonly clusters: Clusters;
+  readonly gaps: Gap[] = [];
   readonly flags: HistoryFlags;
   readonly moments: Moment[] = [];
   readonly tracks = new Map<string, Track>();
@@ -67,6 +88,23 @@ export class Sheet {
 
   constructor(flags: HistoryFlags) {
     this.flags = flags;
+    // Prometheus applies the selector itself.
+    this.clusters = new Clusters(flags.prometheus === undefined ? flags.selector : '');
+  }
+
+  /** The gaps of the last reading become omissions, and those of earlier ones a remark. */
+  omit(kind: OmissionKind, name: string, row?: number): void {
+    this.gaps.push({ kind, name: copied(name), row });
+  }
+
+  /** Whether `--group` allows this group. Without that flag, there may be only one. */
+  wants(group: string | null): boolean {
+    return group === null || group === (this.flags.group ?? this.groups.values().next().value ?? group);
+  }
+
+  /** A queue has no groups, so `--group` also selects one. */
+  get wantedTopic(): string | undefined {
+    return this.flags.topic ?? (this.system === 'rabbitmq' ? this.flags.group : undefined);
   }
 
   readonly remark: Remark = (en, zh) => {
@@ -74,45 +112,48 @@ export class Sheet {
   };
 
   /** Returns the new row. */
-  addMoment(place: Place, stamp: Stamp | null): number {
-    this.moments.push({ file: place.file, line: place.line, stamp });
+  addMoment(place: Place, stamp: Stamp | null, fallback: Stamp | null = null): number {
+    this.moments.push({ file: place.file, line: place.line, stamp, ...(fallback && { fallback }) });
     this.#checkSize();
     return this.moments.length - 1;
   }
 
   /** Returns null for a series of another group or topic. */
-  track({ group, topic, partition, rest, origin = '' }: Identity, name?: string): Track | null {
+  track({ group, topic: bare, partition, rest, origin = '', vhost }: Identity, name?: string): Track | null {
+    const topic = bare !== null && vhost && vhost !== '/' ? `${bare}@${vhost}` : bare;
     const key = `${group}\0${topic}\0${partition}\0${rest}\0${origin}`;
     const known = this.tracks.get(key);
     if (known !== undefined) return known;
     this.#checkSize();
     if (group !== null) {
       if (!this.groups.has(group)) this.groups.add(copied(group));
-      if (group !== (this.flags.group ?? this.groups.values().next().value)) return null;
+      if (!this.wants(group)) return null;
     }
     if (topic !== null) {
-      if (!this.topics.has(topic)) this.topics.add(copied(topic));
-      if (topic !== (this.flags.topic ?? topic)) return null;
+      for (const each of [bare!, topic]) if (!this.topics.has(each)) this.topics.add(copied(each));
+      if (![topic, bare].includes(this.wantedTopic ?? topic)) return null;
     }
     name ??= [[topic, rest].filter(Boolean).join('@'), String(partition ?? '')].filter(Boolean).join('-');
     const names = copied({ group, topic, partition, rest, origin, name });
-    const track = { ...names, lag: new Values(), end: new Values(), committed: new Values(), owners: [] };
+    const offsets = { end: new Values(), committed: new Values(), start: new Values() };
+    const track = { ...names, ...offsets, lag: new Values(), ready: new Values(), owners: [] };
     this.tracks.set(copied(key), track);
     return track;
   }
 
-  /** Throws unless the flags select one group, and a topic that it has. */
+  /** Throws unless the flags select one group of one cluster, and a topic that it has. */
   checkNames(): void {
     for (const [flag, names] of [
-      ['group', this.groups],
+      ['group', this.system === 'rabbitmq' && this.flags.topic === undefined ? this.topics : this.groups],
       ['topic', this.topics],
     ] as const) {
       const wanted = this.flags[flag];
       if (wanted !== undefined && names.size > 0 && !names.has(wanted))
         throw new UsageError(`--${flag} ${quoted(wanted)}: the readings have only ${listed(names, 20)}`);
-      if (flag === 'group' && wanted === undefined && names.size > 1)
+      if (names === this.groups && wanted === undefined && names.size > 1)
         throw new UsageError(`The readings have ${names.size} groups: ${listed(names, 20)}. Choose one with --group`);
     }
+    this.clusters.check();
   }
 
   #checkSize(): void {
@@ -130,3 +171,6 @@ export class Sheet {
 export function setOwner({ owners }: Track, row: number, member: string | null | undefined): void {
   if (owners.push({ row, member }) > 4) owners.splice(2, 1);
 }
+
+/** Whether the track already has an owner, even an unknown one, in this row. */
+export const isInRow = ({ owners }: Track, row: number): boolean => owners.at(-1)?.row === row;

@@ -102,7 +102,8 @@ function shapeWith(head: readonly string[], delimiter: string): Shape | null {
     const continues = timeColumnsOf(header, shape.sample[1] ?? []).length > 0;
     if (timeColumns.length > 0 && (values.some(isQuantity) || (continues && values.some(isMissing))))
       return { ...shape, start: untimed?.header === header ? untimed.start : start, timeColumns };
-    const hasLag = header.some((name, at) => isCount(cells[at] ?? '') && meaningOf(name).measure === 'lag');
+    const isValue = (cell = '?'): boolean => isCount(cell) || (isMissing(cell) && cells.some(isCount));
+    const hasLag = header.some((name, at) => isValue(cells[at]) && meaningOf(name).measure === 'lag');
     if (hasLag && header.length === cells.length) untimed ??= { ...shape, timeColumns: [] };
     // A row of units or a comment may follow the header.
     if (!above.some(namesTime) || cells.some(namesTime) || cells.filter(Boolean).length > above.filter(Boolean).length)

@@ -1,9 +1,14 @@
 /** Reads a table of times and lags. It is wide (a column per series), long (a row per series and time), or both. */
+import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
+import { isClusterLabel } from './clusters.ts';
 import { Counts, isCount, isMissing, isQuantity } from './counts.ts';
-import { errorAt, listed, type Place, quoted } from './messages.ts';
+import { errorAt, listed, type Place, quoted, where } from './messages.ts';
+import { labelsIn } from './scrape.ts';
 import { type Label, labelOf, type Meaning, meaningOf } from './series-names.ts';
 import { copied, type Sheet, setOwner, type Track, type Values } from './sheet.ts';
 import { type Cells, cellsOf, isBlank, namesTime, type Shape, stampOfCell } from './table-shape.ts';
+import { problemIn } from './transcript.ts';
 
 /** Where the rows with the same labels store their values. */
 interface Targets {
@@ -13,6 +18,15 @@ interface Targets {
 
 const LABEL_SETS_MAX = 200_000;
 const SUMMARY = /^(#|\(\d+ rows?\)|(grand )?total|sum|mean|average|avg|min|max|[合总]计)/i;
+/** A column in which a script records how a reading went, and the values that say that it went wrong. */
+const OUTCOME = /^(errors?|err|warnings?|status|state|result)$/i;
+const FAILURE =
+  /err|fail|warn|time ?out|timed out|stall|stop|rewind|partial|incomplete|unavailable|offline|rebalanc|dead|down|stale/i;
+const MEMBER_COUNT = /^(consumers|members)$/i;
+/** Formatted values have three digits. */
+const ROUNDING = 0.02;
+
+const namesCluster = (label: string): boolean => isClusterLabel(label) || /^vhost$/i.test(label);
 
 export class TableReader {
   readonly #sheet: Sheet;
@@ -25,7 +39,12 @@ export class TableReader {
   /** A time of day repeats every day, and a local time when daylight saving time ends. */
   readonly #rowsByTime = new Map<string, number[]>();
   readonly #ignored = new Set<string>();
+  readonly #clusterColumns: number[] = [];
+  readonly #outcomeColumns: number[] = [];
+  /** The rows whose partition cell is empty. */
+  readonly #blanks: { readonly place: Place; readonly row: number; readonly track: Track }[] = [];
   readonly #namesLag: boolean;
+  #countColumn: number | undefined;
   #memberColumn: number | undefined;
   #hasLag = false;
   #line = 0;
@@ -54,6 +73,7 @@ export class TableReader {
   end(): void {
     const { delimiter, header, start } = this.#shape;
     const ignored = listed(this.#ignored);
+    if (!this.#hasLag) this.#sheet.clusters.check();
     if (!this.#hasLag) {
       throw errorAt(
         { file: this.#file, line: Math.max(1, start) },
@@ -62,8 +82,25 @@ export class TableReader {
       );
     }
     this.#counts.end(delimiter, this.#sheet.remark);
+    this.#checkBlanks();
     if (ignored !== '')
       this.#sheet.remark(`Not read as a lag in records: ${ignored}.`, `以下数据不是积压条数，已忽略：${ignored}。`);
+  }
+
+  /** An empty partition cell marks a total only if the partitions of that time add up to it. */
+  #checkBlanks(): void {
+    const numbered = [...this.#sheet.tracks.values()].filter(({ partition }) => partition !== null);
+    const lagOf = ({ lag, end, committed }: Track, row: number): number =>
+      lag.at(row) || end.at(row) - committed.at(row) || 0;
+    for (const { place, row, track } of this.#blanks) {
+      const parts = numbered.filter(({ topic }) => topic === (track.topic ?? topic));
+      const [total, ofParts] = [lagOf(track, row), sum(parts, (each) => lagOf(each, row))];
+      if (parts.length > 0 && Math.abs(total - ofParts) > ROUNDING * total)
+        throw errorAt(
+          place,
+          'the partition is empty, and the lag is not the sum of the others. Write its number, or "total"',
+        );
+    }
   }
 
   #classifyColumns(): void {
@@ -81,7 +118,10 @@ export class TableReader {
           `${quoted(cells[0] ?? '')} is not a time. Write 2025-01-31 14:00:00, name the unit as in "time (s)", or pass --interval`,
         );
       }
-      if (label === 'member') this.#memberColumn = column;
+      if (MEMBER_COUNT.test(name)) this.#countColumn = column;
+      if (OUTCOME.test(name) && (cells.length === 0 || !mostly(isQuantity))) this.#outcomeColumns.push(column);
+      else if (namesCluster(name) && !/lag/i.test(name) && !mostly(isQuantity)) this.#clusterColumns.push(column);
+      else if (label === 'member') this.#memberColumn = column;
       else if (label !== undefined && !(label === 'name' && mostly(isCount))) this.#labels.push([column, label]);
       else if (name === '' && (cells.length === 0 || header.some(Boolean))) continue;
       else if (mostly(isCount)) this.#valueColumns.push(column);
@@ -109,25 +149,33 @@ export class TableReader {
   }
 
   #targetsOf(cells: Cells, place: Place): Targets {
-    const key = this.#labels.map(([column]) => cells[column]).join('\0');
+    const columns = [...this.#labels.map(([column]) => column), ...this.#clusterColumns];
+    const key = columns.map((column) => cells[column]).join('\0');
     const known = this.#targets.get(key);
     if (known !== undefined) return known;
     if (this.#targets.size >= LABEL_SETS_MAX)
       throw errorAt(place, `more than ${LABEL_SETS_MAX} series. Export one group`);
     const used = new Set<Values>();
     const isLabeled = this.#labels.some(([, label]) => label === 'topic' || label === 'partition');
+    const ofRow = Object.fromEntries(columns.map((column) => [this.#shape.header[column], cells[column] ?? '']));
     const stored = this.#seriesOf(cells).flatMap(({ measure, column, name, ...identity }) => {
       const isPart = !isLabeled && identity.partition !== null;
       if (measure === 'other' || (measure === 'unnamed' && this.#namesLag && !isPart)) {
         this.#ignored.add(copied(name));
         return [];
       }
-      this.#hasLag ||= measure !== 'end';
+      const labels: Labels = { ...ofRow, ...labelsIn(name) };
+      if (!this.#sheet.clusters.selects(labels)) return [];
+      this.#hasLag ||= measure !== 'end' && measure !== 'start';
       const field = measure === 'unnamed' ? 'lag' : measure;
       let track = this.#sheet.track(identity, isLabeled ? undefined : name);
       if (track !== null && used.has(track[field]))
         track = this.#sheet.track({ ...identity, origin: `#${column}` }, name);
       if (track === null) return [];
+      this.#sheet.clusters.add(labels, namesCluster);
+      // A partition belongs to the group even if all of its cells are empty.
+      if (field === 'lag' && track.lag.isEmpty && (measure === 'lag' || identity.partition !== null))
+        track.lag.set(0, Number.NaN);
       used.add(track[field]);
       return [{ column, track, values: track[field] }];
     });
@@ -144,6 +192,7 @@ export class TableReader {
       if (cells.every((cell, at) => cell === header[at])) return;
       if (isNote && cells.filter(Boolean).length > 1 && time !== '' && time === this.#timeOf(header))
         throw errorAt(place, 'a second table starts here, with other columns. Put each table in its own file');
+      if (isNote) this.#readNote(cells.filter(Boolean).join(' '), place);
       if (isNote || SUMMARY.test(time.trim() || (cells.filter(Boolean).length < header.length ? cells[0]! : '')))
         return;
     }
@@ -162,11 +211,25 @@ export class TableReader {
     if (targets.cells.length === 0) return;
     this.#row = this.#rowOf(time, targets, place);
     targets.lastRow = this.#row;
-    const member = this.#memberColumn === undefined ? undefined : cells[this.#memberColumn];
+    const member = cells[this.#countColumn ?? -1] === '0' ? '' : cells[this.#memberColumn ?? -1];
+    const { track: first } = targets.cells[0]!;
+    if (this.#labels.some(([column, label]) => label === 'partition' && !cells[column]))
+      this.#blanks.push({ place, row: this.#row, track: first });
+    for (const column of this.#outcomeColumns) {
+      const [title, cell = ''] = [header[column]!, cells[column]];
+      if (/^(err|warn)/i.test(title) ? !isMissing(cell) && !/^(no|false|ok|0)$/i.test(cell) : FAILURE.test(cell))
+        this.#sheet.omit('source-warning', `${quoted(cell)} (${where(place)})`, this.#row);
+    }
     for (const { column, track, values } of targets.cells) {
       this.#counts.store(cells[column] ?? '', values, this.#row, place);
       if (member !== undefined) setOwner(track, this.#row, isMissing(member) ? null : member);
     }
+  }
+
+  /** An error or an ellipsis between the rows belongs to the reading above it. */
+  #readNote(text: string, place: Place): void {
+    const kind = problemIn(text) !== null ? 'source-warning' : /^(\.{3,}|…)$/.test(text) ? 'missing-rows' : null;
+    if (kind !== null && this.#row >= 0) this.#sheet.omit(kind, `${quoted(text)} (${where(place)})`, this.#row);
   }
 
   #rowOf(time: string, { cells, lastRow }: Targets, place: Place): number {

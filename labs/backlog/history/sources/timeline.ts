@@ -19,6 +19,8 @@ const median = (values: readonly number[]): number => Float64Array.from(values).
 
 export function timelineOf({ moments, flags, remark }: Sheet): Timeline {
   const interval = flags.interval === undefined ? undefined : durationSeconds('--interval', flags.interval);
+  if (interval === undefined && moments.every(({ stamp, fallback }) => stamp ?? fallback))
+    for (const moment of moments) moment.stamp ??= moment.fallback!;
   const untimed = moments.find(({ stamp }) => stamp === null);
   if (untimed !== undefined) {
     if (interval !== undefined || moments.length === 1)
