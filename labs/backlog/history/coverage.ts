@@ -10,11 +10,15 @@ import { seriesName } from './tracks.ts';
 export const GRACE = { readings: 10, seconds: 60 } as const;
 const NAMES_MAX = 1000;
 
+export const isTemporary = (queue: string | null): boolean => queue?.startsWith('amq.gen-') === true;
+
 const known = (values: Float64Array | null | undefined): Float64Array =>
   values?.filter(Number.isFinite) ?? new Float64Array();
 
-/** A single offset may be a transaction marker. */
-export function isEmptyLog({ ends, starts }: Series): boolean {
+/** An empty log, or a temporary queue of RabbitMQ without messages. A single offset may be a transaction marker. */
+export function isIdle({ topic, lags, ends, starts }: Series): boolean {
+  if (lags.some((lag) => lag > 1)) return false;
+  if (isTemporary(topic)) return true;
   const [all, start] = [known(ends), known(starts).at(-1) ?? 0];
   return Number.isFinite(ends?.at(-1)) && all.at(-1)! <= Math.min(start, all[0]!) + 1;
 }
@@ -23,7 +27,7 @@ function gapOf(times: Float64Array, series: Series): Omission | null {
   const { lags, ends } = series;
   const of = (kind: OmissionKind, value = 0): Omission => ({ kind, names: [seriesName(series)], value });
   const [last, offsets] = [lags.findLastIndex(Number.isFinite), known(ends)];
-  if (isEmptyLog(series) && !lags.some((lag) => lag > 1)) return null;
+  if (isIdle(series)) return null;
   if (last < 0) return offsets.length > 0 ? of('no-commit', offsets.at(-1)! - offsets[0]!) : of('not-current');
   const isRecent = times.length >= GRACE.readings && times.at(-1)! - times[last]! <= GRACE.seconds;
   if (last < times.length - (isRecent ? 2 : 1)) return of('not-current');

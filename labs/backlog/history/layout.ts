@@ -1,7 +1,7 @@
 /** Combines saved readings with the user's flags: which partitions count, and who reads them. */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Given, type Note, noteOn } from '../situation.ts';
-import { isEmptyLog, omissionsOfReadings } from './coverage.ts';
+import { isIdle, omissionsOfReadings } from './coverage.ts';
 import type { Saved } from './findings.ts';
 import { hasRate, type KnownRates, withEnds } from './lag-only.ts';
 import type { Readings, Series } from './readings.ts';
@@ -31,7 +31,7 @@ function seriesOf({ times, system, series: all }: Readings, { partitions }: Addi
   const series = all.filter(isPresent);
   if (series.length === 0)
     throw new UsageError('The readings show no lag of any partition. A group has none before it commits an offset');
-  notes.push(...noteOn('no-lag', all.filter((each) => !isPresent(each) && !isEmptyLog(each)).map(seriesName)));
+  notes.push(...noteOn('no-lag', all.filter((each) => !isPresent(each) && !isIdle(each)).map(seriesName)));
   if (partitions !== null && system === 'rabbitmq')
     throw new UsageError('--partitions cannot be used with the queues of RabbitMQ');
   if (partitions !== null && series.length === 1 && series[0]!.partition === null) {

@@ -252,3 +252,34 @@ describe.each([
     }),
   );
 });
+
+describe('a group that keeps up is not called caught up', () => {
+  test('if a topic that it no longer reads has lag', () =>
+    withGroup([...orders(1), { name: 'mails' }], async (group) => {
+      await group.produce('mails', 100);
+      await group.admin.alterConsumerGroupOffsets('billing', [{ topic: 'mails', partition: 0, offset: 5 }]);
+      await group.start(1, { ms });
+      const forecast = await group.forecast();
+      expect([forecast.status, headline(forecast, en)]).toEqual(['unknown', expect.stringContaining('lag of mails-0')]);
+    }));
+
+  test('if it has never committed in a topic with records', () =>
+    withGroup([...orders(1), { name: 'mails' }], async (group) => {
+      await group.produce('mails', 100);
+      await group.start(1, { ms: { ...ms, mails: 1 }, settings: { 'auto.offset.reset': 'latest' } });
+      void group.keepProducing('orders', 5);
+      const forecast = await group.forecast();
+      expect([forecast.status, headline(forecast, en)]).toEqual([
+        'unknown',
+        expect.stringContaining('offset for mails-0'),
+      ]);
+    }));
+
+  test('if it gets a new partition during the sample', () =>
+    withGroup(orders(1), async (group) => {
+      await group.start(1, { ms, settings: { 'metadata.max.age.ms': 1000 } });
+      void group.cluster.wait(2000).then(() => group.admin.createPartitions('orders', 2));
+      const forecast = await group.forecast();
+      expect([forecast.status, headline(forecast, en)]).toEqual(['unknown', expect.stringContaining('orders-1')]);
+    }));
+});

@@ -2,6 +2,8 @@
 import { lagOf, peakRateOf, produceRateOf, secondsOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { type Forecast, isComplete, memberOf } from '../forecast.ts';
+import { omissionsOf } from '../omissions.ts';
+import type { Note } from '../situation.ts';
 import { type Fact, noteText, partitionText, sentences } from './facts.ts';
 import { IN_HEADLINE } from './headline.ts';
 import { historyFacts, missingInput, ratesText } from './history.ts';
@@ -64,11 +66,12 @@ export function stateFacts(forecast: Forecast, words: Words): Fact[] {
 }
 
 export function noteTexts({ notes, advice, goal, history }: Forecast, words: Words): string[] {
+  const omitted = new Set(omissionsOf({ notes }).flatMap(({ names = [] }) => names));
+  const isInHeadline = ({ kind, names = [] }: Note): boolean =>
+    IN_HEADLINE.includes(kind) ||
+    (['no-lag', 'unassigned', 'ignored'].includes(kind) && names.every((name) => omitted.has(name)));
   const remarks = history?.saved?.remarks.map((each) => each[words.language]) ?? [];
-  const texts = [
-    ...remarks,
-    ...notes.filter(({ kind }) => !IN_HEADLINE.includes(kind)).map((note) => noteText(note, words)),
-  ];
+  const texts = [...remarks, ...notes.filter((note) => !isInHeadline(note)).map((note) => noteText(note, words))];
   return advice === null ? texts : [words.sizedFor(advice.targetSeconds, goal.withinSeconds !== null), ...texts];
 }
 

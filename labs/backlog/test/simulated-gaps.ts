@@ -125,7 +125,7 @@ export async function expectHonest(
     return;
   }
   expect(['never', 'stuck', 'no-members', 'unknown']).toContain(status);
-  const name = new RegExp(`orders- ?${victimOf(each)}|TOTAL-LAG|partition_count`);
+  const name = new RegExp(`orders- ?${victimOf(each)}|TOTAL-LAG|total_lag|partition_count`);
   const named = { 'members-leave': /no members|没有成员/, error: evidence, none: /./ }[damage as string] ?? name;
   const hidesNothing = damage === 'none' || damage === 'members-leave';
   for (const { text } of outputsOf(forecast)) {

@@ -303,6 +303,27 @@ export const FORMATS: Readonly<Record<string, Format>> = {
   ),
   'rpk 21': rpk(false),
   'rpk 25': rpk(true),
+  'rpk --format json': {
+    ...rpk(true),
+    print(reading) {
+      const partitions = rowsOf(reading).map((each) => ({
+        partition: each.partition,
+        current_offset: each.committed ?? -1,
+        log_start_offset: each.start,
+        log_end_offset: each.end,
+        lag: lagOf(each) ?? each.end - each.start,
+        topic: 'orders',
+        member_id: each.member ?? '',
+      }));
+      const summary = {
+        group_name: 'billing',
+        state: 'Stable',
+        members: membersOf(reading),
+        total_lag: totalOf(reading),
+      };
+      return `${JSON.stringify([{ ...summary, partitions }])}\n`;
+    },
+  },
   ...EXPORTER_FORMATS,
   "Burrow's /lag": burrow(false),
   "Burrow's consumer detail": burrow(true),

@@ -138,6 +138,11 @@ test.each([
   expect(lagsOf(await read([second + kafka(1), first + kafka(0)]))).toEqual(LAGS);
 });
 
+test('a setting that the client logs is not a time', async () => {
+  const texts = [0, 1].map((step) => `10:0${step}\n\tretries = 2147483647${kafka(step)}`);
+  expect(elapsed(await read(texts))).toEqual([0, 60]);
+});
+
 test('a time in front of each row is the time of its reading', async () => {
   const text = [0, 1].map((step) => kafka(step).replace(/^(?=.)/gm, `2025-03-14 10:0${step}:00 `)).join('');
   expect(elapsed(await read(text))).toEqual([0, 60]);

@@ -3,6 +3,7 @@ import { resultOf } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { readBurrow } from './burrow.ts';
 import { errorAt, type Place, quoted } from './messages.ts';
 import { hasCounts, type Queue, storeQueue, trackOfQueue } from './queues.ts';
+import { readRpk } from './rpk-json.ts';
 import { storeTimed } from './scrape.ts';
 import { isInRow, type Sheet } from './sheet.ts';
 import { leadingStamp, stampOf } from './stamps.ts';
@@ -76,7 +77,7 @@ export class JsonReader {
     } catch {
       throw errorAt(place, `${quoted(text)} is not valid JSON. Save the whole response`);
     }
-    if (readBurrow(sheet, transcript, place, document)) return;
+    if (readBurrow(sheet, transcript, place, document) || readRpk(sheet, transcript, place, document)) return;
     const result = resultOf(text);
     const items: unknown[] = [(document as { items?: unknown }).items ?? document].flat();
     if (result !== null && 'error' in result) transcript.read(`Error while reading Prometheus: ${result.error}`, place);
@@ -96,7 +97,7 @@ export class JsonReader {
     } else {
       throw errorAt(
         place,
-        `found ${quoted(text)}. Expected the JSON of a group in Burrow, of rabbitmqctl list_queues with name and ` +
+        `found ${quoted(text)}. Expected the JSON of a group in Burrow or rpk, of rabbitmqctl list_queues with name and ` +
           "messages, or of Prometheus's query API",
       );
     }

@@ -15,6 +15,7 @@ import {
 } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
 import { POLL_RECORDS } from '../../live/stalls.ts';
+import { isTemporary } from '../coverage.ts';
 import { type Expressions, findSource, type Source } from './exporters.ts';
 import { listed, quoted } from './messages.ts';
 import { remarkOnReady } from './queues.ts';
@@ -126,6 +127,7 @@ function dropEnded(sheet: Sheet, times: readonly number[]): void {
   const left: string[] = [];
   for (const { key, track, age, lag } of tracks.filter(({ age }) => age > STALE_SECONDS)) {
     sheet.tracks.delete(key);
+    if (isTemporary(track.topic)) continue;
     const isRetired = !topics.has(track.topic) && age > (lag <= POLL_RECORDS ? RETIRED.idle : RETIRED.behind);
     if (isRetired) left.push(track.name);
     else sheet.omit('not-current', track.name);
@@ -169,5 +171,6 @@ function omitRepeated(sheet: Sheet, trackFor: TrackFor, samples: readonly Sample
       if (value >= Math.max(latest - SCRAPE_SECONDS_MAX, lastScrape - STALE_SECONDS / 2)) current.add(trackFor(labels));
   }
   for (const { labels } of samples)
-    if (!current.has(trackFor(labels))) sheet.omit('not-current', trackFor(labels).name);
+    if (!current.has(trackFor(labels)) && !isTemporary(trackFor(labels).topic))
+      sheet.omit('not-current', trackFor(labels).name);
 }

@@ -15,7 +15,12 @@ const DELIMITERS = ['\t', '│', '|', ',', ';', ' '];
 const LIMIT = /message-ttl|max-length/;
 const RUNNING = /^(|running|idle|live|flow)$/;
 
-const countOf = (value: unknown): number => (/^\d+$/.test(String(value)) ? Number(value) : Number.NaN);
+/** A spreadsheet may have added separators, a point or an exponent. */
+function countOf(value: unknown): number {
+  const text = String(value);
+  if (/^\d{1,3}([,\s]\d{3})+$/.test(text)) return Number(text.replace(/\D/g, ''));
+  return /^\d+(\.0|(\.\d+)?e\+?\d+)?$/i.test(text) ? Number(text) : Number.NaN;
+}
 
 export const hasCounts = (queue: Queue): boolean => COUNTS.some((field) => field in queue);
 
@@ -57,7 +62,7 @@ export function remarkOnReady({ remark }: Sheet): void {
 
 function splitBy(line: string, delimiter: string): readonly string[] {
   if (delimiter === ' ') return line.trim().split(/\s+/);
-  if (delimiter === '\t') return line.split('\t').map((cell) => cell.trim());
+  if (delimiter === '\t' && !line.startsWith('"')) return line.split('\t').map((cell) => cell.trim());
   const isFramed = '│|'.includes(delimiter);
   return cellsOf([isFramed ? line.trim().replace(/^[│|]|[│|]$/g, '') : line], delimiter)[0]!;
 }
@@ -65,8 +70,11 @@ function splitBy(line: string, delimiter: string): readonly string[] {
 function headerOf(line: string): { readonly columns: readonly string[]; readonly delimiter: string } | null {
   if (!/\bmessages/i.test(line)) return null;
   for (const delimiter of DELIMITERS) {
-    const columns = splitBy(line, delimiter).map((name) => name.toLowerCase());
-    const isHeader = columns.includes('name') && columns.some((name) => COUNTS.includes(name));
+    const columns = splitBy(line, delimiter).map((name) => name.toLowerCase().replace(/[ -]/g, '_'));
+    const isHeader =
+      columns.includes('name') &&
+      COUNTS.some((name) => columns.includes(name)) &&
+      columns.indexOf('messages') === columns.lastIndexOf('messages');
     if (isHeader && columns.every((name) => /^[a-z_]*$/.test(name)) && !columns.includes('list_queues'))
       return { columns, delimiter };
   }
@@ -75,7 +83,12 @@ function headerOf(line: string): { readonly columns: readonly string[]; readonly
 
 /** A listing with a column of times is a table. */
 export const isListing = (head: readonly string[]): boolean =>
-  head.some((line) => BANNER.test(line.trim()) || headerOf(line)?.columns.every((name) => !namesTime(name)));
+  head.some(
+    (line) =>
+      BANNER.test(line.trim()) ||
+      /rabbitmqctl\b.*\slist_queues\b/.test(line) ||
+      headerOf(line)?.columns.every((name) => !namesTime(name)),
+  );
 
 /** The output of `list_queues --silent`. */
 export function isBareListing(head: readonly string[]): boolean {
@@ -155,9 +168,9 @@ export class ListingReader {
     const counts = COUNTS.filter((name) => name in queue).map((name) => String(queue[name]));
     const isDelimited = delimiter !== ' ' && cells.length > 1;
     const isRow =
-      cells.length <= columns.length &&
+      !cells.slice(columns.length).some(Boolean) &&
       counts.length > 0 &&
-      counts.every((cell) => /^\d+$/.test(cell) || (isDelimited && cell === ''));
+      counts.every((cell) => countOf(cell) >= 0 || (isDelimited && cell === ''));
     if (isRow && (isDelimited || stampOf(line) === null)) {
       const track = trackOfQueue(this.#sheet, queue);
       if (track === null) return;

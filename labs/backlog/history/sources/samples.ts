@@ -2,7 +2,7 @@
 import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { POLL_RECORDS } from '../../live/stalls.ts';
-import { severalClusters } from './clusters.ts';
+import { isClusterLabel, severalClusters } from './clusters.ts';
 import {
   BURROW_STATUSES,
   EXPORTERS,
@@ -26,6 +26,9 @@ type Lookup = (role: keyof Metrics) => readonly Value[];
 /** Two exporters, or two metrics of one, read the offsets at different moments. */
 const DRIFT = 0.1;
 const PARTITIONS_MAX = 100_000;
+
+/** Replicas of an exporter differ only in their instance or pod. */
+const namesSource = (label: string): boolean => isClusterLabel(label) || label === 'job' || label === 'namespace';
 
 const exceeds = (a: number, b: number): boolean => a > (1 + DRIFT) * b + POLL_RECORDS;
 
@@ -80,7 +83,8 @@ export function storeScrape(sheet: Sheet, row: number, samples: readonly Value[]
       }
       const own = byTrack(sheet, exporter, all);
       if (own.size === 0) continue;
-      for (const { labels } of [...[...own.values()].flat(), ...find('identity')]) sheet.clusters.add(labels);
+      for (const { labels } of [...[...own.values()].flat(), ...find('identity')])
+        sheet.clusters.add(labels, namesSource);
       storeOffsets(sheet, exporter, level, row, own, find);
       storeContext(sheet, exporter, level, row, samples);
       return;

@@ -26,6 +26,11 @@ const MEMBER_COUNT = /^(consumers|members)$/i;
 /** Formatted values have three digits. */
 const ROUNDING = 0.02;
 
+function isLagColumn(name: string): boolean {
+  const { measure, partition } = meaningOf(name);
+  return partition !== null ? measure !== 'other' : measure === 'lag' && /lag$/i.test(name);
+}
+
 const namesCluster = (label: string): boolean => isClusterLabel(label) || /^vhost$/i.test(label);
 
 export class TableReader {
@@ -65,9 +70,12 @@ export class TableReader {
   }
 
   read(lines: readonly string[]): void {
-    for (const cells of cellsOf(lines, this.#shape.delimiter))
-      if (++this.#line > this.#shape.start && !isBlank(cells))
-        this.#readRow(cells, { file: this.#file, line: this.#line });
+    for (const cells of cellsOf(lines, this.#shape.delimiter)) {
+      const place = { file: this.#file, line: ++this.#line };
+      if (isBlank(cells)) continue;
+      if (this.#line > this.#shape.start) this.#readRow(cells, place);
+      else if (cells.join() !== this.#shape.header.join()) this.#readNote(cells.filter(Boolean).join(' '), place);
+    }
   }
 
   end(): void {
@@ -126,6 +134,7 @@ export class TableReader {
       else if (name === '' && (cells.length === 0 || header.some(Boolean))) continue;
       else if (mostly(isCount)) this.#valueColumns.push(column);
       else if (mostly(isQuantity)) this.#ignored.add(`${name} (${cells[0]})`);
+      else if (isLagColumn(name)) this.#sheet.omit('unreadable', `${quoted(name)} (${quoted(cells[0]!)})`);
       else texts.push(column);
     }
     // Other text, such as a note, names a series only if nothing else tells the rows of one time apart.
@@ -188,7 +197,10 @@ export class TableReader {
     const { header, delimiter } = this.#shape;
     const time = this.#timeOf(cells);
     if (!/^\d/.test(time)) {
-      const isNote = !this.#valueColumns.some((column) => isQuantity(cells[column] ?? ''));
+      const isNote =
+        !this.#valueColumns.some((column) => isQuantity(cells[column] ?? '')) &&
+        !this.#labels.some(([column, label]) => label === 'partition' && /^\d+$/.test(cells[column] ?? '')) &&
+        (cells.length < header.length || stampOfCell(time, '') === null);
       if (cells.every((cell, at) => cell === header[at])) return;
       if (isNote && cells.filter(Boolean).length > 1 && time !== '' && time === this.#timeOf(header))
         throw errorAt(place, 'a second table starts here, with other columns. Put each table in its own file');
@@ -226,10 +238,12 @@ export class TableReader {
     }
   }
 
-  /** An error or an ellipsis between the rows belongs to the reading above it. */
+  /** An error or an ellipsis belongs to the reading above it. In the title, it belongs to all. */
   #readNote(text: string, place: Place): void {
-    const kind = problemIn(text) !== null ? 'source-warning' : /^(\.{3,}|…)$/.test(text) ? 'missing-rows' : null;
-    if (kind !== null && this.#row >= 0) this.#sheet.omit(kind, `${quoted(text)} (${where(place)})`, this.#row);
+    const isProblem = problemIn(text) !== null || /\bPartialData\b/.test(text);
+    const kind = isProblem ? 'source-warning' : /^(\.{3,}|…)$/.test(text) && this.#row >= 0 ? 'missing-rows' : null;
+    if (kind !== null)
+      this.#sheet.omit(kind, `${quoted(text)} (${where(place)})`, this.#row < 0 ? undefined : this.#row);
   }
 
   #rowOf(time: string, { cells, lastRow }: Targets, place: Place): number {
