@@ -417,6 +417,22 @@ describe.skipIf(isMissing)('--prometheus', () => {
     );
   });
 
+  test('a warning of Prometheus is among the first lines of the plan, in both languages', async () => {
+    const original = fetch;
+    const spy = vi
+      .spyOn(globalThis, 'fetch')
+      .mockImplementation(async (...request) =>
+        Response.json({ ...((await (await original(...request)).json()) as object), warnings: ['store is down'] }),
+      );
+    try {
+      expect((await planOf(flagsOf('jmx'))).limits.join()).toMatch(/may be too small.*store is down/);
+      const text = JSON.stringify(await capacity(`${flagsOf('jmx')} --lang zh`));
+      expect(text.split('\\n\\n')[0]).toMatch(/指标不完整.*store is/);
+    } finally {
+      spy.mockRestore();
+    }
+  });
+
   test('sends only GET /api/v1/query, and leaves the URL’s password out of the report', async () => {
     const sent = vi.spyOn(globalThis, 'fetch');
     await capacity(`${flagsOf('jmx').replace('//', '//me:secret@')} --out ${join(directory, 'report')}`);

@@ -1,7 +1,7 @@
 // Each group is one case. In all of them, 100 records per second arrive and the lag shrinks by 10.
 
 import fc from 'fast-check';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { isMissing, startPrometheus } from '../../../kit/test/prometheus-server.ts';
 import { remarksOf } from '../../test/history-files.ts';
 import { type Case, cases, expectHonest, isVisible, readingsOf } from '../../test/simulated-gaps.ts';
@@ -28,13 +28,18 @@ function scrape(
   }
 }
 
-/** Each case of the property has its own job. Warnings are tested on saved responses. */
+/** Each case of the property has its own job. A warning has its own test. */
 const SIMULATED = Object.entries({ ...EXPORTER_FORMATS, RabbitMQ: RABBITMQ_PLUGIN }).flatMap(([name, format], at) => {
   const seed = fc.readConfigureGlobal().seed! + at;
   const visible = cases.filter((each) => isVisible(each, format) && each.damage !== 'error');
   const [first, ...others] = fc.sample(visible, { seed, numRuns: Number(process.env.MQLAB_PLANS ?? 5) });
   const all: Case[] = [{ ...first!, trouble: 'none', damage: 'none' }, ...others];
-  return all.map((each, number) => ({ name, format, each: { ...each, interval: 120 }, job: `${at}-${number}` }));
+  return all.map((each, number) => ({
+    name,
+    format,
+    each: { ...each, interval: 120 as const },
+    job: `${at}-${number}`,
+  }));
 });
 
 function scrapeAll(format: Format, each: Case, job: string): void {
@@ -58,6 +63,21 @@ function backfill(): void {
   scrape('moved', { from: 3000, to: 1500, topic: 'retired' });
   scrape('new', { isNew: true });
   lines.push(`kafka_consumergroup_members{consumergroup="new"} 0 ${NOW}`);
+  for (let ago = 600; ago >= 0; ago -= 15) {
+    const place = (partition: number): string => `redpanda_topic="spread",redpanda_partition="${partition}"`;
+    for (const at of [0, 1]) {
+      const committed = 1e8 - 100 * ago - (5000 + 10 * ago);
+      lines.push(
+        `redpanda_kafka_consumer_group_committed_offset{instance="a",redpanda_group="spread",${place(at)}} ${committed} ${NOW - ago}`,
+      );
+      lines.push(
+        `redpanda_kafka_max_offset{instance="b${at}",redpanda_namespace="kafka",${place(at)}} ${1e8 - 100 * ago} ${NOW - ago}`,
+      );
+    }
+    lines.push(
+      `kminion_kafka_consumer_group_topic_lag{group_id="sums",topic_name="t"} ${5000 + 10 * ago} ${NOW - ago}`,
+    );
+  }
   scrape(ODD_NAME, { topic: 'odd' });
   for (let ago = 240; ago >= 0; ago -= 10) {
     const [labels, polled] = ['cluster_name="c",topic="t",partition="0"', 30 * Math.ceil(ago / 30)];
@@ -97,7 +117,7 @@ describe.skipIf(isMissing)('--prometheus', () => {
     expect((await read('young')).times).toHaveLength(37);
   });
 
-  test.each(['twice', 'restarted', ODD_NAME])('counts each partition of the group %s once', async (group) => {
+  test.each(['twice', 'restarted', 'spread', ODD_NAME])('counts each partition of the group %s once', async (group) => {
     expectExact(await read(group));
   });
 
@@ -135,6 +155,27 @@ describe.skipIf(isMissing)('--prometheus', () => {
       await expectHonest(each, format, readings.then(forecastFrom), /warning/);
     },
   );
+
+  test('an exporter without partitions gives the lag per topic', async () => {
+    const { series } = await read('sums');
+    expect(series.map(({ topic, partition, lags }) => [topic, partition, lags.at(-1)])).toEqual([['t', null, 5000]]);
+  });
+
+  test('a warning in any response withholds the drain time', async () => {
+    expect(forecastFrom(await read('young')).status).toBe('draining');
+    const original = fetch;
+    const spy = vi
+      .spyOn(globalThis, 'fetch')
+      .mockImplementationOnce(async (...request) =>
+        Response.json({ ...((await (await original(...request)).json()) as object), warnings: ['store is down'] }),
+      );
+    onTestFinished(() => spy.mockRestore());
+    const readings = await read('young');
+    expect([forecastFrom(readings).status, remarksOf(readings)]).toEqual([
+      'unknown',
+      expect.stringContaining('store is down'),
+    ]);
+  });
 
   test('an unknown group or topic is an error that lists the known ones', async () => {
     await expect(read('day')).rejects.toThrow(/no lag in the last 7d.*"days"/);

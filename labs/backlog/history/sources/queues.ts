@@ -166,7 +166,7 @@ export class ListingReader {
       ...Object.fromEntries(columns.map((name, at) => [name, cells[at] ?? ''])),
     };
     const counts = COUNTS.filter((name) => name in queue).map((name) => String(queue[name]));
-    const isDelimited = delimiter !== ' ' && cells.length > 1;
+    const isDelimited = delimiter !== ' ' && (this.#delimiter === null ? cells.filter(Boolean) : cells).length > 1;
     const isRow =
       !cells.slice(columns.length).some(Boolean) &&
       counts.length > 0 &&
