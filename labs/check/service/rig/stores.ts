@@ -46,12 +46,15 @@ export class Stores {
   readonly state: State;
   readonly options: LearnOptions;
   readonly #lens: Lens;
+  /** The grader of an exercise knows its rules. */
+  readonly #hasOutcomes: boolean;
   #learned: (Learned & { readonly batches: readonly Batch[] }) | undefined;
 
-  private constructor(state: State, { messages }: Conversation, { expectations, sequence }: Settings) {
+  private constructor(state: State, { messages }: Conversation, { expectations, sequence, isBrief }: Settings) {
     const named = [...expectations.keys()].map((each) => each.toLowerCase());
     const isExpected = (name: string): boolean => name !== '*' && named.includes(name.toLowerCase());
     this.options = { isSequence: sequence !== undefined, isExpected };
+    this.#hasOutcomes = sequence === undefined && !isBrief;
     this.state = state;
     this.unread = state.unread;
     this.withoutLogin = state.withoutLogin;
@@ -77,7 +80,7 @@ export class Stores {
 
   learn(batches: readonly Batch[], control?: LearnOptions['control']): Learned {
     const options = { ...this.options, control };
-    const all = learn(batches, { ...options, hasOutcomes: !options.isSequence });
+    const all = learn(batches, { ...options, hasOutcomes: this.#hasOutcomes });
     const [effects, masked] = [this.#apart(all.effects), this.#apart(all.masked)];
     this.#learned = { effects, masked, batches };
     const isListed = ({ name, collection }: StateEffect): boolean =>
