@@ -4,7 +4,6 @@
  * Invariant: a forecast with an omission names it in the headline, and does not reassure. What cannot hide a backlog,
  * such as an empty partition or an unrelated metric, is not an omission.
  */
-import type { Note } from './situation.ts';
 
 export const OMISSIONS = [
   'source-warning',
@@ -26,9 +25,11 @@ export const OMISSIONS = [
 
 export type OmissionKind = (typeof OMISSIONS)[number];
 
-export interface Omission extends Note {
+export interface Omission {
   readonly kind: OmissionKind;
+  readonly names?: readonly string[];
+  readonly value?: number;
 }
 
-export const omissionsOf = ({ notes }: { readonly notes: readonly Note[] }): Omission[] =>
+export const omissionsOf = ({ notes }: { readonly notes: readonly { readonly kind: string }[] }): Omission[] =>
   notes.filter((note): note is Omission => (OMISSIONS as readonly string[]).includes(note.kind));
