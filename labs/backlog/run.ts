@@ -90,7 +90,8 @@ async function measured(flags: BacklogFlags, given: Given, words: Words): Promis
       const onProgress = (elapsed: number, of: number): void =>
         show(elapsed, of, words.elapsed(elapsed, of) + (of >= sampleSeconds + 1 ? words.extended : ''));
       const mayExtend = flags.sample === undefined && given.consumeRate === null;
-      return readGroup({ admin, clock }, { ...given, group: flags.group!, sampleSeconds, mayExtend, onProgress });
+      const watch = { group: flags.group!, topic: flags.topic, sampleSeconds, mayExtend, onProgress };
+      return readGroup({ admin, clock }, { ...given, ...watch });
     }),
   );
 }

@@ -27,7 +27,7 @@ export function backlogCommand(): Command {
       ),
       flag('--period <time>', 'Time to read from Prometheus (default: 7d)').with('--prometheus'),
       flag('--selector <labels>', 'Label matchers of one cluster, such as job="kafka"').with('--prometheus', '--from'),
-      flag('--topic <name>', 'Use only the readings of this topic or queue').with('--from', '--prometheus'),
+      flag('--topic <name>', 'Use only this topic or queue').with('--from', '--prometheus', '--bootstrap-server'),
       flag('--group <id>', 'The consumer group to measure (read-only), or to select from the readings'),
       flag('--bootstrap-server <servers>', 'Comma-separated HOST:PORT addresses of brokers').with('--group'),
       flag('--command-config <file>', 'Properties file with client settings, such as those for TLS and SASL').with(

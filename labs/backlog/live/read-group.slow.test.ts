@@ -261,6 +261,8 @@ describe('a group that keeps up is not called caught up', () => {
       await group.start(1, { ms });
       const forecast = await group.forecast();
       expect([forecast.status, headline(forecast, en)]).toEqual(['unknown', expect.stringContaining('lag of mails-0')]);
+      expect((await group.forecast({ topic: 'orders' })).status).toBe('caught-up');
+      await expect(group.forecast({ topic: 'order' })).rejects.toThrow('shows only the topics mails, orders');
     }));
 
   test('if it has never committed in a topic with records', () =>

@@ -3,6 +3,7 @@
  *
  * Invariant: the polls of a sample have one assignment. A rebalance starts it again, up to a time limit.
  */
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Admin, GroupDescription } from '@mqlab/core/client/admin/admin.ts';
 import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
@@ -31,6 +32,8 @@ const GROUPS_SHOWN_MAX = 10;
 
 export interface Watch {
   readonly group: string;
+  /** Leaves out the group's other topics. */
+  readonly topic?: string | undefined;
   readonly sampleSeconds: number;
   /** Whether to continue for up to `EXTENDED_MS` while a member that is behind has too few commits. */
   readonly mayExtend: boolean;
@@ -41,7 +44,7 @@ export async function sampleOffsets({ admin, clock }: Source, watch: Watch): Pro
   const { group, sampleSeconds, mayExtend, onProgress } = watch;
   const describe = async (): Promise<GroupDescription> => (await admin.describeGroups([group]))[0]!;
   let description = await describe();
-  const topics = await topicsOf(admin, description);
+  const topics = await topicsOf(admin, description, watch.topic);
   const places = [...topics.values()].flatMap(({ name, partitions }) =>
     partitions.map(({ index }) => ({ topic: name, partition: index })),
   );
@@ -99,7 +102,9 @@ export async function sampleOffsets({ admin, clock }: Source, watch: Watch): Pro
         polls,
         stable,
         owners,
-        added: members.flatMap(({ partitions }) => partitions.map(keyOf)).filter((key) => !initial.has(key)),
+        added: members
+          .flatMap(({ partitions }) => partitions.filter(({ topic }) => topic === (watch.topic ?? topic)).map(keyOf))
+          .filter((key) => !initial.has(key)),
         members: members.length,
         assignor,
         rebalances,
@@ -130,6 +135,7 @@ function lacksCommits(sample: Pick<Sample, 'polls' | 'places' | 'owners'>): bool
 async function topicsOf(
   admin: Admin,
   { groupId, type, state, members }: GroupDescription,
+  only: string | undefined,
 ): Promise<Map<string, TopicMetadata>> {
   if (type === 'Share')
     throw new Error(
@@ -153,7 +159,9 @@ async function topicsOf(
       `Group ${groupId} shows no committed offsets and no assigned partitions. ` +
         'Either it has not consumed yet, or you lack the DESCRIBE permission on its topics',
     );
-  return new Map(existing.map((name) => [name, partValue(found, name)]));
+  if (only !== undefined && !existing.includes(only))
+    throw new UsageError(`--topic ${only}: group ${groupId} shows only the topics ${existing.join(', ')}`);
+  return new Map((only === undefined ? existing : [only]).map((name) => [name, partValue(found, name)]));
 }
 
 function assignmentOf({ members }: GroupDescription): string {

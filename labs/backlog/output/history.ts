@@ -149,7 +149,7 @@ export function missingInput(forecast: Forecast, words: Words): string | null {
   if (withheld !== null) {
     const hasOthers = omissionsOf(forecast).some(({ kind }) => kind === 'no-consumer');
     const hasTopics = hasOthers || backlog.partitions.some(({ topic }, _, all) => topic !== all[0]!.topic);
-    return sentences(words, words.omitted.next, Boolean(saved) && hasTopics && words.omitted.orTopic);
+    return sentences(words, words.omitted.next, hasTopics && words.omitted.orTopic);
   }
   if (status === 'delayed') return words.history.notOnPurpose;
   if (!saved || status === 'caught-up' || sampled!.doubt === 'lag-vanished') return null;
