@@ -77,7 +77,10 @@ function isDue({ rig }: Search, message: Message): boolean {
   if (consumption.duePlaces(message).some((each) => !consumption.isPast(each))) return true;
   // The next step of a sequence waits for the end of the fault.
   if (settings.sequence !== undefined) return false;
-  const isClaimed = hasLease(message.writes) || routineOf(message.writes, null, false).isTwoPhase;
+  const { writes, declaredAtMs, outputAtMs } = message;
+  // A poller claims a row after the commit. A write after the output only records that, or is another service's.
+  const late = outputAtMs === null ? writes.filter(({ atMs }) => atMs > (declaredAtMs ?? 0)) : [];
+  const isClaimed = hasLease(late) || (late.length > 0 && routineOf(writes, null, false).isTwoPhase);
   return isInRetryTopic(message, rig) || (isClaimed && traits.polledDependencies.size > 0);
 }
 

@@ -3,6 +3,8 @@ import type { ServiceCheck } from '../../options.ts';
 import type { ServiceResult } from '../../result.ts';
 import type { Script, Service } from '../script.ts';
 import { simulate } from '../simulate.ts';
+import { correctCase } from '../test/generated/cases.ts';
+import { optionsOf, scriptsOf } from '../test/generated/service.ts';
 import { chargeAgain, consuming, type Handler, type Order, ordersIn, subscribing } from '../test/parts.ts';
 import { VirtualClock } from '../virtual-clock.ts';
 
@@ -91,6 +93,32 @@ describe('a paused instance', () => {
     const { ms, ...result } = await timed(script, { faults: ['zombie'] });
     expect(result).toMatchObject({ verdict: 'pass', warnings: [], gaps: [] });
     expect(ms).toBeLessThan(30_000);
+  });
+
+  test('resumes soon if its relay has locked a row of a message that another service has finished', async () => {
+    const { design, conditions } = correctCase(43, 10, 'none');
+    expect(design.stages.map(({ work }) => work)).toEqual(['pending-outbox', 'done']);
+    const check = { ...optionsOf(design), faults: ['zombie'] };
+    const result = await simulate(scriptsOf(design, new Map()), check, conditions);
+    expect(result).toMatchObject({ verdict: 'pass', gaps: [] });
+  });
+
+  test('outlasts the claim of a poller, after the message is committed', async () => {
+    const polling =
+      (isFenced: boolean): Script =>
+      (service) => {
+        const { db } = service;
+        void service.every(500, async () => {
+          const below = { claimed_at: service.wall() - 8000 };
+          for (const { id, claimed_at } of await db.select('claims', { where: { status: 'processing' }, below })) {
+            if (await db.updateIf('claims', id!, { claimed_at: claimed_at! }, { claimed_at: service.wall() }))
+              await pay(service, { id: String(id), amount: 5 }, isFenced);
+          }
+        });
+        return consuming((_, { id }) => db.claim('claims', { id, status: 'processing', claimed_at: 0 }))(service);
+      };
+    expect((await simulate(polling(false), ZOMBIE)).violations).toMatchObject([{ kind: 'duplicated' }]);
+    expect(await simulate(polling(true), ZOMBIE)).toMatchObject({ verdict: 'pass', gaps: [] });
   });
 
   test('names a longer lease as a gap, and the option of that gap finds the bug', async () => {
