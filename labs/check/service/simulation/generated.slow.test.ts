@@ -72,6 +72,10 @@ test('a fault whose own messages exceed a rate limit does not fail a correct ser
   expect(outcomeWithoutBug(await trialOf({ ...rest, design: { ...design, stages } }))).toBe('inconclusive');
 });
 
+test('a table of rejections that the first messages already use does not hide a rejection after an error', async () => {
+  expect(outcomeWithBug(await trialOf(buggyCase(SEED, 399, 'rejects-after-retries')))).toBe('damaged, no verdict');
+});
+
 test('a heartbeat whose row is visible before its response is not taken for another program', async () => {
   expect(outcomeWithoutBug(await trialOf(correctCase(11, 113, 'none')))).toBe('pass');
 });

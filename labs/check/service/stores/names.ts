@@ -99,6 +99,10 @@ export function isRefusal(value: string): boolean {
   return REFUSAL.test(spaced(value));
 }
 
+export function isRejectionRecord(name: string): boolean {
+  return isRefusal(name) || /\b(rejections?|rejects|refusals?|denials?|declines)\b/.test(spaced(name));
+}
+
 /** Whether a name speaks of money or goods. */
 export function isValuable(name: string): boolean {
   return MONEY.test(spaced(name)) || COMPENSATION.test(spaced(name));

@@ -6,15 +6,17 @@ const FAULTS = { faults: ['duplicate', 'dependency-error'] };
 const numberOf = (id: string) => Number(id.slice(-3));
 
 describe.for([
-  ['approved or declined', (id: string) => (numberOf(id) % 2 === 0 ? 'approved' : 'declined')],
-  ['orders_{n}', (id: string) => `orders_${numberOf(id) % 32}`],
-] as const)('a service that writes each message to one of the tables %s', ([name, tableOf]) => {
-  test('passes if the write is idempotent', async () => {
+  ['domestic or foreign', 'pass', (id: string) => (numberOf(id) % 2 === 0 ? 'domestic' : 'foreign')],
+  ['orders_{n}', 'pass', (id: string) => `orders_${numberOf(id) % 32}`],
+  // With every second message declined, no control can show that an error does not decline one.
+  ['approved or declined', 'inconclusive', (id: string) => (numberOf(id) % 2 === 0 ? 'approved' : 'declined')],
+] as const)('a service that writes each message to one of the tables %s', ([name, verdict, tableOf]) => {
+  test(`gets the verdict ${verdict} if the write is idempotent`, async () => {
     const result = await simulate(
       consuming(({ db }, order) => db.claim(tableOf(order.id), order)),
       FAULTS,
     );
-    expect(result).toMatchObject({ verdict: 'pass', effects: [{ name }], unjudged: [{ name: `${name} (columns)` }] });
+    expect(result).toMatchObject({ verdict, effects: [{ name }], unjudged: [{ name: `${name} (columns)` }] });
   });
 
   test('fails if it is not', async () => {
