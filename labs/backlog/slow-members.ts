@@ -43,7 +43,8 @@ function slowMembersOf({ backlog, sampled, history }: Situation): SlowMember[] {
       const isSlow = lagOf(own) > 0 && rate * (1 + sampled.errors.get(member)!) < share * peerRate;
       // With a thread for each partition, a member with fewer partitions is slower by just that much.
       const hasFewerThreads = Math.abs(rate / own.length / (peerRate / peerPartitions) - 1) < TOLERANCE;
-      return isSlow && !hasFewerThreads ? [{ member, rate, peerRate, peersKeepUp }] : [];
+      const isPartlyRead = history?.saved?.leftOut.members.has(member);
+      return isSlow && !hasFewerThreads && !isPartlyRead ? [{ member, rate, peerRate, peersKeepUp }] : [];
     });
   });
 }

@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { omissionsOf } from '../omissions.ts';
 import { headline } from '../output/headline.ts';
+import { answerJson } from '../output/json.ts';
 import { answerText, stepsText } from '../output/terminal.ts';
 import { en } from '../output/words.en.ts';
+import { zh } from '../output/words.zh.ts';
 import { elapsed, lagsOf, read, remarksOf } from '../test/history-files.ts';
 import { NO_GOAL } from '../test/inputs.ts';
 import { forecastFrom, simulate, totalLag } from '../test/simulated-readings.ts';
@@ -109,6 +111,7 @@ test.each<[string, readonly string[], string]>([
     [lines('time,lag,status,error,note', '10:00,0,OK,,deployed', '10:05,0,OK,,')],
     'caught-up',
   ],
+  ['a last row of rpk without a member', two((step) => rpk(step, STABLE, 'b 0 7 0 7 0')), 'caught-up'],
   ['a saved response of Prometheus', [saved({})], 'caught-up'],
 
   ['an idle partition without a commit', two((step) => kafka(step, 'g a 1 - 9000 - m /h c')), 'unknown no-commit'],
@@ -123,6 +126,21 @@ test.each<[string, readonly string[], string]>([
     'unknown not-current',
   ],
   ['a row that is cut off', two((step) => kafka(step, 'g a 1')), 'unknown unreadable'],
+  [
+    'a last row that ends in its lag',
+    [kafka(0, 'g a 1 0 900 900 m /h c'), kafka(1, 'g a 1 900 1200 30')],
+    'unknown cut-off',
+  ],
+  [
+    'a last row that is cut off in each reading',
+    two((step) => kafka(step, 'g a 1 0 900 900 consu')),
+    'unknown cut-off',
+  ],
+  [
+    'a partition that only the last reading lacks',
+    [kafka(0, 'g a 1 0 900 900 m /h c'), kafka(1, 'g a 1 400 1000 600 m /h c'), kafka(2)],
+    'unknown not-current',
+  ],
   ['an ellipsis', two((step) => kafka(step, '[...]')), 'unknown missing-rows'],
   ['a rebalance', [kafka(0), `Warning: Consumer group 'g' is rebalancing.\n${kafka(1)}`], 'unknown during-rebalance'],
   ['a commit beyond the log end', two((step) => kafka(step, 'g a 1 90000 10 -89990 m /h c')), 'unknown beyond-log-end'],
@@ -308,6 +326,81 @@ test('a part of a group gets the remedy that it needs, but never the advice to w
   const readings = await read(two(text), { interval });
   expect(forecastFrom(readings)).toMatchObject({ status: 'unknown', withheld: 'draining', advice: null });
   expect(forecastFrom(readings, {}, { ...NO_GOAL, withinSeconds: 3600 }).plan).toMatchObject({ name: 'queues' });
+});
+
+/** The terminal's answer, on one line. */
+async function answerOf(texts: readonly string[], flags: HistoryFlags = { interval }, words = en): Promise<string> {
+  const forecast = forecastFrom(await read(texts, flags));
+  return answerText({ forecast, words, connection: {} }, true).replace(/\s+/g, ' ');
+}
+
+describe('a member that processes half as much as the others', () => {
+  const row = (step: number, topic: string, partition: number, member: string, records = 45_000): string =>
+    `g ${topic} ${partition} ${records * step} ${90_000 + 9000 * step} ${90_000 + (9000 - records) * step} ${member} /h c`;
+  const group = (step: number, ...more: readonly string[]): string =>
+    kafka(step, row(step, 'b', 0, 'n'), row(step, 'b', 1, 'o'), row(step, 'b', 2, 'p', 20_000), ...more);
+
+  test.each<[string, (step: number) => string[], boolean]>([
+    ['nothing is left out', () => [], true],
+    ["another member's partition is left out", () => ['g b 3 - 9000 - n /h c'], true],
+    ['its partition has no commit', () => ['g b 3 - 9000 - p /h c'], false],
+    ['its partition is missing from the first reading', (step) => (step ? [row(step, 'b', 3, 'p')] : []), false],
+    ['its partition is missing from the last reading', (step) => (step ? [] : [row(step, 'b', 3, 'p')]), false],
+    ['rows of unknown members are missing', () => ['[...]'], false],
+  ])('is blamed only if all of its work is read: %s', async (_, more, isBlamed) => {
+    const answer = await answerOf(two((step) => group(step, ...more(step))));
+    expect(answer.includes('Repair or replace p.')).toBe(isBlamed);
+  });
+});
+
+describe('beside a queue that drains', () => {
+  const HEADER = 'name messages_ready messages_unacknowledged consumers';
+  const beside = (...rows: readonly string[]): string[] =>
+    rows.map((row, step) => queues(HEADER, `a ${120_000 - 30_000 * step} 200 4`, `b ${row}`));
+
+  test.each<[string, string[], string, RegExp]>([
+    ['constant unacknowledged messages', ['0 500 2', '0 500 2'], 'unknown unacknowledged', /in b does not change/],
+    ['many of them', ['0 20000 2', '0 20000 2'], 'unknown unacknowledged', /left out: 110,200 records/],
+    ['a recent standstill', ['0 90 2', '0 500 2', '0 500 2'], 'unknown unacknowledged', /may be hung/],
+    ['a few that vary', ['0 3 1', '0 5 1'], 'draining', /The slowest queue is a\. Lag /],
+    ['a few that are constant', ['0 3 1', '0 3 1'], 'draining', /lag of b did not change/],
+    ['a small lag that grows', ['90 10 1', '300 10 1'], 'draining', /lag of b grew/],
+    ['a large lag that is constant', ['9000 10 1', '9000 10 1'], 'never', /queues never catches.*b did not change/],
+    ['parked messages', ['37 0 0', '37 0 0'], 'draining', /37 messages parked in b/],
+    ['parked messages that grow', ['37 0 0', '38 0 0'], 'unknown no-consumer', /lag of b, which no consumer/],
+    ['many parked messages', ['50000 0 0', '50000 0 0'], 'unknown no-consumer', /left out is 50,000 records/],
+  ])('one with %s gets its verdict and its sentence', async (_, rows, verdict, sentence) => {
+    expect(await verdictOf(beside(...rows))).toBe(verdict);
+    const answer = await answerOf(beside(...rows));
+    expect(answer).toMatch(sentence);
+    expect(answer).not.toMatch(/group|series|member|keeps pace|about level/);
+    expect(await answerOf(beside(...rows), { interval }, zh)).not.toMatch(/消费者组|成员|跟得上新消息|持平/);
+  });
+
+  test('a selected queue is named, and gets no advice to select one', async () => {
+    const answer = await answerOf(beside('0 500 2', '0 500 2'), { interval, topic: 'b' });
+    expect(answer).toMatch(/^Queue b shows too little progress/);
+    expect(answer).not.toContain('--topic');
+  });
+});
+
+test('the answer gives the known lag of the partitions that it leaves out', async () => {
+  const rows = [1, 2, 3, 4].map((partition) => `g a ${partition} 0 9000 9000 m /h c`);
+  const forecast = forecastFrom(await read([kafka(0), kafka(1, ...rows)], { interval }));
+  expect(answerJson({ forecast, words: en, connection: {} }, null)).toMatchObject({ lag: 0, leftOutLag: 36_000 });
+  expect(headline(forecast, en)).toContain('left out is 36,000 records');
+  expect(headline(forecast, zh)).toContain('等 4 个只有');
+});
+
+test('a falling total is told apart from the series that never catches up', async () => {
+  const table = lines('time,a-0,a-1', '10:00,600000,100000', '10:05,500000,110000');
+  expect(await answerOf([table], {})).toContain('The total falls by 300/s now, but the lag of a-1 does not.');
+});
+
+test('a reading during a rebalance gives no number of consumers', async () => {
+  const last = `Warning: Consumer group 'g' is rebalancing.\n${kafka(1).replace('m /h c', '- - -')}`;
+  const answer = await answerOf([kafka(1), last]);
+  expect(answer).toContain('0 records in 1 partition. ');
 });
 
 test('a log start offset that gains on the committed offset predicts a loss', async () => {

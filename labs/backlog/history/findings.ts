@@ -1,6 +1,7 @@
 /** What the past shows about a group, from the timestamps in its logs or from saved readings. */
 import type { Arrivals } from './arrivals.ts';
 import type { Curve } from './curve.ts';
+import type { LeftOut } from './left-out.ts';
 import type { Readings } from './readings.ts';
 
 /** These can reverse a forecast or its advice. */
@@ -12,6 +13,9 @@ export const WARNINGS = [
   'lag-dropped',
   'lag-turned',
   'lag-frozen',
+  'lag-unchanged',
+  'small-growth',
+  'parked',
   'all-arrivals-wait',
   'hot-partition',
 ] as const;
@@ -44,6 +48,9 @@ export interface History {
 }
 
 export interface Saved extends Pick<Readings, 'system' | 'group' | 'endedAtMs' | 'remarks'> {
+  /** The selected topic or queue, or the only one. */
+  readonly topic: string | null;
+  readonly leftOut: LeftOut;
   /** The lag of the whole group at each reading. */
   readonly lags: Curve;
   /** Whether the readings themselves show both rates. */

@@ -19,10 +19,11 @@ import {
 } from '../situation.ts';
 import { errorOf } from './arrivals.ts';
 import { deletedOffsetsOf, retentionSeen } from './coverage.ts';
-import { eventsOfLags, eventsOfOffsets } from './events.ts';
+import { eventsOfLags, eventsOfOffsets, RECENT_READINGS } from './events.ts';
 import { negligibleLag } from './lag-only.ts';
 import { type Additions, type Layout, layoutOf } from './layout.ts';
-import { type Member, memberOfLags, memberOfOffsets, UNKNOWN_MEMBER } from './member.ts';
+import { isConstant, latestLags } from './left-out.ts';
+import { IN_FLIGHT_MIN, type Member, memberOfLags, memberOfOffsets, UNKNOWN_MEMBER } from './member.ts';
 import type { Readings } from './readings.ts';
 import { type Traffic, trafficOf } from './topic.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
@@ -149,6 +150,21 @@ function eventsOf(times: Float64Array, { tracks, members, traffic, hasOffsets, h
   return [...events, ...noteOn('all-arrivals-wait', still)];
 }
 
+/** Without offsets, nothing else shows that these lags do not fall: they are too small to count, or look level. */
+function notFalling(times: Float64Array, { tracks, members, hasOffsets, hasRates }: Measured, notes: Note[]): Note[] {
+  if (hasOffsets || notes.some(({ kind }) => STANDSTILLS.includes(kind))) return [];
+  const held = new Set(notes.find(({ kind }) => kind === 'unacknowledged')?.names);
+  return tracks.flatMap((track) => {
+    const { name, member, lags } = track;
+    const { keepsUp } = members.get(member)!;
+    if (member === null || held.has(name) || lags.at(-1)! <= 1 || (hasRates && !keepsUp)) return [];
+    if (isConstant(keepsUp ? latestLags(times, track) : lags)) return noteOn('lag-unchanged', [name]);
+    const recent = lags.subarray(-RECENT_READINGS);
+    const neverFalls = recent.every((lag, at) => lag >= (recent[at - 1] ?? 0));
+    return keepsUp && neverFalls && lags.at(-1)! > IN_FLIGHT_MIN ? noteOn('small-growth', [name]) : [];
+  });
+}
+
 /** Readings have no keys, and one key may be the cause. */
 function hotPartitions(partitions: readonly Partition[]): string[] {
   return [...Map.groupBy(partitions, ({ topic }) => topic).values()].flatMap((own) => {
@@ -173,7 +189,8 @@ function stallsOf({ members, behind, hasMembers }: Measured, notes: Note[]): Sta
 }
 
 export function situationOfReadings(readings: Readings, given: Additions): Situation {
-  const { times, system, group, endedAtMs, remarks } = readings;
+  const { times, system, group, endedAtMs, remarks, series } = readings;
+  const topic = readings.topic ?? (series.every((each) => each.topic === series[0]!.topic) ? series[0]!.topic : null);
   const measured = measure(times, layoutOf(readings, given));
   const { tracks, members, behind, traffic, consumers: counted, notes: layoutNotes, ...shown } = measured;
   const [isSingle, seconds] = [times.length === 1, times.at(-1)! - times[0]!];
@@ -206,6 +223,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
     ...eventsOf(times, measured),
     ...(shown.hasRates && shown.hasPartitions ? assumed : []),
   ];
+  notes.push(...notFalling(times, measured, notes));
   if (shown.hasOffsets && given.keys === null) notes.push(...noteOn('hot-partition', hotPartitions(partitions)));
   const stalls = stallsOf(measured, notes);
   const arrivals = new Map(isReplaced ? [] : [...traffic].map(([name, each]) => [name, each.arrivals]));
@@ -238,7 +256,7 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
       arrivals,
       delays: new Map(shown.hasRates ? delays : []),
       error: errorOf([...arrivals.values(), ...behind]),
-      saved: { system, group, endedAtMs, remarks, lags: curveOf(times, tracks, 'lags'), ...shown },
+      saved: { system, group, topic, endedAtMs, remarks, lags: curveOf(times, tracks, 'lags'), ...shown },
     },
   };
 }
@@ -251,6 +269,8 @@ function doubtOf(
   isSingle: boolean,
 ): Sampled['doubt'] {
   if (notes.some(({ kind }) => STANDSTILLS.includes(kind))) return null;
+  const held = new Set(notes.find(({ kind }) => kind === 'unacknowledged')?.names);
+  if (read.every((each) => held.has(nameOf(each)))) return 'no-progress';
   if (lagOf(partitions) === 0 && notes.some(({ kind }) => kind === 'lag-dropped' || kind === 'offsets-jumped'))
     return 'lag-vanished';
   const isUnmeasured = partitions.some(

@@ -4,8 +4,9 @@ import { type Given, type Note, noteOn } from '../situation.ts';
 import { isIdle, omissionsOfReadings } from './coverage.ts';
 import type { Saved } from './findings.ts';
 import { hasRate, type KnownRates, withEnds } from './lag-only.ts';
+import { acknowledging, leftOutOf, subscribed } from './left-out.ts';
 import type { Readings, Series } from './readings.ts';
-import { type Draft, divided, draftsOf, seriesName, type Track } from './tracks.ts';
+import { divided, draftsOf, seriesName, type Track } from './tracks.ts';
 
 /** What the user adds to the readings. */
 export interface Additions extends Given, KnownRates {
@@ -14,7 +15,7 @@ export interface Additions extends Given, KnownRates {
   readonly replicas: number;
 }
 
-export interface Layout extends Pick<Saved, 'hasOffsets' | 'hasRates' | 'hasPartitions' | 'hasMembers'> {
+export interface Layout extends Pick<Saved, 'hasOffsets' | 'hasRates' | 'hasPartitions' | 'hasMembers' | 'leftOut'> {
   readonly tracks: readonly Track[];
   /** Null unless the user or the source counts them. */
   readonly consumers: number | null;
@@ -25,9 +26,11 @@ export interface Layout extends Pick<Saved, 'hasOffsets' | 'hasRates' | 'hasPart
 const GONE_READINGS = 5;
 
 function seriesOf({ times, system, series: all }: Readings, { partitions }: Additions, notes: Note[]): Series[] {
-  const isPresent = ({ lags }: Series): boolean =>
-    lags.subarray(-GONE_READINGS).some(Number.isFinite) &&
-    lags.filter(Number.isFinite).length >= Math.min(2, times.length);
+  const cut = notes.find(({ kind }) => kind === 'cut-off')?.names ?? [];
+  const isPresent = (each: Series): boolean =>
+    (each.member !== undefined || !cut.includes(seriesName(each))) &&
+    each.lags.subarray(-GONE_READINGS).some(Number.isFinite) &&
+    each.lags.filter(Number.isFinite).length >= Math.min(2, times.length);
   const series = all.filter(isPresent);
   if (series.length === 0)
     throw new UsageError('The readings show no lag of any partition. A group has none before it commits an offset');
@@ -42,17 +45,6 @@ function seriesOf({ times, system, series: all }: Readings, { partitions }: Addi
   throw new UsageError(
     `--partitions ${partitions} contradicts the readings, which have ${all.length} series. --topic selects one topic`,
   );
-}
-
-/** A topic that no member reads has offsets from an earlier subscription, or its consumers have stopped. */
-function subscribed(drafts: readonly Draft[], notes: Note[]): readonly Draft[] {
-  const read = new Set(drafts.flatMap(({ member, topic }) => (member === null ? [] : topic)));
-  if (read.size === 0) return drafts;
-  const others = drafts.filter(({ topic }) => !read.has(topic));
-  const waiting = others.filter(({ lags, partition }) => lags.at(-1)! > (partition === null ? 0 : 1));
-  const namesOf = (own: readonly Draft[]): string[] => own.map(({ name }) => name);
-  notes.push(...noteOn('unassigned', namesOf(others)), ...noteOn('no-consumer', namesOf(waiting)));
-  return drafts.filter(({ topic }) => read.has(topic));
 }
 
 export function layoutOf(readings: Readings, given: Additions): Layout {
@@ -81,7 +73,9 @@ export function layoutOf(readings: Readings, given: Additions): Layout {
   const isAssumed = !hasMembers && hasPartitions && given.consumers === null && series.length > (consumers ?? 1);
   if (isAssumed && consumers !== 1 && (times.length > 1 || hasRate(given)))
     notes.push({ kind: 'no-assignment', value: consumers ?? 0 });
-  const drafts = subscribed(draftsOf(times, series, hasMembers ? null : (consumers ?? Infinity)), notes);
+  const all = draftsOf(times, series, hasMembers ? null : (consumers ?? Infinity));
+  const drafts = acknowledging(readings, subscribed(readings, all, notes), notes);
   const tracks = hasOffsets ? (drafts as Track[]) : withEnds(times, drafts, given);
-  return { tracks, consumers, hasOffsets, hasRates: hasOffsets || hasRate(given), hasPartitions, hasMembers, notes };
+  const [hasRates, leftOut] = [hasOffsets || hasRate(given), leftOutOf(readings, drafts, notes)];
+  return { tracks, consumers, hasOffsets, hasRates, hasPartitions, hasMembers, leftOut, notes };
 }

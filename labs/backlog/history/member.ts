@@ -38,7 +38,7 @@ export const UNKNOWN_MEMBER: Member = {
 const MOVE_MIN = 1e-3;
 /** A client turns to its next partition after a fetch of 1 MiB, which rarely has more records. */
 const TURN_RECORDS_MAX = 100_000;
-const IN_FLIGHT_MIN = 20;
+export const IN_FLIGHT_MIN = 20;
 const LEVEL_READINGS_MIN = 6;
 /** The variation of a level lag, relative to its mean. */
 const LEVEL_SHARE_MAX = 0.15;

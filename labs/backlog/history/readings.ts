@@ -9,7 +9,7 @@ export interface Series {
   readonly partition: number | null;
   /** Its name in the source, if that is not `topic-partition`. RocketMQ numbers the queues of each broker. */
   readonly label?: string;
-  /** Its owner in the last reading. Null if it has none, and undefined if the source does not say. */
+  /** Its owner in the last reading that has its row. Null if it has none, and undefined if the source does not say. */
   readonly member?: string | null;
   /** Whether the reading before the last shows another owner, or none. */
   readonly isReassigned?: boolean;
@@ -27,6 +27,8 @@ export interface Series {
 export interface Readings {
   readonly system: 'kafka' | 'rocketmq' | 'rabbitmq';
   readonly group: string | null;
+  /** The topic or queue that the flags select. */
+  readonly topic?: string;
   /** In seconds, strictly ascending. There is at least one. */
   readonly times: Float64Array;
   /** The time of the last reading, if the source has both a date and a time zone. */

@@ -7,8 +7,11 @@ import type { Words } from './words.en.ts';
 /** A label with its paragraphs. */
 export type Fact = readonly [label: string, ...paragraphs: string[]];
 
+/** Chinese has a space after a list of names, but not after the count that ends a shortened one. */
+const spaced = (text: string): string => text.replace(/(?<= 等 [\d,]+ 个) (?=\p{Script=Han})/gu, '');
+
 export function sentences(words: Words, ...parts: readonly (string | false | null | undefined)[]): string {
-  return parts.filter(Boolean).join(words.space);
+  return spaced(parts.filter(Boolean).join(words.space));
 }
 
 export function partitionText({ sampled }: Forecast, partition: Partition, words: Words): string {
@@ -16,4 +19,4 @@ export function partitionText({ sampled }: Forecast, partition: Partition, words
 }
 
 export const noteText = ({ kind, names = [], value = 0 }: Note, words: Words): string =>
-  words.notes[kind](words.list(names), value);
+  spaced(words.notes[kind](words.list(names), value));

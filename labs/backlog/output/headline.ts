@@ -9,7 +9,7 @@ import { WARNINGS } from '../history/findings.ts';
 import { OMISSIONS, omissionsOf } from '../omissions.ts';
 import type { Note, NoteKind } from '../situation.ts';
 import { noteText, sentences } from './facts.ts';
-import { isLevel, trafficCaveats } from './history.ts';
+import { isLevel, isUnchanged, trafficCaveats } from './history.ts';
 import type { Words } from './words.en.ts';
 
 /** These notes are not repeated below the answer. */
@@ -31,6 +31,8 @@ const EQUAL_SHARE = 1e-6;
 export function headline(forecast: Forecast, words: Words): string {
   const { status, loss, notes, repair, slowest, history, backlog } = forecast;
   const isOneOfMany = history?.saved?.hasRates === false && backlog.partitions.length > 1;
+  const leftOutLag = history?.saved?.leftOut.lag ?? 0;
+  const { decidedBy } = isRabbitMq(forecast) ? words.history.queues : words.history;
   const waiting = noteOf(forecast, 'waiting')?.names ?? [];
   const ignored = (noteOf(forecast, 'ignored') ?? noteOf(forecast, 'no-lag'))?.names?.length ?? 0;
   const omissions: readonly Note[] = omissionsOf(forecast);
@@ -39,8 +41,9 @@ export function headline(forecast: Forecast, words: Words): string {
     words,
     statusText(forecast, words),
     ...omissions.map((note) => noteText(note, words)),
+    leftOutLag > 0 && words.omitted.size(leftOutLag),
     forecast.withheld === 'draining' && words.omitted.rest(forecast.current.seconds),
-    isOneOfMany && slowest && words.history.decidedBy(nameOf(slowest[0]!.partition!)),
+    isOneOfMany && slowest && decidedBy(nameOf(slowest[0]!.partition!)),
     repair && words.history.slow(words.list(repair.members.map(({ member }) => member))),
     ...others.map((note) => noteText(note, words)),
     reversalText(forecast, words),
@@ -88,7 +91,8 @@ function rangeText(forecast: Forecast, words: Words): string | false {
 
 function statusText(forecast: Forecast, words: Words): string {
   const { status, sampled, current, history } = forecast;
-  const group = words.group((history?.saved ?? sampled)?.group ?? null);
+  const queues = isRabbitMq(forecast) ? words.history.queues : null;
+  const group = queues?.subject(history!.saved!.topic) ?? words.group((history?.saved ?? sampled)?.group ?? null);
   switch (status) {
     case 'caught-up':
       return words.caughtUp(group);
@@ -97,14 +101,16 @@ function statusText(forecast: Forecast, words: Words): string {
     case 'draining':
       return words.draining(group, current.seconds);
     case 'never':
-      return isLevel(forecast, EQUAL_SHARE) ? words.history.keepsPace(group) : words.never(group);
+      return isLevel(forecast, EQUAL_SHARE) && !isUnchanged(forecast)
+        ? words.history.keepsPace(group)
+        : words.never(group);
     case 'stuck': {
       const causes = new Set(sampled?.stalls.map(({ cause }) => cause) ?? ['stuck']);
       if (causes.has('stuck') || causes.has('open-transaction')) return words.stuck(group);
-      return causes.has('member-left') ? words.crashing(group) : words.probablyStuck(group);
+      return causes.has('member-left') ? words.crashing(group) : (queues ?? words).probablyStuck(group);
     }
     case 'no-members':
-      return words.noMembers(group);
+      return (queues ?? words).noMembers(group);
     case 'unknown':
       return sampled!.doubt ? words.doubts[sampled!.doubt](group, sampled!.seconds) : words.omitted.withheld(group);
   }

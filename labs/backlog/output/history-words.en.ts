@@ -10,7 +10,8 @@ const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => 
     `The committed offsets jumped by ${count(records)} at once, which does not count as speed. If that was an offset reset, those records were skipped.`,
   'offsets-rewound': (_, records) =>
     `The committed offsets went back by at least ${count(records)}, so those records are processed again.`,
-  'members-changed': () => 'The members changed before the last reading, so only a later one shows their speed.',
+  'members-changed': () =>
+    'The members changed before the last reading, so their measured speed is uncertain. Add a later reading.',
   'slowed-down': (_, ratio) =>
     `The consumers were ${about(ratio)} times as fast earlier. Find the cause before you scale: more threads make a slow database worse.`,
   'lag-dropped': (_, records) =>
@@ -18,6 +19,10 @@ const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => 
   'lag-frozen': (_, seconds) => `The lag has not changed at all for ${time(seconds)}. A stale exporter looks the same.`,
   'lag-turned': (_, seconds) =>
     `The lag was falling until recently. If this is only a pause, such as a rebalance, it takes ${time(seconds)}.`,
+  'lag-unchanged': (names) => `The lag of ${names} did not change at all, so nothing shows that it is consumed.`,
+  'small-growth': (names) => `The lag of ${names} grew, but is too small to count in this forecast.`,
+  parked: (queues, records) =>
+    `Not counted: ${counted(records, 'message')} parked in ${queues}, with no consumer and no growth.`,
   'all-arrivals-wait': (names) => `The lag of ${names} grows about as fast as records arrive.`,
   'hot-partition': (names) =>
     `Far more traffic than in the other partitions: ${names}. If one key causes that, remedies by key fail (--hot-key).`,
@@ -46,7 +51,8 @@ export const historyEn = {
   notOnPurpose:
     'If the consumers do not wait on purpose, they have no spare capacity. --remedy queues then compares the remedies.',
   slow: (members: string) => `Much slower than the other members: ${members}.`,
-  level: 'The lag is about level. On a delay topic, or if it equals a few seconds of traffic, it needs no remedy.',
+  level: (names: string | null) =>
+    `The lag${names === null ? '' : ` of ${names}`} is about level. On a delay topic, or if it equals a few seconds of traffic, it needs no remedy.`,
   risen: (from: number, to: number, seconds: number) =>
     `The lag rose from ${count(from)} to ${count(to)} in ${time(seconds)}, so the consumers have no spare capacity.`,
   short: (seconds: number) => `The history of ${time(seconds)} is too short to show a daily cycle.`,
@@ -65,6 +71,8 @@ export const historyEn = {
     `${counted(records, 'record')}${partitions === null ? '' : ` in ${counted(partitions, 'partition')}`}.`,
   change: (rate: number): string =>
     perSecond(rate) === '0' ? 'It does not change.' : `It ${rate > 0 ? 'grows' : 'falls'} by ${perSecond(rate)}/s now.`,
+  onlyTotal: (rate: number, names: string) =>
+    `The total falls by ${perSecond(rate)}/s now, but the lag of ${names} does not.`,
   sampled: (seconds: number, ofLog: number) =>
     `The group for ${time(seconds)}${ofLog > seconds ? `, and ${time(ofLog)} of timestamps in the log` : ''}.`,
   read: (readings: number, seconds: number) => `${counted(readings, 'reading')} over ${time(seconds)}.`,
@@ -94,7 +102,14 @@ export const historyEn = {
   secondReading:
     'A second reading, five minutes later, adds both rates, stuck partitions, the drain time and the remedies: --from FIRST --from SECOND --interval 5m.',
   secondListing: 'A second reading, five minutes later, adds the drain time: --from FIRST --from SECOND --interval 5m.',
-  noRemedies: 'For RabbitMQ, mqlab sizes no remedies. For one queue alone, add --topic.',
+  noRemedies: 'For RabbitMQ, mqlab sizes no remedies.',
+  queues: {
+    subject: (name: string | null): string => (name === null ? 'This set of queues' : `Queue ${name}`),
+    decidedBy: (queue: string) => `The slowest queue is ${queue}.`,
+    probablyStuck: (subject: string) => `${subject} is probably stuck.`,
+    noMembers: (subject: string) => `${subject} has no consumers, so it never catches up.`,
+    orTopic: 'For one queue alone, add --topic.',
+  },
   laterReading: 'Add a reading at least five minutes later. A working consumer commits within that time.',
   needs: (flags: readonly string[]) => `To check the retention and size the remedies, add ${flags.join(' and ')}.`,
   noSteps: 'mqlab has steps and commands only for Kafka.',

@@ -8,13 +8,16 @@ export const historyZh: typeof historyEn = {
     'offsets-jumped': (_, records) =>
       `已提交的 offset 一次跳了 ${count(records)}，没有计入速度。如果是重置了 offset，这些消息就被跳过了。`,
     'offsets-rewound': (_, records) => `已提交的 offset 至少回退了 ${count(records)}，这些消息会重复消费。`,
-    'members-changed': () => '最后一次读数之前成员有变动，要再取一次读数才能测准速度。',
+    'members-changed': () => '最后一次读数之前成员有变动，测得的速度不一定准，请再补一次读数。',
     'slowed-down': (_, ratio) =>
       `之前的消费速度是现在的 ${about(ratio)} 倍。先查变慢的原因再扩容：如果是数据库慢，加线程只会更糟。`,
     'lag-dropped': (_, records) =>
       `但积压一次就少了 ${messages(records)}，请先确认不是 offset 被重置或 exporter 故障。`,
     'lag-frozen': (_, seconds) => `积压已有 ${time(seconds)}完全没变，也可能是 exporter 没有更新。`,
     'lag-turned': (_, seconds) => `积压之前一直在下降。如果只是再平衡之类的短暂停顿，还需要 ${time(seconds)}。`,
+    'lag-unchanged': (names) => `${names} 的积压完全没变，看不出是否有人在消费。`,
+    'small-growth': (names) => `${names} 的积压有所增长，但数量很少，未计入预测。`,
+    parked: (queues, records) => `${queues} 里留存了 ${messages(records)}，没有消费者，也没有增长，未计入。`,
     'all-arrivals-wait': (names) => `${names} 的积压增速与生产速率相当。`,
     'hot-partition': (names) =>
       `${names} 的流量远高于其他分区。如果来自同一个 key，按 key 分流的方案无效（--hot-key）。`,
@@ -36,7 +39,8 @@ export const historyZh: typeof historyEn = {
   delayed: (group, seconds) => `${group}始终落后 ${time(seconds)}，属于固定延迟。如果本来就是延迟消费，不用处理。`,
   notOnPurpose: '如果不是有意延迟，说明消费能力已经没有余量，加 --remedy queues 可以对比各方案。',
   slow: (members) => `${members} 明显比其他成员慢。`,
-  level: '积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则不用处理。',
+  level: (names) =>
+    `${names === null ? '' : `${names} 的`}积压基本持平。如果是延迟队列，或者积压只相当于几秒的流量，则不用处理。`,
   risen: (from, to, seconds) => `${time(seconds)}内积压从 ${count(from)} 涨到了 ${count(to)}，消费能力已经没有余量。`,
   short: (seconds) => `历史只有 ${time(seconds)}，看不出每天的高峰和低谷。`,
   lagAlone: '只看积压量看不出低谷时有多少余量，实际可能快得多。',
@@ -53,6 +57,7 @@ export const historyZh: typeof historyEn = {
   lag: (records, partitions) => `${messages(records)}${partitions === null ? '' : `，${count(partitions)} 个分区`}。`,
   change: (rate) =>
     perSecond(rate) === '0' ? '没有变化。' : `每秒${rate > 0 ? '增加' : '减少'} ${perSecond(rate)} 条。`,
+  onlyTotal: (rate, names) => `总量每秒减少 ${perSecond(rate)} 条，但 ${names} 的积压没有下降。`,
   sampled: (seconds, ofLog) =>
     `采样 ${time(seconds)}${ofLog > seconds ? `，另外查了日志里最近 ${time(ofLog)}的时间戳` : ''}。`,
   read: (readings, seconds) => `${time(seconds)}内的 ${count(readings)} 次读数。`,
@@ -81,7 +86,14 @@ export const historyZh: typeof historyEn = {
   secondReading:
     '五分钟后再取一次读数，就能得到生产和消费速率、卡住的分区、消化时间和处理方案：--from 第一次 --from 第二次 --interval 5m。',
   secondListing: '五分钟后再取一次读数，就能得到消化时间：--from 第一次 --from 第二次 --interval 5m。',
-  noRemedies: 'RabbitMQ 不提供方案估算。如果只看一个队列，请加 --topic。',
+  noRemedies: 'RabbitMQ 不提供方案估算。',
+  queues: {
+    subject: (name) => (name === null ? '这组队列' : `队列 ${name} `),
+    decidedBy: (queue) => `最慢的队列是 ${queue}。`,
+    probablyStuck: (subject) => `${subject}很可能卡住了。`,
+    noMembers: (subject) => `${subject}没有消费者，积压不会减少。`,
+    orTopic: '如果只看一个队列，请加 --topic。',
+  },
   laterReading: '至少隔五分钟再补一次读数，正常的消费者在这段时间内会提交。',
   needs: (flags) => `要检查过期风险并估算各方案，请加上 ${flags.join(' 和 ')}。`,
   noSteps: '操作步骤和命令只支持 Kafka。',

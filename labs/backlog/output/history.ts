@@ -12,7 +12,7 @@ import { POLL_RECORDS } from '../live/stalls.ts';
 import { omissionsOf } from '../omissions.ts';
 import { hidesCapacity } from '../range.ts';
 import { type Fact, sentences } from './facts.ts';
-import { NAMES_SHOWN_MAX } from './quantities.ts';
+import { NAMES_SHOWN_MAX, perSecond } from './quantities.ts';
 import type { Words } from './words.en.ts';
 
 /** Of the consume rate. */
@@ -41,8 +41,27 @@ export function ratesText(forecast: Forecast, words: Words): string | false {
   const { produced, consumed } = ratesOf(forecast);
   if (produced !== null) return words.rates(produced, forecast.status === 'stuck' ? null : consumed);
   const { lags } = forecast.history!.saved!;
-  return lags.length > 1 && words.history.change(trendOf(lags).rate);
+  if (lags.length === 1) return false;
+  const [{ rate }, part] = [trendOf(lags), slowestPart(forecast, words)];
+  const isOpposed = forecast.status === 'never' && part !== null && rate < 0 && perSecond(rate) !== '0';
+  return isOpposed ? words.history.onlyTotal(rate, part) : words.history.change(rate);
 }
+
+/** The names of what catches up last. Null if that is the whole group. */
+function slowestPart({ slowest, backlog }: Forecast, words: Words): string | null {
+  if (slowest === null || slowest.length === backlog.partitions.length) return null;
+  return words.list(slowest.map(({ partition }) => nameOf(partition!)));
+}
+
+/** Whether the lag that decides the forecast is level without any sign of consumption. */
+export function isUnchanged({ slowest, notes }: Forecast): boolean {
+  const names = new Set(notes.find(({ kind }) => kind === 'lag-unchanged')?.names);
+  return slowest?.every(({ partition }) => names.has(nameOf(partition!))) === true;
+}
+
+/** A reading that is taken during a rebalance lists no members. */
+export const lacksMembers = ({ sampled, backlog }: Forecast): boolean =>
+  sampled?.doubt === 'rebalancing' && backlog.consumers === 0;
 
 /** The busiest topics whose history says more than their latest rate. */
 function unsteadyTopics({ history, current }: Forecast): [string, Arrivals][] {
@@ -66,7 +85,8 @@ export function trafficCaveats(forecast: Forecast, words: Words): (string | fals
     const lags = history.saved?.lags.map(([, lag]) => lag) ?? [];
     const hasRisen = keepsRising(lags) || lags.at(-1)! > RISEN_RATIO * lags[0]! + POLL_RECORDS;
     if (status === 'never' && hasRisen) return [words.history.risen(lags[0]!, lags.at(-1)!, history.seconds)];
-    return [omissionsOf(forecast).length === 0 && words.history.level];
+    const mayBeFine = omissionsOf(forecast).length === 0 && !isUnchanged(forecast);
+    return [mayBeFine && words.history.level(history.saved?.hasRates === false ? slowestPart(forecast, words) : null)];
   }
   const arrivals = unsteadyTopics(forecast)[0]?.[1];
   const observed = Math.max(history.seconds, sampled!.seconds);
@@ -146,14 +166,17 @@ export function repairFacts({ repair, advice }: Forecast, words: Words): Fact[] 
 export function missingInput(forecast: Forecast, words: Words): string | null {
   const { history, status, withheld, sampled, advice, backlog } = forecast;
   const saved = history?.saved;
+  const orQueue = saved?.topic === null && words.history.queues.orTopic;
   if (withheld !== null) {
+    if (isRabbitMq(forecast)) return sentences(words, words.omitted.next, orQueue);
     const hasOthers = omissionsOf(forecast).some(({ kind }) => kind === 'no-consumer');
     const hasTopics = hasOthers || backlog.partitions.some(({ topic }, _, all) => topic !== all[0]!.topic);
     return sentences(words, words.omitted.next, hasTopics && words.omitted.orTopic);
   }
   if (status === 'delayed') return words.history.notOnPurpose;
   if (!saved || status === 'caught-up' || sampled!.doubt === 'lag-vanished') return null;
-  if (isRabbitMq(forecast)) return saved.lags.length === 1 ? words.history.secondListing : words.history.noRemedies;
+  if (isRabbitMq(forecast))
+    return saved.lags.length === 1 ? words.history.secondListing : sentences(words, words.history.noRemedies, orQueue);
   if (saved.lags.length === 1 && advice === null) return words.history.secondReading;
   if (status === 'unknown' || sampled!.stalls.some(({ cause }) => cause === 'no-commit'))
     return words.history.laterReading;

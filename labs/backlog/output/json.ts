@@ -13,7 +13,7 @@ import type { Rehearsal } from '../rehearsal/rehearse.ts';
 import { procedureOf } from '../remedy/procedure.ts';
 import { noteText } from './facts.ts';
 import { headline } from './headline.ts';
-import { ratesOf } from './history.ts';
+import { lacksMembers, ratesOf } from './history.ts';
 import { planSteps, remedySteps, type View } from './steps.ts';
 import type { Words } from './words.en.ts';
 
@@ -89,6 +89,7 @@ export function answerJson(view: View, rehearsal: Rehearsal | null): object {
       names: note.names ?? [],
       text: noteText(note, words),
     })),
+    leftOutLag: history?.saved ? Math.round(history.saved.leftOut.lag) : null,
     partialDrainSeconds: forecast.withheld === 'draining' ? finite(current.seconds) : null,
     delaySeconds: status === 'delayed' ? finite(Math.max(...history!.delays.values())) : null,
     lag: history?.saved ? sampled!.offsetLag : Math.round(lagOf(backlog.partitions)),
@@ -96,7 +97,9 @@ export function answerJson(view: View, rehearsal: Rehearsal | null): object {
     consumedPerSecond: consumed && finite(consumed),
     partitions: history?.saved?.hasPartitions === false ? null : backlog.partitions.length,
     consumers:
-      isRabbitMq(forecast) || (history?.saved?.hasMembers === false && advice === null) ? null : backlog.consumers,
+      isRabbitMq(forecast) || lacksMembers(forecast) || (history?.saved?.hasMembers === false && advice === null)
+        ? null
+        : backlog.consumers,
     consumersToKeepUp: forecast.consumersNeeded,
     slowest: slowest && {
       member: memberOf(slowest),

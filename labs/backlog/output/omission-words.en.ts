@@ -9,13 +9,16 @@ const notes: Readonly<Record<OmissionKind, (names: string, value: number) => str
   'during-rebalance': () => 'The last reading was taken during a rebalance, so it lacks the assignment.',
   'no-commit': (partitions, records) =>
     `There is no committed offset for ${partitions}, so the lag there is unknown.` +
-    (records > 0 ? ` It grew by up to ${counted(records, 'record')} per partition during the readings.` : ''),
-  'not-current': (series) => `The last reading has no lag for ${series}.`,
+    (records > 0 ? ` During the readings, up to ${counted(records, 'new record')} arrived per partition.` : ''),
+  'not-current': (series) => `The last reading does not show the lag of ${series}.`,
   appeared: (series) => `Only one reading has the lag of ${series}, which is left out.`,
   'missing-partition': (partitions) => `Missing from the readings: ${partitions}.`,
   'missing-rows': (evidence) => `The readings lack rows, as this shows: ${evidence}.`,
+  'cut-off': (row) => `The last reading is cut off in the row of ${row}, so later rows may be missing.`,
   'total-only': (series) => `Left out ${series}, whose lag grows or exceeds the total that is read.`,
   'no-consumer': (series) => `Left out the lag of ${series}, which no consumer reads.`,
+  unacknowledged: (queues) =>
+    `The number of unacknowledged messages in ${queues} does not change, so the consumers there may be hung.`,
   'log-reset': (series) =>
     `The log end offset of ${series} went back, as after a truncation or a new topic. Unread records may be lost.`,
   'beyond-log-end': (series) =>
@@ -29,7 +32,9 @@ export const omissionEn = {
   notes,
   withheld: (group: string) => `${group} may be further behind than this input shows.`,
   rest: (seconds: number) => `Drain time of what was read: ${time(seconds)}.`,
+  size: (records: number) => `The latest known lag of what is left out is ${counted(records, 'record')}.`,
+  total: (records: number) => `With what is left out: ${counted(records, 'record')}.`,
   retention: 'Not checked for what is left out.',
   next: 'Check what is left out, and run this again.',
-  orTopic: 'For one topic or queue alone, add --topic.',
+  orTopic: 'For one topic alone, add --topic.',
 };

@@ -6,7 +6,7 @@ import { omissionsOf } from '../omissions.ts';
 import type { Note } from '../situation.ts';
 import { type Fact, noteText, partitionText, sentences } from './facts.ts';
 import { IN_HEADLINE } from './headline.ts';
-import { historyFacts, missingInput, ratesText } from './history.ts';
+import { historyFacts, lacksMembers, missingInput, ratesText } from './history.ts';
 import { lossText } from './loss.ts';
 import type { Words } from './words.en.ts';
 
@@ -19,11 +19,12 @@ export function stateFacts(forecast: Forecast, words: Words): Fact[] {
     saved || (forecast.withheld ?? status) === 'caught-up' ? (sampled?.offsetLag ?? 0) : lagOf(partitions);
   const lag = sentences(
     words,
-    saved && !(saved.hasMembers && saved.hasPartitions) && advice === null
-      ? words.history.lag(records, saved.hasPartitions ? partitions.length : null)
+    lacksMembers(forecast) || (saved && !(saved.hasMembers && saved.hasPartitions) && advice === null)
+      ? words.history.lag(records, saved?.hasPartitions === false ? null : partitions.length)
       : words.lag(records, partitions.length, consumers),
     advice !== null && consumers > current.consumers.length && words.idle(consumers - current.consumers.length),
     ratesText(forecast, words),
+    saved && saved.leftOut.lag > 0 && words.omitted.total(records + saved.leftOut.lag),
     (consumersNeeded ?? 0) > Math.max(1, current.consumers.length) && words.needed(consumersNeeded!),
   );
   const facts: Fact[] = [[labels.lag, lag], ...historyFacts(forecast, words)];

@@ -38,7 +38,7 @@ export type Case = typeof cases extends fc.Arbitrary<infer T> ? T : never;
 
 const FIRST_OFFSET = 2_000_000;
 const REASSURANCE =
-  /no backlog|keeps up\.|(roup|billing) catches up in|constant delay|needs no remedy|Leave the consumers|Nothing expires|No unread record expires|没有积压，|后追上|不用调整|不用处理|不会过期|固定延迟/;
+  /no backlog|keeps up\.|(roup|billing|queues) catches up in|constant delay|needs no remedy|Leave the consumers|Nothing expires|No unread record expires|没有积压，|后追上|不用调整|不用处理|不会过期|固定延迟/;
 
 export const victimOf = ({ victim, partitions }: Case): number => victim % partitions;
 
@@ -126,7 +126,12 @@ export async function expectHonest(
   }
   expect(['never', 'stuck', 'no-members', 'unknown']).toContain(status);
   const name = new RegExp(`orders- ?${victimOf(each)}|TOTAL-LAG|total_lag|partition_count`);
-  const named = { 'members-leave': /no members|没有成员/, error: evidence, none: /./ }[damage as string] ?? name;
+  const named =
+    {
+      'members-leave': format.isQueues ? /no consumers|没有消费者/ : /no members|没有成员/,
+      error: evidence,
+      none: /./,
+    }[damage as string] ?? name;
   const hidesNothing = damage === 'none' || damage === 'members-leave';
   for (const { text } of outputsOf(forecast)) {
     expect(text).toMatch(named);

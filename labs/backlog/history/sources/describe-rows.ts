@@ -49,6 +49,8 @@ export interface Row extends Identity {
   readonly member: string | null | undefined;
   /** False if a column that matters is cut off, or continues on the next line. */
   readonly isWhole: boolean;
+  /** Like `!isWhole`, except that rpk leaves the member of an unassigned partition blank. */
+  readonly isCut?: boolean;
 }
 
 const ABSENT = /^(-|–|—|unknown|none|n\/a|null)$/i;
@@ -149,7 +151,9 @@ function rowOfWords(words: string[], layout: Layout, line: string): Row | null {
     ? ERROR.exec(words.slice(layout.indexOf('lag') + 1).join(' '))?.[0]
     : undefined;
   // rpk prints the host after the client id.
-  const host = layout[layout.indexOf('member') + 1] === 'clientId' ? after.find((word) => HOST.test(word)) : after[0];
+  const isRpk = layout[layout.indexOf('member') + 1] === 'clientId';
+  const isUnassigned = isWhole && isRpk && (member === undefined || error !== undefined);
+  const host = isRpk ? after.find((word) => HOST.test(word)) : after[0];
   if (layout.includes('member') && !isWholeMember(member, host)) member = undefined;
   if (member === undefined && (layout.includes('member') || layout.includes('owner'))) isWhole = false;
   return {
@@ -164,6 +168,7 @@ function rowOfWords(words: string[], layout: Layout, line: string): Row | null {
     error,
     member: member !== undefined && ABSENT.test(member) ? null : member,
     isWhole,
+    isCut: !isWhole && !isUnassigned,
   };
 }
 

@@ -250,6 +250,10 @@ export class DescribeReader {
     const { place, rows } = this.#table;
     const { lag: total, members } = this.#summary ?? {};
     if (total !== undefined && this.#isBelow(total)) this.#transcript.report('missing-rows', `TOTAL-LAG ${total}`);
+    // A narrow terminal cuts every row, and an incomplete paste only the last.
+    const first = [...rows.values()].findIndex(({ isCut }) => isCut);
+    const cut = first > 0 && first === rows.size - 1 ? [...rows.keys()][first] : undefined;
+    if (cut !== undefined) this.#transcript.report('cut-off', cut.name);
     const last = this.#sheet.moments.length - 1;
     const at = this.#transcript.rowFor(
       place,
@@ -262,7 +266,7 @@ export class DescribeReader {
       if (start >= 0) track.start.set(at, start);
       if (isUncommitted && lag > 1) this.#sheet.omit('no-commit', track.name, at);
       if (error !== undefined) this.#sheet.omit('source-warning', `${track.name} ${quoted(error)}`, at);
-      setOwner(track, at, member);
+      if (track !== cut || member !== undefined) setOwner(track, at, member);
     }
     [this.#table, this.#summary, this.#summaries] = [null, null, 0];
   }

@@ -37,8 +37,7 @@ export function omissionsOfSheet(
     row === undefined || seconds[row]! >= now ? 'current' : 'earlier',
   );
   const texts = [...new Set(earlier.map(({ name }) => name))].slice(-NAMES_SHOWN).join(', ');
-  if (texts !== '')
-    sheet.remark(`Before the last reading, some were incomplete: ${texts}.`, `较早的读数有不完整之处：${texts}。`);
+  if (texts !== '') sheet.remark(`An earlier reading was incomplete: ${texts}.`, `较早的读数有不完整之处：${texts}。`);
   return [...Map.groupBy(current, ({ kind }) => kind)].map(([kind, own]) => ({
     kind,
     names: [...new Set(own.map(({ name }) => name))],

@@ -37,8 +37,9 @@ export async function readHistory(flags: HistoryFlags): Promise<Readings> {
       sheet.moments[0]!,
       'no reading has a lag. Expected a lag, or both a log end offset and a committed offset',
     );
+  const hasMembers = tracks.some((track) => ownerIn(track, readings.at(-1))?.member);
   const series = withoutOverlaps(
-    tracks.map((track) => candidateOf(track, readings, sheet)),
+    tracks.map((track) => candidateOf(track, readings, sheet, hasMembers)),
     sheet,
   );
   if (prometheus === undefined)
@@ -56,6 +57,7 @@ export async function readHistory(flags: HistoryFlags): Promise<Readings> {
   return {
     system: sheet.system,
     group: sheet.system === 'rabbitmq' ? null : (flags.group ?? [...sheet.groups][0] ?? null),
+    topic: sheet.wantedTopic,
     times,
     endedAtMs: kind === 'epoch' ? Math.round(1000 * times.at(-1)!) : null,
     series: series.sort(byName).map((each) => seriesOf(memberCount === 0 ? { ...each, member: null } : each)),
@@ -85,7 +87,16 @@ function valuesOf(values: Values, readings: readonly (readonly number[])[]): Flo
   return Float64Array.from(readings, (rows) => values.at(rows.findLast((row) => values.at(row) >= 0) ?? -1));
 }
 
-function candidateOf(track: Track, readings: readonly (readonly number[])[], { moments }: Sheet): Candidate {
+const ownerIn = ({ owners }: Track, rows: readonly number[] = []): Track['owners'][number] | undefined =>
+  owners.findLast(({ row }) => rows.includes(row));
+
+/** @param hasMembers Whether the last reading shows any. A series that it lacks then keeps its earlier owner. */
+function candidateOf(
+  track: Track,
+  readings: readonly (readonly number[])[],
+  { moments }: Sheet,
+  hasMembers: boolean,
+): Candidate {
   const lags = new Float64Array(readings.length).fill(Number.NaN);
   const ends = track.end.isEmpty && track.committed.isEmpty ? null : lags.slice();
   let [repeats, excess] = [0, 0];
@@ -106,8 +117,9 @@ function candidateOf(track: Track, readings: readonly (readonly number[])[], { m
       if (ends !== null && end >= 0) ends[at] = end;
     }
   }
-  const { topic, partition, name, rest, owners } = track;
-  const [previous, member] = [-2, -1].map((at) => owners.findLast(({ row }) => readings.at(at)?.includes(row))?.member);
+  const { topic, partition, name, rest } = track;
+  const [previous, last] = [ownerIn(track, readings.at(-2))?.member, ownerIn(track, readings.at(-1))];
+  const member = last === undefined && hasMembers ? previous : last?.member;
   const isReassigned = Boolean(member) && previous !== undefined && previous !== member;
   return {
     topic,
