@@ -1,7 +1,6 @@
 /** What the past shows about a group, from the timestamps in its logs or from saved readings. */
 import type { Arrivals } from './arrivals.ts';
 import type { Curve } from './curve.ts';
-import type { LeftOut } from './left-out.ts';
 import type { Readings } from './readings.ts';
 
 /** These can reverse a forecast or its advice. */
@@ -61,4 +60,11 @@ export interface Saved extends Pick<Readings, 'system' | 'group' | 'endedAtMs' |
   readonly hasPartitions: boolean;
   /** Without them, the assignment is assumed. */
   readonly hasMembers: boolean;
+}
+
+export interface LeftOut {
+  /** The sum of the latest known lags. */
+  readonly lag: number;
+  /** The members that may also work on what is left out, so that they look slower than they are. */
+  readonly members: ReadonlySet<string | null>;
 }

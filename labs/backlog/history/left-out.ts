@@ -5,6 +5,7 @@ import { type OmissionKind, omissionsOf } from '../omissions.ts';
 import { type Note, noteOn } from '../situation.ts';
 import { isIdle } from './coverage.ts';
 import { RECENT_READINGS } from './events.ts';
+import type { LeftOut } from './findings.ts';
 import { IN_FLIGHT_MIN } from './member.ts';
 import type { Readings } from './readings.ts';
 import { type Draft, seriesName } from './tracks.ts';
@@ -50,13 +51,6 @@ export function acknowledging({ times }: Readings, drafts: readonly Draft[], not
   );
   notes.push(...noteOn('unacknowledged', namesOf(held)));
   return used;
-}
-
-export interface LeftOut {
-  /** The sum of the latest known lags. */
-  readonly lag: number;
-  /** The members that may also work on what is left out, so that they look slower than they are. */
-  readonly members: ReadonlySet<string | null>;
 }
 
 export function leftOutOf({ series }: Readings, used: readonly Draft[], notes: readonly Note[]): LeftOut {

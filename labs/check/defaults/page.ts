@@ -117,7 +117,7 @@ overlap, if records have no key, or if the application continues after a failed 
 overtake a retry, the broker rejects the retry. The client then writes the record again with a new producer id. To send
 more than one record at a time, pass several to one \`send()\`.
 
-The checks above do not find these two bugs. [A separate test](../check/defaults/idempotence.isolated.slow.test.ts)
+The checks above do not find these two bugs. [A separate test](../check/defaults/idempotence.interop.test.ts)
 reproduces them.
 
 ### When a call keeps failing

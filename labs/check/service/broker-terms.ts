@@ -68,3 +68,11 @@ export function isInternal(topic: string): boolean {
 }
 
 export const BROKER_NAMES: readonly string[] = [KAFKA, RABBITMQ];
+
+/** Where an offset commit went. */
+export interface SentCommit {
+  readonly source: string;
+  readonly lane: string;
+  readonly group: string;
+  readonly error?: string;
+}

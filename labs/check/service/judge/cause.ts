@@ -1,8 +1,9 @@
 /** Infers the likely cause of a violation from its history. `../brokers/` has the words for each cause. */
 
 import { destinationIn, isPublish } from '../broker-terms.ts';
-import { type AvoidableCause, avoidableCauseOf } from './avoidable.ts';
+import { avoidableCauseOf } from './avoidable.ts';
 import { blockerOf } from './blocker.ts';
+import type { Case, Cause, EffectCause, QueueCause } from './causes.ts';
 import type { Habits } from './context.ts';
 import { isErased, isLocated, overwrittenIn } from './erasure.ts';
 import { isExtraWrite, isUndone } from './extra-write.ts';
@@ -21,149 +22,8 @@ import { ledgerOf } from './ledger.ts';
 import { hasConcurrentWork, hasEarlyUpdate, hasLostUpdate } from './overlap.ts';
 import { premised } from './premises.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
-import type { Finding } from './verdict.ts';
 
-export type { Habits };
-
-/** The causes that only a broker with queues has. Its own `causeOf` infers them. */
-export type QueueCause =
-  | 'automatic-ack'
-  | 'early-ack'
-  | 'multiple-ack'
-  | 'skipped-redelivery'
-  | 'rejected'
-  | 'no-dead-letter-route'
-  | 'delivery-limit'
-  | 'expired'
-  | 'temporary-queue'
-  | 'purged'
-  | 'transient-queue'
-  | 'transient-message'
-  | 'no-confirms'
-  | 'ignored-confirm'
-  | 'not-mandatory'
-  | 'ignored-return'
-  | 'no-recovery'
-  | 'stale-ack'
-  | 'ignored-cancel'
-  | 'never-settled'
-  | 'requeue-loop'
-  | 'reused-tag'
-  | 'overtaken-redelivery';
-
-export type Cause =
-  | QueueCause
-  | AvoidableCause
-  /** The history supports none of the others. */
-  | 'unknown'
-  | 'weak-acks'
-  | 'erased'
-  | 'overwritten'
-  | 'unread-error'
-  | 'missing-destination'
-  | 'skip-ahead'
-  | 'wrong-item'
-  | 'stale-check'
-  | 'failed-deduplication'
-  | 'failed-bad-record'
-  | 'full-buffer'
-  | 'unacknowledged-write'
-  | 'key-reused'
-  | 'dead-lettered'
-  | 'failed-fallback'
-  | 'failed-recovery'
-  | 'failed-start'
-  | 'failed-bookkeeping'
-  | 'failed-schema-lookup'
-  | 'unread-topic'
-  | 'marked-early'
-  | 'resumed-late'
-  | 'offset-reset'
-  | 'new-partition'
-  | 'poison-batch'
-  | 'gave-up'
-  | 'gave-up-interrupted'
-  | 'unawaited-failure'
-  | 'unawaited-produce'
-  | 'failed-produce'
-  | 'race'
-  | 'early-update'
-  | 'only-together'
-  | 'skipped'
-  | 'unfetched'
-  | 'dropped-poll'
-  | 'no-offset'
-  | 'skipped-on-shutdown'
-  | 'commit-first'
-  | 'commit-ahead'
-  | 'out-of-order-commit'
-  | 'rebalance-commit'
-  | 'shutdown-commit'
-  | 'auto-commit'
-  | 'early-commit'
-  | 'passed-uncommitted'
-  | 'no-reconnect'
-  | 'retry-conflict'
-  | 'stored-unsent'
-  | 'pending-row'
-  | 'dual-write'
-  | 'unawaited-relay'
-  | 'unflushed-shutdown'
-  | 'early-acknowledgement'
-  | 'overlapping-sends'
-  | 'late-commit'
-  | 'no-deduplication'
-  | 'extra-write'
-  | 'producer-retry'
-  | 'own-retry'
-  | 'republished'
-  | 'transaction-offsets'
-  | 'no-transaction'
-  | 'kept-buffer'
-  | 'two-instances'
-  | 'redelivered'
-  | 'repeated-call'
-  | 'stale-overwrite'
-  | 'overtaken-produce'
-  | 'split-key'
-  | 'late-retry'
-  | 'concurrent-instances'
-  | 'concurrent-handler'
-  | 'unordered-batch'
-  | 'poison'
-  | 'tombstone'
-  | 'crash-loop'
-  | 'orphaned-lock'
-  | 'unreleased-claim'
-  | 'stopped-after-rebalance'
-  | 'left-paused'
-  | 'left-behind'
-  | 'stopped'
-  | 'stopped-producer'
-  | 'hung'
-  | 'late-relay'
-  | 'sequential'
-  | 'mishandled-abort'
-  | 'read-uncommitted';
-
-/** The cause of a violation in one effect, from a run that has no story. */
-export interface EffectCause {
-  readonly kind: Finding['kind'];
-  readonly effect: string;
-  readonly cause: Cause;
-}
-
-export interface Case {
-  readonly finding: Finding;
-  /** The message that the story is about. */
-  readonly id: string;
-  readonly history: History;
-  /** `kinds` has two names for a pair. */
-  readonly fault: { readonly kinds: readonly string[]; readonly isAtProduce: boolean };
-  readonly habits: Habits;
-  /** The instance went on failing after the fault had ended, until it was restarted. */
-  readonly isLasting?: boolean | undefined;
-}
+export type { Case, Cause, EffectCause, Habits, QueueCause };
 
 const BASIC_KINDS: Readonly<Record<string, string>> = {
   'server-error': 'dependency-error',

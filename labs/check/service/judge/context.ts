@@ -1,4 +1,5 @@
 /** What a history records besides the traffic: the scenario, the service's habits, and how long mqlab waited. */
+import type { SentCommit } from '../broker-terms.ts';
 import type { Acceptance } from './accepted.ts';
 
 export interface ScenarioEvent {
@@ -81,13 +82,6 @@ export interface StrayCommits {
   /** Where the commits went, with the broker's latest error for each, and how many offsets they had in all. */
   readonly sent: readonly SentCommit[];
   readonly count: number;
-}
-
-export interface SentCommit {
-  readonly source: string;
-  readonly lane: string;
-  readonly group: string;
-  readonly error?: string;
 }
 
 /** A write that a dependency has committed. */

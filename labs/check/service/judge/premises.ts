@@ -6,7 +6,7 @@
 import { groupBy } from '../group-by.ts';
 import { isErrorLine } from '../text/log-line.ts';
 import { blockerOf } from './blocker.ts';
-import type { Case, Cause } from './cause.ts';
+import type { Case, Cause } from './causes.ts';
 import { hasFailed } from './disturbances.ts';
 import { type CallEvent, isAnonymous, isCall, isRejected, stepOf } from './failed-calls.ts';
 import { type Event, eventsOf, finalReadOf, type History } from './history.ts';

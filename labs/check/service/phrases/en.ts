@@ -1,7 +1,6 @@
 /** The English words of a violation. This table determines the type, so `zh.ts` does not compile without an entry. */
 
-import { isQueued, titleOf } from '../broker-terms.ts';
-import type { SentCommit } from '../judge/context.ts';
+import { isQueued, type SentCommit, titleOf } from '../broker-terms.ts';
 import type { ViolationKind } from '../kinds.ts';
 import { FAULTS_EN } from './faults.en.ts';
 import type { Phrase } from './parts.ts';

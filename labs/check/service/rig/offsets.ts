@@ -1,7 +1,8 @@
 /** Where the messages are in each topic, and how far each consumer group has committed. */
 
+import type { SentCommit } from '../broker-terms.ts';
 import type { Clock } from '../clock.ts';
-import type { SentCommit, StrayCommits } from '../judge/context.ts';
+import type { StrayCommits } from '../judge/context.ts';
 import type { Records } from '../judge/history.ts';
 import { MEMBER_SILENCE_MS } from '../timing.ts';
 import type { Consumption, Placed, Reader } from './consumption.ts';

@@ -5,7 +5,6 @@
  */
 import type { Applied } from '../judge/history.ts';
 import type { Write } from '../judge/holding.ts';
-import type { Fault } from '../plan/fault.ts';
 import { EVICTED } from '../stores/effect.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Message } from './messages.ts';
@@ -35,8 +34,6 @@ export class Outcomes {
   readonly known: Outcome[] = [];
   /** The messages that had all of their effects before the first fault, with the writes that they had made by then. */
   readonly reference = new Map<Message, readonly Write[]>();
-  /** The messages whose call a fault has failed or held, or that it had delivered again, with the run that did so. */
-  readonly touched = new Map<Message, { readonly fault: Fault; readonly size: number }>();
   /** They have the marks of an outcome, but a fault has caused those. */
   readonly denied = new Set<Message>();
   readonly #current = new Map<Message, Outcome>();

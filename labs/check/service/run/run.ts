@@ -27,6 +27,7 @@ import { Injection } from './injection.ts';
 import { rejectInterrupted } from './interrupted.ts';
 import { hasDecisions, touchedIn } from './marks.ts';
 import { idsOf, record } from './observe.ts';
+import { touchedOn } from './touched.ts';
 import { awaitMessages, type Patience, type Settled, withReads } from './wait.ts';
 import { Watch } from './watch.ts';
 
@@ -132,7 +133,7 @@ export async function run(
     if (debug.enabled) trace(`${faultName(fault)}${hasFired ? '' : ', not reached'}`, result.history, search);
     rejectInterrupted(search, result.sightings);
     for (const each of isFaultless(fault) ? [] : touchedIn(result.history, feed.sent.slice(first)))
-      rig.outcomes.touched.set(each, { fault: watch.played(fault), size });
+      touchedOn(rig).set(each, { fault: watch.played(fault), size });
     const { skipped, proposals } = injection;
     profile.isBlocked = settled.stuck.length > 0;
     // A total can be split only where nothing is outstanding.

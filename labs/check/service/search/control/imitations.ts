@@ -4,6 +4,7 @@
  * Invariant: a message that a fault has touched keeps its outcome only if the controls next to it have that outcome too,
  * or if the outcome comes by chance and a repeat of the fault does not show it. Otherwise the check cannot pass.
  */
+
 import { FULL_SIZE, type Search } from '../../faults/profile.ts';
 import { groupBy } from '../../group-by.ts';
 import { finalReadOf } from '../../judge/history.ts';
@@ -16,6 +17,7 @@ import { readEffects, unreadable } from '../../rig/readings.ts';
 import { marksText } from '../../run/marks.ts';
 import { idsOf, readOf } from '../../run/observe.ts';
 import type { Run } from '../../run/run.ts';
+import { touchedOn } from '../../run/touched.ts';
 import { isRefusal } from '../../stores/names.ts';
 import { QUICK_REPEATS_MS, REPEATS_MS } from '../../timing.ts';
 import { sizesOf } from '../repeat.ts';
@@ -29,7 +31,7 @@ const COMPANIES: readonly Company[] = ['none', 'end', 'onset', 'both'];
 const BUDGETS = { suspect: 3, untested: 2 };
 
 /** A repeat in which the messages that the fault has touched are judged without their outcome. */
-export interface Imitation {
+interface Imitation {
   readonly run: Run;
   readonly suspect: Suspect;
   readonly repeats: number;
@@ -58,12 +60,11 @@ export class Imitations {
    */
   async next(mayRepeat: (fault: Fault) => boolean): Promise<Imitation | undefined> {
     const { outcomes, settings } = this.#search.rig;
+    const touched = touchedOn(this.#search.rig);
     if (outcomes.known.length === 0 || settings.isBrief || settings.expect === 'at-most-once') return undefined;
-    const open = [...outcomes.touched.keys()].filter(
-      (each) => !this.#reviewed.has(each) && mayHarm(outcomes.firstOf(each)),
-    );
+    const open = [...touched.keys()].filter((each) => !this.#reviewed.has(each) && mayHarm(outcomes.firstOf(each)));
     const keyOf = (each: Message): string =>
-      `${faultName(outcomes.touched.get(each)!.fault)} ${marksText(outcomes.firstOf(each)!)}`;
+      `${faultName(touched.get(each)!.fault)} ${marksText(outcomes.firstOf(each)!)}`;
     for (const messages of groupBy(open, keyOf).values()) {
       for (const each of messages) this.#reviewed.add(each);
       const imitation = await this.#review(messages, mayRepeat);
@@ -80,7 +81,7 @@ export class Imitations {
   async #review(messages: readonly Message[], mayRepeat: (fault: Fault) => boolean): Promise<Imitation | undefined> {
     const search = this.#search;
     const { rig, feed } = search;
-    const { fault, size } = rig.outcomes.touched.get(messages[0]!)!;
+    const { fault, size } = touchedOn(rig).get(messages[0]!)!;
     const outcome = rig.outcomes.firstOf(messages[0]!)!;
     const proof = `${fault.kind} ${marksText(outcome)}`;
     if (this.#proven.has(proof)) return void this.hits.delete(faultName(fault));
@@ -124,7 +125,7 @@ export class Imitations {
     if (fault.plan !== undefined && (company === 'both' || (this.gap ?? majorityGapOf([this.#search])))) return false;
     if (company !== 'both') return spent < BUDGETS.suspect;
     const sortOf = ({ kind, service, point }: Fault): string => `${kind} ${service} ${channelOf(point)}`;
-    const isTested = [...rig.outcomes.touched].some(
+    const isTested = [...touchedOn(rig)].some(
       ([message, cause]) => sortOf(cause.fault) === sortOf(fault) && rig.outcomes.firstOf(message) === undefined,
     );
     return !isTested && !this.#isExhausted && spent < BUDGETS.untested;

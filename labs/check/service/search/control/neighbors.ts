@@ -1,7 +1,9 @@
 /** Compares a message that a fault has touched with those that the service decided right before and after it. */
+
 import type { Search } from '../../faults/profile.ts';
 import type { Message } from '../../rig/messages.ts';
 import type { Outcome } from '../../rig/outcomes.ts';
+import { touchedOn } from '../../run/touched.ts';
 
 /**
  * Which of its two neighbors have its outcome too. At an `onset` only the later one has, as when a stock runs out. At an
@@ -13,14 +15,14 @@ export class Neighbors {
   /** In the order of the decisions, without those that only a fault may have given the outcome. */
   readonly #witnesses: readonly { readonly atMs: number; readonly hasIt: boolean }[];
 
-  constructor({ rig: { outcomes }, feed }: Search, outcome: Outcome) {
+  constructor({ rig, feed }: Search, outcome: Outcome) {
     this.#witnesses = feed.sent
       .filter((each) => !each.isPoison && each.deadLetter === undefined)
       .flatMap((each) => {
         // A redelivery writes again, but decides nothing.
         const atMs = each.writes[0]?.atMs ?? each.outputAtMs ?? each.declaredAtMs;
-        const hasIt = outcomes.firstOf(each) === outcome;
-        return atMs === null || (hasIt && outcomes.touched.has(each)) ? [] : { atMs, hasIt };
+        const hasIt = rig.outcomes.firstOf(each) === outcome;
+        return atMs === null || (hasIt && touchedOn(rig).has(each)) ? [] : { atMs, hasIt };
       })
       .sort((a, b) => a.atMs - b.atMs);
   }

@@ -7,12 +7,14 @@
  * therefore reached by the next control too. If a message without a fault has an outcome, the series starts again with
  * longer rests.
  */
+
 import { retireAll } from '../../faults/instances.ts';
 import type { Search } from '../../faults/profile.ts';
 import { type Fault, NO_FAULT } from '../../plan/fault.ts';
 import type { Message } from '../../rig/messages.ts';
 import type { Outcome } from '../../rig/outcomes.ts';
 import type { Run } from '../../run/run.ts';
+import { touchedOn } from '../../run/touched.ts';
 import { HANDLER_SILENCE_MS, QUICK_REPEATS_MS, RATE_WINDOW_MS, REPEATS_MS, TIMER_MS } from '../../timing.ts';
 
 const REPEATS = 3;
@@ -54,7 +56,7 @@ export async function trialOf(search: Search, play: Play, suspect: Suspect, size
     for (let repeats = 1; ; repeats++) {
       const run = await playFrom(search, play, suspect, suspect.fault, size);
       if (run === undefined || !run.hasFired) return open;
-      const touched = run.batch.filter((each) => outcomes.touched.has(each));
+      const touched = run.batch.filter((each) => touchedOn(search.rig).has(each));
       const refused = touched.filter((each) => outcomes.firstOf(each) === suspect.outcome);
       if (refused.length === 0)
         return repeats === 1 || suspect.isSporadic ? { type: 'clean', run } : { type: 'unclear' };

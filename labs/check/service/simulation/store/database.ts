@@ -20,7 +20,7 @@ export class SqlError extends Error {
 }
 
 /** The rows that one transaction has inserted or updated. */
-export type Commit = { readonly table: string; readonly row: Row }[];
+type Commit = { readonly table: string; readonly row: Row }[];
 
 export class Table {
   readonly name: string;
