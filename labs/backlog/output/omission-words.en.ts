@@ -10,7 +10,7 @@ const notes: Readonly<Record<OmissionKind, (names: string, value: number) => str
   'no-commit': (partitions, records) =>
     `There is no committed offset for ${partitions}, so the lag there is unknown.` +
     (records > 0 ? ` During the readings, up to ${counted(records, 'new record')} arrived per partition.` : ''),
-  'not-current': (series) => `The last reading does not show the lag of ${series}.`,
+  'not-current': (series) => `The last reading has no value for ${series}, so the current lag there is unknown.`,
   appeared: (series) => `Only one reading has the lag of ${series}, which is left out.`,
   'missing-partition': (partitions) => `Missing from the readings: ${partitions}.`,
   'missing-rows': (evidence) => `The readings lack rows, as this shows: ${evidence}.`,

@@ -179,7 +179,7 @@ test('a client IP of N/A does not mean that a queue has no consumer', async () =
 
 test('an incomplete paste gets a remark', async () => {
   expect(remarksOf(await read(kafka(0).replace(/^billing.*\n/m, '')))).toContain('Missing from the readings: orders-0');
-  expect(remarksOf(await read(TWO.replace(/.*\n$/, ''), { interval }))).toContain('does not show the lag of orders-1');
+  expect(remarksOf(await read(TWO.replace(/.*\n$/, ''), { interval }))).toContain('has no value for orders-1');
   expect(remarksOf(await read(rocket(0).replace(/^orders.*\n/m, '')))).toContain('Diff Total');
 });
 

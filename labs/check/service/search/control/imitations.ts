@@ -10,7 +10,6 @@ import { groupBy } from '../../group-by.ts';
 import { finalReadOf } from '../../judge/history.ts';
 import { sightingsIn } from '../../judge/sightings.ts';
 import { channelOf, type Fault, faultName, faultTitle } from '../../plan/fault.ts';
-import { MORE_DATA } from '../../rig/accounts.ts';
 import type { Message } from '../../rig/messages.ts';
 import type { Outcome } from '../../rig/outcomes.ts';
 import { readEffects, unreadable } from '../../rig/readings.ts';
@@ -75,7 +74,7 @@ export class Imitations {
 
   doubt({ message, outcome, fault }: Suspect): void {
     const marks = this.#search.rig.masks.text(marksText(outcome));
-    this.gap ??= `During ${faultTitle(faultName(fault))}, ${message.id} ended with ${marks}, and the messages next to it do not explain that. mqlab cannot tell whether the fault or a business rule did it. ${MORE_DATA}`;
+    this.gap ??= `During ${faultTitle(faultName(fault))}, ${message.id} ended with ${marks}. mqlab cannot tell whether the fault or a business rule caused that. If the rule is a stock, a quota or a rate limit, raise it for the check, for example with --seed COMMAND.`;
   }
 
   async #review(messages: readonly Message[], mayRepeat: (fault: Fault) => boolean): Promise<Imitation | undefined> {
