@@ -30,7 +30,8 @@ export const isConstant = (lags: Float64Array): boolean => lags.length > 1 && la
 export function subscribed({ system }: Readings, drafts: readonly Draft[], notes: Note[]): readonly Draft[] {
   const read = new Set(drafts.flatMap(({ member, topic }) => (member === null ? [] : topic)));
   if (read.size === 0) return drafts;
-  const { used = [], others = [] } = Object.groupBy(drafts, ({ topic }) => (read.has(topic) ? 'used' : 'others'));
+  const used = drafts.filter(({ topic }) => read.has(topic));
+  const others = drafts.filter(({ topic }) => !read.has(topic));
   const waiting = others.filter(({ lags, partition }) => lags.at(-1)! > (partition === null ? 0 : 1));
   const limit = Math.max(PARKED_MAX.messages, PARKED_MAX.share * lagOf(used));
   const still = waiting.filter(
@@ -46,11 +47,11 @@ export function subscribed({ system }: Readings, drafts: readonly Draft[], notes
 
 /** Consumers that hold the same number of messages, with none ready, may hang. Such queues have no drain time. */
 export function acknowledging({ times }: Readings, drafts: readonly Draft[], notes: Note[]): readonly Draft[] {
-  const { held = [], used = drafts } = Object.groupBy(drafts, (each) =>
-    each.isDelivered && each.lags.at(-1)! > IN_FLIGHT_MIN && isConstant(latestLags(times, each)) ? 'held' : 'used',
+  const areHeld = Map.groupBy(drafts, (each) =>
+    Boolean(each.isDelivered && each.lags.at(-1)! > IN_FLIGHT_MIN && isConstant(latestLags(times, each))),
   );
-  notes.push(...noteOn('unacknowledged', namesOf(held)));
-  return used;
+  notes.push(...noteOn('unacknowledged', namesOf(areHeld.get(true) ?? [])));
+  return areHeld.get(false) ?? drafts;
 }
 
 export function leftOutOf({ series }: Readings, used: readonly Draft[], notes: readonly Note[]): LeftOut {

@@ -33,9 +33,8 @@ export function omissionsOfSheet(
   }
   remarkOnPause(sheet, times);
 
-  const { current = [], earlier = [] } = Object.groupBy(sheet.gaps, ({ row }) =>
-    row === undefined || seconds[row]! >= now ? 'current' : 'earlier',
-  );
+  const areCurrent = Map.groupBy(sheet.gaps, ({ row }) => row === undefined || seconds[row]! >= now);
+  const [current, earlier] = [areCurrent.get(true) ?? [], areCurrent.get(false) ?? []];
   const texts = [...new Set(earlier.map(({ name }) => name))].slice(-NAMES_SHOWN).join(', ');
   if (texts !== '') sheet.remark(`An earlier reading was incomplete: ${texts}.`, `较早的读数有不完整之处：${texts}。`);
   return [...Map.groupBy(current, ({ kind }) => kind)].map(([kind, own]) => ({
