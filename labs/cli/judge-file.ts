@@ -15,6 +15,7 @@ import type { Side } from '../kit/user-lab/file/application.ts';
 import { setupOf } from '../kit/user-lab/file/definition.ts';
 import { type JudgeSettings, judgeLab } from '../kit/user-lab/judge.ts';
 import {
+  clientsText,
   closingLines,
   detailOf,
   exampleLines,
@@ -61,6 +62,7 @@ export async function openFile(
       input: inputName,
       plan,
       parameters,
+      clients: clientsText(run.clients ?? {}) || undefined,
     } as const;
     const token = historyHash === undefined ? replayToken(replay) : tokenOfRun(replay, historyHash);
     return command(` --replay ${token}${target === 'external' ? clusterFlags(options) : ''}`);
@@ -140,6 +142,7 @@ export function jsonOf({ lab, setup }: Opened, result: Result, language: Languag
       findings: shown.outcome.violations,
       detail: detailOf(setup, result, language),
       drainMs,
+      ...(Object.keys(shown.clients).length > 0 && { clients: shown.clients }),
     },
   };
 }

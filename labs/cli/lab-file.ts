@@ -10,7 +10,14 @@ import { setFlags } from '../kit/engine/rows.ts';
 import { historyText } from '../kit/history/history-text.ts';
 import { valueTexts } from '../kit/parameters/values.ts';
 import { reportFiles, reportPaths } from '../kit/user-lab/output/report.ts';
-import { closingLines, exitCodeOf, storyText, type UserLabResult, verdictText } from '../kit/user-lab/output/result.ts';
+import {
+  clientsText,
+  closingLines,
+  exitCodeOf,
+  storyText,
+  type UserLabResult,
+  verdictText,
+} from '../kit/user-lab/output/result.ts';
 import { replayLines } from '../kit/user-lab/output/story.ts';
 import { USER_LAB_WORDS } from '../kit/user-lab/output/words.ts';
 import { planShape } from '../kit/user-lab/plan.ts';
@@ -61,7 +68,7 @@ export async function replayFile([file]: readonly string[], flags: RunFlags): Pr
   const language = languageOf(flags);
   const words = USER_LAB_WORDS[language];
   const options = await optionsOf(flags);
-  const { lab, scenario, plan, target, seed, parameters, input, history } = parseReplayToken(flags.replay!);
+  const { lab, scenario, plan, target, seed, parameters, input, history, clients } = parseReplayToken(flags.replay!);
   if (!v.is(planShape, plan)) throw new ReplayTokenError(`it belongs to lab ${lab}, not ${file}`);
   const opened = await openFile(file!, options, parameters);
   const { setup } = opened;
@@ -86,7 +93,9 @@ export async function replayFile([file]: readonly string[], flags: RunFlags): Pr
     await replaySide(setup, side, plan, { ...options, target, seed, log: note, onError }),
   );
   writeHistory?.(historyText(replayed.shown.history));
+  const used = clientsText(replayed.shown.clients);
   if (lab !== opened.lab.name) note(words.otherFile(lab));
+  else if (clients !== undefined && clients !== used) note(words.otherClient(clients, used || 'mqlab'));
   else if (history !== undefined && !replayed.shown.historyHash.startsWith(history)) note(words.changed);
   const result: UserLabResult = { title: opened.lab.title, setup, results: [replayed], skipped: [], needsReal: false };
   if (flags.json) sayJson(jsonOf(opened, replayed, language));

@@ -84,6 +84,8 @@ export class SimWorld {
    * checks, so it must not change anything.
    */
   observer: ((life: SimLife | null) => void) | null = null;
+  /** Set by a caller that has its own listener for unhandled rejections. */
+  ignoresRejections = false;
   /** Uncaught errors and unhandled rejections of processes, each of which crashed its process. */
   readonly failures: SimFailure[] = [];
   readonly #queue = new EventQueue();
@@ -111,6 +113,11 @@ export class SimWorld {
   /** Virtual milliseconds since the start. */
   get timeMs(): number {
     return this.#timeMs;
+  }
+
+  /** The incarnation whose event or microtasks are running. */
+  get current(): SimLife | null {
+    return this.#current;
   }
 
   get eventCount(): number {
@@ -286,7 +293,7 @@ export class SimWorld {
   }
 
   #reject(reason: unknown): void {
-    if (reason instanceof ProcessEnded) return;
+    if (reason instanceof ProcessEnded || this.ignoresRejections) return;
     if (this.#current !== null) this.#fail(this.#current, reason);
     else this.#fatal ??= new SimRunError(`unhandled rejection: ${reason}`, this.seed, null);
   }

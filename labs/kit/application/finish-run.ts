@@ -3,7 +3,7 @@
  *
  * UNSEEN and LOST-WRITE are certain only after this read. The reader is a separate process that no fault affects.
  */
-import type { ClientName, ConsumerDriver } from '../drivers/driver.ts';
+import type { ClientDriver, ClientName, ConsumerDriver } from '../drivers/driver.ts';
 import { partitionName, type Recorder, type SeenRecord } from '../history/history.ts';
 import type { Target } from '../targets/target.ts';
 
@@ -14,6 +14,8 @@ export interface FinishOptions {
    * The log may end in transaction markers, which no client returns. The read then ends when no more records arrive.
    */
   readonly mayEndInMarkers?: boolean;
+  /** Wraps the reader's client. */
+  readonly wrap?: (client: ClientDriver) => ClientDriver;
   /** It is an error if no record arrives for this long before the end of a partition. */
   readonly readMsMax?: number;
 }
@@ -38,7 +40,8 @@ export async function finalRead(
   options: FinishOptions,
 ): Promise<void> {
   const app = target.app(target.kind === 'sim' ? 'final-reader' : `final-reader-${readers++}`);
-  const driver = app.client(options.client);
+  const plain = app.client(options.client);
+  const driver = options.wrap?.(plain) ?? plain;
   const admin = await driver.admin();
   const logs: OpenLog[] = [];
   for (const topic of topics) {

@@ -165,6 +165,10 @@ export class Members {
     return this.#of(name).life?.isStopping === false;
   }
 
+  isPaused(name: string): boolean {
+    return this.#of(name).isPaused;
+  }
+
   /** SIGKILL. Resolves when the crash is recorded. Without `restartMs`, the process stays down. */
   async crash(name: string, restartMs?: number): Promise<void> {
     const member = this.#of(name);

@@ -27,6 +27,8 @@ export interface Replay {
   readonly release?: string;
   /** A prefix of the history hash. Simulator runs only. */
   readonly history?: string;
+  /** The Kafka clients that a lab file imports, with their versions. */
+  readonly clients?: string;
 }
 
 const PREFIX = 'mq1.';
@@ -72,7 +74,7 @@ export function decodeToken(prefix: string, token: string): unknown {
 
 export function parseReplayToken(token: string): Replay {
   const parsed = decodeToken(PREFIX, token) as Partial<Replay> | null;
-  const { lab, scenario, variant, target, client, seed, input, plan, release, history } = parsed ?? {};
+  const { lab, scenario, variant, target, client, seed, input, plan, release, history, clients } = parsed ?? {};
   const isWhole =
     typeof lab === 'string' &&
     typeof scenario === 'string' &&
@@ -83,6 +85,7 @@ export function parseReplayToken(token: string): Replay {
     typeof input === 'string' &&
     plan !== undefined &&
     isOptional(release, /^[\w.+-]{1,64}$/) &&
+    isOptional(clients, /^[ -~]{1,1000}$/) &&
     isOptional(history, /^[0-9a-f]{8,64}$/);
   if (!isWhole) throw new ReplayTokenError('a required field is missing');
   return parsed as Replay;

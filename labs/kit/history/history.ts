@@ -39,6 +39,8 @@ export interface SendData {
   readonly offset?: number;
   /** The transaction that the record belongs to. */
   readonly transaction?: string;
+  /** Set if it is one attempt, seen on the wire: its producer id, epoch and sequence number, or else empty. */
+  readonly batch?: string;
 }
 
 export interface PollData {
@@ -47,6 +49,8 @@ export interface PollData {
   /** Read with read_committed. */
   readonly committedOnly?: boolean;
   readonly transaction?: string;
+  /** It is a Fetch response, seen on the wire. */
+  readonly isOnWire?: true;
 }
 
 /** The application processed a record, with an effect outside the queue. */
@@ -162,6 +166,8 @@ export interface StoreData {
   readonly answer?: StoreAnswer;
   /** The records that Redis holds after the request. */
   readonly inRedis?: readonly string[];
+  /** It is a request to Kafka, seen on the wire. */
+  readonly isOnWire?: true;
 }
 
 /** A new client read the whole partition. */

@@ -147,6 +147,8 @@ export interface LabClock {
 interface LabProcess<Values> {
   /** Such as `p1` or `c2`. It stays the same after a restart. */
   readonly name: string;
+  /** The `HOST:PORT` of each broker, for a Kafka client that the lab imports. It can connect to nothing else. */
+  readonly brokers: string[];
   readonly producer: LabProducer;
   readonly store: LabStore;
   readonly clock: LabClock;
@@ -190,7 +192,11 @@ export type LabFault =
   | 'store-error'
   | 'send-error'
   | 'commit-error'
+  | 'lost-request'
   | 'lost-response'
+  | 'slow-request'
+  | 'slow-response'
+  | 'hung-connection'
   | 'rejected-write'
   | 'outage'
   | 'lagging-followers'
@@ -229,7 +235,7 @@ type Given<Values, Field> = Field | ((parameters: Values) => Field);
 export interface LabApplication<Values = Json> {
   /** The program of the producer process. It polls the source in a loop. */
   readonly producer?: (context: LabProducerContext<Values>) => Promise<unknown>;
-  /** The program of every consumer process. It polls in a loop. */
+  /** The program of every consumer process. It polls in a loop, or starts a Kafka client that the lab imports. */
   readonly consumer?: (context: LabContext<Values>) => Promise<unknown>;
   /** Default: 1. */
   readonly brokers?: Given<Values, number>;

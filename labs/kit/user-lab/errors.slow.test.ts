@@ -5,10 +5,6 @@ import { TrialPool } from './search/pool.ts';
 import { searchSide } from './search/search.ts';
 import { labText, searched, written } from './test/lab-files.ts';
 
-const PACKAGE = {
-  'node_modules/delay/index.js': 'module.exports = (ms) => new Promise((done) => setTimeout(done, ms));',
-};
-
 test.each([
   ['an exception', { each: 'record.nope.deeper;' }, 'lab.mjs:6: TypeError: Cannot read'],
   ['a thrown string', { each: "throw 'no';" }, "lab.mjs:6: uncaught 'no'"],
@@ -42,31 +38,26 @@ test.each([
   ['a top-level await', { top: 'await 1;' }, 'lab.mjs:1: a lab file cannot use await outside a function'],
   ['a missing import', { top: "import 'not-installed';" }, "lab.mjs:1: Error: Cannot find module 'not-installed'"],
   [
-    'a real timer, also if it is caught',
-    { each: 'try { setTimeout(() => {}); } catch {} await store.apply(record);' },
-    'lab.mjs:6: setTimeout uses a real timer',
-  ],
-  [
-    'an imported timer',
-    { top: "import { setTimeout } from 'node:timers/promises';", each: 'await setTimeout(1);' },
-    'lab.mjs:6: setTimeout of node:timers/promises uses a real timer',
-  ],
-  [
-    'the timer of a package',
-    { top: "import delay from 'delay';", each: 'await delay(1);', files: PACKAGE },
-    'lab.mjs:6: this call uses a real timer',
+    'a file write, also if it is caught',
+    {
+      top: "import fs from 'node:fs';",
+      each: "try { fs.writeFileSync('x', ''); } catch {} await store.apply(record);",
+    },
+    'lab.mjs:6: File I/O (writeFileSync of node:fs) is not simulated',
   ],
   [
     'a file read',
     { top: "import * as fs from 'node:fs';", each: "fs.readFileSync('x');" },
-    'lab.mjs:6: readFileSync of node:fs is real I/O',
+    'lab.mjs:6: File I/O (readFileSync of node:fs) is not simulated',
   ],
-  ['a dynamic import of fs', { each: "await (await import('fs')).default.promises.readFile('x');" }, 'is real I/O'],
-  ['fetch', { each: "await globalThis.fetch('data:,');" }, 'lab.mjs:6: fetch is real I/O'],
-  ['process.exit', { each: 'process.exit(0);' }, 'lab.mjs:6: process.exit would end mqlab'],
+  ['a dynamic import of fs', { each: "await (await import('fs')).default.promises.readFile('x');" }, 'File I/O'],
+  ['fetch', { each: "await globalThis.fetch('data:,');" }, 'lab.mjs:6: HTTP (fetch) is not simulated'],
   [
     'real randomness',
-    { top: "import { randomInt } from 'node:crypto';", each: "await store.set('k', randomInt(2 ** 40));" },
+    {
+      top: "import { generateKeySync } from 'node:crypto';",
+      each: "await store.set('k', generateKeySync('hmac', { length: 64 }).export().toString('hex')); await store.apply(record);",
+    },
     'fix is not deterministic',
   ],
   [

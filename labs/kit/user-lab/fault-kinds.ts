@@ -22,22 +22,35 @@ export interface Point extends PointAddress {
   /** The same for every visit of one place in the user's code. */
   readonly site: string;
   readonly inConsumer: boolean;
+  /** A request that writes nothing, such as a Fetch or a Heartbeat, or its response. */
+  readonly isRoutine?: boolean;
+  /** It is of a client that the lab imports. Its writes stand for the calls that mqlab cannot see. */
+  readonly ofPackage?: boolean;
 }
 
 interface FaultKind {
   readonly appliesAt: (point: Point) => boolean;
   /** It needs the points of requests and responses. */
   readonly isOnWire?: true;
+  /** It hits one connection, at a request or response of any API. */
+  readonly isOfConnection?: true;
   readonly needsFollowers?: true;
   /** For a fault of a broker: the target needs one of these. */
   readonly needs?: readonly Ability[];
 }
 
-const isCall = ({ on }: Point): boolean => on === undefined;
+const isCall = ({ on, ofPackage = false, isRoutine }: Point): boolean => on === undefined || (ofPackage && !isRoutine);
 const at =
   (...kinds: Point['kind'][]) =>
-  ({ kind }: Point): boolean =>
-    kinds.includes(kind);
+  ({ kind, isRoutine }: Point): boolean =>
+    kinds.includes(kind) && !isRoutine;
+const ofConnection = (...ways: Point['kind'][]): FaultKind => ({
+  appliesAt: ({ kind }) => ways.includes(kind),
+  isOnWire: true,
+  isOfConnection: true,
+});
+const BEFORE_RECORDS = ({ kind, on, ofPackage = false }: Point): boolean =>
+  kind === 'poll' || kind === 'send' || (ofPackage && on === 'Produce request');
 /** Before a broker has a request, before its response has left, and after that. */
 const AROUND_WRITES = at('request', 'response', 'after send', 'after commit', 'poll');
 
@@ -52,7 +65,11 @@ export const FAULT_KINDS: Readonly<Record<LabFault, FaultKind>> = {
   'store-error': { appliesAt: at('store', 'after store') },
   'send-error': { appliesAt: at('send', 'after send') },
   'commit-error': { appliesAt: at('commit') },
-  'lost-response': { appliesAt: at('response'), isOnWire: true },
+  'lost-request': ofConnection('request'),
+  'lost-response': ofConnection('response'),
+  'slow-request': ofConnection('request'),
+  'slow-response': ofConnection('response'),
+  'hung-connection': ofConnection('request', 'response'),
   'rejected-write': { appliesAt: ({ on }) => on === 'Produce request', isOnWire: true },
   outage: { appliesAt: at('request', 'poll'), isOnWire: true },
   'lagging-followers': {
@@ -64,9 +81,9 @@ export const FAULT_KINDS: Readonly<Record<LabFault, FaultKind>> = {
   'kill-broker': { appliesAt: AROUND_WRITES, isOnWire: true, needs: ['kill-broker'] },
   'disconnect-broker': { appliesAt: at('request', 'poll'), isOnWire: true, needsFollowers: true, needs: ['cut-nodes'] },
   'power-loss': { appliesAt: AROUND_WRITES, isOnWire: true, needs: ['power-cut'] },
-  'add-partitions': { appliesAt: at('poll', 'send') },
+  'add-partitions': { appliesAt: BEFORE_RECORDS },
   'missing-topic': { appliesAt: at('start') },
-  'recreate-topic': { appliesAt: at('poll', 'send') },
+  'recreate-topic': { appliesAt: BEFORE_RECORDS },
 };
 export const FAULTS = Object.keys(FAULT_KINDS) as LabFault[];
 

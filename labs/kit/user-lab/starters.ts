@@ -1,4 +1,5 @@
 /** The lab files that mqlab ships. `lab new` copies one, and some also run by name. */
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The starters that run by name, with the Chinese for their title and for each parameter's `about`. */
@@ -29,12 +30,24 @@ export const NAMED_STARTERS: Readonly<Record<string, Readonly<Record<string, str
     publish: '事件以什么方式写入 Kafka。',
     deduplicate: '消费者是否跳过已经处理过的事件。',
   },
+  kafkajs: {
+    title: '用 kafkajs 写的服务会丢消息吗？',
+    acks: '返回确认之前，哪些副本必须已有这条消息。',
+    handler: 'eachMessage 是否等处理完成才返回。',
+  },
+  platformatic: {
+    title: '用 @platformatic/kafka 写的消费者会丢消息吗？',
+    commit: '由谁提交 offset。',
+    mode: '从哪里开始消费。客户端的默认值是 latest。',
+  },
 };
 
 /** The catalog's labs with the first three names have their own parameters. */
 export const STARTERS: readonly string[] = ['dedup', 'ordering', 'backlog', ...Object.keys(NAMED_STARTERS)];
 
 export const isNamedStarter = (name: string): boolean => Object.hasOwn(NAMED_STARTERS, name);
+
+export const isStarterPath = (path: string): boolean => dirname(path) === dirname(starterPath('dedup'));
 
 export function starterPath(name: string): string {
   return fileURLToPath(new URL(`./starters/${name}.mjs`, import.meta.url));

@@ -6,25 +6,29 @@
  *   catches it.
  * - In the simulator, a run that was cut off fails only if it also does after a much longer wait.
  */
-import { createHook } from 'node:async_hooks';
+import { AsyncResource, createHook } from 'node:async_hooks';
 import { isDeepStrictEqual } from 'node:util';
+import { ProcessEnded } from '@mqlab/core/ports/sim/process.ts';
 import { SimRunError } from '@mqlab/core/ports/sim/world.ts';
 import { type PlanRun, type RunSettings, runPlan } from '../engine/run-plan.ts';
 import type { Environment } from '../environment.ts';
 import type { History } from '../history/history.ts';
+import { fence } from '../node-runtime/fence.ts';
+import { notSimulated } from '../node-runtime/host.ts';
 import type { SimTarget } from '../targets/sim-target.ts';
 import type { TargetKind } from '../targets/target.ts';
 import { checksOf } from './checks.ts';
 import type { Side } from './file/application.ts';
 import { outsideRun, type Setup } from './file/definition.ts';
-import { ioProblem, timerProblem } from './file/globals.ts';
 import { LabFileError } from './file/lab-error.ts';
+import { shown } from './file/program.ts';
 import { recordsOf, type SeededPlan, type UserPlan } from './plan.ts';
 import { Activity } from './run/activity.ts';
 import { clusterOf } from './run/cluster.ts';
 import { type ClusterEvent, watchCluster } from './run/cluster-watch.ts';
 import { requestErrorIn } from './run/process.ts';
 import { type RunEnd, runUserPlan } from './run/run.ts';
+import { Uncaught } from './run/uncaught.ts';
 
 export const REAL_MS_MAX = 600_000;
 const SIMULATED_MS_MAX = 86_400_000;
@@ -33,12 +37,12 @@ const WAIT_MS_MAX = 600_000;
 /** Enough to reach the user's frame through a package. */
 const STACK_FRAMES = 30;
 /** The asynchronous resources that the simulator orders, or that synchronous calls also create. */
-const SIMULATED = new Set(['PROMISE', 'Microtask', 'TickObject', 'Immediate', 'RANDOMBYTESREQUEST', 'ZLIB']);
+const SIMULATED = /^(PROMISE|Microtask|TickObject|Immediate|ZLIB|\w+REQUEST)$/;
 
 export interface TrialSettings extends Omit<Environment, 'input'>, Pick<RunSettings, 'skipsHash'> {
   readonly target: TargetKind;
   readonly seed: number;
-  /** Also detects the real timers and I/O of packages. It slows the run, and works only in the simulator. */
+  /** Also detects real timers and I/O that the runtime does not know. It slows the run, and works only in the simulator. */
   readonly watchesPackages?: boolean;
   /** Replaces `seed` for the network and the brokers. The application keeps its latencies and random numbers. */
   readonly clusterSeed?: number;
@@ -87,22 +91,31 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
   const { promise: failed, reject } = Promise.withResolvers<never>();
   let failure: Error | undefined;
   const fail = (error: Error): void => reject((failure ??= error));
-  const onRejection = (error: unknown): void => {
+  const onRejection = (error: unknown, handler: ((error: unknown) => void) | undefined): void => {
     const cause = requestErrorIn(error);
-    if (cause === undefined) fail(outsideRun(program).located(error));
-    else cause.crash();
+    if (cause !== undefined) cause.crash();
+    else if (handler !== undefined) handler(error);
+    else if (!(error instanceof ProcessEnded)) fail(outsideRun(program).located(error));
+  };
+  const escaped = (reason: string): LabFileError => {
+    const error = new LabFileError(`${program.placeIn(new Error()) ?? shown(program.path)}: ${reason}`);
+    fail(error);
+    return error;
   };
   const resources = createHook({
-    init(_, type) {
-      const place = SIMULATED.has(type) ? undefined : program.placeIn(new Error());
-      if (place !== undefined)
-        fail(
-          new LabFileError(
-            `${place}: ${type === 'Timeout' ? timerProblem('this call') : ioProblem(`this call (${type})`)}`,
-          ),
-        );
+    init(_, type, __, resource) {
+      if (SIMULATED.test(type) || resource instanceof AsyncResource) return;
+      const [frame] = program.sources.framesOf(new Error());
+      if (frame !== undefined) escaped(notSimulated(type === 'Timeout' ? "Node's own timer" : `This I/O (${type})`));
     },
   });
+  const unfence =
+    settings.target === 'sim'
+      ? fence((reason) => {
+          throw escaped(reason);
+        })
+      : undefined;
+  let uncaught: Uncaught | undefined;
   Error.stackTraceLimit = Math.max(Error.stackTraceLimit, STACK_FRAMES);
   let end: RunEnd;
   let history: History | undefined;
@@ -117,7 +130,7 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
         msMax: settings.target === 'sim' ? SIMULATED_MS_MAX : REAL_MS_MAX,
         async run(_, context) {
           // Here, because the simulator detaches the listeners that exist when it starts.
-          process.on('unhandledRejection', onRejection);
+          uncaught = new Uncaught(context.target, onRejection);
           if (settings.watchesPackages) resources.enable();
           history = context.recorder;
           if (settings.watchesCluster && settings.target === 'sim')
@@ -132,6 +145,7 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
               application,
               plan,
               activity,
+              uncaught,
               fail,
               log: settings.log,
             }),
@@ -155,6 +169,7 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
     throw outsideRun(program).located(error.cause ?? error);
   } finally {
     resources.disable();
-    process.off('unhandledRejection', onRejection);
+    uncaught?.stop();
+    unfence?.();
   }
 }

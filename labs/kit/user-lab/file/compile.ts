@@ -1,16 +1,27 @@
 /**
  * Compiles a user's module to CommonJS that reports its current line. JavaScript and TypeScript are accepted.
  *
- * Invariant: every line keeps its number. Each loop iteration, function body and `await` calls `AT`, so an endless loop
- * can be stopped, and a process that hangs has a known line.
+ * Invariant: each loop iteration, function body and `await` calls `at`, so an endless loop can be stopped, and a process
+ * that hangs has a known line. Every line keeps its number, unless the file has decorators.
  */
 import { type AnyNode, type Node, parse } from 'acorn';
 import { full } from 'acorn-walk';
+import { IMPORT_META, withoutDecorators } from '../../node-runtime/es-module.ts';
+import { HOOKS } from '../../node-runtime/sources.ts';
 import { transform } from './sucrase.ts';
 
-/** `AT(line, value)` returns the value. */
-export const AT = '__mqlabAt';
-export const IMPORT_META = '__mqlabMeta';
+/** What the compiled code calls. Each returns its last argument. */
+export interface Hooks {
+  readonly at: (line: number, value?: unknown) => unknown;
+  /** An exception leaves a function. A Kafka client would hide it. */
+  readonly thrown: (error: unknown) => unknown;
+}
+
+export interface Compiled {
+  readonly code: string;
+  /** The line of the source for a line of the code. */
+  readonly lineOf: (line: number) => number;
+}
 
 interface Edit {
   readonly at: number;
@@ -18,10 +29,24 @@ interface Edit {
   readonly removed?: number;
 }
 
+const CATCH = `}catch(error){throw ${HOOKS}.thrown(error)}`;
+
+export const hasDecorators = (source: string): boolean => /^\s*@\w+[(\s]/m.test(source) && /\bclass\b/.test(source);
+
 /** @throws SyntaxError with the position in `loc`. */
-export function compile(source: string, isTypeScript: boolean): string {
+export function compile(given: string, isTypeScript: boolean): Compiled {
+  const source = given.replace(/^#!.*/, '');
   const transforms = isTypeScript ? (['imports', 'typescript'] as const) : (['imports'] as const);
-  const { code } = transform(source.replace(/^#!.*/, ''), { transforms: [...transforms], disableESTransforms: true });
+  try {
+    const { code } = transform(source, { transforms: [...transforms], disableESTransforms: true });
+    return withHooks({ code, lineOf: Number });
+  } catch (error) {
+    if (!hasDecorators(source)) throw error;
+    return withHooks(withoutDecorators(source));
+  }
+}
+
+function withHooks({ code, lineOf }: Compiled): Compiled {
   const opening: Edit[] = [];
   const closing: Edit[] = [];
   // The walk visits inner nodes first. An outer node opens before them, and closes after them.
@@ -29,8 +54,9 @@ export function compile(source: string, isTypeScript: boolean): string {
     opening.unshift({ at: start, text: before });
     closing.push({ at: end, text: after });
   };
-  full(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }), (node: AnyNode) => {
-    const call = `${AT}(${node.loc!.start.line}`;
+  const options = { ecmaVersion: 'latest', sourceType: 'module', locations: true, preserveParens: true } as const;
+  full(parse(code, options), (node: AnyNode) => {
+    const call = `${HOOKS}.at(${lineOf(node.loc!.start.line)}`;
     switch (node.type) {
       case 'ForStatement':
       case 'ForInStatement':
@@ -42,9 +68,14 @@ export function compile(source: string, isTypeScript: boolean): string {
         return wrap(node.argument, ` ${call},(`, '))');
       case 'FunctionDeclaration':
       case 'FunctionExpression':
-      case 'ArrowFunctionExpression':
-        if (node.body.type !== 'BlockStatement') return wrap(node.body, `(${call}),`, ')');
-        return void opening.unshift({ at: node.body.start + 1, text: `${call});` });
+      case 'ArrowFunctionExpression': {
+        const { body } = node;
+        if (body.type !== 'BlockStatement') return wrap(body, `{${call});try{return(`, `)${CATCH}}`);
+        // A block would change the scope of a function declaration.
+        if (body.body.length === 0 || body.body.some(({ type }) => type === 'FunctionDeclaration'))
+          return void opening.unshift({ at: body.start + 1, text: `${call});` });
+        return wrap({ ...body, start: body.start + 1, end: body.end - 1 }, `${call});try{`, CATCH);
+      }
       case 'MetaProperty':
         if (node.meta.name === 'import')
           opening.unshift({ at: node.start, text: IMPORT_META, removed: node.end - node.start });
@@ -55,5 +86,5 @@ export function compile(source: string, isTypeScript: boolean): string {
     result += code.slice(copied, at) + text;
     copied = at + removed;
   }
-  return result + code.slice(copied);
+  return { code: result + code.slice(copied), lineOf };
 }

@@ -91,7 +91,22 @@ export interface Setup extends Pick<v.InferOutput<typeof WORKLOAD>, 'faults' | '
 /** Outside a run, time stands at the simulator's start, so that every thread and replay gets the same records. */
 export function outsideRun(program: Program): Instance {
   const random = new SimRandom(0, 'definition');
-  return new Instance(program, { now: () => Date.UTC(2026, 0, 1), random: () => random.float() });
+  const refuse = (what: string) => (): never => instance.refuse(`only a producer or consumer function can ${what}`);
+  const nothing = (): void => {};
+  const instance: Instance = new Instance(program, {
+    name: 'mqlab',
+    clock: {
+      now: () => Date.UTC(2026, 0, 1),
+      monotonic: () => 0,
+      setTimer: () => ({ cancel: nothing }),
+      defer: nothing,
+    },
+    random: () => random.float(),
+    connect: refuse('connect, and only to the "brokers" of its context. To run a whole service, use "mqlab check"'),
+    exit: refuse('call process.exit'),
+    ...{ log: nothing, enter: nothing, onTime: nothing, onTimer: () => nothing },
+  });
+  return instance;
 }
 
 function inFile<Result>({ path }: Program, validate: () => Result): Result {

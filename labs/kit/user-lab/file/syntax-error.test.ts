@@ -4,7 +4,8 @@ import { Program } from './program.ts';
 
 function load(name: string, source: string): void {
   const path = written({ [name]: source });
-  new Program(path).factoryOf(path);
+  const { sources } = new Program(path);
+  sources.compiled(sources.file(path));
 }
 
 // The lines of the JavaScript files are those of `node --check`.

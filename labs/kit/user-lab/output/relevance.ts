@@ -10,6 +10,10 @@ import type { ClusterEvent } from '../run/cluster-watch.ts';
 const STEPS = { short: 12, max: 30 } as const;
 /** A loop is clear after this many rounds. */
 const REPEATS_MAX = 3;
+/** This many steps of a client show what it did about a fault of its connection. */
+const REACTIONS = 4;
+/** The requests that only find something out. */
+const LOOKUP = /^(Metadata|FindCoordinator|ListOffsets|OffsetFetch|Fetch$|Heartbeat|Add\w+ToTxn)/;
 /** A lower rank is more likely to explain the finding. */
 const RANK = { cause: 0, link: 1, context: 2, otherRecord: 3, none: 4 } as const;
 
@@ -26,6 +30,8 @@ export interface Step {
   readonly type: OperationType | ClusterEvent['type'];
   readonly call?: CompleteCall;
   readonly event?: ClusterEvent;
+  /** A fault of one connection. */
+  readonly isOfConnection?: boolean;
 }
 
 export const overlaps = (a: readonly TopicPartition[], b: readonly TopicPartition[]): boolean =>
@@ -75,6 +81,8 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
   const consumed = new Set(steps.flatMap((step) => (step.type === 'assign' ? step.partitions[0]!.topic : [])));
   const assigned: TopicPartition[] = [];
   const repeats = new Map<string, number>();
+  /** By process, how many of its next steps are reactions. */
+  const reactions = new Map<string, number>();
   let [hasFault, hasPolled] = [false, false];
   return steps.map((step, at) => {
     const { type } = step;
@@ -84,6 +92,13 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
     hasPolled ||= type === 'poll';
     const causeIf = (holds: boolean): number => (holds ? RANK.cause : RANK.none);
     const linkIf = (holds: boolean): number => (holds ? RANK.link : RANK.none);
+    const data = step.call?.data;
+    const isRequest = data?.type === 'store' && data.isOnWire === true;
+    const left = reactions.get(step.process) ?? 0;
+    reactions.set(
+      step.process,
+      step.isOfConnection ? REACTIONS : left - Number(isRequest || step.partitions.length > 0),
+    );
     if (type === 'fault' || isEvidence(step)) return RANK.cause;
     if (type === 'final-read') {
       const isOutput = !consumed.has(step.partitions[0]!.topic);
@@ -99,6 +114,11 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
     const isFirst = type === 'assign' && !overlaps(step.partitions, assigned);
     if (isFirst) assigned.push(...step.partitions);
     if (step.call !== undefined && step.call.outcome !== 'ok') return RANK.link;
+    if (data?.type === 'store' && data.text.startsWith('throws ')) return RANK.link;
+    // Another record may have got its sequence number.
+    if (data?.type === 'send' && data.batch && hasFault && overlaps(step.partitions, onItsWay)) return RANK.link;
+    if (left > 0 && (isRequest || type === 'assign' || type === 'transaction')) return RANK.link;
+    if (isRequest && step.partitions.length === 0 && (!hasFault || LOOKUP.test(step.text))) return RANK.none;
     if (step.ids.length > 0) return RANK.otherRecord;
     if (type === 'transaction' || (!hasFault && (isFirst || !hasPolled))) return RANK.none;
     if (step.partitions.length === 0) return RANK.context;

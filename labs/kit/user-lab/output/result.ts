@@ -9,7 +9,7 @@ import { SIDES } from '../file/application.ts';
 import type { Setup } from '../file/definition.ts';
 import type { Skipped } from '../repeat.ts';
 import { type SideResult, verdictOf } from '../search/verdict.ts';
-import { waitMsMaxOf } from '../trial.ts';
+import { type Trial, waitMsMaxOf } from '../trial.ts';
 import { durationText } from './steps.ts';
 import { findingOf, shortStory, storyLines } from './story.ts';
 import { USER_LAB_WORDS } from './words.ts';
@@ -80,6 +80,13 @@ export function failuresOf({ setup, results }: UserLabResult): UserLabResult['re
   return setup.sides.flatMap((side) => results.find((each) => each.side === side && verdictOf(each) === 'fail') ?? []);
 }
 
+export function clientsText(clients: Trial['clients']): string {
+  return Object.entries(clients)
+    .map((each) => each.join(' '))
+    .sort()
+    .join(', ');
+}
+
 /** The sentences below the verdicts. The last says whether they are as expected. */
 export function closingLines(result: UserLabResult, language: Language): string[] {
   const words = USER_LAB_WORDS[language];
@@ -97,11 +104,13 @@ export function closingLines(result: UserLabResult, language: Language): string[
     const own = Object.entries(setup.applications[side]!.settings).filter(([name]) => differing.includes(name));
     return own.length === 0 ? [] : words.settings(side, own.map((each) => each.join('=')).join(', '));
   });
+  const clients = clientsText(Object.assign({}, ...results.map(({ shown }) => shown.clients)));
   const isLate = ({ shown }: SideResult): boolean => shown.isWaiting && shown.outcome.violations[0] === 'EFFECT-LOSS';
   const isRepaired = (each: SideResult): boolean =>
     surpriseOf(setup, each) === 'fail' && setup.applications[each.side]!.hasProducer && setup.faults.includes('crash');
   const usual = exitCodeOf(result) === EXIT_AS_EXPECTED ? words.asExpected : words.inconclusive;
   return [
+    ...(clients === '' ? [] : [words.clients(clients)]),
     ...settings,
     ...(results.some(isLate) ? [words.waited(durationText(waitMsMaxOf(setup)))] : []),
     ...(results.some(isRepaired) && !setup.records.some(({ once }) => once) ? [words.offeredAgain] : []),

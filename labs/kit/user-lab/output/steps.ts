@@ -4,7 +4,7 @@ import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { type CompleteCall, callsOf, placeText } from '../../checkers/index-history.ts';
 import { type FinalReadData, partitionName, type TopicPartition } from '../../history/history.ts';
-import type { LabFault } from '../define-lab.ts';
+import { FAULT_KINDS } from '../fault-kinds.ts';
 import type { ClusterEvent } from '../run/cluster-watch.ts';
 import { NOTES } from '../run/run.ts';
 import { SOURCE } from '../run/source.ts';
@@ -125,16 +125,18 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
     const { data, outcome, process } = call;
     switch (data.type) {
       case 'send': {
-        const { topic, partition, offset, key, value } = data;
+        const { topic, partition, offset, key, value, batch } = data;
         const partitions = partition === undefined ? [] : [{ topic, partition }];
         const unplaced = outcome === 'ok' ? topic + words.withoutAcks : topic;
         const place = offset === undefined ? unplaced : placeText({ ...partitions[0]!, offset });
-        return { text: `send ${value}${key === null ? '' : ` (key ${key})`} → ${place}`, ids: [value], partitions };
+        const details = [key !== null && `key ${key}`, batch].filter(Boolean).join(', ');
+        const text = `${batch === undefined ? 'send' : 'Produce'} ${value}${details && ` (${details})`} → ${place}`;
+        return { text, ids: [value], partitions };
       }
       case 'poll': {
         const ids = data.records.map(({ value }) => value);
         const own = data.records.filter(({ topic, value }) => topic !== SOURCE && finding?.values.includes(value));
-        return { text: `poll → ${listed(ids, finding?.values)}`, ids, partitions: own };
+        return { text: `${data.isOnWire ? 'Fetch' : 'poll'} → ${listed(ids, finding?.values)}`, ids, partitions: own };
       }
       case 'effect':
         return { text: `${outcome === 'ok' ? 'APPLIED' : 'apply'} ${data.value}`, ids: [data.value] };
@@ -151,11 +153,17 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
         return { text: text + words.startsAtEnd(skipping.place), partitions, ids: finding!.values };
       }
       case 'store':
-        return ofNote(data.text, call);
+        if (!data.isOnWire) return ofNote(data.text, call);
+        // The first JoinGroup only gets a member id.
+        if (history.operations[call.end ?? call.start]!.error === 'MEMBER_ID_REQUIRED') return undefined;
+        return { text: data.text, partitions: (data.text.match(/\S+-\d+@/g) ?? []).map(partitionIn) };
       case 'fault': {
-        const { ms } = fired?.[faults++] ?? plan.faults.find(({ kind }) => kind === data.kind)!;
-        const text = `${words.fault} ${data.kind}: ${words.faults[data.kind as LabFault](durationText(ms), data.role)}`;
-        return { text, process: data.detail !== 'kit' ? data.detail! : data.kind === 'outage' ? 'all' : 'admin' };
+        const { kind, ms, on } = fired?.[faults++] ?? plan.faults.find(({ kind }) => kind === data.kind)!;
+        const { isOfConnection } = FAULT_KINDS[kind];
+        const subject = isOfConnection ? on : data.role;
+        const text = `${words.fault} ${kind}: ${words.faults[kind](durationText(ms), subject)}`;
+        const hit = data.detail !== 'kit' ? data.detail! : kind === 'outage' ? 'all' : 'admin';
+        return { text, process: hit, isOfConnection };
       }
       case 'transaction': {
         const own = data.action === 'begin' ? [] : (inTransaction.get(data.transaction) ?? []);

@@ -44,7 +44,7 @@ function withStarts(steps: readonly Step[], { history }: Told, language: Languag
     const { type, call, event, text, position } = step;
     if (type === 'fault') faultAt = position;
     if (type === 'fault' || event !== undefined) actedAt = position;
-    const name = /^(send \w+|commit \S+|\w+Transactions? \S+)/.exec(text)?.[0];
+    const name = /^((?:send|Produce) \w+|commit \S+|\w+Transactions? \S+)/.exec(text)?.[0];
     if (name === undefined || call === undefined || call.end === null || call.start > actedAt) return [step];
     const { data, outcome } = call;
     const start = { ...step, position: call.start, time: history.operations[call.start]!.time };

@@ -15,7 +15,11 @@ const en = {
     'store-error': () => 'its current or next store call throws an error',
     'send-error': () => 'its current or next send throws an error',
     'commit-error': () => 'its next commit fails',
-    'lost-response': () => 'the broker has executed its request, but the connection drops before the response',
+    'lost-request': (_, frame) => `the connection closes before the broker gets its ${frame}`,
+    'lost-response': (_, frame) => `the broker has executed its request, but a reset replaces the ${frame}`,
+    'slow-request': (time, frame) => `its ${frame} takes ${time} to arrive`,
+    'slow-response': (time, frame) => `its ${frame} takes ${time} to arrive`,
+    'hung-connection': (_, frame) => `its ${frame} never arrives, and the connection stays open`,
     'rejected-write': () => 'the broker rejects its Produce request with a retriable error',
     outage: (time) => `no broker is reachable for ${time}, and then all connections are reset`,
     'lagging-followers': (time) => `its followers stop replicating for ${time}`,
@@ -74,7 +78,7 @@ const en = {
   missed: {
     effect: 'The application never calls store.apply, and writes to no topic with "output: true".',
     accept: 'The producer never calls source.accept, so no record can be lost.',
-    send: 'The lab has a producer\'s settings, but no program sends. Add a function "producer".',
+    send: "The lab has a producer's settings, but no program uses the producer of its context. A client that you import has its own options.",
     commit: 'The application never calls consumer.commit, so no-rewind cannot fail.',
     'same-key': 'No two records have the same key, so key-order cannot fail.',
     failure: "The simulator's failure did not recur with real timing.",
@@ -113,6 +117,8 @@ const en = {
     other: (side: string) => `UNEXPECTED: ${side} violates a check that "expect" does not list.`,
   },
   changed: 'This run differs from the one that created the token. The file or the release of mqlab has changed.',
+  otherClient: (then: string, now: string) => `The token was created with ${then}, and this run has ${now}.`,
+  clients: (names: string) => `Client: ${names}.`,
   otherFile: (file: string) => `The token was created for ${file}.`,
   example: (side: string) => `To see every step of one run of ${side}:`,
   searching: 'searching',
@@ -127,6 +133,8 @@ const en = {
   report: (file: string) => `Report: ${file}`,
 };
 
+const frameZh = (frame = ''): string => frame.replace('request', '请求').replace('response', '响应');
+
 const zh: typeof en = {
   targets: { sim: '模拟器', local: '真实 broker', external: '你的集群' },
   faults: {
@@ -139,7 +147,11 @@ const zh: typeof en = {
     'store-error': () => '当前或下一次存储调用抛出异常',
     'send-error': () => '当前或下一次发送抛出异常',
     'commit-error': () => '下一次提交失败',
-    'lost-response': () => 'broker 已执行请求，但连接在响应到达前断开',
+    'lost-request': (_, frame) => `${frameZh(frame)}到达 broker 之前，连接被关闭`,
+    'lost-response': (_, frame) => `broker 已执行请求，但连接在 ${frameZh(frame)}到达前被重置`,
+    'slow-request': (time, frame) => `${frameZh(frame)}延迟 ${time} 才到达`,
+    'slow-response': (time, frame) => `${frameZh(frame)}延迟 ${time} 才到达`,
+    'hung-connection': (_, frame) => `${frameZh(frame)}一直没有到达，连接也没有断开`,
     'rejected-write': () => 'broker 以可重试的错误拒绝了它的 Produce 请求',
     outage: (time) => `所有 broker 在 ${time} 内不可达，随后连接全部重置`,
     'lagging-followers': (time) => `它的 follower 停止复制 ${time}`,
@@ -193,7 +205,7 @@ const zh: typeof en = {
   missed: {
     effect: '应用从未调用 store.apply，也没有写入标有 "output: true" 的主题。',
     accept: '生产者从未调用 source.accept，不可能判定丢消息。',
-    send: '实验设置了生产者参数，但没有程序发送消息。请添加 "producer" 函数。',
+    send: '实验设置了生产者参数，但没有程序使用上下文里的 producer。自己导入的客户端要用它自己的选项来配置。',
     commit: '应用从未调用 consumer.commit，no-rewind 不可能失败。',
     'same-key': '没有 key 相同的消息，key-order 不可能失败。',
     failure: '模拟器里的故障在真实时序下没有复现。',
@@ -230,6 +242,8 @@ const zh: typeof en = {
     other: (side) => `不符合预期：${side} 违反了 "expect" 没有列出的检查。`,
   },
   changed: '本次运行与生成令牌的那次不同，实验文件或 mqlab 的版本已经变了。',
+  otherClient: (then, now) => `生成令牌时用的是 ${then}，本次运行用的是 ${now}。`,
+  clients: (names) => `客户端：${names}。`,
   otherFile: (file) => `这个令牌是为 ${file} 生成的。`,
   example: (side) => `查看 ${side} 某一次运行的每一步：`,
   searching: '正在搜索',

@@ -15,12 +15,14 @@ export class Activity {
   readonly handled = new Set<string>();
   /** The longest silence that was followed by progress. */
   waitedMs = 0;
+  hasHadFault = false;
   readonly #clock: Clock;
   readonly #callsMax: number;
   readonly #lateChanges = new Map<string, number>();
   #calls = 0;
   #activeUntilMs = 0;
   #silenceMs = 0;
+  #recoveryMs = 0;
 
   constructor(clock: Clock, records: number) {
     this.#clock = clock;
@@ -37,6 +39,16 @@ export class Activity {
     this.#calls = 0;
     this.call(ms);
     this.#progress();
+  }
+
+  /** A client has a timeout of `ms`, and may need that long to notice a fault. */
+  allow(ms: number): void {
+    this.#recoveryMs = Math.max(this.#recoveryMs, ms);
+  }
+
+  /** A fault has begun, and lasts for `ms`. */
+  recover(ms: number): void {
+    this.advance(ms + this.#recoveryMs);
   }
 
   /** The record has arrived at `place`, where its way ends. */

@@ -10,6 +10,9 @@ import type { Source } from './source.ts';
 import { type StoreData, storeOf } from './store.ts';
 
 const SLEEP = within(0, DURATION_MS_MAX);
+/** How long a process may take to exit after SIGTERM, as in Kubernetes. */
+const GRACE_MS = 30_000;
+const LOOK_MS = 50;
 
 /** What outlives the processes of a run. */
 export interface Shared extends Sending {
@@ -34,22 +37,46 @@ export function runApplication(
   const consumer = topic === undefined ? undefined : new GroupMember(process, topic, client);
   const context = {
     name: life.name,
+    brokers: life.app.bootstrap.split(','),
     producer: new Sender(process, shared, client, consumer).forUser,
     store: storeOf(process, shared.data),
     clock: clockOf(process, pause),
     parameters: run.setup.values,
     crash: () => new Promise<never>(() => process.crash()),
   };
+  const { runtime } = instance;
+  let hasReturned = false;
+  let isSignaled = false;
   const main = async (): Promise<void> => {
     const programs = programsOf(instance.load() as LabDefinition, side);
     if (consumer === undefined) await programs.producer!({ ...context, source: shared.source.of(process) });
     else await programs.consumer!({ ...context, consumer: consumer.forUser });
-    if (life.isStopping) return;
-    if (process.isClosed) return context.crash();
+    hasReturned = true;
+    if (life.isStopping && !isSignaled) return;
+    if (process.isClosed && !life.isStopping) return context.crash();
+    // A client or a timer continues the work.
+    if (life.isStopping || runtime.isBusy || (!process.hasPolled && runtime.loader.clients.size > 0))
+      return new Promise(() => {});
     const polled = consumer === undefined ? 'source' : 'consumer';
     instance.refuse(`${side} returned. It must poll in a loop: while (${polled}.running) { … }`);
   };
-  main().then(exit.resolve, (error) => process.onUncaught(error));
+  /** As in Node.js, a process that handles the signal exits when it has nothing left to do. */
+  const terminate = async (): Promise<void> => {
+    process.enter(() => runtime.events.emit('SIGTERM', 'SIGTERM'));
+    for (let waitedMs = 0; waitedMs < GRACE_MS; waitedMs += LOOK_MS) {
+      await life.sleep(LOOK_MS);
+      if (!runtime.isBusy && process.calls === 0 && (hasReturned || !process.hasPolled)) break;
+    }
+    exit.resolve();
+  };
+  life.onStop = () => {
+    isSignaled = runtime.events.listenerCount('SIGTERM') > 0;
+    process.handlesShutdown ||= isSignaled;
+    // The request can come from a call of the process itself.
+    if (isSignaled) void process.call(() => life.sleep(0)).then(terminate);
+    else if (hasReturned || (process.traffic !== undefined && !process.handlesShutdown)) exit.resolve();
+  };
+  run.uncaught.within(life.name, () => void main().then(exit.resolve, (error) => process.onUncaught(error)));
   return { consumer, done: Promise.race([process.crashed.promise, exit.promise.then(() => consumer?.leave())]) };
 }
 

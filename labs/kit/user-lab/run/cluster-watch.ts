@@ -9,6 +9,7 @@ import { ControlType, endTxnMarkerOf } from '@mqlab/core/protocol/control-record
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import type { History, TopicPartition } from '../../history/history.ts';
 import type { SimTarget } from '../../targets/sim-target.ts';
+import { recordsIn } from './client/notes.ts';
 
 const OFFSETS_TOPIC = '__consumer_offsets';
 /** Compaction moves no offset, so a compacted log is read again this often. */
@@ -95,8 +96,8 @@ export function watchCluster({ world, nodes }: SimTarget, { operations }: Histor
     const records = canShrink ? [] : [...replica.records];
     for (const batch of view.stored(canShrink ? start : replica.end, end)) {
       const { producerId, partitionLeaderEpoch: leaderEpoch } = batch;
-      const own = batch.isControl ? [] : [...recordsOf(batch)];
-      const added = own.map(({ offset, value }) => ({ offset, value: String(value), leaderEpoch }));
+      const own = batch.isControl ? [] : recordsIn(batch);
+      const added = own.map(({ offset, value }) => ({ offset, value, leaderEpoch }));
       records.push(...added);
       if (batch.baseOffset < replica.end) continue;
       const open = [...(replica.open.get(producerId) ?? []), ...added];

@@ -35,7 +35,17 @@ const TIMEOUT = within(0, 10_000);
 
 export const groupOf = (topic: string, settings: Settings): string => settings['group.id'] ?? `${topic}-group`;
 
-export class GroupMember {
+/** A member of a group, as far as one topic goes. */
+export interface Reader {
+  readonly topic: string;
+  readonly group: string;
+  /** Its position in each assigned partition that has one. It is also past skipped and aborted records. */
+  positions(): Promise<CommitOffset[]>;
+  /** The ids that it has got from this offset on. */
+  polledFrom(partition: number, offset: number): string[];
+}
+
+export class GroupMember implements Reader {
   readonly topic: string;
   /** The context's `consumer`. */
   readonly forUser: LabConsumer;
@@ -89,7 +99,6 @@ export class GroupMember {
     return process.run.plan.version === undefined ? [...this.#positions.values()] : this.positions();
   }
 
-  /** The client's position in each assigned partition that has one. It is also past skipped and aborted records. */
   async positions(): Promise<CommitOffset[]> {
     const found = this.#owned('', undefined).map((at) =>
       (this.#driver!.native as Consumer).position(at, 0).then(
@@ -100,7 +109,6 @@ export class GroupMember {
     return (await Promise.all(found)).flat();
   }
 
-  /** The ids that a poll has returned from this offset on. */
   polledFrom(partition: number, offset: number): string[] {
     return [...(this.#polled.get(partition) ?? [])].flatMap(([at, id]) => (at >= offset ? id : []));
   }

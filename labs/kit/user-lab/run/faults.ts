@@ -11,7 +11,7 @@ import type { Members } from '../../application/members.ts';
 import { damageBatch, type TappedFrame, type TapVerdict } from '../../faults/wire-tap.ts';
 import { leaderOf } from '../../targets/target.ts';
 import type { LabFault } from '../define-lab.ts';
-import type { Point } from '../fault-kinds.ts';
+import { FAULT_KINDS, type Point } from '../fault-kinds.ts';
 import { type PlannedFault, SHORT_MS } from '../plan.ts';
 import { BrokerFaults, NODE_FAULT_OF } from './broker-faults.ts';
 import { HEARTBEAT_MS } from './consumer.ts';
@@ -20,10 +20,12 @@ import type { Topics } from './topics.ts';
 
 /** The member's current call lasts until it has learned of the rebalance. Otherwise its work would be done by then. */
 const REBALANCE_MS = 2 * HEARTBEAT_MS;
-/** The requests that change something. Each has a point before it is sent, and one before its response arrives. */
+/** The requests that change something. A request has a point before it is sent, and one before its response arrives. */
 const WRITES = /^(Produce|OffsetCommit|JoinGroup|InitProducerId|Add\w+ToTxn|TxnOffsetCommit|EndTxn)$/;
 /** The faults that a response does not survive. */
 const DROPS: readonly LabFault[] = ['lost-response', 'kill-broker', 'power-loss'];
+/** A client notices a hung connection after its request timeout, which is usually 30 s. */
+const HUNG_MS = 35_000;
 const POINTS_MAX = 50_000;
 
 export interface FaultTargets {
@@ -45,6 +47,9 @@ export class Faults {
   readonly #targets: FaultTargets;
   readonly #brokers: BrokerFaults;
   readonly #counts = new Map<string | undefined, number>();
+  /** The routine points that each incarnation has reached. */
+  readonly #visited = new WeakMap<UserProcess, Set<string>>();
+  readonly #hitsConnections: boolean;
   /** The faults of the cluster that have not ended. */
   #active = 0;
   #outages = 0;
@@ -56,6 +61,7 @@ export class Faults {
     this.#run = run;
     this.#targets = targets;
     this.#brokers = new BrokerFaults(run.target);
+    this.#hitsConnections = run.setup.faults.some((fault) => FAULT_KINDS[fault].isOfConnection);
   }
 
   /** The cluster has all its brokers and topics. */
@@ -86,21 +92,30 @@ export class Faults {
         void this.#inject(process, fault, this.#brokerOf(process, kind === 'poll' ? undefined : process.lastWrittenTo));
   }
 
-  onFrame(process: UserProcess, { way, apiKey, bytes, address }: TappedFrame): TapVerdict {
+  /** A client of the user's is about to get records. */
+  onFetched(process: UserProcess): void {
+    process.approach('poll', process.partition.topic);
+    this.onCall(process);
+  }
+
+  onFrame(process: UserProcess, { way, apiKey, bytes, address }: TappedFrame, ofPackage: boolean): TapVerdict {
     const api = apiOf(apiKey)?.name ?? '';
-    if (!WRITES.test(api) || !process.life.isCurrent) return 'pass';
+    const isRoutine = !WRITES.test(api);
+    if (!process.life.isCurrent || (isRoutine && !this.#hitsConnections)) return 'pass';
     const on = `${api} ${way}`;
-    const faults = this.#reach({ on, kind: way, site: on, inConsumer: process.topic !== undefined });
-    process.lastWrittenTo = address;
+    const site = isRoutine && this.#hasVisited(process, on) ? `${on} again` : on;
+    const faults = this.#reach({ on, kind: way, site, inConsumer: process.topic !== undefined, isRoutine, ofPackage });
+    if (!isRoutine) process.lastWrittenTo = address;
     if (faults.length === 0) return 'pass';
     const broker = this.#brokerOf(process, address);
+    const has = (...kinds: LabFault[]): boolean => faults.some(({ kind }) => kinds.includes(kind));
     const begun = Promise.all([
       ...faults.map((fault) => this.#inject(process, fault, broker)),
-      faults.some(({ kind }) => kind === 'rejected-write') && this.#reject(bytes),
+      has('rejected-write') && this.#reject(bytes),
     ]);
-    return way === 'response' && faults.some(({ kind }) => DROPS.includes(kind))
-      ? 'drop'
-      : begun.then(process.life.goOn);
+    // A broker closes an idle connection in order, and a request can cross that.
+    if (has('lost-request')) return 'close';
+    return way === 'response' && has(...DROPS) ? 'reset' : begun.then(process.life.goOn);
   }
 
   stop(): void {
@@ -113,6 +128,13 @@ export class Faults {
     return address && brokers[life.app.bootstrap.split(',').indexOf(addressText(address))]?.id;
   }
 
+  /** A client that joins or looks for a leader again has state from the first time. */
+  #hasVisited(process: UserProcess, on: string): boolean {
+    const visited = this.#visited.get(process) ?? new Set();
+    this.#visited.set(process, visited);
+    return visited.size === visited.add(on).size;
+  }
+
   #reach(place: Omit<Point, 'point'>): PlannedFault[] {
     const point = this.#counts.get(place.on) ?? 0;
     this.#counts.set(place.on, point + 1);
@@ -121,6 +143,7 @@ export class Faults {
   }
 
   #note(fault: PlannedFault, detail: string, role?: string): void {
+    this.#run.activity.hasHadFault = true;
     this.fired.push({ ...fault, at: this.points.length - 1 });
     const { kind } = fault;
     this.#run.recorder.note('kit', { type: 'fault', kind, detail, ...(role && { role }), inFlight: true });
@@ -133,15 +156,17 @@ export class Faults {
 
   #tookEffect({ kind, ms }: PlannedFault): void {
     this.#run.recorder.reach(kind);
-    this.#run.activity.advance(ms);
+    this.#run.activity.recover(kind === 'hung-connection' ? HUNG_MS : ms);
   }
 
-  /** Resolves when the fault has begun. It never rejects. */
+  /** Resolves when the fault has begun, or no longer holds its frame. It never rejects. */
   #inject(process: UserProcess, fault: PlannedFault, broker?: number): Promise<void> | undefined {
     const { topics } = this.#targets;
     const { topic } = process.partition;
     const { kind, ms } = fault;
     if (kind in NODE_FAULT_OF) return this.#hitBroker(process, fault, broker).catch(this.#run.fail);
+    if (kind === 'slow-request' || kind === 'slow-response' || kind === 'hung-connection')
+      return this.#hold(process, fault);
     if (kind === 'outage') this.#cutAll(fault);
     else if (kind !== 'add-partitions' && kind !== 'recreate-topic') this.#hitProcess(process, fault);
     else if (topics.canChange(topic)) {
@@ -152,6 +177,14 @@ export class Faults {
       (kind === 'add-partitions' ? topics.grow(topic) : topics.recreate(topic, ms)).catch(this.#run.fail);
     }
     return undefined;
+  }
+
+  async #hold({ life }: UserProcess, fault: PlannedFault): Promise<void> {
+    this.#begin(fault, life.name);
+    if (fault.kind === 'hung-connection') return new Promise(() => {});
+    this.#active++;
+    await sleep(this.#run.target.clock, fault.ms);
+    this.#active--;
   }
 
   #hitProcess(process: UserProcess, fault: PlannedFault): void {

@@ -1,6 +1,7 @@
 /** What the consumer groups of a run have left to do. */
 import type { AdminDriver } from '../../drivers/driver.ts';
-import { COMMIT_ERROR, type GroupMember, groupOf } from './consumer.ts';
+import { CLOSED } from './client/notes.ts';
+import { COMMIT_ERROR, groupOf, type Reader } from './consumer.ts';
 import type { Run } from './process.ts';
 
 /** A partition whose committed offset is below its end. */
@@ -13,9 +14,9 @@ export interface Lag {
 }
 
 /** Each consumed topic with each of its groups. */
-export function groupsOf({ application }: Run, consumers: readonly GroupMember[]): (readonly [string, string])[] {
+export function groupsOf({ application }: Run, consumers: readonly Reader[]): (readonly [string, string])[] {
   return application.topics
-    .filter((topic) => topic.consumers > 0)
+    .filter((each) => each.consumers > 0 || consumers.some(({ topic }) => topic === each.name))
     .flatMap(({ name }) => {
       const groups = new Set(consumers.flatMap(({ topic, group }) => (topic === name ? group : [])));
       return [...(groups.size > 0 ? groups : [groupOf(name, application.settings)])].map(
@@ -25,10 +26,10 @@ export function groupsOf({ application }: Run, consumers: readonly GroupMember[]
 }
 
 /** A last commit that a fault has dropped or timed out counts as made. */
-export async function lagsOf(run: Run, admin: AdminDriver, consumers: readonly GroupMember[]): Promise<Lag[]> {
+export async function lagsOf(run: Run, admin: AdminDriver, consumers: readonly Reader[]): Promise<Lag[]> {
   const found: Lag[] = [];
   const dropped = run.recorder.operations.flatMap(({ data, error }) =>
-    data.type === 'commit' && (error === COMMIT_ERROR || error === 'TIMEOUT') ? data : [],
+    data.type === 'commit' && [COMMIT_ERROR, 'TIMEOUT', CLOSED].includes(error!) ? data : [],
   );
   for (const [topic, group] of groupsOf(run, consumers)) {
     const committed = await admin.committed(group, topic);
@@ -42,7 +43,7 @@ export async function lagsOf(run: Run, admin: AdminDriver, consumers: readonly G
 }
 
 /** The positions of the consumers now. The result finds the one that has read the partition of a lag to its end. */
-export async function readersOf(consumers: readonly GroupMember[]): Promise<(lag: Lag) => GroupMember | undefined> {
+export async function readersOf(consumers: readonly Reader[]): Promise<(lag: Lag) => Reader | undefined> {
   const positions = await Promise.all(consumers.map((consumer) => consumer.positions()));
   return ({ group, topic, partition, end }) =>
     consumers.find(

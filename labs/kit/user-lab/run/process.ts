@@ -1,5 +1,5 @@
 /** One incarnation of a process that runs the user's code. */
-import type { Address } from '@mqlab/core/ports/network.ts';
+import type { Address, Network } from '@mqlab/core/ports/network.ts';
 import { ProcessEnded } from '@mqlab/core/ports/sim/process.ts';
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
 import { string } from '@mqlab/reports/schema.ts';
@@ -11,12 +11,17 @@ import type { LabFault } from '../define-lab.ts';
 import type { CallKind, Point } from '../fault-kinds.ts';
 import type { Application } from '../file/application.ts';
 import type { Encoded, Setup } from '../file/definition.ts';
-import { checked, type LabFileError } from '../file/lab-error.ts';
-import { Instance } from '../file/program.ts';
+import { checked, LabFileError } from '../file/lab-error.ts';
+import { errorText, Instance } from '../file/program.ts';
 import type { UserPlan } from '../plan.ts';
 import type { Activity } from './activity.ts';
+import type { Uncaught } from './uncaught.ts';
 
 const CALLS_IN_FLIGHT_MAX = 10_000;
+/** A run does not wait for a longer timer, such as that of a daily job. */
+const TIMER_MS_MAX = 600_000;
+const CAUSES_MAX = 8;
+const ERROR_CHARACTERS_MAX = 200;
 const WITH_ID = v.object({ id: string }, 'missing. Pass the whole record');
 
 /** What the processes of a run share. */
@@ -25,10 +30,22 @@ export interface Run extends RunContext {
   readonly application: Application;
   readonly plan: UserPlan;
   readonly activity: Activity;
+  readonly uncaught: Uncaught;
   /** Ends the run with an error. */
   readonly fail: (error: LabFileError) => void;
   /** Receives the output of `console`. */
   readonly log?: (line: string) => void;
+}
+
+/** The connections of the Kafka clients that the user's code imports. */
+export interface ClientTraffic extends Pick<Network, 'connect'> {
+  readonly isQuiet: boolean;
+}
+
+/** What the supervisor does for one process. */
+export interface Supervision {
+  readonly isPaused: () => boolean;
+  readonly traffic: () => ClientTraffic;
 }
 
 /** The error of a failed request. If the application does not catch it, the process crashes and the run continues. */
@@ -77,11 +94,23 @@ export class UserProcess {
   partition: TopicPartition;
   /** The broker of its latest write, if its clients have a tap. */
   lastWrittenTo: Address | undefined;
-  #handlesShutdown = false;
+  /** Set at its first connection, if it has a client of its own. */
+  traffic: ClientTraffic | undefined;
+  hasPolled = false;
+  /** It looks at `running`, or listens to SIGTERM. */
+  handlesShutdown = false;
+  /** The records that it has got from the source, and not accepted. */
+  readonly unaccepted = new Set<string>();
+  readonly #supervision: Supervision;
+  /** The callbacks that wait for the end of a pause. */
+  readonly #held: (() => void)[] = [];
+  #hasExited = false;
+  #lastThrown: unknown;
 
   /** @param number Distinguishes the incarnations of a run. */
-  constructor(run: Run, life: Life, topic: string | undefined, number: number) {
+  constructor(run: Run, life: Life, topic: string | undefined, number: number, supervision: Supervision) {
     this.run = run;
+    this.#supervision = supervision;
     this.life = life;
     this.topic = topic;
     this.partition = { topic: topic ?? run.application.topics[0]!.name, partition: 0 };
@@ -89,8 +118,20 @@ export class UserProcess {
     this.random = new SimRandom(run.seed, `latency ${timing} ${number}`);
     this.polledAtMs = run.target.clock.monotonic();
     const random = new SimRandom(run.seed, `user ${timing} ${number}`);
-    const log = (text: string): void => run.log?.(`${life.name}: ${text}`);
-    this.instance = new Instance(run.setup.program, { now: this.now, random: () => random.float(), log }, run.fail);
+    this.instance = new Instance(run.setup.program, {
+      name: life.name,
+      clock: life.app.ports.clock,
+      connect: (address, timeoutMs) => (this.traffic ??= supervision.traffic()).connect(address, timeoutMs),
+      random: () => random.float(),
+      log: (text) => void (life.isCurrent && run.log?.(`${life.name}: ${text}`)),
+      enter: (action) => this.enter(action),
+      exit: () => this.#exit(),
+      onTime: this.now,
+      onTimer: (ms, repeats) => this.#onTimer(ms, repeats),
+      onFailure: run.fail,
+      onThrown: (error) => this.#onThrown(error),
+    });
+    run.uncaught.handlers.set(life.name, (error) => this.onUncaught(error));
     this.crashed.promise.catch(() => {});
   }
 
@@ -100,19 +141,37 @@ export class UserProcess {
     return this.run.target.clock.now();
   };
 
+  /** Since when it has not polled. Null during a poll, and if its own client does the polling. */
+  get busySinceMs(): number | null {
+    return this.traffic === undefined || this.hasPolled ? this.polledAtMs : null;
+  }
+
+  /** It only waits for records. */
+  get isQuiet(): boolean {
+    const isClientQuiet = this.traffic === undefined || (this.traffic.isQuiet && this.unaccepted.size === 0);
+    return this.calls === 0 && this.busySinceMs === null && !this.readsClock && isClientQuiet;
+  }
+
+  /** Runs a callback of the user's code. */
+  enter(action: () => void): void {
+    if (this.#held.length === 0 && !this.#supervision.isPaused()) this.#attempt(action);
+    else if (this.#held.push(action) === 1) void this.#release();
+  }
+
   waitFor(ms: number): void {
     this.waitsUntilMs = Math.max(this.waitsUntilMs, this.run.target.clock.monotonic() + ms);
   }
 
   get running(): boolean {
-    this.#handlesShutdown = true;
+    this.handlesShutdown = true;
     return !this.life.isStopping;
   }
 
   /** Wraps a poll of the consumer or the source. */
   async poll<Result>(perform: () => Promise<readonly Result[]>): Promise<readonly Result[]> {
     // Like Kafka's `wakeup`, a shutdown request ends a loop that does not look at `running`.
-    if (this.life.isStopping && !this.#handlesShutdown) return new Promise(() => this.exit.resolve());
+    if (this.life.isStopping && !this.handlesShutdown) return new Promise(() => this.exit.resolve());
+    this.hasPolled = true;
     this.polledAtMs = null;
     try {
       const records = await perform();
@@ -141,10 +200,16 @@ export class UserProcess {
 
   /** Handles an exception that the user's code did not catch. */
   onUncaught(error: unknown): void {
-    if (!this.life.isCurrent) return;
-    const cause = requestErrorIn(error);
-    if (cause === undefined) this.run.fail(this.instance.located(error));
-    else this.crash();
+    const { run, instance } = this;
+    if (!this.life.isCurrent || this.#hasExited) return;
+    const isOfClient = causesOf(error).some((each) => run.setup.program.isOfClient(each));
+    if (requestErrorIn(error) !== undefined || (isOfClient && run.activity.hasHadFault)) {
+      this.#onThrown(error);
+      this.crash();
+    } else if (isOfClient && !(error instanceof LabFileError)) {
+      const advice = 'No fault has caused this. If it is expected, catch it and call "await crash()"';
+      run.fail(new LabFileError(`${instance.located(error).message}\n${advice}`));
+    } else run.fail(instance.located(error));
   }
 
   /** Validates an argument. A mistake fails the run, so that the application's error handling cannot hide it. */
@@ -179,12 +244,70 @@ export class UserProcess {
     if (ms === undefined) return undefined;
     this.armed.delete(kind);
     this.run.recorder.reach(kind);
-    this.run.activity.advance(ms);
+    this.run.activity.recover(ms);
     return ms;
+  }
+
+  #attempt(action: () => void): void {
+    if (!this.life.isCurrent || this.#hasExited) return;
+    try {
+      this.run.uncaught.within(this.life.name, action);
+    } catch (error) {
+      this.onUncaught(error);
+    }
+  }
+
+  /** Each callback gets a turn of its own. */
+  async #release(): Promise<void> {
+    while (this.#held.length > 0) {
+      await this.life.sleep(0);
+      this.#attempt(this.#held[0]!);
+      this.#held.shift();
+    }
+  }
+
+  #exit(): never {
+    this.#hasExited = true;
+    this.instance.runtime.end();
+    if (this.life.isStopping) this.exit.resolve();
+    else this.crash();
+    throw new ProcessEnded(this.life.name);
+  }
+
+  /** A timer is like `clock.sleep`. One that repeats is like a loop that watches the clock. */
+  #onTimer(ms: number, repeats: boolean): () => void {
+    this.readsClock ||= repeats;
+    if (repeats || ms > Math.max(TIMER_MS_MAX, this.run.setup.idleMs)) {
+      this.waitFor(ms);
+      return () => {};
+    }
+    this.calls++;
+    this.waitFor(ms);
+    this.run.activity.call(ms);
+    return () => void this.calls--;
+  }
+
+  /** A client catches the exceptions of its handlers. The story shows them, and a misspelled name is still an error. */
+  #onThrown(error: unknown): void {
+    const { run, life } = this;
+    if (this.traffic === undefined || !life.isCurrent || this.#hasExited || error === this.#lastThrown) return;
+    this.#lastThrown = error;
+    if (error instanceof ReferenceError) run.fail(this.instance.located(error));
+    const [text] = errorText(error).split('\n');
+    run.recorder.note(life.name, { type: 'store', text: `throws ${text!.slice(0, ERROR_CHARACTERS_MAX)}` });
   }
 }
 
-/** The error itself, or its cause if the application has wrapped it. */
+/** The error itself, and those that the application or a client has wrapped in it. */
+function causesOf(error: unknown): unknown[] {
+  const causes = [error];
+  for (let at = 0; at < Math.min(causes.length, CAUSES_MAX); at++) {
+    const { cause, errors } = Object(causes[at]);
+    causes.push(...(cause === undefined ? [] : [cause]), ...(Array.isArray(errors) ? errors.slice(0, 1) : []));
+  }
+  return causes;
+}
+
 export function requestErrorIn(error: unknown): RequestError | undefined {
-  return [error, (error as Error | undefined)?.cause].find((each) => each instanceof RequestError);
+  return causesOf(error).find((each) => each instanceof RequestError);
 }

@@ -5,12 +5,14 @@
  */
 import { type Life, Members } from '../../application/members.ts';
 import type { ClientDriver } from '../../drivers/driver.ts';
-import { tapped } from '../../faults/wire-tap.ts';
+import { type TapListener, tapped } from '../../faults/wire-tap.ts';
 import { FAULT_KINDS } from '../fault-kinds.ts';
 import { runApplication, type Shared } from './application.ts';
-import type { GroupMember } from './consumer.ts';
+import { Traffic } from './client/traffic.ts';
+import type { GroupMember, Reader } from './consumer.ts';
 import { Faults } from './faults.ts';
 import { type Run, UserProcess } from './process.ts';
+import { converting } from './wire.ts';
 
 const RESTART_MS = 100;
 const JOIN_MS_MAX = 15_000;
@@ -26,6 +28,7 @@ export class Processes {
   readonly #standbys = new Map<string, string>();
   readonly #processes = new Map<Life, UserProcess>();
   readonly #consumers = new Map<Life, GroupMember>();
+  readonly #traffic = new Map<Life, Traffic>();
 
   constructor(run: Run, shared: Shared, resend: (delayMs: number) => void) {
     this.#run = run;
@@ -45,8 +48,12 @@ export class Processes {
       restartMs: RESTART_MS,
       standbyOf,
       onStep: (life) => this.faults.onCall(this.#processes.get(life)!),
+      ended: (life) => this.#processes.get(life)?.instance.runtime.end(),
       main: (life) => {
-        const process = new UserProcess(run, life, this.#topicOf.get(life.name), this.#processes.size);
+        const process: UserProcess = new UserProcess(run, life, this.#topicOf.get(life.name), this.#processes.size, {
+          isPaused: () => this.members.isPaused(life.name),
+          traffic: () => this.#traffic.set(life, new Traffic(process, shared, this.faults)).get(life)!,
+        });
         this.#processes.set(life, process);
         this.faults.onProcess(process);
         const { consumer, done } = runApplication(process, shared, {
@@ -92,9 +99,25 @@ export class Processes {
     return this.members.lives.flatMap((life) => this.#processes.get(life) ?? []);
   }
 
-  /** The consumers of the running incarnations. */
-  get consumers(): GroupMember[] {
-    return this.members.lives.flatMap((life) => this.#consumers.get(life) ?? []);
+  /** The consumers of the running incarnations. One that has not joined yet will be in the group of an earlier one. */
+  get consumers(): Reader[] {
+    const earlier = [...this.#traffic.values()].flatMap(({ reads }) => reads.readers);
+    return this.members.lives.flatMap((life) => {
+      const own = this.#traffic.get(life)?.reads.readers ?? [];
+      const given = this.#consumers.get(life);
+      if (given === undefined) return own;
+      if (this.#processes.get(life)!.hasPolled) return [given, ...own];
+      const like = earlier.findLast(({ topic }) => topic === given.topic);
+      return own.length > 0 ? own : like === undefined ? given : { ...like, positions: async () => [] };
+    });
+  }
+
+  /** The versions of the Kafka clients that have connected, by name. */
+  get clients(): Record<string, string> {
+    const loaded = [...this.#traffic.keys()].flatMap((life) => [
+      ...this.#processes.get(life)!.instance.runtime.loader.clients,
+    ]);
+    return Object.fromEntries(loaded.map(({ name, version }) => [name, version]));
   }
 
   get useAutoCommit(): boolean {
@@ -103,20 +126,16 @@ export class Processes {
 
   /** Every process only waits for records. */
   get isQuiet(): boolean {
-    const waits = ({ calls, polledAtMs, readsClock }: UserProcess): boolean =>
-      calls === 0 && polledAtMs === null && !readsClock;
-    return this.members.isQuiet && this.running.every(waits);
+    return this.members.isQuiet && this.running.every(({ isQuiet }) => isQuiet);
   }
 
   /** The tap costs CPU time, so a client has it only if a fault can use its points. */
   #clientOf(process: UserProcess): ClientDriver {
     const { app } = process.life;
-    const { setup, client } = this.#run;
-    if (!process.usesAutoCommit && !setup.faults.some((fault) => FAULT_KINDS[fault].isOnWire))
-      return app.client(client);
-    return app.client(
-      client,
-      tapped(app.ports.network, (frame) => this.faults.onFrame(process, frame)),
-    );
+    const { setup, client, plan } = this.#run;
+    const hasTap = process.usesAutoCommit || setup.faults.some((fault) => FAULT_KINDS[fault].isOnWire);
+    const listener: TapListener = { onFrame: (frame) => this.faults.onFrame(process, frame, false) };
+    const driver = app.client(client, hasTap ? tapped(app.ports.network, () => listener) : undefined);
+    return plan.version === undefined ? driver : converting(driver);
   }
 }

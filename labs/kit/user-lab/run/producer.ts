@@ -37,6 +37,8 @@ export interface Sending {
   readonly nextTransaction: () => string;
   /** A producer has been opened, so its settings had their effect. */
   readonly onOpened: () => void;
+  /** A record is in its topic, and no transaction can take it back. */
+  readonly onArrived: (record: Pick<OutgoingRecord, 'topic' | 'value'>) => void;
 }
 
 interface Transaction {
@@ -150,7 +152,7 @@ export class Sender {
       this.#handedOver = handedOver.catch(() => {});
       const answer = await (await handedOver).sent;
       if (answer.outcome !== 'ok') throw this.#errorOf(answer);
-      if (transaction === undefined) this.#arrived(given);
+      if (transaction === undefined) this.#sending.onArrived(given);
       else transaction.records.push(given);
       process.approach('after send', site);
       await life.step();
@@ -169,12 +171,6 @@ export class Sender {
     const certain = transaction === undefined ? 'NOT_ENOUGH_REPLICAS' : ABORTABLE;
     const error = run.plan.version !== undefined && random.integer(2) === 0 ? certain : SEND_ERROR;
     return { send: async () => ({ outcome: 'fail', error }) };
-  }
-
-  #arrived({ topic, value }: OutgoingRecord): void {
-    const { application, activity } = this.#process.run;
-    const { deadLetters, output } = application.topics.find(({ name }) => name === topic)!;
-    if (deadLetters || output) activity.handle(value, topic);
   }
 
   #errorOf({ error }: { readonly error: string }): RequestError {
@@ -258,7 +254,7 @@ export class Sender {
     }
     const answer = await linked.commit();
     if (answer.outcome !== 'ok') return answer;
-    for (const record of transaction?.records ?? []) this.#arrived(record);
+    for (const record of transaction?.records ?? []) this.#sending.onArrived(record);
     this.#transaction = undefined;
     return answer;
   }

@@ -19,6 +19,7 @@ import { Source } from './source.ts';
 import { StoreData } from './store.ts';
 import { Supply } from './supply.ts';
 import { Topics } from './topics.ts';
+import { converting } from './wire.ts';
 
 /** The names under which the history has the final store, the stalls, and the commits that no call has made. */
 export const NOTES = { store: 'final-store', stall: 'stall', autoCommit: 'auto' } as const;
@@ -51,6 +52,8 @@ export interface RunEnd {
   readonly isWaiting: boolean;
   /** The longest silence that was followed by progress. */
   readonly waitedMs: number;
+  /** The versions of the Kafka clients that the lab imports, by name. */
+  readonly clients: Readonly<Record<string, string>>;
 }
 
 interface Parts extends Shared {
@@ -62,7 +65,8 @@ interface Parts extends Shared {
 
 export async function runUserPlan(run: Run): Promise<RunEnd> {
   const { application, target, recorder, activity, client } = run;
-  const driver = target.app(application.hasProducer ? 'admin' : 'p1').client(client);
+  const plain = target.app(application.hasProducer ? 'admin' : 'p1').client(client);
+  const driver = run.plan.version === undefined ? plain : converting(plain);
   const admin = await driver.admin();
   let transactions = 0;
   const shared: Shared = {
@@ -72,6 +76,10 @@ export async function runUserPlan(run: Run): Promise<RunEnd> {
     transactionalIds: new Set(),
     nextTransaction: () => `t${++transactions}`,
     onOpened: () => void (run.plan.version && recorder.reach(HAS_SEND)),
+    onArrived({ topic, value }) {
+      const { deadLetters, output } = application.topics.find(({ name }) => name === topic) ?? {};
+      if (deadLetters || output) activity.handle(value, topic);
+    },
   };
   const supply = new Supply(run, driver, shared);
   const processes = new Processes(run, shared, (delayMs) => supply.resend(delayMs));
@@ -88,7 +96,8 @@ export async function runUserPlan(run: Run): Promise<RunEnd> {
   await readResults(parts, driver);
   const { fired } = processes.faults;
   const [accepted, deleted] = [supply.accepted, [...shared.topics.deleted]];
-  return { points, fired, accepted, deleted, isCutOff, hasUnread, isWaiting, waitedMs: activity.waitedMs };
+  const [{ waitedMs }, { clients }] = [activity, processes];
+  return { points, fired, accepted, deleted, isCutOff, hasUnread, isWaiting, waitedMs, clients };
 }
 
 /** Done means that two looks in a row find nothing left to do. */
@@ -203,8 +212,9 @@ async function finish(parts: Parts, isCutOff: boolean): Promise<Pick<RunEnd, 'is
  */
 function stuckProcesses({ setup, target }: Run, { running }: Processes): string[] {
   return running
-    .filter(({ polledAtMs }) => polledAtMs !== null && target.clock.monotonic() - polledAtMs > setup.idleMs / 2)
-    .map(({ calls, instance, life }) => {
+    .filter(({ busySinceMs }) => busySinceMs !== null && target.clock.monotonic() - busySinceMs > setup.idleMs / 2)
+    .map(({ calls, instance, life, traffic }) => {
+      if (traffic !== undefined) return `${life.name} no longer polls. It still waits at line ${instance.line}.`;
       if (calls > 0) return `${life.name} no longer polls. It hangs in a loop at ${instance.place}.`;
       throw new LabFileError(
         `${instance.place}: the application hangs. It awaits a promise that never settles, and no call of its consumer, producer, store or clock is in flight`,
@@ -232,7 +242,8 @@ async function readResults({ run, data, transactionalIds, supply }: Parts, drive
     !supply.areAcceptedHandled ||
     setup.checks.some((check) => typeof check === 'function');
   const names = topics.flatMap(({ name, output, deadLetters }) => (readsAll || output || deadLetters ? name : []));
-  const options = { client, ...(transactionalIds.size > 0 && { committedOnly, mayEndInMarkers: true }) };
+  const wrap = run.plan.version && converting;
+  const options = { client, wrap, ...(transactionalIds.size > 0 && { committedOnly, mayEndInMarkers: true }) };
   if (names.length > 0) await finalRead(target, recorder, names, options);
   // The log decides, because a process can crash before it gets the acknowledgement.
   for (const { data: read } of [...recorder.operations]) {

@@ -54,6 +54,7 @@ export class Source {
       this.#cursors.set(process, offsets.at(-1)! + 1);
       const records = offsets.map((offset) => this.#offers[offset]!);
       for (const offset of offsets) if (this.#offers[offset]!.once) this.#givenUp.add(offset);
+      for (const { id } of records) process.unaccepted.add(id);
       const polled = records.map(({ id, key }, at) => ({
         topic: SOURCE,
         partition: 0,
@@ -87,6 +88,7 @@ export class Source {
     for (const id of ids) {
       if (!this.accepted.has(id)) run.activity.advance();
       this.accepted.set(id, this.#offers.length);
+      process.unaccepted.delete(id);
     }
     run.recorder.note(life.name, { type: 'store', text: `accept ${ids.join(' ')}` });
     process.approach('after source', site);

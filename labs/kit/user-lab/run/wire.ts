@@ -1,7 +1,16 @@
-/** The checkers identify a record by its Kafka value. That is therefore the id, and the rest is in Kafka headers. */
-import type { OutgoingRecord, PolledRecord } from '../../drivers/driver.ts';
+/**
+ * How a lab's records are stored in Kafka.
+ *
+ * The checkers identify a record by its value. Inside mqlab, that is therefore the id, and the rest is in headers. In a
+ * topic, the value is the JSON of the whole record, which any client can parse. The tokens of release 0.6.0 store the
+ * first form.
+ */
+import { overrideConsumer } from '../../application/recorded-clients.ts';
+import type { ClientDriver, OutgoingRecord, PolledRecord } from '../../drivers/driver.ts';
 import type { LabReceived, LabRecord } from '../define-lab.ts';
 import type { Encoded } from '../file/definition.ts';
+
+const ID = /(?<![a-z\d])r[1-9]\d*(?![a-z\d])/;
 
 export function toKafka(topic: string, { id, key, value, headers }: Encoded): OutgoingRecord {
   return { topic, key, value: id, headers: headers === undefined ? { value } : { value, headers } };
@@ -19,4 +28,59 @@ export function fromKafka({ topic, partition, offset, key, value: id, headers }:
     partition,
     offset,
   });
+}
+
+function stored({ value: id, headers: parts, ...record }: OutgoingRecord): OutgoingRecord {
+  const { value, headers } = parts!;
+  const json = `{"id":${JSON.stringify(id)},"key":${JSON.stringify(record.key)},"value":${value}`;
+  if (headers === undefined) return { ...record, value: `${json}}` };
+  const texts = Object.entries(JSON.parse(headers)).map(([name, each]) => [
+    name,
+    typeof each === 'string' ? each : JSON.stringify(each),
+  ]);
+  return { ...record, value: `${json},"headers":${headers}}`, headers: Object.fromEntries(texts) };
+}
+
+type Content = Pick<PolledRecord, 'key' | 'value' | 'headers'>;
+
+function jsonIn(text: string): Partial<LabReceived> | null {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text as never;
+  }
+}
+
+const isWhole = (json: Partial<LabReceived> | null): json is LabReceived =>
+  typeof json?.id === 'string' && 'value' in json;
+
+/** A user's client may have any format, with the id somewhere in it. Empty if it has none. */
+export function idIn({ key, value, headers = {} }: Content, json = jsonIn(value)): string {
+  if (isWhole(json)) return json.id;
+  return ID.exec([headers.id, json?.id, value, ...Object.values(headers), key].join(' '))?.[0] ?? '';
+}
+
+/** Converts a record of a topic to mqlab's form. */
+export function identified(record: PolledRecord): PolledRecord {
+  const json = jsonIn(record.value);
+  const { value, headers = record.headers } = isWhole(json) ? json : { value: json };
+  const parts = { value: JSON.stringify(value), ...(headers && { headers: JSON.stringify(headers) }) };
+  return { ...record, value: idIn(record, json), headers: parts };
+}
+
+/** The same client, which converts each record that it sends or polls. */
+export function converting(client: ClientDriver): ClientDriver {
+  const sending = <Driver extends { send(record: OutgoingRecord): unknown }>(driver: Driver): Driver => ({
+    ...driver,
+    send: (record) => driver.send(stored(record)),
+  });
+  return {
+    ...client,
+    producer: (settings) => client.producer(settings).then(sending),
+    transactional: (settings) => client.transactional(settings).then(sending),
+    async consumer(settings) {
+      const consumer = await client.consumer(settings);
+      return overrideConsumer(consumer, { poll: async (ms) => (await consumer.poll(ms)).map(identified) });
+    },
+  };
 }

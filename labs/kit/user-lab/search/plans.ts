@@ -17,6 +17,8 @@ import type { TrialSummary, TrialTask } from './task.ts';
 const NEW_CODE_WEIGHT = 8;
 /** How much less likely it is for a pair of sites that another plan has, with another record. */
 const REPEAT_WEIGHT = 0.05;
+/** How much less likely it is at a request that writes nothing. */
+const ROUTINE_WEIGHT = 0.1;
 
 export interface PlanSpace {
   readonly faults: readonly LabFault[];
@@ -74,7 +76,9 @@ export function singleFaultPlans(space: PlanSpace): { readonly plans: Omit<Trial
     const weightOf = novelty();
     const random = new SimRandom(seed, kind);
     const sites = new Set<string>();
-    return drawn(places, share, random, ({ point }) => weightOf(point.site)).map(({ plan, point }) => ({
+    const weigh = ({ point }: (typeof places)[number]): number =>
+      weightOf(point.site) * (point.isRoutine ? ROUTINE_WEIGHT : 1);
+    return drawn(places, share, random, weigh).map(({ plan, point }) => ({
       plan: withFault(plan, kind, point, faultMs),
       seed: random.integer(2 ** 32),
       // A fault can start a timer, such as that of a delayed retry.
@@ -108,9 +112,17 @@ export function furtherFaultPlans(space: PlanSpace, earlier: readonly TrialSumma
         });
       });
       const count = plan.faults.length === 1 ? share : Math.ceil(Math.sqrt(runs));
-      return drawn(places, count, new SimRandom(seed, `${name} ${kind}`), ({ weight }) => weight).map(
-        ({ run, point }) => ({ plan: withFault(run.plan, kind, point, faultMs), seed: run.seed }),
+      const random = new SimRandom(seed, `${name} ${kind}`);
+      const chosen = drawn(places, count, random, ({ weight }) => weight);
+      // A client recovers long after a fault, with requests such as a second SyncGroup. Each of those gets its runs.
+      const ofRecovery = places.filter(({ point }) => point.isRoutine && !usual.has(point.site));
+      const more = [...Map.groupBy(ofRecovery, ({ point }) => point.site).values()].flatMap((same) =>
+        drawn(same, plan.faults.length === 1 ? Math.ceil(count / 4) : 0, random, () => 1),
       );
+      return [...new Set([...chosen, ...more])].map(({ run, point }) => ({
+        plan: withFault(run.plan, kind, point, faultMs),
+        seed: run.seed,
+      }));
     });
   });
 }

@@ -228,7 +228,7 @@ class Search {
 
   #notDeterministic(): LabFileError {
     return new LabFileError(
-      `${shown(this.#setup.program.path)}: ${this.#side} is not deterministic: the same plan gave two different runs. Math.random(), randomUUID() and the clock follow the seed. Other random numbers, and the state of a package, do not`,
+      `${shown(this.#setup.program.path)}: ${this.#side} is not deterministic: the same plan gave two different runs. Timers, the clock, Math.random() and the random bytes of node:crypto follow the seed. Generated keys, memory usage and the state of Node's own globals do not`,
     );
   }
 }

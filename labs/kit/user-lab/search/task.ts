@@ -50,9 +50,11 @@ export function inThisThread(setup: Setup): TrialRunner {
 export function summaryOf({ plan, seed, outcome, goals, fired, points }: Trial): TrialSummary {
   const hasFired = fired.length > 0 && fired.length === plan.faults.length;
   const sites = new Set<string>();
-  const opened = (hasFired ? points.slice(fired.at(-1)!.at) : []).filter(
-    ({ site }, at) => sites.size < sites.add(site).size || at <= NEAR_POINTS,
-  );
+  let near = 0;
+  const opened = (hasFired ? points.slice(fired.at(-1)!.at) : []).filter(({ site, isRoutine }, at) => {
+    const isNear = (isRoutine ? at : near++) <= NEAR_POINTS;
+    return sites.size < sites.add(site).size || isNear;
+  });
   return { plan, seed, outcome, goals, fired, opened };
 }
 

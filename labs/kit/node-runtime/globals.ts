@@ -1,0 +1,100 @@
+/**
+ * The globals that a program gets instead of Node's. They are the parameters of each of its modules.
+ *
+ * This catches mistakes. It is not a security boundary: a lab file is a program with the user's rights.
+ */
+import { compileFunction } from 'node:vm';
+import { notSimulated, overlay, type Refuse } from './host.ts';
+import type { Timers } from './timers.ts';
+
+/** They work in real time, or reach outside the process. */
+const REFUSED = ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel', 'MessageChannel'];
+/** Validators and codecs generate their code, and generate it again in each incarnation. */
+const GENERATED_MAX = 2000;
+
+export const GLOBAL_NAMES = [
+  ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate', 'Date', 'Math'],
+  ...['performance', 'console', 'process', 'crypto', 'AbortSignal', 'WebAssembly', 'Reflect', 'Function'],
+  ...['globalThis', 'global', ...REFUSED],
+];
+
+export type Globals = Readonly<Record<string, unknown>>;
+
+/** The globals that have to do with time. */
+export function timeGlobals({ module: timers }: Timers, now: () => number): Globals {
+  const timeout = (ms: number): AbortSignal => {
+    const controller = new AbortController();
+    const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
+    timers.setTimeout(() => controller.abort(reason), ms).unref();
+    return controller.signal;
+  };
+  return {
+    ...timers,
+    Date: new Proxy(Date, {
+      get: (_, name) => (name === 'now' ? now : Reflect.get(Date, name)),
+      apply: () => String(new Date(now())),
+      construct: (_, given, target) =>
+        Reflect.construct(
+          Date,
+          given.length === 0 ? [now()] : given,
+          target.prototype === Date.prototype ? Date : target,
+        ),
+    }),
+    // Tokens depend on this origin.
+    performance: { now, timeOrigin: 0, mark() {}, measure() {} },
+    AbortSignal: new Proxy(AbortSignal, {
+      get: (_, name) => (name === 'timeout' ? timeout : Reflect.get(AbortSignal, name)),
+    }),
+  };
+}
+
+/** The globals that all modules of an incarnation share. */
+export function sharedGlobals(random: () => number, refuse: Refuse): Globals {
+  const refused = REFUSED.map((name) => {
+    // biome-ignore lint/complexity/useArrowFunction: some are constructors
+    const stub = function (): never {
+      return refuse(notSimulated(name === 'fetch' ? 'HTTP (fetch)' : name));
+    };
+    return [name, stub];
+  });
+  return {
+    ...Object.fromEntries(refused),
+    Math: Object.create(Math, { random: { value: random, writable: true, configurable: true } }),
+    // reflect-metadata adds its registry to it.
+    Reflect: Object.create(Reflect),
+    WebAssembly: Object.create(Wasm, SYNCHRONOUS_WASM),
+  };
+}
+
+const Wasm = Reflect.get(globalThis, 'WebAssembly');
+/** V8 would compile in real time. */
+const SYNCHRONOUS_WASM = Object.getOwnPropertyDescriptors({
+  compile: async (bytes: unknown) => new Wasm.Module(bytes),
+  async instantiate(source: unknown, imports: unknown) {
+    if (source instanceof Wasm.Module) return new Wasm.Instance(source, imports);
+    const module = new Wasm.Module(source);
+    return { module, instance: new Wasm.Instance(module, imports) };
+  },
+});
+
+const generated = new Map<string, (...globals: unknown[]) => () => unknown>();
+
+/** Adds the globals that lead to the others. The result has an entry for each of `GLOBAL_NAMES`. */
+export function completed(given: Globals, everything?: object): Globals {
+  const globals: Record<string, unknown> = { ...given };
+  const create = (parts: readonly unknown[]): unknown => {
+    const source = `return function anonymous(${parts.slice(0, -1)}\n) {\n${parts.at(-1) ?? ''}\n}`;
+    if (generated.size === GENERATED_MAX) generated.clear();
+    if (!generated.has(source)) generated.set(source, compileFunction(source, GLOBAL_NAMES) as never);
+    const made = generated.get(source)!(...GLOBAL_NAMES.map((name) => globals[name]));
+    // `Function('return this')()` is how many packages find the global object.
+    if (!/\bthis\b/.test(source)) return made;
+    return new Proxy(made, { apply: (_, self, values) => Reflect.apply(made, self ?? globals.globalThis, values) });
+  };
+  globals.Function = new Proxy(Function, {
+    apply: (_, __, parts) => create(parts),
+    construct: (_, parts) => create(parts) as object,
+  });
+  globals.globalThis = globals.global = everything ?? overlay(globalThis, globals);
+  return globals;
+}

@@ -1,0 +1,43 @@
+/** What one incarnation of a Node.js program needs from the process that it runs in. */
+import type { Clock } from '@mqlab/core/ports/clock.ts';
+import type { Network } from '@mqlab/core/ports/network.ts';
+
+export interface Host {
+  /** Its host name. */
+  readonly name: string;
+  readonly clock: Clock;
+  readonly connect: Network['connect'];
+  /** A float from 0 to 1. All other random values are made of these. */
+  readonly random: () => number;
+  /** Receives the output of `console`, `process.stdout` and `process.stderr`. */
+  readonly log: (text: string) => void;
+  /** Runs a callback of the program, in order, unless the process has ended. A pause delays it. */
+  readonly enter: (action: () => void) => void;
+  /** The program has called `process.exit`, or has got a signal that it does not handle. */
+  readonly exit: () => never;
+  /** The program has used something that is not simulated. It must not be able to catch that. */
+  readonly refuse: Refuse;
+  /** The application has read the time. A Kafka client's reads are not reported. */
+  readonly onTime: () => void;
+  /** The application waits for a timer. The result is called when it no longer does. */
+  readonly onTimer: (ms: number, repeats: boolean) => () => void;
+}
+
+export type Refuse = (reason: string) => never;
+
+export const notSimulated = (what: string): string =>
+  `${what} is not simulated. A lab has the brokers, timers and its store. To run a whole service, use "mqlab check"`;
+
+/** Reads fall through to `base`. Writes stay in `own`, so they end with the incarnation. */
+export function overlay<Own extends object>(base: object, own: Own): Own {
+  return new Proxy(own, {
+    get: (_, name) => Reflect.get(Object.hasOwn(own, name) || !(name in base) ? own : base, name),
+    has: (_, name) => name in own || name in base,
+  });
+}
+
+/** Most incarnations use few of Node's modules, so each is created at its first use. */
+export function lazily<Value>(create: () => Value): () => Value {
+  let value: Value | undefined;
+  return () => (value ??= create());
+}

@@ -1,0 +1,105 @@
+/** Follows the Produce requests and the transactions of a user's client. Each attempt to send a record is one step. */
+import { batchesIn, type RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
+import { placeText } from '../../../checkers/index-history.ts';
+import type { SendData } from '../../../history/history.ts';
+import type { UserProcess } from '../process.ts';
+import type { Sending } from '../producer.ts';
+import { type Body, type Ending, errorNameOf, type Follower, type Notes, recordsIn } from './notes.ts';
+
+interface Transaction {
+  readonly name: string;
+  /** The acknowledged records, which count as handled at the commit. */
+  readonly sends: SendData[];
+}
+
+const producerText = ({ producerId, producerEpoch }: Pick<RecordBatch, 'producerId' | 'producerEpoch'>): string =>
+  `producer ${producerId}, epoch ${producerEpoch}`;
+
+export class Writes {
+  readonly followers: Readonly<Record<string, Follower>> = {
+    Produce: (request) => this.#onProduce(request),
+    InitProducerId: ({ transactionalId }) => {
+      if (transactionalId !== null) this.#sending.transactionalIds.add(transactionalId);
+      const end = this.#notes.call(`InitProducerId ${transactionalId ?? ''}`.trimEnd(), producerText);
+      return (response, error) => {
+        if (error === undefined) this.#open.delete(transactionalId);
+        end(response, error);
+      };
+    },
+    TxnOffsetCommit: ({ transactionalId, topics }) => {
+      const places = this.#notes.partitionsIn(topics).map((at) => placeText({ ...at, offset: at.committedOffset }));
+      return this.#notes.call(`TxnOffsetCommit ${this.#transactionOf(transactionalId).name} ${places.join(' ')}`);
+    },
+    EndTxn: (request) => this.#onEnd(request),
+  };
+  readonly #process: UserProcess;
+  readonly #notes: Notes;
+  readonly #sending: Sending;
+  /** By transactional id. */
+  readonly #open = new Map<string, Transaction>();
+  /** The topics and ids whose last attempt has failed. The client may be waiting to try again. */
+  readonly #failed = new Set<string>();
+
+  constructor(process: UserProcess, notes: Notes, sending: Sending) {
+    this.#process = process;
+    this.#notes = notes;
+    this.#sending = sending;
+  }
+
+  get isSettled(): boolean {
+    return this.#failed.size === 0 && this.#open.size === 0;
+  }
+
+  #transactionOf(id: string): Transaction {
+    if (!this.#open.has(id)) this.#open.set(id, { name: this.#sending.nextTransaction(), sends: [] });
+    return this.#open.get(id)!;
+  }
+
+  #onProduce({ transactionalId, acks, topicData }: Body): Ending {
+    const process = this.#process;
+    const notes = this.#notes;
+    process.run.activity.call();
+    const attempts = notes.partitionsIn(topicData, 'partitionData').flatMap(({ topic, partition, records }) => {
+      process.partition = { topic, partition };
+      return [...batchesIn(records)].flatMap((batch) => {
+        const transaction = batch.isTransactional ? this.#transactionOf(transactionalId) : undefined;
+        return recordsIn(batch).map(({ key, value }, at) => {
+          if (value === '')
+            process.instance.refuse(
+              `a record for ${topic} has no id, such as r1. Send JSON.stringify(record), or add a header "id"`,
+            );
+          const batchText = batch.hasProducerId ? `${producerText(batch)}, sequence ${batch.baseSequence + at}` : '';
+          const rest = { batch: batchText, ...(transaction && { transaction: transaction.name }) };
+          const data: SendData = { type: 'send', topic, partition, key, value, ...rest };
+          return { call: notes.invoke(data), data, at, transaction };
+        });
+      });
+    });
+    const end: Ending = (response, closed) => {
+      const results = notes.partitionsIn(response?.responses ?? [], 'partitionResponses');
+      for (const { call, data, at, transaction } of attempts) {
+        const result = results.find(({ topic, partition }) => topic === data.topic && partition === data.partition);
+        const error = result === undefined ? closed : errorNameOf(result.errorCode);
+        notes.end(call, error, { ...data, ...(result && { offset: result.baseOffset + at }) });
+        this.#failed[error === undefined ? 'delete' : 'add'](`${data.topic} ${data.value}`);
+        if (error !== undefined) continue;
+        if (transaction === undefined) this.#sending.onArrived(data);
+        else transaction.sends.push(data);
+      }
+    };
+    if (acks === 0) end(undefined, undefined);
+    return end;
+  }
+
+  #onEnd({ transactionalId, committed }: Body): Ending {
+    const transaction = this.#transactionOf(transactionalId);
+    const action = committed ? 'commit' : 'abort';
+    const call = this.#notes.invoke({ type: 'transaction', action, transaction: transaction.name });
+    return (_, error) => {
+      this.#notes.end(call, error);
+      if (error !== undefined) return;
+      if (this.#open.get(transactionalId) === transaction) this.#open.delete(transactionalId);
+      for (const send of committed ? transaction.sends : []) this.#sending.onArrived(send);
+    };
+  }
+}
