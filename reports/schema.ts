@@ -13,7 +13,10 @@ export type TypeOf<Schema extends v.GenericSchema> = DeepReadonly<v.InferOutput<
 export const expected =
   (what: string) =>
   ({ input }: v.BaseIssue<unknown>): string => {
-    const received = typeof input === 'number' ? String(input) : (JSON.stringify(input) ?? 'nothing');
+    const received =
+      typeof input === 'number'
+        ? String(input)
+        : (JSON.stringify(input) ?? (input === undefined ? 'nothing' : `a ${typeof input}`));
     return `expected ${what}, got ${received.length > 60 ? `${received.slice(0, 57)}...` : received}`;
   };
 

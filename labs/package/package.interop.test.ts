@@ -146,6 +146,20 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     expect((await lab('run broken.ts')).errors).toContain("broken.ts:2: SyntaxError: Unexpected token ','");
   });
 
+  test.for(['kafkajs', 'platformatic'])(
+    "a lab with the project's %s has the same history as in the checkout",
+    async (client, { skip }) => {
+      if (problem !== null) skip(problem);
+      const cwd = mkdtempSync(join(tempDir, 'client-lab-'));
+      symlinkSync(join(ROOT, 'node_modules'), join(cwd, 'node_modules'), 'junction');
+      writeFileSync(join(cwd, 'lab.mjs'), read('labs/kit/user-lab/test/service.mjs').replace(/faults: .*/, ''));
+      const flags = `lab run lab.mjs --target sim --runs 1 --json --set client=${client} --set records=2`.split(' ');
+      const ours = await run(process.execPath, [join(ROOT, 'labs/cli/main.ts'), ...flags], node, cwd);
+      const { output, errors } = await run(node, [join(app, 'node_modules/.bin/mqlab'), ...flags], node, cwd);
+      expect(output, errors).toContain(JSON.parse(ours.output).historyHash);
+    },
+  );
+
   test('runLabFile(), loaded with require(), runs a starter and prints nothing', async ({ skip }) => {
     if (problem !== null) skip(problem);
     const program = `require('mqlab').runLabFile('node_modules/mqlab/dist/labs/kit/user-lab/starters/reorder.mjs', { runs: 2 })

@@ -1,7 +1,8 @@
 /** Writes lab files for tests, and searches them in this thread. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { setupOf } from '../file/definition.ts';
 import { Program } from '../file/program.ts';
@@ -73,4 +74,14 @@ export function producerText({
 
 export async function searchedProducer(parts: ProducerParts, runs = 1): Promise<SideResult> {
   return searchSide(setupOf(new Program(written({ 'lab.mjs': producerText(parts) })), {}), 'fix', { seed: 1, runs });
+}
+
+/** The directory in which the checkout's packages resolve. */
+const PROJECT = fileURLToPath(new URL('../../../..', import.meta.url));
+
+/** Like `written`, in a project that has the checkout's packages. */
+export function writtenWithPackages(files: Readonly<Record<string, string>>): string {
+  const path = written(files);
+  symlinkSync(join(PROJECT, 'node_modules'), join(dirname(path), 'node_modules'), 'junction');
+  return path;
 }

@@ -4,6 +4,7 @@
  *
  * Invariant: it reaches only the run's brokers, on every target.
  */
+import { endpointsIn } from '@mqlab/core/faults/proxy/addresses.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address, Connection, Network } from '@mqlab/core/ports/network.ts';
 import { apiOf } from '@mqlab/core/protocol/messages/all.ts';
@@ -23,7 +24,6 @@ const IDLE = /^(Fetch|Heartbeat|ConsumerGroupHeartbeat|ApiVersions)$/;
 const BACKOFF_MS = 1000;
 /** The usual request timeout is 30 s. */
 const TIMEOUT_MS = 35_000;
-const ADVERTISES = ['brokers', 'coordinators', 'nodeEndpoints'];
 
 interface Pending {
   readonly api: AnyApi;
@@ -127,8 +127,7 @@ export class Traffic implements ClientTraffic {
     if (found === undefined) return;
     pending.delete(bytes.readInt32BE(0));
     const response = decodeResponse(found.api, found.version, bytes) as Body;
-    for (const each of [response, ...ADVERTISES.flatMap((name) => response[name] ?? [])])
-      if (each.host) this.#brokers.add(addressText(each));
+    for (const endpoint of endpointsIn(response)) this.#brokers.add(addressText(endpoint));
     if (found.end(response, errorIn(response)) === true) this.#faults.onFetched(this.#process);
   }
 

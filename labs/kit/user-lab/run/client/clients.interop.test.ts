@@ -1,0 +1,174 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { setupOf } from '../../file/definition.ts';
+import { Program } from '../../file/program.ts';
+import { replayLines, shortStory, storyLines } from '../../output/story.ts';
+import { planWithoutFaults } from '../../plan.ts';
+import { repeatSide } from '../../repeat.ts';
+import { randomPlan } from '../../search/plans.ts';
+import { searchSide } from '../../search/search.ts';
+import { starterPath } from '../../starters.ts';
+import { writtenWithPackages } from '../../test/lab-files.ts';
+import { runTrial } from '../../trial.ts';
+
+const SIM = { target: 'sim', seed: 1 } as const;
+const setupIn = (source: string, name = 'lab.mjs') => setupOf(new Program(writtenWithPackages({ [name]: source })), {});
+
+interface Parts {
+  readonly lab?: string;
+  readonly client?: string;
+  readonly start?: string;
+  readonly each?: string;
+}
+
+/** Line 4 has the client, 5 `start` and 7 the handler. */
+const consumerLab = ({ lab = '', client = '', start = '', each = 'await store.apply(record)' }: Parts) =>
+  setupIn(`import { Kafka } from 'kafkajs';
+export default { records: [{ key: 'a', value: 1 }], checks: ['no-loss'], ...{ ${lab} },
+  async fix({ brokers, store, name }) {
+    const kafka = new Kafka({ brokers, ${client} }), consumer = kafka.consumer({ groupId: 'g', sessionTimeout: 6000 });
+    await consumer.connect(); ${start}
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    await consumer.run({ eachMessage: async ({ message, partition }) => { const record = JSON.parse(message.value); ${each} } });
+  },
+};`);
+
+const searched = (parts: Parts, runs = 2) => searchSide(consumerLab(parts), 'fix', { seed: 1, runs });
+
+test.each(['kafkajs', 'platformatic'])('the %s starter has at most 80 lines, a bug and a fix', async (name) => {
+  expect(readFileSync(starterPath(name), 'utf8').trimEnd().split('\n').length).toBeLessThanOrEqual(80);
+  const setup = setupOf(new Program(starterPath(name)), {});
+  const bug = await searchSide(setup, 'bug', { seed: 1, runs: 20 });
+  const fix = await searchSide(setup, 'fix', { seed: 1, runs: 1, first: bug.shown });
+  expect([bug.shown.outcome.violations[0], fix.verdict]).toEqual(['EFFECT-LOSS', 'holds']);
+});
+
+test.each(['kafkajs', 'platformatic'])('a run of %s with faults has the same history twice', async (client) => {
+  const open = () =>
+    setupOf(new Program(fileURLToPath(new URL('../../test/service.mjs', import.meta.url))), { client, records: 5 });
+  const [setup, other] = [open(), open()];
+  const baseline = await runTrial(setup, 'fix', planWithoutFaults(setup), SIM);
+  const hashes = new Set<string>();
+  for (let number = 0; number < 5; number++) {
+    const { plan, seed } = randomPlan({ ...setup, seed: 1, runs: 5, baselines: [baseline] }, number);
+    const { historyHash } = await runTrial(setup, 'fix', plan, { ...SIM, seed });
+    expect((await runTrial(other, 'fix', plan, { ...SIM, seed })).historyHash).toBe(historyHash);
+    hashes.add(historyHash);
+  }
+  expect(hashes.size).toBe(5);
+});
+
+const MANUAL = readFileSync(new URL('../../../../docs/lab-clients.md', import.meta.url), 'utf8');
+
+test.each([
+  ['js', 'EFFECT-DUPLICATE'],
+  ['ts', 'EFFECT-LOSS'],
+])("the manual's %s lab finds its bug", async (language, finding) => {
+  const [, source] = new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, 's').exec(MANUAL)!;
+  const { shown } = await searchSide(setupIn(source!, `lab.${language}`), 'bug', { seed: 1, runs: 20 });
+  expect([shown.outcome.violations[0], shown.clients]).toEqual([finding, { kafkajs: '2.2.4' }]);
+});
+
+const SEND = 'const producer = kafka.producer(); await producer.connect(); await producer.send';
+
+test.each<[string, Parts, string]>([
+  ['TLS', { client: 'ssl: true' }, 'TLS (connect of node:tls) is not simulated'],
+  ['SASL', { client: "sasl: { mechanism: 'plain', username: 'a', password: 'b' }" }, 'SASL is not simulated'],
+  ['an address that is not of the run', { client: "brokers: ['localhost:1']" }, 'A connection to localhost:1 is not'],
+  ['a misspelled name in a handler', { each: 'stor.apply(record)' }, 'lab.mjs:7: ReferenceError'],
+  ['an error of the client without a fault', { start: 'await consumer.subscribe({});' }, 'No fault has caused this'],
+  [
+    'an undeclared topic',
+    { start: "await consumer.subscribe({ topic: 'order' });" },
+    'the client uses the topic order,',
+  ],
+  ['a record without an id', { start: `${SEND}({ topic: 'orders', messages: [{ value: 'x' }] });` }, 'has no id'],
+  ["a setting of mqlab's consumer", { lab: "settings: { 'group.id': 'x' }" }, "group.id applies only to mqlab's"],
+])('%s is an error, and not a verdict', async (_, parts, message) => {
+  await expect(searched(parts)).rejects.toMatchObject({
+    name: 'LabFileError',
+    message: expect.stringContaining(message),
+  });
+});
+
+test('the story shows an exception that the client catches', async () => {
+  const { shown } = await searched({ each: 'record.nope.deeper;' });
+  expect(storyLines(shortStory(shown, 'en')).join('\n')).toContain('throws TypeError: Cannot read');
+});
+
+test.each(['lost-request', 'lost-response', 'slow-request', 'slow-response', 'hung-connection'] as const)(
+  '%s hits the request that a plan names',
+  async (kind) => {
+    const setup = consumerLab({ lab: `faults: ['${kind}']` });
+    const on = `OffsetCommit ${kind.endsWith('request') ? 'request' : 'response'}`;
+    const plan = { ...planWithoutFaults(setup), faults: [{ kind, on, point: 0, ms: 2000 }] };
+    const trial = await runTrial(setup, 'fix', plan, SIM);
+    const end = trial.history.operations.find(({ data, invoked }) => data.type === 'commit' && invoked);
+    const outcome = end && `${end.phase} after ${Math.floor(end.time / 1000)} s`;
+    expect(outcome).toBe({ lost: 'info after 0 s', slow: 'ok after 2 s' }[kind.slice(0, 4)]);
+    expect([trial.outcome.status, replayLines(trial, 'en').join('\n')]).toEqual(['valid', expect.stringContaining(on)]);
+  },
+);
+
+test.each([
+  ['leaves its group', "process.on('SIGTERM', () => consumer.disconnect());", true],
+  ['ends at once without a listener', '', false],
+])('on SIGTERM, a process %s', async (_, start, leaves) => {
+  const setup = consumerLab({ lab: "faults: ['restart']", start });
+  const plan = { ...planWithoutFaults(setup), faults: [{ kind: 'restart' as const, point: 1, ms: 100 }] };
+  const trial = await runTrial(setup, 'fix', plan, SIM);
+  const story = replayLines(trial, 'en').join('\n');
+  expect([trial.outcome.status, story.includes('LeaveGroup'), story.match(/assign/g)?.length]).toEqual([
+    'valid',
+    leaves,
+    2,
+  ]);
+});
+
+test.each([
+  ['in the transaction', 'await tx.sendOffsets({ consumerGroupId: "g", topics }); await tx.commit();', 'holds'],
+  [
+    'after it',
+    'await tx.commit(); await consumer.commitOffsets([{ topic: "orders", partition, offset }]);',
+    'violated',
+  ],
+])('a kafkajs transaction that commits its offsets %s', async (_, commit, verdict) => {
+  const setup = setupIn(`import { Kafka } from 'kafkajs';
+export default { records: [{ key: 'a', value: 1 }], checks: ['no-loss', 'no-duplicates'], faults: ['crash'],
+  topics: { orders: {}, out: { output: true } },
+  async fix({ brokers }) {
+    const kafka = new Kafka({ brokers }), consumer = kafka.consumer({ groupId: 'g', sessionTimeout: 6000 });
+    const producer = kafka.producer({ transactionalId: 't', idempotent: true, maxInFlightRequests: 1 });
+    await producer.connect();
+    await (await producer.transaction()).abort();
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    await consumer.run({ autoCommit: false, async eachMessage({ message, partition }) {
+      const offset = String(Number(message.offset) + 1), topics = [{ topic: 'orders', partitions: [{ partition, offset }] }];
+      const tx = await producer.transaction();
+      await tx.send({ topic: 'out', messages: [{ value: message.value }] });
+      ${commit}
+    } });
+  },
+};`);
+  expect((await searchSide(setup, 'fix', { seed: 1, runs: 8 })).verdict).toBe(verdict);
+});
+
+test("a CommonJS lab's uncaught client error restarts only its process, also on a real broker", async () => {
+  const source = `const { Kafka } = require('kafkajs');
+module.exports = { records: [{ key: 'a', value: 1 }], checks: ['no-duplicates'], faults: ['lost-response'], bug: {},
+  async producer({ brokers, source }) {
+    const producer = new Kafka({ brokers }).producer({ retry: { retries: 0 } });
+    await producer.connect();
+    while (source.running) for (const record of await source.poll())
+      producer.send({ topic: 'orders', messages: [{ value: 'order ' + record.id }] }).then(() => source.accept(record));
+  },
+};`;
+  const setup = setupIn(source, 'lab.cjs');
+  const simulated = await searchSide(setup, 'bug', { seed: 1, runs: 20 });
+  for (const { verdict, shown } of [simulated, await repeatSide(setup, simulated, { target: 'local' })])
+    expect([verdict, replayLines(shown, 'en').join('\n')]).toEqual([
+      'violated',
+      expect.stringMatching(/throws KafkaJS.*\n.*p1 +exits, and restarts/),
+    ]);
+});
