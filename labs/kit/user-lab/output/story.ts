@@ -40,14 +40,18 @@ export function storyLines(steps: readonly Step[]): string[] {
 function withStarts(steps: readonly Step[], { history }: Told, language: Language): Step[] {
   const words = USER_LAB_WORDS[language];
   let [actedAt, faultAt] = [-1, -1];
+  const polledAt = new Map<string, number>();
   const all = steps.flatMap((step): Step[] => {
     const { type, call, event, text, position } = step;
     if (type === 'fault') faultAt = position;
     if (type === 'fault' || event !== undefined) actedAt = position;
     const name = /^((?:send|Produce) \w+|commit \S+|\w+Transactions? \S+)/.exec(text)?.[0];
-    if (name === undefined || call === undefined || call.end === null || call.start > actedAt) return [step];
+    for (const id of type === 'poll' ? step.ids : []) polledAt.set(id, position);
+    if (name === undefined || call === undefined || call.end === null) return [step];
     const { data, outcome } = call;
     const start = { ...step, position: call.start, time: history.operations[call.start]!.time };
+    // A consumer can get a record before its producer gets the acknowledgement.
+    if (call.start > actedAt) return [data.type === 'send' && polledAt.get(data.value)! > call.start ? start : step];
     if (data.type !== 'send' && outcome === 'ok' && call.start > faultAt) return [start];
     const { error = '' } = history.operations[position]!;
     const place = data.type === 'send' && data.offset !== undefined ? placeText(data as Place) : '';

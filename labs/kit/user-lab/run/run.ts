@@ -194,6 +194,10 @@ async function finish(parts: Parts, isCutOff: boolean): Promise<Pick<RunEnd, 'is
       .some((id) => mustCommit || !activity.handled.has(id)) ?? true;
   for (const { topic, partition, offset, end } of isUnhandled || mustCommit ? lags.filter(isStuck) : [])
     stalls.push(`The committed offset of ${topic}-${partition} stays at ${offset} of ${end}.`);
+  if (stalls.length > 0 && lags.length > 0 && run.plan.version !== undefined) {
+    const open = supply.accepted.find((id) => !activity.handled.has(id) && !parts.topics.deleted.has(id));
+    stalls[0] += open === undefined ? ' Every record was applied.' : ` ${open} was never applied.`;
+  }
   // An outbox or a table of delayed work has them, and its timer may not have fired yet.
   const stored = isWaiting && isUnhandled ? JSON.stringify(parts.data) : '';
   const kept = supply.accepted.find((id) => !activity.handled.has(id) && stored.includes(`"id":"${id}"`));
