@@ -45,7 +45,8 @@ export interface SendData {
 
 export interface PollData {
   readonly type: 'poll';
-  readonly records: readonly SeenRecord[];
+  /** A Fetch response also has the records of aborted transactions, which its client must drop. */
+  readonly records: readonly (SeenRecord & { readonly isAborted?: boolean })[];
   /** Read with read_committed. */
   readonly committedOnly?: boolean;
   readonly transaction?: string;

@@ -3,7 +3,7 @@ import { formatQuantity } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { type CompleteCall, callsOf, placeText } from '../../checkers/index-history.ts';
-import { type FinalReadData, partitionName, type TopicPartition } from '../../history/history.ts';
+import { type FinalReadData, partitionName, type SendData, type TopicPartition } from '../../history/history.ts';
 import { FAULT_KINDS } from '../fault-kinds.ts';
 import type { ClusterEvent } from '../run/cluster-watch.ts';
 import { NOTES } from '../run/run.ts';
@@ -23,6 +23,9 @@ export const durationText = (ms: number): string =>
   (ms < 1000 ? formatQuantity(Math.round(ms), 'ms') : formatQuantity(ms / 1000, 's')).replace('\u00a0', ' ');
 
 const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition);
+/** The request of a user's client names its partition. */
+export const targetOf = ({ topic, partition, batch }: SendData): string =>
+  batch === undefined ? topic : partitionName(topic, partition!);
 /** The partition of a place such as `orders-0@2`. */
 function partitionIn(place: string): TopicPartition {
   const [, topic, partition] = /^(.*)-(\d+)@/.exec(place)!;
@@ -32,7 +35,10 @@ function partitionIn(place: string): TopicPartition {
 /** A long list keeps its ends, and the items of the finding. */
 function listed(items: readonly string[], named: readonly string[] = []): string {
   const isShown = (item: string, at: number): boolean =>
-    items.length <= RECORDS_SHOWN_MAX || at === 0 || at === items.length - 1 || named.includes(item.split('@')[0]!);
+    items.length <= RECORDS_SHOWN_MAX ||
+    at === 0 ||
+    at === items.length - 1 ||
+    named.includes(item.split(/[@ （]/)[0]!);
   return items
     .map((item, at) => (isShown(item, at) ? item : '…'))
     .join(' ')
@@ -127,7 +133,7 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
       case 'send': {
         const { topic, partition, offset, key, value, batch } = data;
         const partitions = partition === undefined ? [] : [{ topic, partition }];
-        const unplaced = outcome === 'ok' ? topic + words.withoutAcks : topic;
+        const unplaced = targetOf(data) + (outcome === 'ok' ? words.withoutAcks : '');
         const place = offset === undefined ? unplaced : placeText({ ...partitions[0]!, offset });
         const details = [key !== null && `key ${key}`, batch].filter(Boolean).join(', ');
         const text = `${batch === undefined ? 'send' : 'Produce'} ${value}${details && ` (${details})`} → ${place}`;
@@ -135,8 +141,13 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
       }
       case 'poll': {
         const ids = data.records.map(({ value }) => value);
+        const shown = data.records.map(({ value, isAborted }) => (isAborted ? value + words.aborted : value));
         const own = data.records.filter(({ topic, value }) => topic !== SOURCE && finding?.values.includes(value));
-        return { text: `${data.isOnWire ? 'Fetch' : 'poll'} → ${listed(ids, finding?.values)}`, ids, partitions: own };
+        return {
+          text: `${data.isOnWire ? 'Fetch' : 'poll'} → ${listed(shown, finding?.values)}`,
+          ids,
+          partitions: own,
+        };
       }
       case 'effect':
         return { text: `${outcome === 'ok' ? 'APPLIED' : 'apply'} ${data.value}`, ids: [data.value] };

@@ -4,7 +4,7 @@ import type { Finding, Place } from '../../checkers/finding.ts';
 import { placeText } from '../../checkers/index-history.ts';
 import type { Trial } from '../trial.ts';
 import { relevantSteps, type Step } from './relevance.ts';
-import { stepsOf, type Told } from './steps.ts';
+import { stepsOf, type Told, targetOf } from './steps.ts';
 import { USER_LAB_WORDS } from './words.ts';
 
 /** A loop can make a replay much longer than this. It then shows this many steps at its start and at its end. */
@@ -56,7 +56,10 @@ function withStarts(steps: readonly Step[], { history }: Told, language: Languag
     const { error = '' } = history.operations[position]!;
     const place = data.type === 'send' && data.offset !== undefined ? placeText(data as Place) : '';
     const end = { ok: words.acknowledged(place), fail: words.failed(error), info: words.unknown(error) }[outcome];
-    const request = data.type === 'send' ? `${text.slice(0, text.lastIndexOf(' → '))} → ${data.topic}` : name;
+    const request =
+      data.type === 'send'
+        ? `${text.slice(0, text.lastIndexOf(' → '))} → ${targetOf(data)}`
+        : name + (outcome === 'ok' ? '' : words.requested);
     return [
       { ...start, text: request, call: undefined },
       { ...step, text: name + end },

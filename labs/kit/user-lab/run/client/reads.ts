@@ -3,7 +3,7 @@ import { decodeAssignment } from '@mqlab/core/client/consumer/consumer-protocol.
 import { parseSubscription } from '@mqlab/core/groups/consumer-protocol.ts';
 import { batchesIn, type RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import { placeText } from '../../../checkers/index-history.ts';
-import { partitionName, type SeenRecord, type TopicPartition } from '../../../history/history.ts';
+import { type PollData, partitionName, type TopicPartition } from '../../../history/history.ts';
 import { SETTINGS } from '../../file/settings.ts';
 import type { Reader } from '../consumer.ts';
 import type { UserProcess } from '../process.ts';
@@ -121,8 +121,8 @@ export class Reads {
     };
   }
 
-  /** Without those that a client must drop: the ones before its position, and those of aborted transactions. */
-  #recordsOf(fetched: Body): SeenRecord[] {
+  /** A response begins with a whole batch, so it can have records before the position. */
+  #recordsOf(fetched: Body): PollData['records'] {
     if (!fetched.records?.length) return [];
     const lane = this.#laneOf(fetched);
     const { topic, partition, position = 0 } = lane;
@@ -132,10 +132,11 @@ export class Reads {
     const records = [...batchesIn(fetched.records)].flatMap((batch) => {
       lane.fetchedTo = batch.nextOffset;
       if (batch.isControl) aborted.delete(abortOf(batch));
-      if (batch.isControl || (batch.isTransactional && abortOf(batch) !== undefined)) return [];
-      return recordsIn(batch).flatMap((record) => (record.offset < position ? [] : { topic, partition, ...record }));
+      if (batch.isControl) return [];
+      const place = { topic, partition, ...(batch.isTransactional && abortOf(batch) && { isAborted: true }) };
+      return recordsIn(batch).flatMap((record) => (record.offset < position ? [] : { ...place, ...record }));
     });
-    for (const { offset, value } of records) lane.ids.set(offset, value);
+    for (const { offset, value, isAborted } of records) if (!isAborted) lane.ids.set(offset, value);
     return records;
   }
 
