@@ -1,5 +1,5 @@
 /** Compiles ES modules and decorators to CommonJS, which can be evaluated again. Node's own loader cannot do that. */
-import { createRequire, SourceMap } from 'node:module';
+import { createRequire, SourceMap, type SourceMapping } from 'node:module';
 import type * as Swc from '@swc/wasm';
 import { parse } from 'acorn';
 import { full } from 'acorn-walk';
@@ -51,8 +51,9 @@ export function withoutDecorators(source: string): { readonly code: string; read
   });
   const positions = new SourceMap(JSON.parse(map!));
   const lines = code.split('\n').map((text, at) => {
-    const { originalLine = 0 } = positions.findEntry(at, text.search(/\S|$/)) as { originalLine?: number };
-    return originalLine + 1;
+    const entryAt = (column: number) => positions.findEntry(at, column) as Partial<SourceMapping>;
+    const first = entryAt(text.search(/\S|$/));
+    return ((first.generatedLine === at ? first : entryAt(text.length)).originalLine ?? 0) + 1;
   });
   return { code, lineOf: (at) => lines[at - 1] ?? 1 };
 }

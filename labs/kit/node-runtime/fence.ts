@@ -14,6 +14,7 @@ const ENTRANCES: readonly (readonly [owner: object, name: string, what: string])
   [net.Server.prototype, 'listen', 'A server'],
   [dgram.Socket.prototype, 'bind', 'UDP'],
   [childProcess.ChildProcess.prototype, 'spawn', 'A child process'],
+  [process, 'getBuiltinModule', "Node's own process.getBuiltinModule"],
   ...['fetch', 'WebSocket', 'EventSource'].map((name) => [globalThis, name, name] as const),
 ];
 

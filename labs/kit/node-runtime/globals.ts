@@ -4,7 +4,7 @@
  * This catches mistakes. It is not a security boundary: a lab file is a program with the user's rights.
  */
 import { compileFunction } from 'node:vm';
-import { notSimulated, overlay, type Refuse } from './host.ts';
+import { type Host, notSimulated, overlay, type Refuse, refusedAll } from './host.ts';
 import type { Timers } from './timers.ts';
 
 /** They work in real time, or reach outside the process. */
@@ -15,7 +15,7 @@ const GENERATED_MAX = 2000;
 export const GLOBAL_NAMES = [
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate', 'Date', 'Math'],
   ...['performance', 'console', 'process', 'crypto', 'AbortSignal', 'WebAssembly', 'Reflect', 'Function'],
-  ...['globalThis', 'global', ...REFUSED],
+  ...['globalThis', 'global', 'Temporal', ...REFUSED],
 ];
 
 export type Globals = Readonly<Record<string, unknown>>;
@@ -28,10 +28,12 @@ export function timeGlobals({ module: timers }: Timers, now: () => number): Glob
     timers.setTimeout(() => controller.abort(reason), ms).unref();
     return controller.signal;
   };
+  const statics = { now };
   return {
     ...timers,
     Date: new Proxy(Date, {
-      get: (_, name) => (name === 'now' ? now : Reflect.get(Date, name)),
+      get: (_, name) => Reflect.get(Object.hasOwn(statics, name) ? statics : Date, name),
+      set: (_, name, value) => Reflect.set(statics, name, value),
       apply: () => String(new Date(now())),
       construct: (_, given, target) =>
         Reflect.construct(
@@ -48,12 +50,12 @@ export function timeGlobals({ module: timers }: Timers, now: () => number): Glob
   };
 }
 
-/** The globals that all modules of an incarnation share. */
-export function sharedGlobals(random: () => number, refuse: Refuse): Globals {
+/** The globals that all modules of an incarnation share. @param probe A package that is loading may catch this one. */
+export function sharedGlobals({ random, refuse }: Host, probe: Refuse): Globals {
   const refused = REFUSED.map((name) => {
     // biome-ignore lint/complexity/useArrowFunction: some are constructors
     const stub = function (): never {
-      return refuse(notSimulated(name === 'fetch' ? 'HTTP (fetch)' : name));
+      return (name.endsWith('Channel') ? probe : refuse)(notSimulated(name === 'fetch' ? 'HTTP (fetch)' : name));
     };
     return [name, stub];
   });
@@ -63,9 +65,11 @@ export function sharedGlobals(random: () => number, refuse: Refuse): Globals {
     // reflect-metadata adds its registry to it.
     Reflect: Object.create(Reflect),
     WebAssembly: Object.create(Wasm, SYNCHRONOUS_WASM),
+    Temporal: Temporal && Object.create(Temporal, { Now: { value: refusedAll('Temporal.Now', probe) } }),
   };
 }
 
+const Temporal = Reflect.get(globalThis, 'Temporal');
 const Wasm = Reflect.get(globalThis, 'WebAssembly');
 /** V8 would compile in real time. */
 const SYNCHRONOUS_WASM = Object.getOwnPropertyDescriptors({

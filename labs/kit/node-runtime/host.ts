@@ -28,11 +28,19 @@ export type Refuse = (reason: string) => never;
 export const notSimulated = (what: string): string =>
   `${what} is not simulated. A lab has the brokers, timers and its store. To run a whole service, use "mqlab check"`;
 
+/** An object of which every method is refused. */
+export function refusedAll(name: string, refuse: Refuse): object {
+  return new Proxy({}, { get: (_, key) => () => refuse(notSimulated(`${name}.${String(key)}`)) });
+}
+
 /** Reads fall through to `base`. Writes stay in `own`, so they end with the incarnation. */
 export function overlay<Own extends object>(base: object, own: Own): Own {
+  // Under `Symbol.for`, undici would find Node's own dispatcher, with its real sockets.
+  const isInBase = (name: string | symbol): boolean =>
+    name in base && !(typeof name === 'symbol' && Symbol.keyFor(name));
   return new Proxy(own, {
-    get: (_, name) => Reflect.get(Object.hasOwn(own, name) || !(name in base) ? own : base, name),
-    has: (_, name) => name in own || name in base,
+    get: (_, name) => Reflect.get(Object.hasOwn(own, name) || !isInBase(name) ? own : base, name),
+    has: (_, name) => name in own || isInBase(name),
   });
 }
 

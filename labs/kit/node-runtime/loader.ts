@@ -87,7 +87,10 @@ export class Loader {
     const module = isEntry ? this.#packageOf(file) : this.#moduleOf(file);
     const { exports } = module;
     if (file.compiled!.isEsModule) return (!isImport && Reflect.get(exports as object, 'module.exports')) || exports;
-    if (!isImport) return exports;
+    // The user's imports are compiled to `require`, which would find no default export in compiled TypeScript.
+    const lacksDefault =
+      isEntry && /\.m[jt]s$/.test(from.path) && Object(exports).__esModule && !('default' in Object(exports));
+    if (!isImport && !lacksDefault) return exports;
     return module.loaded ? (module.namespace ??= namespaceOf(exports)) : namespaceOf(exports);
   }
 

@@ -7,7 +7,7 @@ import { type AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { type BuiltinParts, builtinOf } from './builtins.ts';
 import { completed, GLOBAL_NAMES, type Globals, sharedGlobals, timeGlobals } from './globals.ts';
-import { type Host, lazily, notSimulated } from './host.ts';
+import { type Host, lazily, overlay, refusedAll } from './host.ts';
 import { Loader, type LoaderParts } from './loader.ts';
 import { consoleOf, copyOfEnvironment, outputOf, processOf } from './process.ts';
 import { randomFunctions } from './random.ts';
@@ -52,13 +52,11 @@ export class Runtime {
     });
     const { refuse } = this.loader;
     const later = (callback: () => void): void => void this.#application.timers.module.setImmediate(callback);
-    const refused = (_: object, name: string | symbol) => () => refuse(notSimulated(`crypto.subtle.${String(name)}`));
-    const crypto = { ...randomFunctions(host.random, later), subtle: new Proxy({}, { get: refused }) };
-    this.#shared = { ...sharedGlobals(host.random, refuse), crypto, console: consoleOf(this.#output) };
+    const crypto = { ...randomFunctions(host.random, later), subtle: refusedAll('crypto.subtle', refuse) };
+    this.#shared = { ...sharedGlobals(host, refuse), crypto, console: consoleOf(this.#output) };
     this.#application = this.#newScope(false);
     this.#builtinParts = {
-      ...{ host, refuse, later, storages: this.#storages },
-      crypto: () => crypto,
+      ...{ host, refuse, later, crypto, storages: this.#storages },
       isLoading: () => this.loader.isLoading,
       createRequire: (from) => this.loader.createRequire(from),
       sockets: {
@@ -113,8 +111,8 @@ export class Runtime {
     if (name === 'timers') return { ...timers.module, promises: timers.promises };
     if (name === 'timers/promises') return timers.promises;
     if (name === 'process' || name === 'console') return globals[name];
-    if (name === 'perf_hooks') return { performance: globals.performance };
     if (!this.#builtins.has(name)) this.#builtins.set(name, builtinOf(name, this.#builtinParts));
-    return this.#builtins.get(name);
+    const builtin = this.#builtins.get(name)!;
+    return name === 'perf_hooks' ? overlay(builtin, { performance: globals.performance }) : builtin;
   }
 }

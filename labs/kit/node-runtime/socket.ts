@@ -1,5 +1,5 @@
 /** Node's `net.Socket` over the network port. The events of the port reach the program only through `Host.enter`. */
-import { Duplex } from 'node:stream';
+import { addAbortSignal, Duplex } from 'node:stream';
 import type { Connection, NetworkError } from '@mqlab/core/ports/network.ts';
 import { type Host, notSimulated } from './host.ts';
 import type { Timers } from './timers.ts';
@@ -8,11 +8,14 @@ import type { Timers } from './timers.ts';
 const CONNECT_MS_MAX = 127_000;
 const SOCKET_FRAME = '\n    at TCP (node:net)';
 
+type Done = (error?: Error) => void;
+
 interface ConnectOptions {
   readonly host?: string;
   readonly port?: number | string;
   readonly path?: string;
   readonly timeout?: number;
+  readonly signal?: AbortSignal;
 }
 
 export interface SocketOwner {
@@ -42,11 +45,11 @@ export class Socket extends Duplex {
   readonly #owner: SocketOwner;
   #connection: Connection | undefined;
   /** The write or the end that waits for the connection. */
-  #early: (() => void) | undefined;
+  #early: Done | undefined;
   #idle: ReturnType<SocketOwner['setTimeout']> | undefined;
 
   constructor(owner: SocketOwner) {
-    super({ allowHalfOpen: false });
+    super({ allowHalfOpen: false, emitClose: false });
     this.#owner = owner;
   }
 
@@ -64,10 +67,12 @@ export class Socket extends Duplex {
     const { host: owner, open } = this.#owner;
     const [first, second] = given;
     const options = typeof first === 'object' ? first : { port: first, host: typeof second === 'string' && second };
-    const { host, port, path = port, timeout } = options as ConnectOptions;
+    const { host, port, path = port, timeout, signal } = options as ConnectOptions;
     if (Number.isNaN(Number(path))) owner.refuse(notSimulated(`The socket ${path}`));
     const address = { host: host || 'localhost', port: Number(port) };
     const connected = owner.connect(address, CONNECT_MS_MAX);
+    if (this.destroyed) (this as { _undestroy?: () => void })._undestroy?.();
+    if (signal !== undefined) addAbortSignal(signal, this);
     if (typeof given.at(-1) === 'function') this.once('connect', given.at(-1) as () => void);
     if (timeout !== undefined) this.setTimeout(timeout);
     Object.assign(this, { connecting: true, remoteAddress: address.host, remotePort: address.port });
@@ -82,7 +87,7 @@ export class Socket extends Duplex {
   setTimeout(ms: number, callback?: () => void): this {
     this.#idle?.close();
     this.#idle = ms > 0 ? this.#owner.setTimeout(() => this.emit('timeout'), ms).unref() : undefined;
-    return callback === undefined ? this : this.once('timeout', callback);
+    return callback === undefined ? this : this[ms > 0 ? 'once' : 'off']('timeout', callback);
   }
 
   destroySoon(): void {
@@ -108,20 +113,16 @@ export class Socket extends Duplex {
 
   override _read(): void {}
 
-  override _write(chunk: Buffer, _: string, done: () => void): void {
+  override _write(chunk: Buffer, _: string, done: Done): void {
     this.#owner.onWrite();
-    this.#whenConnected((connection) => {
+    this.#whenConnected(done, (connection) => {
       this.#idle?.refresh();
       connection.send([Buffer.from(chunk)]);
-      done();
     });
   }
 
-  override _final(done: () => void): void {
-    this.#whenConnected((connection) => {
-      connection.end();
-      done();
-    });
+  override _final(done: Done): void {
+    this.#whenConnected(done, (connection) => connection.end());
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
@@ -130,7 +131,20 @@ export class Socket extends Duplex {
     if (this.#owner.open.delete(this)) this.#connection?.destroy();
     // Node.js closes the handle first, so the events come in a later turn of its event loop.
     const { clock, enter } = this.#owner.host;
-    clock.defer(() => enter(() => done(error)));
+    const onClosed = (): void => {
+      done(error);
+      process.nextTick(() => {
+        const early = this.#early;
+        this.#early = this.#connection = undefined;
+        this.emit('close', error !== null);
+        early?.(
+          Object.assign(new Error('Socket closed before the connection was established'), {
+            code: 'ERR_SOCKET_CLOSED_BEFORE_CONNECTION',
+          }),
+        );
+      });
+    };
+    clock.defer(() => enter(onClosed));
   }
 
   /** The process has ended, so the program learns nothing of it. */
@@ -138,9 +152,17 @@ export class Socket extends Duplex {
     if (this.#owner.open.delete(this)) this.#connection?.destroy();
   }
 
-  #whenConnected(action: (connection: Connection) => void): void {
-    if (this.#connection === undefined) this.#early = () => action(this.#connection!);
-    else if (this.#owner.open.has(this)) action(this.#connection);
+  #whenConnected(done: Done, action: (connection: Connection) => void): void {
+    if (this.#connection === undefined) {
+      this.#early = (error) => {
+        this.#early = undefined;
+        if (error === undefined) this.#whenConnected(done, action);
+        else done(error);
+      };
+    } else if (this.#owner.open.has(this)) {
+      action(this.#connection);
+      done();
+    }
   }
 
   #onConnected(connection: Connection): void {
@@ -163,12 +185,13 @@ export class Socket extends Duplex {
     });
     if (!this.#owner.open.has(this)) return connection.destroy();
     this.#connection = connection;
+    Object.assign(this, { localAddress: connection.local.host, localPort: connection.local.port });
     enter(() => {
       if (this.destroyed) return;
       this.connecting = false;
       this.#idle?.refresh();
-      this.#early?.();
       this.emit('connect');
+      if (!this.destroyed) this.#early?.();
       this.emit('ready');
     });
   }

@@ -72,6 +72,10 @@ class Timeout {
     return this;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   [Symbol.toPrimitive](): number {
     return this.#timers.idOf(this);
   }

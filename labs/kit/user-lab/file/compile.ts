@@ -31,7 +31,10 @@ interface Edit {
 
 const CATCH = `}catch(error){throw ${HOOKS}.thrown(error)}`;
 
-export const hasDecorators = (source: string): boolean => /^\s*@\w+[(\s]/m.test(source) && /\bclass\b/.test(source);
+/** Not in a comment or a string. */
+const DECORATOR = /^(?![ \t]*\*)(?:[^'"`/\n]*[ \t({,])?@[\w.]+[(\s]/m;
+
+export const hasDecorators = (source: string): boolean => DECORATOR.test(source) && /\bclass\b/.test(source);
 
 /** @throws SyntaxError with the position in `loc`. */
 export function compile(given: string, isTypeScript: boolean): Compiled {

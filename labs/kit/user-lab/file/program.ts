@@ -7,6 +7,7 @@
 import { isAbsolute, relative } from 'node:path';
 import { inspect } from 'node:util';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
+import { fence } from '../../node-runtime/fence.ts';
 import type { Host } from '../../node-runtime/host.ts';
 import { Runtime } from '../../node-runtime/runtime.ts';
 import { isOfStream } from '../../node-runtime/socket.ts';
@@ -134,11 +135,14 @@ export class Instance {
   /** Calls synchronous code of the user's. */
   attempt<Result>(body: () => Result): Result {
     this.#blockedSinceMs = null;
+    const unfence = fence(this.refuse);
     try {
       const result = body();
       if (this.#failure === null) return result;
     } catch (error) {
-      throw this.located(error);
+      throw this.#failure ?? this.located(error);
+    } finally {
+      unfence();
     }
     throw this.#failure;
   }
