@@ -43,7 +43,7 @@ export function timeGlobals({ module: timers }: Timers, now: () => number): Glob
         ),
     }),
     // Tokens depend on this origin.
-    performance: { now, timeOrigin: 0, mark() {}, measure() {} },
+    performance: { now, timeOrigin: 0, mark() {}, measure() {}, markResourceTiming() {} },
     AbortSignal: new Proxy(AbortSignal, {
       get: (_, name) => (name === 'timeout' ? timeout : Reflect.get(AbortSignal, name)),
     }),
