@@ -39,6 +39,8 @@ export interface MemberSettings {
   readonly slower?: number;
   /** The restart delay after a crash, unless the fault specifies one. */
   readonly restartMs?: number;
+  /** The restart delay after a process has thrown `Exit`. */
+  readonly exitRestartMs?: (name: string) => number | undefined;
   /** The interval between checks for completion. */
   readonly lookMs?: number;
   /**
@@ -139,7 +141,7 @@ export class Members {
         if (life.isStopping) this.#endInOrder(member, life);
       } catch (error) {
         if (!(error instanceof Exit)) throw error;
-        this.#crash(member, life, EXIT_RESTART_MS);
+        this.#crash(member, life, this.#settings.exitRestartMs?.(name) ?? EXIT_RESTART_MS);
       }
     });
   }

@@ -15,6 +15,8 @@ import { type Run, UserProcess } from './process.ts';
 import { converting } from './wire.ts';
 
 const RESTART_MS = 100;
+/** As under Kubernetes, a process that keeps exiting waits longer each time. It stays below the shortest `idleMs`. */
+const CRASH_LOOP = { after: 3, msMax: 12_000 } as const;
 const JOIN_MS_MAX = 15_000;
 const PRODUCERS = ['p1', 'p2'] as const;
 
@@ -29,6 +31,8 @@ export class Processes {
   readonly #processes = new Map<Life, UserProcess>();
   readonly #consumers = new Map<Life, GroupMember>();
   readonly #traffic = new Map<Life, Traffic>();
+  /** By process: how often it has exited since the last progress of the run. */
+  readonly #exits = new Map<string, { readonly count: number; readonly progress: number }>();
 
   constructor(run: Run, shared: Shared, resend: (delayMs: number) => void) {
     this.#run = run;
@@ -46,6 +50,7 @@ export class Processes {
       names: [...this.#topicOf.keys(), ...PRODUCERS],
       faults: [],
       restartMs: RESTART_MS,
+      exitRestartMs: (name) => this.#backoffMs(name, run.activity.handled.size + shared.source.accepted.size),
       standbyOf,
       onStep: (life) => this.faults.onCall(this.#processes.get(life)!),
       ended: (life) => this.#processes.get(life)?.instance.runtime.end(),
@@ -127,6 +132,14 @@ export class Processes {
   /** Every process only waits for records. */
   get isQuiet(): boolean {
     return this.members.isQuiet && this.running.every(({ isQuiet }) => isQuiet);
+  }
+
+  #backoffMs(name: string, progress: number): number | undefined {
+    const last = this.#exits.get(name);
+    const count = last?.progress === progress ? last.count + 1 : 1;
+    this.#exits.set(name, { count, progress });
+    if (count <= CRASH_LOOP.after || this.#run.plan.version === undefined) return undefined;
+    return Math.min(RESTART_MS * 2 ** (count - CRASH_LOOP.after), CRASH_LOOP.msMax);
   }
 
   /** The tap costs CPU time, so a client has it only if a fault can use its points. */

@@ -92,6 +92,12 @@ test.each<[string, Parts, string]>([
   });
 });
 
+test('a process that exits at every start is restarted with a backoff, and stalls', async () => {
+  const { shown } = await searched({ start: 'process.exit(1);' });
+  expect(shown.outcome.violations).toEqual(['LIVENESS']);
+  expect(shown.history.operations.filter(({ data }) => data.type === 'crash').length).toBeLessThan(100);
+});
+
 test('the story shows an exception that the client catches', async () => {
   const { shown } = await searched({ each: 'record.nope.deeper;' });
   expect(storyLines(shortStory(shown, 'en')).join('\n')).toContain('throws TypeError: Cannot read');
