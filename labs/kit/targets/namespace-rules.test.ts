@@ -1,6 +1,6 @@
 import type { AnyField, Fields } from '@mqlab/core/protocol/schema.ts';
 import { expect, test } from 'vitest';
-import { API_RULES } from './namespace-rules.ts';
+import { API_RULES, addPrefix } from './namespace-rules.ts';
 
 /** String fields that do not name a topic, group or transactional id. The two patterns are rewritten separately. */
 const OTHER_STRINGS = new RegExp(
@@ -31,3 +31,12 @@ test.each([...API_RULES.values()].map((rule) => [rule.api.name, rule] as const))
     expect(response.toSorted()).toEqual(namesIn(api.response.fields).sort());
   },
 );
+
+test.each([
+  ['(?i)orders|[)]\\)', 'p-(?:(?i)orders|[)]\\))'],
+  ['x)|(.*', 'p-(?:()'],
+])('the subscription pattern %s matches only within the prefix', (subscribedTopicRegex, sent) => {
+  const request = { groupId: 'g', subscribedTopicNames: null, subscribedTopicRegex };
+  addPrefix(API_RULES.get(68)!, request, 'p-');
+  expect(request.subscribedTopicRegex).toBe(sent);
+});

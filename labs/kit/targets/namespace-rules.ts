@@ -76,11 +76,21 @@ const LISTINGS: Readonly<Record<string, readonly [array: string, name: string]>>
 /** Request fields that select names by regular expression. */
 const PATTERNS = ['subscribedTopicRegex', 'transactionalIdPattern'];
 
+/** Whether it closes a group that it has not opened, as `a)|(.*` does. The prefix would then not apply to the rest. */
+function leavesGroup(pattern: string): boolean {
+  let depth = 0;
+  const tokens = pattern.match(/\\Q.*?(\\E|$)|\\.|\[\^?\]?(\\.|\[:\w+:\]|[^\]])*\]|[()]/gs) ?? [];
+  return tokens.some((token) => (depth += Number(token === '(') - Number(token === ')')) < 0);
+}
+
 /** Adds the prefix to every name in a request, in place. */
 export function addPrefix(rule: ApiRule, request: Message, prefix: string): void {
   for (const path of rule.request) rename(request, path.split('.'), (name) => prefix + name);
   for (const field of PATTERNS) {
-    if (request[field]) request[field] = `${prefix.replaceAll('.', '\\.')}(?:${request[field]})`;
+    if (!request[field]) continue;
+    // The broker rejects an open parenthesis as an invalid expression.
+    const pattern = leavesGroup(String(request[field])) ? '(' : request[field];
+    request[field] = `${prefix.replaceAll('.', '\\.')}(?:${pattern})`;
   }
   // A client that outlives its topic must not create it again.
   if ('allowAutoTopicCreation' in request) request.allowAutoTopicCreation = false;
