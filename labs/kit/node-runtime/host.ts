@@ -19,8 +19,8 @@ export interface Host {
   readonly refuse: Refuse;
   /** The application has read the time. A Kafka client's reads are not reported. */
   readonly onTime: () => void;
-  /** The application waits for a timer. The result is called when it no longer does. */
-  readonly onTimer: (ms: number, repeats: boolean) => () => void;
+  /** The application has a timer, which is `loose` if it repeats or has no ref. The result is called at its end. */
+  readonly onTimer: (ms: number, isLoose: boolean) => () => void;
 }
 
 export type Refuse = (reason: string) => never;

@@ -62,7 +62,7 @@ export class Runtime {
       sockets: {
         host,
         open: this.#sockets,
-        setTimeout: this.#application.timers.module.setTimeout,
+        setTimeout: (callback, ms) => this.#clientScope.timers.module.setTimeout(callback, ms),
         onWrite: () => this.progress++,
       },
     };
@@ -81,7 +81,11 @@ export class Runtime {
   }
 
   #scopeOf(file: SourceFile): Scope {
-    return file.package?.isClient ? (this.#client ??= this.#newScope(true)) : this.#application;
+    return file.package?.isClient ? this.#clientScope : this.#application;
+  }
+
+  get #clientScope(): Scope {
+    return (this.#client ??= this.#newScope(true));
   }
 
   #newScope(isClient: boolean): Scope {

@@ -20,7 +20,7 @@ interface ConnectOptions {
 
 export interface SocketOwner {
   readonly host: Host;
-  readonly setTimeout: Timers['module']['setTimeout'];
+  readonly setTimeout: (callback: () => void, ms: number) => ReturnType<Timers['module']['setTimeout']>;
   /** The sockets that are connecting or connected. */
   readonly open: Set<Socket>;
   readonly onWrite: () => void;

@@ -148,12 +148,9 @@ export class Timers {
 
   /** Tells the host whether the application waits for this timer. */
   report(timeout: Timeout): void {
-    if (!this.#settings.isClient && timeout.timer !== undefined && timeout.hasRef()) {
-      timeout.release ??= this.#host.onTimer(timeout.ms, timeout.repeats);
-    } else {
-      timeout.release?.();
-      timeout.release = undefined;
-    }
+    timeout.release?.();
+    const isWaited = !this.#settings.isClient && timeout.timer !== undefined;
+    timeout.release = isWaited ? this.#host.onTimer(timeout.ms, timeout.repeats || !timeout.hasRef()) : undefined;
   }
 
   idOf(timeout: Timeout): number {

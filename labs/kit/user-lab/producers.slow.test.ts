@@ -179,6 +179,26 @@ test.each([
   expect((await searchedProducer(parts, 2)).verdict).toBe('holds');
 });
 
+test.each([
+  ['polls from a long interval', 'setInterval(relay, 45_000); return;', 'faults: []'],
+  [
+    'leaves its loop running',
+    '(async () => { while (source.running) await relay(); })(); return;',
+    "faults: ['restart']",
+  ],
+])('a producer that %s passes', async (_, rest, faults) => {
+  const each = "await producer.send('orders', record); await source.accept(record);";
+  const start = `const relay = async () => { for (const record of await source.poll()) { ${each} } }; ${rest}`;
+  const lab = `${faults}, checks: ['no-loss', 'no-duplicates']`;
+  expect((await searchedProducer({ lab, start }, 4)).verdict).toBe('holds');
+});
+
+test('a request that is slow still arrives after its producer has given up, and has retried', async () => {
+  const lab = `faults: ['slow-request'], checks: ['no-duplicates'],
+    settings: { 'enable.idempotence': false, 'request.timeout.ms': 2000 }`;
+  expect((await searchedProducer({ lab }, 20)).shown.plan.faults).toMatchObject([{ on: 'Produce request' }]);
+});
+
 test('a safe producer and consumer lose nothing under any fault', async () => {
   const faults = JSON.stringify(FAULTS.slice(FAULTS.indexOf('lost-response')));
   const { verdict, missed } = await searchedProducer({ lab: `${SAFE}, faults: ${faults}, ${CONSUMER}` });

@@ -93,7 +93,7 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
   const fail = (error: Error): void => reject((failure ??= error));
   const onRejection = (error: unknown, handler: ((error: unknown) => void) | undefined): void => {
     const cause = requestErrorIn(error);
-    if (cause !== undefined) cause.crash();
+    if (cause !== undefined) cause.onUncaught(error);
     else if (handler !== undefined) handler(error);
     else if (!(error instanceof ProcessEnded)) fail(outsideRun(program).located(error));
   };

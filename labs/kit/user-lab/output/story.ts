@@ -45,7 +45,7 @@ function withStarts(steps: readonly Step[], { history }: Told, language: Languag
     const { type, call, event, text, position } = step;
     if (type === 'fault') faultAt = position;
     if (type === 'fault' || event !== undefined) actedAt = position;
-    const name = /^((?:send|Produce) \w+|commit \S+|\w+Transactions? \S+)/.exec(text)?.[0];
+    const name = /^((?:send|Produce) \w+|commit \S+|TxnOffsetCommit( \S+\d)+|\w+Transactions? \S+)/.exec(text)?.[0];
     for (const id of type === 'poll' ? step.ids : []) polledAt.set(id, position);
     if (name === undefined || call === undefined || call.end === null) return [step];
     const { data, outcome } = call;

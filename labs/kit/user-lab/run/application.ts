@@ -55,7 +55,12 @@ export function runApplication(
     if (life.isStopping && !isSignaled) return;
     if (process.isClosed && !life.isStopping) return context.crash();
     // A client or a timer continues the work.
-    if (life.isStopping || runtime.isBusy || (!process.hasPolled && runtime.loader.clients.size > 0))
+    if (
+      life.isStopping ||
+      runtime.isBusy ||
+      process.polledAtMs === null ||
+      (!process.hasPolled && runtime.loader.clients.size > 0)
+    )
       return new Promise(() => {});
     const polled = consumer === undefined ? 'source' : 'consumer';
     instance.refuse(`${side} returned. It must poll in a loop: while (${polled}.running) { … }`);
@@ -65,16 +70,22 @@ export function runApplication(
     process.enter(() => runtime.events.emit('SIGTERM', 'SIGTERM'));
     for (let waitedMs = 0; waitedMs < GRACE_MS; waitedMs += LOOK_MS) {
       await life.sleep(LOOK_MS);
-      if (!runtime.isBusy && process.calls === 0 && (hasReturned || !process.hasPolled)) break;
+      if (
+        !runtime.isBusy &&
+        process.calls === 0 &&
+        (!process.hasPolled || (hasReturned && process.polledAtMs !== null))
+      )
+        break;
     }
     exit.resolve();
   };
   life.onStop = () => {
-    isSignaled = runtime.events.listenerCount('SIGTERM') > 0;
+    const isPolling = process.hasPolled || runtime.loader.clients.size === 0;
+    isSignaled = runtime.events.listenerCount('SIGTERM') > 0 || (hasReturned && process.handlesShutdown);
     process.handlesShutdown ||= isSignaled;
     // The request can come from a call of the process itself.
     if (isSignaled) void process.call(() => life.sleep(0)).then(terminate);
-    else if (hasReturned || (process.traffic !== undefined && !process.handlesShutdown)) exit.resolve();
+    else if (!process.handlesShutdown && (hasReturned || !isPolling || process.traffic !== undefined)) exit.resolve();
   };
   run.uncaught.within(life.name, () => void main().then(exit.resolve, (error) => process.onUncaught(error)));
   return { consumer, done: Promise.race([process.crashed.promise, exit.promise.then(() => consumer?.leave())]) };

@@ -106,7 +106,9 @@ export class Faults {
     const site = isRoutine && this.#hasVisited(process, on) ? `${on} again` : on;
     const faults = this.#reach({ on, kind: way, site, inConsumer: process.topic !== undefined, isRoutine, ofPackage });
     if (!isRoutine) process.lastWrittenTo = address;
-    if (faults.length === 0) return 'pass';
+    // As in a call of mqlab's producer.
+    const delayMs = ofPackage && on === 'Produce response' ? process.fire('rebalance') : undefined;
+    if (faults.length === 0) return delayMs === undefined ? 'pass' : process.life.sleep(delayMs);
     const broker = this.#brokerOf(process, address);
     const has = (...kinds: LabFault[]): boolean => faults.some(({ kind }) => kinds.includes(kind));
     const begun = Promise.all([

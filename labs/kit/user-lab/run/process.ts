@@ -52,14 +52,14 @@ export interface Supervision {
 export class RequestError extends ProcessEnded {
   /** Kafka's name of the error, or `TIMEOUT`. */
   readonly code: string;
-  readonly crash: () => void;
+  readonly onUncaught: (error: unknown) => void;
 
   constructor(message: string, process: UserProcess, code = 'TIMEOUT') {
     super(process.life.name);
     this.name = 'RequestError';
     this.message = message;
     this.code = code;
-    this.crash = process.crash.bind(process);
+    this.onUncaught = process.onUncaught.bind(process);
   }
 }
 
@@ -104,6 +104,8 @@ export class UserProcess {
   readonly #supervision: Supervision;
   /** The callbacks that wait for the end of a pause. */
   readonly #held: (() => void)[] = [];
+  /** Its longest repeating timer, which may be what polls. */
+  #intervalMs = 0;
   #hasExited = false;
   #lastThrown: unknown;
 
@@ -131,7 +133,7 @@ export class UserProcess {
       onFailure: run.fail,
       onThrown: (error) => this.#onThrown(error),
     });
-    run.uncaught.handlers.set(life.name, (error) => this.onUncaught(error));
+    run.uncaught.handlers.set(life.name, (error, isThrown) => this.onUncaught(error, isThrown));
     this.crashed.promise.catch(() => {});
   }
 
@@ -143,7 +145,7 @@ export class UserProcess {
 
   /** Since when it has not polled. Null during a poll, and if its own client does the polling. */
   get busySinceMs(): number | null {
-    return this.traffic === undefined || this.hasPolled ? this.polledAtMs : null;
+    return this.traffic === undefined || this.hasPolled ? this.polledAtMs && this.polledAtMs + this.#intervalMs : null;
   }
 
   /** It only waits for records. */
@@ -198,10 +200,23 @@ export class UserProcess {
     this.crashed.reject(new Exit());
   }
 
-  /** Handles an exception that the user's code did not catch. */
-  onUncaught(error: unknown): void {
+  /** Handles a rejection or an exception that the user's code did not catch. */
+  onUncaught(error: unknown, isThrown = false): void {
     const { run, instance } = this;
     if (!this.life.isCurrent || this.#hasExited) return;
+    const { events } = instance.runtime;
+    const event =
+      !isThrown && events.listenerCount('unhandledRejection') > 0 ? 'unhandledRejection' : 'uncaughtException';
+    if (events.listenerCount(event) > 0 && !this.#isMistake(error)) {
+      // An exception of the listener itself is fatal.
+      const listeners = events.rawListeners(event);
+      try {
+        return void events.emit(event, error);
+      } catch (own) {
+        for (const listener of listeners) events.off(event, listener as () => void);
+        return this.onUncaught(own, true);
+      }
+    }
     const isOfClient = causesOf(error).some((each) => run.setup.program.isOfClient(each));
     if (requestErrorIn(error) !== undefined || (isOfClient && run.activity.hasHadFault)) {
       this.#onThrown(error);
@@ -253,7 +268,7 @@ export class UserProcess {
     try {
       this.run.uncaught.within(this.life.name, action);
     } catch (error) {
-      this.onUncaught(error);
+      this.onUncaught(error, true);
     }
   }
 
@@ -274,9 +289,10 @@ export class UserProcess {
     throw new ProcessEnded(this.life.name);
   }
 
-  /** A timer is like `clock.sleep`. One that repeats is like a loop that watches the clock. */
+  /** A timer is like `clock.sleep`. One that repeats or has no ref is like a loop that watches the clock. */
   #onTimer(ms: number, repeats: boolean): () => void {
     this.readsClock ||= repeats;
+    if (repeats) this.#intervalMs = Math.max(this.#intervalMs, ms);
     if (repeats || ms > Math.max(TIMER_MS_MAX, this.run.setup.idleMs)) {
       this.waitFor(ms);
       return () => {};
@@ -287,12 +303,18 @@ export class UserProcess {
     return () => void this.calls--;
   }
 
+  /** No record and no fault can cause these. */
+  #isMistake(error: unknown): boolean {
+    const isMisspelled = error instanceof TypeError && /is not a (function|constructor)/.test(error.message);
+    return (error instanceof ReferenceError || isMisspelled) && !this.run.setup.program.isOfClient(error);
+  }
+
   /** A client catches the exceptions of its handlers. The story shows them, and a misspelled name is still an error. */
   #onThrown(error: unknown): void {
     const { run, life } = this;
     if (this.traffic === undefined || !life.isCurrent || this.#hasExited || error === this.#lastThrown) return;
     this.#lastThrown = error;
-    if (error instanceof ReferenceError) run.fail(this.instance.located(error));
+    if (this.#isMistake(error)) run.fail(this.instance.located(error));
     const [text] = errorText(error).split('\n');
     run.recorder.note(life.name, { type: 'store', text: `throws ${text!.slice(0, ERROR_CHARACTERS_MAX)}` });
   }

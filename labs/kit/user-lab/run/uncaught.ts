@@ -7,7 +7,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { SimTarget } from '../../targets/sim-target.ts';
 import type { Target } from '../../targets/target.ts';
 
-type Handler = (error: unknown) => void;
+/** @param isThrown It is not a rejection. */
+type Handler = (error: unknown, isThrown?: boolean) => void;
 
 const entered = new AsyncLocalStorage<Handler>();
 const active = new Set<Uncaught>();
@@ -28,7 +29,7 @@ export class Uncaught {
     if (active.size === 0 && !process.hasUncaughtExceptionCaptureCallback())
       process.setUncaughtExceptionCaptureCallback((error) => {
         const [handler] = [...active].flatMap((each) => each.#handler ?? []);
-        if (handler !== undefined) handler(error);
+        if (handler !== undefined) handler(error, true);
         else if (!process.emit('uncaughtException', error)) void Promise.reject(error);
       });
     active.add(this);

@@ -10,7 +10,9 @@ import type { ClientDriver, OutgoingRecord, PolledRecord } from '../../drivers/d
 import type { LabReceived, LabRecord } from '../define-lab.ts';
 import type { Encoded } from '../file/definition.ts';
 
-const ID = /(?<![a-z\d])r[1-9]\d*(?![a-z\d])/;
+const ID = /^r[1-9]\d*$/;
+/** From the most exact: a string of JSON, or a word. */
+const IDS_IN_TEXT = [/(?<=")r[1-9]\d*(?=")/g, /(?<![A-Za-z\d])r[1-9]\d*(?![A-Za-z\d])/g];
 
 export function toKafka(topic: string, { id, key, value, headers }: Encoded): OutgoingRecord {
   return { topic, key, value: id, headers: headers === undefined ? { value } : { value, headers } };
@@ -51,21 +53,24 @@ function jsonIn(text: string): Partial<LabReceived> | null {
   }
 }
 
-const isWhole = (json: Partial<LabReceived> | null): json is LabReceived =>
-  typeof json?.id === 'string' && 'value' in json;
-
-/** A user's client may have any format, with the id somewhere in it. Empty if it has none. */
+/** A user's client may have any format, with the id somewhere in it. Empty if it has none, or several. */
 export function idIn({ key, value, headers = {} }: Content, json = jsonIn(value)): string {
-  if (isWhole(json)) return json.id;
-  return ID.exec([headers.id, json?.id, value, ...Object.values(headers), key].join(' '))?.[0] ?? '';
+  const stated = [json?.id, headers.id].find((id) => typeof id === 'string' && ID.test(id));
+  if (stated !== undefined) return stated;
+  // mqlab's producer accepts any id.
+  if (typeof json?.id === 'string' && 'key' in json && 'value' in json) return json.id;
+  const text = [value, ...Object.values(headers), key].join(' ');
+  const [found = []] = IDS_IN_TEXT.map((form) => [...new Set(text.match(form))]).filter(({ length }) => length > 0);
+  return found.length === 1 ? found[0]! : '';
 }
 
 /** Converts a record of a topic to mqlab's form. */
 export function identified(record: PolledRecord): PolledRecord {
   const json = jsonIn(record.value);
-  const { value, headers = record.headers } = isWhole(json) ? json : { value: json };
+  const id = idIn(record, json);
+  const { value, headers = record.headers } = json?.id === id && 'value' in json ? json : { value: json };
   const parts = { value: JSON.stringify(value), ...(headers && { headers: JSON.stringify(headers) }) };
-  return { ...record, value: idIn(record, json), headers: parts };
+  return { ...record, value: id, headers: parts };
 }
 
 /** The same client, which converts each record that it sends or polls. */

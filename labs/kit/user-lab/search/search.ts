@@ -19,6 +19,8 @@ import { drainMsOf, isBroken, judged, type SideResult } from './verdict.ts';
 
 /** A run without a verdict has waited very long, and the search can no longer pass. */
 const UNJUDGED_MAX = 5;
+/** A real target repeats the example of a pass in real time. */
+const EXAMPLE_MS_MAX = 60_000;
 
 type FirstPlan = SeededPlan & Partial<Pick<Trial, 'points'>>;
 
@@ -50,9 +52,10 @@ export async function searchSide(setup: Setup, side: Side, settings: SearchSetti
     return { ...result, found: { plan: failed.plan, seed: failed.seed }, shown };
   }
   const withFaults = runs.slice(search.baselines.length);
+  const fired = withFaults.filter(hasFired);
   const example =
     runs.find(({ outcome }) => outcome.status === 'unknown') ??
-    (settings.first === undefined ? withFaults.find(hasFired) : withFaults[0]) ??
+    (settings.first === undefined ? (fired.find(({ ms }) => ms < EXAMPLE_MS_MAX) ?? fired[0]) : withFaults[0]) ??
     runs[0]!;
   return { ...result, singles: search.singles, shown: await search.whole(example) };
 }

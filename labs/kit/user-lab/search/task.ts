@@ -22,6 +22,8 @@ export interface TrialTask
 export interface TrialSummary extends Pick<Trial, 'plan' | 'seed' | 'outcome' | 'goals' | 'fired'> {
   /** The point of its last fault, and those after it that a further fault is tried at. Empty if one did not fire. */
   readonly opened: readonly Point[];
+  /** Its simulated duration. */
+  readonly ms: number;
 }
 
 export interface TrialRunner {
@@ -47,7 +49,7 @@ export function inThisThread(setup: Setup): TrialRunner {
   return { threads: 0, whole, summary };
 }
 
-export function summaryOf({ plan, seed, outcome, goals, fired, points }: Trial): TrialSummary {
+export function summaryOf({ plan, seed, outcome, goals, fired, points, history }: Trial): TrialSummary {
   const hasFired = fired.length > 0 && fired.length === plan.faults.length;
   const sites = new Set<string>();
   let near = 0;
@@ -55,7 +57,7 @@ export function summaryOf({ plan, seed, outcome, goals, fired, points }: Trial):
     const isNear = (isRoutine ? at : near++) <= NEAR_POINTS;
     return sites.size < sites.add(site).size || isNear;
   });
-  return { plan, seed, outcome, goals, fired, opened };
+  return { plan, seed, outcome, goals, fired, opened, ms: history.operations.at(-1)!.time };
 }
 
 /** Yields the runs in the order of the tasks, however many run at once. The caller can stop at any of them. */

@@ -77,6 +77,7 @@ test.each<[string, Parts, string]>([
   ['SASL', { client: "sasl: { mechanism: 'plain', username: 'a', password: 'b' }" }, 'SASL is not simulated'],
   ['an address that is not of the run', { client: "brokers: ['localhost:1']" }, 'A connection to localhost:1 is not'],
   ['a misspelled name in a handler', { each: 'stor.apply(record)' }, 'lab.mjs:7: ReferenceError'],
+  ['a misspelled method in a handler', { each: 'await store.aply(record)' }, 'store.aply is not a function'],
   ['an error of the client without a fault', { start: 'await consumer.subscribe({});' }, 'No fault has caused this'],
   [
     'an undeclared topic',
@@ -90,6 +91,40 @@ test.each<[string, Parts, string]>([
     name: 'LabFileError',
     message: expect.stringContaining(message),
   });
+});
+
+test.each<[string, Parts, string]>([
+  [
+    'a restart of the consumer after a long backoff',
+    {
+      lab: "faults: ['lost-request'], checks: ['no-duplicates']",
+      client: 'retry: { retries: 0, initialRetryTime: 3000 }',
+      start: 'consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1));',
+    },
+    'EFFECT-DUPLICATE',
+  ],
+  [
+    'a rejection that a listener of the process swallows',
+    { start: "process.on('unhandledRejection', () => {});", each: "void Promise.reject(new Error('x'));" },
+    'EFFECT-LOSS',
+  ],
+  [
+    'the work of a timer without a ref',
+    {
+      lab: "checks: ['no-duplicates']",
+      each: 'await store.apply(record); setTimeout(() => store.apply(record), 9000).unref();',
+    },
+    'EFFECT-DUPLICATE',
+  ],
+])('a run does not miss %s', async (_, parts, finding) => {
+  expect((await searched(parts, 40)).shown.outcome.violations).toEqual([finding]);
+});
+
+test('a rebalance takes effect in a consumer that only produces', async () => {
+  const start = 'const producer = kafka.producer(); await producer.connect();';
+  const lab = "faults: ['rebalance'], maxFaults: 1, topics: { orders: {}, out: { output: true } }";
+  const each = "await producer.send({ topic: 'out', messages: [{ value: message.value }] });";
+  expect((await searched({ lab, start, each }, 1)).verdict).toBe('holds');
 });
 
 test('a process that exits at every start is restarted with a backoff, and stalls', async () => {

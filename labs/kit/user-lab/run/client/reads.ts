@@ -7,7 +7,7 @@ import { type PollData, partitionName, type TopicPartition } from '../../../hist
 import { SETTINGS } from '../../file/settings.ts';
 import type { Reader } from '../consumer.ts';
 import type { UserProcess } from '../process.ts';
-import { type Body, type Ending, errorNameOf, type Follower, type Notes, recordsIn } from './notes.ts';
+import { type Body, CLOSED, type Ending, errorNameOf, type Follower, type Notes, recordsIn } from './notes.ts';
 
 /** The session timeout of the consumer protocol is a setting of the brokers. */
 const SESSION_MS = 45_000;
@@ -43,10 +43,16 @@ export class Reads {
   readonly #process: UserProcess;
   readonly #notes: Notes;
   readonly #lanes = new Map<string, Lane>();
+  /** The partitions whose last commit got no response. The client may be waiting to try again, or to read them again. */
+  readonly #uncommitted = new Set<Lane>();
 
   constructor(process: UserProcess, notes: Notes) {
     this.#process = process;
     this.#notes = notes;
+  }
+
+  get isSettled(): boolean {
+    return this.#uncommitted.size === 0;
   }
 
   #laneOf({ topic, partition }: TopicPartition): Lane {
@@ -151,7 +157,9 @@ export class Reads {
       const results = notes.partitionsIn(response?.topics ?? []);
       for (const [at, call] of calls) {
         const result = results.find(({ topic, partition }) => topic === at.topic && partition === at.partition);
-        notes.end(call, result === undefined ? closed : errorNameOf(result.errorCode));
+        const error = result === undefined ? closed : errorNameOf(result.errorCode);
+        this.#uncommitted[error === CLOSED ? 'add' : 'delete'](this.#laneOf(at));
+        notes.end(call, error);
       }
     };
   }

@@ -66,7 +66,7 @@ export class Traffic implements ClientTraffic {
   /** It has no request in flight that matters, and none to repeat. */
   get isQuiet(): boolean {
     const sinceMs = this.#process.run.target.clock.monotonic() - this.#failedAtMs;
-    return this.#inFlight === 0 && this.#writes.isSettled && sinceMs > BACKOFF_MS;
+    return this.#inFlight === 0 && this.#writes.isSettled && this.reads.isSettled && sinceMs > BACKOFF_MS;
   }
 
   connect(address: Address, timeoutMs: number): Promise<Connection> {

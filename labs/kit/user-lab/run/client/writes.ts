@@ -64,9 +64,9 @@ export class Writes {
       return [...batchesIn(records)].flatMap((batch) => {
         const transaction = batch.isTransactional ? this.#transactionOf(transactionalId) : undefined;
         return recordsIn(batch).map(({ key, value }, at) => {
-          if (value === '')
+          if (process.run.setup.records[Number(value.slice(1)) - 1]?.id !== value)
             process.instance.refuse(
-              `a record for ${topic} has no id, such as r1. Send JSON.stringify(record), or add a header "id"`,
+              `a record for ${topic} has no id of the lab's, such as r1, or several. Send JSON.stringify(record), or add a header "id"`,
             );
           const batchText = batch.hasProducerId ? `${producerText(batch)}, sequence ${batch.baseSequence + at}` : '';
           const rest = { batch: batchText, ...(transaction && { transaction: transaction.name }) };
