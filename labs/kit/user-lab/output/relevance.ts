@@ -10,6 +10,7 @@ import type { ClusterEvent } from '../run/cluster-watch.ts';
 const STEPS = { short: 12, max: 30 } as const;
 /** A loop is clear after this many rounds. */
 const REPEATS_MAX = 3;
+const FAILURES_MAX = 6;
 /** This many steps of a client show what it did about a fault of its connection. */
 const REACTIONS = 4;
 /** The requests that only find something out. */
@@ -61,13 +62,17 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
   const visited = own.flatMap((step) => step.partitions).map((at) => [`${at.topic}-${at.partition}`, at] as const);
   const onItsWay = [...places, ...new Map(visited).values()];
   const hasNoFault = steps.every(({ type }) => type !== 'fault' && type !== 'crash' && type !== 'revoke');
-  const decidedAt = steps.findLastIndex((step) => {
+  const lastAt = steps.findLastIndex((step) => {
     const { type } = step;
     if (values.length === 0 && operations.length === 0) return true;
     if (!isLoss && operations.length > 0) return isEvidence(step);
     if (!isLoss) return isAbout(step) && ['append', 'send', 'transaction', 'abort'].includes(type);
     return type === 'commit' ? overlaps(step.partitions, onItsWay) : type !== 'final-read' && isAbout(step);
   });
+  // A record that is committed and not applied is lost only when its process exits.
+  const holder = own.findLast(({ type }) => type === 'poll')?.process;
+  const exitAt = steps.findIndex(({ type, process }, at) => at > lastAt && type === 'crash' && process === holder);
+  const decidedAt = isLoss ? Math.max(lastAt, exitAt) : lastAt;
   // An acknowledgement tells where a record is, unless the brokers have more to say about it.
   const acknowledged = new Set(
     own.flatMap(({ call }) => (call?.data.type === 'send' ? `${call.data.value} ${call.data.offset}` : [])),
@@ -83,6 +88,7 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
   const repeats = new Map<string, number>();
   /** By process, how many of its next steps are reactions. */
   const reactions = new Map<string, number>();
+  let failures = 0;
   let [hasFault, hasPolled] = [false, false];
   return steps.map((step, at) => {
     const { type } = step;
@@ -105,6 +111,9 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
       return causeIf(isOutput && (isLoss || name === 'USER-CHECK' || overlaps(step.partitions, places)));
     }
     if (at > decidedAt || repeats.get(line)! > REPEATS_MAX) return RANK.none;
+    // If the finding names no record, the first failures are its best explanation.
+    const hasFailed = step.call !== undefined && step.call.outcome !== 'ok' && repeats.get(line) === 1;
+    if (hasFailed && values.length === 0 && failures++ < FAILURES_MAX) return RANK.cause;
     if (type === 'append') return causeIf(isIn(eventful, step));
     if (type === 'isr' && isLoss && step.position > (dropped[0]?.position ?? step.position)) return RANK.none;
     if (type === 'replicate') return linkIf(isIn(dropped, step));

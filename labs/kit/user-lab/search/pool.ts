@@ -61,7 +61,7 @@ export class TrialPool implements TrialRunner {
       .run(task, { name, signal: hang.signal })
       .catch((error: Error) => {
         const reason = hang.signal.aborted
-          ? `hangs: one simulated run took more than ${this.#runMsMax / 1000} s`
+          ? `hangs: one simulated run took more than ${this.#runMsMax / 1000} s. Your code or a package may be in a busy loop`
           : `ended its thread: ${error.message}`;
         throw new LabFileError(`${shown(this.#path)}: ${task.side} ${reason}`);
       })
