@@ -62,7 +62,7 @@ export async function openFile(
       input: inputName,
       plan,
       parameters,
-      clients: clientsText(run.clients ?? {}) || undefined,
+      clients: clientsText(run) || undefined,
     } as const;
     const token = historyHash === undefined ? replayToken(replay) : tokenOfRun(replay, historyHash);
     return command(` --replay ${token}${target === 'external' ? clusterFlags(options) : ''}`);

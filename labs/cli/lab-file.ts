@@ -93,7 +93,7 @@ export async function replayFile([file]: readonly string[], flags: RunFlags): Pr
     await replaySide(setup, side, plan, { ...options, target, seed, log: note, onError }),
   );
   writeHistory?.(historyText(replayed.shown.history));
-  const used = clientsText(replayed.shown.clients);
+  const used = clientsText(replayed.shown);
   if (lab !== opened.lab.name) note(words.otherFile(lab));
   else if (clients !== undefined && clients !== used) note(words.otherClient(clients, used || 'mqlab'));
   else if (history !== undefined && !replayed.shown.historyHash.startsWith(history)) note(words.changed);

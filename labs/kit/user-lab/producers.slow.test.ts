@@ -193,6 +193,13 @@ test.each([
   expect((await searchedProducer({ lab, start }, 4)).verdict).toBe('holds');
 });
 
+test('the search reaches the sends of a producer that holds its records for a while', async () => {
+  const send = "await producer.send('orders', record); await source.accept(record);";
+  const start = `const held = []; setInterval(async () => { for (const record of held.splice(0)) { ${send} } }, 5000);`;
+  const lab = "faults: ['lost-response'], checks: ['no-duplicates'], settings: { 'enable.idempotence': false }";
+  expect((await searchedProducer({ lab, start, each: 'held.push(record);' }, 20)).verdict).toBe('violated');
+});
+
 test('a request that is slow still arrives after its producer has given up, and has retried', async () => {
   const lab = `faults: ['slow-request'], checks: ['no-duplicates'],
     settings: { 'enable.idempotence': false, 'request.timeout.ms': 2000 }`;

@@ -80,11 +80,9 @@ export function failuresOf({ setup, results }: UserLabResult): UserLabResult['re
   return setup.sides.flatMap((side) => results.find((each) => each.side === side && verdictOf(each) === 'fail') ?? []);
 }
 
-export function clientsText(clients: Trial['clients']): string {
-  return Object.entries(clients)
-    .map((each) => each.join(' '))
-    .sort()
-    .join(', ');
+export function clientsText(...runs: Partial<Pick<Trial, 'clients'>>[]): string {
+  const named = runs.flatMap(({ clients = {} }) => Object.entries(clients).map((each) => each.join(' ')));
+  return [...new Set(named)].sort().join(', ');
 }
 
 /** The sentences below the verdicts. The last says whether they are as expected. */
@@ -104,7 +102,7 @@ export function closingLines(result: UserLabResult, language: Language): string[
     const own = Object.entries(setup.applications[side]!.settings).filter(([name]) => differing.includes(name));
     return own.length === 0 ? [] : words.settings(side, own.map((each) => each.join('=')).join(', '));
   });
-  const clients = clientsText(Object.assign({}, ...results.map(({ shown }) => shown.clients)));
+  const clients = clientsText(...results.map(({ shown }) => shown));
   const isLate = ({ shown }: SideResult): boolean => shown.isWaiting && shown.outcome.violations[0] === 'EFFECT-LOSS';
   const isRepaired = (each: SideResult): boolean =>
     surpriseOf(setup, each) === 'fail' && setup.applications[each.side]!.hasProducer && setup.faults.includes('crash');

@@ -119,9 +119,7 @@ export class Processes {
 
   /** The versions of the Kafka clients that have connected, by name. */
   get clients(): Record<string, string> {
-    const loaded = [...this.#traffic.keys()].flatMap((life) => [
-      ...this.#processes.get(life)!.instance.runtime.loader.clients,
-    ]);
+    const loaded = [...this.#traffic.values()].flatMap(({ clients }) => [...clients]);
     return Object.fromEntries(loaded.map(({ name, version }) => [name, version]));
   }
 

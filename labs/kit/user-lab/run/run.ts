@@ -109,7 +109,7 @@ async function untilDone(parts: Parts): Promise<Pick<RunEnd, 'points' | 'isCutOf
   const autoCommits = new Set<string>();
   let [points, quietAt]: (number | undefined)[] = [];
   const isLagging = lagWatch(parts);
-  let idleFrom = 0;
+  let [idleFrom, progress] = [0, 0];
   const waits = (): boolean => {
     if (activity.idleMs <= setup.idleMs) idleFrom = recorder.operations.length;
     return activity.idleMs <= waitMs && recorder.operations.length - idleFrom < WAIT_OPERATIONS_MAX;
@@ -118,6 +118,9 @@ async function untilDone(parts: Parts): Promise<Pick<RunEnd, 'points' | 'isCutOf
     await sleep(target.clock, LOOK_MS);
     if (recorder.overflowed)
       throw new LabFileError(`${shown(setup.program.path)}: the application makes too many calls to record`);
+    // A producer that holds records has not accepted them yet, so its work has only seemed done.
+    if (plan.version !== undefined && progress !== parts.source.accepted.size) points = undefined;
+    progress = parts.source.accepted.size;
     if (!faults.isCalm) continue;
     if (processes.useAutoCommit) await noteAutoCommits(parts, autoCommits).catch(unlessOfCluster);
     if (!supply.isHandled) continue;

@@ -9,12 +9,16 @@ import type { Topic } from '../file/application.ts';
 import type { Run } from './process.ts';
 
 const RETRY_MS = 1000;
+/** How long the other brokers may take to learn of a new topic. */
+const PROPAGATION_MS = 100;
 
 export class Topics {
   /** The records that were deleted with their topic. No application could keep them. */
   readonly deleted = new Set<string>();
   /** Set while a change is under way. Sends wait for it, so that it happens at its point. */
   changing: Promise<unknown> | undefined;
+  /** From when every broker knows the topics, on the target's monotonic clock. */
+  knownAtMs = 0;
   readonly #run: Run;
   readonly #admin: AdminDriver;
   /** The number of partitions of each topic that has got more. */
@@ -40,7 +44,9 @@ export class Topics {
   }
 
   async createAll(): Promise<void> {
-    for (const topic of this.#run.application.topics) await this.#create(topic);
+    const { application, target } = this.#run;
+    for (const topic of application.topics) await this.#create(topic);
+    if (target.nodes.length > 1) this.knownAtMs = target.clock.monotonic() + PROPAGATION_MS;
   }
 
   async createAllAfter(ms: number): Promise<void> {

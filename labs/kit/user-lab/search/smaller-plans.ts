@@ -69,8 +69,11 @@ export class Shrinker {
     // A check function may rely on all records.
     if (checks.every((check) => typeof check === 'string')) await this.#removeRecords();
     await this.#removeFaults();
-    if (this.#best.plan.only !== undefined && records.some(({ delayMs }) => delayMs > 0))
-      await this.#accepts({ ...this.#best.plan, skipsDelays: true });
+    if (this.#best.plan.only !== undefined && records.some(({ delayMs }) => delayMs > 0)) {
+      const hurried = { ...this.#best.plan, skipsDelays: true } as const;
+      // A record that comes before its consumer has joined can fail for another reason.
+      if ((await this.#runOnce({ ...hurried, faults: [] }))?.fails === false) await this.#accepts(hurried);
+    }
     for (const [at, fault] of this.#best.plan.faults.entries()) {
       const { plan: best } = this.#best;
       // On real processes, a short lag would end before the next fault begins.

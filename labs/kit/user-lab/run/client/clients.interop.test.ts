@@ -120,6 +120,13 @@ test.each<[string, Parts, string]>([
   expect((await searched(parts, 40)).shown.outcome.violations).toEqual([finding]);
 });
 
+test('the commits of a client whose subscription is not valid count for its group', async () => {
+  // kafkajs 1 writes version 1 without that version's field.
+  const start = `const { MemberMetadata } = require('kafkajs').AssignerProtocol, { encode } = MemberMetadata;
+    MemberMetadata.encode = (member) => encode({ ...member, version: 1 });`;
+  expect((await searched({ lab: "checks: ['no-stall']", start }, 1)).verdict).toBe('holds');
+});
+
 test('a rebalance takes effect in a consumer that only produces', async () => {
   const start = 'const producer = kafka.producer(); await producer.connect();';
   const lab = "faults: ['rebalance'], maxFaults: 1, topics: { orders: {}, out: { output: true } }";

@@ -62,14 +62,13 @@ export class Reads {
     return this.#lanes.get(name)!;
   }
 
-  #subscribe(group: string, topics: readonly string[], sessionMs: number): void {
+  #subscribe(group: string, topics: readonly string[]): void {
     const { instance, run } = this.#process;
     const ignored = Object.keys(run.application.settings).find(
       (name) => SETTINGS.consumer.includes(name) && !SETTINGS.producer.includes(name) && name !== 'isolation.level',
     );
     if (ignored !== undefined)
       instance.refuse(`lab.settings: ${ignored} applies only to mqlab's consumer. Set it in your client's options`);
-    run.activity.allow(sessionMs + HEARTBEAT_MS);
     for (const topic of topics) {
       if (this.readers.some((reader) => reader.group === group && reader.topic === topic)) continue;
       this.readers.push({
@@ -86,13 +85,14 @@ export class Reads {
 
   #onJoin({ groupId, protocols, sessionTimeoutMs, rebalanceTimeoutMs }: Body): Ending {
     const topics = protocols.flatMap(({ metadata }: Body) => parseSubscription(metadata)?.topics ?? []);
-    this.#subscribe(groupId, topics, sessionTimeoutMs);
-    this.#process.run.activity.allow(rebalanceTimeoutMs);
+    this.#subscribe(groupId, topics);
+    this.#process.run.activity.allow(Math.max(sessionTimeoutMs + HEARTBEAT_MS, rebalanceTimeoutMs));
     return this.#notes.call(`JoinGroup ${groupId}`, ({ generationId }) => `generation ${generationId}`);
   }
 
   #onHeartbeat({ groupId, subscribedTopicNames }: Body): Ending {
-    this.#subscribe(groupId, subscribedTopicNames ?? [], SESSION_MS);
+    this.#subscribe(groupId, subscribedTopicNames ?? []);
+    this.#process.run.activity.allow(SESSION_MS + HEARTBEAT_MS);
     return (response) => {
       const assigned = response?.assignment?.topicPartitions.flatMap((entry: Body) =>
         entry.partitions.map((partition: number) => ({ topic: this.#notes.topicOf(entry), partition })),
@@ -104,6 +104,11 @@ export class Reads {
   #onAssigned(group: string, generation: number, partitions: readonly TopicPartition[]): void {
     const { run, life } = this.#process;
     run.activity.call();
+    // Older clients write a subscription that is not valid, and a pattern names no topic.
+    this.#subscribe(
+      group,
+      partitions.map(({ topic }) => topic),
+    );
     for (const lane of this.#lanes.values()) lane.position = undefined;
     if (partitions.length > 0) run.recorder.note(life.name, { type: 'assign', group, generation, partitions });
   }

@@ -11,6 +11,7 @@ import { apiOf } from '@mqlab/core/protocol/messages/all.ts';
 import { type AnyApi, decodeResponse } from '@mqlab/core/rpc/request-codec.ts';
 import { requestIn, type TapListener, type TappedFrame, tapped } from '../../../faults/wire-tap.ts';
 import { notSimulated } from '../../../node-runtime/host.ts';
+import type { Package } from '../../../node-runtime/sources.ts';
 import type { Faults } from '../faults.ts';
 import type { ClientTraffic, UserProcess } from '../process.ts';
 import type { Sending } from '../producer.ts';
@@ -33,9 +34,12 @@ interface Pending {
 
 export class Traffic implements ClientTraffic {
   readonly reads: Reads;
+  /** The packages that have connected. */
+  readonly clients = new Set<Package>();
   readonly #process: UserProcess;
   readonly #network: Network;
   readonly #faults: Faults;
+  readonly #topics: Sending['topics'];
   readonly #notes: Notes;
   readonly #writes: Writes;
   readonly #followers: Readonly<Record<string, Follower>>;
@@ -50,6 +54,7 @@ export class Traffic implements ClientTraffic {
     const { app } = process.life;
     this.#process = process;
     this.#faults = faults;
+    this.#topics = sending.topics;
     this.#brokers = new Set(app.bootstrap.split(','));
     this.#notes = new Notes(process);
     this.#writes = new Writes(process, this.#notes, sending);
@@ -75,7 +80,12 @@ export class Traffic implements ClientTraffic {
     if (!this.#brokers.has(text))
       instance.refuse(`${notSimulated(`A connection to ${text}`)}. For a Kafka client, use "brokers" of the context`);
     run.activity.allow(TIMEOUT_MS);
-    return this.#network.connect(address, timeoutMs).catch((error) => {
+    const [client] = [...run.setup.program.sources.framesOf(new Error())].filter(([file]) => file.package?.isClient);
+    if (client !== undefined) this.clients.add(client[0].package!);
+    // Some clients give up on an unknown topic, which would not be the lab's mistake.
+    const waitMs = this.#topics.knownAtMs - run.target.clock.monotonic();
+    const connect = (): Promise<Connection> => this.#network.connect(address, timeoutMs);
+    return (waitMs > 0 ? this.#process.life.sleep(waitMs).then(connect) : connect()).catch((error) => {
       this.#failedAtMs = run.target.clock.monotonic();
       this.#notes.failed('connect', error.code);
       throw error;
