@@ -4,13 +4,15 @@
 import { Producer, stringSerializers } from '@platformatic/kafka';
 import { defineLab } from 'mqlab';
 
-async function produce({ brokers, name, source }, { overlap }) {
+async function produce({ brokers, name, source, clock }, { overlap }) {
   const producer = new Producer({
     clientId: name,
     bootstrapBrokers: brokers,
     idempotent: true,
     serializers: stringSerializers,
   });
+  await producer.initIdempotentProducer({});
+  await producer.metadata({ topics: ['orders'] });
   async function send(record) {
     await producer.send({ messages: [{ topic: 'orders', key: record.key, value: JSON.stringify(record) }] });
     await source.accept(record);
@@ -18,7 +20,7 @@ async function produce({ brokers, name, source }, { overlap }) {
   while (source.running) {
     for (const record of await source.poll()) {
       const sent = send(record);
-      if (!overlap) await sent;
+      await (overlap ? clock.sleep(100) : sent);
     }
   }
 }
