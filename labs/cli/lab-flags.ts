@@ -108,7 +108,7 @@ function nodeCommandsOf(flags: RunFlags): NodeCommands | undefined {
   return { kill, start, pause, resume };
 }
 
-/** A user's lab always has mqlab's client and its own store. */
+/** A user's lab chooses its client itself, and has its own store. */
 export function checkFileFlags(file: string, names: readonly string[], flags: RunFlags): void {
   const subject = isNamedStarter(file) ? `the starter ${file}, which is a lab file` : 'a lab file';
   if (names.length > 1) throw new UsageError(`Other labs cannot run together with ${subject}. Got ${names.join(', ')}`);

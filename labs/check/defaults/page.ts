@@ -118,7 +118,8 @@ overtake a retry, the broker rejects the retry. The client then writes the recor
 more than one record at a time, pass several to one \`send()\`.
 
 The checks above do not find these two bugs. [A separate test](../check/defaults/idempotence.interop.test.ts)
-reproduces them.
+reproduces them. Both clients have [more bugs](client-bugs.md). For example, a kafkajs \`send()\` for several partitions
+can lose records with any setting.
 
 ### When a call keeps failing
 
