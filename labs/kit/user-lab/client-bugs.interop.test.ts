@@ -21,7 +21,9 @@ const PLANS: Record<string, SeededPlan | undefined> = JSON.parse(read('test/clie
 const SEARCH = { seed: 1, runs: 100 };
 
 test('the manual links to each lab, and none has more than 60 lines', () => {
-  const linked = [...read('../../docs/client-bugs.md').matchAll(/client-bugs\/([\w-]+\.mjs)\)/g)].map(([, name]) => name);
+  const linked = [...read('../../docs/client-bugs.md').matchAll(/client-bugs\/([\w-]+\.mjs)\)/g)].map(
+    ([, name]) => name,
+  );
   expect([...new Set(linked)].sort()).toEqual(NAMES);
   expect(NAMES.filter((name) => read(`client-bugs/${name}`).trimEnd().split('\n').length > 60)).toEqual([]);
 });
