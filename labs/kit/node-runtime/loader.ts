@@ -5,10 +5,10 @@
  */
 import { existsSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { notSimulated } from './host.ts';
-import type { SourceFile, Sources } from './sources.ts';
+import type { Package, SourceFile, Sources } from './sources.ts';
 
 interface Module {
   exports: unknown;
@@ -29,7 +29,8 @@ export interface LoaderParts {
 }
 
 export class Loader {
-  hasLoadedClient = false;
+  /** The Kafka clients that it has loaded. */
+  readonly clients = new Set<Package>();
   readonly #sources: Sources;
   readonly #parts: LoaderParts;
   readonly #modules = new Map<SourceFile, Module>();
@@ -77,7 +78,7 @@ export class Loader {
   #require(from: SourceFile, name: string, isImport: boolean): unknown {
     const { builtinOf, provided } = this.#parts;
     if (Object.hasOwn(provided, name)) return provided[name];
-    if (isBuiltin(name)) {
+    if (name[0] !== '.' && isBuiltin(name)) {
       const builtin = builtinOf(name.replace(/^node:/, ''), from);
       return isImport ? namespaceOf(builtin) : builtin;
     }
@@ -129,14 +130,18 @@ export class Loader {
     const require = this.#requireOf(file);
     const module = { id: path, filename: path, exports: {}, loaded: false, paths: [], children: [], require };
     if (isEsModule) Object.defineProperty(module.exports, '__esModule', { value: true });
-    this.hasLoadedClient ||= file.package?.isClient === true;
+    if (file.package?.isClient) this.clients.add(file.package);
     const imported = (name: string): unknown => this.#require(file, name, true);
     this.#modules.set(file, module);
     this.#loading.push(file);
     const probes = this.#probed.length;
     try {
       factory(
-        ...[module, module.exports, isEsModule ? imported : require, path, dirname(path)],
+        module,
+        module.exports,
+        isEsModule ? imported : require,
+        path,
+        file.directory,
         isEsModule || file.package === undefined ? this.#metaOf(file) : undefined,
         async (name: unknown) => imported(String(await name)),
         file.package === undefined ? this.#parts.hooksOf(path) : undefined,
@@ -170,7 +175,7 @@ export class Loader {
       get url() {
         return pathToFileURL(file.path).href;
       },
-      ...{ filename: file.path, dirname: dirname(file.path), resolve: urlOf },
+      ...{ filename: file.path, dirname: file.directory, resolve: urlOf },
     };
   }
 }

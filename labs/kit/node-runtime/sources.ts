@@ -32,6 +32,7 @@ export interface Package {
 
 export interface SourceFile {
   readonly path: string;
+  readonly directory: string;
   /** Undefined for the user's own files. */
   readonly package: Package | undefined;
   readonly imports: Map<string, SourceFile | Error>;
@@ -57,7 +58,8 @@ export class Sources {
   }
 
   file(path: string, owner?: Package): SourceFile {
-    if (!this.#files.has(path)) this.#files.set(path, { path, package: owner, imports: new Map() });
+    if (!this.#files.has(path))
+      this.#files.set(path, { path, directory: dirname(path), package: owner, imports: new Map() });
     return this.#files.get(path)!;
   }
 

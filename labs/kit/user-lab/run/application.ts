@@ -59,7 +59,7 @@ export function runApplication(
       life.isStopping ||
       runtime.isBusy ||
       process.polledAtMs === null ||
-      (!process.hasPolled && runtime.loader.hasLoadedClient)
+      (!process.hasPolled && runtime.loader.clients.size > 0)
     )
       return new Promise(() => {});
     const polled = consumer === undefined ? 'source' : 'consumer';
@@ -80,7 +80,7 @@ export function runApplication(
     exit.resolve();
   };
   life.onStop = () => {
-    const isPolling = process.hasPolled || !runtime.loader.hasLoadedClient;
+    const isPolling = process.hasPolled || runtime.loader.clients.size === 0;
     isSignaled = runtime.events.listenerCount('SIGTERM') > 0 || (hasReturned && process.handlesShutdown);
     process.handlesShutdown ||= isSignaled;
     // The request can come from a call of the process itself.

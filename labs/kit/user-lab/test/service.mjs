@@ -27,8 +27,7 @@ const CLIENTS = {
     },
     async consume({ brokers, store, crash }) {
       const { Kafka } = await import('kafkajs');
-      // Without retries, a failed SyncGroup restarts the consumer.
-      const consumer = new Kafka({ brokers }).consumer({ groupId, sessionTimeout: SESSION_MS, retry: { retries: 0 } });
+      const consumer = new Kafka({ brokers }).consumer({ groupId, sessionTimeout: SESSION_MS });
       consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || crash());
       await consumer.subscribe({ topic, fromBeginning: true });
       await consumer.run({ eachMessage: ({ message }) => store.apply(JSON.parse(message.value)) });

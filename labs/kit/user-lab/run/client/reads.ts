@@ -43,7 +43,7 @@ export class Reads {
   readonly #process: UserProcess;
   readonly #notes: Notes;
   readonly #lanes = new Map<string, Lane>();
-  /** The partitions whose last commit got no response. The client may be waiting to try again, or to read them again. */
+  /** The partitions that it has not fetched since a commit got no response. It may be waiting to read them again. */
   readonly #uncommitted = new Set<Lane>();
 
   constructor(process: UserProcess, notes: Notes) {
@@ -110,6 +110,7 @@ export class Reads {
       partitions.map(({ topic }) => topic),
     );
     for (const lane of this.#lanes.values()) lane.position = undefined;
+    this.#uncommitted.clear();
     if (partitions.length > 0) run.recorder.note(life.name, { type: 'assign', group, generation, partitions });
   }
 
@@ -121,6 +122,7 @@ export class Reads {
       if (lane.position === undefined || offset < lane.position || offset > Math.max(lane.position, lane.fetchedTo))
         this.#notes.note(`Fetch from ${placeText({ ...lane, offset })}`);
       lane.position = offset;
+      this.#uncommitted.delete(lane);
     }
     return (response) => {
       const records = this.#notes.partitionsIn(response?.responses ?? []).flatMap((each) => this.#recordsOf(each));

@@ -80,8 +80,10 @@ export class Traffic implements ClientTraffic {
     if (!this.#brokers.has(text))
       instance.refuse(`${notSimulated(`A connection to ${text}`)}. For a Kafka client, use "brokers" of the context`);
     run.activity.allow(TIMEOUT_MS);
-    const [client] = [...run.setup.program.sources.framesOf(new Error())].filter(([file]) => file.package?.isClient);
-    if (client !== undefined) this.clients.add(client[0].package!);
+    // A file can import clients that this process does not use.
+    if (this.clients.size < instance.runtime.loader.clients.size)
+      for (const [file] of run.setup.program.sources.framesOf(new Error()))
+        if (file.package?.isClient) this.clients.add(file.package);
     // Some clients give up on an unknown topic, which would not be the lab's mistake.
     const waitMs = this.#topics.knownAtMs - run.target.clock.monotonic();
     const connect = (): Promise<Connection> => this.#network.connect(address, timeoutMs);
