@@ -38,6 +38,8 @@ export interface Step {
 export const overlaps = (a: readonly TopicPartition[], b: readonly TopicPartition[]): boolean =>
   a.some((one) => b.some(({ topic, partition }) => one.topic === topic && one.partition === partition));
 
+const isThrow = ({ type, text }: Step): boolean => type === 'store' && text.startsWith('throws ');
+
 export function relevantSteps(steps: readonly Step[], finding: Finding): Step[] {
   const ranks = ranksOf(steps, finding);
   const causes = [0, ...[...ranks.keys()].filter((at) => ranks[at] === RANK.cause).slice(0, STEPS.max)];
@@ -69,9 +71,11 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
     if (!isLoss) return isAbout(step) && ['append', 'send', 'transaction', 'abort'].includes(type);
     return type === 'commit' ? overlaps(step.partitions, onItsWay) : type !== 'final-read' && isAbout(step);
   });
-  // A record that is committed and not applied is lost only when its process exits.
+  // A record that is committed and not applied is lost only when an exception ends its process.
   const holder = own.findLast(({ type }) => type === 'poll')?.process;
-  const exitAt = steps.findIndex(({ type, process }, at) => at > lastAt && type === 'crash' && process === holder);
+  const exitAt = steps.findIndex(
+    ({ type, process }, at) => at > lastAt && type === 'crash' && process === holder && isThrow(steps[at - 1]!),
+  );
   const decidedAt = isLoss ? Math.max(lastAt, exitAt) : lastAt;
   // An acknowledgement tells where a record is, unless the brokers have more to say about it.
   const acknowledged = new Set(
@@ -123,7 +127,7 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
     const isFirst = type === 'assign' && !overlaps(step.partitions, assigned);
     if (isFirst) assigned.push(...step.partitions);
     if (step.call !== undefined && step.call.outcome !== 'ok') return RANK.link;
-    if (data?.type === 'store' && data.text.startsWith('throws ')) return RANK.link;
+    if (isThrow(step)) return RANK.link;
     // Another record may have got its sequence number.
     if (data?.type === 'send' && data.batch && hasFault && overlaps(step.partitions, onItsWay)) return RANK.link;
     if (left > 0 && (isRequest || type === 'assign' || type === 'transaction')) return RANK.link;
