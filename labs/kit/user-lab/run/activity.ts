@@ -7,6 +7,8 @@
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import { IDLE_MS_MIN } from '../file/shapes.ts';
 
+/** How long a client may take to notice a request without a response. The usual request timeout is 30 s. */
+export const UNANSWERED_MS = 35_000;
 const CALLS_PER_RECORD = 10;
 const LATE_CHANGES_MAX = 2;
 

@@ -13,6 +13,7 @@ import { leaderOf } from '../../targets/target.ts';
 import type { LabFault } from '../define-lab.ts';
 import { FAULT_KINDS, type Point } from '../fault-kinds.ts';
 import { type PlannedFault, SHORT_MS } from '../plan.ts';
+import { UNANSWERED_MS } from './activity.ts';
 import { BrokerFaults, NODE_FAULT_OF } from './broker-faults.ts';
 import { HEARTBEAT_MS } from './consumer.ts';
 import type { Run, UserProcess } from './process.ts';
@@ -24,8 +25,6 @@ const REBALANCE_MS = 2 * HEARTBEAT_MS;
 const WRITES = /^(Produce|OffsetCommit|JoinGroup|InitProducerId|Add\w+ToTxn|TxnOffsetCommit|EndTxn)$/;
 /** The faults that a response does not survive. */
 const DROPS: readonly LabFault[] = ['lost-response', 'kill-broker', 'power-loss'];
-/** A client notices a hung connection after its request timeout, which is usually 30 s. */
-const HUNG_MS = 35_000;
 const POINTS_MAX = 50_000;
 
 export interface FaultTargets {
@@ -158,7 +157,7 @@ export class Faults {
 
   #tookEffect({ kind, ms }: PlannedFault): void {
     this.#run.recorder.reach(kind);
-    this.#run.activity.recover(kind === 'hung-connection' ? HUNG_MS : ms);
+    this.#run.activity.recover(kind === 'hung-connection' ? UNANSWERED_MS : ms);
   }
 
   /** Resolves when the fault has begun, or no longer holds its frame. It never rejects. */

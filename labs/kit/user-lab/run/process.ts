@@ -129,7 +129,7 @@ export class UserProcess {
       enter: (action) => this.enter(action),
       exit: () => this.#exit(),
       onTime: this.now,
-      onTimer: (ms, repeats) => this.#onTimer(ms, repeats),
+      onTimer: (ms, isLoose) => this.#onTimer(ms, isLoose),
       onFailure: run.fail,
       onThrown: (error) => this.#onThrown(error),
     });
@@ -209,11 +209,10 @@ export class UserProcess {
       !isThrown && events.listenerCount('unhandledRejection') > 0 ? 'unhandledRejection' : 'uncaughtException';
     if (events.listenerCount(event) > 0 && !this.#isMistake(error)) {
       // An exception of the listener itself is fatal.
-      const listeners = events.rawListeners(event);
       try {
         return void events.emit(event, error);
       } catch (own) {
-        for (const listener of listeners) events.off(event, listener as () => void);
+        events.removeAllListeners(event);
         return this.onUncaught(own, true);
       }
     }
@@ -290,10 +289,10 @@ export class UserProcess {
   }
 
   /** A timer is like `clock.sleep`. One that repeats or has no ref is like a loop that watches the clock. */
-  #onTimer(ms: number, repeats: boolean): () => void {
-    this.readsClock ||= repeats;
-    if (repeats) this.#intervalMs = Math.max(this.#intervalMs, ms);
-    if (repeats || ms > Math.max(TIMER_MS_MAX, this.run.setup.idleMs)) {
+  #onTimer(ms: number, isLoose: boolean): () => void {
+    this.readsClock ||= isLoose;
+    if (isLoose) this.#intervalMs = Math.max(this.#intervalMs, ms);
+    if (isLoose || ms > Math.max(TIMER_MS_MAX, this.run.setup.idleMs)) {
       this.waitFor(ms);
       return () => {};
     }

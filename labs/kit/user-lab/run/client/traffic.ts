@@ -12,6 +12,7 @@ import { type AnyApi, decodeResponse } from '@mqlab/core/rpc/request-codec.ts';
 import { requestIn, type TapListener, type TappedFrame, tapped } from '../../../faults/wire-tap.ts';
 import { notSimulated } from '../../../node-runtime/host.ts';
 import type { Package } from '../../../node-runtime/sources.ts';
+import { UNANSWERED_MS } from '../activity.ts';
 import type { Faults } from '../faults.ts';
 import type { ClientTraffic, UserProcess } from '../process.ts';
 import type { Sending } from '../producer.ts';
@@ -23,8 +24,6 @@ import { Writes } from './writes.ts';
 const IDLE = /^(Fetch|Heartbeat|ConsumerGroupHeartbeat|ApiVersions)$/;
 /** After an error, a client may be waiting to retry. */
 const BACKOFF_MS = 1000;
-/** The usual request timeout is 30 s. */
-const TIMEOUT_MS = 35_000;
 
 interface Pending {
   readonly api: AnyApi;
@@ -79,7 +78,7 @@ export class Traffic implements ClientTraffic {
     const text = addressText(address);
     if (!this.#brokers.has(text))
       instance.refuse(`${notSimulated(`A connection to ${text}`)}. For a Kafka client, use "brokers" of the context`);
-    run.activity.allow(TIMEOUT_MS);
+    run.activity.allow(UNANSWERED_MS);
     // A file can import clients that this process does not use.
     if (this.clients.size < instance.runtime.loader.clients.size)
       for (const [file] of run.setup.program.sources.framesOf(new Error()))
