@@ -17,6 +17,7 @@ import { exercisesOf } from '../study/exercise.ts';
 import { listIn, loadQuestions } from '../study/load-questions.ts';
 import { cutOff } from '../test/cut-off.ts';
 import { hostileRun, microRun, orderingRun } from '../test/fixture.ts';
+import { awaitHashChanges } from '../test/hash-change.ts';
 import { withoutShadowSearch } from '../test/light-dom.ts';
 import { lowContrast } from '../test/low-contrast.ts';
 import { searches, unknownSearches } from '../test/searches.ts';
@@ -57,6 +58,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     const viewport = { width, height: 900 };
     const context = await browser.newContext({ viewport, colorScheme, locale, javaScriptEnabled: script });
     const page = withoutShadowSearch(await context.newPage());
+    if (script) await awaitHashChanges(page);
     const requests: string[] = [];
     const messages: string[] = [];
     page.on('request', (request) => requests.push(request.url()));
