@@ -120,9 +120,8 @@ async function list(flags: { readonly json?: boolean; readonly lang?: string }):
   }
   // JSON lists the labs of `--all`, which can run together.
   if (flags.json) return;
-  const { loadAnyLab } = await import('../kit/any-lab.ts');
   for (const [name, { title }] of Object.entries(NAMED_STARTERS))
-    if (!labNames().includes(name)) row(name, language === 'zh' ? title! : (await loadAnyLab(name)).title);
+    if (!labNames().includes(name)) row(name, title[language]);
 }
 
 async function run(names: string[], flags: RunFlags): Promise<void> {

@@ -20,7 +20,7 @@ export async function showLab(name: string, flags: { readonly json?: boolean; re
   const lab = await loadAnyLab(name);
   // A starter adds its parameters to the catalog's lab of the same name.
   const { title, question } = labNames().includes(name) ? await loadLab(name) : lab;
-  const translated = language === 'zh' && isNamedStarter(name) ? NAMED_STARTERS[name]!.title : undefined;
+  const translated = language === 'zh' && isNamedStarter(name) ? NAMED_STARTERS[name]!.title.zh : undefined;
   const { next = [] } = lab;
   const declared = Object.entries(lab.parameters ?? {});
   if (flags.json) {

@@ -7,9 +7,13 @@ import { labText } from '../kit/user-lab/test/lab-files.ts';
 import { programOf } from '../kit/user-lab/user-lab.ts';
 import { directory, jsonLines, lab } from './test/lab.ts';
 
-test.each(Object.entries(NAMED_STARTERS))('the title and the parameters of %s are translated', (name, chinese) => {
-  expect(Object.keys(chinese)).toEqual(['title', ...Object.keys(definitionOf(programOf(name)).parameters)]);
-});
+test.each(Object.entries(NAMED_STARTERS))(
+  'the list of starters has the title and the parameters of %s',
+  (name, texts) => {
+    const { title, parameters } = definitionOf(programOf(name));
+    expect([texts.title.en, Object.keys(texts.parametersZh)]).toEqual([title, Object.keys(parameters)]);
+  },
+);
 
 test("lab show keeps the catalog's title, and adds the parameters of the starter", async () => {
   expect(jsonLines((await lab('show acks --json')).output)).toMatchObject([

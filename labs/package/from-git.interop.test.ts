@@ -30,6 +30,7 @@ test('an install from git builds the package', { timeout: 900_000 }, async ({ sk
   await run('git', '--git-dir', repository, 'fetch', '--depth=1', `file://${ROOT}`, 'HEAD:refs/heads/main');
   await run('npm', 'install', '--prefer-offline', `git+file://${repository}`);
   const mqlab = (...args: string[]) => run(systemNode, 'node_modules/.bin/mqlab', ...args);
-  expect(await mqlab('lab', 'list')).toContain('dedup');
+  // This project has no Kafka client, which some starters import.
+  expect(await mqlab('lab', 'list')).toMatch(/^dedup .*^kafkajs .*^platformatic /ms);
   expect(await mqlab('--version')).toBe(`mqlab ${thisRelease().replace('.changed', '')}\n`);
 });

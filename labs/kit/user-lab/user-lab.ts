@@ -43,7 +43,7 @@ function withChinese(starter: string, parameters: LabParameters): LabParameters 
   return Object.fromEntries(
     Object.entries(parameters).map(([name, each]) => [
       name,
-      { ...each, about: { en: textIn('en', each.about), zh: NAMED_STARTERS[starter]![name]! } },
+      { ...each, about: { en: textIn('en', each.about), zh: NAMED_STARTERS[starter]!.parametersZh[name]! } },
     ]),
   );
 }
