@@ -16,7 +16,7 @@ const REACTIONS = 4;
 /** The requests that only find something out. */
 const LOOKUP = /^(Metadata|FindCoordinator|ListOffsets|OffsetFetch|Fetch$|Heartbeat|Add\w+ToTxn)/;
 /** A lower rank is more likely to explain the finding. */
-const RANK = { cause: 0, link: 1, context: 2, otherRecord: 3, none: 4 } as const;
+const RANK = { cause: 0, link: 1, context: 2, otherRecord: 3, repeat: 4, none: 5 } as const;
 
 /** A call of the application, or an event in the cluster. */
 export interface Step {
@@ -33,6 +33,8 @@ export interface Step {
   readonly event?: ClusterEvent;
   /** A fault of one connection. */
   readonly isOfConnection?: boolean;
+  /** The story leaves out steps of the finding's records between this step and its next one. */
+  readonly precedesGap?: boolean;
 }
 
 export const overlaps = (a: readonly TopicPartition[], b: readonly TopicPartition[]): boolean =>
@@ -40,24 +42,33 @@ export const overlaps = (a: readonly TopicPartition[], b: readonly TopicPartitio
 
 const isThrow = ({ type, text }: Step): boolean => type === 'store' && text.startsWith('throws ');
 
+/** A finding that names no record is about all of them. */
+const isAboutAny = ({ ids }: Step, named: readonly string[]): boolean =>
+  ids.some((id) => named.length === 0 || named.includes(id));
+
 export function relevantSteps(steps: readonly Step[], finding: Finding): Step[] {
   const ranks = ranksOf(steps, finding);
   const causes = [0, ...[...ranks.keys()].filter((at) => ranks[at] === RANK.cause).slice(0, STEPS.max)];
   const distances = steps.map((_, at) => Math.min(...causes.map((cause) => Math.abs(cause - at))));
   // If the finding names no record, any step can be the one that matters.
   const short = finding.values.length === 0 ? STEPS.max : STEPS.short;
-  const ranked = [...steps.keys()].filter((at) => ranks[at] !== RANK.none);
+  const ranked = [...steps.keys()].filter((at) => ranks[at]! < RANK.repeat);
   // Some of the other records would look like all of them.
   const limits = [STEPS.max, STEPS.max, short, ranked.length > short ? 0 : short];
-  return ranked
+  const shown = ranked
     .sort((a, b) => ranks[a]! - ranks[b]! || distances[a]! - distances[b]!)
     .filter((at, count) => count < limits[ranks[at]!]!)
-    .sort((a, b) => a - b)
-    .map((at) => steps[at]!);
+    .sort((a, b) => a - b);
+  const isMissed = (at: number): boolean => ranks[at] !== RANK.none && isAboutAny(steps[at]!, finding.values);
+  const missed = [...steps.keys()].filter(isMissed);
+  return shown.map((at, count) => {
+    const next = shown[count + 1] ?? steps.length;
+    return { ...steps[at]!, precedesGap: missed.some((other) => at < other && other < next) };
+  });
 }
 
 function ranksOf(steps: readonly Step[], { name, values, operations, places }: Finding): number[] {
-  const isAbout = ({ ids }: Step): boolean => ids.some((id) => values.length === 0 || values.includes(id));
+  const isAbout = (step: Step): boolean => isAboutAny(step, values);
   const isEvidence = ({ call }: Step): boolean => operations.some((at) => at === call?.start || at === call?.end);
   const isLoss = name === 'EFFECT-LOSS';
   const own = steps.filter((step) => isAbout(step) && step.type !== 'final-read');
@@ -114,7 +125,8 @@ function ranksOf(steps: readonly Step[], { name, values, operations, places }: F
       const isOutput = !consumed.has(step.partitions[0]!.topic);
       return causeIf(isOutput && (isLoss || name === 'USER-CHECK' || overlaps(step.partitions, places)));
     }
-    if (at > decidedAt || repeats.get(line)! > REPEATS_MAX) return RANK.none;
+    if (at > decidedAt) return RANK.none;
+    if (repeats.get(line)! > REPEATS_MAX) return RANK.repeat;
     // If the finding names no record, the first failures are its best explanation.
     const hasFailed = step.call !== undefined && step.call.outcome !== 'ok' && repeats.get(line) === 1;
     if (hasFailed && values.length === 0 && failures++ < FAILURES_MAX) return RANK.cause;

@@ -10,7 +10,7 @@ import { markdownTable } from '@mqlab/reports/markdown-blocks.ts';
 import { programsOf, SIDES } from '../file/application.ts';
 import { definitionOf, type Setup } from '../file/definition.ts';
 import type { Step } from './relevance.ts';
-import { closingLines, detailOf, failuresOf, type UserLabResult, verdictRows } from './result.ts';
+import { closingLines, detailOf, failuresOf, storyHeading, type UserLabResult, verdictRows } from './result.ts';
 import { shortStory, storyLines } from './story.ts';
 import { USER_LAB_WORDS } from './words.ts';
 
@@ -34,8 +34,8 @@ export function reportFiles(
   const paths = reportPaths(setup, language);
   const files = new Map<string, string>();
   const stories = failuresOf(result).flatMap((failure) => {
-    const { side, shown, target, replay } = failure;
-    const title = words.smallest(side, words.targets[target]).slice(0, -1);
+    const { side, shown, replay } = failure;
+    const title = storyHeading(setup, failure, language).slice(0, -1);
     const steps = shortStory(shown, language);
     const detail = detailOf(setup, failure, language);
     const events = steps.map(eventOf);

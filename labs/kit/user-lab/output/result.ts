@@ -1,18 +1,20 @@
 /** The result of a user's lab: its exit code, and its text for the terminal and the report. Pure. */
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
+import type { Finding } from '../../checkers/finding.ts';
 import { placeText } from '../../checkers/index-history.ts';
 import type { TargetKind } from '../../targets/target.ts';
 import { EXIT_AS_EXPECTED, EXIT_DIFFERS, EXIT_INCONCLUSIVE } from '../../verdict.ts';
 import { FINDING_OF } from '../checks.ts';
-import { SIDES } from '../file/application.ts';
+import { SIDES, type Side } from '../file/application.ts';
 import type { Setup } from '../file/definition.ts';
+import { recordsOf } from '../plan.ts';
 import type { Skipped } from '../repeat.ts';
 import { type SideResult, verdictOf } from '../search/verdict.ts';
 import { type Trial, waitMsMaxOf } from '../trial.ts';
 import { durationText } from './steps.ts';
-import { findingOf, shortStory, storyLines } from './story.ts';
-import { USER_LAB_WORDS } from './words.ts';
+import { findingOf, findingsOf, shortStory, storyLines } from './story.ts';
+import { USER_LAB_WORDS, type Words } from './words.ts';
 
 export interface UserLabResult {
   readonly title: string;
@@ -41,23 +43,20 @@ export function exitCodeOf({ setup, results, skipped, needsReal }: UserLabResult
   return isOpen ? EXIT_INCONCLUSIVE : EXIT_AS_EXPECTED;
 }
 
+function findingText(setup: Setup, side: Side, { name, values, places, story }: Finding, words: Words): string {
+  if (name === 'LIVENESS') return words.stalled(story);
+  const outputs = setup.applications[side]!.topics.flatMap((topic) => (topic.output ? topic.name : []));
+  const isOfOutput = name === 'EFFECT-LOSS' ? outputs.length > 0 : places.length > 0;
+  const where = name === 'EFFECT-LOSS' ? outputs.join(', ') : places.map(placeText).join(', ');
+  const text = isOfOutput ? words.findingsOfOutput[name]?.(values, where) : words.findings[name]?.(values);
+  return (text ?? story).replace(/\s+/g, ' ');
+}
+
 /** What the run found, or why it proves nothing. */
 export function detailOf(setup: Setup, result: SideResult, language: Language): string {
   const words = USER_LAB_WORDS[language];
   const finding = findingOf(result.shown);
-  if (finding?.name === 'LIVENESS') return words.stalled(finding.story);
-  if (finding !== undefined) {
-    const { name, values, places, story } = finding;
-    const outputs = setup.applications[result.side]!.topics.flatMap((topic) => (topic.output ? topic.name : []));
-    const isOfOutput = name === 'EFFECT-LOSS' ? outputs.length > 0 : places.length > 0;
-    const text = isOfOutput
-      ? words.findingsOfOutput[name]?.(
-          values,
-          name === 'EFFECT-LOSS' ? outputs.join(', ') : places.map(placeText).join(', '),
-        )
-      : words.findings[name]?.(values);
-    return (text ?? story).replace(/\s+/g, ' ');
-  }
+  if (finding !== undefined) return findingText(setup, result.side, finding, words);
   if (verdictOf(result) === 'pass') return words.held(result.runs);
   const [open] = result.shown.results.flatMap(({ findings }) => findings).filter(({ name }) => name === 'LIVENESS');
   if (open !== undefined) return words.stillWaits(durationText(waitMsMaxOf(setup)), open.story);
@@ -108,9 +107,14 @@ export function closingLines(result: UserLabResult, language: Language): string[
     surpriseOf(setup, each) === 'fail' && setup.applications[each.side]!.hasProducer && setup.faults.includes('crash');
   const usual = exitCodeOf(result) === EXIT_AS_EXPECTED ? words.asExpected : words.inconclusive;
   return [
+    ...failuresOf(result).flatMap(({ side, shown }) =>
+      findingsOf(shown)
+        .slice(1)
+        .map((finding) => words.further(side, findingText(setup, side, finding, words))),
+    ),
     ...(clients === '' ? [] : [words.clients(clients)]),
     ...settings,
-    ...(results.some(isLate) ? [words.waited(durationText(waitMsMaxOf(setup)))] : []),
+    ...new Set(results.filter(isLate).map(({ side }) => words.waited(side, durationText(waitMsMaxOf(setup))))),
     ...(results.some(isRepaired) && !setup.records.some(({ once }) => once) ? [words.offeredAgain] : []),
     ...(times.length === 0 ? [] : [words.times(times.join(', '))]),
     ...(setup.faults.length === 0 && results.some(({ runs }) => runs > 1) ? [words.noFaults] : []),
@@ -134,11 +138,16 @@ export function exampleLines({ setup, results }: UserLabResult, language: Langua
     .flatMap(({ side, replay }) => [USER_LAB_WORDS[language].example(side), `  ${replay}`]);
 }
 
+export function storyHeading(setup: Setup, { side, target, shown }: SideResult, language: Language): string {
+  const words = USER_LAB_WORDS[language];
+  const [kept, all] = [recordsOf(setup, shown.plan).length, setup.records.length];
+  return words.smallest(side, kept < all ? words.shrunk(words.targets[target], kept, all) : words.targets[target]);
+}
+
 export function storyText(setup: Setup, result: UserLabResult['results'][number], language: Language): string {
   const words = USER_LAB_WORDS[language];
-  const heading = words.smallest(result.side, words.targets[result.target]);
   return [
-    heading,
+    storyHeading(setup, result, language),
     ...storyLines(shortStory(result.shown, language)),
     detailOf(setup, result, language),
     '',

@@ -3,20 +3,20 @@ import { formatQuantity } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { type CompleteCall, callsOf, placeText } from '../../checkers/index-history.ts';
-import { type FinalReadData, partitionName, type SendData, type TopicPartition } from '../../history/history.ts';
+import { partitionName, type SendData, type TopicPartition } from '../../history/history.ts';
 import { FAULT_KINDS } from '../fault-kinds.ts';
 import type { ClusterEvent } from '../run/cluster-watch.ts';
 import { NOTES } from '../run/run.ts';
 import { SOURCE } from '../run/source.ts';
 import type { Trial } from '../trial.ts';
-import { overlaps, type Step } from './relevance.ts';
-import { USER_LAB_WORDS } from './words.ts';
+import type { Step } from './relevance.ts';
+import { skippingStep } from './skipping.ts';
+import { USER_LAB_WORDS, type Words } from './words.ts';
 
 const RECORDS_SHOWN_MAX = 8;
 
 /** A run that ended with an error has only its history and its plan. */
 export type Told = Pick<Trial, 'history' | 'plan'> & Partial<Pick<Trial, 'fired' | 'cluster'>>;
-type Words = (typeof USER_LAB_WORDS)[Language];
 type Content = Pick<Step, 'text'> & Partial<Step>;
 
 export const durationText = (ms: number): string =>
@@ -100,7 +100,9 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
   const sends = calls.flatMap(({ data }) => (data.type === 'send' ? data : []));
   const inTransaction = Map.groupBy(sends, ({ transaction }) => transaction);
   const reads = calls.flatMap(({ data }) => (data.type === 'final-read' ? data : []));
-  const skipping = finding?.name === 'EFFECT-LOSS' ? skippingAssignment(calls, reads, finding.values[0]!) : undefined;
+  const lost = finding?.name === 'EFFECT-LOSS' ? finding.values[0] : undefined;
+  const unread = reads.flatMap(({ records }) => records).findLast(({ value }) => value === lost);
+  const skipping = unread && skippingStep(calls, unread, words);
   /** The process that was last assigned each partition. */
   const owners = new Map<string, string>();
   const committed = new Set<string>();
@@ -159,9 +161,7 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
       case 'revoke': {
         const { type, partitions } = data;
         if (type === 'assign') for (const at of partitions) owners.set(nameOf(at), process);
-        const text = `${type} ${partitions.map(nameOf).join(' ')}`;
-        if (call !== skipping?.call) return { text, partitions };
-        return { text: text + words.startsAtEnd(skipping.place), partitions, ids: finding!.values };
+        return { text: `${type} ${partitions.map(nameOf).join(' ')}`, partitions };
       }
       case 'store':
         if (!data.isOnWire) return ofNote(data.text, call);
@@ -207,27 +207,8 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
     const content = bare(call, before);
     const { error = '' } = history.operations[call.end ?? call.start]!;
     const result = { ok: '', fail: words.failed(error), info: error ? words.unknown(error) : words.unanswered };
-    return content && { ...content, text: content.text + result[call.outcome] };
+    if (content === undefined) return undefined;
+    if (call === skipping?.call) return { ...content, text: content.text + skipping.text, ids: finding!.values };
+    return { ...content, text: content.text + result[call.outcome] };
   };
-}
-
-/** The assignment after which a group without offsets began to read behind a record that is still in the log. */
-function skippingAssignment(calls: readonly CompleteCall[], reads: readonly FinalReadData[], id: string) {
-  const place = reads.flatMap(({ records }) => records).findLast(({ value }) => value === id);
-  if (place === undefined) return undefined;
-  const isHere = (at: TopicPartition): boolean => overlaps([at], [place]);
-  const sent = calls.flatMap(({ data, end }) =>
-    data.type === 'send' && data.offset !== undefined && isHere(data as TopicPartition) ? { ...data, end: end! } : [],
-  );
-  const { end: sentAt = 0 } = sent.find(({ value }) => value === id) ?? {};
-  const call = calls.find(
-    ({ data, start }) => data.type === 'assign' && start > sentAt && data.partitions.some(isHere),
-  );
-  const hasOtherCause = ({ data, start }: CompleteCall): boolean =>
-    data.type === 'poll'
-      ? data.records.some((at) => isHere(at) && (at.value === id || (at.offset < place.offset && start > call!.start)))
-      : (data.type === 'seek' || (data.type === 'commit' && start < call!.start)) && isHere(data);
-  if (call === undefined || calls.some(hasOtherCause)) return undefined;
-  const { offset = place.offset } = sent.findLast(({ end }) => end < call.start) ?? {};
-  return { call, place: placeText({ ...place, offset: offset + 1 }) };
 }

@@ -4,8 +4,10 @@ import type { ParameterValues } from '../../parameters/parameter.ts';
 import { type Setup, setupOf } from '../file/definition.ts';
 import { Program } from '../file/program.ts';
 import type { PlannedFault, SeededPlan } from '../plan.ts';
+import { searchSide } from '../search/search.ts';
 import { labText, type Parts, written } from '../test/lab-files.ts';
 import { runTrial, type Trial } from '../trial.ts';
+import { closingLines, storyText } from './result.ts';
 import { replayLines, shortStory } from './story.ts';
 
 const starter = (name: string, values: ParameterValues = {}): Setup =>
@@ -113,4 +115,16 @@ test.each<[string, Parts, PlannedFault[], string]>([
   ],
 ])('the story of a record that is lost by %s ends with its cause', async (_, parts, faults, cause) => {
   expect(told(await run(own(parts), faults)).at(-1)).toBe(cause);
+});
+
+test('the result of a long run says what was shrunk, where steps are left out, and which other check failed', async () => {
+  const setup = own({
+    lab: "records: [1, 2, 3].map((value) => ({ key: 'a', value })), checks: ['no-stall', 'no-duplicates']",
+    batch: 'for (const record of records) for (let round = 0; round < 5; round++) await store.apply(record);',
+  });
+  const failed = { ...(await searchSide(setup, 'fix', { seed: 1, runs: 1 })), replay: '' };
+  expect(storyText(setup, failed, 'en')).toMatch(/\(simulator, shrunk to 1 of 3 records\):.*(APPLIED r1\n.*){3} …\n/s);
+  expect(closingLines({ title: '', setup, results: [failed], skipped: [], needsReal: false }, 'en')[0]).toBe(
+    'The failing run of fix has another violation: r1 was applied more than once.',
+  );
 });

@@ -9,11 +9,16 @@ import { USER_LAB_WORDS } from './words.ts';
 
 /** A loop can make a replay much longer than this. It then shows this many steps at its start and at its end. */
 const REPLAY_STEPS = 1000;
+const GAP = '…'.padStart(10);
 
-/** The finding of the first check that failed. */
-export function findingOf({ results }: Pick<Trial, 'results'>): Finding | undefined {
-  return results.flatMap(({ findings }) => findings).find(({ certain, legal }) => certain && !legal);
+/** The first finding of each check that failed, in the order of the checks. */
+export function findingsOf({ results }: Pick<Trial, 'results'>): Finding[] {
+  const violations = results.flatMap(({ findings }) => findings).filter(({ certain, legal }) => certain && !legal);
+  return [...Map.groupBy(violations, ({ name }) => name).values()].map(([first]) => first!);
 }
+
+/** The finding that the verdict and the story are about. */
+export const findingOf = (trial: Pick<Trial, 'results'>): Finding | undefined => findingsOf(trial)[0];
 
 /** The steps that explain the finding of a failed run. */
 export function shortStory(trial: Trial, language: Language): Step[] {
@@ -24,16 +29,16 @@ export function shortStory(trial: Trial, language: Language): Step[] {
 export function replayLines(trial: Told & Pick<Trial, 'results'>, language: Language): string[] {
   const lines = storyLines(withStarts(stepsOf(trial, language, findingOf(trial)), trial, language));
   const omitted = lines.length - 2 * REPLAY_STEPS;
-  const gap = `${'…'.padStart(10)}        ${USER_LAB_WORDS[language].omitted(omitted)}`;
+  const gap = `${GAP}        ${USER_LAB_WORDS[language].omitted(omitted)}`;
   return omitted < 2 ? lines : lines.toSpliced(REPLAY_STEPS, omitted, gap);
 }
 
 export function storyLines(steps: readonly Step[]): string[] {
   const width = steps.reduce((most, { process }) => Math.max(most, process.length), 4);
-  return steps.map(
-    ({ time, process, text }) =>
-      `${(time / 1000).toFixed(3).padStart(8)} s  ${process.padEnd(width)}  ${text.replace(/[\r\n]/g, ' ')}`,
-  );
+  return steps.flatMap(({ time, process, text, precedesGap }) => [
+    `${(time / 1000).toFixed(3).padStart(8)} s  ${process.padEnd(width)}  ${text.replace(/[\r\n]/g, ' ')}`,
+    ...(precedesGap ? [GAP] : []),
+  ]);
 }
 
 /** A call is one step at its end. If a fault or a broker acts during a request to Kafka, its start is a step too. */
@@ -61,7 +66,7 @@ function withStarts(steps: readonly Step[], { history }: Told, language: Languag
         ? `${text.slice(0, text.lastIndexOf(' → '))} → ${targetOf(data)}`
         : name + (outcome === 'ok' ? '' : words.requested);
     return [
-      { ...start, text: request, call: undefined },
+      { ...start, text: request, call: undefined, precedesGap: false },
       { ...step, text: name + end },
     ];
   });

@@ -40,6 +40,7 @@ const en = {
   acknowledged: (place: string) => ` succeeds${place && `: ${place}`}`,
   withoutAcks: ' (acks=0, no acknowledgement)',
   startsAtEnd: (place: string) => `: no committed offset, so it starts at the end, ${place} (auto.offset.reset)`,
+  skips: (id: string, place: string) => `, which skips ${id} at ${place}`,
   cluster: {
     append: (ids: string, place: string, isr: string, isRepeat: boolean) =>
       `appends ${ids}${isRepeat ? ' again' : ''} at ${place} (ISR: ${isr})`,
@@ -88,14 +89,16 @@ const en = {
   notFired: (fault: string) => `The fault ${fault} never took effect: no run made a call that it applies to.`,
   unjudged: 'A call was still in flight at the end of a run.',
   smallest: (side: string, where: string) => `The failing run of ${side} (${where}):`,
+  shrunk: (where: string, kept: number, of: number) => `${where}, shrunk to ${kept} of ${of} records`,
+  further: (side: string, detail: string) => `The failing run of ${side} has another violation: ${detail}`,
   replayed: 'The replayed run:',
   legend:
     'p1 is a producer, c1 a consumer, b1 a broker and r1 a record. orders-0@2 is a topic, a partition and an offset.',
   replay: 'Replay, with every step and the output of console.log:',
   times: (times: string) => `Time from the first poll to the last effect, simulated without faults: ${times}.`,
   settings: (side: string, settings: string) => `${side} has ${settings}.`,
-  waited: (limit: string) =>
-    `The application was still watching the clock after ${limit}. If it waits longer than that, raise idleMs.`,
+  waited: (side: string, limit: string) =>
+    `In the failing run of ${side}, a process was still watching the clock after ${limit}. If it waits longer than that, raise idleMs.`,
   offeredAgain: "After a crash, the source offers a record again. For a caller that gives up, add 'once: true' to it.",
   noFaults: 'The lab lists no faults, so only the timing and the size of polls varied.',
   lacks: {
@@ -137,7 +140,9 @@ const en = {
 
 const frameZh = (frame = ''): string => frame.replace('request', '请求').replace('response', '响应');
 
-const zh: typeof en = {
+export type Words = typeof en;
+
+const zh: Words = {
   targets: { sim: '模拟器', local: '真实 broker', external: '你的集群' },
   faults: {
     crash: (time) => `宕机，${time} 后重启`,
@@ -174,6 +179,7 @@ const zh: typeof en = {
   acknowledged: (place) => ` 成功${place && `：${place}`}`,
   withoutAcks: '（acks=0，不等待确认）',
   startsAtEnd: (place) => `：没有已提交的 offset，从末尾 ${place} 开始消费（auto.offset.reset）`,
+  skips: (id, place) => `，跳过了 ${place} 处的 ${id}`,
   cluster: {
     append: (ids, place, isr, isRepeat) => `把 ${ids} ${isRepeat ? '再次' : ''}写入 ${place}（ISR：${isr}）`,
     replicate: (ids) => `从 leader 复制 ${ids}`,
@@ -217,12 +223,15 @@ const zh: typeof en = {
   notFired: (fault) => `故障 ${fault} 从未生效，没有哪次运行发起了会受它影响的调用。`,
   unjudged: '运行结束时仍有调用没有返回。',
   smallest: (side, where) => `${side} 出错的过程（${where}）：`,
+  shrunk: (where, kept, of) => `${where}，已从 ${of} 条消息缩减到 ${kept} 条`,
+  further: (side, detail) => `${side} 的这次运行还违反了另一项检查：${detail}`,
   replayed: '重放的过程：',
   legend: 'p1 是生产者，c1 是消费者，b1 是 broker，r1 是消息，orders-0@2 表示主题、分区和 offset。',
   replay: '重放（显示每一步和 console.log 的输出）：',
   times: (times) => `没有故障时，从第一次 poll 到处理完的模拟时间：${times}。`,
   settings: (side, settings) => `${side} 的参数：${settings}。`,
-  waited: (limit) => `${limit} 后应用仍在按时间等待。如果它要等得更久，请调大 idleMs。`,
+  waited: (side, limit) =>
+    `${side} 出错的那次运行中，${limit} 后仍有进程在按时间等待。如果它要等得更久，请调大 idleMs。`,
   offeredAgain: "宕机后，source 会重新提供未接受的消息。如果调用方不会重试，请给消息加上 'once: true'。",
   noFaults: '实验没有列出故障，所以只改变了时序和每次 poll 的条数。',
   lacks: {

@@ -145,6 +145,18 @@ test('the story shows an exception that the client catches', async () => {
   expect(storyLines(shortStory(shown, 'en')).join('\n')).toContain('throws TypeError: Cannot read');
 });
 
+test('the story of a record that was never fetched has the Fetch that skips it', async () => {
+  const lab = "records: [{ key: 'a', value: 1, delayMs: 2000 }], topics: { orders: { partitions: 1 } }";
+  const start = `consumer.on(consumer.events.GROUP_JOIN, () => {
+      consumer.pause([{ topic: 'orders' }]);
+      setTimeout(() => { consumer.seek({ topic: 'orders', partition: 0, offset: '1' }); consumer.resume([{ topic: 'orders' }]); }, 4000);
+    });`;
+  const { shown } = await searched({ lab, start });
+  expect(shortStory(shown, 'en').map(({ text }) => text)).toContain(
+    'Fetch from orders-0@1, which skips r1 at orders-0@0',
+  );
+});
+
 test.each(['lost-request', 'lost-response', 'slow-request', 'slow-response', 'hung-connection'] as const)(
   '%s hits the request that a plan names',
   async (kind) => {
