@@ -192,6 +192,8 @@ export class Faults {
     const { members, standbyOf, onPause, resend } = this.#targets;
     const { life, armed, topic } = process;
     const { kind, ms } = fault;
+    // Another fault at the same point may have ended it.
+    if (!life.isCurrent) return;
     const standby = standbyOf(life.name);
     if (kind !== 'rebalance') this.#note(fault, life.name);
     else if (topic !== undefined) this.#note(fault, standby, members.isRunning(standby) ? 'leaves' : 'joins');

@@ -13,6 +13,7 @@ import { writtenWithPackages } from '../../test/lab-files.ts';
 import { runTrial } from '../../trial.ts';
 
 const SIM = { target: 'sim', seed: 1 } as const;
+const SERVICE = fileURLToPath(new URL('../../test/service.mjs', import.meta.url));
 const setupIn = (source: string, name = 'lab.mjs') => setupOf(new Program(writtenWithPackages({ [name]: source })), {});
 
 interface Parts {
@@ -45,8 +46,7 @@ test.each(['kafkajs', 'platformatic'])('the %s starter has at most 80 lines, a b
 });
 
 test.each(['kafkajs', 'platformatic'])('a run of %s with faults has the same history twice', async (client) => {
-  const open = () =>
-    setupOf(new Program(fileURLToPath(new URL('../../test/service.mjs', import.meta.url))), { client, records: 5 });
+  const open = () => setupOf(new Program(SERVICE), { client, records: 5 });
   const [setup, other] = [open(), open()];
   const baseline = await runTrial(setup, 'fix', planWithoutFaults(setup), SIM);
   const hashes = new Set<string>();
@@ -57,6 +57,16 @@ test.each(['kafkajs', 'platformatic'])('a run of %s with faults has the same his
     hashes.add(historyHash);
   }
   expect(hashes.size).toBe(5);
+});
+
+test('a correct producer survives any two faults of its process at the same request', async () => {
+  const setup = setupOf(new Program(SERVICE), { client: 'kafkajs', records: 1 });
+  const kinds = ['crash', 'pause', 'restart'] as const;
+  for (const pair of kinds.flatMap((first) => kinds.map((second) => [first, second]))) {
+    const faults = pair.map((kind) => ({ kind, on: 'Produce request', point: 0, ms: 100 }));
+    const { outcome } = await runTrial(setup, 'fix', { ...planWithoutFaults(setup), faults }, SIM);
+    expect(outcome.status, pair.join()).toBe('valid');
+  }
 });
 
 const MANUAL = readFileSync(new URL('../../../../docs/lab-clients.md', import.meta.url), 'utf8');
