@@ -116,7 +116,9 @@ export class Faults {
     ]);
     // A broker closes an idle connection in order, and a request can cross that.
     if (has('lost-request')) return 'close';
-    return way === 'response' && has(...DROPS) ? 'reset' : begun.then(process.life.goOn);
+    if (way === 'response' && has(...DROPS)) return 'reset';
+    // A process that is paused here sends its request only when it resumes.
+    return begun.then(() => (way === 'request' && has('pause') ? process.life.sleep(0) : process.life.goOn()));
   }
 
   stop(): void {

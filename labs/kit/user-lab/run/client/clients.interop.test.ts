@@ -182,6 +182,22 @@ test.each(['lost-request', 'lost-response', 'slow-request', 'slow-response', 'hu
 );
 
 test.each([
+  ['request', 'fail'],
+  ['response', 'ok'],
+])(
+  'after a pause beyond the session at the OffsetCommit %s, the outcome of that commit is %s',
+  async (way, outcome) => {
+    const setup = consumerLab({ lab: "faults: ['pause']" });
+    const faults = [{ kind: 'pause' as const, on: `OffsetCommit ${way}`, point: 0, ms: 10_000 }];
+    const { history } = await runTrial(setup, 'fix', { ...planWithoutFaults(setup), faults }, SIM);
+    const end = history.operations.find(
+      ({ process, data, invoked }) => process === 'c1' && data.type === 'commit' && invoked,
+    );
+    expect(end?.phase).toBe(outcome);
+  },
+);
+
+test.each([
   ['leaves its group', "process.on('SIGTERM', () => consumer.disconnect());", true],
   ['ends at once without a listener', '', false],
 ])('on SIGTERM, a process %s', async (_, start, leaves) => {
