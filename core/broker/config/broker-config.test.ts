@@ -226,3 +226,12 @@ test('equal settings are validated once, and a later change to the given map doe
   expect(BrokerConfig.parseResolved(new Map([['num.partitions', '7']]))).toBe(first);
   expect(first.ok && first.config.text('num.partitions')).toBe('7');
 });
+
+test('recently validated settings are not validated again, however many others came before them', () => {
+  const parse = (partitions) => BrokerConfig.parseResolved(new Map([['num.partitions', String(partitions)]]));
+  for (let partitions = 1; partitions <= 600; partitions++) {
+    const first = parse(partitions);
+    parse(partitions + 1);
+    expect(parse(partitions)).toBe(first);
+  }
+});

@@ -28,7 +28,7 @@ const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'config.providers.',
 
 export { brokerConfigDefinition };
 
-/** Recent results by their settings. A simulation starts thousands of nodes with the same ones. */
+/** Results by their settings, least recently used first. A simulation starts thousands of nodes with the same ones. */
 const recent = new Map<string, ParsedBrokerConfig>();
 const RECENT_MAX = 32;
 
@@ -70,9 +70,11 @@ export class BrokerConfig extends ConfigValues {
   /** Parses settings whose placeholders are already resolved. */
   static parseResolved(settings: ReadonlyMap<string, string>): ParsedBrokerConfig {
     const key = JSON.stringify([...settings]);
-    if (recent.size > RECENT_MAX) recent.clear();
-    if (!recent.has(key)) recent.set(key, BrokerConfig.validate(new Map(settings)));
-    return recent.get(key)!;
+    const parsed = recent.get(key) ?? BrokerConfig.validate(new Map(settings));
+    recent.delete(key);
+    recent.set(key, parsed);
+    if (recent.size > RECENT_MAX) recent.delete(recent.keys().next().value!);
+    return parsed;
   }
 
   private static validate(settings: ReadonlyMap<string, string>): ParsedBrokerConfig {
