@@ -228,7 +228,7 @@ test('equal settings are validated once, and a later change to the given map doe
 });
 
 test('recently validated settings are not validated again, however many others came before them', () => {
-  const parse = (partitions) => BrokerConfig.parseResolved(new Map([['num.partitions', String(partitions)]]));
+  const parse = (partitions: number) => BrokerConfig.parseResolved(new Map([['num.partitions', String(partitions)]]));
   for (let partitions = 1; partitions <= 600; partitions++) {
     const first = parse(partitions);
     parse(partitions + 1);
