@@ -97,6 +97,19 @@ test.each([
   expect(classify(value, named(name)).isHarmless).toBe(isHarmless);
 });
 
+test.each([
+  ['PYTHONPATH=/tmp/tmp.STR49Bfu6U/shop', false],
+  ['CLASSPATH=classes:/tmp/tmp.STR49Bfu6U/lib', false],
+  ['log.dirs=/tmp/tmp.STR49Bfu6U', false],
+  ['--data=/tmp/tmp.STR49Bfu6U', false],
+  ['PARTNER=/zQ8xK2mW9p/L4vB7nR3tY', true],
+  ['PARTNER=/tmp/shop:zQ8xK2mW9pL4vB7nR3tY', true],
+  ['zQ8xK2mW9pL4vB7nR3tY=/tmp/shop', true],
+])('a local path is no secret when an argument assigns it: %s has a secret: %s', (word, hasSecret) => {
+  const { secrets } = classify(word, { kind: 'argument', path: ['command', '1'], before: ['env'] });
+  expect(secrets.length > 0).toBe(hasSecret);
+});
+
 test('a config file has no part of a random secret under an ordinary name, and its references restore it', () => {
   fc.assert(
     fc.property(secrets(), (secret) => {

@@ -1,13 +1,15 @@
 /** Finds the parts of a text that look random. Whatever they are called, they may be keys or tokens. */
 import querystring from 'node:querystring';
 import { attempt } from '../attempt.ts';
-import { entriesOf, isHarmless, JVM_OPTION, URL_PARTS, withoutDatabase } from './harmless.ts';
+import { entriesOf, isHarmless, isLocalPath, JVM_OPTION, URL_PARTS, withoutDatabase } from './harmless.ts';
 import { isNoise, isRandom, type Span, shifted, spansOf, tokensOf } from './words.ts';
 
 /** In code, a shorter token is more often a name than a key. */
 const CODE_TOKEN_CHARACTERS_MIN = 10;
 const NOISE_CHARACTERS_MIN = 8;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+/** As in `env PYTHONPATH=/srv/shop`. */
+const ASSIGNMENT = /^(?:[A-Z][A-Z_]+|[a-z][a-z_.]+)=(.+)$/;
 const FILE_NAME = /^[\w.@+~/-]+\.[a-z]{2,4}$/;
 /** Inside a word, these belong to a password rather than to a name or to prose. */
 const UNUSUAL = /[^\p{L}\p{N}_.,:;=/@+*'()[\]-]/u;
@@ -39,6 +41,8 @@ export function opaqueInFlag(flag: string): Span[] {
 
 /** A command that names a build's file or a short option must stay readable. */
 export function opaqueInArgument(word: string): Span[] {
+  const value = ASSIGNMENT.exec(word)?.[1] ?? '';
+  if (entriesOf(value).some(isLocalPath) && isHarmless(value)) return [];
   return word.length < NOISE_CHARACTERS_MIN ||
     entriesOf(word).every((each) => FILE_NAME.test(each) || /\/\*$/.test(each))
     ? []
