@@ -102,10 +102,15 @@ test.each([
   ['CLASSPATH=classes:/tmp/tmp.STR49Bfu6U/lib', false],
   ['log.dirs=/tmp/tmp.STR49Bfu6U', false],
   ['--data=/tmp/tmp.STR49Bfu6U', false],
+  ['LOG4J_DIR=/tmp/tmp.STR49Bfu6U', false],
+  ['dataDir=/tmp/tmp.STR49Bfu6U', false],
+  ['--log4j-dir=/tmp/tmp.STR49Bfu6U', false],
+  ['DB_PASSWORD=/tmp/tmp.STR49Bfu6U', true],
+  ['qzxkvbwjfphg=/tmp/shop', true],
   ['PARTNER=/zQ8xK2mW9p/L4vB7nR3tY', true],
   ['PARTNER=/tmp/shop:zQ8xK2mW9pL4vB7nR3tY', true],
   ['zQ8xK2mW9pL4vB7nR3tY=/tmp/shop', true],
-])('a local path is no secret when an argument assigns it: %s has a secret: %s', (word, hasSecret) => {
+])('the argument %s, which assigns a path, contains a secret: %s', (word, hasSecret) => {
   const { secrets } = classify(word, { kind: 'argument', path: ['command', '1'], before: ['env'] });
   expect(secrets.length > 0).toBe(hasSecret);
 });

@@ -9,7 +9,7 @@ const CODE_TOKEN_CHARACTERS_MIN = 10;
 const NOISE_CHARACTERS_MIN = 8;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** As in `env PYTHONPATH=/srv/shop`. */
-const ASSIGNMENT = /^(?:[A-Z][A-Z_]+|[a-z][a-z_.]+)=(.+)$/;
+const ASSIGNMENT = /^([\w.-]+)=(.+)$/;
 const FILE_NAME = /^[\w.@+~/-]+\.[a-z]{2,4}$/;
 /** Inside a word, these belong to a password rather than to a name or to prose. */
 const UNUSUAL = /[^\p{L}\p{N}_.,:;=/@+*'()[\]-]/u;
@@ -41,8 +41,8 @@ export function opaqueInFlag(flag: string): Span[] {
 
 /** A command that names a build's file or a short option must stay readable. */
 export function opaqueInArgument(word: string): Span[] {
-  const value = ASSIGNMENT.exec(word)?.[1] ?? '';
-  if (entriesOf(value).some(isLocalPath) && isHarmless(value)) return [];
+  const [, name = '', value = ''] = ASSIGNMENT.exec(word) ?? [];
+  if (!tokensOf(name).some(isRandom) && entriesOf(value).some(isLocalPath) && isHarmless(value)) return [];
   return word.length < NOISE_CHARACTERS_MIN ||
     entriesOf(word).every((each) => FILE_NAME.test(each) || /\/\*$/.test(each))
     ? []
