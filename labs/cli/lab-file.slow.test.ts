@@ -38,3 +38,36 @@ test.each([
   const ran = await lab('run own.mjs --target sim --runs 1 --out out');
   expect([ran.code, ran.output + ran.errors]).toEqual([code, expect.stringContaining(text)]);
 });
+
+test('a diff shows programs of one line, and a replay that passes says how to test a fix', async () => {
+  const write = (bug: number) =>
+    writeFileSync(
+      join(directory, 'short.mjs'),
+      `import { defineLab } from 'mqlab';
+async function consume({ consumer, store }, times) {
+  while (consumer.running) {
+    for (const record of await consumer.poll()) for (let n = 0; n < times; n++) await store.apply(record);
+    await consumer.commit();
+  }
+}
+export default defineLab({
+  records: [{ key: 'alice', value: 1 }],
+  faults: [],
+  checks: ['no-duplicates'],
+  bug: (context) => consume(context, ${bug}),
+  fix: (context) => consume(context, 1),
+});`,
+    );
+  write(2);
+  const ran = await lab('run short.mjs --target sim --runs 1 --json --out out');
+  expect(ran.code, ran.errors).toBe(0);
+  expect(read('out/my-labs/short.mjs.md')).toMatch(/^- .*consume\(context, 2\),\n\+ .*consume\(context, 1\),$/m);
+  const replay = jsonLines(ran.output)[0].replay.split('mqlab lab ')[1];
+  expect((await lab(replay)).output).not.toContain('run without --replay');
+
+  write(1);
+  const { output } = await lab(replay);
+  expect(output).toContain('run without --replay');
+  expect(output).not.toContain('raise --runs');
+  expect((await lab('run short.mjs --target sim --runs 1 --out out')).output).toContain('raise --runs');
+});

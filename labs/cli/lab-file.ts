@@ -97,7 +97,14 @@ export async function replayFile([file]: readonly string[], flags: RunFlags): Pr
   if (lab !== opened.lab.name) note(words.otherFile(lab));
   else if (clients !== undefined && clients !== used) note(words.otherClient(clients, used || 'mqlab'));
   else if (history !== undefined && !replayed.shown.historyHash.startsWith(history)) note(words.changed);
-  const result: UserLabResult = { title: opened.lab.title, setup, results: [replayed], skipped: [], needsReal: false };
+  const result: UserLabResult = {
+    title: opened.lab.title,
+    setup,
+    results: [replayed],
+    skipped: [],
+    needsReal: false,
+    isReplay: true,
+  };
   if (flags.json) sayJson(jsonOf(opened, replayed, language));
   else
     say(

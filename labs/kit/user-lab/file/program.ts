@@ -34,17 +34,15 @@ export class Program {
     this.sources = new Sources((each) => this.#compile(each), isStarterPath(path) ? process.cwd() : undefined);
   }
 
-  /** The lines of a function's body, as the user wrote them. */
+  /** The lines of a function as the user wrote them, without the two that only open and close a block body. */
   sourceOf(compiled: object): string | undefined {
     const text = String(compiled);
     const file = [...this.#files.values()].find(({ code }) => code?.includes(text));
     if (file === undefined) return undefined;
     const first = file.code!.slice(0, file.code!.indexOf(text)).split('\n').length;
     const last = first + text.split('\n').length - 1;
-    return file.source
-      .split('\n')
-      .slice(file.lineOf!(first), file.lineOf!(last) - 1)
-      .join('\n');
+    const lines = file.source.split('\n').slice(file.lineOf!(first) - 1, file.lineOf!(last));
+    return (/\n\s*\}$/.test(text) ? lines.slice(1, -1) : lines).join('\n');
   }
 
   /** The innermost `FILE:LINE` of the user's in the stack of an error. */

@@ -26,6 +26,7 @@ export interface UserLabResult {
   readonly lacked?: ReadonlyMap<TargetKind, readonly string[]>;
   /** The user asked for a real target, so the result is inconclusive without it. */
   readonly needsReal: boolean;
+  readonly isReplay?: boolean;
 }
 
 /** The expectation that a result contradicts. */
@@ -105,6 +106,10 @@ export function closingLines(result: UserLabResult, language: Language): string[
   const isLate = ({ shown }: SideResult): boolean => shown.isWaiting && shown.outcome.violations[0] === 'EFFECT-LOSS';
   const isRepaired = (each: SideResult): boolean =>
     surpriseOf(setup, each) === 'fail' && setup.applications[each.side]!.hasProducer && setup.faults.includes('crash');
+  const adviceFor = (each: SideResult): string[] => {
+    if (result.isReplay) return verdictOf(each) === 'pass' ? [words.onePlan] : [];
+    return surpriseOf(setup, each) === 'fail' ? [words.notFound(each.side)] : [];
+  };
   const usual = exitCodeOf(result) === EXIT_AS_EXPECTED ? words.asExpected : words.inconclusive;
   return [
     ...failuresOf(result).flatMap(({ side, shown }) =>
@@ -125,6 +130,7 @@ export function closingLines(result: UserLabResult, language: Language): string[
     ...skipped.map(({ side, reason, ms, names }) =>
       words.skipped[reason](side, names?.join(', ') ?? durationText(ms!)),
     ),
+    ...new Set(results.flatMap(adviceFor)),
     ...(surprises.length === 0 ? [usual] : new Set(surprises)),
   ];
 }

@@ -112,11 +112,14 @@ const en = {
     faults: (side, faults) => `${side} ran only in the simulator, because it needs the fault ${faults}.`,
     settings: (side, names) => `${side} was not repeated on your cluster, because mqlab cannot set ${names} there.`,
   } as Readonly<Record<'duration' | 'faults' | 'settings', (side: string, detail: string) => string>>,
+  notFound: (side: string) =>
+    `Look at one run of ${side}: can its records, settings and faults cause the bug? If so, raise --runs.`,
+  onePlan:
+    'A replay tests one plan. After a code change, the same bug may need another plan. To test a fix, run without --replay.',
   asExpected: 'As expected.',
   inconclusive: 'INCONCLUSIVE: see above.',
   unexpected: {
-    fail: (side: string) =>
-      `UNEXPECTED: ${side} should fail, but passes. Look at one of its runs: can its records, settings and faults cause the bug? If so, raise --runs.`,
+    fail: (side: string) => `UNEXPECTED: ${side} should fail, but passes.`,
     pass: (side: string) => `UNEXPECTED: ${side} should pass, but fails.`,
     stall: (side: string) => `UNEXPECTED: ${side} stalls. If that is the bug, add 'no-stall' to the checks.`,
     other: (side: string) => `UNEXPECTED: ${side} violates a check that "expect" does not list.`,
@@ -245,11 +248,13 @@ const zh: Words = {
     faults: (side, faults) => `${side} 只在模拟器里运行，因为它需要故障 ${faults}。`,
     settings: (side, names) => `${side} 没有在你的集群上重复，因为 mqlab 无法在那里设置 ${names}。`,
   },
+  notFound: (side) => `请查看 ${side} 的某一次运行，确认这些消息、参数和故障能触发问题。如果能，再调大 --runs。`,
+  onePlan:
+    '重放只运行一个故障计划。代码改动后，同一个问题可能要换一个计划才会出现。要验证修复，请去掉 --replay 再运行。',
   asExpected: '符合预期。',
   inconclusive: '无法判定，原因见上。',
   unexpected: {
-    fail: (side) =>
-      `不符合预期：${side} 本该出错，却通过了。请查看其中一次运行，确认这些消息、参数和故障能触发问题。如果能，再调大 --runs。`,
+    fail: (side) => `不符合预期：${side} 本该出错，却通过了。`,
     pass: (side) => `不符合预期：${side} 本该通过，却出错了。`,
     stall: (side) => `不符合预期：${side} 消费停滞。如果这正是要复现的问题，请在 checks 里加上 'no-stall'。`,
     other: (side) => `不符合预期：${side} 违反了 "expect" 没有列出的检查。`,
