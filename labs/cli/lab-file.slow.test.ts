@@ -20,6 +20,7 @@ test.each([
   const replayed = await lab(`${bug.replay.split('mqlab lab ')[1]} --json`);
   expect(jsonLines(replayed.output)).toMatchObject([{ verdict: 'violated', historyHash: bug.historyHash }]);
   expect(read(`out/my-labs/${name}.mjs.md`)).toMatch(/```diff\n.*^- .*^\+ /ms);
+  expect(read(`out/my-labs/${name}.mjs.md`)).not.toContain('async bug(');
 });
 
 test('lab new does not replace a file', async () => {

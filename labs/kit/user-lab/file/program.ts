@@ -42,7 +42,7 @@ export class Program {
     const first = file.code!.slice(0, file.code!.indexOf(text)).split('\n').length;
     const last = first + text.split('\n').length - 1;
     const lines = file.source.split('\n').slice(file.lineOf!(first) - 1, file.lineOf!(last));
-    return (/\n\s*\}$/.test(text) ? lines.slice(1, -1) : lines).join('\n');
+    return (/^\s*\}[,;]?\s*$/.test(lines.at(-1)!) ? lines.slice(1, -1) : lines).join('\n');
   }
 
   /** The innermost `FILE:LINE` of the user's in the stack of an error. */
