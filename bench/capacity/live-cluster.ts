@@ -106,12 +106,15 @@ export async function readLiveCluster(admin: Admin, sampleSeconds: number): Prom
       const bytes = { logBytes: sizes.get(key) ?? 0, sampledBytes: sampledBytes(key), retentionBytes };
       placed.push({ topic: name, index, leader, isr, replicas, ...bytes });
     }
+    const replicas = (partitions[0]?.replicas.length ?? 1) - (moving?.get(`${name}-0`)?.removingReplicas.length ?? 0);
     return {
       name,
       bytesPerSecond,
       recordBytes,
       peakFactor: 1,
-      replicas: (partitions[0]?.replicas.length ?? 1) - (moving?.get(`${name}-0`)?.removingReplicas.length ?? 0),
+      replicas,
+      // The broker's default also applies to topics that have fewer replicas.
+      minInSyncReplicas: Math.min(replicas, Number(setting(name, 'min.insync.replicas'))) || undefined,
       retentionSeconds: retention === Infinity ? 0 : retention,
       localRetentionSeconds: local === Infinity ? undefined : local,
       consumerGroups: groups.get(name) ?? 0,

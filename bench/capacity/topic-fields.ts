@@ -22,7 +22,7 @@ export const RATE_FIELDS = ['ingress', 'messagesPerSecond', 'messagesPerDay'] as
 
 export const TOPIC_FIELDS = [
   ...RATE_FIELDS,
-  ...['bytes', 'peak', 'peakFactor', 'replicas', 'partitions', 'compression', 'compressionRatio'],
+  ...['bytes', 'peak', 'peakFactor', 'replicas', 'minInsyncReplicas', 'partitions', 'compression', 'compressionRatio'],
   ...['retention', 'localRetention', 'retentionBytes', 'cleanupPolicy', 'keys', 'compactedSize'],
   ...['egress', 'consumerGroups', 'consumerMsPerRecord', 'producers', 'batchSize', 'linger', 'keyed'],
 ] as const;
@@ -38,6 +38,7 @@ export const NUMBER_LIMITS = {
   bytes: { min: 1, max: 100_000_000, whole: true, unit: 'bytes' },
   peakFactor: { min: 1, max: 100_000, unit: 'factor' },
   replicas: { min: 1, max: 100, whole: true, unit: 'factor' },
+  minInsyncReplicas: { min: 1, max: 100, whole: true },
   partitions: { min: 1, max: 1e6, whole: true },
   consumerGroups: { min: 0, max: 10_000, unit: 'factor' },
   consumerMsPerRecord: { min: 0.0001, max: 3_600_000, unit: 'ms' },
@@ -238,6 +239,16 @@ function retentionOf(texts: TopicTexts, recordBytes: number): Retention {
   };
 }
 
+/** Returns no field unless `min.insync.replicas` is given. */
+export function inSyncOf(texts: TopicTexts, replicas: number): Pick<TopicLoad, 'minInSyncReplicas'> {
+  const minInSyncReplicas = numberOf(texts, 'minInsyncReplicas');
+  if (minInSyncReplicas === undefined) return {};
+  if (minInSyncReplicas <= replicas) return { minInSyncReplicas };
+  throw new UsageError(
+    `--min-insync-replicas ${texts.minInsyncReplicas}: expected at most the replication factor (${replicas})`,
+  );
+}
+
 /** Returns how the producers batch. It also applies to a load that was read from a cluster. */
 export function batchingOf(texts: TopicTexts): Pick<TopicLoad, 'producers' | 'batchBytes' | 'lingerMs' | 'isKeyed'> {
   return {
@@ -257,12 +268,14 @@ export function topicOf(name: string, given: TopicTexts, mayBeIdle = false): Top
   const recordBytes = numberOf(texts, 'bytes') ?? PLAN_INPUTS.recordBytes;
   const [bytesPerSecond, peakFactor] = loadOf(texts, recordBytes, mayBeIdle);
   const retention = retentionOf(texts, recordBytes);
+  const replicas = numberOf(texts, 'replicas') ?? PLAN_INPUTS.replicas;
   return {
     name,
     bytesPerSecond,
     recordBytes,
     peakFactor,
-    replicas: numberOf(texts, 'replicas') ?? PLAN_INPUTS.replicas,
+    replicas,
+    ...inSyncOf(texts, replicas),
     ...retention,
     consumerGroups: groupsOf(texts, bytesPerSecond, recordBytes),
     consumerMsPerRecord: numberOf(texts, 'consumerMsPerRecord') ?? null,

@@ -11,6 +11,7 @@ const RATES = [...BY_USERS, ...BY_MESSAGES, '--ingress'];
 const OF_TOPICS = [
   ...['--bytes', '--replicas', '--partitions', '--consumer-groups', '--egress', '--compression', '--compression-ratio'],
   ...['--retention', '--retention-bytes', '--cleanup-policy', '--keys', '--compacted-size', '--consumer-ms-per-record'],
+  '--min-insync-replicas',
 ];
 
 const loadFlags = (): Flag[] => [
@@ -40,6 +41,9 @@ const topicFlags = (): Flag[] => [
     '--record-size',
   ),
   flag('--replicas <n>', 'Replication factor (default: 3)').also('--replication-factor'),
+  flag('--min-insync-replicas <n>', "The topic's min.insync.replicas (default: 2, or 1 with one replica)").also(
+    '--min-isr',
+  ),
   flag('--partitions <n>', 'Partitions of the topic (default: as many as the load needs)'),
   flag('--partition-throughput <rate>', 'Throughput of one partition, after compression (default: 10MB/s)'),
   flag('--retention <time>', 'Retention time, such as 3d, 1y or -1 for unlimited (default: 3d)'),

@@ -4,11 +4,11 @@ import { violationsOf } from '../providers/limits.ts';
 import { providerOfHardware } from '../providers/providers.ts';
 import type { Alternative } from './alternatives.ts';
 import { type Usage, usageOf } from './constraints.ts';
-import { demandOf } from './demand.ts';
+import { demandOf, minIsrOf } from './demand.ts';
 import { optimize, type SearchSpace } from './optimize.ts';
 import type { Hardware, Question } from './question.ts';
 import { type ClusterPlan, sizeCluster } from './size-cluster.ts';
-import { replicasForWrites, writeStopWarning } from './write-stop.ts';
+import { replicasForWrites, stopsWrites, writeStopWarning } from './write-stop.ts';
 
 export interface Proposal {
   readonly question: Question;
@@ -85,11 +85,9 @@ export function cpuOverloadWith(changed: Question, { brokers, constraints }: Clu
 /** Returns null if the tolerated failure does not stop writes. */
 export function withEnoughReplicas(question: Question, space: SearchSpace | null): Proposal | null {
   if (writeStopWarning(question) === null) return null;
-  const needed = replicasForWrites(question);
-  const topics = question.topics.map((each) => ({
-    ...each,
-    replicas: each.replicas > 1 ? Math.max(each.replicas, needed) : 1,
-  }));
+  const topics = question.topics.map((each) =>
+    stopsWrites(question, each) ? { ...each, replicas: replicasForWrites(question, minIsrOf(each)) } : each,
+  );
   return proposalFor({ ...question, topics }, space);
 }
 

@@ -5,8 +5,9 @@
  */
 import { type Demand, demandOf, demandOn, type Spread } from './demand.ts';
 import type { Hardware, Question } from './question.ts';
+import { replicasForWrites } from './write-stop.ts';
 
-export { partitionsOf } from './demand.ts';
+export { minIsr, partitionsOf } from './demand.ts';
 
 export const CONSTRAINT_NAMES = [
   'disk-size',
@@ -52,10 +53,6 @@ export function usableLink({ hardware, linkEfficiency }: Question): number {
   return hardware.networkBytesPerSecond * linkEfficiency;
 }
 
-export function minIsr(replicas: number): number {
-  return Math.min(2, replicas);
-}
-
 export function failedOf({ tolerate, zones }: Question, brokers: number): number {
   return tolerate === 'zone' ? Math.ceil(brokers / zones) : tolerate;
 }
@@ -77,9 +74,8 @@ export function diskReadsOf(question: Question, { peak }: Demand, survivors: num
   return needed <= available ? 0 : peak.oneGroupReads * (1 - available / needed);
 }
 
-function brokersForAvailability({ tolerate, zones }: Question, replicas: number): number {
-  const isr = minIsr(replicas);
-  return Math.max(replicas, tolerate === 'zone' ? Math.ceil((isr * zones) / (zones - 1)) : isr + tolerate);
+function brokersForAvailability(question: Question, { replicas, minInSyncReplicas }: Demand): number {
+  return Math.max(replicas, replicasForWrites(question, minInSyncReplicas));
 }
 
 export function usageOf(name: ConstraintName, question: Question, given: Demand, brokers: number): Usage {
@@ -113,7 +109,7 @@ export function usageOf(name: ConstraintName, question: Question, given: Demand,
     case 'partitions':
       return usage(Math.ceil(all.partitionReplicas / brokers), hardware.partitionsMax, 'count', 1);
     case 'availability':
-      return usage(brokersForAvailability(question, all.replicas), brokers, 'count', 1);
+      return usage(brokersForAvailability(question, all), brokers, 'count', 1);
   }
   // #end
 }

@@ -66,6 +66,8 @@ export interface Demand {
   readonly tieredBytes: number;
   /** The highest replication factor. */
   readonly replicas: number;
+  /** The highest `min.insync.replicas`. */
+  readonly minInSyncReplicas: number;
   /** Set by `demandOn`. */
   readonly spreadFrom?: Demand;
 }
@@ -88,6 +90,14 @@ export function roundUp(value: number): number {
 }
 
 export { sum };
+
+export function minIsr(replicas: number): number {
+  return Math.min(2, replicas);
+}
+
+export function minIsrOf({ minInSyncReplicas, replicas }: TopicLoad): number {
+  return minInSyncReplicas ?? minIsr(replicas);
+}
 
 export function isTiered({ localRetentionSeconds, retentionSeconds }: TopicLoad): boolean {
   return localRetentionSeconds !== undefined && localRetentionSeconds < retentionSeconds;
@@ -244,6 +254,7 @@ export function demandOf(question: Question): Demand {
       isTiered(topic) ? keptBytes(topic, diskRatio, topic.retentionSeconds) : 0,
     ),
     replicas: topics.reduce((most, { topic }) => Math.max(most, topic.replicas), 1),
+    minInSyncReplicas: topics.reduce((most, { topic }) => Math.max(most, minIsrOf(topic)), 1),
   };
 }
 

@@ -15,7 +15,7 @@ const FORMULAS: Readonly<Record<ConstraintName, string>> = {
   network: 'max(network in, network out) ≤ target × link speed × link efficiency',
   cpu: 'needed cores / surviving brokers ≤ target × cores',
   partitions: 'partitions × replicas / brokers ≤ the limit per broker',
-  availability: 'brokers ≥ replicas, and surviving brokers ≥ min(2, replicas)',
+  availability: 'brokers ≥ replicas, and surviving brokers ≥ min.insync.replicas',
 };
 
 const RATED = "peak ingress and peak egress / brokers ≤ target × the provider's rating";

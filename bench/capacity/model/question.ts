@@ -9,6 +9,8 @@ export interface TopicLoad {
   /** The peak rate divided by the average. */
   readonly peakFactor: number;
   readonly replicas: number;
+  /** `min.insync.replicas`, at most `replicas`. Default: 2, or 1 with one replica. */
+  readonly minInSyncReplicas?: number | undefined;
   readonly retentionSeconds: number;
   /** With tiered storage, how long data stays on the brokers. */
   readonly localRetentionSeconds?: number | undefined;

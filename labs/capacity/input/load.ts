@@ -6,7 +6,7 @@ import { withoutCredentials, withWarnings } from '@mqlab/bench/capacity/promethe
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { type ObservedTopic, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
 import { withTieredStorage } from '@mqlab/bench/capacity/providers/limits.ts';
-import { batchingOf, topicOf } from '@mqlab/bench/capacity/topic-fields.ts';
+import { batchingOf, inSyncOf, topicOf } from '@mqlab/bench/capacity/topic-fields.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -92,7 +92,8 @@ async function fromCluster(flags: QuestionFlags): Promise<Load> {
 
 /** A flag replaces what the metrics say. */
 async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Load> {
-  const defaults = topicOf('', { ...flags, ingress: '1MB/s' });
+  const { minInsyncReplicas: _, ...others } = flags;
+  const defaults = topicOf('', { ...others, ingress: '1MB/s' });
   const period = durationSeconds('--period', flags.period ?? '7d');
   const [observed, warnings] = await withWarnings(address, (query) => {
     note(`Querying ${withoutCredentials(address)}`);
@@ -101,9 +102,13 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
   const doubts = warnings
     .slice(0, 1)
     .map((text) => `The metrics are incomplete, so this plan may be too small. Prometheus warns: ${text}.`);
+  const replicasOf = (each: ObservedTopic): number =>
+    flags.replicas === undefined ? (each.replicas ?? defaults.replicas) : defaults.replicas;
+  const replicasMax = observed.topics.reduce((most, each) => Math.max(most, replicasOf(each)), 1);
+  const { minInSyncReplicas } = inSyncOf(flags, replicasMax);
   const topics = observed.topics.map((each): TopicLoad => {
     const { name, bytesIn, messagesIn = 0 } = each;
-    const seen = (field: 'peakFactor' | 'replicas' | 'consumerGroups' | 'partitions'): number | undefined =>
+    const seen = (field: 'peakFactor' | 'consumerGroups' | 'partitions'): number | undefined =>
       flags[field] === undefined ? (each[field] ?? defaults[field]) : defaults[field];
     return {
       ...defaults,
@@ -111,7 +116,8 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
       bytesPerSecond: bytesIn ?? messagesIn * defaults.recordBytes,
       ...(bytesIn !== undefined && { diskRatio: 1, compressionRatio: undefined }),
       ...(bytesIn && messagesIn ? { recordBytes: bytesIn / messagesIn } : {}),
-      ...{ peakFactor: seen('peakFactor')!, replicas: seen('replicas')!, consumerGroups: seen('consumerGroups')! },
+      ...{ peakFactor: seen('peakFactor')!, replicas: replicasOf(each), consumerGroups: seen('consumerGroups')! },
+      ...(minInSyncReplicas && { minInSyncReplicas: Math.min(minInSyncReplicas, replicasOf(each)) }),
       partitions: seen('partitions'),
     };
   });

@@ -3,7 +3,7 @@
 import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/batching.ts';
 import { cpuScaleOf } from '@mqlab/bench/capacity/cpu/limit/limit-model.ts';
 import { partitionsOf } from '@mqlab/bench/capacity/model/constraints.ts';
-import { isTiered } from '@mqlab/bench/capacity/model/demand.ts';
+import { isTiered, minIsrOf } from '@mqlab/bench/capacity/model/demand.ts';
 import { groupOf } from '@mqlab/bench/capacity/model/recovery.ts';
 import type { PlanSection } from '@mqlab/bench/capacity/plan.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
@@ -79,7 +79,17 @@ export function inputTables({ question, plan }: Answer): InputTable[] {
   return [
     {
       title: 'Topics',
-      head: ['Topic', 'Average', 'Peak factor', 'Message', 'Compression', 'Replicas', 'Groups', 'Processing time'],
+      head: [
+        'Topic',
+        'Average',
+        'Peak factor',
+        'Message',
+        'Compression',
+        'Replicas',
+        'Min ISR',
+        'Groups',
+        'Processing time',
+      ],
       rows: topics.map(({ topic }) => [
         topic.name,
         rate(topic.bytesPerSecond),
@@ -87,6 +97,7 @@ export function inputTables({ question, plan }: Answer): InputTable[] {
         `${formatNumber(topic.recordBytes)} B`,
         compressionText(topic),
         formatNumber(topic.replicas),
+        formatNumber(minIsrOf(topic)),
         formatNumber(topic.consumerGroups),
         topic.consumerMsPerRecord === null ? '–' : `${topic.consumerMsPerRecord} ms`,
       ]),

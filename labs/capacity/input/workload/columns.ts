@@ -52,6 +52,7 @@ const SYNONYMS: Readonly<Partial<Record<Field, string>>> = {
   peak: 'peak(ingress|throughput|rate|write|in)|max(ingress|throughput)|峰值(流量|写入)?',
   peakFactor: 'peak(ratio|multiplier|(to)?(avg|average)(ratio)?)|burstfactor|峰均比|峰值(系数|倍数)',
   replicas: `replica(tion)?factor|replication|rf|${counted('replicas?|copies')}|副本(数|因子)?`,
+  minInsyncReplicas: 'min(imum)?(isrs?|insync(replicas?)?)|最[小少]同步副本数?',
   partitions: `${counted('partitions?')}|分区数?`,
   compression: 'compression(type|codec)|codec|压缩(算法|方式)?',
   compressionRatio: '压缩比',
@@ -150,7 +151,7 @@ export function isRemark(name: string): boolean {
 
 const OTHER_TOPIC_CONFIG = new RegExp(
   `^(${[
-    'min.(insync|cleanable|compaction)..+|max.(message.bytes|compaction..+)|message.(timestamp|format|downconversion)..+',
+    'min.(cleanable|compaction)..+|max.(message.bytes|compaction..+)|message.(timestamp|format|downconversion)..+',
     '(segment|flush|index|unclean|remote|confluent)..+|(leader|follower).replication..+|preallocate',
     'delete.retention.ms|file.delete.delay.ms|compression..+.level|local.retention.bytes',
   ].join('|')})$`,

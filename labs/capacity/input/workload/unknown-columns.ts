@@ -7,6 +7,7 @@ import { wordsOf } from './columns.ts';
 const HINTS: readonly (readonly [words: string, name: string])[] = [
   ['local tiered hot 本地 分层', 'Local retention (hours)'],
   ['retention retain keep kept ttl expiry expire history days hours 保留 保存 过期', 'Retention (days)'],
+  ['insync isr', 'Min insync replicas'],
   ['replication replicas copies rf 副本', 'Replicas'],
   ['peak burst spike 峰', 'Peak factor" or "Peak (MB/s)'],
   ['compression compressed codec 压缩', 'Compression" or "Compression ratio'],

@@ -87,7 +87,9 @@ test.each([
   ['Avg size (KB)', '2', { recordBytes: 2000 }],
   ['Mean Length (bytes)', '200', { recordBytes: 200 }],
   ['平均大小（KB）', '2', { recordBytes: 2000 }],
-  ['min.insync.replicas,segment.bytes', '2,1000000', { replicas: 3, recordBytes: 1024 }],
+  ['min.insync.replicas,segment.bytes', '2,1000000', { replicas: 3, minInSyncReplicas: 2, recordBytes: 1024 }],
+  ['Min ISR', '1', { replicas: 3, minInSyncReplicas: 1 }],
+  ['Min. in-sync replicas', '3', { replicas: 3, minInSyncReplicas: 3 }],
   ['Compr.', 'zstd', { compression: 'zstd' }],
   ['Cons. Grps', '4', { consumerGroups: 4 }],
   ['# Consumers', '4', { consumerGroups: 4 }],
@@ -178,7 +180,7 @@ test.each(['config', 'configs', 'topicConfig'])(
   (key) => {
     const used =
       'retention.ms: 86400000, retention.bytes: 5000000000, local.retention.ms: 3600000, compression.type: zstd';
-    const unused = 'min.insync.replicas: 2, segment.bytes: 1073741824, delete.retention.ms: 1, max.message.bytes: 9';
+    const unused = 'segment.bytes: 1073741824, delete.retention.ms: 1, max.message.bytes: 9';
     const unset = 'compression.type: producer, local.retention.ms: -2, retention.bytes: -1, retention.ms: -1';
     const untiered = 'remote.storage.enable: false, local.retention.ms: 3600000, cleanup.policy: "compact,delete"';
     const rows = [`${used}, ${unused}`, unset, untiered].map(
@@ -196,7 +198,7 @@ test.each(['config', 'configs', 'topicConfig'])(
       { isUnlimited: true, retentionBytes: undefined, localRetentionSeconds: undefined, compression: 'none' },
       { localRetentionSeconds: undefined, isKeyed: true },
     ]);
-    expect(notes.join()).toMatch(/Ignored .*"min.insync.replicas", "segment.bytes", "delete.retention.ms"/);
+    expect(notes.join()).toMatch(/Ignored .*"segment.bytes", "delete.retention.ms"/);
     expect(() => read('a.yaml', `- {name: a, ingress: 1MB/s, ${key}: {retension.ms: 1}}`)).toThrow(
       `topics.0.${key}.retension.ms`,
     );

@@ -62,7 +62,7 @@ export const HEADLINES: Messages = {
 
   "The failure can leave {n} of a partition's {n} replicas": '故障后，分区的{1}个副本可能只剩{0}个',
   "The failure can leave {n} of a partition's {n} replicas in {@}": '故障后，{2}的{1}个副本可能只剩{0}个',
-  'With min.insync.replicas=2, writes to it stop': '在 min.insync.replicas=2 时，该分区将无法写入',
+  'With min.insync.replicas={n}, writes to it stop': '在 min.insync.replicas={0} 时，该分区将无法写入',
   'A replication factor of {n} keeps writes going': '副本数设为{0}才能继续写入',
 
   '{*}, or as few as {n} if a load test shows that CPU allows it': '{0}；如果压测证明 CPU 够用，最少{1}台即可',
