@@ -142,7 +142,7 @@ test('a cluster at its limit has no headroom, and its partitions are counted as 
 test('the report leads with the order and its cost, and its numbers can be checked', async () => {
   const answer = await answerOf({ provider: 'gcp', tls: true, optimize: true, workload: sheet(2) });
   const report = capacityReport(answer).get('capacity-plan.md')!;
-  expect(report).toMatch(/\*\*\n\n- \*\*Order:.*\*\*Cost:.*\*\*Cost per year:.*least certain/s);
+  expect(report).toMatch(/\*\*\n\nThe assumed [^\n]*\n\n- \*\*Order:.*\*\*Cost:.*\*\*Cost per year:.*least certain/s);
   expect(report).toContain(dollars(Math.round(answer.plan.cost.total!) * 12));
   expect(report).toContain('2 × ⌈75 MB/s at peak × 3 replicas / 100 MB/s⌉ + 1 gives 7 brokers');
   expect(report).toMatch(/disk size per broker \|.*\| derived \|/);

@@ -28,6 +28,7 @@ import { hasTopics, isLive, type Load, loadOf } from './input/load.ts';
 import { hasRate, inputsOf, policyOf, type QuestionFlags } from './input/question.ts';
 import { tieringNotes } from './optimize.ts';
 import type { Answer, Outcome } from './result.ts';
+import { sensitivityOf, type VariantOf } from './sensitivity.ts';
 import { atMaximum, type Sizing, sizingOf, withEnoughPartitions, withoutPartitionLimit } from './sizing.ts';
 
 export { jsonOf } from './output/json.ts';
@@ -49,7 +50,8 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
   const needsLoad = (['optimize', 'growth', 'egress'] as const).find((name) => flags[name] !== undefined);
   if (isMaximum && needsLoad !== undefined)
     throw new UsageError(`--${needsLoad} with --brokers needs a load, such as --ingress 100MB/s`);
-  const load = await loadOf(isMaximum ? { ...flags, ingress: '1MB/s' } : flags, chosen.hardware);
+  const loadFlags = isMaximum ? { ...flags, ingress: '1MB/s' } : flags;
+  const load = await loadOf(loadFlags, chosen.hardware);
   const cluster = keepsCluster ? load.cluster : undefined;
   const brokers = askedBrokers ?? cluster?.brokers;
   const liveDisk = flags.diskSize === undefined && !chosen.hardware.rated ? (cluster?.diskBytes ?? null) : null;
@@ -147,6 +149,7 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
   const answer: Answer = {
     ...result,
     balance: null,
+    sensitivity: null,
     repartitioned: null,
     advice: adviceOf(result, today, space, optimized?.alternatives ?? []),
     inputs,
@@ -159,7 +162,18 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
     limits: [...violations.map(({ message }) => message), ...notes, ...MODEL_LIMITS, ...cpu.method],
   };
   const even = { ...answer, repartitioned: enough && withSizing(answer, enough, cluster !== undefined) };
-  return distribution === null ? even : withFullest(even, assessFullest(question, plan, distribution, today));
+  const judged = distribution === null ? even : withFullest(even, assessFullest(question, plan, distribution, today));
+  const variantOf: VariantOf = (change, topics) => {
+    const other = hardwareOf({ ...flags, ...change }, keepsCluster, chosen.catalog);
+    const machine = diskBytes === null ? other.hardware : { ...other.hardware, diskBytes };
+    const changed = { ...today, ...policyOf(change), topics, hardware: machine };
+    return {
+      question: questionAt(changed, growth ?? 1, horizonSeconds),
+      space: { ...other.space, brokers },
+      distribution: distribution && distributionOf(load, brokers, other.hardware, liveDisk !== null),
+    };
+  };
+  return { ...judged, sensitivity: sensitivityOf(judged, loadFlags, load, variantOf) };
 }
 
 /** Advice on machines and partitions stays that for an even spread. */

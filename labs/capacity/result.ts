@@ -52,6 +52,25 @@ export type Assumed =
   | 'partitionsMax'
   | 'partitionBytesPerSecond';
 
+/** The result with one end of a plausible range. */
+export interface RangeEnd {
+  /** The words to add to the command. Empty for the absence of a switch. */
+  readonly flags: readonly string[];
+  readonly brokers: number;
+  /** Null for given machines that carry the load, or if the price is unknown. */
+  readonly dollarsPerMonth: number | null;
+  /** The average load that given machines sustain, and its ratio to the given load. Otherwise null. */
+  readonly bytesPerSecond: number | null;
+  readonly headroom: number | null;
+}
+
+/** The assumed input that moves the result most. */
+export interface Sensitivity {
+  readonly input: string;
+  readonly flag: string;
+  readonly ends: readonly [RangeEnd, RangeEnd];
+}
+
 /** The part of an answer that changes with the partition counts. */
 export type Outcome = Pick<
   Answer,
@@ -65,7 +84,7 @@ export interface Answer {
   readonly plan: ClusterPlan;
   /** Null if the plan assumes an even spread. Otherwise, its constraints and headroom are the fullest broker's. */
   readonly balance: Balance | null;
-  /** The constraint that sets the number of brokers. It differs from the bottleneck if a disk was sized to fit. */
+  /** The constraint that sets the number of brokers. It differs from `plan.bottleneck` if a disk was sized to fit. */
   readonly sizedBy: ConstraintName;
   /** The limits of the provider that the plan breaks. */
   readonly violations: readonly Violation[];
@@ -75,6 +94,8 @@ export interface Answer {
   readonly isVolumeFitted: boolean;
   /** The values that neither the user nor the optimizer chose. */
   readonly assumed: readonly Assumed[];
+  /** Null if no assumed input moves the result. */
+  readonly sensitivity: Sensitivity | null;
   /** Null without `--optimize`. */
   readonly alternatives: readonly Alternative[] | null;
   /** What `--optimize` would choose, if that is this plan, costs less, or replaces one that cannot be ordered. */

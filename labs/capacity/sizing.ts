@@ -32,7 +32,7 @@ export function sizingOf(given: Question, { flags, asked, isOpen }: Choices): Si
   const optimized = flags.optimize ? optimizedOf(flags, given, space) : offer;
   const question = optimized === null ? given : { ...given, hardware: optimized.cheapest.hardware };
   const plan = planOf(question, asked.brokers ?? optimized?.cheapest.brokers);
-  const sizedBy = optimized === null ? neediestOf(plan) : bottleneckOf(question, space);
+  const sizedBy = optimized === null ? neediestOf(plan) : bottleneckOf(question, space, plan.brokers);
   return { question, plan, sizedBy, space, optimized };
 }
 

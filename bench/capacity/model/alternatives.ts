@@ -4,10 +4,11 @@
  */
 import { withTieredStorage } from '../providers/limits.ts';
 import { PROVIDERS, providerOfHardware } from '../providers/providers.ts';
+import { throughputMax, withVolume } from '../providers/volume.ts';
 import type { ConstraintName } from './constraints.ts';
 import { type Configuration, optimize, type SearchSpace } from './optimize.ts';
 import type { Question } from './question.ts';
-import { assessCluster, type ClusterPlan, sizeCluster } from './size-cluster.ts';
+import { assessCluster, type ClusterPlan, countBrokers } from './size-cluster.ts';
 
 export type DesignChange = 'tiered-storage' | 'follower-fetching' | 'provider';
 
@@ -55,13 +56,20 @@ function designsOf(question: Question, space: SearchSpace, isProviderOpen: boole
   return designs;
 }
 
-function assessed(changes: readonly DesignChange[], design: Question, each: Configuration): Alternative {
+function assessed(
+  changes: readonly DesignChange[],
+  design: Question,
+  space: SearchSpace,
+  each: Configuration,
+): Alternative {
   const asked = { ...design, hardware: each.hardware };
-  return { changes, question: asked, plan: assessCluster(asked, each.brokers, HEADROOM_PRECISION) };
+  const plan = assessCluster(asked, each.brokers, HEADROOM_PRECISION);
+  const bottleneck = space.brokers === undefined ? bottleneckOf(asked, space, each.brokers) : plan.bottleneck;
+  return { changes, question: asked, plan: { ...plan, bottleneck } };
 }
 
-function runnersUp(question: Question, others: readonly Configuration[]): Alternative[] {
-  return others.slice(0, RUNNERS_UP).map((each) => assessed([], question, each));
+function runnersUp(question: Question, space: SearchSpace, others: readonly Configuration[]): Alternative[] {
+  return others.slice(0, RUNNERS_UP).map((each) => assessed([], question, space, each));
 }
 
 /**
@@ -75,7 +83,7 @@ export function optimizeDesigns(question: Question, space: SearchSpace, isProvid
   const ifCheaper = ([changes, design, within]: Design, than: number) => {
     const [best] = optimize(design, within);
     const saves = best !== undefined && best.dollarsPerMonth < than * (1 - SAVING_MIN);
-    return saves ? [{ design, within, alternative: assessed(changes, design, best) }] : [];
+    return saves ? [{ design, within, alternative: assessed(changes, design, within, best) }] : [];
   };
   const designs = designsOf(question, space, isProviderOpen)
     .flatMap((design) => ifCheaper(design, cheapest.dollarsPerMonth))
@@ -87,7 +95,16 @@ export function optimizeDesigns(question: Question, space: SearchSpace, isProvid
     const both: Design = [changes, { ...storage.design, fetchFromFollower: true }, storage.within];
     designs.push(...ifCheaper(both, designs[0]!.alternative.plan.cost.total!));
   }
-  return { cheapest, alternatives: [...runnersUp(question, others), ...designs.map(({ alternative }) => alternative)] };
+  return {
+    cheapest,
+    alternatives: [...runnersUp(question, space, others), ...designs.map(({ alternative }) => alternative)],
+  };
+}
+
+/** The given space, and the wider ones to search if it has no cluster. */
+export function searchSpacesOf(given: SearchSpace): SearchSpace[] {
+  const beyondQuota = { ...given, ignoresQuota: true };
+  return [given, beyondQuota, { ...beyondQuota, ignoresSkew: true }];
 }
 
 /**
@@ -98,18 +115,28 @@ export function closestOffer(
   question: Question,
   given: SearchSpace,
 ): (Optimized & { readonly space: SearchSpace }) | null {
-  const beyondQuota = { ...given, ignoresQuota: true };
-  for (const space of [given, beyondQuota, { ...beyondQuota, ignoresSkew: true }]) {
+  for (const space of searchSpacesOf(given)) {
     const [cheapest, ...others] = optimize(question, space, false);
-    if (cheapest !== undefined) return { cheapest, alternatives: runnersUp(question, others), space };
+    if (cheapest !== undefined) return { cheapest, alternatives: runnersUp(question, space, others), space };
   }
   return null;
 }
 
-/** An optimized disk is always as full as it may be. It sets the number of brokers only if it cannot be larger. */
-export function bottleneckOf(question: Question, space: SearchSpace): ConstraintName {
+/**
+ * An optimized disk is always as full as it may be. It sets the number of brokers only if it cannot be larger. Its
+ * provisioned throughput does so only if a faster disk would save brokers, or cannot be ordered.
+ *
+ * @param chosen The brokers that the optimizer chose. It adds some if given partition counts overfill a disk.
+ */
+export function bottleneckOf(question: Question, space: SearchSpace, chosen = 0): ConstraintName {
   const { hardware } = question;
   const volume = hardware.hasLocalDisk ? null : providerOfHardware(hardware)?.volume;
   const diskBytes = space.diskBytes ?? volume?.bytesMax ?? hardware.diskBytes;
-  return sizeCluster({ ...question, hardware: { ...hardware, diskBytes } }, 1).bottleneck;
+  if (volume?.provisioned && space.diskBytesPerSecond === undefined && chosen > 0) {
+    const fastest = withVolume(hardware, volume, diskBytes, throughputMax(hardware, volume, diskBytes));
+    const count = countBrokers({ ...question, hardware: fastest });
+    if (count.brokers === chosen) return count.bottleneck;
+  }
+  const { brokers, bottleneck } = countBrokers({ ...question, hardware: { ...hardware, diskBytes } });
+  return space.brokers === undefined && chosen > brokers ? 'disk-size' : bottleneck;
 }

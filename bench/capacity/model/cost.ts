@@ -1,6 +1,6 @@
 /** The monthly bill of a cluster at on-demand prices. */
 import { GIB } from '../providers/volume.ts';
-import { type Demand, sum } from './demand.ts';
+import { type Demand, sum, sumOfTopics } from './demand.ts';
 import type { Question } from './question.ts';
 
 /** US dollars per month. */
@@ -26,7 +26,7 @@ export const CONTROLLERS = 3;
 
 /** Managed storage bills one copy of the data, and a volume its whole size. */
 function billedBytes({ hardware }: Question, { topics }: Demand, brokers: number): number {
-  if (hardware.rated !== undefined) return sum(topics, (each) => each.localBytes);
+  if (hardware.rated !== undefined) return sumOfTopics(topics, (each) => each.localBytes);
   return hardware.hasLocalDisk ? 0 : brokers * hardware.diskBytes;
 }
 

@@ -91,6 +91,12 @@ export function roundUp(value: number): number {
 
 export { sum };
 
+export function sumOfTopics(topics: readonly TopicDemand[], of: (each: TopicDemand) => number): number {
+  let total = 0;
+  for (const each of topics) total += of(each) * (each.topic.copies ?? 1);
+  return total;
+}
+
 export function minIsr(replicas: number): number {
   return Math.min(2, replicas);
 }
@@ -191,7 +197,7 @@ function topicDemands(question: Question): TopicDemand[] {
   const stored = ({ topic, localBytes }: TopicDemand): number => localBytes * topic.replicas;
   for (const share of [traffic, stored]) {
     // The tolerance keeps a share that is exactly at the threshold on the same side when the load is scaled.
-    const threshold = sum(topics, share) * MAJOR_SHARE * (1 - 1e-9);
+    const threshold = sumOfTopics(topics, share) * MAJOR_SHARE * (1 - 1e-9);
     for (const each of topics) each.isMajor ||= share(each) > threshold;
   }
   if (topics.length > 0) topics.reduce((best, each) => (traffic(each) > traffic(best) ? each : best)).isMajor = true;
@@ -209,8 +215,8 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
   const scale = cpuScaleOf(question);
   for (const each of topics) {
     const { topic, diskRatio } = each;
-    const { replicas, consumerGroups } = topic;
-    const rate = topic.bytesPerSecond * (isPeak ? topic.peakFactor : 1) * diskRatio;
+    const { replicas, consumerGroups, copies = 1 } = topic;
+    const rate = copies * topic.bytesPerSecond * (isPeak ? topic.peakFactor : 1) * diskRatio;
     // Rack-aware placement assigns the replicas to the zones in turn, starting at the leader's.
     const remoteFollowers = replicas - Math.ceil(replicas / zones);
     const withoutReplica = fetchFromFollower ? Math.max(0, zones - replicas) / zones : elsewhere;
@@ -223,7 +229,7 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
     total.crossZoneReplication += rate * remoteFollowers;
     // The cleaner works in the background, so it follows the average load.
     if (topic.compactedBytes !== undefined)
-      total.compaction += topic.bytesPerSecond * diskRatio * replicas * CLEANER_BYTES_PER_BYTE;
+      total.compaction += copies * topic.bytesPerSecond * diskRatio * replicas * CLEANER_BYTES_PER_BYTE;
     if (topic.isKeyed) continue;
     const { requests, followerFetches, cores } = cpuOfTopic(each, question.tls, isPeak, 1);
     total.followerFetches += followerFetches;
@@ -234,7 +240,7 @@ function trafficOf(topics: readonly TopicDemand[], question: Question, isPeak: b
 }
 
 function expiredBytesOf(topics: readonly TopicDemand[], question: Question, brokers: number): number {
-  return sum(topics, (each) => {
+  return sumOfTopics(topics, (each) => {
     const { bytesPerSecond, replicas, segmentBytes = question.segmentBytes } = each.topic;
     const written = bytesPerSecond * each.diskRatio * SEGMENT_SECONDS;
     return Math.min(partitionsOf(each, brokers) * segmentBytes, written) * replicas;
@@ -247,10 +253,10 @@ export function demandOf(question: Question): Demand {
     topics,
     average: trafficOf(topics, question, false),
     peak: trafficOf(topics, question, true),
-    retainedBytes: sum(topics, (each) => each.localBytes * each.topic.replicas),
+    retainedBytes: sumOfTopics(topics, (each) => each.localBytes * each.topic.replicas),
     expiredBytes: expiredBytesOf(topics, question, 1),
     // Tiered storage holds one copy of every closed segment, also of those that are still on the brokers.
-    tieredBytes: sum(topics, ({ topic, diskRatio }) =>
+    tieredBytes: sumOfTopics(topics, ({ topic, diskRatio }) =>
       isTiered(topic) ? keptBytes(topic, diskRatio, topic.retentionSeconds) : 0,
     ),
     replicas: topics.reduce((most, { topic }) => Math.max(most, topic.replicas), 1),
@@ -294,7 +300,7 @@ export function demandOn(question: Question, given: Demand, brokers: number, sur
       usedCores += cpu.cores * scale;
     }
     usedCores -= coresSavedByCombining(question, followerFetches, leaders);
-    const cores = sum(demand.topics, (each) => limitCoresOf(each, question, isPeak, leaders)) * scale;
+    const cores = sumOfTopics(demand.topics, (each) => limitCoresOf(each, question, isPeak, leaders)) * scale;
     return { ...traffic, requests, followerFetches, cores, usedCores };
   };
   let average: Traffic | undefined;
@@ -307,7 +313,7 @@ export function demandOn(question: Question, given: Demand, brokers: number, sur
     },
     peak: onLeaders(demand.peak, true, survivors),
     expiredBytes: expiredBytesOf(demand.topics, question, brokers),
-    partitionReplicas: sum(demand.topics, (each) => partitionsOf(each, brokers) * each.topic.replicas),
+    partitionReplicas: sumOfTopics(demand.topics, (each) => partitionsOf(each, brokers) * each.topic.replicas),
     spreadFrom: demand,
   };
   known.set(key, spread);

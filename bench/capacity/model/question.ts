@@ -40,6 +40,8 @@ export interface TopicLoad {
   readonly lingerMs?: number | undefined;
   /** Keys spread a producer's records over all partitions, which makes batches smaller. Default: false. */
   readonly isKeyed?: boolean | undefined;
+  /** In a sample of a workload, the equal topics that this one stands for. Only broker counts and costs use it. */
+  readonly copies?: number | undefined;
 }
 
 /** One broker. */

@@ -13,6 +13,7 @@ import {
 } from './constraints.ts';
 import { type Cost, costOf } from './cost.ts';
 import { type Demand, demandOf, sum } from './demand.ts';
+import { minimumOf } from './minimum.ts';
 import { type Question, scaled } from './question.ts';
 import { drainByBrokersOf, drainOf, type Recovery, rebuildOf } from './recovery.ts';
 import { boundaryOf, smallestWhere } from './search.ts';
@@ -35,7 +36,10 @@ export interface ClusterPlan {
   readonly brokers: number;
   /** The brokers that are left after the tolerated failure. */
   readonly survivors: number;
-  /** The constraint that needs the most brokers. For a given cluster, the first to fail as the load grows. */
+  /**
+   * The constraint that sets the number of brokers. It is `availability` if the load fits on fewer brokers than the
+   * minimum for the zones, the replicas and the failure. For a given cluster, it is the first to fail as the load grows.
+   */
   readonly bottleneck: ConstraintName;
   readonly constraints: readonly Constraint[];
   /** The constraints on given partition counts. No number of brokers satisfies one that does not hold. */
@@ -65,17 +69,24 @@ const BROKERS_MAX = 2 ** 50;
  * const { brokers, bottleneck } = sizeCluster({ ...DEFAULT_POLICY, topics, hardware, prices, constants });
  */
 export function sizeCluster(question: Question, precision?: number): ClusterPlan {
+  const { brokers, bottleneck } = countBrokers(question);
+  return { ...assessCluster(question, brokers, precision), bottleneck };
+}
+
+/** Returns only the size and the bottleneck of `sizeCluster`, which is much faster. */
+export function countBrokers(question: Question): Pick<ClusterPlan, 'brokers' | 'bottleneck'> {
   checkZones(question);
   const demand = demandOf(question);
-  const needed = Math.max(...CONSTRAINT_NAMES.map((name) => fewestBrokers(name, question, demand)));
-  const plan = assessCluster(question, Math.ceil(needed / question.zones) * question.zones, precision);
-  // In a tie, a resource is the better explanation than availability.
-  const pressure = ({ name, utilization, limit }: Constraint): number =>
-    name === 'availability' ? -1 : utilization / limit;
-  const [first] = plan.constraints
-    .filter(({ name }) => needed === 1 || !usageOf(name, question, demand, needed - 1).holds)
-    .sort((a, b) => pressure(b) - pressure(a));
-  return { ...plan, bottleneck: first!.name };
+  const minimum = minimumOf(question, demand).brokers;
+  const needed = Math.max(minimum, ...CONSTRAINT_NAMES.map((name) => fewestBrokers(name, question, demand)));
+  const brokers = Math.ceil(needed / question.zones) * question.zones;
+  // A resource that needs as many brokers as the minimum is the better explanation.
+  const [first] = CONSTRAINT_NAMES.filter(
+    (name) => name !== 'availability' && needed > 1 && !usageOf(name, question, demand, needed - 1).holds,
+  )
+    .map((name) => usageOf(name, question, demand, brokers))
+    .sort((a, b) => b.utilization / b.limit - a.utilization / a.limit);
+  return { brokers, bottleneck: first?.name ?? 'availability' };
 }
 
 /**

@@ -107,11 +107,14 @@ function customOf(type: Hardware, overrides: Partial<Hardware>): Hardware {
   };
 }
 
-/** @param isLive Whether the brokers are those of a running cluster, whose type is unknown without `--instance`. */
-export function hardwareOf(flags: HardwareFlags, isLive = false): ChosenHardware {
+/**
+ * @param isLive Whether the brokers are those of a running cluster, whose type is unknown without `--instance`.
+ * @param read The catalog of `--instances`, if the file was already read.
+ */
+export function hardwareOf(flags: HardwareFlags, isLive = false, read?: Catalog): ChosenHardware {
   const provider = providerOf(flags);
   const base = catalogOf(provider);
-  const catalog = flags.instances === undefined ? base : readCatalog(flags.instances, base);
+  const catalog = flags.instances === undefined ? base : (read ?? readCatalog(flags.instances, base));
   const own = [...catalog.instances.values()].filter((each) => each.provider === undefined);
   const describesMachine = (flags.cores ?? flags.memory ?? flags.network) !== undefined;
   const searches = flags.optimize || !(isLive || describesMachine || flags.brokers !== undefined);

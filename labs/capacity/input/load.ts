@@ -6,17 +6,30 @@ import { withoutCredentials, withWarnings } from '@mqlab/bench/capacity/promethe
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { type ObservedTopic, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
 import { withTieredStorage } from '@mqlab/bench/capacity/providers/limits.ts';
-import { batchingOf, inSyncOf, topicOf } from '@mqlab/bench/capacity/topic-fields.ts';
+import {
+  batchingOf,
+  inSyncOf,
+  numberOf,
+  type TopicTexts,
+  topicOf,
+  withMessageSize,
+} from '@mqlab/bench/capacity/topic-fields.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { time } from '../text.ts';
 import { durationSeconds } from './inputs.ts';
-import { inputsOf, type QuestionFlags } from './question.ts';
+import type { QuestionFlags } from './question.ts';
 import { readWorkload } from './workload/workload.ts';
 
 export interface Load {
   readonly topics: readonly TopicLoad[];
+  /** The values that the user gave for a topic, by its index. */
+  readonly textsOf: (at: number) => TopicTexts;
+  /** Returns a topic as it would be with further values. */
+  readonly topicWith: (at: number, change: TopicTexts) => TopicLoad;
+  /** The flags whose values come from a cluster or its metrics, and so are not assumed. */
+  readonly measured?: readonly string[];
   /** What was left out or assumed. */
   readonly notes: readonly string[];
   /** What may make the load wrong by a large factor. */
@@ -30,6 +43,9 @@ export interface Load {
 }
 
 const SAMPLE_SECONDS_MAX = 3600;
+/** What a rate in log bytes includes, and what a measured CPU usage includes. */
+const OF_LOG_BYTES = ['bytes', 'compression', 'compressionRatio'];
+const OF_CPU_USAGE = ['producers', 'batchSize', 'linger', 'keyed', 'tls'];
 
 export function isLive({ bootstrapServer, measure }: QuestionFlags): boolean {
   return bootstrapServer !== undefined && !measure;
@@ -46,7 +62,13 @@ export async function loadOf(flags: QuestionFlags, hardware: Hardware): Promise<
     const topic = topicOf('topic', flags);
     const notes =
       isPeakOnly && topic.peakFactor === 1 ? ['The peak counts as the average too. Give that with --ingress.'] : [];
-    return { topics: [topic], notes };
+    const texts = withMessageSize(flags);
+    return {
+      topics: [topic],
+      notes,
+      textsOf: () => texts,
+      topicWith: (_, change) => topicOf(topic.name, { ...texts, ...change }),
+    };
   }
   const { localRetention, ...others } = flags;
   const seconds = localRetention === undefined ? undefined : durationSeconds('--local-retention', localRetention);
@@ -58,7 +80,9 @@ export async function loadOf(flags: QuestionFlags, hardware: Hardware): Promise<
   const notes = kept
     .slice(0, 1)
     .map(({ name }) => `Topic ${name}${more} cannot be tiered: it is compacted, or its retention is too short.`);
-  return { ...load, topics, notes: [...load.notes, ...notes] };
+  const topicWith: Load['topicWith'] = (at, change) =>
+    withTieredStorage([load.topicWith(at, change)], seconds, hardware)[0]!;
+  return { ...load, topics, topicWith, notes: [...load.notes, ...notes] };
 }
 
 async function topicsOf(flags: QuestionFlags): Promise<Load> {
@@ -66,15 +90,23 @@ async function topicsOf(flags: QuestionFlags): Promise<Load> {
   if (flags.workload === undefined) return fromCluster(flags);
   const workload = readWorkload(flags.workload, flags, flags.encoding);
   // The summary may have no room for them, and they must not be missed.
-  const { topics, notes, assumptions, doubts } = workload;
+  const { topics, texts, notes, assumptions, doubts } = workload;
   for (const each of [...doubts, ...notes]) note(each);
-  return { topics, notes: [...notes, ...assumptions], doubts, reported: notes };
+  return {
+    topics,
+    textsOf: (at) => texts[at]!,
+    topicWith: (at, change) => topicOf(topics[at]!.name, { ...texts[at], ...change }, true),
+    notes: [...notes, ...assumptions],
+    doubts,
+    reported: notes,
+  };
 }
 
 async function fromCluster(flags: QuestionFlags): Promise<Load> {
   const seconds = durationSeconds('--sample', flags.sample ?? '10s');
   if (seconds > SAMPLE_SECONDS_MAX) throw new UsageError(`--sample ${flags.sample}: expected at most 1h, such as 30s`);
-  const given = { ...batchingOf(flags), peakFactor: flags.peakFactor === undefined ? 1 : inputsOf(flags).peakFactor };
+  const givenBy = (texts: QuestionFlags) => ({ ...batchingOf(texts), peakFactor: numberOf(texts, 'peakFactor') ?? 1 });
+  const given = givenBy(flags);
   const cluster = await withAdmin('capacity', flags, (admin) => {
     note(`Watching ${flags.bootstrapServer} for ${seconds} s`);
     return readLiveCluster(admin, seconds);
@@ -84,6 +116,9 @@ async function fromCluster(flags: QuestionFlags): Promise<Load> {
   const sampled = `The load is that of a ${seconds} s sample. Use --peak-factor or --prometheus for your peak.`;
   return {
     topics: cluster.topics.map((each) => ({ ...each, ...given })),
+    textsOf: () => flags,
+    topicWith: (at, change) => ({ ...cluster.topics[at]!, ...givenBy({ ...flags, ...change }) }),
+    measured: ['retention', 'replicas', 'consumerGroups', ...OF_LOG_BYTES],
     notes: [sampled, ...cluster.warnings],
     doubts: cluster.failures,
     cluster,
@@ -93,7 +128,8 @@ async function fromCluster(flags: QuestionFlags): Promise<Load> {
 /** A flag replaces what the metrics say. */
 async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Load> {
   const { minInsyncReplicas: _, ...others } = flags;
-  const defaults = topicOf('', { ...others, ingress: '1MB/s' });
+  const defaultsWith = (change: TopicTexts): TopicLoad => topicOf('', { ...others, ...change, ingress: '1MB/s' });
+  const defaults = defaultsWith({});
   const period = durationSeconds('--period', flags.period ?? '7d');
   const [observed, warnings] = await withWarnings(address, (query) => {
     note(`Querying ${withoutCredentials(address)}`);
@@ -102,12 +138,13 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
   const doubts = warnings
     .slice(0, 1)
     .map((text) => `The metrics are incomplete, so this plan may be too small. Prometheus warns: ${text}.`);
-  const replicasOf = (each: ObservedTopic): number =>
-    flags.replicas === undefined ? (each.replicas ?? defaults.replicas) : defaults.replicas;
-  const replicasMax = observed.topics.reduce((most, each) => Math.max(most, replicasOf(each)), 1);
+  const replicasOf = (each: ObservedTopic, { replicas }: TopicLoad): number =>
+    flags.replicas === undefined ? (each.replicas ?? replicas) : replicas;
+  const replicasMax = observed.topics.reduce((most, each) => Math.max(most, replicasOf(each, defaults)), 1);
   const { minInSyncReplicas } = inSyncOf(flags, replicasMax);
-  const topics = observed.topics.map((each): TopicLoad => {
+  const topicFrom = (each: ObservedTopic, defaults: TopicLoad): TopicLoad => {
     const { name, bytesIn, messagesIn = 0 } = each;
+    const replicas = replicasOf(each, defaults);
     const seen = (field: 'peakFactor' | 'consumerGroups' | 'partitions'): number | undefined =>
       flags[field] === undefined ? (each[field] ?? defaults[field]) : defaults[field];
     return {
@@ -116,11 +153,12 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
       bytesPerSecond: bytesIn ?? messagesIn * defaults.recordBytes,
       ...(bytesIn !== undefined && { diskRatio: 1, compressionRatio: undefined }),
       ...(bytesIn && messagesIn ? { recordBytes: bytesIn / messagesIn } : {}),
-      ...{ peakFactor: seen('peakFactor')!, replicas: replicasOf(each), consumerGroups: seen('consumerGroups')! },
-      ...(minInSyncReplicas && { minInSyncReplicas: Math.min(minInSyncReplicas, replicasOf(each)) }),
+      ...{ peakFactor: seen('peakFactor')!, replicas, consumerGroups: seen('consumerGroups')! },
+      ...(minInSyncReplicas && { minInSyncReplicas: Math.min(minInSyncReplicas, replicas) }),
       partitions: seen('partitions'),
     };
-  });
+  };
+  const topics = observed.topics.map((each) => topicFrom(each, defaults));
   const lacks = (field: keyof ObservedTopic): boolean => observed.topics.some((each) => each[field] === undefined);
   const assumed = [
     lacks('bytesIn') && flags.bytes === undefined && `--bytes ${defaults.recordBytes}`,
@@ -135,5 +173,19 @@ async function fromPrometheus(flags: QuestionFlags, address: string): Promise<Lo
   for (const each of notes) note(each);
   const source = `The load is that of ${time(observed.seconds)} in Prometheus. The peak is the busiest ${time(observed.windowSeconds)}.`;
   const { cpu, cpuNote, shares } = observed;
-  return { topics, notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])], doubts, cpu, shares };
+  const has = (field: keyof ObservedTopic): boolean => observed.topics.some((each) => each[field] !== undefined);
+  return {
+    topics,
+    textsOf: () => flags,
+    topicWith: (at, change) => topicFrom(observed.topics[at]!, defaultsWith(change)),
+    measured: [
+      ...(['peakFactor', 'replicas', 'consumerGroups'] as const).filter(has),
+      ...(has('bytesIn') ? OF_LOG_BYTES : []),
+      ...(cpu ? OF_CPU_USAGE : []),
+    ],
+    notes: [...notes, source, ...(cpuNote === null ? [] : [cpuNote])],
+    doubts,
+    cpu,
+    shares,
+  };
 }

@@ -46,14 +46,14 @@ test('the summary names the tolerated failure and the default for TLS, unless bo
   expect(await capacity('--ingress 5MB/s --provider express')).not.toMatch(/Assumes|rule of thumb/);
 });
 
-test.each(['--ingress 1MB/s', '--ingress 100MB/s --retention 7d', '--ingress 60MB/s --retention 1d --tls --linger 0'])(
+test.each(['--ingress 100MB/s --retention 7d', '--ingress 60MB/s --retention 1d --tls --linger 0'])(
   '%s --optimize names one bottleneck, the constraint that sets the broker count',
   async (flags) => {
     const { bottleneck, headroom, sizedBy } = await planOf(`${flags} --optimize`);
-    expect(bottleneck).toBe(headroom.limitedBy);
+    expect(bottleneck).toBe(sizedBy);
     const text = await capacity(`${flags} --optimize`);
     expect(text).toContain(`Bottleneck: ${sizedBy}.`);
-    expect(text.includes('The disks are sized to fit.')).toBe(sizedBy !== bottleneck);
+    expect(text.includes('The disks are sized to fit.')).toBe(sizedBy !== headroom.limitedBy);
     expect(text).toMatch(new RegExp(`^${sizedBy} .*<- bottleneck$`, 'm'));
   },
 );

@@ -3,6 +3,7 @@
 import { CATALOG } from '@mqlab/bench/capacity/model/catalog.ts';
 import { usageOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { demandOf, sum } from '@mqlab/bench/capacity/model/demand.ts';
+import { minimumText } from '@mqlab/bench/capacity/model/minimum.ts';
 import { repartitionWarnings, unmetWarnings } from '@mqlab/bench/capacity/model/partition-warnings.ts';
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import { unmetOf } from '@mqlab/bench/capacity/model/size-cluster.ts';
@@ -14,7 +15,7 @@ import { formatNumber } from '@mqlab/reports/format.ts';
 import { proposalText } from '../advice.ts';
 import { assumptionsOf } from '../assumed.ts';
 import { findInstance } from '../input/instance.ts';
-import type { Answer, Outcome } from '../result.ts';
+import type { Answer, Outcome, RangeEnd } from '../result.ts';
 import { counted, dollars, perDisk, rate, sizeAtLeast } from '../text.ts';
 import { balanceRemedy, downText, fullestText, isMisplaced } from './balance.ts';
 import { bottleneckText, hasFittedDisks, storageWarning } from './caveats.ts';
@@ -38,6 +39,11 @@ export function shownBottleneck(answer: Answer): LimitName {
   return mode === 'size' || !carriesLoad(answer) ? sizedBy : (plan.headroom?.limitedBy ?? plan.bottleneck);
 }
 
+/** Whether the load would fit on fewer brokers than the zones, the replicas or the tolerated failure allow. */
+export function isMinimal(answer: Answer): boolean {
+  return answer.mode === 'size' && shownBottleneck(answer) === 'availability';
+}
+
 /** The brokers of the plan, or as many of the same machines as satisfy every constraint. */
 function brokersNeeded({ question: { zones }, plan }: Outcome): number {
   const needed = plan.constraints.filter(({ holds }) => !holds).map(({ brokers }) => brokers);
@@ -57,7 +63,9 @@ function resultText(answer: Answer): string {
   const average = sum(question.topics, (each) => each.bytesPerSecond);
   const failed = constraints.filter(({ holds }) => !holds);
   const names = new Set([shownBottleneck(answer), ...unmetOf(plan)]);
-  const bottleneck = `Bottleneck: ${[...names].join(', then ')}.`;
+  const bottleneck = isMinimal(answer)
+    ? `That is ${minimumText(question, plan.demand)}.`
+    : `Bottleneck: ${[...names].join(', then ')}.`;
   const assumptions = assumptionsOf(shownBottleneck(answer), answer).map(({ text }) => text);
   const assuming = assumptions.length === 0 ? '' : `, assuming ${assumptions.join(' and ')}`;
   if (lacksPartitions(answer)) {
@@ -95,6 +103,23 @@ export function headline(answer: Answer): string {
     ? [downText(answer), resultText(answer), fullestText(answer), consumersText(outcome), cheaperDesignText(outcome)]
     : [violationsText(answer), unmet.length > 0 ? `Not met: ${unmet.join(', ')}.` : null];
   return sentences.filter((text) => text !== null).join(' ');
+}
+
+/** Names the assumed input that moves the result most, with the results at both ends of its range. */
+export function sensitivityText({ plan, sensitivity }: Answer): string | null {
+  if (sensitivity === null) return null;
+  const { input, flag, ends } = sensitivity;
+  const valueText = ({ brokers, dollarsPerMonth, bytesPerSecond, headroom }: RangeEnd): string => {
+    if (headroom !== null) return `${formatNumber(headroom)} × this load`;
+    if (bytesPerSecond !== null) return `${rate(bytesPerSecond)} on average`;
+    if (dollarsPerMonth === null) return counted(brokers, 'broker');
+    const cost = `${dollars(dollarsPerMonth)} per month`;
+    return ends.every((end) => end.brokers === plan.brokers) ? cost : `${counted(brokers, 'broker')} (${cost})`;
+  };
+  const texts = ends.map(
+    (end) => `${valueText(end)} ${end.flags.length === 0 ? `without ${flag}` : `with ${end.flags.join(' ')}`}`,
+  );
+  return `The assumed ${input} matters most: ${texts.join(', or ')}.`;
 }
 
 /** Says what the advised partition counts need or allow. Returns null if they only balance the same cluster. */
@@ -188,7 +213,9 @@ function assumedText(answer: Answer): string | null {
   const fewest = Math.ceil(Math.max(...others) / question.zones) * question.zones;
   const bound =
     mode === 'size' && fewest < plan.brokers ? ` The other constraints need ${counted(fewest, 'broker')}.` : '';
-  return `Give your own ${flags.length > 1 ? 'values' : 'value'} with ${flags.join(' and ')}.${bound}`;
+  const unnamed = flags.filter((flag) => flag !== answer.sensitivity?.flag);
+  if (unnamed.length === 0) return bound.trimStart() || null;
+  return `Give your own ${unnamed.length > 1 ? 'values' : 'value'} with ${unnamed.join(' and ')}.${bound}`;
 }
 
 export function caveats(answer: Answer): string[] {
@@ -206,5 +233,5 @@ export function caveats(answer: Answer): string[] {
 
 /** What must be read together with the headline. */
 export function headlineNotes(answer: Answer): string[] {
-  return [...remedies(answer), ...caveats(answer)];
+  return [sensitivityText(answer), ...remedies(answer), ...caveats(answer)].filter((text) => text !== null);
 }

@@ -4,6 +4,7 @@ import { withLoadTestLines } from '@mqlab/bench/capacity/load-test.ts';
 import type { Alternative } from '@mqlab/bench/capacity/model/alternatives.ts';
 import { partitionsOf } from '@mqlab/bench/capacity/model/demand.ts';
 import { brokersForLoad } from '@mqlab/bench/capacity/model/explain-brokers.ts';
+import { minimumOf } from '@mqlab/bench/capacity/model/minimum.ts';
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import { groupOf } from '@mqlab/bench/capacity/model/recovery.ts';
 import { sizeCluster, unmetOf } from '@mqlab/bench/capacity/model/size-cluster.ts';
@@ -41,10 +42,13 @@ export function jsonOf(answer: Answer): object {
   const { machine, at, command } = constants;
   return {
     ...results,
+    bottleneck: mode === 'size' ? answer.sizedBy : plan.bottleneck,
+    minimum: minimumOf(question, demand),
     brokersByThroughput: brokersForLoad(plan),
     mode,
     sizedBy: answer.sizedBy,
     assumed: answer.assumed,
+    sensitivity: answer.sensitivity,
     order: isSold(answer) && carriesLoad(answer) ? orderOf(question, plan.brokers) : null,
     violations,
     unmet: unmetOf(plan),

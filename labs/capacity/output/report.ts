@@ -1,6 +1,7 @@
 /** The Markdown report of `mqlab capacity --out`, with its charts. */
 import { join } from 'node:path';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
+import { minimumText } from '@mqlab/bench/capacity/model/minimum.ts';
 import { scaled } from '@mqlab/bench/capacity/model/question.ts';
 import { type ClusterPlan, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { withoutCredentials } from '@mqlab/bench/capacity/prometheus/query.ts';
@@ -18,7 +19,7 @@ import { withMark, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath, markdownTable } from '@mqlab/reports/markdown-blocks.ts';
 import type { Answer } from '../result.ts';
 import { brokerRows, REASSIGNMENT_FILE, reassignmentCommands, reassignmentJson, rebalanceOf } from './balance.ts';
-import { caveats, headline, remedies } from './headline.ts';
+import { caveats, headline, remedies, sensitivityText } from './headline.ts';
 import { ALTERNATIVE_COLUMNS, alternativeRow, isSold } from './order.ts';
 import { labelText } from './print.ts';
 import {
@@ -120,7 +121,7 @@ function summaryBlocks(answer: Answer): string[] {
     all.map(([label, text]) => `- **${label}:** ${markdownText(text)}`).join('\n');
   return [
     `**${markdownText(headline(answer))}**`,
-    ...remedies(answer).map(markdownText),
+    ...[sensitivityText(answer), ...remedies(answer)].filter((text) => text !== null).map(markdownText),
     list(LEADING_FACTS.flatMap((name) => facts.filter(([label]) => label === name))),
     ...caveats(answer).map(markdownText),
     '## Details',
@@ -234,11 +235,11 @@ export function capacityReport(answer: Answer, args?: readonly string[]): Map<st
     chart('instances'),
     tableOf(
       ['Instance type', 'Hardware', 'Brokers', 'Bottleneck', 'Cost per month', 'Rebuild'],
-      options.map(({ hardware, brokers, bottleneck, total, rebuild }) => [
+      options.map(({ hardware, brokers, bottleneck, demand, total, rebuild }) => [
         hardware.name,
         hardwareText(hardware),
         formatNumber(brokers),
-        bottleneck,
+        bottleneck === 'availability' ? `none: ${minimumText(question, demand)}` : bottleneck,
         total === null ? '–' : dollars(total),
         rebuild === null || rebuild.seconds === null ? '–' : formatQuantity(rebuild.seconds, 's'),
       ]),

@@ -20,7 +20,7 @@ import { counted, dollars, percent, perDisk, quantity, rate, size, time } from '
 import { isMisplaced } from './balance.ts';
 import { failureText, hasFittedDisks, sizedForText, zoneLossText } from './caveats.ts';
 import { cpuUseText, cpuWarning } from './cpu.ts';
-import { headline, headlineNotes, isIdle, isNoHeadroom, shownBottleneck } from './headline.ts';
+import { headline, headlineNotes, isIdle, isMinimal, isNoHeadroom, shownBottleneck } from './headline.ts';
 import {
   carriesLoad,
   cheaperText,
@@ -279,16 +279,18 @@ export function shownConstraints({
 
 type Translate = (english: string) => string;
 
-function alternativeLines({ alternatives, question, plan }: Answer, say: Translate): string[] {
+function alternativeLines({ alternatives, question, plan }: Answer, say: Translate, listsPlan = true): string[] {
   if (alternatives === null || alternatives.length === 0) return [];
   const listed = alternatives.flatMap(({ changes }) => (changes.length === 1 ? changes : []));
-  const lines = [{ changes: [], question, plan }, ...alternatives].flatMap((each: Alternative) => {
-    const flags = each.changes.length === 0 ? '' : `With ${alternativeFlags(each).join(' ')}: `;
-    // A combination does not repeat the trade-offs of the lines above it.
-    const isRepeated = each.changes.length > 1 && each.changes.every((change) => listed.includes(change));
-    const text = `${flags}${machinesText(each.question, each.plan.brokers)}${isRepeated ? '' : `. ${tradeOffText(each, true)}`}`;
-    return hanging(dollars(each.plan.cost.total!), say(text), LABEL_WIDTH);
-  });
+  const lines = [...(listsPlan ? [{ changes: [], question, plan }] : []), ...alternatives].flatMap(
+    (each: Alternative) => {
+      const flags = each.changes.length === 0 ? '' : `With ${alternativeFlags(each).join(' ')}: `;
+      // A combination does not repeat the trade-offs of the lines above it.
+      const isRepeated = each.changes.length > 1 && each.changes.every((change) => listed.includes(change));
+      const text = `${flags}${machinesText(each.question, each.plan.brokers)}${isRepeated ? '' : `. ${tradeOffText(each, true)}`}`;
+      return hanging(dollars(each.plan.cost.total!), say(text), LABEL_WIDTH);
+    },
+  );
   return [say('The cheapest instance types, and designs that cost less:'), ...lines, ''];
 }
 
@@ -305,9 +307,10 @@ function hanging(label: string, text: string, indent: number): string[] {
  */
 export function summaryText(answer: Answer, linesMax: number = LINES_MAX, say: Translate = (text) => text): string {
   const { plan, question, notes, reported } = answer;
+  const marked = isIdle(question) || isMinimal(answer) ? null : shownBottleneck(answer);
   const rows = shownConstraints(plan).map((each) => [
     ...constraintRow(each),
-    each.holds ? (each.name === shownBottleneck(answer) && !isIdle(question) ? '<- bottleneck' : '') : '<- not met',
+    each.holds ? (each.name === marked ? '<- bottleneck' : '') : '<- not met',
   ]);
   const leading = [headline(answer), ...headlineNotes(answer)];
   const isLeading = (note: string): boolean => leading.some((text) => text.includes(note));
@@ -342,11 +345,16 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX, say: T
   // The order and the table of constraints also describe the broker.
   if (answer.isOptimized && orderText(answer) !== null) details.push('Broker');
   for (const each of details) if (all().length > linesMax) omitted.add(each);
-  const excess = all().length - linesMax;
   const runnersUp = answer.alternatives?.filter(({ changes }) => changes.length === 0) ?? [];
-  if (excess > 0 && excess <= runnersUp.length) {
+  // The row of the plan itself repeats the order and the cost.
+  const spareRows = runnersUp.length + (alternatives.length > 0 ? 1 : 0);
+  // The last resort, to make room for the assumed input that moves the result most.
+  for (const each of answer.sensitivity === null ? [] : ['Controllers', 'Rebuild', 'Drain', 'Partitions', 'Headroom'])
+    if (all().length - spareRows > linesMax) omitted.add(each);
+  const excess = all().length - linesMax;
+  if (excess > 0 && excess <= spareRows) {
     const kept = answer.alternatives!.filter((each) => !runnersUp.slice(-excess).includes(each));
-    alternatives = alternativeLines({ ...answer, alternatives: kept }, say);
+    alternatives = alternativeLines({ ...answer, alternatives: kept }, say, excess <= runnersUp.length);
   }
   return all()
     .map((line) => line.trimEnd())

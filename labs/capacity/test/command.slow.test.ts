@@ -17,7 +17,7 @@ const MACHINE = { instance: 'kafka.m7g.2xlarge', diskSize: '4TB' };
 
 test('1 million users with 100 messages each need three brokers, and the summary also shows the rule-of-thumb result', async () => {
   const text = await capacity('--users 1e6 --messages-per-user 100 --no-tls --instance m7g.2xlarge --disk-size 4TB');
-  expect(text.split('\n')[0]).toBe('You need 3 brokers in 3 zones. Bottleneck: availability.');
+  expect(text.split('\n')[0]).toBe('You need 3 brokers in 3 zones. That is the minimum for 3 zones and 3 replicas.');
   expect(text).toMatch(/rule of thumb .* gives 3 brokers/);
   expect(await capacity('--brokers 3')).toContain('Assumed machine: kafka.m7g.2xlarge');
   expect(await capacity('--replicas 2 --bytes 1KB --no-tls --explain')).toMatch(

@@ -84,7 +84,7 @@ test.each([
 
 test('an assumed disk throughput comes with its flag and the brokers needed without it', async () => {
   const flags = `--ingress 300MB/s --retention 1d --cores 64 --disk-size 77TB --network 25G ${BATCHED}`;
-  expect(await capacity(flags)).toContain('with --disk-throughput. The other constraints need 3 brokers.');
+  expect(await capacity(flags)).toContain('with --disk-throughput 1GB/s.\nThe other constraints need 3 brokers.');
   expect(await firstLine(`${flags} --disk-throughput 300MB/s`)).not.toContain('assuming');
 });
 

@@ -49,3 +49,21 @@ test('a live cluster is judged by its fullest broker, and the reassignment from 
   await cluster.broker(3).kill();
   await vi.waitFor(() => expectText('1MB', /^Broker 3 is down\. .*Restart or replace/), PATIENTLY);
 });
+
+test('the min.insync.replicas of a live topic is read, and is at most its replication factor', async () => {
+  const cluster = await startCluster();
+  const admin = new Admin(realPorts(), { 'bootstrap.servers': cluster.bootstrapServers });
+  onTestFinished(async () => {
+    await admin.close();
+    await cluster.stop();
+  });
+  const configs = { 'min.insync.replicas': '3' };
+  await admin.createTopics([
+    { name: 'a', assignments: [[1, 2, 3]], configs },
+    { name: 'b', assignments: [[1]], configs },
+  ]);
+  const { topics, unmet } = await planOf(`--bootstrap-server ${cluster.bootstrapServers} --sample 0.1s`);
+  expect(topics).toContainEqual(expect.objectContaining({ name: 'a', minInSyncReplicas: 3 }));
+  expect(topics).toContainEqual(expect.objectContaining({ name: 'b', minInSyncReplicas: 1 }));
+  expect(unmet).toEqual(['availability']);
+});

@@ -41,7 +41,7 @@ test('the assumption of no TLS says so if the plan would fail with TLS', async (
 test('a cluster that lacks disk and CPU names both, and the instance type that keeps the number of brokers', async () => {
   const text = await textOf(`${SMALL} --consumer-groups 5`);
   const [, flags, price] =
-    /not enough\. Bottleneck: disk-size, then cpu\. With (.*?), you need 3 brokers, for (\S+)/.exec(text)!;
+    /not enough\. Bottleneck: disk-size, then cpu\. .*?With (.*?), you need 3 brokers, for (\S+)/.exec(text)!;
   const { order, cost } = await planOf(`--brokers 3 --ingress 15MB/s --retention 3d --consumer-groups 5 ${flags}`);
   expect([order.instanceType, dollars(cost.total)]).toEqual(['kafka.m7g.xlarge', price]);
   await expect(capacity(`${SMALL} --consumer-groups 5 --optimize`)).rejects.toThrow(

@@ -2,6 +2,7 @@
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import { type CapacityInputs, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import { HEAP_BYTES } from '@mqlab/bench/capacity/model/constraints.ts';
+import { minimumText } from '@mqlab/bench/capacity/model/minimum.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { questionOf } from '@mqlab/bench/capacity/plan.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
@@ -80,7 +81,9 @@ function judgeLoad(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
 function judgeBrokers(figures: Readonly<Figures>, inputs: CapacityInputs): Judged {
   const rule = ruleOfThumb(inputs);
   const replicas = Math.max(inputs.replicas, PLAN_INPUTS.replicas);
-  const { brokers, bottleneck } = sizeCluster(questionOf({ ...inputs, replicas }, figures));
+  const question = questionOf({ ...inputs, replicas }, figures);
+  const { brokers, bottleneck, demand } = sizeCluster(question);
+  const reason = bottleneck === 'availability' ? minimumText(question, demand) : `and the bottleneck is ${bottleneck}`;
   const roundedUp = rule.brokersBracketUp === CLAIMED.brokers ? 'conditional' : 'refuted';
   const byFormula = isAbout(rule.brokers, CLAIMED.brokers) ? 'confirmed' : roundedUp;
   return {
@@ -89,8 +92,8 @@ function judgeBrokers(figures: Readonly<Figures>, inputs: CapacityInputs): Judge
     ...DERIVED,
     scope:
       `The formula gives ${formatNumber(rule.brokers)} as written, and ${rule.brokersBracketUp} if the term in ` +
-      `parentheses is rounded up first. With ${replicas} replicas, the model gives ${brokers} brokers, and the ` +
-      `bottleneck is ${bottleneck}. The formula ignores disk size and consumer groups.`,
+      `parentheses is rounded up first. With ${replicas} replicas, the model gives ${brokers} brokers, ` +
+      `${reason}. The formula ignores disk size and consumer groups.`,
   };
 }
 

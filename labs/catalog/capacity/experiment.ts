@@ -1,4 +1,7 @@
 import { CONSTRAINT_NAMES } from '@mqlab/bench/capacity/model/constraints.ts';
+import { demandOf } from '@mqlab/bench/capacity/model/demand.ts';
+import { minimumText } from '@mqlab/bench/capacity/model/minimum.ts';
+import { DEFAULT_POLICY } from '@mqlab/bench/capacity/model/question.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { questionOf } from '@mqlab/bench/capacity/plan.ts';
 import { inChinese } from '../../capacity/output/chinese/chinese.ts';
@@ -14,8 +17,8 @@ const CHANGES_SHOWN_MAX = 3;
 
 export const experiment: Experiment = {
   method: {
-    en: `Each point is the plan of \`mqlab capacity ${PLANNER_FLAGS}\`. The bottleneck is the constraint that needs the most brokers. The model was validated only on three Apache Kafka brokers, so load-test a plan before you buy.`,
-    zh: `每个点都是 \`mqlab capacity ${PLANNER_FLAGS}\` 给出的规划。瓶颈是需要 broker 最多的那项约束。模型只在三台 Apache Kafka broker 上验证过，采购前请先压测。`,
+    en: `Each point is the plan of \`mqlab capacity ${PLANNER_FLAGS}\`. The bottleneck is the constraint that sets the number of brokers. The model was validated only on three Apache Kafka brokers, so load-test a plan before you buy.`,
+    zh: `每个点都是 \`mqlab capacity ${PLANNER_FLAGS}\` 给出的规划。瓶颈是决定 broker 台数的那项约束。模型只在三台 Apache Kafka broker 上验证过，采购前请先压测。`,
   },
   metrics: {
     brokers: { title: { en: 'brokers', zh: 'broker 数' }, unit: 'count' },
@@ -45,10 +48,45 @@ interface Change {
   readonly to: string;
 }
 
-/** A resource becomes the bottleneck when it needs as many brokers as any other, which is before it needs more. */
+interface Sentence {
+  readonly en: string;
+  readonly zh: string;
+}
+
+const FILL = `${Math.round(DEFAULT_POLICY.diskFill * 100)} %`;
+const DISK_LIMIT: Sentence = {
+  en: `The target applies only to CPU, network and disk throughput. Disk size has its own limit of ${FILL}, which "mqlab capacity --disk-fill" sets.`,
+  zh: `目标利用率只约束 CPU、网络和磁盘吞吐。磁盘容量另有 ${FILL} 的上限，由 mqlab capacity --disk-fill 设置。`,
+};
+
 function answer(series: Series): LabText | undefined {
+  const sentences = [
+    ...changeTexts(series),
+    ...minimumTexts(series),
+    ...(series.parameter === 'target-utilization' ? [DISK_LIMIT] : []),
+  ];
+  if (sentences.length === 0) return undefined;
+  return { en: sentences.map(({ en }) => en).join(' '), zh: sentences.map(({ zh }) => zh).join('') };
+}
+
+/** Explains the first point at which no resource sets the number of brokers. */
+function minimumTexts({ points, label }: Series): Sentence[] {
+  const point = points.find(({ readings }) => readings.bottleneck === 'availability');
+  if (point === undefined) return [];
+  const question = questionOf(inputsOf(point.given));
+  const [at, { brokers }, minimum] = [label(point.value), point.readings, minimumText(question, demandOf(question))];
+  return [
+    {
+      en: `At ${at}, ${brokers} brokers are ${minimum}.`,
+      zh: `${at} 时，${brokers} 台 broker 是 ${inChinese(minimum)}。`,
+    },
+  ];
+}
+
+/** A resource becomes the bottleneck when it needs as many brokers as any other, which is before it needs more. */
+function changeTexts(series: Series): Sentence[] {
   const parameter: Parameter = PARAMETERS[series.parameter as keyof typeof PARAMETERS];
-  if ('choices' in parameter) return undefined;
+  if ('choices' in parameter) return [];
   const { unit = 'count' } = parameter;
   const label = ({ at }: Change): string => {
     const scales = Object.entries(UNITS[unit].scales);
@@ -64,16 +102,23 @@ function answer(series: Series): LabText | undefined {
   const zh =
     shown.map((each) => `约在 ${label(each)} 时变为${inChinese(each.to)}`).join('，') +
     (hasMore ? '，之后还有变化' : '');
+  const constant =
+    first === 'availability'
+      ? { en: 'No resource is the bottleneck at any point.', zh: '每个点都没有资源瓶颈。' }
+      : { en: `The bottleneck is ${first} at every point.`, zh: `每个点的瓶颈都是${inChinese(first)}。` };
   const bottleneck =
     changes.length === 0
-      ? { en: `The bottleneck is ${first} at every point.`, zh: `每个点的瓶颈都是${inChinese(first)}。` }
+      ? constant
       : { en: `The bottleneck changes from ${first} ${en}.`, zh: `瓶颈起初是${inChinese(first)}，${zh}。` };
   const [step] = changesOf(series, 'brokers', unit === 'count', 1);
-  if (step === undefined) return bottleneck;
-  return {
-    en: `${bottleneck.en} The plan goes from ${step.from} to ${step.to} brokers at about ${label(step)}.`,
-    zh: `${bottleneck.zh}约在 ${label(step)} 时，broker 从 ${step.from} 台变为 ${step.to} 台。`,
-  };
+  if (step === undefined) return [bottleneck];
+  return [
+    bottleneck,
+    {
+      en: `The plan goes from ${step.from} to ${step.to} brokers at about ${label(step)}.`,
+      zh: `约在 ${label(step)} 时，broker 从 ${step.from} 台变为 ${step.to} 台。`,
+    },
+  ];
 }
 
 /** The first changes of a reading, by bisecting the model. It misses one that comes and goes between two tries. */

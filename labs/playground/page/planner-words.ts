@@ -39,6 +39,8 @@ const en = {
     'Shortest drain time that the brokers allow: ',
   ],
   answer: (brokers: string, bottleneck: string) => `Brokers: ${brokers}. Bottleneck: ${bottleneck}.`,
+  minimum: (brokers: string) =>
+    `Brokers: ${brokers}. That is the minimum for the zones, replicas and tolerated failure.`,
   cannotBeOrdered: 'This cluster cannot be ordered.',
   fitted: 'The disks are sized to fit, so they leave no headroom.',
   proposal: (machines: string, cost: string) => `${machines}, for ${cost} per month`,
@@ -130,6 +132,7 @@ const zh: PlannerWords = {
     '仅受 broker 限制时的最短消化耗时：',
   ],
   answer: (brokers, bottleneck) => `需要 ${brokers} 个 broker。瓶颈：${bottleneck}。`,
+  minimum: (brokers) => `需要 ${brokers} 个 broker。这是可用区、副本数和容错要求所需的最少台数。`,
   cannotBeOrdered: '该厂商不提供这样的集群。',
   fitted: '磁盘按负载所需的最小规格选择，没有余量。',
   proposal: (machines, cost) => `${machines}，每月 ${cost}`,

@@ -122,7 +122,13 @@ function answerOf(values: Values, words: PlannerWords): Answer | string {
     if (optimized === null) return limitText(designViolations(asked), words) || words.notSold;
     const question = { ...asked, hardware: optimized.cheapest.hardware };
     const plan = assessCluster(question, optimized.cheapest.brokers);
-    return { question, plan, sizedBy: bottleneckOf(question, space), alternatives: optimized.alternatives, space };
+    return {
+      question,
+      plan,
+      sizedBy: bottleneckOf(question, space, plan.brokers),
+      alternatives: optimized.alternatives,
+      space,
+    };
   } catch (error) {
     if (error instanceof RangeError) return words.tooLarge;
     const field = FIELDS.find((each) => error instanceof UsageError && error.message.startsWith(`--${each} `));
@@ -171,6 +177,8 @@ function Result({ values, words }: { values: Values; words: PlannerWords }): JSX
   const { question, plan, alternatives, sizedBy = plan.bottleneck } = answer;
   const violations = violationsOf(question, plan.brokers);
   const isSold = violations.every(({ isQuota }) => isQuota);
+  const count = formatNumber(plan.brokers);
+  const headline = sizedBy === 'availability' ? words.minimum(count) : words.answer(count, words.constraints[sizedBy]);
   const facts = [
     machinesText(question, plan.brokers),
     formatNumber(plan.partitions),
@@ -193,7 +201,7 @@ function Result({ values, words }: { values: Values; words: PlannerWords }): JSX
   return (
     <>
       <div role="status">
-        <h2>{isSold ? words.answer(formatNumber(plan.brokers), words.constraints[sizedBy]) : words.cannotBeOrdered}</h2>
+        <h2>{isSold ? headline : words.cannotBeOrdered}</h2>
       </div>
       {violations.length > 0 && <p role="alert">{limitText(violations, words)}</p>}
       {isSold && adviceTexts({ ...answer, sizedBy }, words).map((text) => <p key={text}>{text}</p>)}

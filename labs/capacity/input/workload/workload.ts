@@ -20,6 +20,8 @@ import { withoutTotals } from './totals.ts';
 
 export interface Workload {
   readonly topics: TopicLoad[];
+  /** The values of each topic, with those of the flags and of `defaults`. */
+  readonly texts: readonly TopicTexts[];
   /** What was left out, and how unclear cells were read. */
   readonly notes: readonly string[];
   /** The defaults that fill empty cells. */
@@ -99,7 +101,7 @@ function topicOfRow(
   defaults: TopicTexts,
   { readings, assumptions }: Readonly<Record<'readings' | 'assumptions', Remarks>>,
   overrides: (texts: TopicTexts) => string[],
-): TopicLoad {
+): { topic: TopicLoad; texts: TopicTexts } {
   if (name === undefined) throw new UsageError(`${place}: name: this field is required`);
   try {
     const given = withMessageSize(withoutPlaceholders(own, defaults));
@@ -115,7 +117,7 @@ function topicOfRow(
     );
     if (![...RATE_FIELDS, 'peak'].some((field) => field in texts))
       throw new UsageError('expected "ingress", "messages-per-second" or "messages-per-day", such as 10MB/s');
-    return topicOf(name, texts, true);
+    return { topic: topicOf(name, texts, true), texts };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     const line = place.startsWith('line') ? `${place}: ` : '';
@@ -133,13 +135,15 @@ export function readWorkload(file: string, flags: TopicTexts, encoding?: string)
     const remarks = { readings: new Remarks(), assumptions: new Remarks() };
     const given = TOPIC_FIELDS.filter((field) => flags[field] !== undefined);
     const { topics: kept, doubts } = withoutTotals(rows);
-    const topics = kept.map((row) => topicOfRow(row, defaults, remarks, (texts) => overridesOf(given, flags, texts)));
+    const read = kept.map((row) => topicOfRow(row, defaults, remarks, (texts) => overridesOf(given, flags, texts)));
+    const topics = read.map(({ topic }) => topic);
     const seen = new Set<string>();
     const repeated = topics.find(({ name }) => seen.size === seen.add(name).size);
     const twice =
       repeated === undefined ? [] : [`The workload lists ${repeated.name} more than once. Every row counts.`];
     return {
       topics,
+      texts: read.map(({ texts }) => texts),
       notes: [...notes, ...remarks.readings.notes(), ...twice],
       assumptions: remarks.assumptions.notes(),
       doubts,

@@ -22,7 +22,7 @@ const FEATURES = [
 ];
 /** Flags, settings, product names, and the terms that Chinese engineers leave in English. */
 const KEPT =
-  /--[\w-]+( zone| msk-express)?|[\w.-]*[\d.][\w./%-]*|pd-balanced|mqlab\s+backlog|\b(broker|follower|controller|custom|zstd|key|fetch|compact|owner|ms)\b|\w+ 为空/g;
+  /--[\w-]+( zone| msk-express)?|[\w.-]*[\d.][\w./%-]*|pd-balanced|mqlab\s+backlog|\b(broker|follower|controller|custom|zstd|none|key|fetch|compact|owner|ms)\b|\w+ 为空/g;
 
 test('with --lang zh, a summary has no English words and fits 100 columns', async () => {
   const english = new Set<string>();
