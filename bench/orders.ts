@@ -17,10 +17,13 @@ const PRODUCTS = ['lamp', 'notebook', 'backpack', 'kettle', 'cable', 'planter', 
 const PLACES = ['Berlin DE', 'Lyon FR', 'Austin US', 'Osaka JP', 'Leeds GB', 'Porto PT', 'Chengdu CN', 'Perth AU'];
 const STREETS = ['Station', 'Market', 'Harbor', 'Mill', 'Church', 'Park', 'Bridge', 'Orchard'];
 
-export function orderPayload(): Payload {
+export function orderRecords(): string[] {
   const random = new SimRandom(SEED, 'orders');
-  const orders = Array.from({ length: COUNT }, (_, index) => JSON.stringify(orderOf(random, index)));
-  return { ...recordPayload(orders, 'real', ORDERS), name: ORDERS };
+  return Array.from({ length: COUNT }, (_, index) => JSON.stringify(orderOf(random, index)));
+}
+
+export function orderPayload(): Payload {
+  return { ...recordPayload(orderRecords(), 'real', ORDERS), name: ORDERS };
 }
 
 function orderOf(random: SimRandom, index: number): object {

@@ -16,7 +16,7 @@ export interface Payload {
 
 /** Several times the largest batch. */
 const POOL_BYTES = 4 * 1024 * 1024;
-const POOL_VALUES_MAX = 20_000;
+export const POOL_VALUES_MAX = 20_000;
 
 /**
  * Returns views of a thread-local copy. Applications do not send from shared memory, and copying from it costs twice as
@@ -37,7 +37,7 @@ export function meanBytes(payload: Payload): number {
   return (payload.ends.at(-1) ?? 0) / payload.ends.length;
 }
 
-function packed(parts: readonly Uint8Array[], name: string): Payload {
+export function packed(parts: readonly Uint8Array[], name: string): Payload {
   const ends = new Uint32Array(parts.length);
   let at = 0;
   parts.forEach((part, index) => {
@@ -52,7 +52,7 @@ function packed(parts: readonly Uint8Array[], name: string): Payload {
   return { bytes, ends, name };
 }
 
-function poolCount(recordBytes: number): number {
+export function poolCount(recordBytes: number): number {
   return Math.max(16, Math.min(POOL_VALUES_MAX, Math.ceil(POOL_BYTES / recordBytes)));
 }
 
@@ -68,7 +68,7 @@ export function recordPayload(records: readonly string[], recordBytes: number | 
   for (let i = 0; i < poolCount(recordBytes); i++) {
     const value = Buffer.alloc(recordBytes, '\n');
     let at = 0;
-    while (at < recordBytes) at += value.write(`${records[next++ % records.length]!}\n`, at);
+    while (at < recordBytes) at += Buffer.from(`${records[next++ % records.length]!}\n`).copy(value, at);
     parts.push(value);
   }
   return packed(parts, `${name}, cut to ${recordBytes} bytes`);

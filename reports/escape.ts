@@ -81,3 +81,10 @@ export function markdownFence(text: string, language = ''): string {
   const fence = '`'.repeat(longest + 1);
   return `${fence}${language.replace(/[^\w-]/g, '')}\n${printable(text).replace(/\n+$/, '')}\n${fence}`;
 }
+
+export function csvField(cell: string | number = ''): string {
+  if (typeof cell === 'number') return String(Number.isInteger(cell) ? cell : Number(cell.toPrecision(6)));
+  // A spreadsheet would run such text as a formula.
+  const text = cell.replace(/^[=+\-@\t\r]/, "'$&");
+  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}

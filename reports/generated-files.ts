@@ -17,7 +17,7 @@ const SIGNATURES: Readonly<Record<string, RegExp>> = {
   '.html':
     /^<!doctype html>[\s\S]{0,400}"default-src 'none'; style-src 'unsafe-inline'; [^"]*">\s+<link rel="icon" href="data:,">/,
   '.svg': /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" class="chart" viewBox="0 0 [^>]* role="img" aria-label=/,
-  '.json': /"schema":\s*"mqlab\.((lab|bench)-run|check-history|capacity-(load-test|reassignment))\//,
+  '.json': /"schema":\s*"mqlab\.((lab|bench)-run|benchmark(-diff)?|check-history|capacity-(load-test|reassignment))\//,
   '.csv': /^.*,mqlab target\n/,
   '.txt': /^#separator:tab[\s\S]{0,200}^#deck:mqlab /m,
 };

@@ -351,3 +351,11 @@ function findingsText(row: VerdictRow): string {
     ? ''
     : `: ${row.findings.map(markdownText).join(', ')}`;
 }
+
+/** A table whose cells are plain text. */
+export function tableOf(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return markdownTable(
+    head.map((name) => ({ name })),
+    rows.map((row) => row.map(markdownText)),
+  );
+}

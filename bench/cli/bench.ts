@@ -13,6 +13,7 @@ import { benchGuardCommand } from './guard.ts';
 import { withJsonName } from './json-names.ts';
 import { benchProxyCommand } from './proxy.ts';
 import type { ReportWriter } from './report-writer.ts';
+import { benchDiffCommand, benchRunCommand } from './run.ts';
 import { benchScaleCommand } from './scale.ts';
 
 const EXIT_INTERRUPTED = 130;
@@ -27,9 +28,12 @@ const SCALE_RULES = {
 
 /** Creates `mqlab bench`, with the subcommands in `more` added. */
 export function benchCommand(writeReports: ReportWriter, more: readonly Command[]): Command {
-  const bench = new Command('bench')
-    .description('Run benchmarks on this machine')
-    .addCommand(benchScaleCommand(writeReports));
+  const bench = new Command('bench').description('Benchmark your cluster, compare systems, or measure mqlab itself');
+  const forUsers = [benchRunCommand(), benchDiffCommand()];
+  const others = [benchCompareCommand(writeReports), benchScaleCommand(writeReports), benchInstallCommand()];
+  for (const each of forUsers) bench.addCommand(each.helpGroup('Benchmark your cluster:'));
+  for (const each of others) bench.addCommand(each.helpGroup('Compare systems:'));
+  bench.commandsGroup('Measure mqlab itself:');
   bench
     .command('micro')
     .description('Time single operations, and compare sendfile with copying')
@@ -58,14 +62,12 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
       await writeReports(flags.out, { runs: [data] });
       if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-micro.md')} and ${join(flags.out, 'index.html')}`);
     });
-  bench.addCommand(benchCompareCommand(writeReports));
-  bench.addCommand(benchInstallCommand());
   bench.addCommand(benchGoalsCommand(writeReports));
   bench.addCommand(benchGuardCommand());
   bench.addCommand(benchCoresCommand());
   bench.addCommand(benchProxyCommand());
   for (const each of more) bench.addCommand(each);
-  for (const each of bench.commands) ruled(each, each.name() === 'scale' ? SCALE_RULES : {});
+  for (const each of bench.commands.slice(forUsers.length)) ruled(each, each.name() === 'scale' ? SCALE_RULES : {});
   // Servers, data directories and worktrees are removed on exit, so a signal must lead to a normal exit.
   bench.hook('preAction', () => {
     process.setMaxListeners(EXIT_LISTENERS_MAX);

@@ -4,16 +4,14 @@ import {
   jsonFlag,
   properties,
   serverFlags,
-  unescaped,
 } from '@mqlab/core/cli/kit/client-options.ts';
 import { command, type Flag, flag, refused } from '@mqlab/core/cli/kit/flags.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
-import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
-import { checkCount } from '@mqlab/core/ports/real/file-limits.ts';
 import type { Command } from 'commander';
 import { withCleanup } from '../cleanup/with-cleanup.ts';
+import { readPayloadFile } from '../payload-file.ts';
 
 /**
  * `mqlab perf` measures a producer, a consumer or end-to-end latency on any cluster. It accepts the flags of
@@ -72,9 +70,9 @@ export function perfCommand(): Command {
     flag('--payload-monotonic', 'Send consecutive numbers, starting at 0'),
     flag('--throughput <n>', 'Target rate in records per second, or -1 for no limit').default('-1'),
     flag('--reporting-interval <ms>', 'Interval between progress lines in milliseconds (default: 5000)'),
+    flag('--warmup-records <n>', 'Also report the steady state, without this many of the first records'),
     refused('--transactional-id <id>', 'this command does not use transactions'),
     refused('--transaction-duration-ms <ms>', 'this command does not use transactions'),
-    refused('--warmup-records <n>', 'use mqlab bench compare for a measurement with a warm-up'),
   ]).action((flags: ProduceFlags) => produce(flags));
   add('consume', 'Measure consumer throughput, starting at the earliest offset', 'consumer', [
     flag('--group <id>', 'Consumer group (default: a temporary group that is deleted afterwards)'),
@@ -137,12 +135,14 @@ interface ProduceFlags extends Common {
   readonly payloadDelimiter?: string;
   readonly payloadMonotonic?: boolean;
   readonly throughput: string;
+  readonly warmupRecords?: string;
 }
 
 async function produce(flags: ProduceFlags): Promise<void> {
   const { settings, topic, records } = known('producer', flags);
   const throughput = wholeNumber('--throughput', flags.throughput, -1);
   if (throughput === 0) throw new UsageError('--throughput 0: expected a positive integer, or -1 for no limit');
+  const warmupRecords = wholeNumber('--warmup-records', flags.warmupRecords ?? '0', 0, records - 1);
   const payload = payloadOf(flags, records);
   const { reportingInterval: interval } = flags;
   const { producePerf } = await import('../perf/produce.ts');
@@ -150,6 +150,7 @@ async function produce(flags: ProduceFlags): Promise<void> {
     producePerf({
       topic,
       records,
+      warmupRecords,
       throughput: throughput < 0 ? null : throughput,
       recordBytes: recordBytes(flags),
       ...(payload === null ? {} : { payload }),
@@ -161,6 +162,7 @@ async function produce(flags: ProduceFlags): Promise<void> {
   const { firstError, ...figures } = report;
   if (flags.json) sayJson(figures);
   else say(reportLine(figures));
+  if (!flags.json && figures.steadyState) say(`Steady state: ${reportLine(figures.steadyState)}`);
   if (firstError !== null) throw new Error(`${report.failed} records not delivered: ${firstError.message}`);
 }
 
@@ -174,8 +176,6 @@ async function watched<T>(settings: { readonly 'bootstrap.servers': string }, ru
 }
 
 const NUMBERS_MAX = 1_000_000;
-/** For a heap of 256 MiB. */
-const PAYLOAD_RECORDS_MAX = 500_000;
 
 /** Returns null if random text should be sent. */
 function payloadOf(
@@ -187,18 +187,7 @@ function payloadOf(
     return Array.from({ length: records }, (_, i) => String(i));
   }
   if (payloadFile === undefined) return null;
-  const text = readText('--payload-file', payloadFile, 'payload');
-  const delimiter = payloadDelimiter === undefined ? '\n' : unescaped(payloadDelimiter);
-  const lines: string[] = [];
-  for (let start = 0; start < text.length && lines.length < records; ) {
-    const found = delimiter === '' ? start + 1 : text.indexOf(delimiter, start);
-    const end = found < 0 ? text.length : found;
-    const line = text.slice(start, payloadDelimiter === undefined && text[found - 1] === '\r' ? end - 1 : end);
-    if (line !== '') checkCount(payloadFile, lines.push(line), PAYLOAD_RECORDS_MAX, 'records');
-    start = end + delimiter.length;
-  }
-  if (lines.length === 0) throw new UsageError(`--payload-file ${payloadFile}: the file has no records`);
-  return lines;
+  return readPayloadFile(payloadFile, payloadDelimiter, records);
 }
 
 interface ConsumeFlags extends Common {

@@ -30,9 +30,9 @@ export class Latencies {
     this.histogram = histogram;
   }
 
-  record(ms: number): void {
+  record(ms: number, count = 1): void {
     const us = Math.round(ms * 1000);
-    this.histogram.recordValue(Math.max(1, Math.min(us, LATENCY_US_MAX)));
+    this.histogram.recordValueWithCount(Math.max(1, Math.min(us, LATENCY_US_MAX)), count);
   }
 
   add(other: Latencies): void {
@@ -50,6 +50,12 @@ export class Latencies {
 
   static fromText(text: string): Latencies {
     return new Latencies(hdr.decodeFromCompressedBase64(text, 64));
+  }
+
+  static merged(texts: readonly (string | null)[]): Latencies {
+    const all = new Latencies();
+    for (const text of texts) if (text !== null) all.add(Latencies.fromText(text));
+    return all;
   }
 
   /** Returns null if nothing was recorded. */

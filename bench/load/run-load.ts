@@ -154,11 +154,7 @@ async function usageOver(pids: readonly number[], fromMs: number, untilMs: numbe
   return { cpuSeconds: after.cpuSeconds - before.cpuSeconds, rssBytesPeak: after.rssBytesPeak };
 }
 
-function merged(texts: readonly (string | null)[]): LatencySummary | null {
-  const all = new Latencies();
-  for (const text of texts) if (text !== null) all.add(Latencies.fromText(text));
-  return all.summary();
-}
+const merged = (texts: readonly (string | null)[]): LatencySummary | null => Latencies.merged(texts).summary();
 
 function resultOf(
   { workload, payload }: RunLoadOptions,

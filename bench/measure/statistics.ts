@@ -13,6 +13,10 @@ export interface Spread {
   readonly samples: number;
 }
 
+export function sum<Item>(items: readonly Item[], of: (item: Item) => number): number {
+  return items.reduce((total, item) => total + of(item), 0);
+}
+
 function sorted(samples: readonly number[]): number[] {
   if (samples.length === 0) throw new RangeError('Expected at least one sample, got none');
   return samples.toSorted((a, b) => a - b);

@@ -14,6 +14,8 @@ import { randomTextPayload, recordPayload, valuesOf } from '../payload.ts';
 export interface ProducePerfOptions {
   readonly topic: string;
   readonly records: number;
+  /** The first records, which `steadyState` leaves out. They count towards `records`, as in Kafka's tool. */
+  readonly warmupRecords?: number;
   /** Records per second, or null for no limit. */
   readonly throughput: number | null;
   readonly recordBytes: number;
@@ -40,8 +42,8 @@ const TURN_RECORDS_MAX = 4_000;
 
 export async function producePerf(
   options: ProducePerfOptions,
-): Promise<PerfReport & { readonly firstError: Error | null }> {
-  const { topic, records, throughput, recordBytes } = options;
+): Promise<PerfReport & { readonly steadyState?: PerfReport; readonly firstError: Error | null }> {
+  const { topic, records, throughput, recordBytes, warmupRecords = 0 } = options;
   const payload =
     options.payload === undefined
       ? randomTextPayload(recordBytes, SEED)
@@ -50,13 +52,14 @@ export async function producePerf(
   const producer = new Producer(realPorts(), { 'client.id': 'perf-producer', ...options.settings });
   const whole = new Tally();
   let interval = new Tally();
+  let steady: Tally | undefined;
   let firstError: Error | null = null;
   let sent = 0;
   let settled = 0;
   const allSettled = new EventTarget();
-  const settle = (bytes: number, dueMs: number, error: Error | null): void => {
+  const settle = (bytes: number, dueMs: number, own: Tally | undefined, error: Error | null): void => {
     firstError ??= error;
-    for (const tally of [whole, interval]) tally.add(bytes, error === null ? monotonicMs() - dueMs : null);
+    for (const tally of [whole, interval, own]) tally?.add(bytes, error === null ? monotonicMs() - dueMs : null);
     if (++settled === records) allSettled.dispatchEvent(new Event('all'));
   };
   const timer = setInterval(() => {
@@ -71,8 +74,10 @@ export async function producePerf(
       while (sent < until) {
         const value = values[sent % values.length]!;
         const dueMs = throughput === null ? monotonicMs() : beganMs + (sent / throughput) * 1000;
-        sent++;
-        if (!producer.send({ topic, value }, (error) => settle(value.length, dueMs, error))) await producer.ready();
+        if (sent++ === warmupRecords && warmupRecords > 0) steady = new Tally();
+        const own = steady;
+        if (!producer.send({ topic, value }, (error) => settle(value.length, dueMs, own, error)))
+          await producer.ready();
       }
       // Yield so that responses are processed. At a fixed rate, wait until the next record is due.
       await new Promise((resolve) => (due >= records || sent < due ? setImmediate(resolve) : setTimeout(resolve, 1)));
@@ -83,7 +88,7 @@ export async function producePerf(
     clearInterval(timer);
     await producer.close();
   }
-  return { ...whole.report(), firstError };
+  return { ...whole.report(), ...(steady && { steadyState: steady.report() }), firstError };
 }
 
 /** Counts the results since it was created. */

@@ -1,15 +1,12 @@
 /** Formats the quantities of a capacity plan. */
 import type { Hardware } from '@mqlab/bench/capacity/model/question.ts';
 import { MONTH_SECONDS, YEAR_SECONDS } from '@mqlab/bench/capacity/model/units.ts';
-import { counted, formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
+import { percent, quantity, rate, size } from '@mqlab/bench/quantities.ts';
+import { counted, formatNumber } from '@mqlab/reports/format.ts';
 
-export const quantity = (value: number, unit: string): string => formatQuantity(value, unit).replace('\u00a0', ' ');
-export const size = (bytes: number): string => quantity(bytes, 'bytes');
-export const rate = (bytesPerSecond: number): string => quantity(bytesPerSecond, 'bytes/s');
-export const percent = (share: number): string => `${formatNumber(Math.round(share * 100))} %`;
 export const dollars = (amount: number): string => `$${formatNumber(Math.round(amount))}`;
 
-export { counted };
+export { counted, percent, quantity, rate, size };
 
 export function time(seconds: number): string {
   if (seconds >= YEAR_SECONDS) return counted(seconds / YEAR_SECONDS, 'year');

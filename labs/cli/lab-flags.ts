@@ -1,5 +1,7 @@
 /** The flags of `mqlab lab run`, and their conversion to an `Environment`. */
+
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { assignmentsOf } from '@mqlab/core/cli/kit/assignments.ts';
 import { checkedCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
 import type { FlagRules } from '@mqlab/core/cli/kit/flags.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
@@ -72,18 +74,6 @@ export async function environmentOf(flags: RunFlags): Promise<Environment> {
     input: await inputOf(flags),
     parameters: flags.set === undefined ? undefined : assignmentsOf('--set', flags.set, 'queues=4'),
   };
-}
-
-/** Splits each `NAME=VALUE`. The lab validates both. */
-export function assignmentsOf(flag: string, texts: readonly string[], example: string): Record<string, string> {
-  const values = new Map<string, string>();
-  for (const text of texts) {
-    const [, name, value] = /^\s*([^=\s]+)\s*=(.*)$/s.exec(text) ?? [];
-    if (name === undefined) throw new UsageError(`${flag} ${text}: expected NAME=VALUE, such as ${example}`);
-    if (values.has(name)) throw new UsageError(`${flag} ${name} is given twice`);
-    values.set(name, value!);
-  }
-  return Object.fromEntries(values);
 }
 
 /** Reads the input file now, so that an invalid file fails the command before any lab runs. */

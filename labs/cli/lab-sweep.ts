@@ -2,6 +2,7 @@
 import { join, relative } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { assignmentsOf } from '@mqlab/core/cli/kit/assignments.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { jsonLine, note, say } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
@@ -19,7 +20,7 @@ import { rowsOf, sweepText } from '../kit/sweep/sweep-text.ts';
 import { SWEEP_WORDS } from '../kit/sweep/words.ts';
 import { EXIT_AS_EXPECTED, EXIT_DIFFERS, EXIT_INCONCLUSIVE } from '../kit/verdict.ts';
 import { wrapped } from '../kit/wide-text.ts';
-import { assignmentsOf, labNamesOf, languageOf, type RunFlags } from './lab-flags.ts';
+import { labNamesOf, languageOf, type RunFlags } from './lab-flags.ts';
 import { announceCluster, optionsOf } from './lab-options.ts';
 import { LAB_WORDS } from './lab-words.ts';
 

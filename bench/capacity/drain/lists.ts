@@ -1,9 +1,7 @@
 /** Operations on lists that may be too long to spread into arguments. */
 import type { Point } from './backlog.ts';
 
-export function sum<T>(items: readonly T[], of: (item: T) => number): number {
-  return items.reduce((before, item) => before + of(item), 0);
-}
+export { sum } from '../../measure/statistics.ts';
 
 /** Zero for an empty list. */
 export function largest<T>(items: readonly T[], of: (item: T) => number): number {

@@ -4,12 +4,13 @@ import type { OutgoingBatch } from '@mqlab/core/client/producer/sender.ts';
 import { withCluster } from '@mqlab/core/sim-cluster/test-cluster.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { recordBytesMax } from '../../engine/estimate.ts';
+import { valueSource } from '../../engine/local/values.ts';
+import { topicWith } from '../../engine/trogdor/test/topic.ts';
 import { batchBytesMax, type Need } from '../../write-limit/limit.ts';
 import { COMPRESSIONS } from '../model/constants.ts';
-import { fitSchedule, logBytesOf, recordBytesMax } from './estimate.ts';
-import { valueSource } from './local/values.ts';
+import { fitSchedule, logBytesOf } from './estimate.ts';
 import { runsOf, type Schedule } from './steps.ts';
-import { topicWith } from './trogdor/test/topic.ts';
 
 const RECORDS_PER_STEP = 200;
 const topics = fc

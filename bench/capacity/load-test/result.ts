@@ -1,13 +1,14 @@
 /** The result of a load test, as `--json` prints it and `--measured` reads it. Its fields are a public interface. */
 
+import type { TestTopic } from '../../engine/generator.ts';
+import type { Step } from '../../engine/judge.ts';
 import { firstFailing } from '../model/constraints.ts';
 import type { Hardware, Question, TopicLoad } from '../model/question.ts';
 import { scaled } from '../model/question.ts';
 import type { Recovery } from '../model/recovery.ts';
 import { boundaryOf } from '../model/search.ts';
-import type { TestTopic } from './generator.ts';
 import type { Drain, Outage, Phase, Timeline } from './phases/result.ts';
-import type { Outcome, Schedule, Step } from './steps.ts';
+import type { Outcome, Schedule } from './steps.ts';
 
 export const LOAD_TEST_SCHEMA = 'mqlab.capacity-load-test/1';
 

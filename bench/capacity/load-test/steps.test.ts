@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Measurement } from '../../engine/generator.ts';
+import { judge } from '../../engine/judge.ts';
+import type { RunStep } from '../../engine/load.ts';
 import { assessCluster } from '../model/size-cluster.ts';
 import { question } from '../test/questions.ts';
-import type { Generator, Measurement } from './generator.ts';
 import { outcomeOf, runSteps, runsOf, type Schedule, secondsOf } from './steps.ts';
 import { workloadOf } from './workload.ts';
 
@@ -13,20 +15,14 @@ const SCHEDULE: Schedule = { factors: [0.5, 1, 2], stepSeconds: 30, p99Ms: 500, 
 /** @param problems By the number of the run. The warm-up is run 0. */
 async function run(problems: Record<number, Partial<Measurement>>, schedule = SCHEDULE, stoppedRun = Infinity) {
   const offered: number[] = [];
-  const generator: Generator = {
-    ...{ name: 'scripted', differences: [], close: async () => {} },
-    runStep: async (factor) => ({
+  const step: RunStep = async (factor, seconds) => {
+    const measured: Measurement = {
       ...{ acknowledgedPerSecond: 1000 * factor, consumedPerSecond: 2000 * factor, p50Ms: 5, p99Ms: 20 },
       ...{ lagRecords: 0, error: null, overload: null, ...problems[offered.push(factor) - 1] },
-    }),
+    };
+    return offered.length > stoppedRun ? null : judge(topics, { factor, seconds, p99Ms: schedule.p99Ms }, measured);
   };
-  const steps = await runSteps(
-    generator,
-    topics,
-    schedule,
-    { onStart() {}, onEnd() {} },
-    () => offered.length > stoppedRun,
-  );
+  const steps = await runSteps(step, schedule, { onStart() {}, onEnd() {} });
   const { verdict, sustained, failed, limitedBy } = outcomeOf(steps);
   return { offered, outcome: [verdict, sustained?.factor ?? null, failed?.shortfall ?? null, limitedBy] };
 }
@@ -52,6 +48,18 @@ test.each([
     'a busy generator falls behind',
     { 2: { ...BUSY, acknowledgedPerSecond: 1 } },
     ['inconclusive', 0.5, 'throughput', 'generator'],
+  ],
+  [
+    'a quota holds the peak back',
+    { 2: { acknowledgedPerSecond: 500, throttleMs: 900 } },
+    ['not-held', 0.5, 'throughput', 'quota'],
+  ],
+  ['a quota lets the peak through as a burst', { 2: { throttleMs: 9 } }, ['not-held', 0.5, 'throttled', 'quota']],
+  ['a broker rejects a record', { 1: { error: 'denied', isRejected: true } }, ['not-held', null, 'error', 'error']],
+  [
+    'only twice the clients sustain more',
+    { 2: { acknowledgedPerSecond: 600 }, 4: { acknowledgedPerSecond: 600 } },
+    ['not-held', 0.5, 'throughput', 'setting'],
   ],
   ['a busy generator keeps up', { 2: BUSY }, ['held', 2, null, null]],
 ])('the verdict if %s', async (_, problems, outcome) => {

@@ -1,7 +1,9 @@
 /** Converts a plan into the topics of its load test. */
+
+import type { TestTopic, TopicSettings } from '../../engine/generator.ts';
+import { byScope } from '../../engine/settings.ts';
 import { DEFAULT_BATCHING } from '../cpu/batching.ts';
 import { type Demand, partitionsOf, sum } from '../model/demand.ts';
-import type { TestTopic } from './generator.ts';
 
 /** A client has a connection to each broker, so this bounds the sockets and the memory of the test. */
 const CLIENTS_MAX = 2000;
@@ -12,23 +14,11 @@ export interface TestWorkload {
   readonly differences: readonly string[];
 }
 
-export const recordsPerSecondOf = (topics: readonly TestTopic[]): number => sum(topics, (t) => t.recordsPerSecond);
-
-/** The payload, before compression. */
-export function bytesPerSecondOf(topics: readonly TestTopic[]): number {
-  return sum(topics, (each) => each.recordsPerSecond * each.recordBytes);
-}
-
-/** The records that all groups together must receive. */
-export function readsPerSecondOf(topics: readonly TestTopic[]): number {
-  return sum(topics, (each) => each.recordsPerSecond * each.consumerGroups);
-}
-
 /** @param brokers The brokers of the plan, which decide its partition counts. */
-export function workloadOf(demand: Demand, brokers: number): TestWorkload {
+export function workloadOf(demand: Demand, brokers: number, given: TopicSettings = byScope({})): TestWorkload {
   const planned = demand.topics.map((each): TestTopic => {
     const { topic, diskRatio } = each;
-    const partitions = partitionsOf(each, brokers);
+    const [partitions, minIsr] = [partitionsOf(each, brokers), topic.minInSyncReplicas];
     return {
       name: topic.name,
       partitions,
@@ -43,6 +33,7 @@ export function workloadOf(demand: Demand, brokers: number): TestWorkload {
       diskRatio,
       consumerGroups: Math.round(topic.consumerGroups),
       consumers: Math.min(each.consumers, partitions),
+      settings: { ...given, topic: minIsr === undefined ? {} : { 'min.insync.replicas': String(minIsr) } },
     };
   });
   const producers = sum(planned, (each) => each.producers);

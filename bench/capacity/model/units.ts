@@ -192,6 +192,13 @@ export function durationSeconds(flag: string, text: string): number {
   );
 }
 
+/** Parses a latency goal. A plain number is in milliseconds. */
+export function latencyMs(flag: string, text: string): number {
+  const ms = /^[\d.]+$/.test(text) ? Number(text) : durationSeconds(flag, text) * 1000;
+  if (ms >= 1 && ms <= 60_000) return ms;
+  throw new UsageError(`${flag} ${text}: expected 1ms to 60s, such as 200ms`);
+}
+
 /** Whether the text is zero, with any unit. */
 export function isZero(text: string): boolean {
   const [value, rest] = split(text);

@@ -2,6 +2,7 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import * as v from 'valibot';
+import { withoutCredentials } from '../../cleanup/command-line.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -38,11 +39,6 @@ const responseSchema = v.union([
     }),
   }),
 ]);
-
-/** Removes the user and password, and a query string, which may hold a token. */
-export function withoutCredentials(address: string): string {
-  return address.replace(/^([a-z]+:\/\/)?.*@/i, '$1').replace(/[?#].*/, '');
-}
 
 async function textOf({ body }: Response): Promise<string> {
   const chunks: Uint8Array[] = [];

@@ -331,6 +331,11 @@ export class Consumer<K = Buffer, V = Buffer> {
     throw brokerError(this.metadata.errorOf(name), `topic ${refused.map((each) => JSON.stringify(each)).join(', ')}`);
   }
 
+  /** The sum of the delays that brokers have imposed on fetches because of a quota. */
+  get throttleTimeMs(): number {
+    return this.fetcher.throttleTimeMs;
+  }
+
   /** The error of the last metadata request, or null if it succeeded. Check it when polls stay empty. */
   get lastConnectionError(): ClientError | null {
     return this.metadata.lastError;

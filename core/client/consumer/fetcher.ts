@@ -54,6 +54,7 @@ export class Fetcher<K, V> {
   private failure: ClientError | null = null;
   private failures = 0;
   bytesFetched = 0;
+  throttleTimeMs = 0;
 
   constructor(
     ports: ClientPorts,
@@ -214,6 +215,7 @@ export class Fetcher<K, V> {
       );
       this.failures = 0;
       if (response.throttleTimeMs > 0) {
+        this.throttleTimeMs += response.throttleTimeMs;
         this.throttledUntilMs.set(nodeId, this.clock.monotonic() + response.throttleTimeMs);
       }
       const isAccepted = session.onAnswer(response.errorCode, response.sessionId);

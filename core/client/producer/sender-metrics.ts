@@ -7,6 +7,8 @@ export interface SenderMetrics {
   recordsAcknowledged: number;
   recordsFailed: number;
   bytesSent: number;
+  /** The sum of the delays that brokers have imposed because of a quota. */
+  throttleTimeMs: number;
   /** How often the idempotent producer bumped its own epoch (KIP-360). */
   epochBumps: number;
   /** @deprecated Use `epochBumps`. */
@@ -22,6 +24,7 @@ export function noMetrics(): SenderMetrics {
     recordsAcknowledged: 0,
     recordsFailed: 0,
     bytesSent: 0,
+    throttleTimeMs: 0,
     epochBumps: 0,
     epochsRaised: 0,
   };

@@ -358,6 +358,7 @@ export class Sender implements Turns {
   ): void {
     node.requestsInFlight--;
     if (this.closed) return;
+    this.metrics.throttleTimeMs += response.throttleTimeMs;
     if (response.throttleTimeMs > 0) node.throttledUntilMs = this.clock.monotonic() + response.throttleTimeMs;
     const answers = new Map<string, BatchResponse>();
     for (const topic of response.responses) {

@@ -3,11 +3,11 @@ import { existsSync, statSync } from 'node:fs';
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
 import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
-import { compressesZstd } from '@mqlab/bench/capacity/load-test/local/values.ts';
 import { constantsOfLoadTest, disturbancesOf } from '@mqlab/bench/capacity/load-test.ts';
 import { parseFile } from '@mqlab/bench/capacity/model/catalog.ts';
 import { COMPRESSIONS, type Constants, SAMPLE_RECORDS } from '@mqlab/bench/capacity/model/constants.ts';
 import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { compressesZstd } from '@mqlab/bench/engine/local/values.ts';
 import { type ClientFlags, clientSettings, withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
@@ -77,7 +77,7 @@ export async function chooseConstants(flags: ConstantsFlags, inputs: CapacityInp
   const name = `--measured ${flags.measured}`;
   if (!existsSync(flags.measured)) throw new UsageError(`${name}: no such file`);
   if (statSync(flags.measured).isDirectory() || flags.measured.endsWith('.md'))
-    throw new UsageError(`${name}: expected a JSON file. A report directory has them in data/`);
+    throw new UsageError(`${name}: expected a JSON file. A report directory has benchmark.json, or others in data/`);
   const json = readJson('--measured', flags.measured);
   const test = savedTestOf(name, json);
   if (test !== null) return { constants: RECORDED_CONSTANTS, test };
@@ -100,7 +100,7 @@ export async function chooseConstants(flags: ConstantsFlags, inputs: CapacityInp
   }
   if (by === null)
     throw new UsageError(
-      `${name}: expected the --json output of mqlab capacity --load-test or --measure, or results of the capacity lab or of mqlab bench goals`,
+      `${name}: expected the --json output of mqlab bench run, mqlab capacity --load-test or --measure, or results of the capacity lab or of mqlab bench goals`,
     );
   return choiceOfLoadTest(by, inputs, cores);
 }

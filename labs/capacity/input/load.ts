@@ -2,7 +2,7 @@
 import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
 import type { BrokerShares } from '@mqlab/bench/capacity/model/balance/shares.ts';
 import type { Hardware, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
-import { withoutCredentials, withWarnings } from '@mqlab/bench/capacity/prometheus/query.ts';
+import { withWarnings } from '@mqlab/bench/capacity/prometheus/query.ts';
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { type ObservedTopic, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
 import { withTieredStorage } from '@mqlab/bench/capacity/providers/limits.ts';
@@ -14,6 +14,7 @@ import {
   topicOf,
   withMessageSize,
 } from '@mqlab/bench/capacity/topic-fields.ts';
+import { withoutCredentials } from '@mqlab/bench/cleanup/command-line.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';

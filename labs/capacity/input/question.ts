@@ -12,6 +12,7 @@ import {
   countOf,
   defined,
   durationSeconds,
+  latencyMs,
   numberWithin,
   parseCapacityFlags,
   parsed,
@@ -46,12 +47,6 @@ export function workloadOf(file: string, flags: TopicTexts): TopicLoad[] {
 }
 
 /** A number without a unit is in milliseconds, as in Kafka's settings. */
-function latencyMs(flag: string, text: string): number {
-  const ms = /^[\d.]+$/.test(text) ? Number(text) : durationSeconds(flag, text) * 1000;
-  if (ms >= 1 && ms <= 60_000) return ms;
-  throw new UsageError(`${flag} ${text}: expected 1ms to 60s, such as 200ms`);
-}
-
 /** Returns only the parts of the policy that the flags specify. */
 export function policyOf(flags: QuestionFlags): Partial<Policy> {
   const share = (flag: string, text: string): number => numberWithin(flag, text, { min: 0.01, max: 1, unit: 'share' });

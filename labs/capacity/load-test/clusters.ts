@@ -1,27 +1,16 @@
-/** The two kinds of cluster that a load test runs on: the user's, and one that it starts on this machine. */
-
-import { statfsSync } from 'node:fs';
-import { availableParallelism, tmpdir, totalmem } from 'node:os';
-import { createInterface } from 'node:readline/promises';
-import { CLIENT_ID } from '@mqlab/bench/capacity/load-test/generator.ts';
-import { LOCAL_BROKERS, localSystem, startLocalCluster } from '@mqlab/bench/capacity/load-test/local-cluster.ts';
-import type { BrokerControl } from '@mqlab/bench/capacity/load-test/phases/broker-loss.ts';
+import { availableParallelism, totalmem } from 'node:os';
 import { readReplication } from '@mqlab/bench/capacity/load-test/phases/kill-safety.ts';
 import { cpuBoundBroker, type TestedCluster } from '@mqlab/bench/capacity/load-test/result.ts';
 import type { LoadTestOptions } from '@mqlab/bench/capacity/load-test/run.ts';
 import { cacheBytes } from '@mqlab/bench/capacity/model/constraints.ts';
 import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
 import { connectTo } from '@mqlab/bench/cleanup/cluster-resources.ts';
-import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
-import { readSpace } from '@mqlab/bench/write-limit/cluster-disks.ts';
+import { CLIENT_ID } from '@mqlab/bench/engine/generator.ts';
+import type { BrokerControl } from '@mqlab/bench/engine/local-cluster.ts';
+import { LOCAL_BROKERS, localSystem, startLocalCluster } from '@mqlab/bench/engine/local-cluster.ts';
+import { localSpace, usersSite } from '@mqlab/bench/engine/site.ts';
 import type { ClusterSpace } from '@mqlab/bench/write-limit/limit.ts';
-import { clientSettings } from '@mqlab/core/cli/kit/client-options.ts';
-import { checkedCommandConfig, commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
-import { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
@@ -56,34 +45,8 @@ export interface Cluster {
 
 type Flags = QuestionFlags & LoadTestFlags;
 
-const DESCRIBE_MS_MAX = 20_000;
 /** A JVM that has just started is several times slower than it will be. */
 const KAFKA_WARM_UP = { steps: 6, secondsMin: 90, secondsMax: 180 } as const;
-
-async function confirm(bootstrap: string): Promise<void> {
-  if (!process.stdin.isTTY) throw new UsageError(`Add --yes to write to ${bootstrap}, as stdin is not a terminal`);
-  const reader = createInterface({ input: process.stdin, output: process.stderr });
-  // Ctrl-C and Ctrl-D close the prompt without an answer.
-  const closed = new Promise<string>((resolve) => reader.once('close', () => resolve('')));
-  const answer = await Promise.race([reader.question('Start the load test? [y/N] ').catch(() => ''), closed]);
-  reader.close();
-  if (!/^y(es)?$/i.test(answer.trim())) throw new UsageError('The load test was not confirmed. Nothing was written');
-}
-
-/** The file may be that of an application. With its `client.id`, the test would use up the application's quota. */
-async function spaceOf(flags: Flags): Promise<ClusterSpace> {
-  const settings = clientSettings('admin', flags, { 'default.api.timeout.ms': String(DESCRIBE_MS_MAX) });
-  const given = settings['client.id'] ?? CLIENT_ID;
-  if (given !== CLIENT_ID) note(`The test uses the client.id ${CLIENT_ID}, not ${visible(given)} of --command-config.`);
-  const calls = new AdminCalls(realPorts(), { ...settings, 'client.id': CLIENT_ID });
-  const stopWatch = warnIfUnreachable(settings['bootstrap.servers']);
-  try {
-    return await readSpace(calls);
-  } finally {
-    stopWatch();
-    calls.close();
-  }
-}
 
 /** @throws UsageError if no broker can be killed without harm. */
 async function announceKill(
@@ -104,26 +67,20 @@ async function announceKill(
 }
 
 export async function usersCluster(flags: Flags, { hardware }: Question): Promise<Cluster> {
-  const bootstrap = flags.bootstrapServer!;
-  const commandConfig = flags.commandConfig === undefined ? undefined : checkedCommandConfig(flags.commandConfig);
-  const topicPrefix = checkedTopicPrefix(flags.topicPrefix ?? TOPIC_PREFIX_DEFAULT);
-  const security = commandSecurity(commandConfig);
-  const space = await spaceOf(flags);
+  const { title, access: given, space, tls, notice, confirm } = await usersSite(flags);
   const brokers = space.brokers.length;
   const tested: TestedCluster = {
-    ...{ system: null, bootstrap, brokers, cores: hardware.rated === undefined ? hardware.cores : null },
+    ...{ system: null, bootstrap: given.bootstrap, brokers, tls },
+    cores: hardware.rated === undefined ? hardware.cores : null,
     coresAre: (flags.instance ?? flags.cores) === undefined ? 'assumed' : 'given',
-    tls: /SSL$/i.test(security['security.protocol'] ?? ''),
   };
   return {
-    title: `${bootstrap} (${counted(brokers, 'broker')})`,
-    brokers,
-    space,
+    ...{ title, brokers, space },
     warmUpsOf: () => 1,
     async open() {
-      note(`It can slow down other clients of this cluster. Its topics start with ${topicPrefix}, and are deleted.`);
-      const { access, broker } = await announceKill({ bootstrap, commandConfig, topicPrefix, security }, flags);
-      if (!flags.yes) await confirm(bootstrap);
+      note(notice);
+      const { access, broker } = await announceKill(given, flags);
+      await confirm();
       return { access, broker, tested, hardware, cacheBytes: cacheBytes(hardware), close: async () => {} };
     },
   };
@@ -134,15 +91,12 @@ export async function localCluster({ topics, tls }: Question): Promise<Cluster> 
   const isKafka = found.peer.name === 'kafka';
   const system = `${found.peer.title} ${found.version}`;
   const brokers = Math.max(LOCAL_BROKERS, ...topics.map(({ replicas }) => Math.round(replicas)));
-  const { bavail, bsize } = statfsSync(tmpdir());
-  const disk = { path: tmpdir(), usableBytes: bavail * bsize, freeBytes: (bavail * bsize) / brokers };
-  const ids = Array.from({ length: brokers }, (_, index) => index + 1);
   if (!isKafka)
     note('Apache Kafka is not installed, so this tests the mqlab broker. See: npx mqlab bench install kafka');
   return {
     title: `a local cluster of ${system} (${counted(brokers, 'broker')})`,
     brokers,
-    space: { brokers: ids, disks: ids.map((broker) => ({ ...disk, broker })) },
+    space: localSpace(brokers),
     warmUpsOf(stepSeconds) {
       const { steps, secondsMin, secondsMax } = KAFKA_WARM_UP;
       return isKafka ? Math.ceil(Math.min(secondsMax, Math.max(secondsMin, steps * stepSeconds)) / stepSeconds) : 1;

@@ -1,8 +1,6 @@
 /** `mqlab capacity --load-test`: plans the cluster, runs the plan's workload, and reports whether the peak held. */
 
 import { fitSchedule, logBytesOf } from '@mqlab/bench/capacity/load-test/estimate.ts';
-import type { OpenGenerator } from '@mqlab/bench/capacity/load-test/generator.ts';
-import { openLocalGenerator } from '@mqlab/bench/capacity/load-test/local/local-generator.ts';
 import { phaseSecondsOf } from '@mqlab/bench/capacity/load-test/phases/plan.ts';
 import { predictedBrokerLoss, predictedCatchUp } from '@mqlab/bench/capacity/load-test/phases/predict.ts';
 import { worstOf } from '@mqlab/bench/capacity/load-test/phases/result.ts';
@@ -15,15 +13,14 @@ import {
 } from '@mqlab/bench/capacity/load-test/result.ts';
 import { type LoadTestRun, runLoadTest } from '@mqlab/bench/capacity/load-test/run.ts';
 import { outcomeOf, type Schedule, type StepObserver, secondsOf } from '@mqlab/bench/capacity/load-test/steps.ts';
-import {
-  bytesPerSecondOf,
-  recordsPerSecondOf,
-  type TestWorkload,
-  workloadOf,
-} from '@mqlab/bench/capacity/load-test/workload.ts';
+import { type TestWorkload, workloadOf } from '@mqlab/bench/capacity/load-test/workload.ts';
 import { survivorsOf } from '@mqlab/bench/capacity/model/constraints.ts';
 import { P99_MS_DEFAULT } from '@mqlab/bench/capacity/model/question.ts';
 import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import type { GeneratorKind } from '@mqlab/bench/engine/estimate.ts';
+import { bytesPerSecondOf, recordsPerSecondOf } from '@mqlab/bench/engine/generator.ts';
+import { byScope, checkedClients, commandSettings } from '@mqlab/bench/engine/settings.ts';
+import { generatorOf } from '@mqlab/bench/engine/site.ts';
 import { boundText, limitOf, plannedNeeds } from '@mqlab/bench/write-limit/limit.ts';
 import { announceUnguardedDisks } from '@mqlab/bench/write-limit/write-guard.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
@@ -58,9 +55,23 @@ function planOf({ bootstrapServer, commandConfig: _config, topicPrefix: _prefix,
   return answerOf(flags);
 }
 
-async function generatorOf({ trogdor }: Flags): Promise<OpenGenerator> {
-  if (trogdor === undefined) return openLocalGenerator;
-  return (await import('@mqlab/bench/capacity/load-test/trogdor/trogdor.ts')).trogdorGenerator(trogdor);
+/** The plan decides these, because its prediction and its calibration depend on them. */
+const PLANNED: Readonly<Record<string, string>> = {
+  acks: 'a plan is for acks=all. To compare, use mqlab bench run --sweep acks=1,all',
+  'linger.ms': 'the plan has its own, from --linger',
+  'batch.size': 'the plan has its own, from --batch-size',
+  'compression.type': 'the plan has its own, from --compression',
+};
+
+function configuredWorkload(flags: Flags, { plan }: Answer, kind: GeneratorKind): TestWorkload {
+  const { values, ignored } = commandSettings(flags.commandConfig, kind, (name) =>
+    Object.hasOwn(PLANNED, name) ? PLANNED[name]! : null,
+  );
+  const settings = byScope(values);
+  checkedClients(settings);
+  for (const each of ignored) note(each);
+  const { topics, differences } = workloadOf(plan.demand, plan.brokers, settings);
+  return { topics, differences: [...differences, ...ignored] };
 }
 
 /** A terminal shows a progress bar. Every finished step gets a line, also in a pipe. */
@@ -142,8 +153,9 @@ function resultOf(
 }
 
 async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResult) => void): Promise<void> {
-  const { question, plan } = answer;
-  const workload = workloadOf(plan.demand, plan.brokers);
+  const { question } = answer;
+  const generatorKind = flags.trogdor === undefined ? 'local' : 'trogdor';
+  const workload = configuredWorkload(flags, answer, generatorKind);
   const { topics } = workload;
   const peak = peakOf(workload);
   const wanted = scheduleOf(flags, question.p99Ms ?? P99_MS_DEFAULT);
@@ -158,7 +170,7 @@ async function test(flags: Flags, answer: Answer, publish: (result: LoadTestResu
     throw new UsageError(
       `${tooWide.replicas} replicas do not fit on ${cluster.title}. Use a larger cluster, or --replicas ${cluster.brokers}`,
     );
-  const [maxBytes, generatorKind] = [maxBytesOf(flags), flags.trogdor === undefined ? 'local' : 'trogdor'] as const;
+  const maxBytes = maxBytesOf(flags);
   const limit = limitOf(cluster.space, maxBytes);
   const warmUps = cluster.warmUpsOf(wanted.stepSeconds);
   const { schedule, needs, omission } = fitSchedule({ ...wanted, ...extra, warmUps }, (steps) => {

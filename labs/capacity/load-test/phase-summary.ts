@@ -82,6 +82,7 @@ function catchUpFacts(phase: CatchUp, isLocal: boolean): Fact[] {
       ? `${size(backlogBytes)} drained in ${time(seconds)}, at ${rate(bytesPerSecond)} on top of the peak`
       : `${size(backlogBytes)} ${bytesPerSecond > 0 ? 'shrank' : 'grew'} by ${rate(Math.abs(bytesPerSecond))} for ${time(seconds)}`,
     isLimitedByGenerator && 'The load generator limited this rate, so the cluster may drain faster',
+    phase.stages.some(({ name, throttleMs }) => name === 'drain' && throttleMs) && 'A quota limited this rate',
     seconds < DRAIN_SECONDS_TRUSTED && 'So short a drain gives only a rough rate',
   ];
   const byBrokers =

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { LoadTestResult } from '@mqlab/bench/capacity/load-test/result.ts';
-import type { Step } from '@mqlab/bench/capacity/load-test/steps.ts';
+import type { Step } from '@mqlab/bench/engine/judge.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import type { AxisMark, ChartSpec, LineSeries } from '@mqlab/reports/chart-spec.ts';
 import { drawChart } from '@mqlab/reports/charts/draw.ts';
@@ -10,9 +10,9 @@ import { drawPanels } from '@mqlab/reports/charts/point-charts.ts';
 import { markdownText } from '@mqlab/reports/escape.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { checkReportPaths, withMark, writeReportFiles } from '@mqlab/reports/generated-files.ts';
-import { chartBlock, chartPath } from '@mqlab/reports/markdown-blocks.ts';
+import { chartBlock, chartPath, tableOf } from '@mqlab/reports/markdown-blocks.ts';
 import { headline } from '../output/headline.ts';
-import { capacityReport, commandBlocks, REPORT_PATHS, tableOf } from '../output/report.ts';
+import { capacityReport, commandBlocks, REPORT_PATHS } from '../output/report.ts';
 import type { Answer } from '../result.ts';
 import { rate, size } from '../text.ts';
 import { phaseFacts } from './phase-summary.ts';

@@ -1,6 +1,7 @@
 /** Reads the steps and the byte limit of a load test from its flags. */
 import type { Schedule } from '@mqlab/bench/capacity/load-test/steps.ts';
 import { durationSeconds, parseSize } from '@mqlab/bench/capacity/model/units.ts';
+import { TROGDOR_STEP_SECONDS } from '@mqlab/bench/engine/estimate.ts';
 import type { Bound } from '@mqlab/bench/write-limit/limit.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type LoadTestFlags, STEP_TIME_DEFAULT, STEPS_DEFAULT } from './flags.ts';
@@ -8,8 +9,6 @@ import { type LoadTestFlags, STEP_TIME_DEFAULT, STEPS_DEFAULT } from './flags.ts
 const STEPS_MAX = 50;
 const FACTOR = { min: 0.01, max: 100 } as const;
 const STEP_SECONDS = { min: 1, max: 3600 } as const;
-/** The time in which the tasks of a step start and stop, measured with 100 producers per agent. */
-const TROGDOR_SECONDS = 15;
 
 function factorOf(word: string): number {
   const [, number, unit] = /^(\d*\.?\d+)\s*(%|x)$/i.exec(word) ?? [];
@@ -31,7 +30,7 @@ export function scheduleOf(flags: LoadTestFlags, p99Ms: number): Schedule {
     stepSeconds,
     p99Ms,
     warmUps: 1,
-    overheadSeconds: flags.trogdor === undefined ? 0 : TROGDOR_SECONDS,
+    overheadSeconds: flags.trogdor === undefined ? 0 : TROGDOR_STEP_SECONDS,
   };
 }
 

@@ -1,30 +1,19 @@
 /** The verdict of a load test in words, for the terminal and the report. */
 import type { Stage } from '@mqlab/bench/capacity/load-test/phases/result.ts';
 import type { LoadTestResult } from '@mqlab/bench/capacity/load-test/result.ts';
-import { lagSecondsMax, outcomeOf, type Step } from '@mqlab/bench/capacity/load-test/steps.ts';
+import { outcomeOf } from '@mqlab/bench/capacity/load-test/steps.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
+import { acknowledgedOf, causeOf, resultText, type Step, shortfallText } from '@mqlab/bench/engine/judge.ts';
+import { blocksText, hanging } from '@mqlab/core/cli/kit/blocks.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
-import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { counted, percent, rate, time } from '../text.ts';
 import { type Fact, ms, phaseFacts, phaseHeadline, STAGE_TITLES } from './phase-summary.ts';
 
-const WIDTH = 100;
 const LABEL_WIDTH = 12;
 
 const loadText = (step: Step): string => `${rate(step.bytesPerSecond)} (${percent(step.factor)} of the peak)`;
 const lagText = ({ lagSeconds }: Step | Stage): string => `${lagSeconds.toFixed(1)} s`;
-const acknowledgedOf = (step: Step): number =>
-  (step.bytesPerSecond * step.acknowledgedPerSecond) / step.recordsPerSecond;
-
-function resultText({ shortfall, overload }: Step | Stage): string {
-  if (shortfall === null) return 'sustained';
-  if (overload !== null) return 'limited by the generator';
-  return { error: 'errors', throughput: 'producers fell behind', lag: 'consumers fell behind', latency: 'too slow' }[
-    shortfall
-  ];
-}
 
 export const STEP_COLUMNS = ['Step', 'Offered', 'Acknowledged', 'p50', 'p99', 'Lag', 'Result'];
 
@@ -46,25 +35,14 @@ export function stepLine(step: Step): string {
   return `${loadText(step)}: ${resultText(step)}, p99 ${ms(step.p99Ms)}, lag ${lagText(step)}`;
 }
 
-function shortfallText(step: Step, p99Ms: number): string {
-  switch (step.shortfall!) {
-    case 'error':
-      return `a client failed: ${step.error}`;
-    case 'throughput':
-      return `only ${rate(acknowledgedOf(step))} were acknowledged`;
-    case 'lag':
-      return `consumers were ${lagText(step)} behind, and ${lagSecondsMax(p99Ms)} s are allowed`;
-    case 'latency':
-      return `p99 was ${ms(step.p99Ms)}, and the goal is ${ms(p99Ms)}`;
-  }
-}
-
 export function headlineOf(result: LoadTestResult): string {
   const { peak, cluster, steps, stopReason } = result;
-  const { verdict } = outcomeOf(steps);
+  const { verdict, failed, limitedBy } = outcomeOf(steps);
   const where = cluster.bootstrap ?? `this machine, with ${cluster.system}`;
   const load = `peak of ${rate(peak.bytesPerSecond)}`;
   const cold = cluster.system?.startsWith('Apache Kafka') ? ' Its JVMs may still have been warming up.' : '';
+  if (verdict === 'not-held' && limitedBy !== 'cluster')
+    return `The ${load} did not hold on ${where}. The limit is ${causeOf(failed!).name}, and not the hardware.`;
   if (verdict === 'not-held') return `The ${load} did not hold on ${where}.${cold}`;
   if (verdict === 'inconclusive' && stopReason)
     return `Inconclusive: the test stopped before it had measured the ${load}, because ${stopReason}.`;
@@ -75,19 +53,13 @@ export function headlineOf(result: LoadTestResult): string {
   return (phaseHeadline(result, load, where) ?? `The ${load} held on ${where}.`) + repeat;
 }
 
-function limitText({ failed, limitedBy, schedule, cluster, stopReason }: LoadTestResult): string {
+function limitText({ failed, schedule, stopReason }: LoadTestResult): string {
   if (stopReason)
     return `not reached: the test stopped, because ${stopReason}. Use a shorter --step-time, or allow more bytes`;
   if (failed === null)
     return 'not reached: every step was sustained. To find it, add higher --steps, within --max-bytes';
-  const what = `at ${loadText(failed)}, ${shortfallText(failed, schedule.p99Ms)}`;
-  if (limitedBy === 'generator')
-    return `the load generator, so the cluster may sustain more: ${what}, while ${failed.overload}. Use more cores, or more machines with --trogdor`;
-  const hint =
-    failed.shortfall === 'throughput' && cluster.bootstrap !== null
-      ? ". Check the brokers, their quotas, and the generator's network link"
-      : '';
-  return what + hint;
+  const { name, advice } = causeOf(failed);
+  return `${name}: at ${loadText(failed)}, ${shortfallText(failed, schedule.p99Ms)}. ${advice.replace(/\.$/, '')}`;
 }
 
 function predictionText({ prediction, peak, cluster, sustained, failed, limitedBy }: LoadTestResult): string {
@@ -156,10 +128,6 @@ export function factsOf(result: LoadTestResult): Fact[] {
   return facts.flatMap(([label, text]) => (text === null ? [] : [[label, text] as const]));
 }
 
-function hanging(label: string, text: string, indent: number): string {
-  return label.padEnd(indent) + wrap(visibleName(text), ' '.repeat(indent), WIDTH).trimStart();
-}
-
 export function summaryText(result: LoadTestResult): string {
   const blocks = [
     [hanging('', headlineOf(result), 0)],
@@ -170,5 +138,5 @@ export function summaryText(result: LoadTestResult): string {
     result.steps.length === 0 || result.timeline ? [] : [table(STEP_COLUMNS, result.steps.map(stepRow))],
     result.differences.map((each) => hanging('-', each, 2)),
   ];
-  return blocks.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n');
+  return blocksText(blocks);
 }

@@ -2,7 +2,7 @@
 import { backlogBytesPerSecondOf } from '@mqlab/bench/capacity/load-test/phases/plan.ts';
 import type { EventName, Point, Timeline } from '@mqlab/bench/capacity/load-test/phases/result.ts';
 import type { LoadTestResult } from '@mqlab/bench/capacity/load-test/result.ts';
-import { readsPerSecondOf } from '@mqlab/bench/capacity/load-test/workload.ts';
+import { readsPerSecondOf } from '@mqlab/bench/engine/generator.ts';
 import type { AxisMark, LineSeries } from '@mqlab/reports/chart-spec.ts';
 import type { PanelChart } from '@mqlab/reports/charts/point-charts.ts';
 import { ms } from './phase-summary.ts';

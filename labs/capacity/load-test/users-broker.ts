@@ -1,8 +1,8 @@
 /** Chooses the broker of the user's cluster to kill, and controls it through the same commands as a lab. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BrokerControl } from '@mqlab/bench/capacity/load-test/phases/broker-loss.ts';
 import { objectionTo, type Replication } from '@mqlab/bench/capacity/load-test/phases/kill-safety.ts';
 import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import type { BrokerControl } from '@mqlab/bench/engine/local-cluster.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visible } from '@mqlab/core/cli/kit/visible.ts';

@@ -1,4 +1,5 @@
 /** The points of a sweep: every combination of the values of one or two parameters. Pure. */
+import { sweptValues } from '@mqlab/core/cli/kit/assignments.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Lab } from '../lab.ts';
 import type { Parameter, ParameterValue, ParameterValues } from '../parameters/parameter.ts';
@@ -37,9 +38,7 @@ export function axesOf(
 function axisOf(name: string, parameter: Parameter, list: string): Axis {
   if ('choices' in parameter && list === 'all' && !parameter.choices.includes(list))
     return { name, parameter, values: parameter.choices };
-  if (/\d,0\d\d/.test(list))
-    throw new UsageError(`--sweep ${name}=${list}: commas separate the values, so write 1000 or 1k instead of 1,000`);
-  const values = [...new Set(list.split(/[,，]/).map((text) => parseValue(name, parameter, text)))];
+  const values = [...new Set(sweptValues(name, list).map((text) => parseValue(name, parameter, text)))];
   return { name, parameter, values: 'choices' in parameter ? values : values.sort((a, b) => Number(a) - Number(b)) };
 }
 

@@ -1,6 +1,6 @@
 /** The Markdown report, the chart and the CSV file of a sweep. Pure. */
 import { drawChart } from '@mqlab/reports/charts/draw.ts';
-import { markdownCode, markdownFence, markdownProse, markdownText } from '@mqlab/reports/escape.ts';
+import { csvField, markdownCode, markdownFence, markdownProse, markdownText } from '@mqlab/reports/escape.ts';
 import { withMark } from '@mqlab/reports/generated-files.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { markdownTable } from '@mqlab/reports/markdown-blocks.ts';
@@ -95,11 +95,4 @@ function csv(sweep: Sweep): string {
     column('mqlab target', undefined, () => (sweep.experiment.measure === undefined ? 'model' : sweep.target)),
   ].filter((cells) => cells.slice(1).some((cell) => cell !== undefined));
   return columns[0]!.map((_, row) => `${columns.map((cells) => csvField(cells[row])).join(',')}\n`).join('');
-}
-
-function csvField(cell: Cell = ''): string {
-  if (typeof cell === 'number') return String(Number.isInteger(cell) ? cell : Number(cell.toPrecision(6)));
-  // A spreadsheet would run such text as a formula.
-  const text = cell.replace(/^[=+\-@\t\r]/, "'$&");
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -1,13 +1,13 @@
 /** Finds the highest load that three Apache Kafka brokers on one core sustain, with the steps of `--load-test`. */
 import { findSystems, type System } from '../../../compare/session.ts';
+import type { OpenGenerator } from '../../../engine/generator.ts';
+import type { Step } from '../../../engine/judge.ts';
+import { openLocalGenerator } from '../../../engine/local/local-generator.ts';
+import { LOCAL_BROKERS, type LocalCluster, startLocalCluster } from '../../../engine/local-cluster.ts';
 import { withPrefaultedMemory } from '../../../load/memory-reserve.ts';
 import { cpuStopwatch } from '../../../load/process-usage.ts';
 import { kafka } from '../../../peers/kafka/kafka.ts';
-import type { OpenGenerator } from '../../load-test/generator.ts';
-import { openLocalGenerator } from '../../load-test/local/local-generator.ts';
-import { LOCAL_BROKERS, type LocalCluster, startLocalCluster } from '../../load-test/local-cluster.ts';
 import { runLoadTest } from '../../load-test/run.ts';
-import type { Step } from '../../load-test/steps.ts';
 import { P99_MS_DEFAULT } from '../../model/question.ts';
 import { MEASURED_CORES } from './limit-model.ts';
 import { FIT_WORKLOADS, type LimitWorkload, topicsOf } from './workloads.ts';

@@ -9,9 +9,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { withCleanup } from '../../../cleanup/with-cleanup.ts';
+import { LOCAL_BROKERS } from '../../../engine/local-cluster.ts';
 import { withMemoryReserve } from '../../../load/memory-reserve.ts';
 import { thisMachine } from '../../../machine.ts';
-import { LOCAL_BROKERS } from '../../load-test/local-cluster.ts';
 import { fitLimitCosts } from './fit.ts';
 import { MEASURED_CORES } from './limit-model.ts';
 import { type LimitMeasurement, measureLimits, type Start, systemName } from './measure.ts';

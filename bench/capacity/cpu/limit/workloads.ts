@@ -1,5 +1,5 @@
 /** The workloads that the CPU limit is fitted on, and those that it is validated on. */
-import type { TestTopic } from '../../load-test/generator.ts';
+import type { TestTopic } from '../../../engine/generator.ts';
 
 /** Equal topics that share the load. */
 export interface LimitWorkload extends Omit<TestTopic, 'recordsPerSecond' | 'consumers'> {

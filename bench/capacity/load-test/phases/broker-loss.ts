@@ -5,20 +5,10 @@
  * The exit code of a command proves nothing. The caller restores the broker if the phase ends early.
  */
 import { messageOf } from '../../../cleanup/with-cleanup.ts';
+import type { BrokerControl } from '../../../engine/local-cluster.ts';
 import { FAILOVER_SECONDS_MAX, recoverySecondsMax } from './plan.ts';
 import type { Recorder } from './recorder.ts';
 import { type Outage, type Phase, phaseOf, type Stage } from './result.ts';
-
-export interface BrokerControl {
-  readonly id: number;
-  /** Rejects with a clause if it is known to have failed, as `start` does. */
-  kill(): Promise<void>;
-  start(): Promise<void>;
-  /** Starts the broker if it may be down. It is never killed afterwards. */
-  restore(): Promise<void>;
-  /** What to run if it may still be down. */
-  leftovers(): string | null;
-}
 
 /** The broker, as the others see it. */
 export interface BrokerState {

@@ -25,6 +25,7 @@ export interface Interval {
   /** Of the records that completed, from the time when they were due. */
   readonly latencies: Latencies;
   readonly error: string | null;
+  readonly throttleMs?: number;
   readonly threads: readonly ThreadUsage[];
   /** The CPU time of the whole generator, divided by its cores. */
   readonly cpuMs: number;

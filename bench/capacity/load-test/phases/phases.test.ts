@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { TestTopic } from '../../../engine/generator.ts';
 import { Latencies } from '../../../load/latency.ts';
-import type { TestTopic } from '../generator.ts';
 import { type BrokerState, runBrokerLoss } from './broker-loss.ts';
 import { runCatchUp } from './catch-up.ts';
 import { objectionTo, type Replication } from './kill-safety.ts';

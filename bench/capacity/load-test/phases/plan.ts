@@ -1,7 +1,7 @@
 /** The phases that follow the steps, and the time limit of each stage. These limits bound what the phases write. */
-import type { TestTopic } from '../generator.ts';
+import type { TestTopic } from '../../../engine/generator.ts';
+import { bytesPerSecondOf } from '../../../engine/generator.ts';
 import { REPEATS_MAX } from '../steps.ts';
-import { bytesPerSecondOf } from '../workload.ts';
 
 export interface PhasePlan {
   /** How long the consumers pause. Null without a catch-up. */

@@ -1,8 +1,9 @@
 /** Divides a running peak load into stages, judges each, and records the timeline. */
+
+import { overloadOf, readsPerSecondOf, recordsPerSecondOf, type TestTopic } from '../../../engine/generator.ts';
+import { lagSecondsMax, type Shortfall } from '../../../engine/judge.ts';
 import { Latencies } from '../../../load/latency.ts';
-import { overloadOf, type TestTopic } from '../generator.ts';
-import { lagSecondsMax, type Schedule, type Shortfall } from '../steps.ts';
-import { readsPerSecondOf, recordsPerSecondOf } from '../workload.ts';
+import type { Schedule } from '../steps.ts';
 import type { Interval, PeakLoad, Reading, ThreadUsage } from './peak-load.ts';
 import { BASELINES_MAX, flushSecondsMax, TAIL_SECONDS } from './plan.ts';
 import type { EventName, Point, Stage, Timeline } from './result.ts';
@@ -20,15 +21,17 @@ class Window {
   error: string | null = null;
   threads: readonly ThreadUsage[] = [];
   cpuMs = 0;
+  throttleMs = 0;
 
   constructor(from: Reading) {
     this.from = from;
   }
 
-  add({ latencies, error, threads, cpuMs }: Interval): void {
+  add({ latencies, error, threads, cpuMs, throttleMs = 0 }: Interval): void {
     this.latencies.add(latencies);
     this.error ??= error;
     this.cpuMs += cpuMs;
+    this.throttleMs += throttleMs;
     this.threads = threads.map(({ role, busyMs, pauseMs }, i) => ({
       role,
       busyMs: busyMs + (this.threads[i]?.busyMs ?? 0),
@@ -142,7 +145,8 @@ export class Recorder {
     for (const each of [window, this.#point]) each.add(interval);
   }
 
-  #judge(name: Stage['name'], { from, latencies, error, threads, cpuMs }: Window, isLagging: boolean): Stage {
+  #judge(name: Stage['name'], window: Window, isLagging: boolean): Stage {
+    const { from, latencies, error, threads, cpuMs, throttleMs } = window;
     const { now, schedule } = this;
     const seconds = now.seconds - from.seconds;
     const { p50Ms = null, p99Ms = null, maxMs = 0 } = latencies.summary() ?? {};
@@ -165,6 +169,7 @@ export class Recorder {
       ...{ name, seconds, acknowledgedPerSecond: (now.acknowledged - from.acknowledged) / seconds },
       ...{ p50Ms, p99Ms, maxMs: Math.max(maxMs, now.waitMs), lagSeconds: this.lagSeconds, error, shortfall },
       overload: shortfall === null ? null : overloadOf(suspects, schedule.p99Ms),
+      throttleMs,
       consumersBusy: Math.max(...usageOf('consumers').map(({ busy }) => busy)),
     };
   }

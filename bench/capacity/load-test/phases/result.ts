@@ -1,5 +1,6 @@
 /** The results of the phases, and their verdicts. The fields are part of `--json`. */
-import type { Outcome, Shortfall } from '../steps.ts';
+import type { Shortfall } from '../../../engine/judge.ts';
+import type { Outcome } from '../steps.ts';
 
 export type Verdict = Outcome['verdict'];
 
@@ -17,6 +18,8 @@ export interface Stage {
   readonly shortfall: Shortfall | null;
   /** Set if the generator may have caused the shortfall. */
   readonly overload: string | null;
+  /** The sum of the throttle times that the brokers reported because of a quota. */
+  readonly throttleMs?: number;
   /** The utilization of the generator's busiest consumer thread or of its cores, from 0 to 1. */
   readonly consumersBusy: number;
 }
@@ -84,13 +87,15 @@ const WHEN: Readonly<Record<Stage['name'], string>> = {
   recovery: 'while the broker recovered',
 };
 
-function reasonOf({ name, shortfall, error, p99Ms, overload }: Stage): string {
+function reasonOf({ name, shortfall, error, p99Ms, overload, throttleMs }: Stage): string {
   const what = {
     error: `a client failed (${error})`,
     throughput: 'producers fell behind',
     lag: name === 'drain' ? 'the backlog did not shrink' : 'consumers fell behind',
+    throttled: 'the goal was met only in a burst',
     latency: `a p99 of ${Math.round(p99Ms ?? 0)} ms missed the goal`,
   }[shortfall!];
+  if (throttleMs) return `${what} ${WHEN[name]}, while a quota throttled the clients`;
   return `${what} ${WHEN[name]}${overload === null ? '' : `, but the load generator was the limit (${overload})`}`;
 }
 

@@ -2,12 +2,13 @@
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { registerCleanup } from '../../../cleanup/cleanups.ts';
 import { messageOf } from '../../../cleanup/with-cleanup.ts';
-import type { Target } from '../generator.ts';
-import { openPeakLoad } from '../local/local-peak-load.ts';
+import type { Target } from '../../../engine/generator.ts';
+import type { BrokerControl } from '../../../engine/local-cluster.ts';
 import type { Schedule } from '../steps.ts';
-import { type BrokerControl, runBrokerLoss } from './broker-loss.ts';
+import { runBrokerLoss } from './broker-loss.ts';
 import { watchBroker } from './broker-watch.ts';
 import { runCatchUp } from './catch-up.ts';
+import { openPeakLoad } from './local-peak-load.ts';
 import { warmUpSeconds } from './plan.ts';
 import { Recorder } from './recorder.ts';
 import { type Drain, type Outage, type Phase, phaseOf, type Stage, type Timeline } from './result.ts';

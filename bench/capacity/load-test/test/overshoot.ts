@@ -1,10 +1,10 @@
 /** Runs a load test whose generator sends much more than the estimate, so that only the write limit can stop it. */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import type { GeneratorKind } from '../estimate.ts';
-import type { OpenGenerator } from '../generator.ts';
+import type { GeneratorKind } from '../../../engine/estimate.ts';
+import type { OpenGenerator } from '../../../engine/generator.ts';
+import { topicWith } from '../../../engine/trogdor/test/topic.ts';
 import { runLoadTest } from '../run.ts';
-import { topicWith } from '../trogdor/test/topic.ts';
 
 export const MAX_BYTES = 3e6;
 

@@ -10,10 +10,13 @@ import {
   topicOf,
   withMessageSize,
 } from '@mqlab/bench/capacity/topic-fields.ts';
+import { isOpenMessaging, openMessagingWorkload } from '@mqlab/bench/openmessaging.ts';
+import { parseYaml } from '@mqlab/bench/yaml.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
-import { documentRows, parseJson, parseYaml } from './document.ts';
+import { documentRows, parseJson } from './document.ts';
+import { openMessagingRows } from './openmessaging.ts';
 import { defaultsOf, readingsOf, withoutPlaceholders } from './placeholders.ts';
 import { type Row, type Rows, tableRows } from './table.ts';
 import { withoutTotals } from './totals.ts';
@@ -38,7 +41,7 @@ function rowsOf(file: string, text: string): Rows {
   if (text.startsWith('PK\x03\x04') || text.includes('\0'))
     throw new UsageError('expected text. Save a spreadsheet as "CSV UTF-8"');
   if (/\.ya?ml$/i.test(file)) return yamlRows(file, text);
-  if (/\.json[c5]?$/i.test(file) || /^\s*([{[]|\/[/*])/.test(text)) return documentRows(parseJson(text));
+  if (/\.json[c5]?$/i.test(file) || /^\s*([{[]|\/[/*])/.test(text)) return rowsOfDocument(parseJson(text));
   const isYaml = !/\.[ct]sv$/i.test(file) && /^(topics:|- +[\w-]+:)/m.test(text);
   const rows = isYaml ? yamlRows(file, text) : tableRows(text);
   if (rows !== null) return rows;
@@ -50,7 +53,13 @@ function rowsOf(file: string, text: string): Rows {
 
 function yamlRows(file: string, text: string): Rows {
   checkValues(`--workload ${file}`, text, 'settings');
-  return documentRows(parseYaml(text));
+  return rowsOfDocument(parseYaml(text));
+}
+
+function rowsOfDocument(document: unknown): Rows {
+  return isOpenMessaging(document)
+    ? openMessagingRows(openMessagingWorkload(document), TOPICS_MAX)
+    : documentRows(document);
 }
 
 /** A field replaces the defaults that say the same in another way. */

@@ -1,0 +1,19 @@
+/** The command line that a report shows. */
+import { shellWord } from './shell-word.ts';
+
+/** Removes the user and password, and a query string, which may hold a token. */
+export function withoutCredentials(address: string): string {
+  return address.replace(/^([a-z]+:\/\/)?.*@/i, '$1').replace(/[?#].*/, '');
+}
+
+/** No flag accepts a password, and `--command-config` only names a file. Credentials in an address are removed. */
+export function commandLine(command: string, args: readonly string[]): string {
+  const words = args.flatMap(
+    (word) => /^(--(?:prometheus|trogdor|bootstrap-server))=(.*)$/s.exec(word)?.slice(1) ?? word,
+  );
+  const shown = words.map((word, i) => {
+    if (words[i - 1] === '--prometheus' || words[i - 1] === '--trogdor') return withoutCredentials(word);
+    return words[i - 1] === '--bootstrap-server' ? word.replace(/[^,]*@/g, '') : word;
+  });
+  return [`npx mqlab ${command}`, ...shown.map(shellWord)].join(' ');
+}

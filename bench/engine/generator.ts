@@ -1,0 +1,135 @@
+/** What a load generator is given, and what it measures. The steps and the verdict are the same for all generators. */
+import type { CompressionType } from '@mqlab/core/protocol/compression.ts';
+import type { ClusterResources } from '../cleanup/cluster-resources.ts';
+import { sum } from '../measure/statistics.ts';
+import type { Payload } from '../payload.ts';
+import type { WriteGuard } from '../write-limit/write-guard.ts';
+
+/** Of every producer, consumer and admin client of a load test, so that one quota limits them all. */
+export const CLIENT_ID = 'mqlab-load-test';
+
+export type Settings = Readonly<Record<string, string>>;
+
+/** The user's settings under Kafka's names. They include no security setting. */
+export type TopicSettings = Readonly<Record<'producer' | 'consumer' | 'topic', Settings>>;
+
+/** One topic with its clients. Loads are multiples of its rate, which for a plan is the peak. */
+export interface TestTopic {
+  /** The user's name for it. The topic on the cluster has another. */
+  readonly name: string;
+  readonly partitions: number;
+  readonly replicas: number;
+  readonly recordsPerSecond: number;
+  readonly recordBytes: number;
+  readonly producers: number;
+  readonly batchBytes: number;
+  readonly lingerMs: number;
+  readonly isKeyed: boolean;
+  /** The number of distinct keys. Default: 65,536. */
+  readonly keys?: number;
+  readonly compression: CompressionType;
+  /** The expected log bytes per payload byte. */
+  readonly diskRatio: number;
+  /** Each group reads every record. */
+  readonly consumerGroups: number;
+  /** Per group. At most `partitions`. */
+  readonly consumers: number;
+  readonly settings?: TopicSettings;
+}
+
+export const recordsPerSecondOf = (topics: readonly TestTopic[]): number => sum(topics, (t) => t.recordsPerSecond);
+
+/** The payload, before compression. */
+export function bytesPerSecondOf(topics: readonly TestTopic[]): number {
+  return sum(topics, (each) => each.recordsPerSecond * each.recordBytes);
+}
+
+/** The records that all groups together must receive. */
+export function readsPerSecondOf(topics: readonly TestTopic[]): number {
+  return sum(topics, (each) => each.recordsPerSecond * each.consumerGroups);
+}
+
+export const acksOf = ({ settings }: TestTopic): string => (settings?.producer.acks ?? 'all').replace('-1', 'all');
+
+export interface CreatedTopic extends TestTopic {
+  /** The name on the cluster. The topic exists. */
+  readonly topic: string;
+}
+
+export interface Target {
+  readonly bootstrap: string;
+  /** Kafka's client properties for TLS and SASL. They may hold passwords. */
+  readonly security: Settings;
+  /** Names start with its prefix. Track a consumer group here before it is used. */
+  readonly resources: ClusterResources;
+  readonly topics: readonly CreatedTopic[];
+  /** The generator must keep within its budget, and end a step soon after it has stopped. */
+  readonly guard: WriteGuard;
+  /** The latency goal. A generator's own delay matters only next to it. */
+  readonly p99Ms: number;
+  /** The record values. Without it, they are synthetic and compress to each topic's `diskRatio`. */
+  readonly payload?: Payload | undefined;
+}
+
+/** Rates are averages over the step, and for all topics together. */
+export interface Measurement {
+  /** Records per second that the cluster acknowledged. */
+  readonly acknowledgedPerSecond: number;
+  /** Records per second that the consumers of all groups received. */
+  readonly consumedPerSecond: number;
+  /** The produce latency. Null if no record was sent, or if the generator does not know it. */
+  readonly p50Ms: number | null;
+  readonly p99Ms: number | null;
+  /** Acknowledged records that the groups had not received at the end of the step, summed over the groups. */
+  readonly lagRecords: number;
+  /** The first error of a producer or consumer. */
+  readonly error: string | null;
+  /** Set if the generator was too busy to be sure that it offered the load, such as "its threads were 99 % busy". */
+  readonly overload: string | null;
+  /** The sum of the throttle times that the brokers reported. A generator that cannot see them leaves it out. */
+  readonly throttleMs?: number;
+  /** The following are known only to the local generator. Whether `error` is a rejection, and not a timeout. */
+  readonly isRejected?: boolean;
+  /** How much the wait for an acknowledgement grew per second, without its fluctuations. */
+  readonly queueGrowth?: number;
+  readonly p999Ms?: number | null;
+  readonly maxMs?: number | null;
+  /** From the time when a record was due until a consumer received it, to the millisecond. */
+  readonly endToEndP50Ms?: number | null;
+  readonly endToEndP99Ms?: number | null;
+  /** The batches as they were sent, after compression. */
+  readonly sentBytesPerSecond?: number;
+  /** The generator's CPU seconds per second. */
+  readonly generatorCores?: number;
+}
+
+export interface Generator {
+  /** Such as "Trogdor, 2 agents". */
+  readonly name: string;
+  /** Sentences on how its load or its measurements differ from what was requested. */
+  readonly differences: readonly string[];
+  /**
+   * Offers `factor` times the topics' rates for `seconds`. Returns in bounded time, also if the cluster stalls.
+   *
+   * @throws Error if the generator itself fails.
+   */
+  runStep(factor: number, seconds: number): Promise<Measurement>;
+  /** Waits up to `seconds` for the records that the last step left in flight. */
+  settle?(seconds: number): Promise<void>;
+  /** Stops all clients. It is also registered as a cleanup, so it runs before the topics are deleted after Ctrl-C. */
+  close(): Promise<void>;
+}
+
+export type OpenGenerator = (target: Target) => Promise<Generator>;
+
+/** From this utilization on, a thread's own queue adds latency. */
+const BUSY_MAX = 0.85;
+
+/** Returns why the generator may be the cause of a shortfall, or null if it cannot be. */
+export function overloadOf(reports: readonly { busy: number; pauseMs: number }[], p99Ms: number): string | null {
+  const busy = Math.max(...reports.map((each) => each.busy));
+  if (busy >= BUSY_MAX) return `a thread was ${Math.round(busy * 100)} % busy`;
+  const pauseMs = Math.max(...reports.map((each) => each.pauseMs));
+  // Short pauses are normal. They do not explain a missed goal, however strict it is.
+  return pauseMs > Math.max(p99Ms / 2, 100) ? `a thread was paused for ${Math.round(pauseMs)} ms` : null;
+}

@@ -1,0 +1,110 @@
+/**
+ * One workload on its topics. It runs steps on a generator, and judges them.
+ *
+ * Invariant: a step that the write limit interrupts is not judged.
+ */
+import { sum } from '../measure/statistics.ts';
+import type { Payload } from '../payload.ts';
+import type { GeneratorKind } from './estimate.ts';
+import { acksOf, type CreatedTopic, type Generator, type OpenGenerator, type Target } from './generator.ts';
+import { acknowledgedOf, FEW_CLIENTS, judge, type Step } from './judge.ts';
+import type { Reservation } from './reservation.ts';
+import { probeThrottle } from './throttle-probe.ts';
+
+export interface LoadOptions {
+  readonly topics: readonly CreatedTopic[];
+  readonly p99Ms: number;
+  readonly payload?: Payload | undefined;
+  readonly openGenerator: OpenGenerator;
+  readonly generatorKind: GeneratorKind;
+}
+
+/** Runs a step, with twice the clients if `hasMoreClients`. Returns null if no further step may run. */
+export type RunStep = (factor: number, seconds: number, hasMoreClients?: boolean) => Promise<Step | null>;
+
+/** With more clients, their number is not the limit, and doubling it would take too many sockets. */
+const DOUBLED_CLIENTS_MAX = 500;
+/** More than the noise between two steps. */
+const CLIENT_TEST_FACTOR = 1.25;
+
+export class Load {
+  readonly target: Target;
+  /** Those of the generator. They are known after `open`. */
+  name = '';
+  differences: readonly string[] = [];
+  readonly #reservation: Reservation;
+  readonly #options: LoadOptions;
+  #open: { readonly generator: Generator; readonly hasMoreClients: boolean } | null = null;
+
+  constructor(reservation: Reservation, options: LoadOptions) {
+    const { access, resources, guard } = reservation;
+    const { topics, p99Ms, payload } = options;
+    this.#reservation = reservation;
+    this.#options = options;
+    this.target = { bootstrap: access.bootstrap, security: access.security, resources, guard, topics, p99Ms, payload };
+  }
+
+  /** Starts the clients, unless they run already. */
+  async open(hasMoreClients = false): Promise<Generator> {
+    if (this.#open?.hasMoreClients === hasMoreClients) return this.#open.generator;
+    await this.close();
+    const doubled = (each: CreatedTopic): CreatedTopic => ({
+      ...each,
+      producers: 2 * each.producers,
+      consumers: Math.min(2 * each.consumers, each.partitions),
+    });
+    const topics = hasMoreClients ? this.target.topics.map(doubled) : this.target.topics;
+    const generator = await this.#options.openGenerator({ ...this.target, topics });
+    this.#open = { generator, hasMoreClients };
+    if (!hasMoreClients) [this.name, this.differences] = [generator.name, generator.differences];
+    return generator;
+  }
+
+  readonly step: RunStep = async (factor, seconds, hasMoreClients = false) => {
+    const { topics, guard, p99Ms } = this.target;
+    const clients = sum(topics, (each) => each.producers + each.consumers * each.consumerGroups);
+    if (guard.stopReason !== null || (hasMoreClients && clients > DOUBLED_CLIENTS_MAX)) return null;
+    const isBlind = this.#options.generatorKind === 'trogdor' || topics.some((each) => acksOf(each) === '0');
+    const stopProbe = isBlind ? probeThrottle(this.#reservation.access) : () => 0;
+    try {
+      const measured = await (await this.open(hasMoreClients)).runStep(factor, seconds);
+      const throttleMs = (measured.throttleMs ?? 0) + stopProbe();
+      return guard.stopReason === null ? judge(topics, { factor, seconds, p99Ms }, { ...measured, throttleMs }) : null;
+    } catch (error) {
+      stopProbe();
+      if (guard.stopReason !== null) return null;
+      throw error;
+    }
+  };
+
+  /** Waits up to `seconds` for the records that the last step left in flight. */
+  async settle(seconds: number): Promise<void> {
+    await this.#open?.generator.settle?.(seconds);
+  }
+
+  /** Stops the clients, and drops their backlog. A further step starts new ones. */
+  async close(): Promise<void> {
+    const open = this.#open;
+    this.#open = null;
+    await open?.generator.close();
+  }
+}
+
+/** The load at which `testClients` runs. */
+export function clientTestFactor(failed: Step): number {
+  return CLIENT_TEST_FACTOR * failed.factor * Math.min(1, acknowledgedOf(failed) / failed.bytesPerSecond);
+}
+
+/**
+ * A client has a bounded number of requests in flight, so too few clients look like a slow cluster. They are the limit
+ * if twice as many sustain a higher load, and they do not.
+ *
+ * @param failed A step that was blamed on the cluster.
+ * @returns That step with its corrected cause.
+ */
+export async function testClients(run: RunStep, failed: Step, seconds: number): Promise<Step> {
+  const factor = clientTestFactor(failed);
+  if (factor === 0 || (await run(factor, seconds, true))?.shortfall !== null) return failed;
+  const control = await run(factor, seconds);
+  return control?.limitedBy === 'cluster' ? { ...failed, limitedBy: 'setting', setting: FEW_CLIENTS } : failed;
+}

@@ -1,0 +1,67 @@
+/** Recognizes and validates a workload file of the OpenMessaging Benchmark, for `bench run` and the planner. */
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
+export interface OpenMessagingWorkload {
+  readonly topics: number;
+  readonly partitionsPerTopic: number;
+  readonly messageSize: number;
+  readonly producersPerTopic: number;
+  readonly subscriptionsPerTopic: number;
+  readonly consumerPerSubscription: number;
+  /** Records per second, of all topics. 0 requests the highest rate that is sustained. */
+  readonly producerRate: number;
+  readonly consumerBacklogSizeGB: number;
+  readonly testDurationMinutes: number;
+  readonly warmupDurationMinutes: number;
+  /** 0 without keys. */
+  readonly keys: number;
+  /** Values of which this share is random, and the rest zeros. It takes precedence over `payloadFile`. */
+  readonly randomized: { readonly ratio: number; readonly count: number } | null;
+  readonly payloadFile: string | null;
+  /** The fields that OpenMessaging does not have. */
+  readonly unknown: readonly string[];
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Both of its key distributors draw from this many keys. */
+const KEYS: Readonly<Record<string, number>> = { NO_KEY: 0, KEY_ROUND_ROBIN: 10_000, RANDOM_NANO: 10_000 };
+
+export function isOpenMessaging(document: unknown): document is Fields {
+  const isMap = typeof document === 'object' && document !== null;
+  return isMap && ['partitionsPerTopic', 'producersPerTopic', 'producerRate'].some((name) => name in document);
+}
+
+/** A field that is left out has OpenMessaging's default, unless that is of no use. */
+export function openMessagingWorkload(document: Fields): OpenMessagingWorkload {
+  const known = new Set(['name', 'backlogDrainRatio']);
+  const text = (name: string): string | null => {
+    known.add(name);
+    const value = document[name] ?? '';
+    if (typeof value === 'object') throw new UsageError(`${name}: expected one value`);
+    return /^(|~|null)$/.test(String(value)) ? null : String(value).trim();
+  };
+  const number = (name: string, min: number, fallback?: number, max = Number.MAX_SAFE_INTEGER): number => {
+    const given = text(name);
+    const value = given === null ? fallback : Number(given.replaceAll('_', ''));
+    if (value !== undefined && value >= min && value <= max && (Number.isInteger(value) || max === 1)) return value;
+    const expected = max === 1 ? 'a number from 0 to 1' : `an integer of at least ${min}`;
+    throw new UsageError(`${name}: expected ${expected}, got ${given ?? 'nothing'}`);
+  };
+  const distributor = text('keyDistributor') ?? 'NO_KEY';
+  if (!Object.hasOwn(KEYS, distributor))
+    throw new UsageError(`keyDistributor: expected ${Object.keys(KEYS).join(', ')}, got ${distributor}`);
+  const randomized = { ratio: number('randomBytesRatio', 0, 0, 1), count: number('randomizedPayloadPoolSize', 0, 0) };
+  const workload = {
+    ...{ topics: number('topics', 1), partitionsPerTopic: number('partitionsPerTopic', 1) },
+    ...{ messageSize: number('messageSize', 1), producersPerTopic: number('producersPerTopic', 1) },
+    subscriptionsPerTopic: number('subscriptionsPerTopic', 0, 0),
+    consumerPerSubscription: number('consumerPerSubscription', 0, 0),
+    ...{ producerRate: number('producerRate', 0, 0), consumerBacklogSizeGB: number('consumerBacklogSizeGB', 0, 0) },
+    testDurationMinutes: number('testDurationMinutes', 0, 0),
+    warmupDurationMinutes: number('warmupDurationMinutes', 0, 1),
+    ...{ keys: KEYS[distributor]!, payloadFile: text('payloadFile') },
+    randomized: /^(true|yes|on)$/i.test(text('useRandomizedPayloads') ?? '') ? randomized : null,
+  };
+  return { ...workload, unknown: Object.keys(document).filter((name) => !known.has(name)) };
+}

@@ -1,0 +1,120 @@
+/** The answer of a benchmark in sentences. It claims no more than the steps show. */
+import { formatNumber } from '@mqlab/reports/format.ts';
+import { acksOf } from '../engine/generator.ts';
+import { acknowledgedOf, causeOf, type Step, shortfallText } from '../engine/judge.ts';
+import { ms, percent, rate } from '../quantities.ts';
+import { areComparable, hasEnoughRounds, isOpenEnded, roundsNeeded } from './ranking.ts';
+import { countedRounds, mainStep, type Point, type Ranking, type Run } from './result.ts';
+
+type Found = Omit<Run, 'steps'>;
+
+const list = (labels: readonly string[]): string => new Intl.ListFormat('en').format(labels);
+
+/** Such as `84 to 90 MB/s`. */
+export function limitText(run: Found): string {
+  const { sustained, failed } = run;
+  if (sustained === null)
+    return failed === null || isOpenEnded(run) ? 'unknown' : `less than ${rate(failed.bytesPerSecond)}`;
+  if (isOpenEnded(run)) return `at least ${rate(sustained.bytesPerSecond)}`;
+  const [low, high] = [rate(sustained.bytesPerSecond), rate(failed!.bytesPerSecond)];
+  return `${low.split(' ')[1] === high.split(' ')[1] ? low.split(' ')[0] : low} to ${high}`;
+}
+
+/** The batches as they were sent, per byte of payload. */
+export function sentShare(step: Step | null): number | null {
+  return step?.sentBytesPerSecond && step.acknowledgedPerSecond > 0 && step.shortfall !== 'throughput'
+    ? step.sentBytesPerSecond / acknowledgedOf(step)
+    : null;
+}
+
+function loadSentence(point: Point): string {
+  const { mode, sustained, failed, p99Ms, isConfirmed } = point;
+  const goal = `within a p99 of ${ms(p99Ms)}`;
+  if (mainStep(point) === null) return 'Inconclusive: no step was finished.';
+  if (mode === 'fixed' && sustained !== null)
+    return `Sustains ${rate(sustained.bytesPerSecond)} with a p99 of ${ms(sustained.p99Ms)}. The goal is ${ms(p99Ms)}.`;
+  if (sustained !== null)
+    return `${isConfirmed ? 'Sustains' : 'Not confirmed: sustained'} ${limitText(point)} ${goal}${isConfirmed ? '' : ', in short steps'}.`;
+  const load = rate(failed!.bytesPerSecond);
+  if (point.limitedBy === 'generator') return `Inconclusive: the load generator could not offer ${load} ${goal}.`;
+  return mode === 'fixed' ? `Does not sustain ${load} ${goal}.` : `Did not sustain any load ${goal}, down to ${load}.`;
+}
+
+/** The limit and its cause, and then the evidence. */
+export function pointAnswer(point: Point): string[] {
+  const { failed, limitedBy, p99Ms, mode, topic } = point;
+  const rounds = countedRounds(point.rounds);
+  const missed = rounds.filter((run) => run.failed !== null).length;
+  const unsteady =
+    mode === 'fixed' && missed % rounds.length > 0
+      ? ` The goal was missed in ${missed} of ${rounds.length} rounds.`
+      : '';
+  if (limitedBy === 'byte-limit') return [`${loadSentence(point)} The limit is the byte limit, and not the cluster.`];
+  if (failed === null) return [loadSentence(point) + unsteady];
+  const { name, advice } = causeOf(failed);
+  const unacknowledged = acksOf(topic) === '0' ? ' With acks=0, latency ends when a record is sent.' : '';
+  return [
+    `${loadSentence(point)} The limit is ${name}.${unsteady}`,
+    `At ${rate(failed.bytesPerSecond)}, ${shortfallText(failed, p99Ms)}. ${advice}${unacknowledged}`,
+  ];
+}
+
+function winnerSentence(winner: Point, others: readonly Point[], by: NonNullable<Ranking['by']>): string {
+  const amountOf = (point: Point): number =>
+    by === 'load' ? (point.sustained?.bytesPerSecond ?? 0) : mainStep(point)![by === 'p99' ? 'p99Ms' : 'p50Ms']!;
+  const next = others.toSorted((a, b) => (by === 'load' ? -1 : 1) * (amountOf(a) - amountOf(b)))[0]!;
+  if (by !== 'load')
+    return `${winner.label} has the lowest ${by}: ${ms(amountOf(winner))}, against ${ms(amountOf(next))} for ${next.label}.`;
+  const times = formatNumber(Number((amountOf(winner) / amountOf(next)).toPrecision(2)));
+  const against = amountOf(next) > 0 ? `, which is ${times} times as much as ${next.label}` : '';
+  return `${winner.label} sustains the most: ${limitText(winner)}${against}.`;
+}
+
+export function rankingSentences(points: readonly Point[], { by, best, winner }: Ranking): string[] {
+  if (!areComparable(points)) return ['No winner: the loads or the goals differ.'];
+  const [leaders, others] = [true, false].map((isBest) =>
+    points.filter(({ label }) => best.includes(label) === isBest),
+  );
+  if (winner !== null) return [winnerSentence(leaders![0]!, others!, by!)];
+  const isOpen = (point: Point): boolean =>
+    point.rounds.length === 0 ||
+    countedRounds(point.rounds).some((run) =>
+      point.mode === 'search' ? isOpenEnded(run) : (mainStep(run)?.overload ?? '') !== '',
+    );
+  const open = leaders!.filter(isOpen).map(({ label }) => label);
+  const why =
+    open.length > 0
+      ? `the load generator or an early stop may have limited ${open.length === points.length ? 'every point' : list(open)}, so this run cannot rank ${open.length > 1 ? 'them' : 'it'}`
+      : hasEnoughRounds(points)
+        ? 'the differences are within the noise'
+        : `the differences are too small for so few rounds. Use --rounds ${roundsNeeded(points.length)}`;
+  if (by === null) return [`No winner: ${why}.`];
+  const worse = `The ${by === 'load' ? 'limit is lower' : `${by} is higher`} with ${list(others!.map(({ label }) => label))}.`;
+  return [`No single winner among ${list(best)}: ${why}.`, worse];
+}
+
+/** What compression saves is known even if the cluster's limit is not. */
+function compressionSentences(points: readonly Point[]): string[] {
+  const shares = new Map<string, number>();
+  for (const point of points) {
+    const share = sentShare(mainStep(point));
+    if (share !== null && !shares.has(point.topic.compression)) shares.set(point.topic.compression, share);
+  }
+  const plain = shares.get('none');
+  if (plain === undefined || shares.size < 2) return [];
+  shares.delete('none');
+  const parts = [...shares].map(([codec, share]) => `${percent(1 - share / plain)} with ${codec}`);
+  return [`On this payload, compression saves network traffic and disk space: ${list(parts)}.`];
+}
+
+export function answerOf(points: readonly Point[], ranking: Ranking | null): string[] {
+  if (ranking === null) return pointAnswer(points[0]!);
+  const shown = points.find(({ label }) => label === ranking.winner) ?? points[0]!;
+  const [first, ...evidence] = pointAnswer(shown);
+  return [
+    ...rankingSentences(points, ranking),
+    ...compressionSentences(points),
+    `With ${shown.label}: ${first}`,
+    ...evidence,
+  ];
+}

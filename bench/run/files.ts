@@ -1,0 +1,125 @@
+/** Reads `--workload` and `--driver`, which are files of the OpenMessaging Benchmark. */
+import { randomFillSync } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { readText } from '@mqlab/core/cli/kit/text-file.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
+import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { parseJavaProperties } from '@mqlab/core/security/java-properties.ts';
+import type { GeneratorKind } from '../engine/estimate.ts';
+import { type Scope, type Sorted, sortSettings } from '../engine/settings.ts';
+import { isOpenMessaging, type OpenMessagingWorkload, openMessagingWorkload } from '../openmessaging.ts';
+import { type Payload, packed, poolCount } from '../payload.ts';
+import { parseYaml } from '../yaml.ts';
+import { type ShapeName, shapeValue } from './settings.ts';
+
+export interface WorkloadFile extends Sorted {
+  readonly seconds: number | undefined;
+  readonly warmUpSeconds: number;
+  /** Returns null if the file has no values of this size. */
+  payloadOf(recordBytes: number): Payload | null;
+}
+
+function readDocument<Result>(flag: string, path: string, read: (document: unknown) => Result): Result {
+  const text = readText(flag, path, 'settings');
+  checkValues(`${flag} ${path}`, text, 'settings');
+  try {
+    return read(parseYaml(text));
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(`${flag} ${path}: ${error.message}`) : error;
+  }
+}
+
+function unknownFields(flag: string, names: readonly string[]): string[] {
+  return names.length === 0 ? [] : [`Ignored ${visibleName(names.join(', '))} of ${flag}: mqlab has no such field.`];
+}
+
+function randomizedPayload({ ratio, count }: NonNullable<OpenMessagingWorkload['randomized']>, bytes: number): Payload {
+  const nextValue = (): Buffer => randomFillSync(Buffer.alloc(bytes), 0, Math.floor(bytes * ratio));
+  const values = Array.from({ length: Math.min(count || Infinity, poolCount(bytes)) }, nextValue);
+  return packed(values, `${values.length} values of which ${Math.round(ratio * 100)} % is random, and the rest zeros`);
+}
+
+/** OpenMessaging resolves the path from its own directory, in which the workloads have a subdirectory. */
+function payloadFileOf(workloadPath: string, { payloadFile, messageSize }: OpenMessagingWorkload): Buffer | null {
+  const found = ['.', dirname(workloadPath), dirname(dirname(resolve(workloadPath)))]
+    .map((directory) => resolve(directory, payloadFile!))
+    .find((each) => existsSync(each));
+  if (found === undefined) return null;
+  const value = readUserFile(found, 'binary');
+  if (value.length === messageSize) return value;
+  throw new UsageError(`payloadFile ${payloadFile} has ${value.length} bytes, and messageSize is ${messageSize}`);
+}
+
+export function readWorkloadFile(path: string): WorkloadFile {
+  return readDocument('--workload', path, (document) => {
+    if (!isOpenMessaging(document))
+      throw new UsageError(
+        'expected a workload of the OpenMessaging Benchmark, with topics, partitionsPerTopic, messageSize and producersPerTopic. ' +
+          "Give its driver files to --driver, and a plan's topics to mqlab capacity --load-test",
+      );
+    const workload = openMessagingWorkload(document);
+    const { producerRate, randomized, payloadFile, testDurationMinutes } = workload;
+    if (workload.consumerBacklogSizeGB > 0)
+      throw new UsageError(
+        'consumerBacklogSizeGB: a benchmark builds no backlog. Use mqlab capacity --load-test --catch-up',
+      );
+    const shape: Omit<Record<ShapeName, number>, 'replicas'> = {
+      ...{ topics: workload.topics, partitions: workload.partitionsPerTopic, producers: workload.producersPerTopic },
+      ...{ 'consumer-groups': workload.subscriptionsPerTopic, consumers: workload.consumerPerSubscription },
+      ...{ 'record-size': workload.messageSize, keys: workload.keys },
+    };
+    const values = Object.entries(shape).map(([name, value]) => [
+      name,
+      String(shapeValue(name as ShapeName, String(value))),
+    ]);
+    const isFromFile = randomized === null && payloadFile !== null;
+    const value = isFromFile ? payloadFileOf(path, workload) : null;
+    const missing =
+      isFromFile && value === null
+        ? [`Ignored payloadFile of --workload: ${visibleName(payloadFile)} does not exist.`]
+        : [];
+    return {
+      values: { ...Object.fromEntries(values), rate: producerRate === 0 ? 'max' : `${producerRate}/s` },
+      ignored: [...unknownFields('--workload', workload.unknown), ...missing],
+      seconds: testDurationMinutes * 60 || undefined,
+      warmUpSeconds: workload.warmupDurationMinutes * 60,
+      payloadOf(bytes) {
+        if (randomized !== null) return randomizedPayload(randomized, bytes);
+        return value?.length === bytes ? packed([value], `the one value of ${payloadFile}`) : null;
+      },
+    };
+  });
+}
+
+/** A later section overrides an earlier one. */
+const SECTIONS: Readonly<Record<string, readonly Scope[]>> = {
+  commonConfig: ['producer', 'consumer'],
+  producerConfig: ['producer'],
+  consumerConfig: ['consumer'],
+  topicConfig: ['topic'],
+};
+
+export function readDriverFile(path: string, kind: GeneratorKind): Sorted {
+  return readDocument('--driver', path, (document) => {
+    const { name: _, driverClass, replicationFactor, ...sections } = Object(document) as Record<string, unknown>;
+    if (!/\.(Kafka|Redpanda)BenchmarkDriver$/.test(String(driverClass)))
+      throw new UsageError(
+        `driverClass: expected OpenMessaging's KafkaBenchmarkDriver, got ${driverClass ?? 'nothing'}`,
+      );
+    const given = Object.entries(SECTIONS).flatMap(([section, scopes]) => {
+      const text = sections[section] ?? '';
+      if (typeof text !== 'string')
+        throw new UsageError(`${section}: expected lines of NAME=VALUE after "${section}: |"`);
+      return [...parseJavaProperties(text)].map(([name, value]) => [scopes, name, value.trim()] as const);
+    });
+    const { values, ignored } = sortSettings('--driver', given, kind);
+    const unknown = Object.keys(sections).filter((name) => !Object.hasOwn(SECTIONS, name));
+    return {
+      values: { ...values, ...(replicationFactor !== undefined && { replicas: String(replicationFactor) }) },
+      ignored: [...ignored, ...unknownFields('--driver', unknown)],
+    };
+  });
+}

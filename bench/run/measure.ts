@@ -1,0 +1,111 @@
+/** Runs the rounds of a benchmark, and keeps every finished step. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type OpenGenerator, recordsPerSecondOf } from '../engine/generator.ts';
+import type { Step } from '../engine/judge.ts';
+import { clientTestFactor, Load } from '../engine/load.ts';
+import type { Reservation } from '../engine/reservation.ts';
+import { measureRounds, type Round } from '../measure/rounds.ts';
+import type { Request } from './request.ts';
+import { medianRound, type Point, type Run, runOf } from './result.ts';
+import { QUOTA_WINDOW_SECONDS, type Role, type RoleStep, type RunRole, searchLimit, testClientsOf } from './search.ts';
+import type { Workload } from './workload.ts';
+
+export interface Observer {
+  /** @param what A step, or the wait for a quota's window to pass. */
+  onStart(workload: Workload, round: Round, what: Role | 'warm-up' | 'rest', factor: number, seconds: number): void;
+  onStep(step: RoleStep): void;
+  onRun(workload: Workload, round: Round, run: Run): void;
+}
+
+/** A search does not go below this many records per second. */
+const RATE_MIN = 10;
+const CLIENT_TEST_SECONDS = 5;
+
+export class Benchmark {
+  generator = '';
+  readonly differences = new Set<string>();
+  /** Why the write limit ended it, as a clause. */
+  stopReason: string | null = null;
+  readonly #request: Request;
+  readonly #rounds: ReadonlyMap<Workload, Run[]>;
+  readonly #observer: Observer;
+  #isWarm = false;
+  #isThrottled = false;
+
+  constructor(request: Request, workloads: readonly Workload[], observer: Observer) {
+    this.#request = request;
+    this.#rounds = new Map(workloads.map((each) => [each, []]));
+    this.#observer = observer;
+  }
+
+  /** What has been measured so far. */
+  get points(): Point[] {
+    const { isSearch, p99Ms } = this.#request;
+    const mode = isSearch ? 'search' : 'fixed';
+    return [...this.#rounds].map(([{ label, settings, topics }, rounds]) => ({
+      ...{ label, mode, p99Ms, ...medianRound(mode, rounds) },
+      ...{ settings, topic: topics[0]!, rounds },
+    }));
+  }
+
+  /** @param reserve Returns where the next run goes. */
+  async run(reserve: () => Promise<Reservation>, openGenerator: OpenGenerator): Promise<void> {
+    const { rounds, p99Ms, generatorKind } = this.#request;
+    await measureRounds([...this.#rounds.keys()], { rounds }, async (workload, round) => {
+      if (this.stopReason !== null) return;
+      const reservation = await reserve();
+      const { guard } = reservation;
+      const topics = await reservation.create(workload.topics);
+      const load = new Load(reservation, { topics, p99Ms, payload: workload.payload, openGenerator, generatorKind });
+      await this.#runOne(workload, round, load);
+      await load.close();
+      this.stopReason = guard.stopReason;
+      if (guard.unguarded !== null) this.differences.add(guard.unguarded);
+    });
+  }
+
+  async #runOne(workload: Workload, round: Round, load: Load): Promise<void> {
+    const { isSearch, seconds, warmUpSeconds } = this.#request;
+    const [runs, steps] = [this.#rounds.get(workload)!, [] as RoleStep[]];
+    const previous = runs[round.index - 1];
+    const step = async (what: Role | 'warm-up', factor: number, forSeconds: number): Promise<Step | null> => {
+      // The measurement at a fixed rate follows its warm-up at once, so that a quota has no burst left for it.
+      if (this.#isThrottled && what !== 'fixed') {
+        this.#observer.onStart(workload, round, 'rest', factor, QUOTA_WINDOW_SECONDS);
+        await sleep(QUOTA_WINDOW_SECONDS * 1000);
+      }
+      this.#observer.onStart(workload, round, what, factor, forSeconds);
+      const measured = await load.step(factor, forSeconds, what === 'more-clients');
+      this.#isThrottled = Boolean(measured?.throttleMs);
+      this.generator ||= load.name;
+      for (const each of load.differences) this.differences.add(each);
+      // The next step must not inherit a backlog.
+      if (measured?.shortfall && measured.shortfall !== 'latency') await load.close();
+      return measured;
+    };
+    const run: RunRole = async (role, factor, forSeconds) => {
+      const measured = await step(role, factor, forSeconds);
+      if (measured === null) return null;
+      steps.push({ role, ...measured });
+      runs[round.index] = runOf(steps, 'stopped');
+      this.#observer.onStep(steps.at(-1)!);
+      return steps.at(-1)!;
+    };
+    const warmUp = warmUpSeconds[this.#isWarm ? 1 : 0];
+    if (warmUp > 0) await step('warm-up', isSearch ? (previous?.sustained?.factor ?? 2) / 2 : 1, warmUp);
+    this.#isWarm = true;
+    const floor = Math.min(1, RATE_MIN / recordsPerSecondOf(workload.topics));
+    if (isSearch) await searchLimit(run, { stepSeconds: seconds, floor, previous });
+    else await this.#runFixed(run);
+    runs[round.index] = runOf(steps, load.target.guard.stopReason === null ? 'finished' : 'byte-limit');
+    this.#observer.onRun(workload, round, runs[round.index]!);
+  }
+
+  /** The test of the clients stays below the rate that the user has confirmed. */
+  async #runFixed(run: RunRole): Promise<void> {
+    const { seconds } = this.#request;
+    const step = await run('fixed', 1, seconds);
+    if (step?.limitedBy !== 'cluster' || clientTestFactor(step) > 1) return;
+    await testClientsOf(run, step, Math.min(seconds, CLIENT_TEST_SECONDS));
+  }
+}

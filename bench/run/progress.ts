@@ -1,0 +1,50 @@
+/** Shows a benchmark's progress on stderr. Every finished step or round gets a line, also in a pipe. */
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { bytesPerSecondOf } from '../engine/generator.ts';
+import { resultText } from '../engine/judge.ts';
+import type { Round } from '../measure/rounds.ts';
+import { ms, quantity, rate } from '../quantities.ts';
+import type { Observer } from './measure.ts';
+import type { Request } from './request.ts';
+import { ROLE_TITLES, runText } from './tables.ts';
+import type { Workload } from './workload.ts';
+
+const TITLES = { ...ROLE_TITLES, 'warm-up': 'warm-up', rest: "waiting for the quota's window to pass" } as const;
+const TICK_MS = 500;
+
+export function progressOf({ isSearch, variants, rounds }: Request): Observer & { clear(): void } {
+  const display = new Progress();
+  const hasOneRun = variants.length * rounds === 1;
+  const titleOf = ({ label }: Workload, round: Round): string =>
+    visibleName([round.label, label].filter(Boolean).join(', '));
+  let timer: NodeJS.Timeout | undefined;
+  const clear = (): void => {
+    clearInterval(timer);
+    display.clear();
+  };
+  return {
+    clear,
+    onStart(workload, round, what, factor, seconds) {
+      clear();
+      const load = `${rate(bytesPerSecondOf(workload.topics) * factor)} for ${quantity(seconds, 's')}`;
+      const about = what === 'rest' ? TITLES.rest : `${TITLES[what]} at ${load}`;
+      if (!process.stderr.isTTY) return hasOneRun && (what === 'warm-up' || what === 'fixed') ? note(about) : undefined;
+      const beganMs = performance.now();
+      const show = (): void =>
+        display.show(hasOneRun ? '' : titleOf(workload, round), performance.now() - beganMs, seconds * 1000, about);
+      show();
+      timer = setInterval(show, TICK_MS).unref();
+    },
+    onStep(step) {
+      clear();
+      if (hasOneRun && isSearch)
+        note(`${ROLE_TITLES[step.role]} at ${rate(step.bytesPerSecond)}: ${resultText(step)}, p99 ${ms(step.p99Ms)}`);
+    },
+    onRun(workload, round, run) {
+      clear();
+      if (!hasOneRun) note(`${titleOf(workload, round)}: ${runText(isSearch ? 'search' : 'fixed', run)}`);
+    },
+  };
+}

@@ -1,0 +1,176 @@
+/** Reads what a benchmark is to run from its flags and files. It does not need the cluster. */
+import { assignmentsOf, sweptValues } from '@mqlab/core/cli/kit/assignments.ts';
+import { readCommandConfig } from '@mqlab/core/cli/kit/command-config.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { P99_MS_DEFAULT } from '../capacity/model/question.ts';
+import { durationSeconds, isZero, latencyMs, parseCores, parseSize } from '../capacity/model/units.ts';
+import type { GeneratorKind } from '../engine/estimate.ts';
+import type { Settings } from '../engine/generator.ts';
+import { commandSettings, isSecret, obstacleOf, type Sorted, sortSettings } from '../engine/settings.ts';
+import type { SiteFlags } from '../engine/site.ts';
+import { ORDERS, orderRecords } from '../orders.ts';
+import { type Payload, POOL_VALUES_MAX, recordPayload } from '../payload.ts';
+import { readPayloadFile } from '../payload-file.ts';
+import type { Bound } from '../write-limit/limit.ts';
+import { readDriverFile, readWorkloadFile, type WorkloadFile } from './files.ts';
+import { roundsNeeded } from './ranking.ts';
+import { placeOf } from './settings.ts';
+
+type Texts<Name extends string> = { readonly [Each in Name]?: string };
+
+export type RunFlags = SiteFlags &
+  Texts<'rate' | 'p99' | 'duration' | 'warmUp' | 'stepTime' | 'rounds' | 'maxBytes' | 'cores'> &
+  Texts<'workload' | 'driver' | 'payloadFile' | 'payloadDelimiter'> & {
+    readonly set?: readonly string[];
+    readonly sweep?: readonly string[];
+    readonly out: string;
+    readonly json?: boolean;
+  };
+
+/** One combination of the swept values. */
+export interface Variant {
+  /** Such as `acks=1 linger.ms=5`. Empty without a sweep. */
+  readonly label: string;
+  /** Everything that the user gave. Kafka's settings have their scope as a prefix. */
+  readonly values: Settings;
+}
+
+export interface Request {
+  readonly variants: readonly Variant[];
+  readonly isSearch: boolean;
+  readonly p99Ms: number;
+  readonly rounds: number;
+  /** Of the measurement at a fixed rate, or of a short step of the search. */
+  readonly seconds: number;
+  /** Before the first run, and before each later one. */
+  readonly warmUpSeconds: readonly [first: number, later: number];
+  readonly generatorKind: GeneratorKind;
+  readonly maxBytes: Bound | null;
+  readonly cores: number | null;
+  /** Sentences on the settings that are not applied. */
+  readonly ignored: readonly string[];
+  /** @param recordBytes Undefined if the user gave no size. */
+  payloadOf(recordBytes: number | undefined): Payload;
+}
+
+const RECORD_BYTES = 1024;
+const [AXES_MAX, POINTS_MAX, ROUNDS_MAX] = [2, 16, 100];
+const SECONDS = { fixed: 30, round: 5, step: 3, trogdorStep: 10, warmUp: 5, laterWarmUp: 2, max: 12 * 3600 } as const;
+
+function assigned(flag: '--set' | '--sweep', given: string, value: string, kind: GeneratorKind): Sorted {
+  const place = placeOf(flag, given);
+  if (value.trim() === '') throw new UsageError(`${flag} ${given}: expected a value`);
+  if ('own' in place) return { values: { [place.own]: value.trim() }, ignored: [] };
+  const obstacle = obstacleOf(place.scopes[0]!, place.name, value, kind);
+  if (flag === '--sweep' && obstacle !== null) throw new UsageError(`--sweep ${given}: ${obstacle}`);
+  return sortSettings(flag, [[place.scopes, place.name, value.trim()]], kind);
+}
+
+/** Later sources override earlier ones. */
+function merged(sources: readonly (readonly [flag: string, sorted: Sorted | undefined])[]): Sorted {
+  const [values, flags, ignored] = [{} as Record<string, string>, new Map<string, string>(), [] as string[]];
+  for (const [flag, sorted] of sources) {
+    ignored.push(...(sorted?.ignored ?? []));
+    for (const [name, value] of Object.entries(sorted?.values ?? {})) {
+      const earlier = flags.get(name);
+      if (earlier !== undefined && /^--(set|sweep|rate)$/.test(earlier))
+        throw new UsageError(`${name} is given twice, by ${earlier} and by ${flag}`);
+      if (earlier !== undefined && values[name] !== value) ignored.push(`${flag} overrides ${name} of ${earlier}.`);
+      values[name] = value;
+      flags.set(name, flag);
+    }
+  }
+  return { values, ignored };
+}
+
+function variantsOf(flags: RunFlags, kind: GeneratorKind, workload: Sorted | undefined): (Variant & Sorted)[] {
+  const fixed = [
+    ['--command-config', commandSettings(flags.commandConfig, kind)],
+    ['--driver', flags.driver === undefined ? undefined : readDriverFile(flags.driver, kind)],
+    ['--workload', workload],
+    ['--rate', flags.rate === undefined ? undefined : { values: { rate: flags.rate }, ignored: [] }],
+    ...Object.entries(assignmentsOf('--set', flags.set ?? [], 'linger.ms=20')).map(
+      ([name, value]) => ['--set', assigned('--set', name, value, kind)] as const,
+    ),
+  ] as const;
+  const axes = Object.entries(assignmentsOf('--sweep', flags.sweep ?? [], 'acks=1,all'));
+  if (axes.length > AXES_MAX) throw new UsageError('--sweep takes one or two settings. Fix the others with --set');
+  const grid = axes.reduce<(readonly [name: string, value: string])[][]>(
+    (points, [name, list]) =>
+      sweptValues(name, list).flatMap((value) => points.map((each) => [...each, [name, value.trim()] as const])),
+    [[]],
+  );
+  if (grid.length > POINTS_MAX)
+    throw new UsageError(`--sweep has ${grid.length} points. At most ${POINTS_MAX} are allowed`);
+  const labels = grid.map((point) => point.map((each) => each.join('=')).join(' '));
+  return grid.map((point, at) => {
+    // A value may be given twice, to see the noise.
+    const earlier = labels.slice(0, at).filter((label) => label === labels[at]).length;
+    const swept = point.map(([name, value]) => ['--sweep', assigned('--sweep', name, value, kind)] as const);
+    return { label: labels[at] + (earlier === 0 ? '' : ` (${earlier + 1})`), ...merged([...fixed, ...swept]) };
+  });
+}
+
+function secondsOf(flag: string, text: string | undefined, min: number): number | undefined {
+  if (text === undefined) return undefined;
+  const seconds = isZero(text) ? 0 : durationSeconds(flag, text);
+  if (seconds >= min && seconds <= SECONDS.max) return seconds;
+  throw new UsageError(`${flag} ${text}: expected ${min}s to 12h`);
+}
+
+function payloadSource(flags: RunFlags, workload: WorkloadFile | undefined): Request['payloadOf'] {
+  const { payloadFile, payloadDelimiter } = flags;
+  const lines = payloadFile === undefined ? null : readPayloadFile(payloadFile, payloadDelimiter, POOL_VALUES_MAX);
+  const payloads = new Map<number | undefined, Payload>();
+  const create = (bytes: number | undefined): Payload => {
+    if (lines !== null) return recordPayload(lines, bytes ?? 'real', `${lines.length} records of ${payloadFile}`);
+    return workload?.payloadOf(bytes!) ?? recordPayload(orderRecords(), bytes ?? RECORD_BYTES, ORDERS);
+  };
+  return (bytes) => payloads.get(bytes) ?? payloads.set(bytes, create(bytes)).get(bytes)!;
+}
+
+/** A file that names a cluster must not lead to a result about the local broker. */
+function checkLocalConfig({ bootstrapServer, commandConfig }: RunFlags): void {
+  if (bootstrapServer !== undefined || commandConfig === undefined) return;
+  const name = [...readCommandConfig(commandConfig).keys()].find(
+    (each) => each === 'bootstrap.servers' || isSecret(each),
+  );
+  if (name !== undefined) throw new UsageError(`--command-config has ${name}, so add --bootstrap-server`);
+}
+
+export function requestOf(flags: RunFlags): Request {
+  checkLocalConfig(flags);
+  const generatorKind = flags.trogdor === undefined ? 'local' : 'trogdor';
+  const workload = flags.workload === undefined ? undefined : readWorkloadFile(flags.workload);
+  const variants = variantsOf(flags, generatorKind, workload);
+  const searches = variants.filter(({ values }) => (values.rate ?? 'max').trim() === 'max').length;
+  if (searches > 0 && searches < variants.length)
+    throw new UsageError('--sweep rate: expected only fixed rates, without max');
+  const [isSearch, isSweep] = [searches > 0, variants.length > 1];
+  if (isSearch && flags.duration !== undefined)
+    throw new UsageError('--duration requires a --rate. A search has --step-time');
+  if (!isSearch && flags.stepTime !== undefined)
+    throw new UsageError('--step-time is for a search. A fixed rate has --duration');
+  const seconds = isSearch
+    ? (secondsOf('--step-time', flags.stepTime, 1) ?? (generatorKind === 'local' ? SECONDS.step : SECONDS.trogdorStep))
+    : (secondsOf('--duration', flags.duration, 1) ?? workload?.seconds ?? (isSweep ? SECONDS.round : SECONDS.fixed));
+  const warmUp = secondsOf('--warm-up', flags.warmUp, 0) ?? workload?.warmUpSeconds;
+  const ignored = [
+    ...new Set(variants.flatMap((each) => each.ignored)),
+    ...(isSearch && workload?.seconds ? ['Ignored testDurationMinutes of --workload: a search has --step-time.'] : []),
+  ];
+  return {
+    ...{ variants, isSearch, seconds, generatorKind, ignored, payloadOf: payloadSource(flags, workload) },
+    p99Ms: flags.p99 === undefined ? P99_MS_DEFAULT : latencyMs('--p99', flags.p99),
+    rounds:
+      flags.rounds === undefined
+        ? isSweep
+          ? roundsNeeded(variants.length)
+          : 1
+        : wholeNumber('--rounds', flags.rounds, 1, ROUNDS_MAX),
+    warmUpSeconds: [warmUp ?? Math.min(seconds, SECONDS.warmUp), warmUp ?? Math.min(seconds, SECONDS.laterWarmUp)],
+    maxBytes:
+      flags.maxBytes === undefined ? null : { bytes: parseSize('--max-bytes', flags.maxBytes), source: '--max-bytes' },
+    cores: flags.cores === undefined ? null : parseCores('--cores', flags.cores),
+  };
+}

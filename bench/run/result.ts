@@ -1,0 +1,90 @@
+/** The result of `mqlab bench run`, as `--json` prints it. Its fields are a public interface. */
+import type { Machine } from '@mqlab/reports/run-data.ts';
+import type { Settings, TestTopic } from '../engine/generator.ts';
+import type { Cause } from '../engine/judge.ts';
+import { type Bracket, bracketOf, type RoleStep } from './search.ts';
+
+export const BENCHMARK_SCHEMA = 'mqlab.benchmark/1';
+
+/** One search, or one measurement at a fixed rate. */
+export interface Run extends Bracket {
+  /** Null if no limit was reached. */
+  readonly limitedBy: Cause | 'byte-limit' | null;
+  /** False after Ctrl-C, an error or the byte limit. */
+  readonly isFinished: boolean;
+  readonly steps: readonly RoleStep[];
+}
+
+/** One combination of the settings. The fields of a run are those of its median round. */
+export interface Point extends Omit<Run, 'steps'> {
+  readonly label: string;
+  readonly mode: 'search' | 'fixed';
+  /** The goal. */
+  readonly p99Ms: number;
+  readonly settings: Settings;
+  /** Each of the topics. A step's `factor` is a multiple of its rate. */
+  readonly topic: TestTopic;
+  readonly rounds: readonly Run[];
+}
+
+export interface Ranking {
+  /** What was compared. Null if no point is better than another by more than the noise. */
+  readonly by: 'load' | 'p99' | 'p50' | null;
+  /** The labels of the points that no other beats. */
+  readonly best: readonly string[];
+  readonly winner: string | null;
+}
+
+export interface BenchmarkResult {
+  readonly schema: typeof BENCHMARK_SCHEMA;
+  /** The sentences that the terminal shows first. */
+  readonly answer: readonly string[];
+  readonly points: readonly Point[];
+  /** Null without a sweep. */
+  readonly ranking: Ranking | null;
+  /** Why it ended early, as a clause. */
+  readonly stopReason: string | null;
+  /** ISO 8601. */
+  readonly at: string;
+  readonly cluster: {
+    /** Null for the user's cluster, because the protocol does not tell. */
+    readonly system: string | null;
+    /** Null for a local cluster. */
+    readonly bootstrap: string | null;
+    readonly brokers: number;
+    /** Per broker, from `--cores`. */
+    readonly cores: number | null;
+    readonly tls: boolean;
+  };
+  readonly generator: string;
+  readonly machine: Machine;
+  readonly version: string;
+  readonly command: string;
+  readonly risks: readonly string[];
+  /** Settings that were not applied, and limits of the measurement. */
+  readonly notes: readonly string[];
+}
+
+export function runOf(steps: readonly RoleStep[], end: 'finished' | 'byte-limit' | 'stopped'): Run {
+  const bracket = bracketOf(steps);
+  const limitedBy = bracket.failed?.limitedBy ?? (end === 'byte-limit' ? end : null);
+  return { ...bracket, limitedBy, isFinished: end === 'finished', steps };
+}
+
+/** The step whose latencies describe a run: the fixed one, or the highest that a search sustained. */
+export const mainStep = ({ sustained, failed }: Bracket): RoleStep | null => sustained ?? failed;
+
+/** The rounds that count. An unfinished one does only if there is no other. */
+export function countedRounds(rounds: readonly Run[]): Run[] {
+  const finished = rounds.filter(({ isFinished }) => isFinished);
+  return finished.length > 0 ? finished : [...rounds];
+}
+
+/** Of an even number of rounds, it takes the worse of the two in the middle. */
+export function medianRound(mode: Point['mode'], rounds: readonly Run[]): Omit<Run, 'steps'> {
+  const worth = (run: Run): number =>
+    mode === 'search' ? (run.sustained?.factor ?? 0) : -(mainStep(run)?.p99Ms ?? Infinity);
+  const sorted = countedRounds(rounds).sort((a, b) => worth(a) - worth(b));
+  const { steps: _, ...run } = sorted[Math.floor((sorted.length - 1) / 2)] ?? runOf([], 'stopped');
+  return run;
+}

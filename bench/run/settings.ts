@@ -1,0 +1,79 @@
+/** The names and values of `--set` and `--sweep`: the shape of the workload, and Kafka's settings. */
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { nearestName } from '@mqlab/core/config/config-definition.ts';
+import { type Limits, namesMessages, numberWithin, parseMessageRate, parseRate } from '../capacity/model/units.ts';
+import { isSecret, namesIn, SCOPES, type Scope } from '../engine/settings.ts';
+
+export const SHAPE = {
+  'record-size': { min: 1, max: 10_000_000, whole: true, unit: 'bytes' },
+  keys: { min: 0, max: 10_000_000, whole: true },
+  topics: { min: 1, max: 2000, whole: true },
+  partitions: { min: 1, max: 20_000, whole: true },
+  replicas: { min: 1, max: 9, whole: true },
+  producers: { min: 1, max: 2000, whole: true },
+  'consumer-groups': { min: 0, max: 2000, whole: true },
+  consumers: { min: 0, max: 2000, whole: true },
+} as const satisfies Record<string, Limits>;
+
+export type ShapeName = keyof typeof SHAPE;
+
+const OWN_NAMES: readonly string[] = ['rate', ...Object.keys(SHAPE)];
+/** Kafka's names, and those of the planner. */
+const ALIASES = new Map([
+  ['replication.factor', 'replicas'],
+  ['num.partitions', 'partitions'],
+  ['bytes', 'record-size'],
+]);
+
+/** The name of a part of the shape, or a Kafka setting with the clients or topic that it is meant for. */
+export type Place = { readonly own: string } | { readonly scopes: readonly Scope[]; readonly name: string };
+
+/**
+ * A name that clients and topics both have, such as `compression.type`, is the clients'. A prefix such as `topic.`
+ * chooses. With that prefix, a vendor's name is left to the cluster.
+ *
+ * @throws UsageError for an unknown name.
+ */
+export function placeOf(flag: string, given: string): Place {
+  const own = ALIASES.get(given) ?? given;
+  if (OWN_NAMES.includes(own)) return { own };
+  const prefix = SCOPES.find((scope) => given.startsWith(`${scope}.`));
+  const name = prefix === undefined ? given : given.slice(prefix.length + 1);
+  if (isSecret(name)) throw new UsageError(`${flag} ${given}: put security settings into --command-config`);
+  const known = (prefix === undefined ? SCOPES : [prefix]).filter((scope) => namesIn(scope).includes(name));
+  const scopes = known.length > 1 ? known.filter((scope) => scope !== 'topic') : known;
+  if (scopes.length > 0 || prefix === 'topic') return { scopes: prefix === undefined ? scopes : [prefix], name };
+  const near = nearestName(name, [...OWN_NAMES, ...SCOPES.flatMap(namesIn)]);
+  throw new UsageError(
+    `${flag} ${given}: unknown name${near === null || near === name ? '' : `. Did you mean ${near}?`} ` +
+      `(expected a setting of Kafka's producer, consumer or topic, or one of ${OWN_NAMES.join(', ')})`,
+  );
+}
+
+export const shapeValue = (name: ShapeName, text: string): number => numberWithin(name, text, SHAPE[name]);
+
+/** Returns records per second, or null for `max`. A number without a size counts records. */
+export function recordRate(text: string, recordBytes: number): number | null {
+  if (text.trim() === 'max') return null;
+  const isCount = namesMessages(text) || /^[\d.,e]+ ?k? ?(\/ ?s)?$/i.test(text.trim());
+  return isCount ? parseMessageRate('--rate', text, 1) : parseRate('--rate', text) / recordBytes;
+}
+
+/** What a setting gives up for its speed, and the lab that shows it. */
+const RISKS: readonly (readonly [name: string, value: string, risk: string, lab: string])[] = [
+  ['producer.acks', '0', 'loses records without an error, and its latency ends before a broker has them', 'acks'],
+  ['producer.acks', '1', 'loses acknowledged records if the leader fails', 'acks'],
+  ['producer.enable.idempotence', 'false', 'lets a retry write a duplicate', 'duplicate-write'],
+  ['producer.retries', '0', 'fails a record at every change of the leader', 'acks'],
+  ['topic.min.insync.replicas', '1', 'acknowledges records that only the leader has', 'acks'],
+  ['topic.unclean.leader.election.enable', 'true', 'elects leaders that lack acknowledged records', 'acks'],
+  ['replicas', '1', 'loses records with a single disk', 'replication'],
+];
+
+/** @param values Those that the user gave. */
+export function risksOf(values: Readonly<Record<string, string>>): string[] {
+  return RISKS.filter(([name, value]) => values[name]?.trim().toLowerCase() === value).map(
+    ([name, value, risk, lab]) =>
+      `${name.replace(/^(producer|topic)\./, '')}=${value} ${risk}. See: npx mqlab lab run ${lab}`,
+  );
+}

@@ -1,0 +1,129 @@
+/** The tables of a benchmark, for the terminal and the report. */
+
+import { blocksText, hanging } from '@mqlab/core/cli/kit/blocks.ts';
+import { table } from '@mqlab/core/cli/kit/table.ts';
+import { counted, formatNumber } from '@mqlab/reports/format.ts';
+import { acknowledgedOf, resultText } from '../engine/judge.ts';
+import { ms, percent, quantity, rate } from '../quantities.ts';
+import { limitText, sentShare } from './answer.ts';
+import { type BenchmarkResult, countedRounds, mainStep, type Point, type Run } from './result.ts';
+import type { Role, RoleStep } from './search.ts';
+
+export type Rows = readonly [head: readonly string[], ...rows: (readonly string[])[]];
+
+export const ROLE_TITLES: Readonly<Record<Role, string>> = {
+  ...{ fixed: 'measure', search: 'search', confirm: 'confirm', quota: 'confirm' },
+  ...{ 'more-clients': 'twice the clients', control: 'control' },
+};
+
+export function stepRows(steps: readonly RoleStep[]): Rows {
+  return [
+    ['Step', 'Time', 'Offered', 'Acknowledged', 'p50', 'p99', 'End-to-end p99', 'Result'],
+    ...steps.map((step) => [
+      ...[ROLE_TITLES[step.role], quantity(step.seconds, 's'), rate(step.bytesPerSecond), rate(acknowledgedOf(step))],
+      ...[ms(step.p50Ms), ms(step.p99Ms), ms(step.endToEndP99Ms ?? null), resultText(step)],
+    ]),
+  ];
+}
+
+/** The value of the median round, with the range of all. */
+function spreadText(
+  point: Point,
+  of: (run: Omit<Run, 'steps'>) => number | null | undefined,
+  text: (value: number) => string,
+): string {
+  const values = countedRounds(point.rounds).flatMap((run) => of(run) ?? []);
+  return values.length < 2 ? '-' : `${text(Math.min(...values))} to ${text(Math.max(...values))}`;
+}
+
+export function runText(mode: Point['mode'], run: Omit<Run, 'steps'>): string {
+  const step = mainStep(run);
+  if (step === null) return 'not measured';
+  return mode === 'search'
+    ? `${limitText(run)}, limited by: ${run.limitedBy ?? 'nothing'}`
+    : `${resultText(step)}, p99 ${ms(step.p99Ms)}`;
+}
+
+export function pointRows(points: readonly Point[]): Rows {
+  const isSearch = points.some(({ mode }) => mode === 'search');
+  const row = (point: Point): string[] => {
+    const [step, share] = [mainStep(point), sentShare(mainStep(point))];
+    const [p50, p99, sent] = [ms(step?.p50Ms ?? null), ms(step?.p99Ms ?? null), share === null ? '-' : percent(share)];
+    if (isSearch) {
+      const rounds = spreadText(point, (run) => run.sustained?.bytesPerSecond ?? 0, rate);
+      return [point.label, limitText(point), rounds, p99, sent, point.failed?.setting ?? point.limitedBy ?? '-'];
+    }
+    const rounds = spreadText(point, (run) => mainStep(run)?.p99Ms, ms);
+    return [point.label, p50, p99, rounds, sent, step === null ? 'not measured' : resultText(step)];
+  };
+  const head = isSearch
+    ? ['Sustains', 'All rounds', 'p99', 'Bytes sent', 'Limited by']
+    : ['p50', 'p99', 'p99 of all rounds', 'Bytes sent', 'Result'];
+  return [['Settings', ...head], ...points.map(row)];
+}
+
+const valuesOf = (points: readonly Point[], name: string): string[] => [
+  ...new Set(points.map(({ settings }) => settings[name] ?? 'default')),
+];
+
+/** @param onlyDiffering Leaves out the settings that all points share. */
+export function settingRows(points: readonly Point[], onlyDiffering: boolean): Rows {
+  const names = [...new Set(points.flatMap(({ settings }) => Object.keys(settings)))];
+  return [
+    ['Setting', 'Value'],
+    ...names
+      .filter((name) => !onlyDiffering || valuesOf(points, name).length > 1)
+      .map((name) => [name, valuesOf(points, name).join(', ')]),
+  ];
+}
+
+export function clusterText({ system, bootstrap, brokers, tls }: BenchmarkResult['cluster']): string {
+  return `${bootstrap ?? `${system} on this machine`}, ${counted(brokers, 'broker')}, ${tls ? 'with' : 'without'} TLS`;
+}
+
+export function factsOf({ points, cluster, generator }: BenchmarkResult): (readonly [label: string, text: string])[] {
+  const of = (name: string, between = '/'): string => valuesOf(points, name).join(between);
+  const nouns = {
+    topics: 'topic',
+    partitions: 'partition',
+    replicas: 'replica',
+    producers: 'producer',
+    'consumer-groups': 'consumer group',
+  };
+  const [topics, ...counts] = Object.entries(nouns).map(
+    ([name, noun]) => `${of(name)} ${noun}${of(name) === '1' ? '' : 's'}`,
+  );
+  const settings = ['acks', 'linger.ms', 'batch.size', 'compression.type'].map(
+    (name) => `${name}=${of(`producer.${name}`)}`,
+  );
+  const step = points.length === 1 ? points[0]!.sustained : null;
+  const latency = step?.maxMs ? `, p99.9 ${ms(step.p999Ms!)}, max ${ms(step.maxMs)}` : '';
+  return [
+    ...(step === null
+      ? []
+      : [
+          [
+            'Sustained',
+            `${formatNumber(Math.round(step.recordsPerSecond))} records/s, p50 ${ms(step.p50Ms)}, p99 ${ms(step.p99Ms)}${latency}`,
+          ] as const,
+        ]),
+    ['Cluster', clusterText(cluster)],
+    ['Workload', `${topics} with ${counts.join(', ')}, from ${generator || 'no generator'}`],
+    ['Records', of('payload', '; ')],
+    ['Producers', settings.join(', ')],
+  ];
+}
+
+export const rowsText = ([head, ...rows]: Rows): string[] => (rows.length === 0 ? [] : [table(head, rows)]);
+
+export function terminalText(result: BenchmarkResult): string {
+  const { answer, points, risks, notes } = result;
+  const [{ sustained, failed }] = points as [Point];
+  return blocksText([
+    answer.map((each) => hanging('', each, 0)),
+    rowsText(points.length > 1 ? pointRows(points) : stepRows([sustained, failed].filter((each) => each !== null))),
+    factsOf(result).map(([label, text]) => hanging(label, text, 12)),
+    risks.map((each) => hanging('Risk', each, 12)),
+    notes.map((each) => hanging('-', each, 2)),
+  ]);
+}

@@ -1,0 +1,14 @@
+/** Lays out a result for the terminal. */
+import { visibleName } from './visible.ts';
+import { wrap } from './wrap.ts';
+
+const WIDTH = 100;
+
+/** Wraps the text beside its label. */
+export function hanging(label: string, text: string, indent: number): string {
+  return label.padEnd(indent) + wrap(visibleName(text), ' '.repeat(indent), WIDTH).trimStart();
+}
+
+/** Joins the blocks of a terminal's output, and leaves out the empty ones. */
+export const blocksText = (blocks: readonly (readonly string[])[]): string =>
+  blocks.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n');
