@@ -3,6 +3,7 @@
  *
  * Invariant: the cluster is blamed only if no quota, client setting, rejection or delay of the generator explains it.
  */
+import { formatNumber } from '@mqlab/reports/format.ts';
 import { ms, percent, rate } from '../quantities.ts';
 import {
   bytesPerSecondOf,
@@ -137,10 +138,15 @@ export function causeOf({
   setting,
   overload,
   shortfall,
+  sentBytesPerSecond,
 }: Step): Readonly<Record<'name' | 'advice', string>> {
   switch (limitedBy!) {
-    case 'cluster':
-      return { name: 'the cluster', advice: 'That is its brokers, or the network to them.' };
+    case 'cluster': {
+      const sent = sentBytesPerSecond
+        ? `, to which the producers sent ${formatNumber((sentBytesPerSecond * 8) / 1e6)} Mbit/s`
+        : '';
+      return { name: 'the cluster', advice: `The cause is in the brokers, or in the network${sent}.` };
+    }
     case 'quota':
       return {
         name: 'a quota',

@@ -33,14 +33,15 @@ export interface SearchOptions {
 /** Returns null if no further step may run. */
 export type RunRole = (role: Role, factor: number, seconds: number) => Promise<RoleStep | null>;
 
-const PRECISION = 1.1;
+/** A first round continues to half of the promised 10 %, if its steps last. */
+const PRECISION = { first: 1.05, later: 1.1 } as const;
 /** Three bisections of a doubling. */
 const FINE = 2 ** (1 / 8);
 const CONFIRM_STEPS = 4;
 /** Kafka enforces a quota over a window of 11 s, and lets a shorter burst through. */
 export const QUOTA_WINDOW_SECONDS = 11;
 /** In multiples of a short step. With the default of 3 s, a search ends within two minutes. */
-const BUDGET = { search: 19, all: 32, typical: 22, laterRound: 9 } as const;
+const BUDGET = { search: 19, all: 32, typical: 25, laterRound: 9 } as const;
 const QUOTA_STEPS_MAX = 10;
 /** A generator that failed within this factor of the limit may have contributed to it. */
 const NEAR = 1.25;
@@ -94,9 +95,11 @@ class Search {
   isOver = false;
   readonly #run: RunRole;
   readonly #floor: number;
+  readonly #precision: number;
   #secondsLeft = 0;
 
-  constructor(run: RunRole, floor: number) {
+  constructor(run: RunRole, floor: number, precision: number) {
+    this.#precision = precision;
     this.#run = run;
     this.#floor = floor;
   }
@@ -139,7 +142,7 @@ class Search {
         this.isOver ||= isFinal || failed!.factor <= this.#floor;
         factor = Math.max(this.#floor, failed!.factor / (role === 'search' ? by * by : by));
       } else if (failed === null) factor = low.factor * by;
-      else if (failed.factor / low.factor > PRECISION) factor = Math.sqrt(failed.factor * low.factor);
+      else if (failed.factor / low.factor > this.#precision) factor = Math.sqrt(failed.factor * low.factor);
       else return;
     }
   }
@@ -162,7 +165,7 @@ async function searchWithoutQuota(search: Search, seconds: number, known: number
 
 /** The first step has the factor 1, unless there was a previous round. */
 export async function searchLimit(run: RunRole, { stepSeconds, floor, previous }: SearchOptions): Promise<void> {
-  const search = new Search(run, floor);
+  const search = new Search(run, floor, PRECISION[previous === undefined ? 'first' : 'later']);
   const known = previous?.sustained?.factor;
   const hadQuota = known !== undefined && previous!.failed?.limitedBy === 'quota';
   if (!hadQuota) await searchWithoutQuota(search, stepSeconds, known);

@@ -131,7 +131,7 @@ export function workloadOf(request: Request, variant: Variant, brokers: number):
       payload.bytes.byteLength < batchBytes &&
       'The payload is smaller than a batch. Its records repeat, so they compress too well.',
     shape.replicas === 1 &&
-      values['producer.acks'] !== undefined &&
+      request.variants.some((each) => each.values['producer.acks'] !== values['producer.acks']) &&
       'With one replica, acks=all waits for no follower. To see its cost, use --set replicas=3.',
   ];
   const shown = [

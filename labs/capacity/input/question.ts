@@ -1,7 +1,7 @@
 /** The flags of `mqlab capacity`, and the parts of the model's input that they give directly. */
 import { type CapacityInputs, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import type { Policy, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
-import { isZero, parseRate } from '@mqlab/bench/capacity/model/units.ts';
+import { isZero, latencyMs, parseRate } from '@mqlab/bench/capacity/model/units.ts';
 import type { TopicTexts } from '@mqlab/bench/capacity/topic-fields.ts';
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -12,7 +12,6 @@ import {
   countOf,
   defined,
   durationSeconds,
-  latencyMs,
   numberWithin,
   parseCapacityFlags,
   parsed,
