@@ -4,6 +4,7 @@ import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import type { BatchView } from '@mqlab/core/client/consumer/batch-view.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import type { DeliveryCallback } from '@mqlab/core/client/producer/record.ts';
 import { type RealPorts, realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { Latencies } from '../../load/latency.ts';
 import { monotonicMs } from '../../load/monotonic.ts';
@@ -36,7 +37,8 @@ interface Observations {
   endToEnd: Latencies | null;
 }
 
-type Sender = (dueMs: number, settled: (error: Error | null) => void) => void;
+type Settled = (error: Error | null) => void;
+type Sender = (timestamp: number, settled: Settled) => void;
 
 /** Brokers accept connections, and above all TLS handshakes, at a limited rate. */
 const OPENING_MAX = 16;
@@ -104,16 +106,19 @@ export class Clients {
     Math.min(this.#outstandingMax - this.outstanding, WAITING_MAX - (this.#fullest?.waitingSends ?? 0));
 
   /** Chooses the producer at random by its rate, so each has the irregular arrivals of independent users. */
-  readonly send: Sender = (dueMs, settled) => {
-    const totals = this.#totals;
-    const drawn = Math.random() * totals[totals.length - 1]!;
-    let [low, high] = [0, totals.length - 1];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (totals[middle]! <= drawn) low = middle + 1;
-      else high = middle;
+  readonly send = (count: number, dueMs: number, settled: Settled): void => {
+    const [totals, timestamp] = [this.#totals, Math.round(this.task.epochMs + dueMs)];
+    this.outstanding += count;
+    for (let i = 0; i < count; i++) {
+      const drawn = Math.random() * totals[totals.length - 1]!;
+      let low = 0;
+      for (let high = totals.length - 1; low < high; ) {
+        const middle = (low + high) >>> 1;
+        if (totals[middle]! <= drawn) low = middle + 1;
+        else high = middle;
+      }
+      this.#senders[low]!(timestamp, settled);
     }
-    this.#senders[low]!(dueMs, settled);
   };
 
   counts(): Counts {
@@ -157,21 +162,25 @@ export class Clients {
     this.#producers.push(producer);
     const nextValue = this.#values === undefined ? valueSource(load, this.#pools) : cycleOf(this.#values);
     const counts = this.#counts;
-    const send: Sender = (dueMs, settled) => {
-      const key = isKeyed ? `key-${Math.floor(Math.random() * keys).toString(36)}` : null;
-      this.outstanding++;
-      const record = { topic, key, value: nextValue(), timestamp: Math.round(epochMs + dueMs) };
-      const hasRoom = producer.send(record, (error) => {
+    const callbackOf =
+      (settled: Settled): DeliveryCallback =>
+      (error) => {
         this.outstanding--;
         if (error === null) {
           counts.acknowledged++;
           counts.owed += consumerGroups;
         } else this.#onError(error);
         settled(error);
-      });
+      };
+    let last: { readonly settled: Settled; readonly callback: DeliveryCallback } | undefined;
+    const send: Sender = (timestamp, settled) => {
+      if (last?.settled !== settled) last = { settled, callback: callbackOf(settled) };
+      const key = isKeyed ? `key-${Math.floor(Math.random() * keys).toString(36)}` : null;
+      const hasRoom = producer.send({ topic, key, value: nextValue(), timestamp }, last.callback);
       if (!hasRoom && producer.waitingSends > (this.#fullest?.waitingSends ?? 0)) this.#fullest = producer;
     };
-    const error = await new Promise<Error | null>((resolve) => send(monotonicMs(), resolve));
+    this.outstanding++;
+    const error = await new Promise<Error | null>((resolve) => send(Math.round(epochMs + monotonicMs()), resolve));
     if (error !== null) throw error;
     this.#senders.push(send);
     this.#totals.push((this.#totals.at(-1) ?? 0) + recordsPerSecond);
@@ -206,7 +215,7 @@ export class Clients {
     }
   }
 
-  /** A record's timestamp is the time when it was due. Adjacent records often have the same. */
+  /** A record's timestamp is the time from which its latency counts. Adjacent records often have the same. */
   #receive(batch: BatchView): void {
     this.#counts.consumed += batch.recordCount;
     if (batch.timestampType !== 'CreateTime') return;

@@ -1,6 +1,9 @@
 /**
  * An open loop. Record i is due at `startMs + i / rate`, whatever happened to earlier ones.
  *
+ * Wakeups are most of a generator's CPU time. So it runs every 2 ms, as Kafka's tool does, and also sends the records
+ * of the next millisecond. Their latency counts from the send.
+ *
  * Invariants (no coordinated omission): a record's latency counts from the time when it was due, also if too many
  * records were outstanding to send it then. After `finish`, every due record is in a histogram exactly once.
  */
@@ -14,22 +17,27 @@ export interface PacerOptions {
   readonly now: () => number;
   /** How many more records may be outstanding. */
   readonly room: () => number;
-  /** Must call `settled` once, when the record is acknowledged or has failed. */
-  readonly send: (dueMs: number, settled: () => void) => void;
+  /** Sends `count` records. It must call `settled` once for each, when that is acknowledged or has failed. */
+  readonly send: (count: number, dueMs: number, settled: () => void) => void;
 }
 
 /** Responses are processed between two bursts. */
 const BURST_RECORDS_MAX = 1000;
 const UNSENT_GROUPS_MAX = 2000;
+const [TICK_MS, AHEAD_MS] = [2, 1];
+/** Records that are due within this time share the earliest due time, and so one callback. */
+const GROUP_MS = 0.25;
+
+const SETTLED = Promise.resolve();
 
 export class Pacer {
-  /** How late records were sent, not counting the time in which the cluster held them back. One value per ms. */
+  /** How late records were sent, not counting the time in which the cluster held them back. */
   readonly lateness = new Latencies();
   readonly #options: PacerOptions;
   readonly #recordsPerMs: number;
   readonly #total: number;
-  /** The bursts that have outstanding records, oldest first. */
-  readonly #bursts = new Set<{ readonly dueMs: number; outstanding: number }>();
+  /** The groups that have outstanding records, oldest first. */
+  readonly #groups = new Set<{ readonly dueMs: number; outstanding: number }>();
   #latencies: Latencies | null = null;
   #sent = 0;
   #heldMs = 0;
@@ -41,34 +49,44 @@ export class Pacer {
   }
 
   get isDone(): boolean {
-    return this.#sent >= this.#total && this.#bursts.size === 0;
+    return this.#sent >= this.#total && this.#groups.size === 0;
   }
 
-  /** Sends the records that are due. Returns true if more are due already. */
-  tick(): boolean {
-    const { now, room, send } = this.#options;
+  /** Sends the records that are due, and returns the time until the next call. */
+  tick(): number {
+    const { now, room } = this.#options;
     const nowMs = now();
-    const [due, free] = [this.#unsentBy(nowMs), room()];
+    const [due, free] = [this.#unsentBy(nowMs + AHEAD_MS), room()];
     const count = Math.min(due, free, BURST_RECORDS_MAX);
     if (free < Math.min(due, BURST_RECORDS_MAX)) this.#heldMs = nowMs;
-    if (count <= 0) return false;
-    const burst = { dueMs: this.#dueMsOf(this.#sent), outstanding: count };
-    this.#bursts.add(burst);
-    const lastDueMs = this.#dueMsOf(this.#sent + count - 1);
-    for (let ms = burst.dueMs; ms <= lastDueMs; ms++) this.lateness.record(nowMs - Math.max(ms, this.#heldMs));
-    for (let i = 0; i < count; i++) {
-      const dueMs = this.#dueMsOf(this.#sent++);
-      send(dueMs, () => {
-        this.#record(now() - dueMs, 1);
-        if (--burst.outstanding === 0) this.#bursts.delete(burst);
-      });
+    for (const end = this.#sent + count; this.#sent < end; ) {
+      const dueMs = Math.min(nowMs, this.#dueMsOf(this.#sent));
+      const together = dueMs + GROUP_MS >= nowMs ? Infinity : Math.max(1, this.#unsentBy(dueMs + GROUP_MS));
+      const size = Math.min(together, end - this.#sent);
+      this.lateness.record(nowMs - Math.max(dueMs, this.#heldMs), size);
+      this.#sendGroup(dueMs, size);
     }
-    return count === BURST_RECORDS_MAX;
+    if (count === BURST_RECORDS_MAX) return 0;
+    return this.#sent < this.#total ? Math.max(TICK_MS, this.#dueMsOf(this.#sent) - AHEAD_MS - nowMs) : Infinity;
+  }
+
+  #sendGroup(dueMs: number, count: number): void {
+    const group = { dueMs, outstanding: count };
+    this.#groups.add(group);
+    this.#sent += count;
+    let settled = 0;
+    const record = (): void => {
+      this.#record(this.#options.now() - dueMs, settled);
+      [group.outstanding, settled] = [group.outstanding - settled, 0];
+      if (group.outstanding === 0) this.#groups.delete(group);
+    };
+    // One response completes many records. They are recorded together, right after it.
+    this.#options.send(count, dueMs, () => void (settled++ === 0 && SETTLED.then(record)));
   }
 
   /** The time since the oldest unacknowledged record was due. */
   waitMs(): number {
-    const [oldest] = this.#bursts;
+    const [oldest] = this.#groups;
     const dueMs = oldest?.dueMs ?? (this.#sent < this.#total ? this.#dueMsOf(this.#sent) : Infinity);
     return Math.max(0, this.#options.now() - dueMs);
   }
@@ -77,7 +95,7 @@ export class Pacer {
   overdue(ms: number): number {
     const beforeMs = this.#options.now() - ms;
     let count = this.#unsentBy(beforeMs);
-    for (const { dueMs, outstanding } of this.#bursts) if (dueMs < beforeMs) count += outstanding;
+    for (const { dueMs, outstanding } of this.#groups) if (dueMs < beforeMs) count += outstanding;
     return count;
   }
 
@@ -91,7 +109,7 @@ export class Pacer {
   /** Like `takeLatencies`, and adds the records that are incomplete, with their wait so far. */
   finish(): Latencies | null {
     const nowMs = this.#options.now();
-    for (const { dueMs, outstanding } of this.#bursts) this.#record(nowMs - dueMs, outstanding);
+    for (const { dueMs, outstanding } of this.#groups) this.#record(nowMs - dueMs, outstanding);
     const unsent = this.#unsentBy(nowMs);
     const group = Math.ceil(unsent / UNSENT_GROUPS_MAX);
     for (let at = 0; at < unsent; at += group)

@@ -37,7 +37,7 @@ export interface StepReport extends ThreadInterval {
   readonly waitsMs: readonly number[];
 }
 
-const TICK_MS = 1;
+const POLL_MS = 20;
 const QUARTERS = 4;
 
 const pauses = monitorEventLoopDelay();
@@ -46,14 +46,16 @@ let clients: Clients;
 let endless: Pacer | null = null;
 let last = { activeMs: 0, throttleMs: 0 };
 
-/** @param tick Returns true to run again without a delay. */
-function until(isDone: () => boolean, endMs: number, tick: () => boolean = () => false): Promise<void> {
+/** @param tick Returns the time until it must run again. */
+function until(isDone: () => boolean, endMs: number, tick: () => number = () => Infinity): Promise<void> {
   const { budget } = clients.task;
   return new Promise((resolve) => {
     const turn = (): void => {
-      if (isDone() || monotonicMs() >= endMs || !isOpen(budget)) resolve();
-      else if (tick()) setImmediate(turn);
-      else setTimeout(turn, TICK_MS);
+      const leftMs = endMs - monotonicMs();
+      if (isDone() || leftMs <= 0 || !isOpen(budget)) return resolve();
+      const waitMs = Math.min(tick(), leftMs, POLL_MS);
+      if (waitMs === 0) setImmediate(turn);
+      else setTimeout(turn, Math.floor(waitMs));
     };
     turn();
   });
@@ -102,14 +104,14 @@ const commands = {
     endInterval();
     const [before, utilization] = [clients.counts(), performance.eventLoopUtilization()];
     for (const quarter of waitsMs.keys()) {
-      const tick = (): boolean => {
+      const tick = (): number => {
         waitsMs[quarter] = Math.min(waitsMs[quarter]!, pacer.waitMs());
         return pacer.tick();
       };
       await until(() => false, startMs + (forMs * (quarter + 1)) / QUARTERS, tick);
     }
     const [after, busy] = [clients.counts(), performance.eventLoopUtilization(utilization).utilization];
-    const tick = (): boolean => pacer.tick();
+    const tick = (): number => pacer.tick();
     await until(() => pacer.isDone, startMs + forMs + drainMs, tick);
     const lateMs = pacer.lateness.summary()?.p99Ms ?? 0;
     return { ...endInterval(pacer.finish()), before, after, busy, lateMs, waitsMs };
@@ -117,7 +119,7 @@ const commands = {
 
   start(startMs: number): void {
     const pacer = pacerOf(1, startMs, Infinity);
-    const tick = (): boolean => pacer.tick();
+    const tick = (): number => pacer.tick();
     endless = pacer;
     void until(() => endless !== pacer, Infinity, tick);
   },
