@@ -31,7 +31,8 @@ const idle: Worker[] = [];
 export const threadsMax = (): number => Math.min(THREADS_MAX, availableParallelism());
 
 function takeWorker(): Worker {
-  const options = { resourceLimits: { maxYoungGenerationSizeMb: 96 } };
+  // Few objects outlive a request, and a small young generation stays in the CPU's cache.
+  const options = { resourceLimits: { maxYoungGenerationSizeMb: 12 } };
   const worker = idle.pop() ?? new Worker(new URL('./thread.ts', import.meta.url), options);
   worker.ref();
   return worker;
