@@ -90,7 +90,7 @@ export function rankingSentences(points: readonly Point[], { by, best, winner }:
         : `the differences are too small for so few rounds. Use --rounds ${roundsNeeded(points.length)}`;
   if (by === null) return [`No winner: ${why}.`];
   const worse = `The ${by === 'load' ? 'limit is lower' : `${by} is higher`} with ${list(others!.map(({ label }) => label))}.`;
-  return [`No single winner among ${list(best)}: ${why}.`, worse];
+  return [`No single winner among ${best.length > 3 ? `the best ${best.length} points` : list(best)}: ${why}.`, worse];
 }
 
 /** What compression saves is known even if the cluster's limit is not. */

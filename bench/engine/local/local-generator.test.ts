@@ -1,6 +1,11 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { type CreatedTopic, overloadOf } from '../generator.ts';
+import { linkMeter } from './link-usage.ts';
+import { ownDelayOf } from './local-generator.ts';
 import { sharesOf } from './shares.ts';
 import { valueSource } from './values.ts';
 
@@ -43,4 +48,31 @@ test('one busy or paused thread makes the generator a possible cause of a shortf
   expect(overloadOf([calm, calm], 500)).toBeNull();
   expect(overloadOf([calm, { ...calm, busy: 0.95 }], 500)).toBe('a thread was 95 % busy');
   expect(overloadOf([calm, { ...calm, pauseMs: 300 }], 500)).toBe('a thread was paused for 300 ms');
+});
+
+test.each([
+  ['late sends can explain the missed goal', { lateMs: 12 }, 80, 'it sent 1 % of the records over 12 ms late'],
+  ['the goal was missed by far more', { lateMs: 12 }, 900, null],
+  ['the delay is small next to the goal', { lateMs: 4 }, 52, null],
+  ['one short pause delayed few records', { pauseMs: 150 }, 900, null],
+  ['a consumer thread was paused for long', { pauseMs: 2000 }, 20, 'a thread was paused for 2000 ms'],
+])("the generator's own delay if %s", (_, usage, p99Ms, expected) => {
+  const thread = { busy: 0.5, pauseMs: 10, lateMs: 1, ...usage };
+  expect(ownDelayOf([thread], { seconds: 12, goalMs: 50, p99Ms })).toBe(expected);
+});
+
+test('an interface that sends at its speed is full, and one without a speed is not', () => {
+  const directory = scratchDirectory('net');
+  const write = (bytes: number): void => {
+    for (const [name, speed] of Object.entries({ eth0: '1000', virtual: '-1' })) {
+      mkdirSync(join(directory, name, 'statistics'), { recursive: true });
+      const files = { speed, 'statistics/tx_bytes': String(bytes), 'statistics/rx_bytes': '0' };
+      for (const [file, text] of Object.entries(files)) writeFileSync(join(directory, name, file), `${text}\n`);
+    }
+  };
+  write(5e9);
+  const full = linkMeter(directory);
+  write(5e9 + 3 * 120e6);
+  expect([full(3), full(4)]).toEqual(['its network interface eth0 of 1000 Mbit/s was full', null]);
+  removeScratch(directory);
 });

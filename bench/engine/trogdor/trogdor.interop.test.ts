@@ -51,6 +51,14 @@ describe.skipIf(why !== null)('mqlab capacity --load-test --trogdor', () => {
     expect(seen.trogdor.stderr).toContain('not billing of --command-config');
   });
 
+  test('bench run names a quota, although Trogdor does not report throttle time', () => {
+    expect(seen.benchmark, seen.benchmark.stderr).toMatchObject({ code: 1, ...ONLY_THE_USERS });
+    expect(JSON.parse(seen.benchmark.stdout)).toMatchObject({
+      generator: 'Trogdor, 2 agents',
+      points: [{ limitedBy: 'quota' }],
+    });
+  });
+
   test('agents that send 14 times the estimate are stopped within --max-bytes, and their step is not judged', () => {
     const stopReason = 'Trogdor could have exceeded the limit of 3 MB (--max-bytes)';
     expect(seen.overshot).toMatchObject({ stopReason, judgedSteps: 0, ...ONLY_THE_USERS });

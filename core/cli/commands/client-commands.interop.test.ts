@@ -149,6 +149,18 @@ test('mqlab perf reports its record counts, and mqlab dump-log lists the records
   await on('topics', '--create', '--topic', 'p', '--partitions', '1');
   const sent = await on('perf', 'produce', '--topic', 'p', '--num-records', '500', '--record-size', '100', '--json');
   expect(JSON.parse(sent.stdout)).toMatchObject({ records: 500, failed: 0, latency: { count: 500 } });
+  const warm = await on(
+    'perf',
+    'produce',
+    '--topic',
+    'warm',
+    '--num-records',
+    '50',
+    '--warmup-records',
+    '20',
+    '--json',
+  );
+  expect(JSON.parse(warm.stdout)).toMatchObject({ records: 50, steadyState: { records: 30, latency: { count: 30 } } });
   const read = await on('perf', 'consume', '--topic', 'p', '--num-records', '500', '--json');
   expect(JSON.parse(read.stdout)).toMatchObject({ records: 500, bytes: 50_000 });
   const echo = await on('perf', 'end-to-end', '--topic', 'p', '--num-records', '5', '--json');

@@ -71,6 +71,15 @@ test('a load that fits exits with 0, and its report has the curve and a result t
   expect((await planOf(`--ingress 1MB/s --measured ${data}`)).constants.calibration).toMatchObject({ scale: 1 });
 });
 
+test('the settings of --command-config apply, unless the plan has its own, and linger is named as a limit', async () => {
+  const config = file('client.properties', 'acks=1\nlinger.ms=1\nretries=7\n');
+  const load = '--ingress 20KB/s --linger 1500 --p99 1s --steps 100% --step-time 2s --yes --json';
+  const { code, stdout } = await start(`${load} --command-config ${config}`).ended;
+  const { topics, differences, failed } = JSON.parse(stdout);
+  expect([code, topics[0].settings.producer, failed.setting]).toEqual([1, { retries: '7' }, 'linger.ms=1500']);
+  expect(differences.join()).toMatch(/Ignored acks of --command-config.*Ignored linger\.ms .* --linger/);
+});
+
 test('a generator that cannot offer the load exits with 3', async () => {
   const { code, stdout } = await start(
     '--messages-per-second 60M --bytes 1 --producers 1 --steps 100% --step-time 1s --yes --json',
@@ -98,7 +107,7 @@ test('a cluster under a quota exits with 1, and the backlog of 2 GB does not fil
   const load = '--ingress 500MB/s --bytes 50KB --producers 1 --consumer-groups 0 --partitions 1';
   const { code, stdout, rssBytes } = await start(`${load} --steps 100% --step-time 2s --p99 3s --yes`).ended;
   expect(code, stdout).toBe(1);
-  expect(stdout).toMatch(/^The peak of 500 MB\/s did not hold/);
+  expect(flat(stdout)).toMatch(/^The peak of 500 MB\/s did not hold on \S+ The limit is a quota/);
   expect(rssBytes).toBeLessThan(800e6);
 });
 

@@ -38,6 +38,8 @@ export interface Observations {
   readonly trogdor: Exit & Remains;
   /** The APIs that each `client.id` used during those two tests. */
   readonly apis: Readonly<Record<string, readonly string[]>>;
+  /** Of `mqlab bench run`, under a quota. */
+  readonly benchmark: Exit & Remains;
   readonly overshot: Overshoot & Remains;
   readonly interrupted: Exit & Remains;
   readonly agentKilled: Exit & Remains;
@@ -110,6 +112,16 @@ async function disturbed(name: string, disturb: (child: ChildProcess) => unknown
   return { ...(await exit), ...(await remains()) };
 }
 
+async function throttledBenchmark(): Promise<Exit & Remains> {
+  const quota = (change: string) =>
+    mqlab(`configs --alter --entity-type clients --entity-default ${change}`.split(' ')).exit;
+  await quota('--add-config producer_byte_rate=1000');
+  const flags = '--rate 12/s --duration 3s --warm-up 0 --set partitions=1 --set acks=1 --set producers=1 --yes --json';
+  const exit = await mqlab(['bench', 'run', ...flags.split(' '), '--trogdor', trogdor.url, '--out', 'benchmark']).exit;
+  await quota('--delete-config producer_byte_rate');
+  return { ...exit, ...(await remains()) };
+}
+
 try {
   await new Coordinator(new URL(trogdor.url)).create('users-task', { ...PROBE, durationMs: 600_000 });
   await mqlab(['topics', '--create', '--topic', 'users-topic']).exit;
@@ -120,6 +132,7 @@ try {
     local,
     apis: Object.fromEntries([...byClient].map(([id, own]) => [id, [...new Set(own.map(({ api }) => api))]])),
     trogdor: { ...remote, ...(await remains()) },
+    benchmark: await throttledBenchmark(),
     overshot: {
       ...(await overshoot(BOOTSTRAP, 'trogdor', await trogdorGenerator(trogdor.url), 14)),
       ...(await remains()),

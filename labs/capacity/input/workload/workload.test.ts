@@ -204,3 +204,18 @@ test.each(['config', 'configs', 'topicConfig'])(
     );
   },
 );
+
+test('a workload of the OpenMessaging Benchmark shares its rate among its topics', () => {
+  const text = 'topics: 2\npartitionsPerTopic: 6\nmessageSize: 500\nproducersPerTopic: 3\nproducerRate: 4000\n';
+  const groups = 'subscriptionsPerTopic: 2\nconsumerPerSubscription: 1\nkeyDistributor: KEY_ROUND_ROBIN\n';
+  const topic = {
+    bytesPerSecond: 1e6,
+    recordBytes: 500,
+    partitions: 6,
+    producers: 3,
+    consumerGroups: 2,
+    isKeyed: true,
+  };
+  expect(read('omb.yaml', text + groups).topics).toMatchObject([topic, topic]);
+  expect(() => read('max.yaml', text.replace('4000', '0'))).toThrow('has no producerRate to plan for');
+});

@@ -1,0 +1,214 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { valuesOf } from '../payload.ts';
+import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
+import { noticeOf } from './notice.ts';
+import { type RunFlags, requestOf } from './request.ts';
+import { workloadOf } from './workload.ts';
+
+const directory = scratchDirectory('request');
+afterAll(() => removeScratch(directory));
+
+function file(name: string, content: string | Buffer): string {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
+  writeFileSync(join(directory, name), content);
+  return join(directory, name);
+}
+
+function read(flags: Partial<RunFlags>) {
+  const request = requestOf({ out: directory, bootstrapServer: 'unused:9092', ...flags });
+  const workloads = request.variants.map((each) => workloadOf(request, each, 3));
+  const space = { brokers: [1, 2, 3], disks: [] };
+  return {
+    ...request,
+    workloads,
+    topic: workloads[0]!.topics[0]!,
+    notice: () => noticeOf(request, workloads, { title: 'it', space }, false),
+  };
+}
+
+const WORKLOAD = `# An imitation.
+name: two topics
+topics: 2
+partitionsPerTopic: 4
+messageSize: 300
+producersPerTopic: 3
+subscriptionsPerTopic: 2
+consumerPerSubscription: 9
+producerRate: 5000
+testDurationMinutes: 2
+`;
+const DRIVER = `name: imitation
+driverClass: io.openmessaging.benchmark.driver.kafka.KafkaBenchmarkDriver
+replicationFactor: 2
+reset: true
+topicConfig: |
+  min.insync.replicas=2
+commonConfig: |
+  bootstrap.servers=production:9092
+  sasl.jaas.config=hunter2
+  request.timeout.ms=9000
+producerConfig: |
+  linger.ms=7
+  request.timeout.ms=8000
+consumerConfig: |
+  auto.offset.reset=earliest
+  fetch.min.bytes=100
+`;
+
+test("--set sorts Kafka's names into producer, consumer and topic settings", () => {
+  const set =
+    'acks=1 compression.type=lz4 topic.compression.type=zstd fetch.min.bytes=9 flush.messages=5 request.timeout.ms=999 keys=1k record-size=2KiB';
+  const { topic, workloads } = read({ set: set.split(' '), rate: '2048KB/s' });
+  expect(topic).toMatchObject({
+    compression: 'lz4',
+    keys: 1000,
+    isKeyed: true,
+    recordBytes: 2048,
+    recordsPerSecond: 1000,
+  });
+  expect(topic.settings).toEqual({
+    producer: { acks: '1', 'compression.type': 'lz4', 'request.timeout.ms': '999' },
+    consumer: { 'fetch.min.bytes': '9', 'request.timeout.ms': '999' },
+    topic: { 'compression.type': 'zstd', 'flush.messages': '5' },
+  });
+  expect(topic.diskRatio).toBeLessThan(0.6);
+  expect(workloads[0]!.risks).toEqual([
+    'acks=1 loses acknowledged records if the leader fails. See: npx mqlab lab run acks',
+  ]);
+});
+
+test.each(['5000', '5k', '5000/s', '5k msg/s', '5.12MB/s'])('--rate %s is 5,000 records per second', (rate) => {
+  expect(read({ rate }).topic.recordsPerSecond).toBe(5000);
+});
+
+test('a sweep has every combination, and keeps a value that is given twice', () => {
+  const { variants, rounds } = read({ sweep: ['acks=1,all', 'linger.ms=5,5'] });
+  expect(variants.map(({ label }) => label)).toEqual([
+    'acks=1 linger.ms=5',
+    'acks=all linger.ms=5',
+    'acks=1 linger.ms=5 (2)',
+    'acks=all linger.ms=5 (2)',
+  ]);
+  expect(rounds).toBe(6);
+});
+
+test('every setting of --command-config is applied, or named as ignored', () => {
+  const text =
+    'linger.ms=9\nmax.poll.records=7\ngroup.id=billing\nsend.buffer.bytes=1\ncolor=red\ntransactional.id=t\nbatch.size=1\n';
+  const { topic, ignored } = read({
+    commandConfig: file('client.properties', text),
+    set: ['batch.size=2', 'retention.ms=-1'],
+  });
+  expect(topic.settings).toEqual({
+    producer: { 'linger.ms': '9', 'batch.size': '2' },
+    consumer: { 'max.poll.records': '7' },
+    topic: {},
+  });
+  expect(ignored.map((each) => /^(?:Ignored|--set overrides) (\S+)/.exec(each)![1]).sort()).toEqual([
+    'color',
+    'group.id',
+    'producer.batch.size',
+    'retention.ms',
+    'send.buffer.bytes',
+    'transactional.id',
+  ]);
+});
+
+test.each([
+  ['as UTF-8', WORKLOAD],
+  ['with a BOM and CRLF', `\ufeff${WORKLOAD.replaceAll('\n', '\r\n')}`],
+  ['as UTF-16', Buffer.from(`\ufeff${WORKLOAD}`, 'utf16le')],
+])("OpenMessaging's workload file is read %s", (_, content) => {
+  const { topic, workloads, seconds, warmUpSeconds } = read({ workload: file('workloads/a.yaml', content) });
+  expect(topic).toMatchObject({
+    partitions: 4,
+    recordBytes: 300,
+    producers: 3,
+    consumerGroups: 2,
+    consumers: 4,
+    recordsPerSecond: 2500,
+  });
+  expect([workloads[0]!.topics.length, seconds, warmUpSeconds[0]]).toEqual([2, 120, 60]);
+});
+
+test("a workload's values are random in part, or those of its payload file", () => {
+  const valuesWith = (lines: string) =>
+    valuesOf(read({ workload: file('workloads/b.yaml', WORKLOAD + lines) }).workloads[0]!.payload);
+  const values = valuesWith('useRandomizedPayloads: true\nrandomBytesRatio: 0.5\nrandomizedPayloadPoolSize: 7\n');
+  expect([values.length, values[0]!.subarray(150), values[0]!.equals(values[1]!)]).toEqual([
+    7,
+    Buffer.alloc(150),
+    false,
+  ]);
+  file('payload/300.data', 'x'.repeat(300));
+  expect(valuesWith('payloadFile: payload/300.data\n').map(String)).toEqual(['x'.repeat(300)]);
+  expect(read({ workload: file('c.yaml', `${WORKLOAD}payloadFile: gone\nextra: 1\n`) }).ignored.join()).toMatch(
+    /Ignored extra .* gone does not exist/,
+  );
+});
+
+test("a driver file's settings apply, but neither its cluster nor its secrets", () => {
+  const { topic, ignored } = read({ driver: file('driver.yaml', DRIVER) });
+  expect(topic).toMatchObject({ replicas: 2, lingerMs: 7 });
+  expect(topic.settings).toEqual({
+    producer: { 'linger.ms': '7', 'request.timeout.ms': '8000' },
+    consumer: { 'fetch.min.bytes': '100', 'request.timeout.ms': '9000' },
+    topic: { 'min.insync.replicas': '2' },
+  });
+  expect(ignored.map((each) => each.split(' ')[1])).toEqual([
+    'bootstrap.servers',
+    'sasl.jaas.config',
+    'auto.offset.reset',
+    'reset',
+  ]);
+  expect(ignored.join()).not.toMatch(/hunter2|production/);
+});
+
+test('records of multibyte characters are cut to the record size', () => {
+  const { workloads } = read({ payloadFile: file('zh.txt', '订单已支付\n'), set: ['record-size=17'] });
+  expect(valuesOf(workloads[0]!.payload)[0]).toHaveLength(17);
+});
+
+test.each<[Partial<RunFlags>, RegExp]>([
+  [{ set: ['linger=5'] }, /--set linger: unknown name/],
+  [{ set: ['lingr.ms=5'] }, /Did you mean linger\.ms/],
+  [{ set: ['acks=2'] }, /acks: invalid value "2"; expected one of/],
+  [{ set: ['acks=1', 'enable.idempotence=true'] }, /idempotence requires acks=all/],
+  [{ set: ['sasl.jaas.config=x'] }, /put security settings into --command-config/],
+  [{ set: ['replicas=4'] }, /4 replicas do not fit on 3 brokers/],
+  [{ set: ['min.insync.replicas=4'] }, /exceeds the 3 replicas/],
+  [{ set: ['topics=1000'] }, /4,000 producers in all/],
+  [{ set: ['acks=1'], sweep: ['acks=0,all'] }, /producer\.acks is given twice/],
+  [{ sweep: ['send.buffer.bytes=1,2'] }, /has no effect/],
+  [{ sweep: ['acks=1,'] }, /expected a value/],
+  [{ sweep: ['acks=1', 'keys=1', 'topics=1'] }, /one or two settings/],
+  [{ sweep: ['rate=1MB/s,max'] }, /only fixed rates/],
+  [{ duration: '5s' }, /--duration requires a --rate/],
+  [{ rate: '20M' }, /could mean 20MB\/s/],
+  [{ rate: '1/s', duration: '2s' }, /fewer than 10 records/],
+  [
+    { bootstrapServer: undefined, commandConfig: file('remote.properties', 'bootstrap.servers=a:1') } as never,
+    /add --bootstrap-server/,
+  ],
+  [{ workload: file('backlog.yaml', `${WORKLOAD}consumerBacklogSizeGB: 10`) }, /backlog\.yaml: consumerBacklogSizeGB/],
+  [{ workload: file('list.yaml', WORKLOAD.replace('300', '[1, 2]')) }, /messageSize: expected one value/],
+  [{ workload: file('driver2.yaml', DRIVER) }, /Give its driver files to --driver/],
+  [
+    { driver: file('other.yaml', 'driverClass: a.PulsarBenchmarkDriver') },
+    /expected OpenMessaging's KafkaBenchmarkDriver/,
+  ],
+])('%j is rejected', (flags, message) => {
+  expect(() => read(flags)).toThrow(message);
+});
+
+test('a sweep that would exceed the byte limit or an hour says so before it starts', () => {
+  const sweep = { sweep: ['acks=1,all'], rate: '1MB/s' };
+  expect(read(sweep).notice()).toMatch(/^This writes up to 2\d\d MB .* for 73 s\./);
+  expect(read({ ...sweep, maxBytes: '200MB' }).notice).toThrow(/would write up to 2\d\d MB, and the limit is 200 MB/);
+  expect(read({ sweep: sweep.sweep, maxBytes: '200MB' }).notice).toThrow(/would write at least/);
+  expect(read(sweep).notice()).not.toContain('hour');
+  expect(read({ ...sweep, duration: '10m' }).notice()).toContain('more than an hour');
+  expect(read({ sweep: sweep.sweep, stepTime: '1m' }).notice()).toContain('more than an hour');
+});
