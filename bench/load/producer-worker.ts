@@ -5,7 +5,7 @@ import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { ProducerRecord } from '@mqlab/core/client/producer/record.ts';
 import { meanBytes, valuesOf } from '../payload.ts';
-import { admission } from '../write-limit/budget.ts';
+import { guardedProducer } from '../write-limit/budget.ts';
 import { runLoop } from './producer-loops.ts';
 import type { ProducerReport, ProducerTask, Start, ToWorker } from './worker-messages.ts';
 
@@ -37,7 +37,7 @@ function open(task: ProducerTask): Run {
     // Keys only carry timestamps, so partition these records as if they had no key.
     'partitioner.ignore.keys': true,
   };
-  const options = task.budget && { admitBatch: admission(task.budget) };
+  const options = task.budget && guardedProducer(task.budget);
   const producer = new Producer(commandPorts(task.commandConfig), config, options);
   let recordsSent = 0;
   // Threads start at different records, so that they do not send identical data.

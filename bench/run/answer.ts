@@ -71,7 +71,8 @@ function winnerSentence(winner: Point, others: readonly Point[], by: NonNullable
 }
 
 export function rankingSentences(points: readonly Point[], { by, best, winner }: Ranking): string[] {
-  if (!areComparable(points)) return ['No winner: the loads or the goals differ.'];
+  if (!areComparable(points))
+    return [`No winner: the ${points[0]!.mode === 'search' ? 'goals for the p99' : 'rates'} differ.`];
   const [leaders, others] = [true, false].map((isBest) =>
     points.filter(({ label }) => best.includes(label) === isBest),
   );

@@ -112,7 +112,7 @@ async function run(flags: RunFlags, args: readonly string[]): Promise<void> {
   STOPPED.removeEventListener('abort', onStop);
   try {
     if (failure?.error instanceof UsageError) throw failure.error;
-    finish(failure ? `of an error (${messageOf(failure.error)})` : benchmark.stopReason);
+    finish(failure ? `an error occurred (${messageOf(failure.error)})` : benchmark.stopReason);
   } finally {
     progress.clear();
     // After an error, clients may still run. `withCleanup` stops them before it deletes their topics.

@@ -11,6 +11,7 @@ import { typicalSteps } from './search.ts';
 import type { Workload } from './workload.ts';
 
 const HOUR_SECONDS = 3600;
+const PARTITIONS_MANY = 1000;
 /** The mean load of a search, as a share of the limit that it finds. */
 const NEAR_LIMIT_SHARE = 0.9;
 
@@ -69,6 +70,8 @@ export function noticeOf(
         `It stops before it exceeds ${boundText(limit.total)}.`,
       ];
   if (workloads.length > 1) lines.push(`The sweep has ${workloads.length} points and ${counted(rounds, 'round')}.`);
+  const partitions = Math.max(...workloads.map(({ topics }) => sum(topics, (each) => each.partitions)));
+  if (partitions >= PARTITIONS_MANY) lines.push(`Its topics have ${counted(partitions, 'partition')}.`);
   if (seconds > HOUR_SECONDS) lines.push(`That is more than an hour. To save time, use ${shorter}.`);
   return lines.join('\n');
 }

@@ -5,7 +5,7 @@ import { csvField, markdownFence, markdownText } from '@mqlab/reports/escape.ts'
 import { withMark } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath, tableOf } from '@mqlab/reports/markdown-blocks.ts';
 import { acknowledgedOf } from '../engine/judge.ts';
-import { ms } from '../quantities.ts';
+import { ms, rate } from '../quantities.ts';
 import { countedRounds, mainStep, type Point, type Run } from './result.ts';
 import type { RoleStep } from './search.ts';
 import { pointRows, type Rows, settingRows, stepRows } from './tables.ts';
@@ -41,14 +41,28 @@ function unitOf(steps: readonly RoleStep[]): readonly [unit: string, scaled: (by
   return [unit, (value) => Number((value / bytes).toPrecision(4))];
 }
 
+function percentileChart({ points, source }: Report): ChartSpec | null {
+  const step = points.length === 1 ? mainStep(points[0]!) : null;
+  if (step === null) return null;
+  const values = { p50: step.p50Ms, p99: step.p99Ms, 'p99.9': step.p999Ms ?? null, max: step.maxMs ?? null };
+  return {
+    ...{ type: 'bar', title: `Produce latency at ${rate(step.bytesPerSecond)}`, source },
+    ...{ x: { name: 'percentile', unit: '' }, y: { name: 'latency', unit: 'ms' }, categories: Object.keys(values) },
+    series: [{ name: 'latency', values: Object.values(values) }],
+  };
+}
+
+/** Returns null if only one load was offered. */
 function latencyChart({ points, source }: Report): ChartSpec | null {
   // A load that ran several times is drawn once, with the step that decided.
   const curveOf = ({ rounds }: Point): RoleStep[] => {
-    const steps = (rounds[0]?.steps ?? []).filter(({ role, p99Ms }) => role !== 'more-clients' && p99Ms !== null);
+    const steps = (rounds[0]?.steps ?? []).filter(
+      ({ role, p99Ms }) => role !== 'more-clients' && role !== 'control' && p99Ms !== null,
+    );
     return [...new Map(steps.map((step) => [step.factor, step])).values()].sort((a, b) => a.factor - b.factor);
   };
   const all = points.flatMap(curveOf);
-  if (all.length === 0) return null;
+  if (new Set(all.map(({ bytesPerSecond }) => bytesPerSecond)).size < 2) return null;
   const [unit, scaled] = unitOf(all);
   const series = (name: string, steps: readonly RoleStep[], of: 'p50Ms' | 'p99Ms'): LineSeries => ({
     name,
@@ -120,9 +134,10 @@ const markdownRows = ([head, ...rows]: Rows): string => tableOf(head, rows);
 
 export function reportFiles(report: Report): Map<string, string> {
   const { name, answer, points, notes } = report;
-  const charts = Object.entries({ points: pointsChart(report), latency: latencyChart(report) }).flatMap(
-    ([chart, spec]) => (spec === null ? [] : [[chart, spec] as const]),
-  );
+  const charts = Object.entries({
+    points: pointsChart(report),
+    latency: latencyChart(report) ?? percentileChart(report),
+  }).flatMap(([chart, spec]) => (spec === null ? [] : [[chart, spec] as const]));
   const stepBlocks = ({ label, rounds }: Point): string[] => [
     ...(label === '' ? [] : [`### ${markdownText(label)}`]),
     markdownRows(stepRows(rounds.flatMap(({ steps }) => steps))),

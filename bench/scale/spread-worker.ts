@@ -10,7 +10,7 @@ import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { monotonicMs } from '../load/monotonic.ts';
 import { ownThreadSeconds } from '../load/process-usage.ts';
 import { randomTextPayload, valuesOf } from '../payload.ts';
-import { admission, type Budget } from '../write-limit/budget.ts';
+import { type Budget, guardedProducer } from '../write-limit/budget.ts';
 import { PARTITIONS_PER_TOPIC } from './scale-plan.ts';
 import { RECORD_BYTES, RECORDS_PER_BATCH } from './spread-settings.ts';
 
@@ -58,7 +58,7 @@ async function run({ bootstrap, topics, warmupMs, measureMs, budget }: SpreadTas
     'batch.size': BATCH_BYTES,
     'buffer.memory': 64 * 1024 * 1024,
   };
-  const producer = new Producer(commandPorts(), config, budget && { admitBatch: admission(budget) });
+  const producer = new Producer(commandPorts(), config, budget && guardedProducer(budget));
   const partitionCount = topics.length * PARTITIONS_PER_TOPIC;
   let failure: string | null = null;
   let acknowledged = 0;

@@ -4,6 +4,7 @@
  * Invariants: a batch is charged before it is sent, and again for every retry. Nothing is ever refunded, so the admitted
  * bytes are at least those that the brokers store. After the first rejection, every batch is rejected.
  */
+import type { ProducerOptions } from '@mqlab/core/client/producer/producer.ts';
 import type { OutgoingBatch } from '@mqlab/core/client/producer/sender.ts';
 import { type Bound, batchBytesMax, INDEX_FACTOR, type Placement, type WriteLimit } from './limit.ts';
 
@@ -61,4 +62,9 @@ export function admission(budget: Budget): (batch: OutgoingBatch) => boolean {
       place.disks.every((disk) => charge(cells, FIRST_DISK + disk, diskBytes))
     );
   };
+}
+
+/** The options of a producer under this budget. A busy broker may read its Metadata request after the cleanup. */
+export function guardedProducer(budget: Budget): ProducerOptions<unknown, unknown> {
+  return { admitBatch: admission(budget), allowAutoTopicCreation: false };
 }

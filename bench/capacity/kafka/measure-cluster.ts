@@ -12,7 +12,7 @@ import { registerCleanup } from '../../cleanup/cleanups.ts';
 import { type ClusterAccess, ClusterResources, connectTo } from '../../cleanup/cluster-resources.ts';
 import { awaitLeaders, fetchAll, logBytesOn, PRODUCER_SETTINGS, produceUntil } from '../../load/transfer.ts';
 import { meanBytes, type Payload, valuesOf } from '../../payload.ts';
-import { admission, isOpen, reachedBound } from '../../write-limit/budget.ts';
+import { guardedProducer, isOpen, reachedBound } from '../../write-limit/budget.ts';
 import { limitOf } from '../../write-limit/limit.ts';
 import { WriteGuard } from '../../write-limit/write-guard.ts';
 import { COMPRESSIONS, type Compression, type Constants } from '../model/constants.ts';
@@ -84,7 +84,7 @@ async function measureTopic(admin: Admin, topic: string, codec: Compression, opt
     const producer = new Producer(
       realPorts(),
       { ...(producerSettings as Settings), ...PRODUCER_SETTINGS, acks: 'all', 'compression.type': codec },
-      { admitBatch: admission(budget) },
+      guardedProducer(budget),
     );
     clients.push(producer);
     const consumer = new Consumer(realPorts(), {

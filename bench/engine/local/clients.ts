@@ -10,7 +10,7 @@ import { Latencies } from '../../load/latency.ts';
 import { monotonicMs } from '../../load/monotonic.ts';
 import { sum } from '../../measure/statistics.ts';
 import { valuesOf } from '../../payload.ts';
-import { admission, type Budget } from '../../write-limit/budget.ts';
+import { type Budget, guardedProducer } from '../../write-limit/budget.ts';
 import { CLIENT_ID, type Target } from '../generator.ts';
 import { type ConsumerShare, outstandingMaxOf, type ProducerShare, type Share } from './shares.ts';
 import { cycleOf, valueSource } from './values.ts';
@@ -158,7 +158,7 @@ export class Clients {
       'bootstrap.servers': bootstrap,
       'client.id': CLIENT_ID,
     };
-    const producer = new Producer(this.#ports, config, { admitBatch: admission(budget) });
+    const producer = new Producer(this.#ports, config, guardedProducer(budget));
     this.#producers.push(producer);
     const nextValue = this.#values === undefined ? valueSource(load, this.#pools) : cycleOf(this.#values);
     const counts = this.#counts;

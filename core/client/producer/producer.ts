@@ -39,6 +39,8 @@ export interface ProducerOptions<K, V> {
   readonly transactionVersionMax?: number;
   /** Called before each attempt to send a batch. If it returns false, the records fail with POLICY_VIOLATION. */
   readonly admitBatch?: (batch: OutgoingBatch) => boolean;
+  /** If false, the producer's Metadata requests do not create missing topics. Default: true, as in the Java client. */
+  readonly allowAutoTopicCreation?: boolean;
 }
 
 /**
@@ -88,7 +90,7 @@ export class Producer<K = unknown, V = unknown> {
     this.interceptors = options.interceptors ?? [];
     this.onCallbackError = options.onCallbackError ?? (() => {});
     this.connections = new Connections(ports, this.config, this.config['max.in.flight.requests.per.connection'] + 2);
-    this.metadata = new Metadata(ports, this.config, this.connections, true);
+    this.metadata = new Metadata(ports, this.config, this.connections, options.allowAutoTopicCreation ?? true);
     this.accumulator = new Accumulator({
       batchBytes: Math.max(1, this.config['batch.size']),
       lingerMs: this.config['linger.ms'],

@@ -57,6 +57,8 @@ export type SavedTest = v.InferOutput<typeof savedTest> & {
   readonly isBenchmark?: true;
 };
 
+/** CPUs do not differ by more than this. */
+const SCALE_MAX = 10;
 const OTHER_LIMITS: Readonly<Record<Exclude<Cause, 'cluster'>, string>> = {
   ...{ quota: 'a quota', setting: 'a client setting', generator: 'the load generator', error: 'an error' },
 };
@@ -105,6 +107,10 @@ export function calibratedByTest(question: Question, saved: SavedTest): Calibrat
   if (cluster.system?.startsWith('Apache Kafka') === false)
     return unused(`it tested ${cluster.system}, whose CPU time says nothing about Apache Kafka`);
   const { isBound, ...found } = calibrationOfLoadTest(question, { ...test, sustained }, cluster.cores);
+  if (found.scale > SCALE_MAX)
+    return unused(
+      `its limit is ${Math.round(found.scale)} times below that of the CPUs, so a disk or a link has set it. Give --disk-throughput and --network`,
+    );
   // Results of release 0.6.0 and earlier have no throttle time.
   const suspects = test.failed?.throttleMs === undefined ? 'A quota, a disk or a link' : 'A disk or a link';
   const notes = [

@@ -42,7 +42,8 @@ function start(args: string) {
   return { child, shows, ended: once(child, 'close').then(([code]) => ({ ...seen, code })) };
 }
 
-const bench = (flags: string) => start(`bench run --bootstrap-server ${broker.address} --yes --warm-up 0 ${flags}`);
+const bench = (flags: string, warmUp = '0') =>
+  start(`bench run --bootstrap-server ${broker.address} --yes --warm-up ${warmUp} ${flags}`);
 const read = (...path: string[]): string => readFileSync(join(directory, ...path), 'utf8');
 const saved = (out: string): BenchmarkResult => JSON.parse(read(out, 'benchmark.json'));
 
@@ -59,7 +60,7 @@ test('a sweep on a local broker applies each setting, and writes a report that d
   const report = read('sweep', 'benchmark.md');
   expect(report).toMatch(/producer\.compression\.type +\| none, gzip/);
   expect([...report.matchAll(/\]\((\S+)\)/g)].map(([, path]) => existsSync(join(directory, 'sweep', path!)))).toEqual(
-    Array(4).fill(true),
+    Array(3).fill(true),
   );
   expect(read('sweep', 'benchmark.csv').trim().split('\n')).toHaveLength(3);
   const diff = await start('bench diff sweep sweep/benchmark.json --json --out diff').ended;
@@ -68,7 +69,7 @@ test('a sweep on a local broker applies each setting, and writes a report that d
 });
 
 test('a broker that is paused for a second shows in the p99', async () => {
-  const { shows, ended } = bench('--rate 200/s --duration 6s --warm-up 1s --p99 200ms --out paused');
+  const { shows, ended } = bench('--rate 200/s --duration 6s --p99 200ms --out paused', '1s');
   await shows('measure at');
   await sleep(1000);
   process.kill(broker.pids[0]!, 'SIGSTOP');
@@ -126,11 +127,15 @@ test('only a limit of the cluster raises the CPU costs of a plan', async () => {
   const { code, stderr } = await bench('--rate 200/s --duration 2s --p99 20s --cores 2 --out fixed').ended;
   expect(code, stderr).toBe(0);
   const result = saved('fixed');
-  const scaleWith = async (limitedBy: string): Promise<number> => {
-    const points = result.points.map((each) => ({ ...each, failed: { ...each.sustained, factor: 1.1, limitedBy } }));
+  const scaleWith = async (limitedBy: string, factor: number): Promise<number | undefined> => {
+    const [point] = result.points;
+    const sustained = { ...point!.sustained, factor };
+    const points = [{ ...point, sustained, failed: { ...sustained, factor: 1.05 * factor, limitedBy } }];
     const path = file(`${limitedBy}.json`, JSON.stringify({ ...result, points }));
-    return (await planOf(`--ingress 1MB/s --measured ${path}`)).constants.calibration.scale;
+    return (await planOf(`--ingress 1MB/s --measured ${path}`)).constants.calibration?.scale;
   };
-  expect(await scaleWith('cluster')).toBeGreaterThan(2);
-  for (const cause of ['quota', 'setting', 'generator', 'error']) expect(await scaleWith(cause)).toBe(1);
+  expect(await scaleWith('cluster', 100)).toBeGreaterThan(2);
+  for (const cause of ['quota', 'setting', 'generator', 'error']) expect(await scaleWith(cause, 100)).toBe(1);
+  // No CPU is that slow.
+  expect(await scaleWith('cluster', 1)).toBeUndefined();
 });
