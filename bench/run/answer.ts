@@ -40,22 +40,32 @@ function loadSentence(point: Point): string {
   return mode === 'fixed' ? `Does not sustain ${load} ${goal}.` : `Did not sustain any load ${goal}, down to ${load}.`;
 }
 
-/** The limit and its cause, and then the evidence. */
-export function pointAnswer(point: Point): string[] {
-  const { failed, limitedBy, p99Ms, mode, topic } = point;
+/** Such as `2 of 5 rounds`. Null if all rounds at a fixed rate agree. */
+export function missedText(point: Point): string | null {
   const rounds = countedRounds(point.rounds);
   const missed = rounds.filter((run) => run.failed !== null).length;
-  const unsteady =
-    mode === 'fixed' && missed % rounds.length > 0
-      ? ` The goal was missed in ${missed} of ${rounds.length} rounds.`
-      : '';
-  if (limitedBy === 'byte-limit') return [`${loadSentence(point)} The limit is the byte limit, and not the cluster.`];
-  if (failed === null) return [loadSentence(point) + unsteady];
+  return missed % rounds.length > 0 ? `${missed} of ${rounds.length} rounds` : null;
+}
+
+/** The median round alone would look more certain than it is. */
+function roundsSentences(point: Point): string[] {
+  const loads = countedRounds(point.rounds).map(({ sustained }) => sustained?.bytesPerSecond ?? 0);
+  if (point.mode === 'fixed') return missedText(point) === null ? [] : [`The goal was missed in ${missedText(point)}.`];
+  const range = `${rate(Math.min(...loads))} to ${rate(Math.max(...loads))}`;
+  return loads.length < 2 ? [] : [`That is the median of ${loads.length} rounds, which sustained ${range}.`];
+}
+
+/** The limit and its cause, and then the evidence. */
+export function pointAnswer(point: Point): string[] {
+  const { sustained, failed, limitedBy, p99Ms, mode, topic } = point;
+  const load = [loadSentence(point), ...roundsSentences(point)].join(' ');
+  if (limitedBy === 'byte-limit') return [`${load} The limit is the byte limit, and not the cluster.`];
+  if (failed === null) return [mode === 'search' && sustained !== null ? `${load} It reached no limit.` : load];
   const { name, advice } = causeOf(failed);
   const unacknowledged = acksOf(topic) === '0' ? ' With acks=0, latency ends when a record is sent.' : '';
   return [
-    `${loadSentence(point)} The limit is ${name}.${unsteady}`,
-    `At ${rate(failed.bytesPerSecond)}, ${shortfallText(failed, p99Ms)}. ${advice}${unacknowledged}`,
+    `${load} The limit is ${name}.`,
+    `At ${rate(failed.bytesPerSecond)}${point.label && ` with ${point.label}`}, ${shortfallText(failed, p99Ms)}. ${advice}${unacknowledged}`,
   ];
 }
 
@@ -77,18 +87,20 @@ export function rankingSentences(points: readonly Point[], { by, best, winner }:
     points.filter(({ label }) => best.includes(label) === isBest),
   );
   if (winner !== null) return [winnerSentence(leaders![0]!, others!, by!)];
-  const isOpen = (point: Point): boolean =>
-    point.rounds.length === 0 ||
-    countedRounds(point.rounds).some((run) =>
-      point.mode === 'search' ? isOpenEnded(run) : (mainStep(run)?.overload ?? '') !== '',
-    );
-  const open = leaders!.filter(isOpen).map(({ label }) => label);
+  const labelsWith = (is: (run: Run) => boolean): string[] =>
+    leaders!.filter(({ rounds }) => countedRounds(rounds).some(is)).map(({ label }) => label);
+  const isSearch = points[0]!.mode === 'search';
+  const overloaded = labelsWith((run) => (isSearch ? run.limitedBy === 'generator' : Boolean(mainStep(run)?.overload)));
+  const isIncomplete =
+    leaders!.some(({ rounds }) => rounds.length === 0) || labelsWith((run) => isSearch && isOpenEnded(run)).length > 0;
   const why =
-    open.length > 0
-      ? `the load generator or an early stop may have limited ${open.length === points.length ? 'every point' : list(open)}, so this run cannot rank ${open.length > 1 ? 'them' : 'it'}`
-      : hasEnoughRounds(points)
-        ? 'the differences are within the noise'
-        : `the differences are too small for so few rounds. Use --rounds ${roundsNeeded(points.length)}`;
+    overloaded.length > 0
+      ? `the load generator was overloaded with ${overloaded.length === points.length ? 'every point' : list(overloaded)}, in at least one round`
+      : isIncomplete
+        ? 'not every point was measured to its limit'
+        : hasEnoughRounds(points)
+          ? 'the differences are within the noise'
+          : `the differences are too small for so few rounds. Use --rounds ${roundsNeeded(points.length)}`;
   if (by === null) return [`No winner: ${why}.`];
   const worse = `The ${by === 'load' ? 'limit is lower' : `${by} is higher`} with ${list(others!.map(({ label }) => label))}.`;
   return [`No single winner among ${best.length > 3 ? `the best ${best.length} points` : list(best)}: ${why}.`, worse];
@@ -112,10 +124,7 @@ export function answerOf(points: readonly Point[], ranking: Ranking | null): str
   if (ranking === null) return pointAnswer(points[0]!);
   const shown = points.find(({ label }) => label === ranking.winner) ?? points[0]!;
   const [first, ...evidence] = pointAnswer(shown);
-  return [
-    ...rankingSentences(points, ranking),
-    ...compressionSentences(points),
-    `With ${shown.label}: ${first}`,
-    ...evidence,
-  ];
+  const [load, ranked] = [`With ${shown.label}: ${first}`, rankingSentences(points, ranking)];
+  const leading = ranking.winner === null && shown.mode === 'search' ? [load, ...ranked] : [...ranked, load];
+  return [...leading, ...compressionSentences(points), ...evidence];
 }

@@ -5,6 +5,7 @@ import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visible } from '@mqlab/core/cli/kit/visible.ts';
 import { counted, formatInstant } from '@mqlab/reports/format.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
+import { hasCleanups } from '../cleanup/cleanups.ts';
 import { commandLine } from '../cleanup/command-line.ts';
 import { messageOf, STOPPED, withCleanup } from '../cleanup/with-cleanup.ts';
 import { warnIfBusy } from '../conditions.ts';
@@ -100,6 +101,7 @@ async function run(flags: RunFlags, args: readonly string[]): Promise<void> {
     publish(flags, result);
   };
   const onStop = (): void => {
+    if (cluster.bootstrap !== null) process.once('exit', () => hasCleanups() || note('mqlab: the topics are deleted.'));
     try {
       finish('it was interrupted');
     } catch (error) {

@@ -2,9 +2,9 @@
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { counted } from '@mqlab/reports/format.ts';
 import { logBytesOfRuns, type Run, TROGDOR_STEP_SECONDS } from '../engine/estimate.ts';
-import { bytesPerSecondOf } from '../engine/generator.ts';
+import { bytesPerSecondOf, recordsPerSecondOf } from '../engine/generator.ts';
 import { sum } from '../measure/statistics.ts';
-import { quantity, rate, size } from '../quantities.ts';
+import { ms, quantity, rate, size } from '../quantities.ts';
 import { boundText, type ClusterSpace, excessOf, limitOf, plannedNeeds } from '../write-limit/limit.ts';
 import type { Request } from './request.ts';
 import { typicalSteps } from './search.ts';
@@ -58,15 +58,16 @@ export function noticeOf(
     );
   const seconds = sum([...workloads.keys()], (at) => sum(runsOf(request, at === 0), ([, each]) => each));
   const highest = Math.max(...workloads.map(({ topics }) => bytesPerSecondOf(topics)));
-  const room = Math.min(...needs.map(({ bytes, bound }) => bound.bytes / bytes));
+  const records = Math.max(...workloads.map(({ topics }) => recordsPerSecondOf(topics)));
+  const headroom = Math.min(...needs.map(({ bytes, bound }) => bound.bytes / bytes));
   const duration = quantity(Number(seconds.toPrecision(2)), 's');
   const lines = isSearch
     ? [
-        `This raises the load on ${title} until it misses the goal, and takes about ${duration}.`,
-        `It stops before it exceeds ${boundText(limit.total)}, which is enough for a limit of about ${rate(Number(((highest * room) / NEAR_LIMIT_SHARE).toPrecision(1)))}.`,
+        `This raises the load on ${title} until it misses a p99 of ${ms(request.p99Ms)}, and takes about ${duration}.`,
+        `It stops before it exceeds ${boundText(limit.total)}, which is enough for a limit of about ${rate(Number(((highest * headroom) / NEAR_LIMIT_SHARE).toPrecision(1)))}. Above that, it stops early.`,
       ]
     : [
-        `This writes up to ${size(needs[0]!.bytes)} with all replicas to ${title}, at ${rate(highest)} for ${duration}.`,
+        `This writes up to ${size(needs[0]!.bytes)} with all replicas to ${title}, at ${rate(highest)} (${counted(Math.round(records), 'record')} per second) for ${duration}.`,
         `It stops before it exceeds ${boundText(limit.total)}.`,
       ];
   if (workloads.length > 1) lines.push(`The sweep has ${workloads.length} points and ${counted(rounds, 'round')}.`);

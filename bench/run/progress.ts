@@ -19,6 +19,7 @@ export function progressOf({ isSearch, variants, rounds }: Request): Observer & 
   const hasOneRun = variants.length * rounds === 1;
   const titleOf = ({ label }: Workload, round: Round): string =>
     visibleName([round.label, label].filter(Boolean).join(', '));
+  let runsDone = 0;
   let timer: NodeJS.Timeout | undefined;
   const clear = (): void => {
     clearInterval(timer);
@@ -33,7 +34,9 @@ export function progressOf({ isSearch, variants, rounds }: Request): Observer & 
       if (!process.stderr.isTTY) return hasOneRun && (what === 'warm-up' || what === 'fixed') ? note(about) : undefined;
       const beganMs = performance.now();
       const show = (): void =>
-        display.show(hasOneRun ? '' : titleOf(workload, round), performance.now() - beganMs, seconds * 1000, about);
+        hasOneRun
+          ? display.show('bench run', performance.now() - beganMs, seconds * 1000, about)
+          : display.show(titleOf(workload, round), runsDone, variants.length * rounds, about);
       show();
       timer = setInterval(show, TICK_MS).unref();
     },
@@ -43,6 +46,7 @@ export function progressOf({ isSearch, variants, rounds }: Request): Observer & 
         note(`${ROLE_TITLES[step.role]} at ${rate(step.bytesPerSecond)}: ${resultText(step)}, p99 ${ms(step.p99Ms)}`);
     },
     onRun(workload, round, run) {
+      runsDone++;
       clear();
       if (!hasOneRun) note(`${titleOf(workload, round)}: ${runText(isSearch ? 'search' : 'fixed', run)}`);
     },

@@ -1,7 +1,7 @@
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
 import { expect, test } from 'vitest';
 import type { Measurement } from '../engine/generator.ts';
-import { rankingSentences } from './answer.ts';
+import { pointAnswer, rankingSentences } from './answer.ts';
 import { rankingOf, roundsNeeded } from './ranking.ts';
 import { type Point, runOf } from './result.ts';
 import { type Model, pointOf, searched, stepOf } from './test/model.ts';
@@ -61,9 +61,15 @@ test('a point that the generator limited can win, but cannot lose', async () => 
     found('gzip', { generator: 5 }),
   ]);
   expect(said(none, fast)).toMatch(/^lz4 sustains the most: at least 29\.3 MB\/s, which is 3 times as much as none/);
-  expect(said(none, slow)).toMatch(/^No winner: the load generator .* limited gzip/);
+  expect(said(none, slow)).toMatch(/^No winner: the load generator was overloaded with gzip/);
 });
 
 test('a point that was never measured leaves the sweep without a winner', async () => {
   expect(rankingOf([await found('a', { cluster: 10 }), pointOf('b', [])]).winner).toBeNull();
+});
+
+test('rounds that disagree are part of the answer', async () => {
+  const rounds = await Promise.all([8.1, 16.1, 64.1].map((cluster) => searched({ cluster })));
+  expect(pointAnswer(pointOf('', rounds))[0]).toContain('the median of 3 rounds, which sustained 8 MB/s to 64 MB/s');
+  expect(pointAnswer(fixed('', [10, 90, 10, 90, 10]))[0]).toContain('The goal was missed in 2 of 5 rounds');
 });

@@ -138,10 +138,14 @@ export function reportFiles(report: Report): Map<string, string> {
     points: pointsChart(report),
     latency: latencyChart(report) ?? percentileChart(report),
   }).flatMap(([chart, spec]) => (spec === null ? [] : [[chart, spec] as const]));
-  const stepBlocks = ({ label, rounds }: Point): string[] => [
-    ...(label === '' ? [] : [`### ${markdownText(label)}`]),
-    markdownRows(stepRows(rounds.flatMap(({ steps }) => steps))),
-  ];
+  const stepBlocks = ({ label, rounds }: Point): string[] => {
+    const rows = rounds.flatMap(({ steps }, at) =>
+      stepRows(steps)
+        .slice(1)
+        .map((row) => [String(at + 1), ...row]),
+    );
+    return [...(label === '' ? [] : [`### ${markdownText(label)}`]), tableOf(['Round', ...stepRows([])[0]], rows)];
+  };
   const blocks = [
     `# ${report.title}`,
     ...answer.map((each, at) => (at === 0 ? `**${markdownText(each)}**` : markdownText(each))),

@@ -172,7 +172,7 @@ test('records of multibyte characters are cut to the record size', () => {
 });
 
 test.each<[Partial<RunFlags>, RegExp]>([
-  [{ set: ['linger=5'] }, /--set linger: unknown name/],
+  [{ set: ['compression=lz4'] }, /--set compression: unknown name\. Did you mean compression\.type/],
   [{ set: ['lingr.ms=5'] }, /Did you mean linger\.ms/],
   [{ set: ['acks=2'] }, /acks: invalid value "2"; expected one of/],
   [{ set: ['acks=1', 'enable.idempotence=true'] }, /idempotence requires acks=all/],

@@ -6,6 +6,7 @@
  */
 import { FEW_CLIENTS, type Step } from '../engine/judge.ts';
 import { type RunStep, testClients } from '../engine/load.ts';
+import { rate } from '../quantities.ts';
 
 /**
  * `quota` is a step that outlasts a quota's window. `more-clients` has twice the clients, and `control` is the same load
@@ -38,10 +39,10 @@ const PRECISION = { first: 1.05, later: 1.1 } as const;
 /** Three bisections of a doubling. */
 const FINE = 2 ** (1 / 8);
 const CONFIRM_STEPS = 4;
-/** Kafka enforces a quota over a window of 11 s, and lets a shorter burst through. */
+/** By default, Kafka enforces a quota over a window of 11 s, and lets a shorter burst through. */
 export const QUOTA_WINDOW_SECONDS = 11;
 /** In multiples of a short step. With the default of 3 s, a search ends within two minutes. */
-const BUDGET = { search: 19, all: 32, typical: 25, laterRound: 9 } as const;
+const BUDGET = { search: 19, all: 32, typical: 25, laterRound: 16 } as const;
 const QUOTA_STEPS_MAX = 10;
 /** A generator that failed within this factor of the limit may have contributed to it. */
 const NEAR = 1.25;
@@ -78,7 +79,8 @@ export function bracketOf(all: readonly RoleStep[]): Bracket {
 function withCause(failed: RoleStep, failures: readonly RoleStep[], all: readonly RoleStep[]): RoleStep {
   if (failed.limitedBy !== 'cluster') return failed;
   const near = failures.find((each) => each.limitedBy === 'generator' && each.factor <= failed.factor * NEAR);
-  if (near !== undefined) return { ...failed, limitedBy: 'generator', overload: near.overload };
+  if (near !== undefined)
+    return { ...failed, limitedBy: 'generator', overload: `at ${rate(near.bytesPerSecond)}, ${near.overload}` };
   const hasFewClients = all.some(({ role, limitedBy }) => role === 'control' && limitedBy === 'cluster');
   return hasFewClients ? { ...failed, limitedBy: 'setting', setting: FEW_CLIENTS } : failed;
 }

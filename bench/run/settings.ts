@@ -43,7 +43,8 @@ export function placeOf(flag: string, given: string): Place {
   const known = (prefix === undefined ? SCOPES : [prefix]).filter((scope) => namesIn(scope).includes(name));
   const scopes = known.length > 1 ? known.filter((scope) => scope !== 'topic') : known;
   if (scopes.length > 0 || prefix === 'topic') return { scopes: prefix === undefined ? scopes : [prefix], name };
-  const near = nearestName(name, [...OWN_NAMES, ...SCOPES.flatMap(namesIn)]);
+  const names = [...OWN_NAMES, ...SCOPES.flatMap(namesIn)];
+  const near = names.find((each) => each.startsWith(`${name}.`)) ?? nearestName(name, names);
   throw new UsageError(
     `${flag} ${given}: unknown name${near === null || near === name ? '' : `. Did you mean ${near}?`} ` +
       `(expected a setting of Kafka's producer, consumer or topic, or one of ${OWN_NAMES.join(', ')})`,

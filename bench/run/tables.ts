@@ -5,7 +5,7 @@ import { table } from '@mqlab/core/cli/kit/table.ts';
 import { counted, formatNumber } from '@mqlab/reports/format.ts';
 import { acknowledgedOf, resultText } from '../engine/judge.ts';
 import { ms, percent, quantity, rate } from '../quantities.ts';
-import { limitText, sentShare } from './answer.ts';
+import { limitText, missedText, sentShare } from './answer.ts';
 import { type BenchmarkResult, countedRounds, mainStep, type Point, type Run } from './result.ts';
 import type { Role, RoleStep } from './search.ts';
 
@@ -26,7 +26,7 @@ export function stepRows(steps: readonly RoleStep[]): Rows {
   ];
 }
 
-/** The value of the median round, with the range of all. */
+/** The range of the rounds. */
 function spreadText(
   point: Point,
   of: (run: Omit<Run, 'steps'>) => number | null | undefined,
@@ -36,11 +36,14 @@ function spreadText(
   return values.length < 2 ? '-' : `${text(Math.min(...values))} to ${text(Math.max(...values))}`;
 }
 
+const confirmedLimit = (run: Omit<Run, 'steps'>): string =>
+  limitText(run) + (run.sustained === null || run.isConfirmed ? '' : ' (not confirmed)');
+
 export function runText(mode: Point['mode'], run: Omit<Run, 'steps'>): string {
   const step = mainStep(run);
   if (step === null) return 'not measured';
   return mode === 'search'
-    ? `${limitText(run)}, limited by: ${run.limitedBy ?? 'nothing'}`
+    ? `${confirmedLimit(run)}, limited by: ${run.limitedBy ?? 'nothing'}`
     : `${resultText(step)}, p99 ${ms(step.p99Ms)}`;
 }
 
@@ -51,10 +54,11 @@ export function pointRows(points: readonly Point[]): Rows {
     const [p50, p99, sent] = [ms(step?.p50Ms ?? null), ms(step?.p99Ms ?? null), share === null ? '-' : percent(share)];
     if (isSearch) {
       const rounds = spreadText(point, (run) => run.sustained?.bytesPerSecond ?? 0, rate);
-      return [point.label, limitText(point), rounds, p99, sent, point.failed?.setting ?? point.limitedBy ?? '-'];
+      return [point.label, confirmedLimit(point), rounds, p99, sent, point.failed?.setting ?? point.limitedBy ?? '-'];
     }
     const rounds = spreadText(point, (run) => mainStep(run)?.p99Ms, ms);
-    return [point.label, p50, p99, rounds, sent, step === null ? 'not measured' : resultText(step)];
+    const result = missedText(point) === null ? step && resultText(step) : `missed in ${missedText(point)}`;
+    return [point.label, p50, p99, rounds, sent, result ?? 'not measured'];
   };
   const head = isSearch
     ? ['Sustains', 'All rounds', 'p99', 'Bytes sent', 'Limited by']

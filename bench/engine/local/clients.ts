@@ -102,7 +102,7 @@ export class Clients {
     await Promise.all([...this.#producers, ...this.#consumers].map((each) => each.close({ timeoutMs: 0 })));
   }
 
-  readonly room = (): number =>
+  readonly freeSlots = (): number =>
     Math.min(this.#outstandingMax - this.outstanding, WAITING_MAX - (this.#fullest?.waitingSends ?? 0));
 
   /** Chooses the producer at random by its rate, so each has the irregular arrivals of independent users. */

@@ -6,7 +6,7 @@ async function run(isBrokerPaused: (ms: number) => boolean) {
   let nowMs = 0;
   const pending: { atMs: number; settled: () => void }[] = [];
   const pacer = new Pacer({
-    ...{ recordsPerSecond: 1000, startMs: 0, forMs: 10_000, now: () => nowMs, room: () => 50 - pending.length },
+    ...{ recordsPerSecond: 1000, startMs: 0, forMs: 10_000, now: () => nowMs, freeSlots: () => 50 - pending.length },
     send: (count, _, settled) => void pending.push(...Array(count).fill({ atMs: nowMs + 4, settled })),
   });
   for (; nowMs < 12_000; nowMs += 2) {
@@ -38,7 +38,7 @@ test("a pause of the generator's thread shows as its own delay", async () => {
     startMs: 0,
     forMs: 10_000,
     now: () => nowMs,
-    room: () => 1e6,
+    freeSlots: () => 1e6,
     send() {},
   });
   for (; nowMs < 10_000; nowMs += 2) if (!second(nowMs)) pacer.tick();

@@ -16,7 +16,7 @@ export interface PacerOptions {
   readonly forMs: number;
   readonly now: () => number;
   /** How many more records may be outstanding. */
-  readonly room: () => number;
+  readonly freeSlots: () => number;
   /** Sends `count` records. It must call `settled` once for each, when that is acknowledged or has failed. */
   readonly send: (count: number, dueMs: number, settled: () => void) => void;
 }
@@ -54,9 +54,9 @@ export class Pacer {
 
   /** Sends the records that are due, and returns the time until the next call. */
   tick(): number {
-    const { now, room } = this.#options;
+    const { now, freeSlots } = this.#options;
     const nowMs = now();
-    const [due, free] = [this.#unsentBy(nowMs + AHEAD_MS), room()];
+    const [due, free] = [this.#unsentBy(nowMs + AHEAD_MS), freeSlots()];
     const count = Math.min(due, free, BURST_RECORDS_MAX);
     if (free < Math.min(due, BURST_RECORDS_MAX)) this.#heldMs = nowMs;
     for (const end = this.#sent + count; this.#sent < end; ) {

@@ -62,8 +62,8 @@ function until(isDone: () => boolean, endMs: number, tick: () => number = () => 
 }
 
 function pacerOf(factor: number, startMs: number, forMs: number): Pacer {
-  const { recordsPerSecond, room, send } = clients;
-  return new Pacer({ recordsPerSecond: recordsPerSecond * factor, startMs, forMs, now: monotonicMs, room, send });
+  const { recordsPerSecond, freeSlots, send } = clients;
+  return new Pacer({ recordsPerSecond: recordsPerSecond * factor, startMs, forMs, now: monotonicMs, freeSlots, send });
 }
 
 function endInterval(latencies = endless?.takeLatencies()): ThreadInterval {
