@@ -168,10 +168,10 @@ export function readRunData(file: string): RunData {
   return parseRunData(text.replace(/^\uFEFF/, ''), file);
 }
 
-/** The `*.json` files of a directory in order of name, except the histories that `mqlab check` saves. */
+/** The `*.json` files of a directory in order of name, except the results of `mqlab check` and of a load test. */
 export function runDataFiles(directory: string): string[] {
   const names = readdirSync(directory).filter(
-    (name) => name.endsWith('.json') && !/^check(-fixed)?-history\./.test(name),
+    (name) => name.endsWith('.json') && !/^(check(-fixed)?-history|capacity-load-test)\./.test(name),
   );
   return names.sort().map((name) => join(directory, name));
 }

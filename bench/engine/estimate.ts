@@ -32,7 +32,7 @@ export function recordBytesMax(topic: TestTopic): number {
 }
 
 /** Returns the log bytes of a record at `factor` times its rate, with its share of the batch header. */
-export function recordLogBytes(topic: TestTopic, factor: number, kind: GeneratorKind): number {
+function recordLogBytes(topic: TestTopic, factor: number, kind: GeneratorKind): number {
   const { recordBytes, compression, producers, partitions, isKeyed } = topic;
   const isCompressed = compression !== 'none';
   // Without a codec, only the local generator shrinks its values to the plan's ratio.

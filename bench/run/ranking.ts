@@ -53,7 +53,7 @@ function rangeOf(run: Run, metric: Metric): Range {
 /** Only points with the same goal, and at a fixed rate with the same load, can be compared. */
 export function areComparable(points: readonly Point[]): boolean {
   const loadOf = ({ topic, settings }: Point): string =>
-    (topic.recordsPerSecond * topic.recordBytes * Number(settings.topics)).toPrecision(2);
+    (topic.recordsPerSecond * topic.recordBytes * Number(settings.topics)).toPrecision(6);
   return new Set(points.map((each) => (each.mode === 'search' ? `within ${each.p99Ms}` : loadOf(each)))).size === 1;
 }
 

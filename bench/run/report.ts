@@ -54,25 +54,26 @@ function percentileChart({ points, source }: Report): ChartSpec | null {
 
 /** Returns null if only one load was offered. */
 function latencyChart({ points, source }: Report): ChartSpec | null {
-  // A load that ran several times is drawn once, with the step that decided.
-  const curveOf = ({ rounds }: Point): RoleStep[] => {
-    const steps = (rounds[0]?.steps ?? []).filter(
-      ({ role, p99Ms }) => role !== 'more-clients' && role !== 'control' && p99Ms !== null,
-    );
-    return [...new Map(steps.map((step) => [step.factor, step])).values()].sort((a, b) => a.factor - b.factor);
-  };
+  const curveOf = ({ rounds }: Point): RoleStep[] =>
+    rounds.flatMap(({ steps }) => {
+      const own = steps.filter(({ role, p99Ms }) => role !== 'more-clients' && role !== 'control' && p99Ms !== null);
+      // A load that ran several times in a round is drawn once, with the step that decided.
+      return [...new Map(own.map((step) => [step.factor, step])).values()].sort((a, b) => a.factor - b.factor);
+    });
+  const hasRounds = points.some(({ rounds }) => rounds.length > 1);
   const all = points.flatMap(curveOf);
   if (new Set(all.map(({ bytesPerSecond }) => bytesPerSecond)).size < 2) return null;
   const [unit, scaled] = unitOf(all);
   const series = (name: string, steps: readonly RoleStep[], of: 'p50Ms' | 'p99Ms'): LineSeries => ({
     name,
+    line: hasRounds ? 'none' : 'solid',
     points: steps.map((step) => [scaled(step.bytesPerSecond), Math.max(0.1, step[of]!)]),
   });
   const [end, goalMs] = [scaled(Math.max(...all.map((step) => step.bytesPerSecond)) * 1.1), points[0]!.p99Ms];
   return {
     ...{
       type: 'line',
-      title: `Produce latency against load${points[0]!.rounds.length > 1 ? ', in the first round' : ''}`,
+      title: `Produce latency against load${hasRounds ? ', in all rounds' : ''}`,
       source,
     },
     x: { name: 'offered load', unit, min: 0, max: end },

@@ -65,10 +65,9 @@ const RISKS: readonly (readonly [name: string, value: string, risk: string, lab:
   ['producer.acks', '0', 'loses records without an error, and its latency ends before a broker has them', 'acks'],
   ['producer.acks', '1', 'loses acknowledged records if the leader fails', 'acks'],
   ['producer.enable.idempotence', 'false', 'lets a retry write a duplicate', 'duplicate-write'],
-  ['producer.retries', '0', 'fails a record at every change of the leader', 'acks'],
   ['topic.min.insync.replicas', '1', 'acknowledges records that only the leader has', 'acks'],
   ['topic.unclean.leader.election.enable', 'true', 'elects leaders that lack acknowledged records', 'acks'],
-  ['replicas', '1', 'loses records with a single disk', 'replication'],
+  ['replicas', '1', 'loses records if its broker loses power or a disk', 'acks'],
 ];
 
 /** @param values Those that the user gave. */

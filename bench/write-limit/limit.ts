@@ -4,7 +4,7 @@
  * Bytes are those on disk: encoded batches with their index entries, once for every replica.
  */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { formatQuantity } from '@mqlab/reports/format.ts';
+import { size } from '../quantities.ts';
 
 /** A log directory that reports its free space. */
 export interface Disk {
@@ -67,7 +67,7 @@ const UNKNOWN_SPACE: Bound = { bytes: 100e9, source: 'the default, as the free d
 /** The offset index and the time index add 20 bytes for every 4,096 bytes of a log. */
 export const INDEX_FACTOR = 1.005;
 
-export const sizeText = (bytes: number): string => formatQuantity(bytes, 'bytes').replace('\u00a0', ' ');
+export const sizeText = size;
 export const boundText = ({ bytes, source }: Bound): string => `${sizeText(bytes)} (${source})`;
 export const diskText = ({ broker, path }: Disk): string => `${path} on broker ${broker}`;
 

@@ -109,7 +109,7 @@ export function calibratedByTest(question: Question, saved: SavedTest): Calibrat
   const { isBound, ...found } = calibrationOfLoadTest(question, { ...test, sustained }, cluster.cores);
   if (found.scale > SCALE_MAX)
     return unused(
-      `its limit is ${Math.round(found.scale)} times below that of the CPUs, so a disk or a link has set it. Give --disk-throughput and --network`,
+      `its limit is ${Math.round(found.scale)} times below that of the CPUs, so it is not one of CPU. Give --disk-throughput and --network`,
     );
   // Results of release 0.6.0 and earlier have no throttle time.
   const suspects = test.failed?.throttleMs === undefined ? 'A quota, a disk or a link' : 'A disk or a link';

@@ -1,38 +1,16 @@
 // `mqlab bench run` is tested here, because its result also calibrates a plan.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { mqlabBroker } from '@mqlab/bench/peers/mqlab/mqlab.ts';
 import { MQLAB_LAUNCHER } from '@mqlab/bench/peers/mqlab/server-process.ts';
-import type { RunningPeer } from '@mqlab/bench/peers/peer.ts';
 import type { BenchmarkResult } from '@mqlab/bench/run/result.ts';
-import { Admin } from '@mqlab/core/client/admin/admin.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { directory, file, flat, planOf } from '../test/command.ts';
+import { broker, setQuotas, useUsersBroker } from '../test/users-broker.ts';
 
-const USERS_TOPIC = 'mqlab-orders';
-const CLIENT = [{ type: 'client-id', name: 'mqlab-load-test' }] as const;
-let broker: RunningPeer;
-let admin: Admin;
-
-beforeAll(async () => {
-  const dataDir = join(directory, 'broker');
-  mkdirSync(dataDir);
-  broker = await mqlabBroker.start({ dataDir, flushBeforeAck: false });
-  admin = new Admin(realPorts(), { 'bootstrap.servers': broker.address });
-  await admin.createTopics([{ name: USERS_TOPIC, partitions: 1, replicationFactor: 1 }]);
-});
-afterAll(async () => {
-  await admin.close();
-  await broker.stop();
-});
-afterEach(async () => {
-  await admin.alterClientQuotas(CLIENT, { producer_byte_rate: null, consumer_byte_rate: null });
-  expect([await admin.listTopics(), await admin.listGroups()]).toEqual([[USERS_TOPIC], []]);
-});
+useUsersBroker();
 
 function start(args: string) {
   const child = spawn(process.execPath, [MQLAB_LAUNCHER, ...args.split(' ')], { cwd: directory });
@@ -83,7 +61,7 @@ test.each([
   ['producer_byte_rate', '0'],
   ['consumer_byte_rate', 'all'],
 ])('a %s is named as the limit with acks=%s', async (quota, acks) => {
-  await admin.alterClientQuotas(CLIENT, { [quota]: 100_000 });
+  await setQuotas({ [quota]: 100_000 });
   const { code, stdout } = await bench(`--rate 1MB/s --duration 3s --set acks=${acks} --out quota`).ended;
   expect([code, flat(stdout)]).toEqual([1, expect.stringContaining('The limit is a quota.')]);
 });

@@ -1,39 +1,21 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MAX_BYTES, overshoot } from '@mqlab/bench/capacity/load-test/test/overshoot.ts';
 import { openLocalGenerator } from '@mqlab/bench/engine/local/local-generator.ts';
 import { processUsage } from '@mqlab/bench/load/process-usage.ts';
-import { mqlabBroker } from '@mqlab/bench/peers/mqlab/mqlab.ts';
-import type { RunningPeer } from '@mqlab/bench/peers/peer.ts';
-import { Admin } from '@mqlab/core/client/admin/admin.ts';
-import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { readRunDataDir } from '@mqlab/reports/load-run-data.ts';
+import { expect, test } from 'vitest';
 import { missingFields } from '../../cli/test/upgrade/fields.ts';
 import { capacity, directory, file, flat, planOf } from '../test/command.ts';
+import { admin, broker, setQuotas, useUsersBroker } from '../test/users-broker.ts';
 
 const MQLAB = fileURLToPath(import.meta.resolve('@mqlab/core/cli/mqlab.js'));
 const OUT = join(directory, 'report');
-const USERS_TOPIC = 'mqlab-orders';
-let broker: RunningPeer;
-let admin: Admin;
 
-beforeAll(async () => {
-  const dataDir = join(directory, 'broker');
-  mkdirSync(dataDir);
-  broker = await mqlabBroker.start({ dataDir, flushBeforeAck: false });
-  admin = new Admin(realPorts(), { 'bootstrap.servers': broker.address });
-  await admin.createTopics([{ name: USERS_TOPIC, partitions: 1, replicationFactor: 1 }]);
-});
-afterAll(async () => {
-  await admin.close();
-  await broker.stop();
-});
-afterEach(async () => {
-  expect([await admin.listTopics(), await admin.listGroups()]).toEqual([[USERS_TOPIC], []]);
-});
+useUsersBroker();
 
 const flagsOf = (own: string): string =>
   `--load-test --bootstrap-server ${broker.address} --replicas 1 --out ${OUT} ${own}`;
@@ -60,6 +42,8 @@ test('a load that fits exits with 0, and its report has the curve and a result t
   expect(flat(stdout)).toMatch(/^The peak of 41 KB\/s held on .* Predicted .* limited by cpu/);
   const report = readFileSync(join(OUT, 'capacity-load-test.md'), 'utf8');
   expect(report).not.toContain('<b>a|b');
+  // The labs write to the same directory, and must not take the result for their run data.
+  expect(readRunDataDir(join(OUT, 'data'))).toEqual([]);
   const chart = readFileSync(join(OUT, /\]\((\S*latency\.svg)\)/.exec(report)![1]!), 'utf8');
   expect(chart).toContain('goal for p99');
   const data = join(OUT, 'data/capacity-load-test.json');
@@ -103,7 +87,7 @@ test('threads that send 500 times the estimate stop within --max-bytes, and thei
 });
 
 test('a cluster under a quota exits with 1, and the backlog of 2 GB does not fill the memory', async () => {
-  await admin.alterClientQuotas([{ type: 'client-id', name: 'mqlab-load-test' }], { producer_byte_rate: 100_000 });
+  await setQuotas({ producer_byte_rate: 100_000 });
   const load = '--ingress 500MB/s --bytes 50KB --producers 1 --consumer-groups 0 --partitions 1';
   const { code, stdout, rssBytes } = await start(`${load} --steps 100% --step-time 2s --p99 3s --yes`).ended;
   expect(code, stdout).toBe(1);

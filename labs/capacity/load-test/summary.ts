@@ -42,7 +42,7 @@ export function headlineOf(result: LoadTestResult): string {
   const load = `peak of ${rate(peak.bytesPerSecond)}`;
   const cold = cluster.system?.startsWith('Apache Kafka') ? ' Its JVMs may still have been warming up.' : '';
   if (verdict === 'not-held' && limitedBy !== 'cluster')
-    return `The ${load} did not hold on ${where}. The limit is ${causeOf(failed!).name}, and not the hardware.`;
+    return `The ${load} did not hold on ${where}. The limit is ${causeOf(failed!).name}, so the hardware was not tested.`;
   if (verdict === 'not-held') return `The ${load} did not hold on ${where}.${cold}`;
   if (verdict === 'inconclusive' && stopReason)
     return `Inconclusive: the test stopped before it had measured the ${load}, because ${stopReason}.`;

@@ -1,12 +1,12 @@
 /** Divides a running peak load into stages, judges each, and records the timeline. */
 
 import { overloadOf, readsPerSecondOf, recordsPerSecondOf, type TestTopic } from '../../../engine/generator.ts';
-import { lagSecondsMax, type Shortfall } from '../../../engine/judge.ts';
+import { lagSecondsMax } from '../../../engine/judge.ts';
 import { Latencies } from '../../../load/latency.ts';
 import type { Schedule } from '../steps.ts';
 import type { Interval, PeakLoad, Reading, ThreadUsage } from './peak-load.ts';
 import { BASELINES_MAX, flushSecondsMax, TAIL_SECONDS } from './plan.ts';
-import type { EventName, Point, Stage, Timeline } from './result.ts';
+import type { EventName, Point, Shortfall, Stage, Timeline } from './result.ts';
 
 /** It is also the resolution of a drain time. */
 const POLL_MS = 25;

@@ -1,7 +1,8 @@
 /** The results of the phases, and their verdicts. The fields are part of `--json`. */
-import type { Shortfall } from '../../../engine/judge.ts';
+import type { Shortfall as StepShortfall } from '../../../engine/judge.ts';
 import type { Outcome } from '../steps.ts';
 
+export type Shortfall = Exclude<StepShortfall, 'throttled'>;
 export type Verdict = Outcome['verdict'];
 
 /** A part of a phase. Rates are in records. */
@@ -92,7 +93,6 @@ function reasonOf({ name, shortfall, error, p99Ms, overload, throttleMs }: Stage
     error: `a client failed (${error})`,
     throughput: 'producers fell behind',
     lag: name === 'drain' ? 'the backlog did not shrink' : 'consumers fell behind',
-    throttled: 'the goal was met only in a burst',
     latency: `a p99 of ${Math.round(p99Ms ?? 0)} ms missed the goal`,
   }[shortfall!];
   if (throttleMs) return `${what} ${WHEN[name]}, while a quota throttled the clients`;

@@ -80,8 +80,8 @@ export const LOAD_NOTES: Messages = {
   '{@} is not used: the provider manages the cores of the tested brokers': '未采用{0}：被测 broker 的 CPU 由云厂商托管',
   '{@} is not used: it tested {@}, whose CPU time says nothing about Apache Kafka':
     '未采用{0}：它测的是{1}，CPU 开销不能代表 Apache Kafka',
-  '{@} is not used: its limit is {n} times below that of the CPUs, so a disk or a link has set it':
-    '未采用{0}：CPU 的上限是实测上限的{1}倍，瓶颈应在磁盘或网络',
+  '{@} is not used: its limit is {n} times below that of the CPUs, so it is not one of CPU':
+    '未采用{0}：CPU 的上限是实测上限的{1}倍，瓶颈不在 CPU',
   'Give --disk-throughput and --network': '请指定 --disk-throughput 和 --network',
   'The load test reached no CPU limit': '压测没有压到 CPU 上限',
   'so it only bounds the CPU costs': '只能给出 CPU 开销的上界',
