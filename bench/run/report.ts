@@ -6,6 +6,7 @@ import { withMark } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath, tableOf } from '@mqlab/reports/markdown-blocks.ts';
 import { acknowledgedOf } from '../engine/judge.ts';
 import { ms, rate } from '../quantities.ts';
+import { isOpenEnded } from './ranking.ts';
 import { countedRounds, mainStep, type Point, type Run } from './result.ts';
 import type { RoleStep } from './search.ts';
 import { pointRows, type Rows, settingRows, stepRows } from './tables.ts';
@@ -100,7 +101,11 @@ function pointsChart({ points, source }: Report): ChartSpec | null {
   const y = isSearch ? { name: 'sustained load', unit } : { name: 'p99', unit: 'ms' };
   return {
     ...{ type: 'bar', title: `The ${y.name} of each point, with the range of its rounds`, source, horizontal: true },
-    ...{ x: { name: 'settings', unit: '' }, y, categories: points.map(({ label }) => label) },
+    ...{
+      x: { name: 'settings', unit: '' },
+      y,
+      categories: points.map((each) => each.label + (isSearch && isOpenEnded(each) ? ' (at least)' : '')),
+    },
     series: [{ name: y.name, values: points.map(of), min: ends(Math.min), max: ends(Math.max) }],
   };
 }
