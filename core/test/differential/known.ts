@@ -19,7 +19,7 @@ const ownSettings =
 
 export const KNOWN: readonly Known[] = [
   {
-    reason: 'Errors have a message also where Kafka returns only the code.',
+    reason: 'mqlab adds a message to some errors for which Kafka returns only the code.',
     path: /[eE]rrorMessage$/,
     when: ({ ours, kafka }) => ours === 'some words' && kafka === null,
   },
@@ -35,7 +35,7 @@ export const KNOWN: readonly Known[] = [
     path: /^(supportedFeatures|finalizedFeatures)\.(metadata\.version|streams\.version)/,
   },
   {
-    reason: 'The ISR is listed in the order of joining. Kafka lists it in hash order.',
+    reason: 'mqlab lists ISR members in the order in which they joined. Kafka uses hash order.',
     flow: /^(eligible leader replicas|reassignments with a stopped broker) /,
     what: /^a member of the ELR is elected$|, after the broker returns$/,
     path: /\.isrNodes\[\d\]$/,
@@ -43,56 +43,57 @@ export const KNOWN: readonly Known[] = [
   },
   {
     reason:
-      'A replica that a reassignment removes is not an eligible leader, because its log is deleted. Kafka lists it in the ELR.',
+      'When a reassignment removes a replica, mqlab omits it from the eligible leader replicas (ELR), because its log is deleted. Kafka lists it.',
     flow: /^reassignments with a stopped broker /,
     what: /^the ISR ends below min\.insync\.replicas$/,
     path: /\.eligibleLeaderReplicas/,
   },
   {
     reason:
-      'A replica with an empty disk is not elected as the last known leader. Kafka elects it once the ELR is empty, and the other replicas truncate their logs to zero.',
+      'If the last known leader returns with an empty disk, mqlab does not elect it. Kafka does if no eligible replica remains, and the followers then truncate their logs to zero.',
     flow: /^eligible leader replicas /,
     what: /^the last leader returns with an empty disk$/,
     path: /\.lastKnownElr\[0\]$/,
   },
   {
-    reason: 'A negative load factor for the cleaner is rejected. Kafka accepts it.',
+    reason: 'mqlab rejects a negative `log.cleaner.io.buffer.load.factor`. Kafka accepts it.',
     api: 'IncrementalAlterConfigs',
     what: /^a load factor below 0$/,
   },
   {
     reason:
-      'Of two topics in one request whose metric names collide, such as `a.b` and `a_b`, the second is rejected. Kafka creates both.',
+      'If one request creates two topics whose metric names collide, such as `a.b` and `a_b`, mqlab rejects the second. Kafka creates both.',
     api: 'CreateTopics',
     what: /^a name that collides$/,
     path: /^topics\.topics_v\d_made\./,
   },
   {
-    reason: 'Listeners, directories and voters have the defaults above.',
+    reason: 'The settings for listeners, log directories and quorum voters show [mqlab’s defaults](#defaults).',
     api: 'DescribeConfigs',
     path: ownSettings,
   },
   {
-    reason: 'Broker settings have no documentation text.',
+    reason: 'mqlab returns no documentation text for broker settings.',
     api: 'DescribeConfigs',
     path: /\.documentation$/,
     when: ({ ours }) => ours === null,
   },
   {
-    reason: 'An unknown operation gets `INVALID_REQUEST`. Kafka returns `UNKNOWN_SERVER_ERROR`.',
+    reason:
+      'An operation other than set, delete, append or subtract gets `INVALID_REQUEST`. Kafka returns `UNKNOWN_SERVER_ERROR`.',
     api: 'IncrementalAlterConfigs',
     what: /^operation 9$/,
   },
   {
     reason:
-      'An ACL with a value that only a filter may have gets `INVALID_REQUEST`. Kafka returns `UNKNOWN_SERVER_ERROR`.',
+      'Creating an ACL with `ANY` or `MATCH`, which are valid only in filters, gets `INVALID_REQUEST`. Kafka returns `UNKNOWN_SERVER_ERROR`.',
     api: 'CreateAcls',
     path: /^results\[\d\]\.errorCode$/,
     what: /^what only a filter may say$/,
   },
   {
     reason:
-      'A regular expression is resolved in the heartbeat that has it. Kafka bumps the epoch in a later heartbeat.',
+      'mqlab resolves a regex subscription in the heartbeat that sends it. Kafka resolves it later, so the group epoch rises later.',
     api: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe'],
     path: /([eE]poch)$/,
     flow: /^consumer group v1$/,
@@ -110,37 +111,38 @@ export const KNOWN: readonly Known[] = [
   },
   {
     reason:
-      'A write with another transactional id gets `INVALID_PRODUCER_ID_MAPPING`. Kafka does not verify it again, and checks only its sequence.',
+      'A batch sent with the wrong transactional id gets `INVALID_PRODUCER_ID_MAPPING`. Kafka skips this check if the sender already has an open transaction on the partition.',
     api: 'Produce',
     what: /^of another id$/,
   },
   {
     reason:
-      'A producer with an older epoch is fenced immediately. Kafka first aborts the open transaction of the current producer, and fences it too.',
+      'If a producer initializes with an outdated epoch, mqlab fences only that producer. Kafka also fences the current producer, and aborts its open transaction.',
     flow: /^an older producer while a transaction is open/,
     api: ['InitProducerId', 'EndTxn'],
     what: /older/,
   },
   {
-    reason: 'The protocol specifies -1 for an unknown leader. Kafka sends 0, which makes franz-go look for broker 0.',
+    reason:
+      'mqlab sends -1 for an unknown leader, as the protocol specifies. Kafka sends 0, which makes franz-go look for broker 0.',
     api: ['ShareFetch', 'ShareAcknowledge', 'DescribeQuorum'],
     path: /\.(leaderId|leaderEpoch)$/,
     when: ({ ours, kafka }) => ours === -1 && kafka === 0,
   },
   {
-    reason: 'A request for an unknown partition gets a response. Kafka sends none.',
+    reason: 'mqlab responds to a request for an unknown partition. Kafka never responds.',
     api: 'DescribeShareGroupOffsets',
     what: /^unknown partition$/,
     when: (_, { kafka }) => kafka.kind === 'timeout',
   },
   {
-    reason: 'Topics that the client may not describe come last. Kafka lists them in hash order.',
+    reason: 'mqlab lists unauthorized topics last. Kafka lists them in hash order.',
     api: 'DescribeTopicPartitions',
     flow: /^access /,
     path: /^topics\[\d\]\.name$/,
   },
   {
-    reason: 'The error for a negative sequence has no log start offset.',
+    reason: 'When mqlab rejects a negative sequence number, its response omits the log start offset.',
     api: 'Produce',
     what: /^a negative sequence$/,
     path: /logStartOffset$/,
