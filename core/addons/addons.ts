@@ -21,7 +21,8 @@ const USES_KOFFI = LINUX_64 || process.platform === 'darwin';
 
 /** The packages to try for each addon, in order. An addon that this platform does not use has none. */
 const PACKAGES: Readonly<Record<AddonName, readonly string[]>> = {
-  '@node-rs/crc32': ['@node-rs/crc32'],
+  // The package's own loader would add 3 ms to a broker's start. It finds the binaries for musl and other systems.
+  '@node-rs/crc32': [...(LINUX_64 ? [`@node-rs/crc32-linux-${process.arch}-gnu`] : []), '@node-rs/crc32'],
   'lz4-napi': ['lz4-napi'],
   snappy: ['snappy'],
   // koffi's JavaScript wrapper would add 6 ms to a broker's start. The installed package has only the native part.

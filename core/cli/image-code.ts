@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { constants, Script } from 'node:vm';
@@ -13,21 +13,37 @@ import { brokerReady } from './broker-ready.ts';
  * Invariant: the cache only affects speed. V8 rejects a cache from another version or source. If the cache is rejected
  * or missing, this process writes one when the broker is ready. It writes it again on exit if it has grown (V8 flushes
  * the code of functions that were not called recently).
+ *
+ * @param codePath The file of the cache, or null to run without one.
  */
-export function runImage(path: string): void {
-  const codePath = `${path}.code`;
-  // The image is ASCII, so it needs no decoding.
-  const source = `(function (exports, require, module, __filename, __dirname, Buffer, process) {${readFileSync(path, 'latin1')}\n})`;
-  const script = new Script(source, {
+export function runImage(path: string, codePath: string | null = `${path}.code`): void {
+  const script = new Script(sourceOf(path), {
     filename: path,
-    cachedData: codeIn(codePath),
+    cachedData: codePath === null ? undefined : codeIn(codePath),
     importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
   });
   const isRefused = script.cachedDataRejected === true;
-  if (isRefused ? hasPlainEngine() : script.cachedDataRejected === undefined) keepCode(script, codePath);
+  const isWanted = isRefused ? hasPlainEngine() : script.cachedDataRejected === undefined;
+  if (isWanted && codePath !== null) keepCode(script, codePath);
   const module = { exports: {} };
   // The globals Buffer and process are getters, and every request reads them many times.
   script.runInThisContext()(module.exports, createRequire(path), module, path, dirname(path), Buffer, process);
+}
+
+/** Reads the image straight into its wrapper, because each copy of it costs milliseconds. It is ASCII. */
+function sourceOf(path: string): string {
+  const [head, tail] = ['(function (exports, require, module, __filename, __dirname, Buffer, process) {', '\n})'];
+  const fd = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(fd);
+    const source = Buffer.allocUnsafeSlow(head.length + size + tail.length);
+    source.write(head);
+    for (let at = 0, read = 1; at < size && read > 0; at += read) read = readSync(fd, source, head.length + at, size - at, at);
+    source.write(tail, head.length + size);
+    return source.toString('latin1');
+  } finally {
+    closeSync(fd);
+  }
 }
 
 /**

@@ -7,15 +7,16 @@
  * spawns a child and forwards signals and the exit code. The installed package is compiled and runs on the calling
  * Node.
  */
-import { existsSync, readFileSync } from 'node:fs';
 import module from 'node:module';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 /** See fcntl(2). */
 const F_SETFD = 2;
 const require = module.createRequire(import.meta.url);
+// An import would load everything that these modules load on demand, such as fs.promises, before a broker's start.
+const { existsSync, readFileSync } = require('node:fs');
+const { tmpdir } = require('node:os');
+const { dirname, join } = require('node:path');
+const { fileURLToPath } = require('node:url');
 const launcher = fileURLToPath(import.meta.url);
 
 // Type stripping and compilation dominate startup. Later starts, including child processes, reuse this cache.
@@ -33,6 +34,7 @@ else await runCompiled();
 async function runCompiled() {
   // This file is either the package's bin script or its copy among the compiled modules, which starts brokers.
   const modules = existsSync(new URL('broker-main.js', import.meta.url)) ? '../../' : '../../dist/';
+  if (process.argv[2] === 'broker' && fitsImage()) return require(`${modules}core/cli/broker-start.cjs`);
   module.enableCompileCache?.(process.env.NODE_COMPILE_CACHE);
   await import(`${modules}${process.argv[2] === 'broker' ? 'core/cli/broker-main' : 'main'}.js`);
 }
@@ -56,13 +58,18 @@ async function runSource() {
  * Uses the start image if there is one, because brokers are started often. Otherwise loads the modules individually.
  */
 async function runBroker() {
-  // The image lacks the code for these flags.
-  if (process.argv.some((each) => /^--(control-port|registry-port)(=|$)/.test(each))) return import('./broker-main.ts');
+  if (!fitsImage()) return import('./broker-main.ts');
   const { brokerImage } = await import('./start-image.ts');
   const image = brokerImage();
   if (image === null) return import('./broker-main.ts');
   const { runImage } = await import('./image-code.ts');
   runImage(image);
+}
+
+/** A start image lacks the code for these flags. */
+function fitsImage() {
+  if (process.env.MQLAB_START_IMAGE === 'off') return false;
+  return !process.argv.some((each) => /^--(control-port|registry-port)(=|$)/.test(each));
 }
 
 /**

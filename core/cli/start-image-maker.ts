@@ -2,17 +2,12 @@
  * A script that bundles a start image (`start-image.ts`). Its arguments are the directory, and optionally the name and
  * the entry module of a program other than the broker. Addons are loaded at run time.
  */
-import { createHash } from 'node:crypto';
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 import { type ImageManifest, type ImageSource, sourceOf } from './start-image.ts';
+import { FIXTURE, imageOf, onDemandPlugin } from './start-image-bundle.ts';
 
-/** Large modules that only TLS and OAuth need. They are loaded when the module that imports them runs. */
-const ON_DEMAND = ['asn1js', 'node-forge', 'pkijs', 'node:http', 'node:https', 'node:tls'];
-/** Left out, because the launcher does not use the image with the flags that need it. */
-const FIXTURE = './broker-fixture.ts';
-const LOADER = '\0on-demand:';
 const core = resolve(import.meta.dirname, '..');
 const folder = process.argv[2]!;
 const [program = 'broker', input = join(import.meta.dirname, 'broker-main.ts')] = process.argv.slice(3);
@@ -20,18 +15,8 @@ const [program = 'broker', input = join(import.meta.dirname, 'broker-main.ts')] 
 const bundle = await rolldown({
   input,
   platform: 'node',
-  external: (source) => source === FIXTURE || (source.startsWith('node:') && !ON_DEMAND.includes(source)),
-  // A plain external would be required at the top of the image.
-  plugins: [
-    {
-      name: 'on-demand',
-      resolveId: (source, importer) => {
-        if (!ON_DEMAND.includes(source)) return null;
-        return importer?.startsWith(LOADER) ? { id: source, external: true } : `${LOADER}${source}`;
-      },
-      load: (id) => (id.startsWith(LOADER) ? `module.exports = require('${id.slice(LOADER.length)}');` : null),
-    },
-  ],
+  external: [FIXTURE],
+  plugins: [onDemandPlugin()],
   // Keep every module, in its normal evaluation order.
   treeshake: false,
 });
@@ -42,9 +27,7 @@ const sources = chunk.moduleIds.flatMap((id): ImageSource[] => {
   const source = id.startsWith('/') || /^[A-Za-z]:/.test(id) ? sourceOf(relative(core, id)) : null;
   return source === null ? [] : [source];
 });
-// A single character outside Latin-1 would make V8 store the whole source with two bytes per character.
-const code = chunk.code.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-const image = `${program}-${createHash('sha256').update(code).digest('hex').slice(0, 16)}.cjs`;
+const { name: image, code } = imageOf(program, chunk.code);
 replace(image, code);
 replace(`${program}.json`, JSON.stringify({ image, sources } satisfies ImageManifest));
 for (const name of readdirSync(folder)) {

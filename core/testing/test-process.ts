@@ -7,7 +7,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, extname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { type BrokerStatus, ControlError } from '../faults/control/fault-host.ts';
@@ -17,9 +17,10 @@ import type { Reply, Task } from './control-protocol.ts';
 const READY_MS_MAX = 60_000;
 const STOP_MS_MAX = 30_000;
 const LOG_LINES_KEPT = 20;
-const NODE = fileURLToPath(new URL('./test-node.ts', import.meta.url));
-/** The installed package is already bundled, and needs no start image. */
-const PROGRAM = extname(NODE) === '.ts' ? join(dirname(NODE), '../cli/test-node-start.ts') : NODE;
+const IS_CHECKOUT = import.meta.url.endsWith('.ts');
+/** Runs `test-node.ts` from a start image. */
+const STARTER = IS_CHECKOUT ? '../cli/test-node-start.ts' : '../cli/test-node-start.cjs';
+const PROGRAM = fileURLToPath(new URL(STARTER, import.meta.url));
 
 interface Waiting {
   resolve(): void;
@@ -231,7 +232,7 @@ export class TestProcess {
 
 /** Returns the pinned Node in a checkout, which runs TypeScript, or the current Node in an installed package. */
 function runtime(): string {
-  if (!import.meta.url.endsWith('.ts')) return process.execPath;
+  if (!IS_CHECKOUT) return process.execPath;
   const manifest = createRequire(import.meta.url).resolve('node/package.json');
   return join(dirname(manifest), 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
 }

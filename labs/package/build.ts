@@ -18,6 +18,7 @@ import { SHIPPED } from '../playground/engine/engine.ts';
 import { licencesOf } from './licences.ts';
 import { objectSpreadPlugin } from './older-node/object-spread.ts';
 import { OTHERS, placesPlugin } from './places.ts';
+import { writeImages } from './start-image/write-images.ts';
 import { writeTypes } from './types.ts';
 
 const TOP = resolve(import.meta.dirname, '../..');
@@ -62,7 +63,7 @@ const made = join(TOP, 'node_modules', '.cache', `mqlab-dist-${process.pid}`);
 rmSync(made, { recursive: true, force: true });
 const modules = new Set<string>();
 
-const common: RolldownOptions = {
+const common = {
   cwd: TOP,
   platform: 'node',
   external: native,
@@ -71,13 +72,12 @@ const common: RolldownOptions = {
   onLog: (level, log, handler) => {
     if (level !== 'warn' || !log.message.includes('node_modules')) handler(level, log);
   },
-};
+} satisfies RolldownOptions;
 const output: OutputOptions = { dir: made, comments: false };
 
 const programs: Record<string, string> = {
   main: join(TOP, 'labs/cli/main.ts'),
   'core/cli/broker-main': join(TOP, 'core/cli/broker-main.ts'),
-  'core/testing/test-node': join(TOP, 'core/testing/test-node.ts'),
   'labs/cli/lab-file-process': join(TOP, 'labs/cli/lab-file-process.ts'),
 };
 for (const name of labNames()) programs[`labs/catalog/${name}/lab`] = join(TOP, 'labs/catalog', name, 'lab.ts');
@@ -97,6 +97,8 @@ await tool.write({
   // One minified chunk per third-party package.
   codeSplitting: { groups: [{ debugName: 'others', name: packageOf, test: /node_modules/ }] },
 });
+
+await writeImages({ top: TOP, dist: made, options: common, modules });
 
 // One CommonJS file serves both `import` and `require`, because test runners use either.
 const face = await rolldown({

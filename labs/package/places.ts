@@ -17,13 +17,14 @@ const PLACE = /__place\("([^"]+)"\)/g;
 /** Built-in modules that `older-node/` completes for older Node versions. */
 const YOUNG = ['module', 'zlib', 'sqlite'];
 
-export function placesPlugin(top: string, format: 'esm' | 'cjs', modules: Set<string>): Plugin {
+/** `format` is `esm` for the programs, `cjs` for the library, and `image` for a program in one CommonJS script. */
+export function placesPlugin(top: string, format: 'esm' | 'cjs' | 'image', modules: Set<string>): Plugin {
   const older = join(top, 'labs/package/older-node');
   const programs = new Set<string>();
   const pathOf = (id: string): string => relative(top, id).split(sep).join('/');
   const emit = (context: PluginContext, module: string): void => {
     const fileName = pathOf(module).replace(/\.ts$/, '.js');
-    if (format === 'cjs' || programs.has(fileName)) return;
+    if (format !== 'esm' || programs.has(fileName)) return;
     programs.add(fileName);
     context.emitFile({ type: 'chunk', id: module, fileName });
   };
@@ -44,7 +45,7 @@ export function placesPlugin(top: string, format: 'esm' | 'cjs', modules: Set<st
       if (!OWN.test(path) || path.startsWith('labs/package/older-node/')) return null;
       if (COMPUTED_MODULE_URL.test(code)) throw new Error(`${path}: a computed module path cannot be bundled`);
       // Any module can become the entry of a thread after it has been transformed, so each loads the substitutes.
-      const isProgram = format === 'esm' && path.endsWith('.ts');
+      const isProgram = format !== 'cjs' && path.endsWith('.ts');
       if (!isProgram && !code.includes('import.meta')) return null;
       const placed = code
         .replace(MODULE_URL, (whole, isText: string | undefined, _quote, target: string) => {
