@@ -38,7 +38,8 @@ function sourceOf(path: string): string {
     const { size } = fstatSync(fd);
     const source = Buffer.allocUnsafeSlow(head.length + size + tail.length);
     source.write(head);
-    for (let at = 0, read = 1; at < size && read > 0; at += read) read = readSync(fd, source, head.length + at, size - at, at);
+    for (let at = 0, read = 1; at < size && read > 0; at += read)
+      read = readSync(fd, source, head.length + at, size - at, at);
     source.write(tail, head.length + size);
     return source.toString('latin1');
   } finally {

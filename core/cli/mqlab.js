@@ -40,7 +40,7 @@ async function runCompiled() {
 }
 
 async function runSource() {
-  const manifest = require.resolve('node/package.json');
+  const manifest = runtimeManifest();
   const wanted = `v${JSON.parse(readFileSync(manifest, 'utf8')).version}`;
   if (process.version === wanted) {
     module.enableCompileCache(process.env.NODE_COMPILE_CACHE);
@@ -52,6 +52,17 @@ async function runSource() {
   const args = [launcher, ...process.argv.slice(2)];
   become(runtime, args);
   runAsChild(runtime, args);
+}
+
+function runtimeManifest() {
+  try {
+    return require.resolve('node/package.json');
+  } catch {
+    process.stderr.write(
+      'mqlab: the dependencies of this checkout are not installed. Run "npm ci" or "npm start" first.\n',
+    );
+    process.exit(1);
+  }
 }
 
 /**

@@ -57,7 +57,7 @@ async function briefWith(
 
 test('npm start runs the labs that are listed first', () => {
   const { scripts } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
-  expect(scripts.start).toBe(`mqlab lab run ${MAIN_LABS.join(' ')} --brief`);
+  expect(scripts.start).toContain(`mqlab.js lab run ${MAIN_LABS.join(' ')} --brief`);
 });
 
 test.each([

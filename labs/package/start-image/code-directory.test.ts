@@ -20,15 +20,17 @@ test('the code cache is kept beside the image, or in a private directory if the 
   expect(statSync(own).mode & 0o777).toBe(0o700);
 });
 
-test.for(Object.entries({
-  'a link': () => symlinkSync(top, own),
-  'a file': () => writeFileSync(own, ''),
-  'a directory that others can write to': () => {
-    mkdirSync(own);
-    if (process.getuid!() === 0) chownSync(own, 1, 1);
-    else chmodSync(own, 0o777);
-  },
-}))('no code cache is used if its private directory is %s', ([, create]) => {
+test.for(
+  Object.entries({
+    'a link': () => symlinkSync(top, own),
+    'a file': () => writeFileSync(own, ''),
+    'a directory that others can write to': () => {
+      mkdirSync(own);
+      if (process.getuid!() === 0) chownSync(own, 1, 1);
+      else chmodSync(own, 0o777);
+    },
+  }),
+)('no code cache is used if its private directory is %s', ([, create]) => {
   create();
   expect(withoutAccess()).toBeNull();
 });
