@@ -1,2 +1,2 @@
 /** The version that the client sends in ApiVersions (KIP-511). `npm version` copies it from the root package.json. */
-export const SOFTWARE_VERSION = '0.6.0';
+export const SOFTWARE_VERSION = '0.7.0';

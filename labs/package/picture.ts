@@ -1,5 +1,5 @@
 /**
- * `npm run picture` takes the README's screenshot in headless Chromium: the front page of the last generated study
+ * `npm run picture` takes the screenshot that the README links to, in headless Chromium: the front page of the last generated study
  * guide, down to the second row of questions.
  * To choose another page or section, run `npm run picture -- FILE#ID`.
  * The language button needs a Chinese font, such as fonts-noto-cjk.
