@@ -6,6 +6,8 @@ import { loadQuestions } from './study/load-questions.ts';
 import { lessonProblems, readingProblems, tablesOf } from './test/reading-problems.ts';
 
 const directory = new URL('./sample/', import.meta.url);
+/** In a sentence or in the table of the environment, unless the date of a recording follows. */
+const VERSION = /(?:mqlab |^\| mqlab \| )(\d+\.\d+\.\d+)\b(?![,;] recorded on)/gm;
 const reports = readdirSync(directory)
   .filter((name) => name.endsWith('.md') && !/^(?:\d\d-|bench-|study-guide|index|terms|exercises|course)/.test(name))
   .map((name) => ({ name, text: readFileSync(new URL(name, directory), 'utf8').replace(/^> ?/gm, '') }));
@@ -20,6 +22,18 @@ function storiesOf(text: string): { steps: string[]; outcome: string }[] {
 
 const tables = reports.flatMap(({ name, text }) => tablesOf(text).map((rows) => ({ name, rows })));
 const stories = reports.flatMap(({ name, text }) => storiesOf(text).map((story) => ({ name, ...story })));
+
+test("the sample has the package's version", () => {
+  const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
+  // The long benchmarks are dated measurements, like the recorded results that a report quotes.
+  const pages = readdirSync(directory).filter((name) => /^(?!bench-(goals|scale)\.).*\.md$/.test(name));
+  const found = pages.flatMap((name) =>
+    [...readFileSync(new URL(name, directory), 'utf8').matchAll(VERSION)].map(([, each]) => ({ name, version: each })),
+  );
+  expect(found.filter((each) => each.version !== version), 'see "Update the sample reports"').toEqual([]);
+  const without = ({ lab }: { lab: string }) => !found.some(({ name }) => name === `${lab}.evidence.md`);
+  expect(loadQuestions().recorded.filter(without)).toEqual([]);
+});
 
 test('no sample has an empty cell, a repeated column or another problem for its reader', () => {
   expect(reports.flatMap(({ name, text }) => readingProblems(text).map((problem) => [name, problem]))).toEqual([]);

@@ -1,4 +1,5 @@
-# Runs the README's commands on each system, with the oldest supported Node.js. `.ci/run` has the whole test suite.
+# Runs the commands of the README and the main manuals on each system, with the oldest supported Node.js.
+# `.ci/run` has the whole test suite.
 name: README
 
 on:
@@ -24,15 +25,16 @@ jobs:
           node-version: 20
           cache: npm
       # One command per step, because PowerShell reports only the exit code of the last one.
-      - run: npm ci
       - run: npm start
       - run: npx mqlab lab run backlog --set keys=5000 --set produce-rate=0 --sweep "hot-key=0,10%,50%"
-      - run: npx mqlab lab new my-lab.mjs
-      - run: npx mqlab lab run my-lab.mjs
+      - run: npm install --no-save kafkajs
+      - run: npx mqlab lab new my-service.mjs --from kafkajs
+      - run: npx mqlab lab run my-service.mjs --target sim
+      - run: npx mqlab bench run --rate 5MB/s --duration 3s --sweep compression.type=none,lz4
       - run: npx mqlab check --example
       - run: npx mqlab capacity --ingress 100MB/s --retention 7d --optimize
       - run: npx mqlab backlog --records 14.5M --messages-per-second 110 --consumer-ms-per-record 180 --partitions 3
-      - run: npx mqlab exercise start early-commit shipping --language java
+      - run: npx mqlab exercise start early-commit shipping --language node
       - run: npx mqlab course start my-queue --language python
       - name: Install the package
         shell: bash

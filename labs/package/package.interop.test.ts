@@ -5,6 +5,7 @@
  * @usesEveryFile
  */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import {
   cpSync,
   existsSync,
@@ -19,6 +20,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { connect } from 'node:tls';
 import { thisRelease } from '@mqlab/bench/release.ts';
 import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
@@ -174,7 +176,7 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     const start: string = JSON.parse(read('package.json')).scripts.start;
     const lines = ['npx mqlab check --example', 'npm start', 'npx mqlab report serve'];
     for (const line of lines) expect(read('README.md')).toContain(line);
-    const commands = lines.map((line) => line.replace('npm start', `npx ${start}`).split(' ').slice(2));
+    const commands = lines.map((line) => line.replace('npm start', `npx mqlab ${start.split('mqlab.js ')[1]}`).split(' ').slice(2));
     const cwd = mkdtempSync(join(app, 'first-'));
     const mqlab = join(app, 'node_modules/.bin/mqlab');
     const first = (at: number) => run(node, [mqlab, ...commands[at]!], node, cwd);
@@ -255,6 +257,29 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     expect(existsSync(join(app, 'data/meta.properties'))).toBe(true);
     broker.kill('SIGTERM');
     expect(await ended).toBe(0);
+  });
+
+  test('mqlab broker serves TLS from a PKCS12 keystore, and its first start leaves a code cache', async ({
+    skip,
+    onTestFinished,
+  }) => {
+    if (problem !== null) skip(problem);
+    const settings = [
+      'listeners=SSL://127.0.0.1:0',
+      'security.inter.broker.protocol=SSL',
+      `ssl.keystore.location=${join(ROOT, 'core/ports/real/tls/fixtures/keystore.p12')}`,
+      'ssl.keystore.password=secret1',
+    ].flatMap((each) => ['--set', each]);
+    const args = [join(app, 'node_modules/.bin/mqlab'), 'broker', '--temporary', ...settings];
+    const broker = spawn(node, args, { cwd: app, stdio: ['pipe', 'pipe', 'inherit'] });
+    onTestFinished(() => void broker.stdin.end());
+    const [line] = await once(createInterface({ input: broker.stdout }), 'line');
+    const socket = connect({ host: '127.0.0.1', port: Number(line.split(':')[1]), rejectUnauthorized: false });
+    await once(socket, 'secureConnect');
+    socket.destroy();
+    const version = (await expectRun(node, ['--version'], node)).trim();
+    const images = () => readdirSync(join(app, 'node_modules/mqlab/dist/core/cli')).join('\n');
+    await expect.poll(images).toMatch(new RegExp(`^broker-\\w+\\.cjs\\.${version}-.*\\.code$`, 'm'));
   });
 
   test('a node:test suite can start a cluster', async ({ skip }) => {

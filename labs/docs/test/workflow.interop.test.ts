@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { GITHUB } from './ci-recipes.ts';
-import { read } from './markdown.ts';
+import { MANUALS, read } from './markdown.ts';
 
 const WORKFLOW = read('.github/workflows/readme.yml');
 
@@ -16,9 +16,10 @@ test.for([
   expect(status, stdout).toBe(0);
 });
 
-test("the workflow's npm and npx commands are in the README", () => {
+test("the workflow's npm and npx commands are in the README or a manual", () => {
   const steps: { run?: string }[] = parseYaml(WORKFLOW).jobs.readme.steps;
   const commands = steps.flatMap(({ run = '' }) => (/^np[mx] /.test(run) ? run : []));
   expect(commands.length).toBeGreaterThan(10);
-  expect(commands.filter((each) => !read('README.md').includes(each))).toEqual([]);
+  const manuals = MANUALS.map(read).join('\n');
+  expect(commands.filter((each) => !manuals.includes(each.replace(/^npx /, '')))).toEqual([]);
 });

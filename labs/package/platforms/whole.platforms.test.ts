@@ -15,11 +15,11 @@ describe('under Wine', () => {
     expect(await outputOf(run)).toMatch(/^\d+ verdicts .*: all as expected/m);
   });
 
-  test("the README's sweep has the same results as on Linux", async (context) => {
+  test("the manual's sweep has the same results as on Linux", async (context) => {
     const flags = ['--set', 'keys=5000', '--set', 'produce-rate=0', '--sweep', 'hot-key=0,10%,50%'];
     const output = await outputOf(system(context).mqlab('lab', 'run', 'backlog', ...flags));
-    const readme = readFileSync(join(import.meta.dirname, '../../../README.md'), 'utf8');
-    expect(output).toContain(/^hot-key {2}drain time[^`]+/m.exec(readme)![0]);
+    const manual = readFileSync(join(import.meta.dirname, '../../docs/experiments.md'), 'utf8');
+    expect(output).toContain(/^hot-key {2}drain time[^`]+/m.exec(manual)![0]);
   });
 
   test("an exercise's starter fails, and its solution passes", async (context) => {
