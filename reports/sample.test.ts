@@ -7,7 +7,7 @@ import { lessonProblems, readingProblems, tablesOf } from './test/reading-proble
 
 const directory = new URL('./sample/', import.meta.url);
 /** In a sentence or in the table of the environment, unless the date of a recording follows. */
-const VERSION = /(?:mqlab |^\| mqlab \| )(\d+\.\d+\.\d+)\b(?![,;] recorded on)/gm;
+const VERSION = /(?<=mqlab )\d+\.\d+\.\d+\b(?![,;] recorded on)|(?<=^\| mqlab \| )[\d.]+(?= \|$)/gm;
 const reports = readdirSync(directory)
   .filter((name) => name.endsWith('.md') && !/^(?:\d\d-|bench-|study-guide|index|terms|exercises|course)/.test(name))
   .map((name) => ({ name, text: readFileSync(new URL(name, directory), 'utf8').replace(/^> ?/gm, '') }));
@@ -28,9 +28,12 @@ test("the sample has the package's version", () => {
   // The long benchmarks are dated measurements, like the recorded results that a report quotes.
   const pages = readdirSync(directory).filter((name) => /^(?!bench-(goals|scale)\.).*\.md$/.test(name));
   const found = pages.flatMap((name) =>
-    [...readFileSync(new URL(name, directory), 'utf8').matchAll(VERSION)].map(([, each]) => ({ name, version: each })),
+    [...readFileSync(new URL(name, directory), 'utf8').matchAll(VERSION)].map(([each]) => ({ name, version: each })),
   );
-  expect(found.filter((each) => each.version !== version), 'see "Update the sample reports"').toEqual([]);
+  expect(
+    found.filter((each) => each.version !== version),
+    'see "Update the sample reports"',
+  ).toEqual([]);
   const without = ({ lab }: { lab: string }) => !found.some(({ name }) => name === `${lab}.evidence.md`);
   expect(loadQuestions().recorded.filter(without)).toEqual([]);
 });

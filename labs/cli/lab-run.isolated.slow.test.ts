@@ -71,7 +71,10 @@ test('mqlab lab run --lang zh prints its results in Chinese, and names the Chine
 
 test('mqlab lab run --brief prints one finding per lab, the total and how to open the reports', async () => {
   vi.stubEnv('npm_command', 'start');
-  vi.stubEnv('npm_lifecycle_script', JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).scripts.start);
+  vi.stubEnv(
+    'npm_lifecycle_script',
+    JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).scripts.start,
+  );
   expect(await outputOf({ brief: true }).finally(() => vi.unstubAllEnvs())).toEqual([
     MEASURING,
     'dedup: failures reproduced: 1, scenarios that held: 1, measured claims: 1',

@@ -176,7 +176,12 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
     const start: string = JSON.parse(read('package.json')).scripts.start;
     const lines = ['npx mqlab check --example', 'npm start', 'npx mqlab report serve'];
     for (const line of lines) expect(read('README.md')).toContain(line);
-    const commands = lines.map((line) => line.replace('npm start', `npx mqlab ${start.split('mqlab.js ')[1]}`).split(' ').slice(2));
+    const commands = lines.map((line) =>
+      line
+        .replace('npm start', `npx mqlab ${start.split('mqlab.js ')[1]}`)
+        .split(' ')
+        .slice(2),
+    );
     const cwd = mkdtempSync(join(app, 'first-'));
     const mqlab = join(app, 'node_modules/.bin/mqlab');
     const first = (at: number) => run(node, [mqlab, ...commands[at]!], node, cwd);
