@@ -33,7 +33,7 @@ export function summarize(values: RunValues, bottleneck: Bottleneck = 'consumers
   const compared = (kind: Kind): Text =>
     say(
       all`${text(`${kind}-backlog`)} records: ${before.consumers} ${drain(kind, 'unchanged')}${more(kind)}, fan-out ${drain(kind, 'by-key')}`,
-      all`${text(`${kind}-backlog`)} 条：${before.consumers} ${drain(kind, 'unchanged')}${more(kind)}，加转发 ${drain(kind, 'by-key')}`,
+      all`${text(`${kind}-backlog`)} 条：${before.consumers} ${drain(kind, 'unchanged')}${more(kind)}，转发到多分区 ${drain(kind, 'by-key')}`,
     );
   const hasReal = figure('local-backlog') !== undefined;
   const noisy = hasReal && isUndecided ? say('too noisy to compare', '误差太大，无法比较') : undefined;

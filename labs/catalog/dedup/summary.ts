@@ -39,7 +39,7 @@ export function summarize({ say, value, text, realRuns }: RunValues): SummaryDra
   const compared = (of: typeof real) =>
     say(
       all`runs with a duplicate: plain insert ${of('insert')}, unique id ${of('unique')}`,
-      all`出现重复的运行：直接插入 ${of('insert')}，唯一 ID ${of('unique')}`,
+      all`重复处理的运行次数：直接插入 ${of('insert')}，唯一 ID ${of('unique')}`,
     );
   const reason = (id: string) => (failures(id) > 0 && id in FAILS_IF ? say(...FAILS_IF[id]!) : '–');
   return {

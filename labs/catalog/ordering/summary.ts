@@ -15,7 +15,7 @@ export function summarize(values: RunValues): SummaryDraft {
   const compared = (of: typeof real) =>
     say(
       all`runs out of order: pool ${of('pool')}, queues ${of('keyed')}`,
-      all`出现乱序的运行：线程池 ${of('pool')}，分队列 ${of('keyed')}`,
+      all`乱序的运行次数：线程池 ${of('pool')}，分队列 ${of('keyed')}`,
     );
   const queues = figure('workload.queues')?.value ?? PARAMETERS.queues.default;
   const n = String(queues);

@@ -1,6 +1,6 @@
 /**
- * C73: a unique constraint. It works only if the id is inserted in the same transaction as the effect. Side effects
- * outside the database need an outbox, which is at-least-once.
+ * Deduplication with a unique constraint (claim C73). It works only if the id is inserted in the same transaction as the
+ * effect. Side effects outside the database need an outbox, which is at-least-once.
  */
 import { INSERT_PAYMENT, PAYMENTS, paymentOf } from './primary-key.ts';
 import { countIds, countPayments, type Order, type Readers, type Stores, type Strategy } from './strategy.ts';
@@ -11,22 +11,23 @@ export const OUTBOX = 'CREATE TABLE outbox (order_id TEXT PRIMARY KEY, sequence 
 /** If the id exists, no row is inserted and `changes` is 0. */
 export const INSERT_PROCESSED = 'INSERT INTO processed (order_id) VALUES ($1) ON CONFLICT (order_id) DO NOTHING';
 
+// #excerpt unique
+async function unique(order: Order, { database }: Stores): Promise<void> {
+  await database.transaction(async (transaction) => {
+    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id], { mark: true }); // the event id
+    if (changes === 0) return; // ON CONFLICT DO NOTHING
+    await transaction.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
+  });
+}
+// #end
+
+// The same two writes without a transaction, which loses payments.
 // #excerpt unique-apart
 async function uniqueApart(order: Order, { database }: Stores): Promise<void> {
   const { changes } = await database.query(INSERT_PROCESSED, [order.id], { mark: true });
   if (changes === 0) return;
   // The id is committed. If the process crashes here, the effect is never written.
   await database.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
-}
-// #end
-
-// #excerpt unique
-async function unique(order: Order, { database }: Stores): Promise<void> {
-  await database.transaction(async (transaction) => {
-    const { changes } = await transaction.query(INSERT_PROCESSED, [order.id], { mark: true }); // the event id
-    if (changes === 0) return;
-    await transaction.query(INSERT_PAYMENT, paymentOf(order), { effect: order.id });
-  });
 }
 // #end
 
