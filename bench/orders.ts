@@ -17,9 +17,12 @@ const PRODUCTS = ['lamp', 'notebook', 'backpack', 'kettle', 'cable', 'planter', 
 const PLACES = ['Berlin DE', 'Lyon FR', 'Austin US', 'Osaka JP', 'Leeds GB', 'Porto PT', 'Chengdu CN', 'Perth AU'];
 const STREETS = ['Station', 'Market', 'Harbor', 'Mill', 'Church', 'Park', 'Bridge', 'Orchard'];
 
+let generated: readonly string[] | undefined;
+
 export function orderRecords(): string[] {
   const random = new SimRandom(SEED, 'orders');
-  return Array.from({ length: COUNT }, (_, index) => JSON.stringify(orderOf(random, index)));
+  generated ??= Array.from({ length: COUNT }, (_, index) => JSON.stringify(orderOf(random, index)));
+  return [...generated];
 }
 
 export function orderPayload(): Payload {

@@ -21,10 +21,14 @@ interface Written {
   toString(): string;
 }
 
+/** By the number of significant digits. Creating one costs far more than using it. */
+const formats: Intl.NumberFormat[] = [];
+
 function written(value: number, digits: number, unit = ''): Written {
   const is = Number(value.toPrecision(digits));
   const power = unit === '' ? 0 : Math.min(BYTE_UNITS.length - 1, Math.max(0, Math.floor(Math.log10(is) / 3)));
-  const number = (is / 1000 ** power).toLocaleString('en-US', { maximumSignificantDigits: digits });
+  formats[digits] ??= new Intl.NumberFormat('en-US', { maximumSignificantDigits: digits });
+  const number = formats[digits].format(is / 1000 ** power);
   return { is, toString: () => (unit === '' ? number : `${number}\u00a0${unit.replace('B', BYTE_UNITS[power]!)}`) };
 }
 
