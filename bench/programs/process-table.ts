@@ -1,5 +1,5 @@
 /** The processes of a system that has no /proc. */
-import { columnsOf, Lister, type Listing } from './listing.ts';
+import { columnsOf, Lister, type Listing } from '@mqlab/core/ports/real/listing.ts';
 
 export interface ProcessRow {
   readonly pid: number;

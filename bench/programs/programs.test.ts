@@ -1,8 +1,8 @@
+import { Lister } from '@mqlab/core/ports/real/listing.ts';
+import { LSOF, NETSTAT } from '@mqlab/core/ports/real/socket-table.ts';
 import { describe, expect, test } from 'vitest';
 import { howToInstall } from './install-advice.ts';
-import { Lister } from './listing.ts';
 import { familyIn, POWERSHELL, PS, WMIC } from './process-table.ts';
-import { LSOF, NETSTAT } from './socket-table.ts';
 import { caseInsensitive, findProgram, spawnProgramSync } from './start.ts';
 
 test('a missing program is not found, and its start fails with ENOENT', () => {

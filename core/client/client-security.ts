@@ -95,12 +95,29 @@ export function securityOf(
 }
 
 /**
+ * Whether a client with these settings proves an identity, with SASL or a TLS client key. A server that acts through
+ * such a client must serve only the user who started it.
+ *
+ * @param input Client settings with their placeholders resolved.
+ */
+export function hasCredentials(input: Readonly<Record<string, unknown>>): boolean {
+  const own = Object.entries(input).filter(([name]) => Object.hasOwn(securitySettings, name));
+  const config = parseSettings(securitySettings, Object.fromEntries(own));
+  const protocol = config['security.protocol'];
+  return protocol === 'SSL' ? clientTlsSettings(config).keystore !== null : protocol !== 'PLAINTEXT';
+}
+
+/**
  * Ports whose connections use TLS and SASL, for code that has no security settings.
  *
  * @throws ConfigError
  */
-export function securedPorts<P extends LinkPorts>(ports: P, input: Readonly<Record<string, unknown>>): P {
-  const config = parseSettings(securitySettings, resolveClientSettings(input, ports.environment));
-  const { network, login } = securityOf(config, ports);
-  return network === ports.network && login === undefined ? ports : { ...ports, network, login };
+export function securedPorts<P extends LinkPorts>(
+  ports: P,
+  input: Readonly<Record<string, unknown>>,
+): P & { readonly hasCredentials?: boolean } {
+  const resolved = resolveClientSettings(input, ports.environment);
+  const { network, login } = securityOf(parseSettings(securitySettings, resolved), ports);
+  if (network === ports.network && login === undefined) return ports;
+  return { ...ports, network, login, hasCredentials: hasCredentials(resolved) };
 }

@@ -10,6 +10,8 @@ import type { TlsSettings, TlsSource } from './tls.ts';
 export interface Network {
   /** Port 0 picks a free one. Rejects with `NetworkError` (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   listen(address: Address, onConnection: (connection: Connection) => void): Promise<Listener>;
+  /** Like `listen` on loopback, but closes the connections of other users. Absent if the network cannot tell them. */
+  readonly listenForOwnUser?: Network['listen'];
   /** Rejects with `NetworkError` (`ECONNREFUSED`, `ETIMEDOUT`, `ENOTFOUND`…). */
   connect(address: Address, timeoutMs: number): Promise<Connection>;
   /**

@@ -7,6 +7,10 @@ const LOOPBACK = /^((0{16}FFFF0000)?\w{6}7F|0{24}01000000):/;
 
 /** Includes the descendants of the processes. */
 export function exposedPorts(pids: readonly number[]): number[] {
+  return listeningPortsOf(pids).flatMap(({ port, isLoopback }) => (isLoopback ? [] : port));
+}
+
+export function listeningPortsOf(pids: readonly number[]): { port: number; isLoopback: boolean }[] {
   return pids.flatMap((pid) => {
     const read = (name: string): string => unlessGone(() => readFileSync(`/proc/${pid}/${name}`, 'utf8')) ?? '';
     const list = (name: string): string[] => unlessGone(() => readdirSync(`/proc/${pid}/${name}`)) ?? [];
@@ -14,10 +18,10 @@ export function exposedPorts(pids: readonly number[]): number[] {
     const own = (read('net/tcp') + read('net/tcp6'))
       .split('\n')
       .map((line) => line.trim().split(/\s+/))
-      .filter((row) => row[3] === LISTEN && open.has(`socket:[${row[9]}]`) && !LOOPBACK.test(row[1]!))
-      .map((row) => Number.parseInt(row[1]!.split(':')[1]!, 16));
+      .filter((row) => row[3] === LISTEN && open.has(`socket:[${row[9]}]`))
+      .map((row) => ({ port: Number.parseInt(row[1]!.split(':')[1]!, 16), isLoopback: LOOPBACK.test(row[1]!) }));
     const children = list('task').flatMap((task) => read(`task/${task}/children`).match(/\d+/g) ?? []);
-    return [...own, ...exposedPorts(children.map(Number))];
+    return [...own, ...listeningPortsOf(children.map(Number))];
   });
 }
 

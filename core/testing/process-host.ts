@@ -1,5 +1,6 @@
 /** Supervises broker processes for the control API, and holds the fault engine that they share. */
 import { Admin } from '../client/admin/admin.ts';
+import { hasCredentials } from '../client/client-security.ts';
 import {
   ADMIN_SETTINGS,
   type BrokerAction,
@@ -22,6 +23,10 @@ export class ProcessHost implements FaultHost {
     this.engine = new FaultEngine(realPorts().clock, { logSize });
     // When a rule has finished firing, the brokers can stop decoding requests for it.
     this.engine.onInterest(() => void this.sync());
+  }
+
+  get hasCredentials(): boolean {
+    return hasCredentials(this.clientSettings);
   }
 
   /** Adds a node without starting it. */

@@ -3,7 +3,6 @@ import { command, flag } from '@mqlab/core/cli/kit/flags.ts';
 import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
-import { isLoopback } from '@mqlab/core/ports/loopback.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Command } from 'commander';
 
@@ -18,6 +17,7 @@ interface Flags extends ClientFlags {
 
 const SERVER_DEFAULT = 'localhost:9092';
 const TOKEN_CHARACTERS_MIN = 16;
+const TOKEN_VARIABLE = 'MQLAB_CONSOLE_TOKEN';
 
 export function consoleCommand(): Command {
   return command({
@@ -31,7 +31,7 @@ export function consoleCommand(): Command {
       ),
       flag(
         '--token <text>',
-        'The access token that clients must present (default: a random token if --host is not loopback)',
+        `The access token that clients must present. Other users can read a command line, so prefer ${TOKEN_VARIABLE} (default: a random token if the console has credentials, or if --host is not loopback)`,
       ),
       flag('--interval <seconds>', 'The minimum time between polls of the cluster').default('1'),
       flag(
@@ -45,18 +45,19 @@ export function consoleCommand(): Command {
 async function run(flags: Flags): Promise<void> {
   const port = wholeNumber('--port', flags.port, 0, 65_535);
   const intervalMs = wholeNumber('--interval', flags.interval, 1, 3600) * 1000;
-  if (flags.token !== undefined && !new RegExp(`^[\\w.-]{${TOKEN_CHARACTERS_MIN},}$`).test(flags.token))
+  const token = flags.token ?? process.env[TOKEN_VARIABLE] ?? null;
+  if (token !== null && !new RegExp(`^[\\w.-]{${TOKEN_CHARACTERS_MIN},}$`).test(token))
     throw new UsageError(
-      `--token: expected at least ${TOKEN_CHARACTERS_MIN} letters, digits, dots, dashes or underscores`,
+      `${flags.token === undefined ? TOKEN_VARIABLE : '--token'}: expected at least ${TOKEN_CHARACTERS_MIN} letters, digits, dots, dashes or underscores`,
     );
   const settingsOf = (kind: 'admin' | 'consumer' | 'producer') => clientSettings(kind, flags, {}, SERVER_DEFAULT);
   const { 'group.id': _, ...consumer } = settingsOf('consumer');
-  const { newToken, startConsole } = await import('../console/console.ts');
+  const { startConsole } = await import('../console/console.ts');
   const console = await startConsole({
     clients: { admin: settingsOf('admin'), consumer, producer: settingsOf('producer') },
     host: flags.host,
     port,
-    token: flags.token ?? (isLoopback(flags.host) ? null : newToken()),
+    token,
     intervalMs,
     allowsChanges: flags.allowChanges ?? false,
     reports: REPORTS_OUT,

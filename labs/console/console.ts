@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { PROMETHEUS_TYPE, prometheusText } from '@mqlab/core/broker/telemetry/prometheus-text.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
+import { hasCredentials } from '@mqlab/core/client/client-security.ts';
 import { isLoopback } from '@mqlab/core/ports/loopback.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
@@ -29,7 +30,7 @@ export interface ConsoleOptions {
   readonly clients: ClientSettings;
   readonly host: string;
   readonly port: number;
-  /** The access token. If it is null, any local client may connect. */
+  /** The access token. If it is null, a console with credentials or on a public address generates one. */
   readonly token: string | null;
   readonly intervalMs: number;
   readonly allowsChanges: boolean;
@@ -47,12 +48,12 @@ export interface RunningConsole {
   close(): Promise<void>;
 }
 
-export const newToken = (): string => randomBytes(24).toString('hex');
-
 const RECORD_BYTES_MAX = 1 << 20;
 
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
-  const { clients, host, port, token, intervalMs, log, now = Date.now } = options;
+  const { clients, host, port, intervalMs, log, now = Date.now } = options;
+  const isOpen = isLoopback(host) && !hasCredentials(clients.admin);
+  const token = options.token ?? (isOpen ? null : randomBytes(24).toString('hex'));
   const ports = realPorts();
   const admin = new Admin(ports, { 'client.id': 'mqlab-console', ...clients.admin });
   // The monitor polls again soon, so it does not retry.

@@ -23,7 +23,7 @@ export function commandSecurity(path = process.env[COMMAND_CONFIG]): Readonly<Re
 }
 
 /** Throws ConfigError. */
-export function commandPorts(path = process.env[COMMAND_CONFIG]): RealPorts {
+export function commandPorts(path = process.env[COMMAND_CONFIG]): RealPorts & { readonly hasCredentials?: boolean } {
   return securedPorts(realPorts(), unresolvedSecurity(path));
 }
 

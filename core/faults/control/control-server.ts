@@ -3,6 +3,7 @@
  *
  * Invariants:
  * - It listens only on the loopback address, and rejects requests that a web page could have sent.
+ * - If it holds credentials for the cluster, it serves only the user who started it.
  * - A body is read as JSON whatever its Content-Type, so that `curl -d` works. The Origin check makes that safe.
  * - Every response is JSON. An error is `{ error, field }`.
  */
@@ -10,10 +11,11 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ClientError } from '../../client/client-error.ts';
-import { isOwnName } from '../../ports/loopback.ts';
+import { isLoopbackName } from '../../ports/loopback.ts';
+import { isOwnUser, OWN_USER_ONLY } from '../../ports/real/own-user.ts';
 import { crossSiteReason } from '../../security/http-guard.ts';
 import { RuleError } from '../rule.ts';
-import type { Control } from './control.ts';
+import { Control } from './control.ts';
 import { ControlError } from './fault-host.ts';
 import { ROUTES, type Route } from './routes.ts';
 
@@ -51,9 +53,11 @@ export async function serveControl(control: Control, port: number, keepsAlive = 
 
 async function handle(control: Control, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { host = '' } = request.headers;
-  if (!isOwnName(host)) throw new ControlError(403, `Host ${host}: the control API accepts only localhost`);
+  if (!isLoopbackName(host)) throw new ControlError(403, `Host ${host}: the control API accepts only localhost`);
   const crossSite = crossSiteReason(request.headers);
   if (crossSite !== null) throw new ControlError(403, crossSite);
+  if (Control.hasCredentials(control) && !(await isOwnUser(request.socket)))
+    throw new ControlError(403, `The control API rejected the connection: ${OWN_USER_ONLY}`);
 
   const [path = '', query = ''] = request.url!.split(/\?(.*)/s);
   const candidates = ROUTES.filter((each) => matchesPath(each, path));

@@ -34,6 +34,11 @@ export class Control {
     this.#host = host;
   }
 
+  /** Whether its operations use credentials for the cluster. Its HTTP server then serves only this process's user. */
+  static hasCredentials(control: Control): boolean {
+    return control.#host.hasCredentials;
+  }
+
   /**
    * Adds a fault rule.
    *

@@ -40,6 +40,8 @@ export interface BrokerStatus {
 /** Broker IDs are validated before a method is called. A method throws ControlError for what the host cannot do. */
 export interface FaultHost {
   readonly engine: FaultEngine;
+  /** Whether `admin` authenticates. */
+  readonly hasCredentials: boolean;
   brokers(): Promise<BrokerStatus[]>;
   act(id: number, action: BrokerAction): Promise<void>;
   /** Stalls the traffic between two brokers. Absent in a proxy, which does not see that traffic. */

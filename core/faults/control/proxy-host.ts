@@ -8,6 +8,7 @@ import { type FaultHost, unsupportedByProxy } from './fault-host.ts';
 export function proxyHost(proxy: KafkaProxy, admin: () => Admin): FaultHost {
   return {
     engine: proxy.engine,
+    hasCredentials: proxy.hasCredentials,
     admin,
     brokers: async () =>
       proxy.brokers().map(({ nodeId, address, isLive, isCut }) => ({

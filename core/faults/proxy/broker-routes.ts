@@ -20,12 +20,12 @@ export interface Route {
 }
 
 export class BrokerRoutes {
-  private readonly network: Network;
+  private readonly network: Pick<Network, 'listen'>;
   private readonly accept: (connection: Connection, route: Route) => void;
   private readonly routes = new Map<number, { readonly route: Route; readonly listener: Promise<Listener> }>();
   private isClosed = false;
 
-  constructor(network: Network, accept: (connection: Connection, route: Route) => void) {
+  constructor(network: Pick<Network, 'listen'>, accept: (connection: Connection, route: Route) => void) {
     this.network = network;
     this.accept = accept;
   }

@@ -8,6 +8,7 @@
  * - Responses advertise only the proxy's listeners, so no client connects past it.
  * - Each client connection has one broker connection, and they close together.
  * - The listeners are plaintext and bound to loopback. TLS and SASL apply between the proxy and the cluster.
+ * - With credentials for the cluster, the listeners serve only the user who started the proxy.
  */
 import { addressText } from '../../ports/address.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -31,7 +32,10 @@ export interface KafkaProxyOptions {
   /** For the listeners. */
   readonly ports: { readonly clock: Clock; readonly network: Network };
   /** For connections to the cluster, with its TLS and SASL settings. Default: `ports`. */
-  readonly clusterPorts?: KafkaProxyOptions['ports'] & { readonly login?: SaslLogin | undefined };
+  readonly clusterPorts?: KafkaProxyOptions['ports'] & {
+    readonly login?: SaslLogin | undefined;
+    readonly hasCredentials?: boolean;
+  };
   readonly bootstrap: readonly Address[];
   /** The port of the bootstrap listener. Default: a free port. The listeners of the brokers always use free ports. */
   readonly port?: number | undefined;
@@ -59,6 +63,8 @@ export class KafkaProxy {
   readonly engine: FaultEngine;
   /** Byte-level faults between the clients and the brokers, by node id. */
   readonly links: Links;
+  readonly hasCredentials: boolean;
+  private readonly network: Pick<Network, 'listen'>;
   private readonly options: KafkaProxyOptions;
   private readonly clusterPorts: NonNullable<KafkaProxyOptions['clusterPorts']>;
   private readonly routes: BrokerRoutes;
@@ -75,7 +81,12 @@ export class KafkaProxy {
     this.clusterPorts = options.clusterPorts ?? ports;
     this.engine = options.engine ?? new FaultEngine(ports.clock);
     this.links = new Links(ports.clock);
-    this.routes = new BrokerRoutes(ports.network, (connection, route) => this.accept(connection, [route]));
+    this.hasCredentials = this.clusterPorts.hasCredentials === true || this.clusterPorts.login !== undefined;
+    const { listenForOwnUser } = ports.network;
+    if (!this.hasCredentials) this.network = ports.network;
+    else if (listenForOwnUser !== undefined) this.network = { listen: listenForOwnUser };
+    else throw new Error('A proxy with credentials needs a network that can reject other users');
+    this.routes = new BrokerRoutes(this.network, (connection, route) => this.accept(connection, [route]));
     this.rewriter = new ResponseRewriter(this.routes, options.translator);
   }
 
@@ -91,7 +102,7 @@ export class KafkaProxy {
     const proxy = new KafkaProxy(options);
     try {
       await proxy.refresh();
-      proxy.listener = await options.ports.network.listen({ host: PROXY_HOST, port: options.port ?? 0 }, (connection) =>
+      proxy.listener = await proxy.network.listen({ host: PROXY_HOST, port: options.port ?? 0 }, (connection) =>
         proxy.accept(connection, proxy.anyBroker()),
       );
     } catch (error) {

@@ -38,6 +38,8 @@ export function realNetwork(options: RealNetworkOptions = {}): RealNetwork {
     metrics: counters,
     coalesceMs: COALESCE_MS,
     listen: (address, onConnection) => listen(address, onConnection, counters, sendfile),
+    listenForOwnUser: async (address, onConnection) =>
+      listen(address, onConnection, counters, sendfile, (await import('./own-user.ts')).forOwnUser),
     connect: (address, timeoutMs) => connect(address, timeoutMs, counters, sendfile),
     secure: (source) => securedNetwork(counters, source),
     tlsProblem: async (settings, previous) => (await import('./tls/contexts.ts')).settingsProblem(settings, previous),
@@ -76,7 +78,9 @@ function listen(
   onConnection: (connection: Connection) => void,
   counters: Counters,
   sendfile: SendfileCall | null,
+  guard = (accept: (socket: net.Socket) => void) => accept,
 ): Promise<Listener> {
+  const accept = guard((socket) => onConnection(adopt(socket, counters, sendfile)));
   return new Promise((resolve, reject) => {
     const server = net.createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true });
     server.on('connection', (accepted) => {
@@ -86,7 +90,7 @@ function listen(
         refillSpares();
         return;
       }
-      onConnection(adopt(accepted, counters, sendfile));
+      accept(accepted);
     });
     server.once('error', (error) => reject(toNetworkError(error)));
     const onListening = (): void => {

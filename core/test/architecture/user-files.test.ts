@@ -12,7 +12,8 @@ const ALLOWED = {
     bench/hot-path/start.ts bench/load/memory-reserve.ts bench/load/process-usage.ts core/cli/kit/npx-end.ts
     core/ports/real/late-close.ts core/ports/real/platform.ts core/ports/real/rename.ts core/ports/real/spare-handles.ts
     core/testing/test-node.ts labs/check/service/discovery/connections.ts labs/check/service/rig/real/processes.ts
-    labs/check/service/isolation/refusals.ts core/addons/addons.ts bench/engine/local/link-usage.ts`,
+    labs/check/service/isolation/refusals.ts core/addons/addons.ts bench/engine/local/link-usage.ts
+    core/ports/real/own-user.ts`,
   'what mqlab and its servers have written': `
     bench/compare/tools/ bench/goals/parts/failover.ts bench/load/page-cache.ts bench/peers/ bench/toolchains/
     core/cli/broker/daemon.ts

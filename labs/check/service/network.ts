@@ -1,8 +1,9 @@
 /** The TCP connections of the proxies and stubs. The simulated rig has them in memory. */
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket as TcpSocket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { forOwnUser } from '@mqlab/core/ports/real/own-user.ts';
 
 export interface Socket extends Duplex {
   destroySoon(): void;
@@ -31,6 +32,8 @@ export interface Network {
 export type Site = (server: Server, address: Address) => Promise<unknown>;
 
 const PORT_ATTEMPTS_MAX = 20;
+/** The connections that were accepted in a namespace of the check, which no other user can enter. */
+const fromNamespace = new WeakSet<Socket>();
 
 export const HERE: Site = (server, { host, port }) => once(server.listen(port, host), 'listening');
 export const NETWORK: Network = networkOn(HERE);
@@ -49,6 +52,7 @@ export function networkOn(...sites: readonly Site[]): Network {
           let port = wanted;
           for (const [at, server] of servers.entries()) {
             server.maxConnections = connectionsMax;
+            if (sites[at] !== HERE) server.prependListener('connection', (socket) => fromNamespace.add(socket));
             await sites[at]!(server, { host, port });
             // A failed accept must not end the process.
             port = (server.on('error', () => {}).address() as AddressInfo).port;
@@ -61,6 +65,25 @@ export function networkOn(...sites: readonly Site[]): Network {
           if (wanted !== 0 || !isTaken || attempt === PORT_ATTEMPTS_MAX) throw error;
         }
       }
+    },
+  };
+}
+
+/** The same network, whose listeners serve only the user who runs the check while they lead to credentials. */
+export function ownUserOnly(network: Network, hasCredentials: () => boolean = () => true): Network {
+  return {
+    connect: (address) => network.connect(address),
+    async listen(onConnection, options) {
+      let isClosed = false;
+      const guarded = forOwnUser((socket) => (isClosed ? void socket.destroy() : onConnection(socket)));
+      const accept = (socket: Socket): void =>
+        hasCredentials() && !fromNamespace.has(socket) ? guarded(socket as TcpSocket) : onConnection(socket);
+      const listener = await network.listen(accept, options);
+      const close = (): void => {
+        isClosed = true;
+        listener.close();
+      };
+      return { port: listener.port, close };
     },
   };
 }

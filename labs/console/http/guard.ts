@@ -21,8 +21,6 @@ export type Admission =
   | { readonly kind: 'enter'; readonly cookie: string }
   | { readonly kind: 'refused'; readonly status: number; readonly text: string };
 
-const COOKIE = 'mqlab-console';
-
 export function admit({ method, url, headers }: GuardedRequest, token: string | null): Admission {
   const host = headers.host ?? '';
   if (token === null && !isLoopbackName(host))
@@ -37,20 +35,23 @@ export function admit({ method, url, headers }: GuardedRequest, token: string | 
 
 function byToken(url: URL, headers: IncomingHttpHeaders, token: string): Admission {
   const bearer = /^Bearer (.+)$/.exec(headers.authorization ?? '')?.[1];
-  const cookie = headers.cookie?.split(/; */).find((each) => each.startsWith(`${COOKIE}=`));
-  if (isSame(bearer, token) || isSame(cookie?.slice(COOKIE.length + 1), token)) return { kind: 'in' };
+  const cookies = [...(headers.cookie ?? '').matchAll(/(?:^|; *)mqlab-console[\w-]*=([^;]*)/g)];
+  if (isSame(bearer, token) || cookies.some(([, value]) => isSame(value, token))) return { kind: 'in' };
+  // A browser shares cookies among the ports of a host, so each console needs its own name.
+  const name = `mqlab-console-${digest(token).toString('hex', 0, 4)}`;
   const secure = firstValue(headers['x-forwarded-proto']) === 'https' ? '; Secure' : '';
   if (url.pathname === '/' && isSame(url.searchParams.get('token') ?? undefined, token))
-    return { kind: 'enter', cookie: `${COOKIE}=${token}; HttpOnly; SameSite=Strict; Path=/${secure}` };
+    return { kind: 'enter', cookie: `${name}=${token}; HttpOnly; SameSite=Strict; Path=/${secure}` };
   return refused(
     401,
     'A token is required. Open the URL that the console printed, or send Authorization: Bearer TOKEN.',
   );
 }
 
+const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
+
 /** Compares in constant time. */
 function isSame(given: string | undefined, token: string): boolean {
-  const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return given !== undefined && timingSafeEqual(digest(given), digest(token));
 }
 

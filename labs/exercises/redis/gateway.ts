@@ -7,6 +7,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { forOwnUser } from '@mqlab/core/ports/real/own-user.ts';
 import { protocol } from '../../check/service/stores/redis/decoder.ts';
 
 export interface Account {
@@ -22,7 +23,7 @@ const COMMAND_BYTES_MAX = 1024 * 1024;
 
 export async function openGateway(account: Account): Promise<{ readonly port: number; close(): void }> {
   const sockets = new Set<Socket>();
-  const listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+  const accept = forOwnUser((client) => {
     const server = connect({ host: account.host, port: account.port, noDelay: true });
     for (const socket of [client, server])
       sockets.add(socket.on('error', () => {}).on('close', () => sockets.delete(socket)));
@@ -37,6 +38,7 @@ export async function openGateway(account: Account): Promise<{ readonly port: nu
       else if (replies === ACCEPTED) forward(client, server.off('data', onReply), select);
     });
   });
+  const listener = createServer({ allowHalfOpen: true, noDelay: true }, accept);
   await once(listener.listen(0, '127.0.0.1'), 'listening');
   return {
     port: (listener.address() as AddressInfo).port,

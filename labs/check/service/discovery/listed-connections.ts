@@ -5,7 +5,7 @@
  * the listings have found until then.
  */
 import { familyIn, type ProcessRow, processTable } from '@mqlab/bench/programs/process-table.ts';
-import { type SocketRow, socketTable } from '@mqlab/bench/programs/socket-table.ts';
+import { type SocketRow, socketTable } from '@mqlab/core/ports/real/socket-table.ts';
 import { CLOCK } from '../clock.ts';
 import { portOf, type Watched } from './connections.ts';
 

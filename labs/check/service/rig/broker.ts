@@ -41,6 +41,8 @@ export interface BrokerDefinition extends BrokerFacts {
 
 /** A running broker. It has a member for each of its capabilities that has operations. */
 export interface Broker extends Sessions, Partial<Abilities>, Remarks {
+  /** Whether its proxies log in with the user's credentials. What leads to them must use `ownUserOnly`. */
+  readonly hasCredentials?: boolean;
   /** @param conversation Gets what the proxy observes. */
   openProxy(instance: Instance, conversation: Conversation): Promise<BrokerProxy>;
   inputOf(rig: RigView): Input;

@@ -19,6 +19,8 @@ export interface PortUsers {
   readonly running: readonly Instance[];
   readonly commandAddresses: Addresses;
   readonly commandsRunning: number;
+  /** Absent until it has started. */
+  readonly broker?: { readonly hasCredentials?: boolean };
 }
 
 export interface Machine {

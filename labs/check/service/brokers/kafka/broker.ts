@@ -6,7 +6,7 @@ import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Network as ProxyNetwork } from '@mqlab/core/ports/network.ts';
 import { connectionOf } from '@mqlab/core/ports/real/network.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { NETWORK, type Network } from '../../network.ts';
+import { NETWORK, type Network, ownUserOnly } from '../../network.ts';
 import type { Warning } from '../../result.ts';
 import type { Broker, BrokerProxy, Input, RigView } from '../../rig/broker.ts';
 import type { Groups, Partitions } from '../../rig/capabilities.ts';
@@ -62,6 +62,10 @@ export class KafkaBroker implements Broker {
     return new KafkaBroker(cluster, settings, conversation, network);
   }
 
+  get hasCredentials(): boolean {
+    return this.cluster.ports.hasCredentials === true;
+  }
+
   get refusal(): string | null {
     const { rejection } = this.cluster;
     return rejection === null ? null : `cannot be checked with --bootstrap-server. ${rejection}`;
@@ -86,7 +90,8 @@ export class KafkaBroker implements Broker {
   async openProxy(instance: Instance, conversation: Conversation): Promise<BrokerProxy> {
     const { cluster } = this;
     const { clock, network } = realPorts();
-    const ports = { clock, network: { ...network, listen: listenOn(this.#network) } };
+    const listeners = { listen: listenOn(this.#network), listenForOwnUser: listenOn(ownUserOnly(this.#network)) };
+    const ports = { clock, network: { ...network, ...listeners } };
     const faults = new KafkaFaults(clock, instance, conversation);
     // The client of a `--seed` command is not the service's.
     const oldRequests = conversation === this.#conversation ? this.#oldRequests : undefined;

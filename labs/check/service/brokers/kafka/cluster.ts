@@ -38,7 +38,7 @@ const BATCH_BYTES = 900_000;
 export type { Member };
 
 export class Cluster {
-  readonly ports: RealPorts;
+  readonly ports: ReturnType<typeof commandPorts>;
   readonly bootstrap: readonly Address[];
   readonly admin: Admin;
   readonly namespace: Translator | undefined;

@@ -6,7 +6,7 @@
 
 import { resolve } from 'node:path';
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
-import { NETWORK } from '../../network.ts';
+import { NETWORK, ownUserOnly } from '../../network.ts';
 import type { Warning } from '../../result.ts';
 import type { Broker, BrokerProxy, Input, RigView } from '../../rig/broker.ts';
 import type { Acknowledgements, Connections, Restart } from '../../rig/capabilities.ts';
@@ -40,6 +40,7 @@ const FOR_POLICIES =
 
 export class RabbitMq implements Broker {
   readonly host: VirtualHost;
+  readonly hasCredentials: boolean;
   /** The time that its own server has taken to start and to restart, in real milliseconds. */
   serverMs = 0;
   readonly connections: Connections = {
@@ -64,7 +65,11 @@ export class RabbitMq implements Broker {
     this.#conversation = conversation;
     this.#server = 'restart' in place ? place : undefined;
     this.#stop = place.stop;
-    this.host = new VirtualHost(place, conversation, this.#policyQueue);
+    // Every user of the machine can log in as guest.
+    this.hasCredentials = this.#server === undefined && place.address.password !== GUEST.password;
+    const { network = NETWORK } = place;
+    const site = { ...place, network: this.hasCredentials ? ownUserOnly(network) : network };
+    this.host = new VirtualHost(site, conversation, this.#policyQueue);
     conversation.consumption = this.host.queues;
     if (settings.queue !== undefined && settings.send === undefined) this.host.queues.addInput(settings.queue);
   }

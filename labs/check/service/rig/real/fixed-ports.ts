@@ -9,7 +9,7 @@ import type { Socket as TcpSocket } from 'node:net';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { holdsSocket, peerInode } from '../../discovery/connections.ts';
 import { frameworkNamed, transportOf } from '../../frameworks/list.ts';
-import { type Listener, NETWORK, type Network, type Socket, splice } from '../../network.ts';
+import { type Listener, NETWORK, type Network, ownUserOnly, type Socket, splice } from '../../network.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Dependency } from '../../stores/address.ts';
 import type { Instance } from '../instance.ts';
@@ -47,7 +47,9 @@ export async function serveFixedPorts(
 }
 
 /** A client that stays at this address needs the proxy of its own instance. */
-async function serveBrokerPort(port: number, rig: PortUsers, venue: Venue): Promise<() => void> {
+async function serveBrokerPort(port: number, rig: PortUsers, { network, pids }: Venue): Promise<() => void> {
+  // Its connections to the proxy are mqlab's own, so the proxy cannot tell who is behind them.
+  const venue = { pids, network: ownUserOnly(network, () => rig.broker?.hasCredentials === true) };
   const { name, address } = rig.settings.brokerDefinition;
   const addressFor = (): Address | undefined => {
     const own = (rig.running.at(-1)?.addresses ?? rig.commandAddresses)[`${address.placeholder}.port`];
