@@ -9,24 +9,27 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
-import { killProgram } from './programs/kill.ts';
+import { killProgram, signalQuietly } from './programs/kill.ts';
 
-const SHELL_PROGRAM = 'while read -r pids; do living=$pids; done; [ -z "$living" ] || kill -9 $living';
+const SHELL_PROGRAM = 'while read -r pids; do living=$pids; done; for each in $living; do kill -s KILL -- $each; done';
 
-const living = new Set<ChildProcess>();
+/** Each with the argument of kill(2), which is negative for a process group. */
+const living = new Map<ChildProcess, number>();
 let watchdog: Socket | null = null;
 
 function killAll(): void {
-  for (const child of living) killProgram(child);
+  for (const [child, pid] of living) pid < 0 ? signalQuietly(pid, 'SIGKILL') : killProgram(child);
 }
 
-export function killOnExit(child: ChildProcess): void {
-  if (child.pid === undefined) return;
+/** @param leadsGroup The child was spawned in its own process group, and the whole group is killed. */
+export function killOnExit<Child extends ChildProcess>(child: Child, leadsGroup = false): Child {
+  if (child.pid === undefined) return child;
   // Before the other listeners, so that servers are killed before their directories are deleted.
   if (!process.listeners('exit').includes(killAll)) process.prependListener('exit', killAll);
-  living.add(child);
+  living.set(child, leadsGroup ? -child.pid : child.pid);
   updateWatchdog();
-  child.once('exit', () => {
+  // A group outlives its leader.
+  return child.once(leadsGroup ? 'close' : 'exit', () => {
     living.delete(child);
     updateWatchdog();
   });
@@ -34,12 +37,16 @@ export function killOnExit(child: ChildProcess): void {
 
 function updateWatchdog(): void {
   if (!platformHas('posix-shell')) return;
-  watchdog ??= startShell();
-  watchdog.write(`${[...living].map(({ pid }) => pid).join(' ')}\n`);
+  watchdog ??= startWatchdog(SHELL_PROGRAM);
+  watchdog.write(`${[...living.values()].join(' ')}\n`);
 }
 
-function startShell(): Socket {
-  const shell = spawn('sh', ['-c', SHELL_PROGRAM], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+/** Starts a shell that outlives this process. Returns its stdin, which closes however this process ends. */
+export function startWatchdog(program: string, ...args: readonly string[]): Socket {
+  const shell = spawn('/bin/sh', ['-c', program, 'sh', ...args], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  });
   const input = shell.stdin as Socket;
   // The watchdog is best effort. It may be missing or get killed.
   shell.on('error', () => {});
@@ -49,6 +56,3 @@ function startShell(): Socket {
   input.unref();
   return input;
 }
-
-/** @deprecated Use killOnExit. */
-export const endWithThisProcess = killOnExit;

@@ -4,6 +4,7 @@ import { constants } from 'node:os';
 import { killCommand } from '@mqlab/core/cli/kit/kill-command.ts';
 import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
+import { removeAbandoned } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { hasCleanups, printLeftovers, runCleanups } from './cleanups.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -34,7 +35,8 @@ let stoppedAtMs: number | null = null;
  */
 export async function withCleanup<T>(command: () => Promise<T>, options: CleanupOptions = {}): Promise<T> {
   cleanUpOnSignals(options);
-  const outcome = command();
+  // A killed run may have filled the disk that this one needs.
+  const outcome = removeAbandoned().then(command);
   await outcome.catch(() => {});
   if (stoppedAtMs === null) await runCleanups();
   return stoppedAtMs === null ? outcome : new Promise(() => {});

@@ -1,9 +1,9 @@
 /** A running peer with a temporary data directory. */
 import { randomFillSync } from 'node:crypto';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { LoadTarget } from '../load/peer-load.ts';
 import { type ClusterShape, startCluster } from '../peers/cluster.ts';
 import type { Peer, PeerDriver, PeerTopic, RunningPeer } from '../peers/peer.ts';
-import { keepScratch, removeScratch, scratchDirectory } from '../scratch-directory.ts';
 
 /** A peer that is installed on this machine. */
 export interface System {
@@ -44,15 +44,13 @@ export class Session {
   readonly running: RunningPeer;
   readonly driver: PeerDriver;
   readonly dataDir: string;
-  private readonly madeDataDir: boolean;
   private isStopped = false;
 
-  private constructor(system: System, running: RunningPeer, driver: PeerDriver, dataDir: string, madeDataDir: boolean) {
+  private constructor(system: System, running: RunningPeer, driver: PeerDriver, dataDir: string) {
     this.system = system;
     this.running = running;
     this.driver = driver;
     this.dataDir = dataDir;
-    this.madeDataDir = madeDataDir;
   }
 
   /** @param givenDir A data directory that the caller reuses across sessions. */
@@ -73,7 +71,7 @@ export class Session {
     const dataDir = givenDir ?? scratchDirectory(`bench-${system.peer.name}`);
     const { default: driver } = (await import(system.peer.driver.href)) as { default: PeerDriver };
     try {
-      return new Session(system, await start(dataDir), driver, dataDir, givenDir === undefined);
+      return new Session(system, await start(dataDir), driver, dataDir);
     } catch (error) {
       removeScratch(dataDir);
       throw error;
@@ -146,10 +144,6 @@ export class Session {
       else await running.kill();
     } finally {
       if (!keepData) removeScratch(this.dataDir);
-      else if (this.madeDataDir) keepScratch(this.dataDir);
     }
   }
 }
-
-/** @deprecated Use keepScratch(scratchDirectory(name)). */
-export const newDataDir = (name: string): string => keepScratch(scratchDirectory(`bench-${name}`));

@@ -16,12 +16,12 @@ import { Worker } from 'node:worker_threads';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { withPrefaultedMemory } from '../load/memory-reserve.ts';
 import { usageOfAll } from '../load/process-usage.ts';
 import { compared, interleaved, type Pair } from '../measure/rounds.ts';
 import { type Spread, spreadOf } from '../measure/statistics.ts';
 import { type CoreBroker, type CoresProcess, startCores } from '../peers/mqlab/cores-process.ts';
-import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import type { FramesReport, FramesTask } from './frames-worker.ts';
 
 export interface CoresOptions {

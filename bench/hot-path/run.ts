@@ -12,6 +12,7 @@
 import { parseArgs } from 'node:util';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import { CODECS } from '@mqlab/core/protocol/record-batch.ts';
 import { monotonicMs } from '../load/monotonic.ts';
@@ -20,7 +21,6 @@ import { threadSeconds } from '../load/process-usage.ts';
 import { startCluster } from '../peers/cluster.ts';
 import { mqlabPeer } from '../peers/mqlab/mqlab.ts';
 import type { RunningPeer } from '../peers/peer.ts';
-import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import { javaBatch } from './java-batch.ts';
 import { printComparison } from './print-comparison.ts';
 

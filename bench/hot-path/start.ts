@@ -7,11 +7,11 @@
 // restarts on its own directory after a clean shutdown. The most reliable result is the minimum of `mainThreadMs`.
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { Session, type System } from '../compare/session.ts';
 import { firstAcknowledgedMs } from '../compare/start-up.ts';
 import { processUsage } from '../load/process-usage.ts';
 import type { PeerTopic } from '../peers/peer.ts';
-import { scratchDirectory } from '../scratch-directory.ts';
 import { printComparison } from './print-comparison.ts';
 
 const { values: flags } = parseArgs({

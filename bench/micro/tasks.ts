@@ -3,6 +3,7 @@ import { crc32c } from '@mqlab/core/addons/crc32c.ts';
 import { Log } from '@mqlab/core/log/log.ts';
 import { DEFAULT_LOG_CONFIG } from '@mqlab/core/log/log-config.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { compress, decompress } from '@mqlab/core/protocol/compression.ts';
 import { Fetch } from '@mqlab/core/protocol/messages/01-fetch.ts';
 import { Metadata } from '@mqlab/core/protocol/messages/03-metadata.ts';
@@ -10,7 +11,6 @@ import { Heartbeat } from '@mqlab/core/protocol/messages/12-heartbeat.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn, CODECS, RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import { RecordBatchBuilder } from '@mqlab/core/protocol/record-batch-builder.ts';
-import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 
 /** One operation that is timed. */
 export interface MicroTask {

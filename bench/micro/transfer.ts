@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { measureRounds } from '../measure/rounds.ts';
-import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import type { Usage } from './transfer-server.ts';
 
 /**

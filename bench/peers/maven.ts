@@ -7,6 +7,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { killOnExit } from '../kill-on-exit.ts';
 import { spawnProgram } from '../programs/start.ts';
 import { installDirectory } from './install-directory.ts';
 
@@ -54,7 +55,7 @@ function jarDirectory(pom: URL): string {
 
 function run(command: string, args: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
-    const child = spawnProgram(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = killOnExit(spawnProgram(command, args, { stdio: ['ignore', 'pipe', 'pipe'] }));
     let output = '';
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => void (output = (output + text).slice(-2000)));

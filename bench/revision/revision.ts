@@ -7,11 +7,12 @@
  *
  * Invariant: the worktree is removed afterwards, also on Ctrl-C, and this checkout is not changed.
  */
+
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { System } from '../compare/session.ts';
 import { interleaved, type Pair } from '../measure/rounds.ts';
 import { mqlabPeer } from '../peers/mqlab/mqlab.ts';
@@ -90,19 +91,19 @@ export function resolveRevision(name: string): string | null {
 }
 
 export function checkOut(commit: string): Revision {
-  const parent = mkdtempSync(join(tmpdir(), 'mqlab-guard-'));
+  const parent = scratchDirectory('guard');
   const directory = join(parent, 'tree');
   const { ok, output } = git('worktree', 'add', '--detach', directory, commit);
   const remove = (): void => {
     process.off('exit', remove);
     git('worktree', 'remove', '--force', directory);
-    rmSync(parent, { recursive: true, force: true });
+    removeScratch(parent);
   };
   // An interrupted run must not leave a stale worktree in the repository.
-  process.once('exit', remove);
+  process.prependOnceListener('exit', remove);
   if (!ok) {
     process.off('exit', remove);
-    rmSync(parent, { recursive: true, force: true });
+    removeScratch(parent);
     throw new Error(`git worktree add ${commit}: ${output}`);
   }
   try {

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { afterAll, expect, test } from 'vitest';
 import { valuesOf } from '../payload.ts';
-import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import { noticeOf } from './notice.ts';
 import { type RunFlags, requestOf } from './request.ts';
 import { workloadOf } from './workload.ts';

@@ -8,11 +8,11 @@
  */
 
 import { join } from 'node:path';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { registerCleanup } from '../cleanup/cleanups.ts';
 import { type ClusterAccess, ClusterResources, connectTo } from '../cleanup/cluster-resources.ts';
 import { processUsage } from '../load/process-usage.ts';
 import { measureRounds } from '../measure/rounds.ts';
-import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
 import { WriteGuard } from '../write-limit/write-guard.ts';
 import { QuietConnections } from './connections.ts';
 import { createOwnTopics, createTopics, topicNames } from './many-partitions.ts';

@@ -6,7 +6,7 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeScratch, scratchDirectory } from '../scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { acknowledgeOne, countRecords, createTopics, topicNames, topicsFor, writeToEach } from './many-partitions.ts';
 import { PARTITIONS_PER_TOPIC, type ScalePlan } from './scale-plan.ts';
 import { type IdleCost, idleCost, startTimed, type TimedNode } from './timed-node.ts';

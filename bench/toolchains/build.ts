@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { killOnExit } from '../kill-on-exit.ts';
 import { killProgram } from '../programs/kill.ts';
 import { spawnProgram } from '../programs/start.ts';
 
@@ -58,7 +59,7 @@ export function runTool(
   env?: NodeJS.ProcessEnv,
 ): Promise<ToolResult> {
   return new Promise((resolve) => {
-    const child = spawnProgram(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = killOnExit(spawnProgram(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] }));
     const timer = setTimeout(() => killProgram(child), timeoutMs);
     let text = '';
     for (const stream of [child.stdout, child.stderr]) {

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
@@ -109,8 +109,7 @@ test('kill -9 of the parent process leaves no broker process or directory, even 
   const brokers = JSON.parse(line) as [pid: number, folder: string][];
   for (const [pid, directory] of brokers) expect([isRunning(pid), existsSync(directory)]).toEqual([true, true]);
   owner.kill('SIGKILL');
-  await until(() => brokers.every(([pid, directory]) => !isRunning(pid) && !existsSync(directory)));
-  expect(readdirSync(tmpdir()).filter((name) => name.startsWith(`mqlab-test-${owner.pid}-`))).toEqual([]);
+  await until(() => brokers.every(([pid, directory]) => !isRunning(pid) && !existsSync(dirname(dirname(directory)))));
 });
 
 function isRunning(pid: number): boolean {

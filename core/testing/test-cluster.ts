@@ -1,5 +1,5 @@
 /** Kafka for tests: each broker is a child process with a free port and a temporary data directory. */
-import { rm } from 'node:fs/promises';
+
 import { join } from 'node:path';
 import { unknownNameErrors } from '../broker/config/broker-config.ts';
 import { Admin } from '../client/admin/admin.ts';
@@ -16,11 +16,11 @@ import {
 } from '../local-cluster/cluster-layout.ts';
 import { freePorts } from '../local-cluster/free-ports.ts';
 import { realPorts } from '../ports/real/ports.ts';
+import { removeScratch, scratchDirectory } from '../ports/real/scratch-directory.ts';
 import { type Registry, startRegistry } from '../registry/registry.ts';
 import { ProcessHost } from './process-host.ts';
 import { createStartTopics, leaderOf } from './start-topics.ts';
 import { type BrokerPlace, TestBroker } from './test-broker.ts';
-import { createTestDirectory } from './test-directory.ts';
 import { type BrokerOptions, type ClusterOptions, checkOptions, settingsOf, topicsOf } from './test-options.ts';
 
 const BROKERS_MAX = 9;
@@ -223,7 +223,7 @@ async function plan(brokers: number, settings: Readonly<Record<string, string>>)
   const shape = { brokers, controllers: 0 };
   const { files, random } = realPorts();
   const layout = planCluster(shape, newId(random), await freePorts(portCount(shape)));
-  const scratch = createTestDirectory();
+  const scratch = scratchDirectory('test');
   return layout.nodes.map((node) => {
     const folder = join(scratch, `node-${node.id}`);
     formatLogDir(files, folder, layout.clusterId, node.id);
@@ -239,7 +239,7 @@ async function endAll(brokers: readonly TestBroker[]): Promise<void> {
   await registries.get(control)?.stop();
   // The timer of a delayed request would keep this process alive.
   await control.deleteRules();
-  for (const broker of brokers) await rm(broker.scratch, { recursive: true, force: true });
+  for (const broker of brokers) removeScratch(broker.scratch);
 }
 
 function bootstrapOf(brokers: readonly TestBroker[]): string {

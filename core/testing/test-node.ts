@@ -5,14 +5,16 @@
  * Invariant: when stdin closes, it deletes its temporary data and exits, however the parent ended. This also holds
  * while paused, because a pause blocks only on stdin.
  */
+
 import { channel } from 'node:diagnostics_channel';
-import { readSync, rmSync } from 'node:fs';
+import { readSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { StringDecoder } from 'node:string_decoder';
 import { Broker } from '../broker/broker.ts';
 import { BrokerConfig } from '../broker/config/broker-config.ts';
 import { addressText } from '../ports/address.ts';
 import { realPorts } from '../ports/real/ports.ts';
+import { removeScratch } from '../ports/real/scratch-directory.ts';
 import type { Order, Reply } from './control-protocol.ts';
 import { FaultyNetwork } from './faulty-network.ts';
 import { PowerLossFiles } from './power-loss-files.ts';
@@ -50,7 +52,7 @@ function log(message: string): void {
 
 /** Called when the parent process has exited. */
 function end(): never {
-  if (scratch !== null) rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
+  if (scratch !== null) removeScratch(scratch);
   process.exit(0);
 }
 

@@ -33,7 +33,7 @@ export interface TestProcessOptions {
   readonly properties: Readonly<Record<string, string>>;
   /** `host:port`, if it is known before the first start. */
   readonly address?: string;
-  /** A directory that the process deletes if this one exits first. */
+  /** A result of `scratchDirectory`, which the process deletes if this one exits first. */
   readonly scratch?: string | undefined;
   /** Runs the node in its own process group, so that terminal signals reach only the parent. */
   readonly ownGroup?: boolean | undefined;

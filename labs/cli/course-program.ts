@@ -1,11 +1,10 @@
 /** The learner's program, as `mqlab course check` and `mqlab course serve` start it. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+
+import { resolve } from 'node:path';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { COURSE_WORDS } from '../course/feedback/words.ts';
 import type { Launch } from '../course/host/program.ts';
 import { buildProgram } from '../course/toolchains.ts';
@@ -18,11 +17,7 @@ export async function launchOf(course: Course, given: readonly string[], timeout
   if (given[0] === '') throw new UsageError('The command after -- is empty. Expected a program, such as ./broker');
   if (given.length > 0) return { directory, timeoutMs, command: given, env: process.env };
   if (language === 'other') throw new UsageError(COURSE_WORDS[lang].needsCommand('-- ./broker'));
-  const scratch = mkdtempSync(join(tmpdir(), 'mqlab-course-'));
-  registerCleanup({
-    run: async () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }),
-    leftovers: () => scratch,
-  });
+  const scratch = scratchDirectory('course');
   return { directory, timeoutMs, ...(await buildProgram(language, directory, scratch, lang)) };
 }
 

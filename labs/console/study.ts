@@ -5,9 +5,9 @@
  * The guide is served from a separate origin, because it runs inline scripts that must not reach the console's API.
  */
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { loadQuestions, renderReports } from '@mqlab/reports/index.ts';
 import { type ReportServer, serveReports } from '@mqlab/reports/serve.ts';
@@ -34,7 +34,7 @@ export class Study {
   #directory(): string {
     const page = join(this.#reports, PAGE);
     if (existsSync(page) && readUserFile(page, 'binary').includes(QUESTION)) return this.#reports;
-    const directory = mkdtempSync(join(tmpdir(), 'mqlab-study-'));
+    const directory = scratchDirectory('study');
     this.#made = directory;
     writeFileSync(join(directory, PAGE), renderReports([], { questions: loadQuestions() }).get(PAGE)!);
     return directory;
@@ -42,6 +42,6 @@ export class Study {
 
   async close(): Promise<void> {
     await (await this.#server)?.close();
-    if (this.#made !== null) rmSync(this.#made, { recursive: true, force: true });
+    if (this.#made !== null) removeScratch(this.#made);
   }
 }

@@ -5,10 +5,9 @@
  * Invariant: a fault that did not fire never fails a service. The grade is then inconclusive, and names the fault.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { ACK } from '../check/service/broker-terms.ts';
 import type { CheckProgress } from '../check/service/options.ts';
 import {
@@ -69,9 +68,7 @@ const RESTART = 'broker-restart';
 
 /** @throws UsageError if RabbitMQ or Redis cannot be used. */
 export async function grade(submission: Submission): Promise<Grade> {
-  const scratch = mkdtempSync(join(tmpdir(), 'mqlab-exercise-'));
-  const remove = (): void => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
-  process.once('exit', remove);
+  const scratch = scratchDirectory('exercise');
   try {
     return await runChecks(submission, await submission.command(scratch), scratch);
   } catch (error) {
@@ -82,8 +79,7 @@ export async function grade(submission: Submission): Promise<Grade> {
     if (ABOUT_SERVER.test(error.message)) throw new UsageError(`${RABBITMQ_WORDS[lang].unusable}\n${error.message}`);
     return { verdict: 'error', reason: errorReasonOf(error, exercise, lang) };
   } finally {
-    process.off('exit', remove);
-    remove();
+    removeScratch(scratch);
   }
 }
 

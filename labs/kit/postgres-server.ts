@@ -2,12 +2,13 @@
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { chmodSync, chownSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
 import { findProgram } from '@mqlab/bench/programs/start.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import pg from 'pg';
 
 export interface PostgresServer {
@@ -44,8 +45,11 @@ export function whyNoPostgres(): string | null {
 
 export async function startPostgres(): Promise<PostgresServer> {
   const user = ownUser();
-  const directory = mkdtempSync(join(tmpdir(), 'mqlab-postgres-'));
-  if (user !== undefined) chownSync(directory, user.uid, user.gid);
+  const directory = scratchDirectory('postgres');
+  if (user !== undefined) {
+    chownSync(directory, user.uid, user.gid);
+    chmodSync(dirname(directory), 0o711);
+  }
   const data = join(directory, 'data');
   const as = { cwd: directory, stdio: 'ignore', ...user } as const;
   execFileSync('initdb', ['-D', data, '-U', 'lab', '--auth=trust', '--no-sync', '-E', 'UTF8', '--locale=C'], as);
@@ -54,7 +58,7 @@ export async function startPostgres(): Promise<PostgresServer> {
     '-c',
     one,
   ]);
-  const launch = (): ChildProcess => spawn('postgres', ['-D', data, '-p', String(port), ...settings], as);
+  const launch = (): ChildProcess => killOnExit(spawn('postgres', ['-D', data, '-p', String(port), ...settings], as));
   let server = launch();
   const url = `postgres://lab@127.0.0.1:${port}/postgres`;
   const signal = async (name: NodeJS.Signals): Promise<void> => {
@@ -62,7 +66,7 @@ export async function startPostgres(): Promise<PostgresServer> {
   };
   const stop = async (): Promise<void> => {
     await signal('SIGQUIT');
-    rmSync(directory, { recursive: true, force: true });
+    removeScratch(directory);
   };
   const untilReady = async (isRestart: boolean): Promise<void> => {
     const began = performance.now();

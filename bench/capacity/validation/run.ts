@@ -5,8 +5,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { cleanUpOnSignals } from '../../cleanup/with-cleanup.ts';
-import { scratchDirectory } from '../../scratch-directory.ts';
 import { sum } from '../model/demand.ts';
 import { VALIDATED } from '../model/warnings.ts';
 import { predict, type Setup } from './cases.ts';

@@ -1,9 +1,11 @@
 /** Runs the validation of the capacity model on this machine. */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { registerCleanup } from '../../cleanup/cleanups.ts';
+import { killOnExit } from '../../kill-on-exit.ts';
 import { kafkaClasspath } from '../../peers/kafka/classpath.ts';
 import { DEFAULT_POLICY } from '../model/question.ts';
 import type { Case, ValidationRun } from './cases.ts';
@@ -31,6 +33,7 @@ export async function runValidation(progress: (text: string) => void): Promise<V
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: RUN_MS_MAX,
   });
+  killOnExit(child);
   const closed = once(child, 'close');
   // After SIGTERM, the program stops its brokers and deletes their data.
   const stop = registerCleanup({ run: async () => void (child.kill() && (await closed)), leftovers: () => null });

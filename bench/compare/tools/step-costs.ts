@@ -3,12 +3,12 @@ import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32c } from '@mqlab/core/addons/crc32c.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { compress, decompressBorrowed } from '@mqlab/core/protocol/compression.ts';
 import { withPrefaultedMemory } from '../../load/memory-reserve.ts';
 import { percentile } from '../../measure/statistics.ts';
 import { measureTransfer } from '../../micro/transfer.ts';
 import type { Payload } from '../../payload.ts';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import type { ToolWorkload } from './tool-workload.ts';
 
 /** CPU seconds per GB. */

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { expect, test } from 'vitest';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { type CreatedTopic, overloadOf } from '../generator.ts';
 import { linkMeter } from './link-usage.ts';
 import { ownDelayOf } from './local-generator.ts';

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { FAILOVER } from '../goals.ts';
 import { only, type Part } from '../part.ts';
 import { runNode } from './run-node.ts';

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
+import { killOnExit } from '../../kill-on-exit.ts';
 
 export interface ProcessResult {
   readonly code: number | null;
@@ -18,7 +19,7 @@ export function runNode(args: readonly string[], msMax: number): Promise<Process
       if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
       process.kill(detached ? -child.pid : child.pid, 'SIGKILL');
     };
-    process.once('exit', end);
+    killOnExit(child, detached);
     const timer = setTimeout(end, msMax);
     let stdout = '';
     let stderr = '';
@@ -29,7 +30,6 @@ export function runNode(args: readonly string[], msMax: number): Promise<Process
     child.once('error', reject);
     child.once('close', (code) => {
       clearTimeout(timer);
-      process.off('exit', end);
       resolve({ code, stdout, stderr });
     });
   });

@@ -1,10 +1,10 @@
 /** Measures the time to the first acknowledged record, with 1,000 partitions and after a clean shutdown. */
 
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { Session, type System } from '../../compare/session.ts';
 import { firstAcknowledgedMs, rehearseStart } from '../../compare/start-up.ts';
 import { measureRounds } from '../../measure/rounds.ts';
 import type { PeerTopic } from '../../peers/peer.ts';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { START_WITH_PARTITIONS } from '../goals.ts';
 import { only, type Part } from '../part.ts';
 

@@ -1,8 +1,8 @@
 /** Runs Kafka's performance tools as load generators, and parses their output. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { type Payload, randomTextPayload, valuesOf } from '../../payload.ts';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { kafkaClasspath } from './classpath.ts';
 import { propertiesText } from './node.ts';
 import { ToolJvm } from './tool-jvm.ts';

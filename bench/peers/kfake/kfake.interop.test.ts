@@ -1,7 +1,7 @@
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { exposedPorts } from '@mqlab/core/test/listening.ts';
 import { expect, test, vi } from 'vitest';
 import { Session } from '../../compare/session.ts';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { goBinaries } from '../../toolchains/go.ts';
 import { IN_MEMORY, kfakePeer, ON_DISK } from './peers.ts';
 import { KFAKE_MODULE } from './program.ts';

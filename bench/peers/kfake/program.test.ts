@@ -1,5 +1,5 @@
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
 import { kfake } from './peers.ts';
 import { installKfake } from './program.ts';
 

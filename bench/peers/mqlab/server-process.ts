@@ -3,7 +3,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
-import { removeScratch, scratchDirectory } from '../../scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { type ServerCommand, startServer } from '../../start-server.ts';
 
 export interface ServerProcess {

@@ -2,9 +2,7 @@
  * What `mqlab broker` starts, from its flags. Later sources have precedence: the file, the variables of `--from-env`,
  * and then `--set`, `--port`, `--data` and `--temporary`.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { scratchDirectory } from '../../ports/real/scratch-directory.ts';
 import type { ContainerSetup } from '../from-env/container-setup.ts';
 import { checkSettingFiles } from '../kit/setting-files.ts';
 import { readProperties } from '../kit/text-file.ts';
@@ -72,9 +70,7 @@ function makeTemporary(file: Map<string, string>, overrides: Map<string, string>
   for (const name of ['log.dirs', 'log.dir']) {
     if (overrides.has(name)) throw new UsageError(`--temporary creates its own data directory: remove --set ${name}`);
   }
-  const data = mkdtempSync(join(tmpdir(), 'mqlab-temporary-'));
-  process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 3 }));
-  overrides.set('log.dirs', data);
+  overrides.set('log.dirs', scratchDirectory('temporary'));
   file.delete('log.dir');
   file.delete('metadata.log.dir');
   if (!overrides.has('group.initial.rebalance.delay.ms')) overrides.set('group.initial.rebalance.delay.ms', '0');

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { availableParallelism, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
@@ -17,7 +17,7 @@ import {
 } from '../../local-cluster/cluster-layout.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
 import { realEnvironment } from '../../ports/real/environment.ts';
-import { createTestDirectory } from '../../testing/test-directory.ts';
+import { scratchDirectory } from '../../ports/real/scratch-directory.ts';
 import { settingsOf as withTestDefaults } from '../../testing/test-options.ts';
 import { properties } from '../kit/client-options.ts';
 import {
@@ -101,8 +101,7 @@ export function clusterCommand(): Command {
     // Reject a malformed topic before anything is written.
     startTopicsOf(flags);
     const isTemporary = flags.temporary === true;
-    const data = isTemporary ? createTestDirectory() : resolve(flags.data);
-    if (isTemporary) process.once('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 3 }));
+    const data = isTemporary ? scratchDirectory('test') : resolve(flags.data);
     const layout = await layoutOf(data, flags);
     const topics = startTopicsOf(flags, shapeOf(layout).brokers);
     const settings = await withSuperUsers(

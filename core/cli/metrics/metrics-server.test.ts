@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Broker } from '../../broker/broker.ts';
 import { brokerConfig } from '../../broker/config/testing.ts';
 import { realPorts } from '../../ports/real/ports.ts';
-import { createTestDirectory } from '../../testing/test-directory.ts';
+import { scratchDirectory } from '../../ports/real/scratch-directory.ts';
 import { metricsAddress } from './metrics-address.ts';
 import { serveMetrics } from './metrics-server.ts';
 
@@ -17,7 +17,7 @@ test('--metrics accepts PORT or HOST:PORT, and rejects anything else', () => {
 
 test('the metrics endpoint serves Prometheus metrics, and returns 404 for other paths and 403 for an unknown Host header', async () => {
   const ports = realPorts();
-  const config = brokerConfig({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': createTestDirectory() });
+  const config = brokerConfig({ listeners: 'PLAINTEXT://127.0.0.1:0', 'log.dirs': scratchDirectory('test') });
   const broker = new Broker({ ports, config });
   await broker.start();
   const url = new URL(await serveMetrics(broker, ports, { host: '127.0.0.1', port: 0 }));

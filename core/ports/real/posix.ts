@@ -1,6 +1,6 @@
 /**
  * System calls that Node lacks or hides behind a stream, called through koffi: sendfile, send, TCP_CORK, fallocate,
- * sync_file_range, posix_fadvise and fcntl locks.
+ * sync_file_range, posix_fadvise, fcntl locks and flock.
  *
  * `posix()` or any single call is null if koffi cannot load or the platform lacks it, so every caller has a fallback.
  * koffi is loaded on first use, and failing to load it is not an error.
@@ -26,6 +26,8 @@ export interface Posix {
   readonly evict: ((fd: number, position: number, bytes: number) => void) | null;
   /** Acquires or releases an exclusive whole-file lock without waiting. Returns 0 or a negated errno. */
   readonly lock: ((fd: number, exclusive: boolean) => number) | null;
+  /** The same with flock(2), whose lock belongs to the open file and not to the process. */
+  readonly flock: Posix['lock'];
 }
 
 export const EAGAIN = constants.errno.EAGAIN;
@@ -40,6 +42,7 @@ const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
 const IPPROTO_TCP = 6;
 const TCP_CORK = 3;
+const [LOCK_EX, LOCK_NB, LOCK_UN] = [2, 4, 8];
 const DARWIN = process.platform === 'darwin';
 
 let loaded: Posix | null | undefined;
@@ -67,6 +70,7 @@ function load(): Posix | null {
       writeBackOf: LINUX_64 ? loadWriteBack(libc) : null,
       evict: LINUX_64 ? loadEvict(libc) : null,
       lock: loadLock(koffi, libc),
+      flock: loadFlock(koffi, libc),
     };
   } catch {
     return null;
@@ -135,6 +139,11 @@ function loadWriteBack(libc: Library): Posix['writeBackOf'] {
         }
       });
   };
+}
+
+function loadFlock(koffi: Koffi, libc: Library): Posix['flock'] {
+  const call = libc.func('int flock(int fd, int operation)');
+  return (fd, exclusive) => (call(fd, exclusive ? LOCK_EX | LOCK_NB : LOCK_UN) === 0 ? 0 : -koffi.errno());
 }
 
 /**

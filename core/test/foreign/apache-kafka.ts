@@ -2,8 +2,8 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { type KafkaSettings, nodeSettings, SMALL_CLEANER, startKafkaNode } from '@mqlab/bench/peers/kafka/node.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
+import { removeScratch, scratchDirectory } from '../../ports/real/scratch-directory.ts';
 
 export interface ApacheKafka {
   readonly bootstrap: string;

@@ -6,7 +6,7 @@
  * broker's maximum.
  */
 
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
 import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
@@ -20,6 +20,7 @@ import { median } from '@mqlab/bench/measure/statistics.ts';
 import { recordPayload } from '@mqlab/bench/payload.ts';
 import { type CoresProcess, startCores } from '@mqlab/bench/peers/mqlab/cores-process.ts';
 import { startNullSink } from '@mqlab/bench/peers/mqlab/server-process.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { watchBackgroundLoad } from './background-load.ts';
 
 export interface MeasurePlan {
@@ -112,11 +113,7 @@ export async function measureCapacity(options: MeasureOptions): Promise<Capacity
   const loadAverage = os.loadavg()[0] ?? 0;
   progress('starting one broker per core');
   const othersBusy = watchBackgroundLoad();
-  const dataDir = options.bootstrap === undefined ? mkdtempSync(join(os.tmpdir(), 'mqlab-capacity-')) : null;
-  const removeData = (): void => {
-    if (dataDir !== null) rmSync(dataDir, { recursive: true, force: true });
-  };
-  process.once('exit', removeData);
+  const dataDir = options.bootstrap === undefined ? scratchDirectory('capacity') : null;
   const own: CoresProcess | null = dataDir === null ? null : await startCores(dataDir);
   const server: ServerUnderLoad = own ?? { bootstrap: options.bootstrap!, commandConfig, topicPrefix };
   const sink = await startNullSink(1);
@@ -186,8 +183,7 @@ export async function measureCapacity(options: MeasureOptions): Promise<Capacity
     };
   } finally {
     await Promise.all([sink.stop(), own?.server.stop()]);
-    removeData();
-    process.off('exit', removeData);
+    if (dataDir !== null) removeScratch(dataDir);
   }
 }
 

@@ -2,9 +2,9 @@
 
 import { spawnSync } from 'node:child_process';
 import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { type RunningServer, startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
 import type { Attempt, LabRecorder } from '../../kit/recording.ts';
 import { type CrashableServer, killServer, killWorkers, LIMITS } from './crashes.ts';

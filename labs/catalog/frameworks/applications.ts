@@ -4,11 +4,13 @@
  * Invariant: the applications use the framework's standard client, and contain nothing specific to mqlab. One that
  * cannot run (no Java, Maven or checkout) is omitted and does not count as passed.
  */
+
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 
 export const FRAMEWORKS = {
   spring: 'Spring Boot',
@@ -46,7 +48,7 @@ export async function runApplications(frameworks: readonly Framework[]): Promise
     const report = join(folder, 'report.json');
     const folders = frameworks.map((name) => `${FOLDER}/${name}`);
     const args = ['run', '--config', '.vitest.config.ts', '--reporter=json', `--outputFile=${report}`, ...folders];
-    const runner = spawn(process.execPath, [RUNNER, ...args], { cwd: TOP, stdio: 'ignore' });
+    const runner = killOnExit(spawn(process.execPath, [RUNNER, ...args], { cwd: TOP, stdio: 'ignore' }));
     const code = await new Promise((resolve, reject) => runner.once('exit', resolve).once('error', reject));
     const shown = existsSync(report) ? shownIn(JSON.parse(readFileSync(report, 'utf8')) as Report) : [];
     if (code === 0 || shown.some(({ held }) => !held)) return shown;

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { runChild } from '../../kit/application/child-app.ts';
 import type { Answer } from '../../kit/drivers/driver.ts';
 import type { ProcessSettings } from './app/main.ts';

@@ -1,7 +1,7 @@
 /** Runs the routing, ordering and dead-letter experiments on a temporary RabbitMQ node. */
 import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
 import { findRabbitmq, startRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { LabRecorder } from '../../kit/recording.ts';
 import { deadLetters } from './dead-letters.ts';
 import { processingOrder, versionOf } from './ordering.ts';

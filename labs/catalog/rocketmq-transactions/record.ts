@@ -1,10 +1,10 @@
 /** Runs the Java programs of `app/` against a temporary RocketMQ broker and PostgreSQL server. */
 import { join } from 'node:path';
 import { findRocketmq, startRocketmq } from '@mqlab/bench/peers/rocketmq/server.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { type RunningServer, startServer } from '@mqlab/bench/start-server.ts';
 import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
 import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
 import { printed, waitFor } from '../../kit/recorded-lab.ts';
 import type { LabRecorder } from '../../kit/recording.ts';

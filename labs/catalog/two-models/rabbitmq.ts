@@ -7,7 +7,7 @@
 
 import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
 import { startRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { MESSAGES } from './simulate.ts';
 
 export const RABBIT_WAYS = ['queue', 'fanout', 'stream'] as const;

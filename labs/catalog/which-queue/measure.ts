@@ -14,7 +14,7 @@ import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { median } from '@mqlab/bench/measure/statistics.ts';
 import type { Peer } from '@mqlab/bench/peers/peer.ts';
 import { PEERS } from '@mqlab/bench/peers/peers.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { Profile } from '../../kit/lab.ts';
 import { within } from './bound.ts';
 import { measureCrash } from './crash.ts';

@@ -1,12 +1,13 @@
 // One RabbitMQ for many checks. A start costs more CPU time than most checks, so each gets a virtual host of this one.
+
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { epmdCommand, findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { serverCommand } from '../service/brokers/rabbitmq/server.ts';
 
 export const TEST_USER = { name: 'app', password: 'k9/Tq@w2-secret' };
@@ -32,7 +33,7 @@ export function whyNoRabbitmq(): string | null {
  */
 export async function startSharedRabbitmq(count: number, more: object = {}): Promise<SharedRabbitmq> {
   const [epmdPort, distPort, port] = (await freePorts(3)) as [number, number, number];
-  const dataDir = mkdtempSync(join(tmpdir(), 'mqlab-rabbitmq-'));
+  const dataDir = scratchDirectory('rabbitmq');
   const { name: user, password } = TEST_USER;
   const vhosts = Array.from({ length: count }, (_, at) => `test-${at}`);
   const definitions = {
@@ -68,7 +69,7 @@ export async function startSharedRabbitmq(count: number, more: object = {}): Pro
     },
     async stop() {
       await Promise.all([server.kill(), epmd.kill()]);
-      rmSync(dataDir, { recursive: true, force: true, maxRetries: 3 });
+      removeScratch(dataDir);
     },
   };
 }

@@ -7,8 +7,10 @@
  * A request is the line `PATH,SQL`, with one statement. An empty statement closes the connection. The response is the
  * line `ok` or `error MESSAGE`. Each field is UTF-8 in hexadecimal. The child exits when its stdin closes.
  */
+
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import type { Command } from './drivers.ts';
 
 /** The statement has failed, or the child has exited. */
@@ -44,7 +46,7 @@ export class Connections {
   }
 
   private constructor([program, ...args]: Command, cwd: string) {
-    this.#child = spawn(program, args, { cwd, stdio: ['pipe', 'pipe', 'ignore'], windowsHide: true });
+    this.#child = killOnExit(spawn(program, args, { cwd, stdio: ['pipe', 'pipe', 'ignore'], windowsHide: true }));
     this.#child.on('error', () => {}).stdin.on('error', () => {});
     createInterface({ input: this.#child.stdout }).on('line', (line) => {
       // A JVM prints its warnings here too.

@@ -1,6 +1,8 @@
 /** Runs an incarnation as a real child process, which `Members` then controls with signals. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Life } from './life.ts';
@@ -15,7 +17,7 @@ const LOG_CHARACTERS_MAX = 4000;
  * @throws Error if the process fails, unless the supervisor killed it.
  */
 export async function runChild(life: Life, args: readonly string[], onExit: () => void): Promise<void> {
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'pipe'] });
+  const child = killOnExit(spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'pipe'] }));
   let log = '';
   child.stderr.on('data', (chunk: Buffer) => {
     log = (log + chunk.toString()).slice(-LOG_CHARACTERS_MAX);

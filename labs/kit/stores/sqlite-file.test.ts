@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { openSqlite } from './sqlite-file.ts';
 

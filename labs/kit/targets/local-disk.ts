@@ -7,15 +7,17 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
+import { startWatchdog } from '@mqlab/bench/kill-on-exit.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 
 const BALLAST = '.ballast';
 const CHUNK_BYTES = 1024 * 1024;
 
-/** Unmounted when this process exits. */
-const mounted = new Set<string>();
-process.once('exit', () => {
-  for (const folder of mounted) unmount(folder);
+/** Unmounted when this process exits, or after SIGKILL by each one's watchdog. */
+const mounted = new Map<string, Writable>();
+process.prependOnceListener('exit', () => {
+  for (const folder of mounted.keys()) unmount(folder);
 });
 
 export class LocalDisk {
@@ -80,11 +82,12 @@ function mount(folder: string, bytesMax: number): boolean {
   const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${bytesMax}`, 'mqlab', folder], {
     stdio: 'ignore',
   });
-  if (status === 0) mounted.add(folder);
+  if (status === 0) mounted.set(folder, startWatchdog('read -r unmounted || umount -l "$1"', folder));
   return status === 0;
 }
 
 function unmount(folder: string): void {
+  mounted.get(folder)?.end('\n');
   mounted.delete(folder);
   spawnSync('umount', ['-l', folder], { stdio: 'ignore' });
 }

@@ -7,13 +7,13 @@
  */
 
 import { join } from 'node:path';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { newId } from '@mqlab/core/controller/controller.ts';
 import type { TcpProxy } from '@mqlab/core/faults/link/tcp-proxy.ts';
 import { type ClusterNode, formatLogDir } from '@mqlab/core/local-cluster/cluster-layout.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import { DriverGuard } from '../drivers/guarded-driver.ts';
 import { openDriver } from '../drivers/open-driver.ts';

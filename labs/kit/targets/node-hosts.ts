@@ -6,13 +6,14 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { runtimePath } from '../package-folder.ts';
 import type { HostAnswer, HostOrder, HostTask } from './host-lines.ts';
 
@@ -21,12 +22,6 @@ const LOG_LINES_KEPT = 30;
 const HOST = fileURLToPath(new URL('./node-host.ts', import.meta.url));
 /** The installed package is already bundled, and needs no start image. */
 const PROGRAM = extname(HOST) === '.ts' ? join(dirname(HOST), 'node-host-start.ts') : HOST;
-
-const living = new Set<ChildProcess>();
-// A paused host cannot see that its stdin has closed.
-process.once('exit', () => {
-  for (const child of living) child.kill('SIGKILL');
-});
 
 export class NodeHosts {
   readonly #idle: NodeHost[] = [];
@@ -80,10 +75,10 @@ export class NodeHost {
       env: { NODE_COMPILE_CACHE: join(tmpdir(), 'mqlab-compile-cache'), ...process.env },
     });
     this.#child = child;
-    living.add(child);
+    // A paused host cannot see that its stdin has closed.
+    killOnExit(child);
     this.#ended = new Promise((resolve) => {
       const end = (how: string): void => {
-        living.delete(child);
         this.#end(how);
         resolve();
       };
@@ -130,7 +125,7 @@ export class NodeHost {
     if (platformHas('pause-signals')) {
       this.#child.kill('SIGSTOP');
     } else if (this.#isAlive && this.#pauseFile === null) {
-      this.#pauseFile = join(tmpdir(), `mqlab-paused-${randomUUID()}`);
+      this.#pauseFile = join(scratchDirectory('paused'), 'paused');
       writeFileSync(this.#pauseFile, '', { flag: 'wx' });
       // Number 0, so that its completion does not complete a pending start.
       const order: HostOrder = { number: 0, task: 'pause', file: this.#pauseFile };
@@ -144,7 +139,7 @@ export class NodeHost {
   }
 
   #removePauseFile(): void {
-    if (this.#pauseFile !== null) rmSync(this.#pauseFile, { force: true });
+    if (this.#pauseFile !== null) removeScratch(dirname(this.#pauseFile));
     this.#pauseFile = null;
   }
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { importsOf, isTest, sourceFiles } from '@mqlab/core/test/architecture/source-files.ts';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { WasmDatabase } from './sqlite.ts';

@@ -1,11 +1,11 @@
 // On Apache Kafka, its consumer with default settings follows only the printed steps of each remedy.
 
 import type { RemedyName } from '@mqlab/bench/capacity/drain/remedies.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { sampleKeys } from '@mqlab/core/client/admin/record-counts.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { startApacheKafka } from '@mqlab/core/test/foreign/apache-kafka.ts';
 import { skipped } from '@mqlab/core/test/foreign/harness.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';

@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { Bench } from 'tinybench';

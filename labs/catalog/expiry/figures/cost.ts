@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
 import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import type { ClientDriver } from '../../../kit/drivers/driver.ts';
 import { openDriver } from '../../../kit/drivers/open-driver.ts';

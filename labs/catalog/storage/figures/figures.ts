@@ -2,7 +2,7 @@
 
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeScratch, scratchDirectory } from '@mqlab/bench/scratch-directory.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../../kit/figures.ts';

@@ -1,6 +1,7 @@
 /** Runs the user's `--encode` command, which reads one message on stdin and writes its bytes to stdout. */
 
 import { spawn } from 'node:child_process';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { CheckSetupError } from '../result.ts';
@@ -27,20 +28,18 @@ export function commandEncoder(command: string, cwd: string): (text: string) => 
 function run(command: string, cwd: string, text: string): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const detached = platformHas('process-groups');
-    const child = spawn(command, { cwd, shell: true, detached });
+    const child = killOnExit(spawn(command, { cwd, shell: true, detached }), detached);
     const chunks: Buffer[] = [];
     let bytes = 0;
     let stderr = '';
     const kill = (): void => (detached ? signalQuietly(-child.pid!, 'SIGKILL') : killProgram(child));
     const finish = (problem?: string): void => {
       clearTimeout(timer);
-      process.off('exit', kill);
       kill();
       if (problem === undefined) resolve(Buffer.concat(chunks));
       else reject(new CheckSetupError(`--encode ${command}: ${problem}\n${stderr}`.trim()));
     };
     const timer = setTimeout(() => finish(`it did not finish within ${RUN_MS_MAX / 1000} s`), RUN_MS_MAX);
-    process.once('exit', kill);
     child.stdout.on('data', (chunk: Buffer) => {
       if ((bytes += chunk.length) <= OUTPUT_BYTES_MAX) chunks.push(chunk);
       else finish(`it wrote more than ${OUTPUT_BYTES_MAX} bytes`);

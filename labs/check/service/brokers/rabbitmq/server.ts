@@ -1,14 +1,11 @@
 /** The RabbitMQ that `--broker rabbitmq` starts in a temporary directory. It keeps its port across a restart. */
 
-import { rmSync } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { epmdCommand, findRabbitmq, nodeCommand, type RabbitmqNode } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
 import { type RunningServer, type ServerCommand, startServer } from '@mqlab/bench/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { CheckSetupError } from '../../result.ts';
 import { GUEST } from './address.ts';
 import type { Site } from './virtual-host.ts';
@@ -37,7 +34,7 @@ export function serverCommand(node: RabbitmqNode): ServerCommand {
 export async function startOwnServer(): Promise<OwnServer> {
   if (!findRabbitmq().isThere) throw new CheckSetupError(notInstalled());
   const [epmdPort, distPort, port] = (await freePorts(3)) as [number, number, number];
-  const dataDir = await mkdtemp(join(tmpdir(), 'mqlab-rabbitmq-'));
+  const dataDir = scratchDirectory('rabbitmq');
   const started: Promise<RunningServer>[] = [];
   let isStopped = false;
   const start = (command: ServerCommand): Promise<RunningServer> => {
@@ -49,7 +46,7 @@ export async function startOwnServer(): Promise<OwnServer> {
     async run() {
       isStopped = true;
       await Promise.allSettled(started.map(async (each) => (await each).kill()));
-      rmSync(dataDir, { recursive: true, force: true, maxRetries: 3 });
+      removeScratch(dataDir);
     },
     leftovers: () => `Delete ${dataDir}.`,
   });

@@ -1,11 +1,12 @@
 /** The machine on which mqlab runs. */
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { availableParallelism, loadavg, tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
+import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { realRandom } from '@mqlab/core/ports/real/random.ts';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { CLOCK, withoutStarvation } from '../../clock.ts';
 import { Connections } from '../../discovery/connections.ts';
 import { ListedConnections, Listings } from '../../discovery/listed-connections.ts';
@@ -37,8 +38,8 @@ export const REAL_MACHINE: Machine = {
   openProcesses: (cwd) => new Processes(cwd),
   freePort: async () => (await freePorts(1))[0]!,
   async newDirectory() {
-    const path = await mkdtemp(join(tmpdir(), 'mqlab-instance-'));
-    const remove = (): Promise<void> => rm(path, { recursive: true, force: true, maxRetries: 3 });
+    const path = scratchDirectory('instance');
+    const remove = async (): Promise<void> => removeScratch(path);
     return { path, write: (name, text) => writeFile(join(path, name), text), remove };
   },
   serveFixedPorts,

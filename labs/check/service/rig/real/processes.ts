@@ -1,12 +1,13 @@
 /**
  * Starts the user's commands, each in its own process group, and signals them together with their children.
  *
- * Invariant: no process outlives `close`. If mqlab itself is killed, a watchdog shell kills the groups.
+ * Invariant: no process outlives `close`. If mqlab itself is killed, `killOnExit` kills the groups.
  */
 
-import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
 import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
 import { familyIn, processTable } from '@mqlab/bench/programs/process-table.ts';
 import { spawnProgram } from '@mqlab/bench/programs/start.ts';
@@ -18,8 +19,6 @@ import type * as machine from '../child.ts';
 import type { CommandResult } from '../child.ts';
 import { Origins } from './origins.ts';
 
-/** Each line of its input lists the current groups. */
-const WATCHDOG = 'while read -r line; do groups=$line; done; for each in $groups; do kill -s KILL -- "-$each"; done';
 const CLOCK_TICK_MS = 10;
 const OUTPUT_CHARACTERS_MAX = 64 * 1024 * 1024;
 
@@ -29,7 +28,6 @@ export class Processes implements machine.Processes {
   readonly hasShell = platformHas('posix-shell');
   readonly #cwd: string;
   readonly #running = new Map<ChildProcess, Promise<void>>();
-  readonly #watchdog: ChildProcess | null = null;
   readonly #origins = new Origins(() =>
     [...this.#running.keys()].flatMap(({ pid }) => (pid ? [pid, ...descendantsOf(pid)] : [])),
   );
@@ -37,25 +35,21 @@ export class Processes implements machine.Processes {
 
   constructor(cwd: string) {
     this.#cwd = cwd;
-    if (!platformHas('posix-shell')) return;
-    this.#watchdog = spawn('/bin/sh', ['-c', WATCHDOG], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
-    this.#watchdog.stdin!.on('error', () => {});
   }
 
   start(command: string | readonly string[], env: NodeJS.ProcessEnv, cwd = this.#cwd): ChildProcess {
     if (this.#isClosed) throw new Error('The check has ended');
-    const child = launch(command, { cwd, env, detached: platformHas('process-groups') });
+    const detached = platformHas('process-groups');
+    const child = killOnExit(launch(command, { cwd, env, detached }), detached);
     const closed = new Promise<void>((resolve) => {
       child.on('error', () => {});
       child.once('close', () => {
         this.signal(child, 'SIGKILL');
         this.#running.delete(child);
-        this.#updateWatchdog();
         resolve();
       });
     });
     this.#running.set(child, closed);
-    this.#updateWatchdog();
     return child;
   }
 
@@ -117,14 +111,6 @@ export class Processes implements machine.Processes {
     this.#isClosed = true;
     for (const child of this.#running.keys()) this.kill(child);
     await Promise.all(this.#running.values());
-    const watchdog = this.#watchdog;
-    if (watchdog === null || watchdog.exitCode !== null || watchdog.signalCode !== null) return;
-    await new Promise((resolve) => watchdog.once('close', resolve).stdin!.end());
-  }
-
-  #updateWatchdog(): void {
-    const groups = [...this.#running.keys()].flatMap(({ pid }) => pid ?? []);
-    this.#watchdog?.stdin?.write(`${groups.join(' ')}\n`);
   }
 }
 

@@ -7,20 +7,11 @@
  * - With a log, the log's header must be the same. A checkpoint may run, because its pages are still in the log.
  * - Without one, the journal, the file's header and its modification time must be the same.
  */
-import {
-  closeSync,
-  fstatSync,
-  ftruncateSync,
-  mkdtempSync,
-  openSync,
-  readSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { closeSync, fstatSync, ftruncateSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 
 const MAGIC = 'SQLite format 3\0';
 const JOURNAL_MAGIC = Buffer.from('d9d505f920a163d7', 'hex');
@@ -49,9 +40,8 @@ export class SqliteCopy {
   readonly generations: number[] = [];
   generation = 0;
   readonly #source: string;
-  readonly #directory = mkdtempSync(join(tmpdir(), 'mqlab-sqlite-'));
+  readonly #directory = scratchDirectory('sqlite');
   readonly #file: number;
-  readonly #remove = (): void => rmSync(this.#directory, { recursive: true, force: true });
   #log: LogPosition | undefined;
   #signature = '';
 
@@ -59,7 +49,6 @@ export class SqliteCopy {
     this.#source = source;
     this.path = join(this.#directory, 'copy.db');
     this.#file = openSync(this.path, 'w+', 0o600);
-    process.once('exit', this.#remove);
   }
 
   /** Increases `generation` if anything has changed. A database that does not exist has no pages. */
@@ -121,8 +110,7 @@ export class SqliteCopy {
 
   close(): void {
     closeSync(this.#file);
-    process.off('exit', this.#remove);
-    this.#remove();
+    removeScratch(this.#directory);
   }
 }
 
