@@ -39,7 +39,8 @@ test("a producer lab's bug is found and its fix holds, and the run replaces the 
   const released = read('labs-a9d78c53/verdicts.json');
   const { code, output, errors } = await lab('run p.mjs --target sim --runs 5 --out . --json');
   expect(code, output + errors).toBe(0);
-  const outcomes = (rows) => rows.map(({ variant, verdict, findings }) => ({ variant, verdict, findings }));
+  const outcomes = (rows: Record<string, unknown>[]) =>
+    rows.map(({ variant, verdict, findings }) => ({ variant, verdict, findings }));
   expect(outcomes(jsonLines(output))).toEqual(outcomes(released));
   expect(missingFields(released, jsonLines(output))).toEqual([]);
 });
