@@ -57,7 +57,11 @@ export function poolCount(recordBytes: number): number {
 }
 
 /** Concatenates the records and cuts them into values of `recordBytes`. `real` keeps each record unchanged. */
-export function recordPayload(records: readonly string[], recordBytes: number | 'real', name: string): Payload {
+export function recordPayload(
+  records: readonly (string | Uint8Array)[],
+  recordBytes: number | 'real',
+  name: string,
+): Payload {
   if (records.length === 0) throw new RangeError('The payload needs at least one record');
   if (recordBytes === 'real') {
     const parts = records.slice(0, POOL_VALUES_MAX).map((record) => Buffer.from(record));
@@ -68,7 +72,7 @@ export function recordPayload(records: readonly string[], recordBytes: number | 
   for (let i = 0; i < poolCount(recordBytes); i++) {
     const value = Buffer.alloc(recordBytes, '\n');
     let at = 0;
-    while (at < recordBytes) at += Buffer.from(`${records[next++ % records.length]!}\n`).copy(value, at);
+    while (at < recordBytes) at += Buffer.from(records[next++ % records.length]!).copy(value, at) + 1;
     parts.push(value);
   }
   return packed(parts, `${name}, cut to ${recordBytes} bytes`);

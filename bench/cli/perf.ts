@@ -181,10 +181,10 @@ const NUMBERS_MAX = 1_000_000;
 function payloadOf(
   { payloadFile, payloadDelimiter, payloadMonotonic }: ProduceFlags,
   records: number,
-): string[] | null {
+): Buffer[] | null {
   if (payloadMonotonic) {
     if (records > NUMBERS_MAX) throw new UsageError(`--payload-monotonic supports at most ${NUMBERS_MAX} records`);
-    return Array.from({ length: records }, (_, i) => String(i));
+    return Array.from({ length: records }, (_, i) => Buffer.from(String(i)));
   }
   if (payloadFile === undefined) return null;
   return readPayloadFile(payloadFile, payloadDelimiter, records);

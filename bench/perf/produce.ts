@@ -9,7 +9,7 @@ import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { Latencies, type LatencySummary } from '../load/latency.ts';
 import { monotonicMs } from '../load/monotonic.ts';
-import { randomTextPayload, recordPayload, valuesOf } from '../payload.ts';
+import { randomTextPayload, valuesOf } from '../payload.ts';
 
 export interface ProducePerfOptions {
   readonly topic: string;
@@ -20,7 +20,7 @@ export interface ProducePerfOptions {
   readonly throughput: number | null;
   readonly recordBytes: number;
   /** Values to send in order, instead of random text. */
-  readonly payload?: readonly string[];
+  readonly payload?: readonly Buffer[];
   /** Producer settings, with Kafka's names. */
   readonly settings: Readonly<Record<string, string>>;
   readonly intervalMs: number;
@@ -44,11 +44,7 @@ export async function producePerf(
   options: ProducePerfOptions,
 ): Promise<PerfReport & { readonly steadyState?: PerfReport; readonly firstError: Error | null }> {
   const { topic, records, throughput, recordBytes, warmupRecords = 0 } = options;
-  const payload =
-    options.payload === undefined
-      ? randomTextPayload(recordBytes, SEED)
-      : recordPayload(options.payload, 'real', 'the payload file');
-  const values = valuesOf(payload);
+  const values = options.payload ?? valuesOf(randomTextPayload(recordBytes, SEED));
   const producer = new Producer(realPorts(), { 'client.id': 'perf-producer', ...options.settings });
   const whole = new Tally();
   let interval = new Tally();

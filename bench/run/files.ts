@@ -1,24 +1,21 @@
 /** Reads `--workload` and `--driver`, which are files of the OpenMessaging Benchmark. */
-import { randomFillSync } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
-import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { parseJavaProperties } from '@mqlab/core/security/java-properties.ts';
 import type { GeneratorKind } from '../engine/estimate.ts';
 import { type Scope, type Sorted, sortSettings } from '../engine/settings.ts';
-import { isOpenMessaging, type OpenMessagingWorkload, openMessagingWorkload } from '../openmessaging.ts';
-import { type Payload, packed, poolCount } from '../payload.ts';
+import { isOpenMessaging, openMessagingWorkload } from '../openmessaging.ts';
+import { workloadValues } from '../openmessaging-values.ts';
+import { type Payload, packed } from '../payload.ts';
 import { parseYaml } from '../yaml.ts';
 import { type ShapeName, shapeValue } from './settings.ts';
 
 export interface WorkloadFile extends Sorted {
   readonly seconds: number | undefined;
   readonly warmUpSeconds: number;
-  /** Returns null if the file has no values of this size. */
+  /** Returns null if the file does not describe its values. */
   payloadOf(recordBytes: number): Payload | null;
 }
 
@@ -36,23 +33,6 @@ function unknownFields(flag: string, names: readonly string[]): string[] {
   return names.length === 0 ? [] : [`Ignored ${visibleName(names.join(', '))} of ${flag}: mqlab has no such field.`];
 }
 
-function randomizedPayload({ ratio, count }: NonNullable<OpenMessagingWorkload['randomized']>, bytes: number): Payload {
-  const nextValue = (): Buffer => randomFillSync(Buffer.alloc(bytes), 0, Math.floor(bytes * ratio));
-  const values = Array.from({ length: Math.min(count || Infinity, poolCount(bytes)) }, nextValue);
-  return packed(values, `${values.length} values of which ${Math.round(ratio * 100)} % is random, and the rest zeros`);
-}
-
-/** OpenMessaging resolves the path from its own directory, in which the workloads have a subdirectory. */
-function payloadFileOf(workloadPath: string, { payloadFile, messageSize }: OpenMessagingWorkload): Buffer | null {
-  const found = ['.', dirname(workloadPath), dirname(dirname(resolve(workloadPath)))]
-    .map((directory) => resolve(directory, payloadFile!))
-    .find((each) => existsSync(each));
-  if (found === undefined) return null;
-  const value = readUserFile(found, 'binary');
-  if (value.length === messageSize) return value;
-  throw new UsageError(`payloadFile ${payloadFile} has ${value.length} bytes, and messageSize is ${messageSize}`);
-}
-
 export function readWorkloadFile(path: string): WorkloadFile {
   return readDocument('--workload', path, (document) => {
     if (!isOpenMessaging(document))
@@ -61,7 +41,7 @@ export function readWorkloadFile(path: string): WorkloadFile {
           "Give its driver files to --driver, and a plan's topics to mqlab capacity --load-test",
       );
     const workload = openMessagingWorkload(document);
-    const { producerRate, randomized, payloadFile, testDurationMinutes } = workload;
+    const { producerRate, testDurationMinutes } = workload;
     if (workload.consumerBacklogSizeGB > 0)
       throw new UsageError(
         'consumerBacklogSizeGB: a benchmark builds no backlog. Use mqlab capacity --load-test --catch-up',
@@ -75,20 +55,14 @@ export function readWorkloadFile(path: string): WorkloadFile {
       name,
       String(shapeValue(name as ShapeName, String(value))),
     ]);
-    const isFromFile = randomized === null && payloadFile !== null;
-    const value = isFromFile ? payloadFileOf(path, workload) : null;
-    const missing =
-      isFromFile && value === null
-        ? [`Ignored payloadFile of --workload: ${visibleName(payloadFile)} does not exist.`]
-        : [];
     return {
-      values: { ...Object.fromEntries(values), rate: producerRate === 0 ? 'max' : `${producerRate}/s` },
-      ignored: [...unknownFields('--workload', workload.unknown), ...missing],
+      values: { ...Object.fromEntries(values), rate: producerRate === null ? 'max' : `${producerRate}/s` },
+      ignored: unknownFields('--workload', workload.unknown),
       seconds: testDurationMinutes * 60 || undefined,
       warmUpSeconds: workload.warmupDurationMinutes * 60,
       payloadOf(bytes) {
-        if (randomized !== null) return randomizedPayload(randomized, bytes);
-        return value?.length === bytes ? packed([value], `the one value of ${payloadFile}`) : null;
+        const found = workloadValues(workload, path, bytes);
+        return found && packed(found.values, found.name);
       },
     };
   });

@@ -144,9 +144,37 @@ test("a workload's values are random in part, or those of its payload file", () 
   ]);
   file('payload/300.data', 'x'.repeat(300));
   expect(valuesWith('payloadFile: payload/300.data\n').map(String)).toEqual(['x'.repeat(300)]);
-  expect(read({ workload: file('c.yaml', `${WORKLOAD}payloadFile: gone\nextra: 1\n`) }).ignored.join()).toMatch(
-    /Ignored extra .* gone does not exist/,
-  );
+  expect(read({ workload: file('c.yaml', `${WORKLOAD}extra: 1\n`) }).ignored.join()).toMatch(/Ignored extra/);
+});
+
+test("a workload's payload file is never replaced by generated records", () => {
+  const gone = file('c.yaml', `${WORKLOAD}payloadFile: gone\n`);
+  expect(() => read({ workload: gone })).toThrow('payloadFile gone is not in');
+  expect(read({ workload: gone, payloadFile: file('own.txt', 'a\n') }).workloads).toHaveLength(1);
+  file('300.data', 'x'.repeat(300));
+  const workload = file('d.yaml', `${WORKLOAD}payloadFile: 300.data\n`);
+  expect(() => read({ workload, set: ['record-size=100'] })).toThrow('has 300 bytes, and the record size is 100');
+  expect(read({ workload, trogdor: 'localhost:8889' }).workloads[0]!.risks.join()).toMatch(/cannot send your records/);
+});
+
+test('messageSizeDistribution replaces messageSize with the upper end of each range, by weight', () => {
+  const workload = file('e.yaml', `${WORKLOAD}messageSizeDistribution:\n  "0-256": 3\n  1KB-4KB: 1\n  0-9: 0\n`);
+  const sizes = valuesOf(read({ workload }).workloads[0]!.payload).map(({ length }) => length);
+  expect(sizes.slice(0, 8).sort()).toEqual([256, 256, 256, 256, 256, 256, 4096, 4096]);
+  expect(read({ workload }).topic.recordBytes).toBeCloseTo(1216, -1);
+});
+
+test.each(['0', '10000000'])('producerRate %s searches for the highest load', (rate) => {
+  expect(requestOf({ out: '', workload: file('f.yaml', WORKLOAD.replace('5000', rate)) }).isSearch).toBe(true);
+});
+
+test('--payload-file is sent byte for byte, whatever its encoding', () => {
+  const records = ['636166e9', 'efbbbf61', '00ff80c3', 'b6a9b5a5'].map((hex) => Buffer.from(hex, 'hex'));
+  for (const [separator, payloadDelimiter] of [['\n'], ['\r\n'], ['§', '§']]) {
+    const payloadFile = file('bytes', Buffer.concat(records.flatMap((each) => [each, Buffer.from(separator!)])));
+    expect(valuesOf(read({ payloadFile, payloadDelimiter }).workloads[0]!.payload)).toEqual(records);
+  }
+  expect(() => read({ payloadFile: file('wide', Buffer.from('\ufeffa\nb\n', 'utf16le')) })).toThrow('UTF-16');
 });
 
 test("a driver file's settings apply, but neither its cluster nor its secrets", () => {

@@ -121,9 +121,11 @@ function secondsOf(flag: string, text: string | undefined, min: number): number 
 function payloadSource(flags: RunFlags, workload: WorkloadFile | undefined): Request['payloadOf'] {
   const { payloadFile, payloadDelimiter } = flags;
   const lines = payloadFile === undefined ? null : readPayloadFile(payloadFile, payloadDelimiter, POOL_VALUES_MAX);
+  const first = lines?.length === POOL_VALUES_MAX ? 'the first ' : '';
   const payloads = new Map<number | undefined, Payload>();
   const create = (bytes: number | undefined): Payload => {
-    if (lines !== null) return recordPayload(lines, bytes ?? 'real', `${lines.length} records of ${payloadFile}`);
+    if (lines !== null)
+      return recordPayload(lines, bytes ?? 'real', `${first}${lines.length} records of ${payloadFile}`);
     return workload?.payloadOf(bytes!) ?? recordPayload(orderRecords(), bytes ?? RECORD_BYTES, ORDERS);
   };
   return (bytes) => payloads.get(bytes) ?? payloads.set(bytes, create(bytes)).get(bytes)!;

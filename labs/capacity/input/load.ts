@@ -104,12 +104,13 @@ async function topicsOf(flags: QuestionFlags): Promise<Load> {
   if (flags.workload === undefined) return fromCluster(flags);
   const workload = readWorkload(flags.workload, flags, flags.encoding);
   // The summary may have no room for them, and they must not be missed.
-  const { topics, texts, notes, assumptions, doubts } = workload;
+  const { topics, texts, topicWith, hasPayload, notes, assumptions, doubts } = workload;
   report(flags, ...doubts, ...notes);
   return {
     topics,
     textsOf: (at) => texts[at]!,
-    topicWith: (at, change) => topicOf(topics[at]!.name, { ...texts[at], ...change }, true),
+    topicWith,
+    measured: hasPayload ? ['compressionRatio'] : [],
     notes: [...notes, ...assumptions],
     doubts,
     reported: notes,

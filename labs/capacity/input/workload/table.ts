@@ -1,5 +1,6 @@
 /** Reads a workload that a spreadsheet saved: any delimiter, titles above the header, totals, and decimal commas. */
 
+import type { TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { namesText } from '@mqlab/bench/capacity/words.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
@@ -24,6 +25,8 @@ export interface Rows {
   readonly defaults?: Row['fields'];
   /** What was left out or assumed. */
   readonly notes: readonly Bilingual[];
+  /** Undefined unless the file describes the record values. */
+  readonly compressionRatioOf?: (codec: TopicLoad['compression']) => number | undefined;
 }
 
 interface Line {

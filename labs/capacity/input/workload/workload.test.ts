@@ -223,5 +223,21 @@ test('a workload of the OpenMessaging Benchmark shares its rate among its topics
     isKeyed: true,
   };
   expect(read('omb.yaml', text + groups).topics).toMatchObject([topic, topic]);
-  expect(() => read('max.yaml', text.replace('4000', '0'))).toThrow('has no producerRate to plan for');
+  for (const rate of ['0', '10000000'])
+    expect(() => read('max.yaml', text.replace('4000', rate))).toThrow('has no producerRate to plan for');
+});
+
+test.each([
+  ['1.0', 1],
+  ['0.5', 2],
+])('a payload with a randomBytesRatio of %s compresses %d:1 with every codec', (share, ratio) => {
+  const text = `topics: 1\npartitionsPerTopic: 6\nmessageSize: 1024\nproducersPerTopic: 1\nproducerRate: 9
+useRandomizedPayloads: true\nrandomBytesRatio: ${share}\nrandomizedPayloadPoolSize: 100\n`;
+  const { topicWith } = read('random.yaml', text);
+  for (const compression of ['zstd', 'gzip', 'lz4', 'snappy']) {
+    const found = topicWith(0, { compression }).compressionRatio!;
+    expect(found / ratio, compression).toBeGreaterThan(0.9);
+    expect(found / ratio, compression).toBeLessThan(1);
+  }
+  expect(topicWith(0, { compression: 'zstd', compressionRatio: '4' }).compressionRatio).toBe(4);
 });

@@ -27,6 +27,10 @@ export interface Workload {
   readonly topics: TopicLoad[];
   /** The values of each topic, with those of the flags and of `defaults`. */
   readonly texts: readonly TopicTexts[];
+  /** Returns a topic as it would be with further values. */
+  readonly topicWith: (at: number, change: TopicTexts) => TopicLoad;
+  /** Whether the compression ratio comes from the record values that the file describes. */
+  readonly hasPayload: boolean;
   /** What was left out, and how unclear cells were read. */
   readonly notes: readonly Bilingual[];
   /** The defaults that fill empty cells. */
@@ -43,7 +47,7 @@ function rowsOf(file: string, text: string): Rows {
   if (text.startsWith('PK\x03\x04') || text.includes('\0'))
     throw new UsageError('expected text. Save a spreadsheet as "CSV UTF-8"');
   if (/\.ya?ml$/i.test(file)) return yamlRows(file, text);
-  if (/\.json[c5]?$/i.test(file) || /^\s*([{[]|\/[/*])/.test(text)) return rowsOfDocument(parseJson(text));
+  if (/\.json[c5]?$/i.test(file) || /^\s*([{[]|\/[/*])/.test(text)) return rowsOfDocument(file, parseJson(text));
   const isYaml = !/\.[ct]sv$/i.test(file) && /^(topics:|- +[\w-]+:)/m.test(text);
   const rows = isYaml ? yamlRows(file, text) : tableRows(text);
   if (rows !== null) return rows;
@@ -55,12 +59,12 @@ function rowsOf(file: string, text: string): Rows {
 
 function yamlRows(file: string, text: string): Rows {
   checkValues(`--workload ${file}`, text, 'settings');
-  return rowsOfDocument(parseYaml(text));
+  return rowsOfDocument(file, parseYaml(text));
 }
 
-function rowsOfDocument(document: unknown): Rows {
+function rowsOfDocument(file: string, document: unknown): Rows {
   return isOpenMessaging(document)
-    ? openMessagingRows(openMessagingWorkload(document), TOPICS_MAX)
+    ? openMessagingRows(openMessagingWorkload(document), file, TOPICS_MAX)
     : documentRows(document);
 }
 
@@ -141,7 +145,7 @@ function topicOfRow(
 export function readWorkload(file: string, flags: TopicTexts, encoding?: string): Workload {
   const text = readText('--workload', file, 'table', encoding);
   try {
-    const { rows, defaults: shared = {}, notes } = rowsOf(file, text);
+    const { rows, defaults: shared = {}, notes, compressionRatioOf } = rowsOf(file, text);
     if (rows.length === 0) throw new UsageError('topics: expected at least one topic');
     if (rows.length > TOPICS_MAX) throw new UsageError(`expected at most ${TOPICS_MAX.toLocaleString('en-US')} topics`);
     const defaults = withDefaults(withoutPlaceholders(shared, flags), flags);
@@ -149,7 +153,15 @@ export function readWorkload(file: string, flags: TopicTexts, encoding?: string)
     const given = TOPIC_FIELDS.filter((field) => flags[field] !== undefined);
     const { topics: kept, doubts } = withoutTotals(rows);
     const read = kept.map((row) => topicOfRow(row, defaults, remarks, (texts) => overridesOf(given, flags, texts)));
-    const topics = read.map(({ topic }) => topic);
+    const withRatio = (topic: TopicLoad): TopicLoad =>
+      topic.compression === 'none' || topic.compressionRatio !== undefined || compressionRatioOf === undefined
+        ? topic
+        : { ...topic, compressionRatio: compressionRatioOf(topic.compression) };
+    const topics = read.map(({ topic }) => withRatio(topic));
+    const ratio = topics[0]?.compressionRatio?.toFixed(1);
+    const hasPayload = topics[0]?.compressionRatio !== read[0]?.topic.compressionRatio;
+    const payload = en`The workload's payload compresses ${ratio ?? ''}:1, if no value repeats (--compression-ratio).`
+      .zh`按消息内容不重复计算，这份负载的压缩比为${ratio ?? ''}:1（--compression-ratio）。`;
     const seen = new Set<string>();
     const repeated = topics.find(({ name }) => seen.size === seen.add(name).size);
     const twice =
@@ -162,7 +174,9 @@ export function readWorkload(file: string, flags: TopicTexts, encoding?: string)
     return {
       topics,
       texts: read.map(({ texts }) => texts),
-      notes: [...notes, ...remarks.readings.notes(), ...twice],
+      topicWith: (at, change) => withRatio(topicOf(topics[at]!.name, { ...read[at]!.texts, ...change }, true)),
+      hasPayload,
+      notes: [...notes, ...remarks.readings.notes(), ...twice, ...(hasPayload ? [payload] : [])],
       assumptions: remarks.assumptions.notes(),
       doubts,
     };
