@@ -148,6 +148,9 @@ test('the report leads with the order and its cost, and its numbers can be check
   expect(report).toContain(dollars(Math.round(answer.plan.cost.total!) * 12));
   expect(report).toContain('2 × ⌈75 MB/s at peak × 3 replicas / 100 MB/s⌉ + 1 gives 7 brokers');
   expect(report).toMatch(/disk size per broker \|.*\| derived \|/);
-  expect(report).toContain('the same type and count can cost less there');
+  for (const { question, plan } of [answer, ...answer.alternatives!.filter(({ changes }) => changes.length === 0)])
+    expect(report.split('\n').findLast((line) => line.startsWith(`| ${question.hardware.name} |`))).toContain(
+      dollars(plan.cost.total!),
+    );
   expect(report).not.toMatch(/\d\\\.\d|\\--/);
 });

@@ -160,6 +160,7 @@ export async function answerOf(given: QuestionFlags): Promise<Answer> {
     balance: null,
     sensitivity: null,
     repartitioned: null,
+    space: asked,
     advice: adviceOf(result, today, space, optimized?.alternatives ?? []),
     inputs,
     catalog: chosen.catalog,

@@ -9,7 +9,7 @@ import type { Catalog } from '@mqlab/bench/capacity/model/catalog.ts';
 import type { ConstraintName } from '@mqlab/bench/capacity/model/constraints.ts';
 import type { Exhaustion } from '@mqlab/bench/capacity/model/growth.ts';
 import type { KeptDisks } from '@mqlab/bench/capacity/model/in-place.ts';
-import type { Configuration } from '@mqlab/bench/capacity/model/optimize.ts';
+import type { Configuration, SearchSpace } from '@mqlab/bench/capacity/model/optimize.ts';
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import type { ClusterPlan } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import type { PlanSection } from '@mqlab/bench/capacity/plan.ts';
@@ -92,6 +92,8 @@ export interface Answer {
   readonly violations: readonly Violation[];
   /** Whether the optimizer chose the machines, with or without `--optimize`. */
   readonly isOptimized: boolean;
+  /** What the optimizer could choose from. */
+  readonly space: SearchSpace;
   /** Whether it also chose the size of the disks. */
   readonly isVolumeFitted: boolean;
   /** The values that neither the user nor the optimizer chose. */

@@ -48,6 +48,8 @@ export interface TopicDemand {
   readonly localBytes: number;
   /** Whether the topic is so large a part of the load that every broker must carry an equal share of it. */
   readonly isMajor: boolean;
+  /** Set by `demandOn` if rounding `partitions` up would exceed the brokers' partition limit. */
+  readonly isUnrounded?: boolean;
 }
 
 /**
@@ -83,6 +85,8 @@ const CLEANER_BYTES_PER_BYTE = 4;
 export const PARTITION_DISK_SHARE = 0.1;
 /** The share of the peak traffic or of the stored data from which a topic is major. */
 const MAJOR_SHARE = 0.05;
+/** The most that the busiest broker may lead of a major topic, relative to the average broker. */
+const LEADER_SKEW_MAX = 1.25;
 
 /** Rounds up, but not because of floating-point error. */
 export function roundUp(value: number): number {
@@ -114,9 +118,23 @@ export function evenPartitions({ partitionsByDisks }: TopicDemand, partitions: n
   return Math.max(Math.ceil(partitions / brokers), partitionsByDisks) * brokers;
 }
 
+export function isSkewed({ isMajor, localBytes, partitions }: TopicDemand, brokers: number): boolean {
+  if (!isMajor || localBytes === 0) return false;
+  return partitions < brokers || Math.ceil(partitions / brokers) > (partitions / brokers) * LEADER_SKEW_MAX;
+}
+
+export function leavesDisksIdle(each: TopicDemand, { hardware: { disks = 1 } }: Question, brokers: number): boolean {
+  return disks > 1 && each.isMajor && each.localBytes > 0 && each.partitions * each.topic.replicas < brokers * disks;
+}
+
+/** Whether the count spreads well enough over the brokers and their disks without being rounded up. */
+export function isBalanced(each: TopicDemand, question: Question, brokers: number): boolean {
+  return !isSkewed(each, brokers) && !leavesDisksIdle(each, question, brokers);
+}
+
 /** Every broker leads the same number of partitions of a major topic. Small topics even each other out. */
 export function partitionsOf(each: TopicDemand, brokers: number): number {
-  const isRounded = each.isMajor && each.topic.partitions === undefined;
+  const isRounded = each.isMajor && each.topic.partitions === undefined && !each.isUnrounded;
   return isRounded ? evenPartitions(each, each.partitions, brokers) : each.partitions;
 }
 
@@ -287,7 +305,7 @@ const spreads = new WeakMap<Demand, Map<string, Spread>>();
 export function demandOn(question: Question, given: Demand, brokers: number, survivors: number): Spread {
   const demand = given.spreadFrom ?? given;
   const known = spreads.get(demand) ?? spreads.set(demand, new Map()).get(demand)!;
-  const key = `${brokers} ${survivors}`;
+  const key = `${brokers} ${survivors} ${question.hardware.partitionsMax}`;
   if (known.has(key)) return known.get(key)!;
   const keyed = demand.topics.filter(({ topic }) => topic.isKeyed);
   const scale = cpuScaleOf(question);
@@ -303,17 +321,28 @@ export function demandOn(question: Question, given: Demand, brokers: number, sur
     const cores = sumOfTopics(demand.topics, (each) => limitCoresOf(each, question, isPeak, leaders)) * scale;
     return { ...traffic, requests, followerFetches, cores, usedCores };
   };
+  const replicasOf = (all: readonly TopicDemand[]): number =>
+    sumOfTopics(all, (each) => partitionsOf(each, brokers) * each.topic.replicas);
+  const rounded = replicasOf(demand.topics);
+  // A perfectly even spread is not worth more brokers or larger ones.
+  const topics =
+    rounded <= brokers * question.hardware.partitionsMax
+      ? demand.topics
+      : demand.topics.map((each) =>
+          each.isMajor && isBalanced(each, question, brokers) ? { ...each, isUnrounded: true } : each,
+        );
   let average: Traffic | undefined;
   // The constraints need only the peak, so a search saves half of its time.
   const spread = {
     ...demand,
+    topics,
     get average(): Traffic {
       average ??= onLeaders(demand.average, false, brokers);
       return average;
     },
     peak: onLeaders(demand.peak, true, survivors),
-    expiredBytes: expiredBytesOf(demand.topics, question, brokers),
-    partitionReplicas: sumOfTopics(demand.topics, (each) => partitionsOf(each, brokers) * each.topic.replicas),
+    expiredBytes: expiredBytesOf(topics, question, brokers),
+    partitionReplicas: topics === demand.topics ? rounded : replicasOf(topics),
     spreadFrom: demand,
   };
   known.set(key, spread);

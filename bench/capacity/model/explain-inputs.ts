@@ -22,11 +22,14 @@ export interface Origins {
   readonly constantsLabel: 'measured' | 'recorded';
 }
 
+type Input = (name: string, words: string, value: number, unit: string) => PlanLine;
+
 const GUIDE = "Apache Kafka's operations guide";
 const CONTROLLER_BYTES = 5e9;
 
 export function inputLines({ hardware, zones, outageSeconds, linkEfficiency }: Question, origins: Origins): PlanLine[] {
-  const from = (name: string): string => (origins.isSpecified(name) ? 'specified' : 'default');
+  const input: Input = (name, words, value, unit) =>
+    line(name, words, origins.isSpecified(name) ? given(value, unit, 'specified') : borrowed(value, unit, 'default'));
   const part = (name: keyof typeof hardware, words: string, unit: string): PlanLine => {
     const value = hardware[name] as number;
     if (value === Infinity) return line(name, words, null, undefined, 'managed by the provider');
@@ -36,9 +39,9 @@ export function inputLines({ hardware, zones, outageSeconds, linkEfficiency }: Q
     return line(name, words, isGiven ? given(value, unit, 'specified') : borrowed(value, unit, origins.hardwareSource));
   };
   return [
-    ...givenLines({ ...origins.inputs, cores: null }, from).filter(({ name }) => !origins.unusedInputs.includes(name)),
-    line('zones', 'zones', given(zones, 'count', from('zones'))),
-    line('outageSeconds', 'consumer outage', given(outageSeconds, 's', from('outageSeconds'))),
+    ...givenLines({ ...origins.inputs, cores: null }, input).filter(({ name }) => !origins.unusedInputs.includes(name)),
+    input('zones', 'zones', zones, 'count'),
+    input('outageSeconds', 'consumer outage', outageSeconds, 's'),
     part('cores', 'cores per broker', 'count'),
     part('memoryBytes', 'memory per broker', 'bytes'),
     part('diskBytes', 'disk size per broker', 'bytes'),
@@ -49,9 +52,9 @@ export function inputLines({ hardware, zones, outageSeconds, linkEfficiency }: Q
   ];
 }
 
-function givenLines(inputs: CapacityInputs, from: (name: keyof CapacityInputs) => string): PlanLine[] {
+function givenLines(inputs: CapacityInputs, lineOf: Input): PlanLine[] {
   const input = (name: keyof CapacityInputs & string, words: string, unit: string, factor = 1): PlanLine =>
-    line(name, words, given((inputs[name] as number) * factor, unit, from(name)));
+    lineOf(name, words, (inputs[name] as number) * factor, unit);
   return [
     input('users', 'daily users', 'count'),
     input('messagesPerUser', 'messages per user per day', 'count'),

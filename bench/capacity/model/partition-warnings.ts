@@ -3,9 +3,16 @@
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { andOthers, namesText } from '../words.ts';
-import { busyConsumersOf, PARTITION_DISK_SHARE, roundUp, type TopicDemand } from './demand.ts';
+import {
+  busyConsumersOf,
+  isSkewed,
+  leavesDisksIdle,
+  PARTITION_DISK_SHARE,
+  roundUp,
+  type TopicDemand,
+} from './demand.ts';
 import type { Question, TopicLoad } from './question.ts';
-import { enoughPartitions, isSkewed, leavesDisksIdle } from './repartition.ts';
+import { enoughPartitions } from './repartition.ts';
 import type { ClusterPlan } from './size-cluster.ts';
 import { type TopicConstraintName, topicHolds, topicUsageOf } from './topic-constraints.ts';
 

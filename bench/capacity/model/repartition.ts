@@ -3,7 +3,8 @@
  *
  * Invariant: a topic gets one count that removes all of its problems, and never a lower one, which Kafka cannot apply.
  */
-import { evenPartitions, type TopicDemand } from './demand.ts';
+import { holds } from './constraints.ts';
+import { demandOf, evenPartitions, isBalanced, type TopicDemand } from './demand.ts';
 import type { Question, TopicLoad } from './question.ts';
 import type { ClusterPlan } from './size-cluster.ts';
 import { topicHolds } from './topic-constraints.ts';
@@ -13,24 +14,16 @@ interface Planned {
   readonly plan: ClusterPlan;
 }
 
-/** The most that the busiest broker may lead of a major topic, relative to the average broker. */
-const LEADER_SKEW_MAX = 1.25;
 const ROUNDS_MAX = 8;
 
-export function isSkewed({ isMajor, localBytes, partitions }: TopicDemand, brokers: number): boolean {
-  if (!isMajor || localBytes === 0) return false;
-  return partitions < brokers || Math.ceil(partitions / brokers) > (partitions / brokers) * LEADER_SKEW_MAX;
-}
-
-export function leavesDisksIdle(each: TopicDemand, { hardware: { disks = 1 } }: Question, brokers: number): boolean {
-  return disks > 1 && each.isMajor && each.localBytes > 0 && each.partitions * each.topic.replicas < brokers * disks;
+function fewestPartitions(each: TopicDemand): number {
+  const consumers = each.topic.consumerGroups > 0 ? each.consumers : 1;
+  return Math.max(each.partitions, each.partitionsByWrites, each.partitionsBySize, consumers);
 }
 
 /** Returns a count that satisfies the topic's constraints, and balances these brokers and their disks. */
 export function enoughPartitions(each: TopicDemand, brokers: number): number {
-  const consumers = each.topic.consumerGroups > 0 ? each.consumers : 1;
-  const fewest = Math.max(each.partitions, each.partitionsByWrites, each.partitionsBySize, consumers);
-  return each.isMajor ? evenPartitions(each, fewest, brokers) : fewest;
+  return each.isMajor ? evenPartitions(each, fewestPartitions(each), brokers) : fewestPartitions(each);
 }
 
 /** `retention.bytes` applies to each partition, so it shrinks to keep the size of the topic, in whole MB. */
@@ -42,8 +35,7 @@ function withPartitions(topic: TopicLoad, partitions: number): TopicLoad {
 
 function hasTooFew(each: TopicDemand, question: Question, brokers: number): boolean {
   if (each.topic.partitions === undefined) return false;
-  const isUnbalanced =
-    each.partitions < each.partitionsBySize || isSkewed(each, brokers) || leavesDisksIdle(each, question, brokers);
+  const isUnbalanced = each.partitions < each.partitionsBySize || !isBalanced(each, question, brokers);
   return isUnbalanced || !topicHolds(question, each, brokers);
 }
 
@@ -60,12 +52,19 @@ export function repartition<Result extends Planned>(
   let result: Result | null = null;
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const { question, plan }: Planned = result ?? given;
-    const topics = plan.demand.topics.map(
-      (each): TopicLoad =>
-        hasTooFew(each, question, plan.brokers)
-          ? withPartitions(each.topic, enoughPartitions(each, plan.brokers))
-          : each.topic,
-    );
+    const { brokers } = plan;
+    const topicsWith = (countOf: (each: TopicDemand) => number): TopicLoad[] =>
+      plan.demand.topics.map((each) =>
+        hasTooFew(each, question, brokers) ? withPartitions(each.topic, countOf(each)) : each.topic,
+      );
+    const even = { ...question, topics: topicsWith((each) => enoughPartitions(each, brokers)) };
+    // As in a plan without given counts, rounding up must not cost brokers.
+    const topics = holds('partitions', even, demandOf(even), brokers)
+      ? even.topics
+      : topicsWith((each) => {
+          const partitions = fewestPartitions(each);
+          return isBalanced({ ...each, partitions }, question, brokers) ? partitions : enoughPartitions(each, brokers);
+        });
     if (topics.every(({ partitions }, i) => partitions === question.topics[i]!.partitions)) break;
     result = replan({ ...question, topics });
   }

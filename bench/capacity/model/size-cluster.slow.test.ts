@@ -98,7 +98,9 @@ describe('properties', () => {
       for (const each of demand.topics) {
         const count = partitionsOf(each, brokers);
         expect(each.localBytes / count).toBeLessThanOrEqual(asked.hardware.diskBytes * 0.100001);
-        if (each.localBytes * each.topic.replicas >= demand.retainedBytes * 0.05) expect(count % brokers).toBe(0);
+        if (each.localBytes * each.topic.replicas < demand.retainedBytes * 0.05) continue;
+        // Only the brokers' partition limit prevents rounding up, and only if the spread stays nearly even.
+        expect(Math.ceil(count / brokers) / (count / brokers)).toBeLessThanOrEqual(each.isUnrounded ? 1.25 : 1);
       }
     });
     fc.assert(property, options);

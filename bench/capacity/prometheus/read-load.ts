@@ -55,7 +55,8 @@ interface Source {
 }
 
 const OFFSETS = 'kafka_topic_partition_current_offset';
-const SOURCE_LABELS = ['cluster', 'cluster_name', 'kafka_cluster', 'env', 'environment', 'job', 'namespace'];
+/** These differ within one cluster. Any other label may tell two clusters apart. */
+const WITHIN_CLUSTER = /instance|pod|node|host|replica|container|broker|zone|rack|version|revision|(^|_)(az|ip|uid)$/i;
 /** Recent topics are reported if the load with them exceeds the average by this factor. */
 const GROWTH_REPORTED = 1.1;
 
@@ -172,10 +173,11 @@ async function readRates(
 /** @param growth The load of today's topics, each averaged over its own lifetime, relative to the period's average. */
 function warningsOf({ window, coverage, targets, brokers }: Source, seconds: number, growth: number): Bilingual[] {
   const { scrapedSeconds, targetShare } = coverage;
+  const differing = [...new Set(targets.flatMap(Object.keys))].filter(
+    (name) => !WITHIN_CLUSTER.test(name) && targets.some((labels) => labels[name] !== targets[0]![name]),
+  );
   const selectorOf = (labels: Labels): string =>
-    SOURCE_LABELS.filter((name) => name in labels)
-      .map((name) => `${name}="${labels[name]}"`)
-      .join(',');
+    differing.map((name) => `${name}=${JSON.stringify(labels[name] ?? '')}`).join(',');
   const sources = [...new Set(targets.map(selectorOf))].sort();
   const covered = Math.round((100 * scrapedSeconds) / seconds);
   const [scraped, excess] = [Math.round(targetShare * 100), Math.round(100 * (growth - 1))];
@@ -201,7 +203,7 @@ function warningsOf({ window, coverage, targets, brokers }: Source, seconds: num
 async function findSource(reader: Reader, within: string): Promise<Source> {
   const bytesIn = await findMeter(reader, TOPIC_METRICS, 'BytesIn', PER_TOPIC);
   const main = [...(bytesIn?.matchers ?? [named(OFFSETS)]), PER_TOPIC];
-  const found = await reader.query(`count by (${SOURCE_LABELS.join(', ')}) (${reader.last(...main)})`);
+  const found = await reader.query(`count without (topic, partition) (${reader.last(...main)})`);
   if (found.length === 0)
     throw new UsageError(
       `--prometheus: no metrics of Kafka ${within}. Expected kafka_server_brokertopicmetrics_bytesin_total ` +

@@ -66,10 +66,9 @@ export function planText(
     const value = figure === null ? '–' : plain(formatQuantity(figure.value, figure.unit));
     const says = notes === undefined ? '' : plain(formatFigure(notes));
     const how = figure === null ? (missing ?? '') : (figure.source ?? '');
-    // Inputs need no source. Defaults are marked in their description.
+    // Inputs need no source.
     const shownHow = label === 'given' ? '' : how;
-    const shownWords = label === 'given' && how === 'default' ? `${words} (default)` : words;
-    const wordLines = wrapped(shownWords, wordsWidth);
+    const wordLines = wrapped(words, wordsWidth);
     const howLines = hasHowColumn ? wrapped(shownHow, howWidth) : [];
     for (let i = 0; i < Math.max(1, wordLines.length, howLines.length); i++) {
       const isFirst = i === 0;
@@ -108,8 +107,8 @@ export function planText(
       `${isRecorded ? 'a measurement that ships with mqlab, taken ' : ''}on ${machine.cpu}, ${machine.cores} cores, ${gib} GiB, ${machine.kernel}${addons}, on ${by.at.slice(0, 10)} at ${by.at.slice(11, 16)} UTC, with: ${by.command}`,
     ],
     ['derived', 'calculated from other lines with the formula shown'],
-    ['borrowed', 'not measured; taken from the source shown'],
-    ['given', 'your input, or the default where marked'],
+    ['borrowed', 'not measured; a default, or taken from the source shown'],
+    ['given', 'your input'],
   ];
   for (const [label, text] of from) {
     const [first = '', ...rest] = wrapped(text, width - 4 - LABEL_WIDTH);

@@ -1,10 +1,12 @@
 /** The Markdown report of `mqlab capacity --out`, with its charts. */
 
 import { join } from 'node:path';
+import { bottleneckOf, closestOffer } from '@mqlab/bench/capacity/model/alternatives.ts';
 import { sum } from '@mqlab/bench/capacity/model/demand.ts';
 import { minimumText } from '@mqlab/bench/capacity/model/minimum.ts';
-import { scaled } from '@mqlab/bench/capacity/model/question.ts';
-import { type ClusterPlan, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
+import type { SearchSpace } from '@mqlab/bench/capacity/model/optimize.ts';
+import { type Question, scaled } from '@mqlab/bench/capacity/model/question.ts';
+import { assessCluster, type ClusterPlan, sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { violationsOf } from '@mqlab/bench/capacity/providers/limits.ts';
 import { alternativeFlags } from '@mqlab/bench/capacity/providers/order.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
@@ -40,8 +42,14 @@ export const REPORT_PATHS = [
 const SOURCE = 'calculated by the capacity model';
 const REPLICAS_STAY =
   'Kafka does not move the replicas of a failed broker. The plan reserves no disk space to reassign them to the survivors.';
+const GROWTH = {
+  open: 'Each point is a new plan for that load, with the cheapest hardware that your flags allow.',
+  fixed: "Each point is the number of brokers for that load, with this plan's instance type and disks.",
+} as const;
 /** From a tenth of the load to three times the load. */
 const FACTORS = Array.from({ length: 30 }, (_, i) => (i + 1) / 10);
+/** Each point searches all instance types, which takes long for many topics. */
+const [MANY_TOPICS, FEW_FACTORS] = [200, [0.5, 1, 2, 3]];
 
 function utilizationChart({ plan, question }: Answer): ChartSpec {
   const shown = shownConstraints(plan).filter(({ name }) => name !== 'availability');
@@ -59,11 +67,28 @@ function utilizationChart({ plan, question }: Answer): ChartSpec {
   };
 }
 
+/**
+ * The plan that the command gives for this question, without `--brokers`.
+ *
+ * @param space Null keeps the question's hardware.
+ */
+function replanned(question: Question, space: SearchSpace | null): { question: Question; plan: ClusterPlan } {
+  const offer = space && closestOffer(question, { ...space, brokers: undefined });
+  if (offer === null) return { question, plan: sizeCluster(question, 1) };
+  const { hardware, brokers } = offer.cheapest;
+  const chosen = { ...question, hardware };
+  const bottleneck = bottleneckOf(chosen, offer.space, brokers);
+  return { question: chosen, plan: { ...assessCluster(chosen, brokers, 1), bottleneck } };
+}
+
 /** Returns no charts for a cluster without traffic, and no cost chart for a machine without any price. */
-function growthCharts({ question }: Answer): Record<string, ChartSpec> {
+function growthCharts({ question, isOptimized, space }: Answer): Record<string, ChartSpec> {
   const load = sum(question.topics, (each) => each.bytesPerSecond) / 1e6;
   if (load === 0) return {};
-  const plans = FACTORS.map((factor) => [load * factor, sizeCluster(scaled(question, factor), 1)] as const);
+  const factors = isOptimized && question.topics.length > MANY_TOPICS ? FEW_FACTORS : FACTORS;
+  const plans = factors.map(
+    (factor) => [load * factor, replanned(scaled(question, factor), isOptimized ? space : null).plan] as const,
+  );
   const chart = (title: string, name: string, unit: string, of: (plan: ClusterPlan) => number): ChartSpec => ({
     type: 'line',
     title,
@@ -147,8 +172,8 @@ function balanceBlocks(answer: Answer): string[] {
   ];
 }
 
-/** With different disks, the comparison would mostly be one of disk sizes. A cluster that is not sold has no price. */
-function instanceOptions({ question, catalog }: Answer) {
+/** Volumes are sized as in the plan: to fit, or all alike. A cluster that is not sold has no price. */
+function instanceOptions({ question, catalog, isOptimized, space }: Answer) {
   const { diskBytes, provider } = question.hardware;
   const prices = provider === undefined ? catalog.prices : question.prices;
   const types = [...catalog.instances.values()].filter(
@@ -158,10 +183,15 @@ function instanceOptions({ question, catalog }: Answer) {
     const volume = providerOfHardware(type)?.volume;
     const isFixed = type.hasLocalDisk || !Number.isFinite(type.diskBytes + diskBytes);
     const hardware = isFixed ? type : volume ? withVolume(type, volume, diskBytes) : { ...type, diskBytes };
-    const asked = { ...question, hardware, prices };
-    const plan = sizeCluster(asked, 1);
+    // The plan's own type keeps the values that the user gave.
+    const isOwn = type.name === question.hardware.name;
+    const types = [space.types.find(({ name }) => name === type.name) ?? type];
+    const { question: asked, plan } = replanned(
+      { ...question, hardware: isOwn ? question.hardware : hardware, prices },
+      isOptimized && provider !== undefined ? { ...space, types } : null,
+    );
     const isListed = provider === undefined || violationsOf(asked, plan.brokers).length === 0;
-    return { hardware, ...plan, total: isListed ? plan.cost.total : null };
+    return { hardware: asked.hardware, ...plan, total: isListed ? plan.cost.total : null };
   });
 }
 
@@ -205,17 +235,18 @@ export function capacityReport(answer: Answer, args?: readonly string[]): Map<st
       shownConstraints(plan).map((each) => constraintRow(each).map(inEnglish)),
     ),
     ...balanceBlocks(answer),
-    ...(Object.keys(growth).length === 0 ? [] : ['## Growth', ...Object.keys(growth).map(chart)]),
+    ...(Object.keys(growth).length === 0
+      ? []
+      : ['## Growth', GROWTH[answer.isOptimized ? 'open' : 'fixed'], ...Object.keys(growth).map(chart)]),
     '## Instance types',
     ...(isOwnMachine
       ? ["The provider's types and their prices are for comparison only. They are not the cost of your hardware."]
       : []),
-    ...(Number.isFinite(diskBytes)
-      ? [`Every volume has the size of this plan, ${size(diskBytes)}, and its default throughput.`]
-      : []),
-    ...(Number.isFinite(diskBytes) && answer.alternatives !== null
-      ? ['Under Alternatives, each type has disks sized to fit, so the same type and count can cost less there.']
-      : []),
+    ...(answer.isOptimized && !isOwnMachine
+      ? ['Each row is the cheapest plan with that type, for any number of brokers.']
+      : Number.isFinite(diskBytes)
+        ? [`Every volume has the size of this plan, ${size(diskBytes)}. The other types have its default throughput.`]
+        : []),
     ...(options.some(({ total }) => total === null)
       ? ["A dash replaces the cost if it is unknown, or if the cluster exceeds the provider's limits or quotas."]
       : []),

@@ -61,7 +61,10 @@ test.each(languages)('%s: every line is right, and the brokers and partitions ar
       .match(/\d[\d,]*\d|\d/g)!
       .map(calculate);
     expect(brokers).toBe(Math.ceil(Math.max(...counts[5]!, ...quoted) / 3) * 3);
-    expect(partitions).toBe(Math.ceil(Math.max(...counts[6]!) / brokers!) * brokers!);
+    const needed = Math.max(...counts[6]!);
+    const rounded = Math.ceil(needed / brokers!) * brokers!;
+    const fits = rounded * figures['plan-replicas']!.value <= brokers! * figures['plan-partitionsMax']!.value;
+    expect(partitions).toBe(fits ? rounded : needed);
   });
   fc.assert(property, {
     seed: 1,

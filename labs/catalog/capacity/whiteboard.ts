@@ -251,7 +251,8 @@ class Board {
     const byConsumers = hasConsumers
       ? [this.#atLeast(((perDay.is / DAY_SECONDS) * factor!.is * seconds.is) / target.is)]
       : [];
-    const partitions = this.#largest([byWrites, bySize, ...byConsumers], brokers!, 'partitions');
+    const isRounded = this.#plan('partitions') % brokers!.is === 0;
+    const partitions = this.#largest([byWrites, bySize, ...byConsumers], isRounded ? brokers! : exact(1), 'partitions');
     return [
       `${say('Writes, at an assumed rate per partition: ', '写入，按假定的单分区吞吐：')}${ingress} ÷ (${rate} × ${target}) = ${byWrites}`,
       ...(bySize.is === 1
@@ -263,10 +264,15 @@ class Board {
         (count) =>
           `${say('Consumers, from the peak and their time per message: ', '消费者，按峰值条数和每条的处理时间：')}${perDay} ÷ ${exact(DAY_SECONDS)} × ${factor} × ${seconds}\u00a0s ÷ ${target} = ${count}`,
       ),
-      say(
-        `Rounded up to a multiple of the brokers, the highest count is ${partitions}.`,
-        `取最大值，再向上取整到 broker 数的倍数，得 ${partitions}。`,
-      ),
+      isRounded
+        ? say(
+            `Rounded up to a multiple of the brokers, the highest count is ${partitions}.`,
+            `取最大值，再向上取整到 broker 数的倍数，得 ${partitions}。`,
+          )
+        : say(
+            `A multiple of the brokers would exceed their partition limit, so the count stays at ${partitions}.`,
+            `凑成 broker 数的倍数会超过分区数上限，所以直接取最大值 ${partitions}。`,
+          ),
     ];
   }
 }
