@@ -1,8 +1,15 @@
 /** Applies the drain model to a situation. Everything that `mqlab backlog` prints comes from this result. */
-import { type Advice, adviceFor, type Goal, longerRetention, type Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import {
+  type Advice,
+  adviceFor,
+  consumersToKeepUp,
+  type Goal,
+  longerRetention,
+  type Remedy,
+} from '@mqlab/bench/capacity/drain/advice.ts';
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { type CompactionRisk, compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
-import { type Consumer, secondsOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
+import { type Consumer, secondsOf, slowestOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { isPredictable, loadOf } from '@mqlab/bench/capacity/drain/layouts.ts';
 import { type HotKey, hottestKey, type Outcome, outcomeOf } from '@mqlab/bench/capacity/drain/remedies.ts';
 import { expiredAt, type LongerRetention, type Loss, lossOf } from '@mqlab/bench/capacity/drain/retention.ts';
@@ -27,7 +34,7 @@ export interface Forecast extends Situation {
   readonly repair: Repair | null;
   /** The member that catches up last, without the stalled partitions. Null if none is behind at a known rate. */
   readonly slowest: Consumer | null;
-  /** The fewest consumers that keep up with the producers. Null if their speed is unknown. */
+  /** The fewest consumers that keep up with the producers. Null if none do, or their speed is unknown. */
   readonly consumersNeeded: number | null;
   /** If the status is `unknown`, this assumes that the members without a known rate process nothing. */
   readonly loss: Loss | null;
@@ -81,8 +88,7 @@ export function forecastOf(observed: Situation, wanted: Omit<Goal, 'freeDiskByte
     current,
     range: sampled !== null && isBehind && withheld === null ? rangeOf(situation, behind) : null,
     slowest: behind.length === 0 || status === 'unknown' ? null : slowestOf(behind),
-    consumersNeeded:
-      advice !== null ? Math.max(1, Math.ceil(utilizationOf(backlog.partitions.map(loadOf)) - 1e-9)) : null,
+    consumersNeeded: advice && consumersToKeepUp(backlog, goal),
     loss,
     compaction: compactionRisks(backlog, current.readers, 0, 0),
     retention: longerRetention(backlog, loss, plan),
@@ -115,7 +121,7 @@ function withoutDelays(situation: Situation, withinSeconds: number | null): Situ
   const delayed = new Set(topics.flatMap(([, own]) => own));
   if (![...delayed].some(({ lag }) => lag > 0)) return situation;
   const partitions = backlog.partitions.map((each) =>
-    delayed.has(each) ? { ...each, lag: 0, produceRate: 0, written: [] } : each,
+    delayed.has(each) ? { ...each, lag: 0, produceRate: 0, written: [], logStart: undefined } : each,
   );
   return {
     ...situation,

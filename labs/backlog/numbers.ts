@@ -1,5 +1,6 @@
 /** Describes a backlog from the user's numbers, and notes what they leave open. */
-import type { FrequentKey, Partition, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
+import { consumersToKeepUp, threadsToKeepUp } from '@mqlab/bench/capacity/drain/advice.ts';
+import type { Backlog, FrequentKey, Partition, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
 import { rangeOwner } from '@mqlab/bench/capacity/drain/layouts.ts';
@@ -61,8 +62,6 @@ export function situationOfNumbers(numbers: Numbers): Situation {
     notes.push(produceRate > 0 ? { kind: 'rate-from-age', value: produceRate } : { kind: 'no-producers' });
   const isStopped = consumers === 0 || notes.some(({ kind }) => kind === 'not-consuming');
   if (numbers.keys === null) notes.push({ kind: 'even-keys', value: Number(numbers.lags === undefined) });
-  if (numbers.peakRate !== undefined && consumeRate > 0)
-    notes.push({ kind: 'peak', value: Math.ceil(numbers.peakRate / consumeRate - 1e-9) });
 
   const parts = partitioned(placedKeys(numbers.keys, numbers.lags), numbers.partitions);
   const lags = numbers.lags ?? parts.map(({ share }) => records * share);
@@ -95,7 +94,17 @@ export function situationOfNumbers(numbers: Numbers): Situation {
       ],
     }),
   );
-  return { backlog: { partitions, consumers, assignor: 'range' }, notes, sampled: null };
+  const backlog = { partitions, consumers, assignor: 'range' };
+  if (numbers.peakRate && consumeRate > 0) notes.push(peakNote(backlog, numbers.peakRate / produceRate));
+  return { backlog, notes, sampled: null };
+}
+
+function peakNote(backlog: Backlog, factor: number): Note {
+  const partitions = backlog.partitions.map((each) => ({ ...each, produceRate: each.produceRate * factor }));
+  const atPeak = { ...backlog, partitions, consumers: 0 };
+  const unlimited = { downstreamRate: Infinity, dispatcherRate: Infinity, freeDiskBytes: Infinity };
+  const value = consumersToKeepUp(atPeak, unlimited);
+  return value === null ? { kind: 'peak-threads', value: threadsToKeepUp(atPeak) } : { kind: 'peak', value };
 }
 
 /** A consumer with little lag processes only what arrives, so the others account for the rest of the group's rate. */

@@ -35,6 +35,7 @@ export type NoteKind =
   | 'age-unknown'
   | 'default-bytes'
   | 'peak'
+  | 'peak-threads'
   | 'no-downstream-limit'
   | 'no-read'
   | 'not-sampled'

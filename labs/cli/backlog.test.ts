@@ -7,11 +7,12 @@ import { answerOf, backlog } from './test/backlog.ts';
 const INCIDENT = '--records 14.5M --messages-per-second 110 --consumer-ms-per-record 180 --partitions 3';
 const SMALL = '--records 9M --messages-per-second 1000 --consumer-ms-per-record 4 --partitions 10 --consumers 5';
 
-test('three consumers at 180 ms never catch up with 110 records per second, and 20 are needed to keep up', async () => {
+test('three consumers at 180 ms never catch up with 110 records per second, and keeping up takes 20 threads', async () => {
   expect(await answerOf(INCIDENT)).toMatchObject({
     status: 'never',
     drainSeconds: null,
-    consumersToKeepUp: 20,
+    consumersToKeepUp: null,
+    threadsToKeepUp: 20,
     recommended: 'queues',
   });
 });
@@ -78,7 +79,7 @@ test('the retention is raised before the consumers stop, if records would expire
 test('neither a skip nor the switch back after a fan-out hides that the group cannot keep up', async () => {
   const { remedies, steps, notes } = await answerOf(`${INCIDENT} --remedy fan-out --peak 450`);
   expect(remedies.at(-1)).toMatchObject({ name: 'skip', drainSeconds: null, loss: { records: null } });
-  expect(JSON.stringify([steps, notes])).toMatch(/fall behind again.*at peak takes 81/);
+  expect(JSON.stringify([steps, notes])).toMatch(/fall behind again.*at peak. That takes at least 82 threads/);
 });
 
 test.each([
@@ -90,7 +91,7 @@ test.each([
   const { producedPerSecond, notes } = await answerOf(
     `--records 1M --partitions 3 --consumer-ms-per-record 1s ${load}`,
   );
-  expect([producedPerSecond, JSON.stringify(notes)]).toEqual([110, expect.stringContaining('at peak takes 330 ')]);
+  expect([producedPerSecond, JSON.stringify(notes)]).toEqual([110, expect.stringContaining('at least 331 threads')]);
 });
 
 test('a chosen size that is too small does not change the recommended remedy', async () => {

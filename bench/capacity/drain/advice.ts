@@ -86,6 +86,21 @@ export function adviceFor(backlog: Backlog, current: Outcome, goal: Goal): Advic
   };
 }
 
+/** The fewest threads that catch up, if the load can be divided evenly among them. */
+export const threadsToKeepUp = ({ partitions }: Backlog): number =>
+  Math.floor(utilizationOf(partitions.map(loadOf)) + 1e-9) + 1;
+
+/** The fewest consumers that catch up, each with whole partitions. Null if no number does. */
+export function consumersToKeepUp(backlog: Backlog, limits: Limits): number | null {
+  const keepsUp = (size: number): boolean => outcomeOf(backlog, 'consumers', size, limits).seconds < Infinity;
+  const { consumers } = backlog;
+  const [even, most] = [threadsToKeepUp(backlog), Math.max(consumers, consumersMax(backlog))];
+  const isEnough = consumers > 0 && keepsUp(consumers);
+  const [from, to] = isEnough ? [Math.min(even, consumers), consumers] : [Math.max(even, consumers + 1), most];
+  const sizes = Array.from({ length: Math.max(0, to - from + 1) }, (_, at) => from + at);
+  return smallestOf(backlog, sizes, keepsUp) ?? null;
+}
+
 const isWithin = ({ seconds }: Outcome, limit: number): boolean => seconds <= limit * (1 + 1e-9);
 
 /** The smallest size that meets the target, if possible without a loss. */
@@ -103,8 +118,7 @@ function sized(backlog: Backlog, name: ScalingRemedy, targetSeconds: number, goa
     }
     return tried.get(size)!;
   };
-  const smallest = (passes: (size: number) => boolean): number | undefined =>
-    backlog.partitions.length > SCANNED_PARTITIONS_MAX ? bisect(sizes, passes) : sizes.find(passes);
+  const smallest = (passes: (size: number) => boolean): number | undefined => smallestOf(backlog, sizes, passes);
   const enough = smallest((size) => trial(size).meets);
   if (enough !== undefined) return at(enough);
   const measure = [...tried.values()].some(({ seconds }) => seconds < Infinity) ? 'seconds' : 'utilization';
@@ -119,7 +133,8 @@ interface Trial {
   readonly utilization: number;
 }
 
-function bisect(sizes: readonly number[], passes: (size: number) => boolean): number | undefined {
+function smallestOf(backlog: Backlog, sizes: readonly number[], passes: (size: number) => boolean): number | undefined {
+  if (backlog.partitions.length <= SCANNED_PARTITIONS_MAX) return sizes.find(passes);
   let [low, high] = [0, sizes.length];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -67,6 +67,10 @@ export interface Partition {
   readonly cycle?: Cycle;
   /** The rate of a consumer while it processes this partition. */
   readonly consumeRate: number;
+  /** How fast its committed offset was seen to advance. This shows how a member divides its time. */
+  readonly commitRate?: number;
+  /** If the log start offset was seen to advance: its rate, and how far it is behind the committed offset. */
+  readonly logStart?: { readonly rate: number; readonly gap: number };
   /** All other keys spread evenly. */
   readonly keys: readonly FrequentKey[];
   /** The share of the records without a key. Missing if no record was seen. */

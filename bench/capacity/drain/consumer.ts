@@ -17,6 +17,8 @@ export interface Load {
   readonly cycle?: Cycle;
   /** Zero if the partition is not read. */
   readonly consumeRate: number;
+  /** Its share of the consumer's fetches, relative to the other partitions. Default: 1. */
+  readonly weight?: number;
 }
 
 export type Consumer = readonly Load[];
@@ -72,16 +74,17 @@ export function peakRateOf(consumer: Consumer): number {
 }
 
 /**
- * The records that the consumer has processed, after this time, from each partition that still has lag. It fetches
- * equally from those. Once all have caught up, the result covers the longest partition.
+ * The records that the consumer has processed, after this time, from a partition of weight 1 that still has lag. Once
+ * all have caught up, the result covers the longest partition.
  */
 export function progressAt(consumer: Consumer, seconds: number): number {
   for (let progress = 0, left = seconds, behind = consumer; ; ) {
-    progress = Math.max(progress, left / sum(behind, ({ consumeRate }) => 1 / consumeRate));
+    progress = Math.max(progress, left / sum(behind, ({ weight = 1, consumeRate }) => weight / consumeRate));
     const rest = behind.filter((load) => {
       const records = recordsUntil(load, seconds);
-      if (records <= progress) left -= records && records / load.consumeRate;
-      return records > progress;
+      const isDone = records <= progress * (load.weight ?? 1);
+      if (isDone) left -= records && records / load.consumeRate;
+      return !isDone;
     });
     if (rest.length === 0 || rest.length === behind.length) return progress;
     behind = rest;
@@ -91,7 +94,7 @@ export function progressAt(consumer: Consumer, seconds: number): number {
 export function lagAt(consumers: readonly Consumer[], seconds: number): number {
   return sum(consumers, (consumer) => {
     const progress = progressAt(consumer, seconds);
-    return sum(consumer, (load) => Math.max(0, recordsUntil(load, seconds) - progress));
+    return sum(consumer, (load) => Math.max(0, recordsUntil(load, seconds) - progress * (load.weight ?? 1)));
   });
 }
 

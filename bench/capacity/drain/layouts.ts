@@ -9,9 +9,18 @@ export function loadOf(partition: Partition): Load {
   return { partition, lag, produceRate, cycle, consumeRate };
 }
 
+/** A partition that did not move is assumed to wait for its turn, and then to get an average share. */
+function weightedLoads(own: readonly Partition[]): Load[] {
+  const rates = own.flatMap(({ commitRate = 0 }) => (commitRate > 0 ? commitRate : []));
+  const mean = sum(rates, (rate) => rate) / rates.length;
+  return own.map((each) =>
+    each.commitRate! > 0 ? { ...loadOf(each), weight: each.commitRate! / mean } : loadOf(each),
+  );
+}
+
 export function currentLayout({ partitions }: Backlog): Consumer[] {
   return [...Map.groupBy(partitions, ({ member }) => member)].map(([member, own]) =>
-    own.map((each) => (member === null ? { ...loadOf(each), consumeRate: 0 } : loadOf(each))),
+    member === null ? own.map((each) => ({ ...loadOf(each), consumeRate: 0 })) : weightedLoads(own),
   );
 }
 
@@ -113,6 +122,12 @@ export function skipLayout(consumers: readonly Consumer[]): Consumer[] {
     ...consumers.map((each) => each.map((load) => ({ ...load, produceRate: 0 }))),
     ...consumers
       .filter((each) => produceRateOf(each) > 0)
-      .map((each) => each.map((load) => ({ ...load, partition: { ...load.partition!, lag: 0, written: [] }, lag: 0 }))),
+      .map((each) =>
+        each.map((load) => ({
+          ...load,
+          partition: { ...load.partition!, lag: 0, written: [], logStart: undefined },
+          lag: 0,
+        })),
+      ),
   ];
 }

@@ -59,10 +59,26 @@ function expiredBySize(partition: Partition, seconds: number): number {
   return topic.recordBytes === null ? 0 : recordsUntil(partition, seconds) - topic.retention.bytes / topic.recordBytes;
 }
 
+/** When the log start offset, at the rate that was seen, reaches today's log end offset. */
+const secondsToLogEnd = ({ lag, logStart }: Partition): number =>
+  logStart === undefined ? Infinity : (logStart.gap + lag) / logStart.rate;
+
+/** Older traffic can have had another rate than today's, and the limit may not be the assumed one. */
+function expiredAsSeen(partition: Partition, seconds: number): number {
+  const { logStart } = partition;
+  if (logStart === undefined) return 0;
+  const later = seconds - secondsToLogEnd(partition);
+  return later > 0 ? recordsUntil(partition, later) : logStart.rate * seconds - logStart.gap;
+}
+
 /** How far the log start offset can be ahead of today's position. */
 export function expiredAt(load: Load, seconds: number): number {
   const { partition } = load;
-  const expired = Math.max(expiredByTime(partition!, seconds), expiredBySize(partition!, seconds));
+  const expired = Math.max(
+    expiredByTime(partition!, seconds),
+    expiredBySize(partition!, seconds),
+    expiredAsSeen(partition!, seconds),
+  );
   return Math.min(expired, recordsUntil(load, seconds));
 }
 
@@ -71,13 +87,15 @@ function lossIn(load: Load, progress: readonly Point[]): Omit<Loss, 'topics'> | 
   const partition = load.partition!;
   const end = progress.at(-1)![0];
   const { retention, recordBytes } = partition.topic;
-  const leadAt = (seconds: number): number => expiredAt(load, seconds) - valueAt(progress, seconds);
+  const processedAt = (seconds: number): number => valueAt(progress, seconds) * (load.weight ?? 1);
+  const leadAt = (seconds: number): number => expiredAt(load, seconds) - processedAt(seconds);
   // The lead is largest where one of the curves bends.
   const times = [
     ...progress.map(([seconds]) => seconds),
     ...partition.written.map(([seconds]) => seconds + retention.seconds),
     ...bendsOf(partition.cycle).flatMap((seconds) => [seconds, seconds + retention.seconds]),
     retention.seconds,
+    secondsToLogEnd(partition),
     retention.bytes / (recordBytes ?? 0) / partition.produceRate,
   ]
     .filter((seconds) => seconds >= 0 && seconds <= end)
@@ -96,7 +114,7 @@ function lossIn(load: Load, progress: readonly Point[]): Omit<Loss, 'topics'> | 
     partition,
     cause: expiredBySize(partition, seconds) > expiredByTime(partition, seconds) ? 'retention.bytes' : 'retention.ms',
     records: isEndless ? Infinity : largest(times, leadAt),
-    recordsIfLatest: recordsUntil(load, seconds) - valueAt(progress, seconds),
+    recordsIfLatest: recordsUntil(load, seconds) - processedAt(seconds),
   };
 }
 
@@ -108,7 +126,9 @@ export interface LongerRetention extends Retention {
 
 /** The age of the oldest unread record after this time, rounded up to hours. */
 export function ageAfter(partitions: readonly Partition[], seconds: number): number {
-  return Math.ceil((largest(partitions, ({ written }) => -(written[0]?.[0] ?? 0)) + seconds) / 3600) * 3600;
+  const ageOf = ({ written, lag, logStart }: Partition): number =>
+    Math.max(-(written[0]?.[0] ?? 0), logStart === undefined ? 0 : lag / logStart.rate);
+  return Math.ceil((largest(partitions, ageOf) + seconds) / 3600) * 3600;
 }
 
 /** The limits with which a topic deletes no unread record for this time. They are never below the current ones. */

@@ -17,6 +17,7 @@ export const WARNINGS = [
   'parked',
   'all-arrivals-wait',
   'hot-partition',
+  'last-incomplete',
 ] as const;
 
 export type HistoryNoteKind =
@@ -30,6 +31,8 @@ export type HistoryNoteKind =
   | 'given-traffic'
   | 'measured-rate'
   | 'retention-seen'
+  | 'log-start-moves'
+  | 'interpolated'
   | 'age-before-readings'
   | 'delay-topic';
 

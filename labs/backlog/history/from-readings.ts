@@ -18,7 +18,7 @@ import {
   type Stall,
 } from '../situation.ts';
 import { errorOf } from './arrivals.ts';
-import { deletedOffsetsOf, retentionSeen } from './coverage.ts';
+import { deletedOffsetsOf, logStartOf, retentionSeen, withoutIncompleteEnd } from './coverage.ts';
 import { eventsOfLags, eventsOfOffsets, RECENT_READINGS } from './events.ts';
 import { negligibleLag } from './lag-only.ts';
 import { type Additions, type Layout, layoutOf } from './layout.ts';
@@ -44,6 +44,7 @@ function membersOf(times: Float64Array, { tracks, hasOffsets }: Layout): Map<str
 
 /** The partitions of one topic, still without a consume rate. */
 function partitionsOf(
+  times: Float64Array,
   own: readonly Track[],
   traffic: Traffic | undefined,
   given: Additions,
@@ -62,6 +63,7 @@ function partitionsOf(
     produceRate: traffic?.partitions[at]?.produceRate ?? 0,
     cycle: traffic?.arrivals.cycle,
     consumeRate: 0,
+    logStart: logStartOf(times, own[at]!, traffic?.partitions[at]?.produceRate ?? 0),
     keys: parts[at]!.keys,
     written: (traffic?.partitions[at]?.written ?? []).map(([time, n]) => [Math.max(time, -topic.retention.seconds), n]),
   }));
@@ -109,8 +111,20 @@ function measure(times: Float64Array, layout: Layout): Measured {
   return { ...layout, members, behind, traffic };
 }
 
+/** Over the readings that cover the last `seconds`. */
+function commitRateOf(times: Float64Array, track: Track, seconds: number): number {
+  const last = times.length - 1;
+  const since = Math.max(
+    0,
+    times.findLastIndex((time, at) => at < last && times[last]! - time >= seconds),
+  );
+  const records = committedAt(track, last) - committedAt(track, since);
+  return records < 1 ? 0 : records / (times[last]! - times[since]!);
+}
+
 /** A member that keeps up has no lag, and is at least as fast as its traffic. A stalled partition has no member. */
 function withSpeeds(
+  times: Float64Array,
   partitions: readonly Partition[],
   measured: Measured,
   given: Additions,
@@ -126,12 +140,14 @@ function withSpeeds(
     notes.push({ kind: 'measured-rate', value: typicalRate });
   if (traffic.size === 0 && given.produceRate === null) notes.push({ kind: 'no-producers' });
   return partitions.map((each, at) => {
-    const [{ rate, keepsUp, isLevel, still }, load] = [members.get(each.member)!, loads.get(each.member)!];
+    const [{ rate, seconds, keepsUp, isLevel, still }, load] = [members.get(each.member)!, loads.get(each.member)!];
     if (still.get(tracks[at]!)?.cause) return { ...each, member: null };
-    if (keepsUp) return { ...each, lag: 0, written: [], consumeRate: Math.max(rate, givenRate || typicalRate, load) };
+    const caughtUp = { ...each, lag: 0, written: [], logStart: undefined };
+    if (keepsUp) return { ...caughtUp, consumeRate: Math.max(rate, givenRate || typicalRate, load) };
     // A given speed must not hide that the readings show no progress.
     const otherwise = traffic.size === 0 || each.member === null ? givenRate : 0;
-    return { ...each, consumeRate: (isLevel && load) || rate || otherwise };
+    const commitRate = rate && commitRateOf(times, tracks[at]!, seconds);
+    return { ...each, commitRate, consumeRate: (isLevel && load) || rate || otherwise };
   });
 }
 
@@ -188,7 +204,8 @@ function stallsOf({ members, behind, hasMembers }: Measured, notes: Note[]): Sta
   );
 }
 
-export function situationOfReadings(readings: Readings, given: Additions): Situation {
+export function situationOfReadings(all: Readings, given: Additions): Situation {
+  const [readings, endNotes] = withoutIncompleteEnd(all);
   const { times, system, group, endedAtMs, remarks, series } = readings;
   const topic = readings.topic ?? (series.every((each) => each.topic === series[0]!.topic) ? series[0]!.topic : null);
   const measured = measure(times, layoutOf(readings, given));
@@ -199,26 +216,36 @@ export function situationOfReadings(readings: Readings, given: Additions): Situa
   if (system === 'rocketmq') assumed.push({ kind: 'rocketmq' });
   const retentionOf = (topic: string): number | null => {
     if (given.retentionSeconds !== null) return given.retentionSeconds;
-    const seen = retentionSeen(readings, topic);
+    const seen = retentionSeen(readings, topic, given.produceRate);
     if (seen >= RETENTION_SECONDS_DEFAULT) return system === 'rocketmq' ? ROCKETMQ_RETENTION_SECONDS : null;
     assumed.push({ kind: 'retention-seen', names: [topic], value: seen });
     return seen;
   };
   const read = [...Map.groupBy(tracks, ({ topic }) => topic)].flatMap(([name, own]) =>
-    partitionsOf(own, traffic.get(name), { ...given, retentionSeconds: retentionOf(name) }, assumed),
+    partitionsOf(times, own, traffic.get(name), { ...given, retentionSeconds: retentionOf(name) }, assumed),
   );
   if (!isSingle && read.some(({ written }) => (written[0]?.[0] ?? 0) <= -seconds))
     assumed.push({ kind: 'age-before-readings' });
   const isReplaced = given.produceRate !== null && (shown.hasOffsets || isSingle);
   if (isSingle) assumed.push({ kind: given.produceRate ? 'age-before-readings' : 'age-unknown' });
   if (isReplaced && !isSingle) assumed.push({ kind: 'given-traffic', value: produceRateOf(read) });
+  const deleting = read.filter(({ logStart }) => logStart !== undefined);
+  if (given.retentionSeconds !== null || !assumed.some(({ kind }) => kind === 'retention-seen'))
+    assumed.push(
+      ...noteOn(
+        'log-start-moves',
+        deleting.map(({ topic }) => topic.name),
+      ),
+    );
   const partitions = withSpeeds(
+    times,
     isReplaced ? withProduceRate(read, given.produceRate!) : read,
     measured,
     given,
     assumed,
   );
   const notes = [
+    ...endNotes,
     ...layoutNotes,
     ...eventsOf(times, measured),
     ...(shown.hasRates && shown.hasPartitions ? assumed : []),

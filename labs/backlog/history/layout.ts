@@ -22,19 +22,19 @@ export interface Layout extends Pick<Saved, 'hasOffsets' | 'hasRates' | 'hasPart
   readonly notes: readonly Note[];
 }
 
-/** A series that is missing in this many of the last readings no longer exists. */
-const GONE_READINGS = 5;
-
 function seriesOf({ times, system, series: all }: Readings, { partitions }: Additions, notes: Note[]): Series[] {
   const cut = notes.find(({ kind }) => kind === 'cut-off')?.names ?? [];
   const isPresent = (each: Series): boolean =>
     (each.member !== undefined || !cut.includes(seriesName(each))) &&
-    each.lags.subarray(-GONE_READINGS).some(Number.isFinite) &&
+    Number.isFinite(each.lags.at(-1)) &&
     each.lags.filter(Number.isFinite).length >= Math.min(2, times.length);
   const series = all.filter(isPresent);
   if (series.length === 0)
     throw new UsageError('The readings show no lag of any partition. A group has none before it commits an offset');
   notes.push(...noteOn('no-lag', all.filter((each) => !isPresent(each) && !isIdle(each)).map(seriesName)));
+  const hasGap = ({ lags, ends }: Series): boolean =>
+    lags.includes(Number.NaN) || Boolean(ends?.some(Number.isFinite) && ends.includes(Number.NaN));
+  notes.push(...noteOn('interpolated', series.filter((each) => hasGap(each) && !isIdle(each)).map(seriesName)));
   if (partitions !== null && system === 'rabbitmq')
     throw new UsageError('--partitions cannot be used with the queues of RabbitMQ');
   if (partitions !== null && series.length === 1 && series[0]!.partition === null) {

@@ -15,6 +15,8 @@ export interface Track {
   readonly isDelivered?: boolean;
   readonly lags: Float64Array;
   readonly ends: Float64Array;
+  /** As in the source, with its missing values. */
+  readonly starts?: Float64Array;
 }
 
 /** A track whose source may lack the offsets. */
@@ -31,7 +33,7 @@ export function seriesName({ label, topic, partition }: Series): string {
   return label ?? (topic ?? 'TOPIC') + (partition === null ? '' : `-${partition}`);
 }
 
-/** Interpolates the missing values. Before the first value and after the last, it continues their mean rate. */
+/** Interpolates the missing values, and continues their mean rate at both ends. A note names every such series. */
 function filled(times: Float64Array, values: Float64Array): Float64Array {
   if (!values.includes(Number.NaN)) return values;
   const known = [...values.keys()].filter((at) => !Number.isNaN(values[at]));
@@ -62,6 +64,7 @@ export function draftsOf(times: Float64Array, series: readonly Series[], consume
           isReassigned: each.isReassigned,
           isDelivered: each.isDelivered,
           member: consumers === null ? (each.member ?? null) : consumers === 0 ? null : assumed,
+          starts: each.starts,
           lags: filled(times, each.lags),
           ends: each.ends?.some(Number.isFinite) ? filled(times, each.ends) : null,
         };
@@ -71,11 +74,14 @@ export function draftsOf(times: Float64Array, series: readonly Series[], consume
 
 /** Divides the sum of a topic evenly. */
 export function divided(total: Series, partitions: number): Series[] {
-  const [lags, ends] = [total.lags, total.ends].map((column) => column?.map((each) => each / partitions) ?? null);
+  const [lags, ends, starts] = [total.lags, total.ends, total.starts].map((all) =>
+    all?.map((each) => each / partitions),
+  );
   return Array.from({ length: partitions }, (_, partition) => ({
     topic: total.topic,
     partition,
     lags: lags!,
     ends: ends ?? null,
+    starts,
   }));
 }

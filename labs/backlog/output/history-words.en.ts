@@ -39,7 +39,11 @@ const notes: Readonly<Record<HistoryNoteKind, (names: string, value: number) => 
   rocketmq: () =>
     "The names are Kafka's. In RocketMQ, a partition is a queue, and n in-memory queues mean n times the consumer's threads. The retention is fileReservedTime, assumed to be 48 h without --retention.",
   'retention-seen': (topics, seconds) =>
-    `The log start offset of ${topics} moves, so assumed a retention of ${time(seconds)} (--retention). The cause can also be retention.bytes.`,
+    `The log start offset of ${topics} shows deletions, so assumed a retention of ${time(seconds)} (--retention). The cause can also be retention.bytes.`,
+  'log-start-moves': (topics) =>
+    `The log start offset of ${topics} moves, and is assumed to continue at that rate. Check retention.ms and retention.bytes.`,
+  'last-incomplete': (series) => `The last reading has no value for ${series}, so the forecast uses the one before it.`,
+  interpolated: (series) => `Some readings have no value for ${series}. Estimated those from the other readings.`,
   'age-before-readings': () => 'For the age of older records, assumed the same produce rate before the first reading.',
   'delay-topic': (topics) => `That leaves out ${topics}, whose lag has a constant age, as on a delay topic.`,
 };

@@ -32,7 +32,11 @@ export const historyZh: typeof historyEn = {
     rocketmq: () =>
       '这里用的是 Kafka 的术语：分区对应 RocketMQ 的队列，n 个内存队列相当于把消费线程数加到 n 倍。保留时间即 fileReservedTime，没有给出 --retention 时按 48 小时计算。',
     'retention-seen': (topics, seconds) =>
-      `${topics} 的日志起始 offset 在前移，据此假设保留时间为 ${time(seconds)}（--retention），原因也可能是 retention.bytes。`,
+      `从日志起始 offset 看，${topics} 已在删除旧消息，据此假设保留时间为 ${time(seconds)}（--retention），原因也可能是 retention.bytes。`,
+    'log-start-moves': (topics) =>
+      `${topics} 的日志起始 offset 在前移，假设之后速度不变。请核对 retention.ms 和 retention.bytes。`,
+    'last-incomplete': (series) => `最后一次读数缺少 ${series} 的数据，预测以前一次读数为准。`,
+    interpolated: (series) => `部分读数缺少 ${series} 的数据，已根据其余读数估算。`,
     'age-before-readings': () => '推算消息等了多久时，假设第一次读数之前的生产速率也一样。',
     'delay-topic': (topics) => `${topics} 的消费延迟固定不变，像是延迟队列，未计入。`,
   },

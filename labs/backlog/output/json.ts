@@ -1,6 +1,6 @@
 /** The `--json` output. Its fields are public. A time or a count without an end is null. */
 
-import type { Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import { type Remedy, threadsToKeepUp } from '@mqlab/bench/capacity/drain/advice.ts';
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
@@ -101,6 +101,7 @@ export function answerJson(view: View, rehearsal: Rehearsal | null): object {
         ? null
         : backlog.consumers,
     consumersToKeepUp: forecast.consumersNeeded,
+    threadsToKeepUp: advice && threadsToKeepUp(backlog),
     slowest: slowest && {
       member: memberOf(slowest),
       partitions: slowest.map(({ partition }) => nameOf(partition!)),

@@ -1,4 +1,5 @@
 /** The state of the group and the assumptions, as the terminal and the report show them. */
+import { threadsToKeepUp } from '@mqlab/bench/capacity/drain/advice.ts';
 import { lagOf, peakRateOf, produceRateOf, secondsOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { type Forecast, isComplete, memberOf } from '../forecast.ts';
@@ -26,6 +27,7 @@ export function stateFacts(forecast: Forecast, words: Words): Fact[] {
     ratesText(forecast, words),
     saved && saved.leftOut.lag > 0 && words.omitted.total(records + saved.leftOut.lag),
     (consumersNeeded ?? 0) > Math.max(1, current.consumers.length) && words.needed(consumersNeeded!),
+    advice !== null && consumersNeeded === null && words.noneKeepUp(threadsToKeepUp(backlog)),
   );
   const facts: Fact[] = [[labels.lag, lag], ...historyFacts(forecast, words)];
   for (const [cause, stalls] of Map.groupBy(sampled?.stalls ?? [], (stall) => stall.cause)) {

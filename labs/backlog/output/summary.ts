@@ -1,5 +1,5 @@
 /** Chooses the sentences about the remedies and the rehearsal. The terminal and the report lay them out. */
-import type { Advice, Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
+import { type Advice, type Remedy, threadsToKeepUp } from '@mqlab/bench/capacity/drain/advice.ts';
 import { compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { type Consumer, lagOf, produceRateOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { consumeRateFor } from '@mqlab/bench/capacity/drain/drain.ts';
@@ -119,9 +119,8 @@ export function adviceFacts(forecast: Forecast, words: Words): Fact[] {
 
 /** A warning if the original consumers cannot keep up after a fan-out. */
 export function relapseText({ status, consumersNeeded, backlog }: Forecast, words: Words): string | false {
-  return (
-    (status === 'never' || consumersNeeded! > backlog.partitions.length) && words.fallsBehindAgain(consumersNeeded!)
-  );
+  const fallsBehind = status === 'never' || consumersNeeded === null;
+  return fallsBehind && words.fallsBehindAgain(consumersNeeded ?? threadsToKeepUp(backlog));
 }
 
 export function rehearsalFact({ plan }: Forecast, rehearsal: Rehearsal | null, words: Words): Fact {

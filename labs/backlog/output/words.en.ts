@@ -25,8 +25,9 @@ const notes: Readonly<Record<NoteKind, (names: string, value: number) => string>
     `The lag equals ${time(age)} of traffic, which exceeds the retention. Assumed that the oldest record expires now (--lag).`,
   'age-unknown': () => 'Assumed that all records were just written (--lag).',
   'default-bytes': () => 'Assumed 1,024 bytes per record (--bytes).',
-  peak: (_, consumers) =>
-    `Times use the average rate. Keeping up at peak takes ${counted(consumers, 'consumer')} or threads.`,
+  peak: (_, consumers) => `Times use the average rate. Keeping up at peak takes ${counted(consumers, 'consumer')}.`,
+  'peak-threads': (_, threads) =>
+    `Times use the average rate. More consumers alone cannot keep up at peak. That takes at least ${counted(threads, 'thread')} with an even load.`,
   'no-downstream-limit': () => 'Assumed that your database or API accepts these calls/s (--downstream-limit).',
   'no-read': (topics, lacksKeys) =>
     `No READ permission on ${topics}. Assumed ${lacksKeys ? 'even keys (--input), and ' : ''}that each offset is a record, except a lag of 1.`,
@@ -127,7 +128,9 @@ export const en = {
     `Produced: ${about(produced)}/s.${consumed === null ? '' : ` Consumed: ${about(consumed)}/s.`}`,
   idle: (consumers: number) => `Idle for lack of a partition: ${counted(consumers, 'consumer')}.`,
   uneven: 'The partitions do not divide evenly, and members with fewer cannot help it.',
-  needed: (consumers: number) => `Keeping up alone takes ${counted(consumers, 'consumer')} or threads.`,
+  needed: (consumers: number) => `Keeping up alone takes ${counted(consumers, 'consumer')}.`,
+  noneKeepUp: (threads: number) =>
+    `More consumers alone cannot keep up. That takes at least ${counted(threads, 'thread')} with an even load.`,
   slowest: (member: string, partitions: string, lag: number, consumed: number, produced: number) =>
     `${member} (${partitions}) has ${counted(lag, 'record')} left. It processes ${about(consumed)}/s, while ${about(produced)}/s arrive.`,
   partition: (index: number) => `partition ${index}`,

@@ -30,7 +30,9 @@ export const zh: Words = {
     'age-at-retention': (_, age) => `积压相当于 ${time(age)}的流量，超过了保留时间。假设最早的消息马上过期（--lag）。`,
     'age-unknown': () => '假设所有消息都是刚写入的（--lag）。',
     'default-bytes': () => '假设每条消息 1,024 字节（--bytes）。',
-    peak: (_, consumers) => `耗时按平均速率计算。要跟上峰值，需要 ${count(consumers)} 个消费者或线程。`,
+    peak: (_, consumers) => `耗时按平均速率计算。要跟上峰值，需要 ${count(consumers)} 个消费者。`,
+    'peak-threads': (_, threads) =>
+      `耗时按平均速率计算。光加消费者跟不上峰值，至少要 ${count(threads)} 个线程，且负载均匀。`,
     'no-downstream-limit': () => '假设数据库或下游接口扛得住表里的 QPS（--downstream-limit）。',
     'no-read': (topics, lacksKeys) =>
       `没有 ${topics} 的 READ 权限。假设${lacksKeys ? ' key 分布均匀（--input），' : ''}每个 offset 都是一条消息（lag 为 1 的除外）。`,
@@ -115,7 +117,8 @@ export const zh: Words = {
     `每秒生产 ${about(produced)} 条${consumed === null ? '' : `，消费 ${about(consumed)} 条`}。`,
   idle: (consumers) => `其中 ${count(consumers)} 个没分到分区，加了也没用。`,
   uneven: '分区分不均匀，分得少的消费者帮不上它。',
-  needed: (consumers) => `光是跟上生产就要 ${count(consumers)} 个消费者或线程。`,
+  needed: (consumers) => `光是跟上生产就要 ${count(consumers)} 个消费者。`,
+  noneKeepUp: (threads) => `光加消费者跟不上生产，至少要 ${count(threads)} 个线程，且负载均匀。`,
   slowest: (member, partitions, lag, consumed, produced) =>
     `${member}（${partitions}）还剩 ${messages(lag)}，每秒处理 ${about(consumed)} 条，新增 ${about(produced)} 条。`,
   partition: (index) => `分区 ${index}`,

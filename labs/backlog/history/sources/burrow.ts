@@ -3,7 +3,7 @@ import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import * as v from 'valibot';
 import { type Place, quoted } from './messages.ts';
 import { type Sheet, setOwner } from './sheet.ts';
-import { exactStamp } from './stamps.ts';
+import { exactStamp, type Stamp } from './stamps.ts';
 import type { Transcript } from './transcript.ts';
 
 const commitSchema = v.nullish(
@@ -42,6 +42,40 @@ const responseSchema = v.union([
 ]);
 
 type Partition = v.InferOutput<typeof partitionSchema>;
+
+/** The latest commit of a response, and the log end offsets at the commits and since then. */
+interface Commits {
+  readonly seconds: number;
+  readonly endOffsets: number;
+  readonly arrivedSince: number;
+}
+
+const previousCommits = new WeakMap<Sheet, Commits>();
+/** By how much the age of the latest commit may vary: two default commit intervals, or a share of the time between. */
+const AGE_DRIFT = { seconds: 10, share: 0.1 } as const;
+
+/**
+ * A response has no time of its own. Its latest commit stands for that only if the group still commits, and the commit
+ * is about as old as in the previous response. The records that arrived since a commit show its age.
+ */
+function stampOfCommits(sheet: Sheet, all: readonly (Partition | null | undefined)[]): Stamp | null {
+  const partitions = all.flatMap((each) => (each?.end ? { ...each, end: each.end } : []));
+  const now: Commits = {
+    seconds: largest(partitions, ({ end }) => end.timestamp ?? 0) / 1000,
+    endOffsets: sum(partitions, ({ end, current_lag }) => end.offset + (end.lag ?? current_lag ?? 0)),
+    arrivedSince: sum(partitions, ({ end, current_lag }) => (current_lag ?? Number.NaN) - (end.lag ?? Number.NaN) || 0),
+  };
+  const before = previousCommits.get(sheet);
+  previousCommits.set(sheet, now);
+  if (now.seconds === 0) return null;
+  if (before === undefined) return exactStamp(now.seconds, 'utc');
+  const elapsed = Math.abs(now.seconds - before.seconds);
+  const drift = Math.abs(now.arrivedSince - before.arrivedSince);
+  const driftSeconds = drift && (drift * elapsed) / Math.abs(now.endOffsets - before.endOffsets);
+  const isStopped = partitions.every(({ status }) => status === 'STOP');
+  const isSteady = elapsed > 0 && !isStopped && driftSeconds <= Math.max(AGE_DRIFT.seconds, AGE_DRIFT.share * elapsed);
+  return isSteady ? exactStamp(now.seconds, 'utc') : null;
+}
 
 /** Returns false if the document is not such a response. */
 export function readBurrow(sheet: Sheet, transcript: Transcript, place: Place, document: unknown): boolean {
@@ -83,9 +117,7 @@ export function readBurrow(sheet: Sheet, transcript: Transcript, place: Place, d
   if (!sheet.wants(group)) return true;
   sheet.clusters.add({ cluster });
 
-  // A response has no time of its own. While the group commits, its latest commit is close to it.
-  const latest = largest([...partitions, maxlag], (each) => each?.end?.timestamp ?? 0);
-  const row = transcript.rowFor(place, true, latest > 0 ? exactStamp(latest / 1000, 'utc') : null);
+  const row = transcript.rowFor(place, true, stampOfCommits(sheet, partitions.length > 0 ? partitions : [maxlag]));
   if (isTotal && status?.status !== 'NOTFOUND') total?.lag.set(row, totallag);
   const lagOf = ({ end, current_lag }: Partition): number =>
     end ? (current_lag ?? end.lag ?? Number.NaN) : Number.NaN;

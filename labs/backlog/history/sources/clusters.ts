@@ -3,14 +3,16 @@ import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
-import { listed, quoted } from './messages.ts';
+import { listed, quoted, type Remark } from './messages.ts';
 
 interface Matcher {
   readonly label: string;
   readonly accepts: (value: string) => boolean;
 }
 
-const CLUSTER_LABEL = /cluster(?!.*version)|^(env|environment|region|dc|data ?center|site)$/i;
+const CLUSTER_LABEL = /cluster(?!.*version)|^(env|environment|region|namespace|dc|data ?center|site)$/i;
+/** These usually tell the replicas of an exporter apart, or the nodes of one cluster. */
+const REPLICA_LABEL = /instance|pod|node|host|replica|container|shard|(^|[_ ])(ip|uid)$/i;
 const MATCHER = /\s*([\w.]+)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*))\s*(?:,|$)/gy;
 
 export const isClusterLabel = (label: string): boolean => CLUSTER_LABEL.test(label);
@@ -45,12 +47,17 @@ function matchersOf(selector: string): Matcher[] {
 
 export class Clusters {
   readonly #matchers: readonly Matcher[];
+  readonly #selected: ReadonlySet<string>;
   /** The values of each label that a matcher names, and of each label that names a cluster of the group. */
   readonly #offered = new Map<string, Set<string>>();
   readonly #used = new Map<string, Set<string>>();
+  /** For each other label, the topics that have each of its values. */
+  readonly #topics = new Map<string, Map<string, Set<string | null>>>();
 
-  constructor(selector = '') {
-    this.#matchers = matchersOf(selector);
+  /** @param isApplied Whether the source has already applied the selector, as Prometheus does. */
+  constructor(selector = '', isApplied = false) {
+    this.#matchers = isApplied ? [] : matchersOf(selector);
+    this.#selected = new Set(selector.match(/[\w.]+(?=\s*[=!])/g));
   }
 
   /** A matcher applies only to the series that have its label. */
@@ -66,13 +73,22 @@ export class Clusters {
       if (value !== '' && namesCluster(label)) this.#used.set(label, (this.#used.get(label) ?? new Set()).add(value));
   }
 
+  /** Records labels of unknown meaning. Any of them may name a cluster. */
+  addUnknown(labels: Labels, topic: string | null): void {
+    for (const [label, value] of Object.entries(labels)) {
+      if (value === '') continue;
+      const values = this.#topics.get(label) ?? this.#topics.set(label, new Map()).get(label)!;
+      values.set(value, (values.get(value) ?? new Set()).add(topic));
+    }
+  }
+
   /** Whether these labels contradict none of the series that are read. */
   contains(labels: Labels): boolean {
     return [...this.#used].every(([label, values]) => !labels[label] || values.has(labels[label]));
   }
 
   /** Throws unless the selector matches something, and the series are of one cluster. */
-  check(): void {
+  check(remark: Remark): void {
     for (const { label, accepts } of this.#matchers) {
       const values = [...(this.#offered.get(label) ?? [])];
       if (values.some(accepts)) continue;
@@ -80,5 +96,19 @@ export class Clusters {
       throw new UsageError(`--selector: the readings have ${found}`);
     }
     for (const [label, values] of this.#used) if (values.size > 1) throw severalClusters(label, [...values].sort());
+    for (const [label, byValue] of this.#topics) {
+      // A selector that names the label has chosen these values.
+      if (byValue.size < 2 || this.#selected.has(label)) continue;
+      // Copies of a cluster's series have the same topics, unless the subscription has changed.
+      const [most, ...others] = [...byValue.values()].sort((a, b) => b.size - a.size);
+      const isApart = others.some((topics) => [...topics].some((topic) => !most!.has(topic)));
+      const [values, isReplica] = [[...byValue.keys()].sort(), REPLICA_LABEL.test(label)];
+      if (isApart && !isReplica) throw severalClusters(label, values);
+      if (!isApart && isReplica) continue;
+      remark(
+        `Series whose ${visibleName(label)} is ${listed(values)} are read as one cluster (--selector).`,
+        `${visibleName(label)} 为 ${listed(values)} 的序列按同一个集群读取（--selector）。`,
+      );
+    }
   }
 }

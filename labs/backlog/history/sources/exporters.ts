@@ -4,7 +4,7 @@ import { named, type Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import type { HistoryFlags } from '../readings.ts';
-import { equal, severalClusters } from './clusters.ts';
+import { equal, isClusterLabel, severalClusters } from './clusters.ts';
 import {
   EXPORTER_NAMES,
   EXPORTERS,
@@ -18,7 +18,7 @@ import { listed, quoted } from './messages.ts';
 
 /** Shorter than the five minutes for which Prometheus returns a sample, so that steps miss none. */
 const SEARCH_STEP_SECONDS = 240;
-const CLUSTER_LABEL = /cluster|^env/;
+const COMPARISONS_MAX = 20;
 
 export interface Expressions {
   readonly scrapeTime: string;
@@ -37,6 +37,8 @@ export interface Source {
   readonly recent: Expressions;
   /** `timestamp()` is slow over days, so these take the time of a scrape from partition 0 alone. */
   readonly older: Expressions;
+  /** The labels of each target and topic in the period. */
+  readonly origins: readonly Labels[];
   /** The time of each series' last sample. */
   readonly sampleTimes: string;
   /** The other metrics of the group, from the same cluster. */
@@ -110,7 +112,7 @@ async function sourceOf(reader: Reader, flags: HistoryFlags, found: Found): Prom
   const targets = (await reader.query(`count without(${list(place, ...MEMBER_LABELS)})(${seen})`)).map(
     ({ labels }) => labels,
   );
-  const clusterLabels = ['job', ...new Set(targets.flatMap(Object.keys).filter((label) => CLUSTER_LABEL.test(label)))];
+  const clusterLabels = ['job', ...new Set(targets.flatMap(Object.keys).filter(isClusterLabel))];
   const sameTopic = isPerBroker
     ? `on(${list(topic, ...clusterLabels)})`
     : `ignoring(${list(group, partition, ...MEMBER_LABELS)})`;
@@ -121,7 +123,15 @@ async function sourceOf(reader: Reader, flags: HistoryFlags, found: Found): Prom
       `min by(${place})((max_over_time(${series}[10m]) * 2 - min_over_time(${series}[10m])) and ${sameTarget} ${lag}))`;
     const sameTarget = `ignoring(${list(group, ...MEMBER_LABELS)})`;
     const differ = hasOffsets && !isPerBroker ? `${apart(ofTopics(metrics.end!))} or ${apart(lag)}` : apart(lag);
-    checkOneCluster(targets, ((await reader.number(differ, lastScrape)) ?? 0) > 0);
+    checkOneCluster(targets, false);
+    // An exporter may have stopped long ago, so each is compared with the others while it still ran.
+    const running = await reader.timeline(
+      `count without(${list(place, ...MEMBER_LABELS)})(${lag})`,
+      SEARCH_STEP_SECONDS,
+    );
+    const lastSeen = new Map(running.map(({ labels, time }) => [labels, time - 2 * SEARCH_STEP_SECONDS]));
+    for (const time of [lastScrape, ...[...new Set(lastSeen.values())].sort((a, b) => b - a).slice(0, COMPARISONS_MAX)])
+      checkOneCluster(targets, ((await reader.number(differ, time)) ?? 0) > 0);
   }
   const newestOf = (series: string): string =>
     `(${series} and (timestamp(${series}) == on(${place}) group_left() max by(${place})(timestamp(${series}))))`;
@@ -150,6 +160,9 @@ async function sourceOf(reader: Reader, flags: HistoryFlags, found: Found): Prom
   };
   return {
     ...found,
+    origins: (await reader.query(`count without(${list(partition, ...MEMBER_LABELS)})(${seen})`)).map(
+      ({ labels }) => labels,
+    ),
     recent,
     older: { ...older, start: undefined },
     sampleTimes: `timestamp(${lag})`,
@@ -160,7 +173,7 @@ async function sourceOf(reader: Reader, flags: HistoryFlags, found: Found): Prom
 function checkOneCluster(targets: readonly Labels[], valuesDiffer: boolean): void {
   const valuesOf = (label: string): string[] => [...new Set(targets.map((labels) => labels[label] ?? ''))].sort();
   const labels = ['job', 'instance', ...targets.flatMap(Object.keys)].filter((label) => valuesOf(label).length > 1);
-  const cluster = labels.find((label) => CLUSTER_LABEL.test(label) && valuesOf(label).filter(Boolean).length > 1);
+  const cluster = labels.find((label) => isClusterLabel(label) && valuesOf(label).filter(Boolean).length > 1);
   const label = cluster ?? (valuesDiffer ? labels[0] : undefined);
   if (label !== undefined) throw severalClusters(label, valuesOf(label));
 }

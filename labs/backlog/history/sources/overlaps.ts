@@ -95,6 +95,7 @@ function merged(first: Candidate, second: Candidate): Candidate {
     ...sourceAt(first.lags.length - 1),
     lags: first.lags.map((_, at) => sourceAt(at).lags[at]!),
     ends: (first.ends ?? second.ends)?.map((_, at) => sourceAt(at).ends?.[at] ?? Number.NaN) ?? null,
+    starts: (first.starts ?? second.starts)?.map((_, at) => sourceAt(at).starts?.[at] ?? Number.NaN),
   };
 }
 

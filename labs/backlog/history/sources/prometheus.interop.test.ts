@@ -58,6 +58,10 @@ function backfill(): void {
   scrape('restarted', { from: 90, target: 'instance="b"' });
   scrape('mirrored');
   scrape('mirrored', { target: 'instance="b"', end: 5e7 });
+  scrape('stopped', { from: 3600, to: 1200, end: 9e8 });
+  scrape('stopped', { from: 3600, target: 'instance="b"' });
+  scrape('tenants', { target: 'tenant="a"', topic: 'a.orders' });
+  scrape('tenants', { target: 'tenant="b"', topic: 'b.orders' });
   scrape('stale', { from: 9000, to: 7200 });
   scrape('moved');
   scrape('moved', { from: 3000, to: 1500, topic: 'retired' });
@@ -124,6 +128,12 @@ describe.skipIf(isMissing)('--prometheus', () => {
   test('a group in two clusters requires --selector', async () => {
     await expect(read('mirrored')).rejects.toThrow(`--selector 'instance="a"'`);
     expectExact(await read('mirrored', { selector: '{instance="a"}' }));
+  });
+
+  test('two clusters are told apart by any label, also if one exporter has stopped or the topics differ', async () => {
+    await expect(read('stopped')).rejects.toThrow(`--selector 'instance="a"'`);
+    await expect(read('tenants')).rejects.toThrow(`--selector 'tenant="a"'`);
+    expectExact(await read('tenants', { selector: 'tenant=~"a|b"' }), 4);
   });
 
   test('follows kafka-lag-exporter through a rebalance, with one reading per poll', async () => {

@@ -14,7 +14,7 @@ import { isTemporary } from '../coverage.ts';
 import { type Expressions, findSource, type Source } from './exporters.ts';
 import { listed, quoted } from './messages.ts';
 import { remarkOnReady } from './queues.ts';
-import { measureOf, setMember, setValue, storeContext, trackOf } from './samples.ts';
+import { addOrigin, measureOf, setMember, setValue, storeContext, trackOf } from './samples.ts';
 import type { Measure, Sheet, Track } from './sheet.ts';
 import { exactStamp } from './stamps.ts';
 
@@ -47,6 +47,7 @@ async function readGroup(sheet: Sheet, address: string, client: Query): Promise<
   const source = await findSource(reader, sheet.flags);
   const { exporter, level, lastScrape } = source;
   sheet.system = exporter.system ?? 'kafka';
+  for (const labels of source.origins) addOrigin(sheet, exporter, labels);
   const trackFor: TrackFor = (labels) => trackOf(sheet, exporter, labels, exporter.labels.group && sheet.flags.group)!;
   const newest = await reader.query(source.recent.newest, lastScrape);
   const partitions = Math.max(1, newest.length);

@@ -28,7 +28,7 @@ const DRIFT = 0.1;
 const PARTITIONS_MAX = 100_000;
 
 /** Replicas of an exporter differ only in their instance or pod. */
-const namesSource = (label: string): boolean => isClusterLabel(label) || label === 'job' || label === 'namespace';
+const namesSource = (label: string): boolean => isClusterLabel(label) || label === 'job';
 
 const exceeds = (a: number, b: number): boolean => a > (1 + DRIFT) * b + POLL_RECORDS;
 
@@ -46,6 +46,13 @@ export function trackOf(
     rest: '',
     vhost: labels.vhost,
   });
+}
+
+/** Records the labels of a group's series that say where it comes from. */
+export function addOrigin({ clusters }: Sheet, { labels: names }: Exporter, labels: Labels): void {
+  const known = ['__name__', 'vhost', ...Object.values(names), ...MEMBER_LABELS];
+  const others = Object.entries(labels).filter(([label]) => !known.includes(label));
+  clusters.addUnknown(Object.fromEntries(others), labels[names.topic] ?? null);
 }
 
 export const measureOf = (level: Level): Measure => (level === 'committed' ? 'committed' : 'lag');
@@ -85,6 +92,7 @@ export function storeScrape(sheet: Sheet, row: number, samples: readonly Value[]
       if (own.size === 0) continue;
       for (const { labels } of [...[...own.values()].flat(), ...find('identity')])
         sheet.clusters.add(labels, namesSource);
+      for (const { labels } of [...own.values()].flat()) addOrigin(sheet, exporter, labels);
       storeOffsets(sheet, exporter, level, row, own, find);
       storeContext(sheet, exporter, level, row, samples);
       return;

@@ -39,7 +39,8 @@ const TRAFFIC =
 const STATISTIC = /\b(max|min|avg|mean|median|average|maximum|minimum|p9\d)\b|最大|平均/;
 const END =
   /\b((log )?end|latest|newest|broker|max|topic partition current) offsets?\b|\b(high ?water ?mark|log size|log end|leo)\b|^end$/;
-const START = /\b(log start|earliest|oldest) offsets?\b|\blow ?water ?mark\b/;
+const START =
+  /\b((log )?start|earliest|oldest|first|min|begin(ning)?) offsets?\b|\b(low ?water ?mark|log start)\b|^start$/;
 const COMMITTED = /\b(current|committed|consumer|group) offsets?\b|^(offset|committed|current)$/;
 /** A name of only these words stands for the whole group. */
 const GENERAL =

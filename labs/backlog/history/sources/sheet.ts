@@ -88,8 +88,7 @@ export class Sheet {
 
   constructor(flags: HistoryFlags) {
     this.flags = flags;
-    // Prometheus applies the selector itself.
-    this.clusters = new Clusters(flags.prometheus === undefined ? flags.selector : '');
+    this.clusters = new Clusters(flags.selector, flags.prometheus !== undefined);
   }
 
   /** The gaps of the last reading become omissions, and those of earlier ones a remark. */
@@ -153,7 +152,7 @@ export class Sheet {
       if (names === this.groups && wanted === undefined && names.size > 1)
         throw new UsageError(`The readings have ${names.size} groups: ${listed(names, 20)}. Choose one with --group`);
     }
-    this.clusters.check();
+    this.clusters.check(this.remark);
   }
 
   #checkSize(): void {

@@ -99,7 +99,7 @@ export function leadingStamp(line: string): readonly [time: string, rest: string
 export function stampOfHeading(line: string): Stamp | null {
   if (line.length > 500 || !/\d:\d\d|\d{10}|\d分/.test(line)) return null;
   if (/^Every \d/.test(line)) return stampAtEnd(line.split(/\s+/), Number.POSITIVE_INFINITY);
-  if (/login|total|offset|lag\W*\d{10}/i.test(line)) return null;
+  if (/login|total|offset|commit|lag\W*\d{10}/i.test(line)) return null;
   // A client logs its settings, such as `retries = 2147483647`.
   if (/^[\w.]+ = \d+$/.test(line) && !/^(time|timestamp|date|ts|now|t) /i.test(line)) return null;
   const words = line.split(/[\s=*#[\]()：]+|-{2,}/).filter(Boolean);

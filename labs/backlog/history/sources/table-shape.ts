@@ -21,6 +21,8 @@ export interface Shape {
 
 const TIME =
   /^(t|ts|sec(ond)?s?|min(ute)?s?|hours?)$|^t |\b(time|timestamp|date|datetime|epoch|elapsed|unix)\b|时间|日期/;
+/** The time of something that a reading reports is not the time of the reading. */
+const EVENT = /commit|consum|produc|\b(oldest|newest|offset|message|msg|joined|rebalance)\b|提交|消费|生产|消息/;
 const TITLE_LINES_MAX = 50;
 /** Spreadsheets count days from 1900. */
 const SERIAL_1970 = 25_569;
@@ -106,23 +108,28 @@ function shapeWith(head: readonly string[], delimiter: string): Shape | null {
     const hasLag = header.some((name, at) => isValue(cells[at]) && meaningOf(name).measure === 'lag');
     if (hasLag && header.length === cells.length) untimed ??= { ...shape, timeColumns: [] };
     // A row of units or a comment may follow the header.
-    if (!above.some(namesTime) || cells.some(namesTime) || cells.filter(Boolean).length > above.filter(Boolean).length)
+    const isSettled = above.some(namesTime) || untimed?.header === above;
+    if (!isSettled || cells.some(namesTime) || cells.filter(Boolean).length > above.filter(Boolean).length)
       above = cells;
   }
   return untimed;
 }
 
-export const namesTime = (name: string): boolean => TIME.test(spaced(name)) && !/lag|last/i.test(name);
+export const namesTime = (name: string): boolean =>
+  TIME.test(spaced(name)) && !/lag|last/i.test(name) && !EVENT.test(spaced(name));
 
 function timeColumnsOf(header: Cells, cells: Cells): number[] {
   const found = cells.flatMap((cell, at) => {
     const name = header[at] ?? '';
+    if (EVENT.test(spaced(name))) return [];
     // An offset can look like seconds since the epoch.
     const mayBeTime =
       !isQuantity(cell) || (at === 0 && meaningOf(name).measure === 'unnamed') || /\d\.\d+\.\d{4}/.test(cell);
     const stamp = namesTime(name) ? stampOfCell(cell, name) : mayBeTime ? stampOf(cell) : null;
     return stamp === null ? [] : [{ at, frame: stamp.frame }];
   });
+  // A column that is named as a time comes before one that only holds times.
+  found.sort((a, b) => Number(namesTime(header[b.at] ?? '')) - Number(namesTime(header[a.at] ?? '')));
   const clock = found.find(({ frame }) => frame === 'clock');
   const date = found.find(({ frame }) => frame !== 'clock' && frame !== 'elapsed');
   if (clock && date && stampOf(`${cells[date.at]} ${cells[clock.at]}`) !== null) return [date.at, clock.at];

@@ -45,6 +45,8 @@ export class TableReader {
   readonly #rowsByTime = new Map<string, number[]>();
   readonly #ignored = new Set<string>();
   readonly #clusterColumns: number[] = [];
+  /** Columns of text that mqlab does not know. */
+  readonly #textColumns: number[] = [];
   readonly #outcomeColumns: number[] = [];
   /** The rows whose partition cell is empty. */
   readonly #blanks: { readonly place: Place; readonly row: number; readonly track: Track }[] = [];
@@ -81,7 +83,7 @@ export class TableReader {
   end(): void {
     const { delimiter, header, start } = this.#shape;
     const ignored = listed(this.#ignored);
-    if (!this.#hasLag) this.#sheet.clusters.check();
+    if (!this.#hasLag) this.#sheet.clusters.check(this.#sheet.remark);
     if (!this.#hasLag) {
       throw errorAt(
         { file: this.#file, line: Math.max(1, start) },
@@ -139,8 +141,17 @@ export class TableReader {
     }
     // Other text, such as a note, names a series only if nothing else tells the rows of one time apart.
     const repeats = 1.5 * new Set(sample.map((cells) => this.#timeOf(cells))).size <= sample.length;
-    if (this.#labels.length > 0 || !repeats || timeColumns.length === 0) return;
-    for (const column of texts.concat(this.#memberColumn ?? [])) this.#labels.push([column, 'name']);
+    if (this.#labels.length === 0 && repeats && timeColumns.length > 0)
+      for (const column of texts.concat(this.#memberColumn ?? [])) this.#labels.push([column, 'name']);
+    else this.#textColumns.push(...texts.filter((column) => this.#isPerTopic(column)));
+  }
+
+  /** Whether each topic has one value in this column, as it has one cluster. */
+  #isPerTopic(column: number): boolean {
+    const topicAt = this.#labels.find(([, label]) => label === 'topic')?.[0];
+    if (topicAt === undefined || /client|consumer|member/i.test(this.#shape.header[column]!)) return false;
+    const byTopic = Map.groupBy(this.#shape.sample, (cells) => cells[topicAt]);
+    return [...byTopic.values()].every((rows) => rows.every((cells) => cells[column] === rows[0]![column]));
   }
 
   #timeOf(cells: Cells): string {
@@ -158,7 +169,7 @@ export class TableReader {
   }
 
   #targetsOf(cells: Cells, place: Place): Targets {
-    const columns = [...this.#labels.map(([column]) => column), ...this.#clusterColumns];
+    const columns = [...this.#labels.map(([column]) => column), ...this.#clusterColumns, ...this.#textColumns];
     const key = columns.map((column) => cells[column]).join('\0');
     const known = this.#targets.get(key);
     if (known !== undefined) return known;
@@ -182,6 +193,8 @@ export class TableReader {
         track = this.#sheet.track({ ...identity, origin: `#${column}` }, name);
       if (track === null) return [];
       this.#sheet.clusters.add(labels, namesCluster);
+      const unknown = Object.entries(labels).filter(([label]) => (labelOf(label) ?? 'origin') === 'origin');
+      this.#sheet.clusters.addUnknown(Object.fromEntries(unknown), track.topic);
       // A partition belongs to the group even if all of its cells are empty.
       if (field === 'lag' && track.lag.isEmpty && (measure === 'lag' || identity.partition !== null))
         track.lag.set(0, Number.NaN);

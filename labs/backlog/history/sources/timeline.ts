@@ -19,8 +19,14 @@ const median = (values: readonly number[]): number => Float64Array.from(values).
 
 export function timelineOf({ moments, flags, remark }: Sheet): Timeline {
   const interval = flags.interval === undefined ? undefined : durationSeconds('--interval', flags.interval);
-  if (interval === undefined && moments.every(({ stamp, fallback }) => stamp ?? fallback))
+  if (interval === undefined && moments.every(({ stamp, fallback }) => stamp ?? fallback)) {
+    if (moments.length > 1 && moments.some(({ stamp }) => stamp === null))
+      remark(
+        'The readings have no times, so each is dated by its latest commit (--interval).',
+        '读数不带时间，按各自最近一次提交 offset 的时间计算（--interval）。',
+      );
     for (const moment of moments) moment.stamp ??= moment.fallback!;
+  }
   const untimed = moments.find(({ stamp }) => stamp === null);
   if (untimed !== undefined) {
     if (interval !== undefined || moments.length === 1)
