@@ -6,6 +6,7 @@
  */
 
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { shellQuoted } from '../../cleanup/shell-word.ts';
@@ -13,6 +14,7 @@ import type { BrokerShares } from '../model/balance/shares.ts';
 import { sum } from '../model/demand.ts';
 import { type TopicRates, withoutDeleted } from './deleted-topics.ts';
 import { findTargets } from './duplicates.ts';
+import { isClusterLabel, isReplicaLabel, selectedLabels } from './labels.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } from './meters.ts';
 import type { Labels, Query } from './query.ts';
 import { type BrokerMetrics, type CpuReading, readCpu, withoutCpu } from './read-cpu.ts';
@@ -55,8 +57,8 @@ interface Source {
 }
 
 const OFFSETS = 'kafka_topic_partition_current_offset';
-/** These differ within one cluster. Any other label may tell two clusters apart. */
-const WITHIN_CLUSTER = /instance|pod|node|host|replica|container|broker|zone|rack|version|revision|(^|_)(az|ip|uid)$/i;
+/** These too differ among the brokers of one cluster. Any other label may tell two clusters apart. */
+const BROKER_LABEL = /broker|zone|rack|version|revision|(^|_)az$/i;
 /** Recent topics are reported if the load with them exceeds the average by this factor. */
 const GROWTH_REPORTED = 1.1;
 
@@ -174,7 +176,8 @@ async function readRates(
 function warningsOf({ window, coverage, targets, brokers }: Source, seconds: number, growth: number): Bilingual[] {
   const { scrapedSeconds, targetShare } = coverage;
   const differing = [...new Set(targets.flatMap(Object.keys))].filter(
-    (name) => !WITHIN_CLUSTER.test(name) && targets.some((labels) => labels[name] !== targets[0]![name]),
+    (name) =>
+      !isReplicaLabel(name) && !BROKER_LABEL.test(name) && targets.some((labels) => labels[name] !== targets[0]![name]),
   );
   const selectorOf = (labels: Labels): string =>
     differing.map((name) => `${name}=${JSON.stringify(labels[name] ?? '')}`).join(',');
@@ -200,6 +203,22 @@ function warningsOf({ window, coverage, targets, brokers }: Source, seconds: num
   ].filter((each) => each !== false);
 }
 
+/** A region can be one of several that a single cluster spans, so a selector may choose several values. */
+function checkOneCluster({ targets }: Source, selector: string): void {
+  for (const name of new Set(targets.flatMap(Object.keys))) {
+    const values = [...new Set(targets.flatMap((labels) => labels[name] ?? []))]
+      .sort()
+      .map((each) => JSON.stringify(each));
+    if (values.length > 1 && isClusterLabel(name) && !selectedLabels(selector).has(name))
+      throw new UsageError(
+        visibleName(
+          `--prometheus: the metrics are of several clusters: ${name} is ${values.slice(0, 20).join(', ')}. ` +
+            `Choose one, as in --selector ${shellQuoted(`${name}=${values[0]}`)}`,
+        ),
+      );
+  }
+}
+
 async function findSource(reader: Reader, within: string): Promise<Source> {
   const bytesIn = await findMeter(reader, TOPIC_METRICS, 'BytesIn', PER_TOPIC);
   const main = [...(bytesIn?.matchers ?? [named(OFFSETS)]), PER_TOPIC];
@@ -223,6 +242,7 @@ export async function readLoad(query: Query, seconds: number, selector = ''): Pr
   const reader = new Reader(query, seconds, [selector.trim().replace(/^\{|\}$/g, '')]);
   const within = `in the last ${formatQuantity(seconds, 's')}${selector === '' ? '' : ` with ${selector}`}`;
   const source = await findSource(reader, within);
+  checkOneCluster(source, selector);
   const { window, coverage, brokers } = source;
   const { partitions, replicas, groups, existing } = await readLayout(reader);
   const { all, clusterPeak } = await readRates(reader, source, existing);

@@ -166,6 +166,12 @@ test('mqlab perf reports its record counts, and mqlab dump-log lists the records
   const echo = await on('perf', 'end-to-end', '--topic', 'p', '--num-records', '5', '--json');
   expect(JSON.parse(echo.stdout)).toMatchObject({ count: 5 });
 
+  // The numbers from 0 to 20,000 have this many digits, unless they start again at 0.
+  await on('topics', '--create', '--topic', 'numbers', '--partitions', '1');
+  await on('perf', 'produce', '--topic', 'numbers', '--num-records', '20001', '--payload-monotonic');
+  const numbers = await on('perf', 'consume', '--topic', 'numbers', '--num-records', '20001', '--json');
+  expect(JSON.parse(numbers.stdout)).toMatchObject({ bytes: 88_895 });
+
   const partition = join(directory, 'data', 'p-0');
   const dumped = await mqlab(['dump-log', '--files', partition, '--deep-iteration', '--json']);
   expect(dumped.code).toBe(0);

@@ -97,6 +97,15 @@ test.each([0, 500_000])('a partition that its member starves expires first, besi
   expect([loss!.partition.index, Math.round(loss!.seconds / 60)]).toEqual([1, Math.round(7_613_000 / 90 / 60)]);
 });
 
+test('a partition that has waited for its turn for five minutes can expire while the others drain', async () => {
+  const text = table('time,topic,partition,member,current_offset,log_end_offset', 6, (at) => [
+    `t,0,m,${1e6 + 6000 * at},${1.5e6 + 600 * at}`,
+    `t,1,m,1000000,${1.8e6 + 600 * at}`,
+  ]);
+  const { status, loss } = forecastFrom(await read(text), { retentionSeconds: 80_300 + 3600 });
+  expect([status, loss!.partition.index, Math.round(loss!.seconds / 60)]).toEqual(['draining', 1, 60]);
+});
+
 test('a label or a column of any name separates two clusters whose topics differ', async () => {
   const series = ['a', 'b'].map(
     (each) => `kafka_consumergroup_lag{consumergroup="g",tenant="${each}",topic="${each}.t",partition="0"} 5\n`,

@@ -5,7 +5,7 @@ import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { median } from '@mqlab/bench/measure/statistics.ts';
-import { RARE_COMMIT_SECONDS } from '../live/stalls.ts';
+import { POLL_INTERVAL_SECONDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import { assumedTopic, placedKeys, rateOfOneConsumer } from '../numbers.ts';
 import {
   mergedNotes,
@@ -146,7 +146,10 @@ function withSpeeds(
     if (keepsUp) return { ...caughtUp, consumeRate: Math.max(rate, givenRate || typicalRate, load) };
     // A given speed must not hide that the readings show no progress.
     const otherwise = traffic.size === 0 || each.member === null ? givenRate : 0;
-    const commitRate = rate && commitRateOf(times, tracks[at]!, seconds);
+    // A long wait for its turn, or one while retention deletes, may last until the other partitions have caught up.
+    const waited = still.get(tracks[at]!)?.seconds ?? 0;
+    const isStarved = waited >= POLL_INTERVAL_SECONDS || (waited > 0 && each.logStart !== undefined);
+    const commitRate = isStarved ? 1 / waited : rate && commitRateOf(times, tracks[at]!, seconds);
     return { ...each, commitRate, consumeRate: (isLevel && load) || rate || otherwise };
   });
 }

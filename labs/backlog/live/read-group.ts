@@ -72,6 +72,7 @@ function situationOfSample(
   const partitions = states.map(({ at, member, lag, produceRate, consumeRate, stall }): Partition => {
     const { topic, partition: index } = places[at]!;
     const keyless = records.keyless(at);
+    const committed = last.committed[at]! - sample.polls[0]!.committed[at]!;
     return {
       topic: topics.get(topic)!,
       index,
@@ -80,6 +81,7 @@ function situationOfSample(
       produceRate,
       cycle: past.history.arrivals.get(topic)?.cycle,
       consumeRate,
+      commitRate: (committed * records.density('unread', at)) / spanOf(sample) || 0,
       keys: (keyless ? null : givenKeys.get(topic)?.[index]?.keys) ?? records.keys.get(at) ?? [],
       keyless,
       sequence: records.sequences.get(at),

@@ -132,6 +132,10 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
   const { recordPayload } = await import('@mqlab/bench/payload.ts');
   const { BATCH_BYTES } = await import('@mqlab/bench/load/transfer.ts');
   const records = await recordsOf(flags);
+  if (flags.input !== undefined && Buffer.byteLength(records.join('\n')) < BATCH_BYTES)
+    throw new UsageError(
+      `--input ${flags.input}: expected at least ${BATCH_BYTES / 1024} KiB of records. Fewer would repeat in a batch, and compress too well`,
+    );
   const recordsName = flags.input === undefined ? SAMPLE_RECORDS : 'input records';
   const bytes = Math.min(Math.round(inputs.recordBytes), RECORD_BYTES_MAX);
   const payload = recordPayload(records, bytes, recordsName);
@@ -171,11 +175,6 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
   );
   const warnings = [...(choice.notes ?? [])];
   const codecs = { ...choice.constants.codecs };
-  if (records.reduce((total, each) => total + Buffer.byteLength(each), 0) < BATCH_BYTES)
-    warnings.push(
-      en`The input is smaller than a batch (${BATCH_BYTES / 1024} KiB). Records were repeated, so they compressed too well.`
-        .zh`输入数据不足一个批次（${BATCH_BYTES / 1024} KiB）。消息被重复使用，压缩比会偏高。`,
-    );
   // Apache Kafka on this machine is measured with the Java client, which always compresses.
   const usedOwnClient = choice.constants.cluster !== undefined || choice.loadTest !== undefined;
   if (usedOwnClient && !compressesZstd()) {

@@ -82,7 +82,7 @@ function replanned(question: Question, space: SearchSpace | null): { question: Q
 }
 
 /** Returns no charts for a cluster without traffic, and no cost chart for a machine without any price. */
-function growthCharts({ question, isOptimized, space }: Answer): Record<string, ChartSpec> {
+export function growthCharts({ question, isOptimized, space }: Answer): Record<string, ChartSpec> {
   const load = sum(question.topics, (each) => each.bytesPerSecond) / 1e6;
   if (load === 0) return {};
   const factors = isOptimized && question.topics.length > MANY_TOPICS ? FEW_FACTORS : FACTORS;

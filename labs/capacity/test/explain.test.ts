@@ -5,11 +5,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { measured } from '@mqlab/bench/capacity/figures.ts';
 import { EXAMPLE_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import type { PlanLine } from '@mqlab/bench/capacity/plan-line.ts';
+import type { LineChart } from '@mqlab/reports/chart-spec.ts';
 import { expect, test } from 'vitest';
 import { planCapacity } from '../../catalog/capacity/plan.ts';
+import { answerOf } from '../answer.ts';
 import { durationSeconds, parseCapacityFlags } from '../input/inputs.ts';
 import type { MeasuredBy } from '../measurement/measured-figures.ts';
 import { planText } from '../output/print.ts';
+import { growthCharts } from '../output/report.ts';
+import { file, planOf } from './command.ts';
 
 test('capacity flags accept numbers such as 1e6 and 1,000,000, and durations such as 3d, 72h and 1.5m', () => {
   expect(parseCapacityFlags({ users: '1e6', retention: '3d', bytes: '1024' }).inputs).toEqual({
@@ -109,4 +114,20 @@ test('mqlab capacity exits with code 2 and an error for an unknown flag or a mis
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
+});
+
+test('only the inputs that the user gave are labeled as given', async () => {
+  const { sections } = await planOf('--ingress 50MB/s --replicas 2');
+  const lines: PlanLine[] = sections.flatMap(({ lines }: { lines: PlanLine[] }) => lines);
+  expect(lines.filter(({ figure }) => figure?.label === 'given').map(({ name }) => name)).toEqual(['replicas']);
+});
+
+test('the chart of brokers by load shows the plans for those loads', async () => {
+  const chartOf = async (ingress: string) => growthCharts(await answerOf({ ingress })).brokers as LineChart;
+  const { points } = (await chartOf('50MB/s')).series[0]!;
+  for (const load of [5, 100]) expect(points).toContainEqual([load, (await planOf(`--ingress ${load}MB/s`)).brokers]);
+});
+
+test('--measure rejects a sample that would repeat within a batch', async () => {
+  await expect(planOf(`--measure --input ${file('one.ndjson', '{"a":1}')}`)).rejects.toThrow('at least 128 KiB');
 });

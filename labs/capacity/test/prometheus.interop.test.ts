@@ -58,6 +58,10 @@ function changingTopics(): void {
       isDown: outside(240 * index, 240 * index + (index < 5 ? 230 : 240)),
     });
   }
+  for (const name of ['a', 'b']) {
+    counter(`${IN}{job="clusters",instance="${name}",env="${name}",topic="t"}`, () => 1e6, RECENT);
+    counter(`${OFFSET}{job="tenants",tenant="${name}",topic="t",partition="0"}`, () => 100, RECENT);
+  }
   counter(`${IN}{job="created",topic="old"}`, () => 1e6);
   counter(`${IN}{job="created",topic="new"}`, () => 4e6, { isDown: outside(1080, MINUTES) });
   counter(`${IN}{job="deleted",topic="old"}`, () => 1e6);
@@ -424,6 +428,11 @@ describe.skipIf(isMissing)('--prometheus', () => {
     expect((await planOf(`--prometheus ${url} --selector job=~"jmx|gaps"`)).limits.join()).toMatch(
       /mix 2 sources.*--selector 'job=/,
     );
+  });
+
+  test('two clusters are rejected if a label names them, and named if any other label differs', async () => {
+    await expect(capacity(flagsOf('clusters'))).rejects.toThrow(`--selector 'env="a"'`);
+    expect((await planOf(flagsOf('tenants'))).limits.join()).toContain(`--selector 'tenant="a"'`);
   });
 
   test('a warning of Prometheus is among the first lines of the plan, in both languages', async () => {

@@ -1,4 +1,5 @@
 /** Keeps the series of different clusters apart, by their labels and `--selector`. */
+import { isClusterLabel, isReplicaLabel, selectedLabels } from '@mqlab/bench/capacity/prometheus/labels.ts';
 import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -10,12 +11,7 @@ interface Matcher {
   readonly accepts: (value: string) => boolean;
 }
 
-const CLUSTER_LABEL = /cluster(?!.*version)|^(env|environment|region|namespace|dc|data ?center|site)$/i;
-/** These usually tell the replicas of an exporter apart, or the nodes of one cluster. */
-const REPLICA_LABEL = /instance|pod|node|host|replica|container|shard|(^|[_ ])(ip|uid)$/i;
 const MATCHER = /\s*([\w.]+)\s*(=~|!~|!=|=)\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*))\s*(?:,|$)/gy;
-
-export const isClusterLabel = (label: string): boolean => CLUSTER_LABEL.test(label);
 
 export const unescaped = (value: string): string => value.replace(/\\(.)/g, (_, next) => (next === 'n' ? '\n' : next));
 
@@ -57,7 +53,7 @@ export class Clusters {
   /** @param isApplied Whether the source has already applied the selector, as Prometheus does. */
   constructor(selector = '', isApplied = false) {
     this.#matchers = isApplied ? [] : matchersOf(selector);
-    this.#selected = new Set(selector.match(/[\w.]+(?=\s*[=!])/g));
+    this.#selected = selectedLabels(selector);
   }
 
   /** A matcher applies only to the series that have its label. */
@@ -97,12 +93,11 @@ export class Clusters {
     }
     for (const [label, values] of this.#used) if (values.size > 1) throw severalClusters(label, [...values].sort());
     for (const [label, byValue] of this.#topics) {
-      // A selector that names the label has chosen these values.
       if (byValue.size < 2 || this.#selected.has(label)) continue;
       // Copies of a cluster's series have the same topics, unless the subscription has changed.
       const [most, ...others] = [...byValue.values()].sort((a, b) => b.size - a.size);
       const isApart = others.some((topics) => [...topics].some((topic) => !most!.has(topic)));
-      const [values, isReplica] = [[...byValue.keys()].sort(), REPLICA_LABEL.test(label)];
+      const [values, isReplica] = [[...byValue.keys()].sort(), isReplicaLabel(label)];
       if (isApart && !isReplica) throw severalClusters(label, values);
       if (!isApart && isReplica) continue;
       remark(

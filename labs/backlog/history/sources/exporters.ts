@@ -1,10 +1,11 @@
 /** Finds the exporter that has a group's lag in Prometheus, and builds the expressions that read it. */
+import { isClusterLabel } from '@mqlab/bench/capacity/prometheus/labels.ts';
 import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { named, type Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import type { HistoryFlags } from '../readings.ts';
-import { equal, isClusterLabel, severalClusters } from './clusters.ts';
+import { equal, severalClusters } from './clusters.ts';
 import {
   EXPORTER_NAMES,
   EXPORTERS,

@@ -79,7 +79,9 @@ test('backlog --json has the same forecast and remedies for a group that catches
 });
 
 test('backlog --json has the same forecast for a group that loses records to retention', async () => {
-  expectSameForecast(losing.result, await answerOf(losing.flags), [...PROSE, ...ADVICE]);
+  // That release counted threads as consumers, beyond the partitions.
+  const { consumersToKeepUp: threadsToKeepUp, ...released } = losing.result;
+  expectSameForecast({ ...released, threadsToKeepUp }, await answerOf(losing.flags), [...PROSE, ...ADVICE]);
 });
 
 test('backlog --json has the same forecast for a live group without members', async ({ onTestFinished }) => {
