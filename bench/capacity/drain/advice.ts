@@ -76,12 +76,14 @@ export function adviceFor(backlog: Backlog, current: Outcome, goal: Goal): Advic
   const inTime = safe.filter(({ meetsDeadline }) => meetsDeadline);
   // More consumers are simpler than a longer retention, which is simpler than new code.
   const withoutCode = inTime.find(({ name, loss }) => loss === null && (name === 'wait' || name === 'consumers'));
+  // A log start offset that moves despite the given retention shows a limit whose value is unknown.
+  const canKeep = (each: Remedy): boolean => each.loss === null || longerRetention(backlog, null, each).length > 0;
   const least = maxBy(safe, ({ seconds }) => -seconds).seconds;
   return {
     deadlineSeconds,
     targetSeconds,
     remedies,
-    recommended: withoutCode ?? inTime[0] ?? null,
+    recommended: withoutCode ?? inTime.find(canKeep) ?? inTime[0] ?? null,
     fastest: least === Infinity ? null : safe.find(({ seconds }) => seconds <= least * GAIN_MIN)!,
   };
 }

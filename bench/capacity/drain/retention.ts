@@ -82,6 +82,16 @@ export function expiredAt(load: Load, seconds: number): number {
   return Math.min(expired, recordsUntil(load, seconds));
 }
 
+function causeOf(partition: Partition, seconds: number): Loss['cause'] {
+  const { logStart, lag, produceRate, topic } = partition;
+  const byTime = expiredByTime(partition, seconds);
+  if (expiredBySize(partition, seconds) > byTime) return 'retention.bytes';
+  if (logStart === undefined || expiredAsSeen(partition, seconds) <= byTime) return 'retention.ms';
+  // A log that is far shorter than the retention time is limited by its size.
+  const logSeconds = (logStart.gap + lag) / Math.min(logStart.rate, produceRate || Infinity);
+  return topic.retention.seconds > 2 * logSeconds ? 'retention.bytes' : 'retention.ms';
+}
+
 /** A consumer that is overtaken continues at the log start offset, so it loses the largest lead of that offset. */
 function lossIn(load: Load, progress: readonly Point[]): Omit<Loss, 'topics'> | null {
   const partition = load.partition!;
@@ -112,7 +122,7 @@ function lossIn(load: Load, progress: readonly Point[]): Omit<Loss, 'topics'> | 
   return {
     seconds,
     partition,
-    cause: expiredBySize(partition, seconds) > expiredByTime(partition, seconds) ? 'retention.bytes' : 'retention.ms',
+    cause: causeOf(partition, seconds),
     records: isEndless ? Infinity : largest(times, leadAt),
     recordsIfLatest: recordsUntil(load, seconds) - processedAt(seconds),
   };

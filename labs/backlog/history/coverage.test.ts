@@ -38,7 +38,7 @@ const scrape = (step: number, ...more: readonly string[]): string =>
 const queues = (header: string, ...rows: readonly string[]): string =>
   lines('Listing queues for vhost / ...', ...[header, ...rows].map((row) => row.replaceAll(' ', '\t')));
 const burrow = (totallag: number, status: string, timestamp = 0): string => {
-  const bad = { topic: 'a', partition: 1, status, end: { offset: 5, timestamp }, current_lag: totallag };
+  const bad = { topic: 'a', partition: 1, status, end: { offset: 5, timestamp, lag: totallag }, current_lag: totallag };
   const group = {
     group: 'g',
     status,

@@ -71,10 +71,11 @@ kafka_topic_partition_current_offset{topic="t",partition="0"} ${end}\n`;
 test.each(Object.entries(FORMATS))('a log start offset in %s overtakes a slower commit', async (_, textOf) => {
   for (const [produced, retentionSeconds] of [[30], [0], [30, 7 * 86_400]]) {
     const readings = await read(textOf(produced!), { interval: '1m' });
-    const { loss, retention } = forecastFrom(readings, { retentionSeconds: retentionSeconds ?? null });
+    const { loss, retention, plan } = forecastFrom(readings, { retentionSeconds: retentionSeconds ?? null });
     expect(loss!.seconds).toBeCloseTo(200, 0);
     // The oldest unread record is at least as old as the time in which the log start passes the lag.
     if (retentionSeconds === undefined) expect(retention[0]!.seconds).toBeGreaterThan(797_000 / 60);
+    else expect([loss!.cause, plan!.loss]).toEqual(['retention.bytes', null]);
   }
 });
 

@@ -62,8 +62,8 @@ function stampOfCommits(sheet: Sheet, all: readonly (Partition | null | undefine
   const partitions = all.flatMap((each) => (each?.end ? { ...each, end: each.end } : []));
   const now: Commits = {
     seconds: largest(partitions, ({ end }) => end.timestamp ?? 0) / 1000,
-    endOffsets: sum(partitions, ({ end, current_lag }) => end.offset + (end.lag ?? current_lag ?? 0)),
-    arrivedSince: sum(partitions, ({ end, current_lag }) => (current_lag ?? Number.NaN) - (end.lag ?? Number.NaN) || 0),
+    endOffsets: sum(partitions, ({ end }) => end.offset + (end.lag ?? 0)),
+    arrivedSince: sum(partitions, ({ end, current_lag }) => (current_lag ?? end.lag ?? 0) - (end.lag ?? 0)),
   };
   const before = previousCommits.get(sheet);
   previousCommits.set(sheet, now);

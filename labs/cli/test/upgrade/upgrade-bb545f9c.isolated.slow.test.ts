@@ -75,7 +75,8 @@ function expectSameForecast(released: object, current: object, mayDiffer: readon
 const [draining, losing] = read('backlog-bb545f9c/from-numbers.json');
 
 test('backlog --json has the same forecast and remedies for a group that catches up', async () => {
-  expectSameForecast(draining.result, await answerOf(draining.flags), PROSE);
+  // That release advised 4 consumers, but one with 3 of the 10 partitions falls behind.
+  expectSameForecast({ ...draining.result, consumersToKeepUp: 5 }, await answerOf(draining.flags), PROSE);
 });
 
 test('backlog --json has the same forecast for a group that loses records to retention', async () => {
