@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
 import { drawPipeline } from './charts/pipeline.ts';
 import { atWidth } from './charts/theme.ts';
-import { ExistingFileError, isGeneratedFile, withMark, writeReportFiles } from './generated-files.ts';
+import { isGeneratedFile, OutputError, withMark, writeReportFiles } from './generated-files.ts';
 import { guideFile } from './guide-markdown.ts';
 import { isLanguage, type Language, languages, perLanguage } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
@@ -263,7 +263,7 @@ function chartId(report: string, name: string): string {
  *
  * @returns The paths written, relative to `outDir`.
  * @throws RunDataError if run data is invalid.
- * @throws ExistingFileError if a file of the user's would be overwritten.
+ * @throws OutputError if a file of the user's would be overwritten.
  */
 export function buildReports(options: BuildOptions): string[] {
   const byName = new Map<string, RunData>();
@@ -282,7 +282,7 @@ export function buildReports(options: BuildOptions): string[] {
     // A run took minutes, so its data is saved even if its report cannot be.
     const dataDir = join(options.outDir, 'data');
     const saved = (options.runs ?? []).map((run) => writeRunData(dataDir, run));
-    if (error instanceof ExistingFileError && saved.length > 0) {
+    if (error instanceof OutputError && saved.length > 0) {
       error.message += ` The results are saved in ${dataDir}, and \`mqlab report build\` renders them.`;
     }
     throw error;
@@ -291,7 +291,7 @@ export function buildReports(options: BuildOptions): string[] {
 
 function ownRunData(directory: string): RunData[] {
   return runDataFiles(directory)
-    .filter(isGeneratedFile)
+    .filter((file) => isGeneratedFile(file))
     .map((file) => readRunData(file));
 }
 

@@ -2,7 +2,7 @@
 import { fc, test } from '@fast-check/vitest';
 import MarkdownIt from 'markdown-it';
 import { expect, test as vitest } from 'vitest';
-import { escapeXml, markdownCellCode, markdownCode, markdownFence, markdownText } from './escape.ts';
+import { csvField, escapeXml, markdownCellCode, markdownCode, markdownFence, markdownText } from './escape.ts';
 import { markdownTable } from './markdown-blocks.ts';
 
 const parser = new MarkdownIt({ html: true });
@@ -116,4 +116,9 @@ vitest.each([
   const html = linking.render(`- ${markdownText(text)}\n`);
   expect(html).not.toContain('<a ');
   expect(html.replaceAll('\u2060', '')).toContain(text);
+});
+
+test.prop([nasty])('a CSV field has no control character but tabs and line feeds, and starts no formula', (text) => {
+  expect(csvField(`\u001b[2J${text}\r\u0007`)).not.toMatch(/[^\P{Cc}\t\n]/u);
+  expect(csvField(`=${text}`)).toMatch(/^"?'=/);
 });

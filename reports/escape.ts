@@ -85,6 +85,6 @@ export function markdownFence(text: string, language = ''): string {
 export function csvField(cell: string | number = ''): string {
   if (typeof cell === 'number') return String(Number.isInteger(cell) ? cell : Number(cell.toPrecision(6)));
   // A spreadsheet would run such text as a formula.
-  const text = cell.replace(/^[=+\-@\t\r]/, "'$&");
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  const text = printable(cell).replace(/^[=+\-@\t\n＝＋－＠]/, "'$&");
+  return /[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -18,14 +18,6 @@ const read = (path: string): string => readFileSync(join(outDir, path), 'utf8');
 const build = (options = {}): string[] =>
   buildReports({ runs: [orderingRun, microRun], runDataDir: join(outDir, 'data'), outDir, ...options });
 
-/** Earlier releases wrote no mark, no link to the other language, and no name for the glossary's last column. */
-function asEarlierRelease(markdown: string): string {
-  return markdown
-    .replace(`\n${MARKDOWN_MARK}\n`, '')
-    .replace(/^\[(?:中文|English)\]\(.*\n\n/m, '')
-    .replace(/\| (?:Meaning|含义) \|/, '|  |');
-}
-
 function put(path: string, text: string): void {
   mkdirSync(dirname(join(outDir, path)), { recursive: true });
   writeFileSync(join(outDir, path), text);
@@ -65,15 +57,21 @@ test('if the user’s index.html blocks the report, the build throws but still s
   expect(readdirSync(join(outDir, 'data')).sort()).toEqual(['bench-micro.json', 'ordering.json']);
 });
 
-test.each(['en', 'zh'])(
-  'a rebuild overwrites mqlab’s own reports, including those of earlier releases that have no marker comment (%s)',
-  (language) => {
-    const written = build({ questions, language });
-    build({ questions, language });
-    const markdown = written.filter((path) => path.endsWith('.md'));
-    for (const path of markdown) put(path, asEarlierRelease(read(path)));
-    expect(read('index.md')).not.toContain(MARKDOWN_MARK);
-    expect(build({ questions, language })).toEqual(written);
-    expect(read('index.md')).toContain(MARKDOWN_MARK);
-  },
-);
+test.each(['en', 'zh'])('a rebuild overwrites mqlab’s own reports (%s)', (language) => {
+  const written = build({ questions, language });
+  put('index.md', `# Outdated\n\n${MARKDOWN_MARK}\n`);
+  expect(build({ questions, language })).toEqual(written);
+  expect(read('index.md')).not.toContain('Outdated');
+});
+
+test.each<[string, string, (generated: string) => string]>([
+  ['a report without its mark', 'ordering.md', (text) => text.replace(MARKDOWN_MARK, '')],
+  ['a report with notes at its end', 'ordering.md', (text) => `${text}\nMy notes.\n`],
+  ['a file that quotes a result', 'data/ordering.json', (text) => `{ "before": ${text} }`],
+])('%s is not overwritten', (_, path, edit) => {
+  build();
+  const mine = edit(read(path));
+  put(path, mine);
+  expect(build).toThrow('Refusing to overwrite');
+  expect(read(path)).toBe(mine);
+});

@@ -3,11 +3,11 @@
  *
  * Those commands take seconds and render no guide, so the list is a marked place that is filled in afterwards.
  */
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { escapeXml, markdownCode, markdownText } from './escape.ts';
 import { readExisting } from './existing-files.ts';
-import { isGeneratedFile, MARKDOWN_MARK } from './generated-files.ts';
+import { isGeneratedFile, writeReportFiles } from './generated-files.ts';
 import { type Language, languages } from './language/languages.ts';
 import { reportWords } from './language/report-words.ts';
 
@@ -23,9 +23,9 @@ export function ownReportsPlace(language: Language, list = ''): string {
 
 /** The text of a Markdown file or page that mqlab has generated. */
 function generatedText(file: string): string | undefined {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+  if (!isGeneratedFile(file)) return undefined;
   const { text, isWhole } = readExisting(file);
-  return isWhole && (text.trimEnd().endsWith(MARKDOWN_MARK) || isGeneratedFile(file)) ? text : undefined;
+  return isWhole ? text : undefined;
 }
 
 function reportsIn(outDir: string, directory: string): OwnReport[] {
@@ -65,6 +65,6 @@ export function listOwnReports(outDir: string): void {
     const filled = text?.replace(PLACE, (_, language: Language) =>
       ownReportsPlace(language, list(reports, reportWords[language].ownReports)),
     );
-    if (filled !== undefined && filled !== text) writeFileSync(join(outDir, name), filled);
+    if (filled !== undefined && filled !== text) writeReportFiles(outDir, new Map([[name, filled]]));
   }
 }

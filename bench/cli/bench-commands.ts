@@ -2,14 +2,14 @@ import type { CommandMaker, CommandSet } from '@mqlab/core/cli/kit/command-set.t
 import type { ReportWriter } from './report-writer.ts';
 
 /** The `perf` and `bench` commands. `more` adds subcommands of `bench` that depend on higher layers. */
-export function benchCommands(writeReports: ReportWriter, more: readonly CommandMaker[] = []): CommandSet {
+export function benchCommands(openReport: ReportWriter, more: readonly CommandMaker[] = []): CommandSet {
   return {
     commands: {
       'Measure:': {
         perf: async () => (await import('./perf.ts')).perfCommand(),
         bench: async () => {
           const { benchCommand } = await import('./bench.ts');
-          return benchCommand(writeReports, await Promise.all(more.map((make) => make())));
+          return benchCommand(openReport, await Promise.all(more.map((make) => make())));
         },
       },
     },

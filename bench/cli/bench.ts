@@ -27,10 +27,10 @@ const SCALE_RULES = {
 };
 
 /** Creates `mqlab bench`, with the subcommands in `more` added. */
-export function benchCommand(writeReports: ReportWriter, more: readonly Command[]): Command {
+export function benchCommand(openReport: ReportWriter, more: readonly Command[]): Command {
   const bench = new Command('bench').description('Benchmark your cluster, compare systems, or measure mqlab itself');
   const forUsers = [benchRunCommand(), benchDiffCommand()];
-  const others = [benchCompareCommand(writeReports), benchScaleCommand(writeReports), benchInstallCommand()];
+  const others = [benchCompareCommand(openReport), benchScaleCommand(openReport), benchInstallCommand()];
   for (const each of forUsers) bench.addCommand(each.helpGroup('Benchmark your cluster:'));
   for (const each of others) bench.addCommand(each.helpGroup('Compare systems:'));
   bench.commandsGroup('Measure mqlab itself:');
@@ -41,6 +41,7 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
     .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
     .option('--json', 'Print one JSON object per result')
     .action(async (flags: { profile: string; out: string; json?: boolean }) => {
+      const write = await openReport(flags.out, 'bench-micro');
       const { runMicro } = await import('../micro/micro.ts');
       const { formatQuantity } = await import('@mqlab/reports/index.ts');
       const progress = new Progress();
@@ -59,10 +60,10 @@ export function benchCommand(writeReports: ReportWriter, more: readonly Command[
           console.log(`${result.group.padEnd(14)} ${`${result.workload}, ${result.metric}`.padEnd(76)} ${figure}`);
         }
       }
-      await writeReports(flags.out, { runs: [data] });
+      await write(data);
       if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-micro.md')} and ${join(flags.out, 'index.html')}`);
     });
-  bench.addCommand(benchGoalsCommand(writeReports));
+  bench.addCommand(benchGoalsCommand(openReport));
   bench.addCommand(benchGuardCommand());
   bench.addCommand(benchCoresCommand());
   bench.addCommand(benchProxyCommand());

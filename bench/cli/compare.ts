@@ -26,7 +26,7 @@ const PAIRS_QUICK = 1;
 const PAIRS_MAX = 100;
 const WORKLOADS = ['records-1k'];
 
-export function benchCompareCommand(writeReports: ReportWriter): Command {
+export function benchCompareCommand(openReport: ReportWriter): Command {
   return new Command('compare')
     .description('Compare throughput, latency, CPU time, memory and startup time of several systems')
     .addOption(
@@ -42,10 +42,11 @@ export function benchCompareCommand(writeReports: ReportWriter): Command {
     .option('--no-tools', 'Skip Kafka’s performance tools and the null sink')
     .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
     .option('--json', 'Print one JSON object per result')
-    .action((flags: CompareFlags) => compare(flags, writeReports));
+    .action((flags: CompareFlags) => compare(flags, openReport));
 }
 
-async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise<void> {
+async function compare(flags: CompareFlags, openReport: ReportWriter): Promise<void> {
+  const write = await openReport(flags.out, 'bench-compare');
   const { BENCH_PEERS: peers } = await import('../peers/peers.ts');
   const { loadWorkloads } = await import('../compare/workload.ts');
   const names = flags.workload.length > 0 ? flags.workload : WORKLOADS;
@@ -95,7 +96,7 @@ async function compare(flags: CompareFlags, writeReports: ReportWriter): Promise
   if (flags.json) for (const result of data.results) console.log(jsonLine(withJsonName(result)));
   else await print(data.results);
   for (const limit of [...data.limits.slice(2), ...cautions]) process.stderr.write(`${limit}\n`);
-  await writeReports(flags.out, { runs: [data] });
+  await write(data);
   if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-compare.md')} and ${join(flags.out, 'index.html')}`);
 }
 

@@ -23,7 +23,7 @@ interface GoalsFlags {
 /** Fewer rounds give no confidence interval. */
 const PAIRS_FOR_INTERVAL = 5;
 
-export function benchGoalsCommand(writeReports: ReportWriter): Command {
+export function benchGoalsCommand(openReport: ReportWriter): Command {
   return new Command('goals')
     .description('Measure mqlab against its performance goals (takes about 20 minutes)')
     .option('--pairs <n>', 'Number of measured rounds', String(PAIRS_FOR_INTERVAL))
@@ -37,10 +37,11 @@ export function benchGoalsCommand(writeReports: ReportWriter): Command {
     .option('--quick', 'Use short runs, for a smoke test only')
     .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
     .option('--json', 'Print one JSON object per goal')
-    .action((flags: GoalsFlags) => goals(flags, writeReports));
+    .action((flags: GoalsFlags) => goals(flags, openReport));
 }
 
-async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<void> {
+async function goals(flags: GoalsFlags, openReport: ReportWriter): Promise<void> {
+  const write = await openReport(flags.out, 'bench-goals');
   const { PEERS: peers } = await import('../peers/peers.ts');
   const { parts } = await import('../goals/parts/parts.ts');
   const names = parts.map(({ name }) => name);
@@ -90,6 +91,6 @@ async function goals(flags: GoalsFlags, writeReports: ReportWriter): Promise<voi
     if (lost !== null) console.log(lost);
   }
   for (const failure of failures) process.stderr.write(`${failure}\n`);
-  await writeReports(flags.out, { runs: [data] });
+  await write(data);
   if (!flags.json) console.log(`Report: ${join(flags.out, 'bench-goals.md')} and ${join(flags.out, 'index.html')}`);
 }

@@ -1,7 +1,7 @@
 import type { RunData } from '@mqlab/reports/run-data.ts';
 
 /**
- * Adds runs to the reports in a directory. The caller supplies this function, because the report page includes code
- * from `labs/`, which `bench/` must not import.
+ * Checks that a report can be written to a directory, and returns the function that adds its run there. The caller
+ * supplies this, because the report page includes code from `labs/`, which `bench/` must not import.
  */
-export type ReportWriter = (out: string, options: { readonly runs: readonly RunData[] }) => Promise<unknown>;
+export type ReportWriter = (out: string, report: string) => Promise<(run: RunData) => Promise<unknown>>;

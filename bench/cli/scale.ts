@@ -24,7 +24,7 @@ interface ScaleFlags {
 }
 
 /** Creates `mqlab bench scale`. */
-export function benchScaleCommand(writeReports: ReportWriter): Command {
+export function benchScaleCommand(openReport: ReportWriter): Command {
   return new Command('scale')
     .description('Measure a broker with many partitions, topics and connections')
     .option('--quick', 'Use fewer sizes and shorter runs')
@@ -38,10 +38,11 @@ export function benchScaleCommand(writeReports: ReportWriter): Command {
     .option('--system <name>', 'Name of that cluster in the report (default: external)')
     .option('--out <dir>', 'Directory for the report', REPORTS_OUT)
     .option('--json', 'Print one JSON object per result')
-    .action((flags: ScaleFlags) => withCleanup(() => run(flags, writeReports)));
+    .action((flags: ScaleFlags) => withCleanup(() => run(flags, openReport)));
 }
 
-async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void> {
+async function run(flags: ScaleFlags, openReport: ReportWriter): Promise<void> {
+  const write = await openReport(flags.out, 'bench-scale');
   const { runScale } = await import('../scale/run-scale.ts');
   const { formatQuantity } = await import('@mqlab/reports/index.ts');
   if (flags.commandConfig !== undefined) useCommandConfig(flags.commandConfig);
@@ -71,7 +72,7 @@ async function run(flags: ScaleFlags, writeReports: ReportWriter): Promise<void>
       console.log(`${`${result.workload}, ${result.metric}`.padEnd(84)} ${figure}`);
     }
   }
-  await writeReports(flags.out, { runs: [data] });
+  await write(data);
   if (!flags.json)
     console.log(`Report: ${join(flags.out, `bench-${data.bench}.md`)} and ${join(flags.out, 'index.html')}`);
 }

@@ -97,8 +97,8 @@ async function run(flags: RunFlags, args: readonly string[]): Promise<void> {
       risks: [...new Set(workloads.flatMap(({ risks }) => risks))],
       notes: [...warnings, ...differences, ...site.notes, ...soakNotes({ points, cluster })],
     };
-    process.exitCode = exitCodeOf(result);
     publish(flags, result);
+    process.exitCode = exitCodeOf(result);
   };
   const onStop = (): void => {
     if (cluster.bootstrap !== null) process.once('exit', () => hasCleanups() || note('mqlab: the topics are deleted.'));
@@ -127,10 +127,7 @@ export async function runBenchmark(flags: RunFlags, args: readonly string[]): Pr
   try {
     await withCleanup(() => run(flags, args));
   } catch (error) {
-    if (
-      error instanceof UsageError ||
-      ['ExistingFileError', 'FileLimitError', 'ConfigError'].includes((error as Error).name)
-    )
+    if (error instanceof UsageError || ['OutputError', 'FileLimitError', 'ConfigError'].includes((error as Error).name))
       throw error;
     note(`mqlab: ${visible(messageOf(error))}`);
   }

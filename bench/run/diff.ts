@@ -6,11 +6,11 @@ import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
-import { writeReportFiles } from '@mqlab/reports/generated-files.ts';
+import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { commandLine } from '../cleanup/command-line.ts';
 import { rankingSentences } from './answer.ts';
 import { rankingOf } from './ranking.ts';
-import { reportFiles } from './report.ts';
+import { reportFiles, reportPaths } from './report.ts';
 import type { BenchmarkResult, Point, Ranking } from './result.ts';
 import { savedBenchmark } from './saved.ts';
 import { clusterText, pointRows, rowsText, settingRows } from './tables.ts';
@@ -94,6 +94,7 @@ export function diffBenchmarks(
     facts.map(([label, text]) => hanging(label, text, 12)),
     notes.map((each) => hanging('-', each, 2)),
   ];
+  checkReportPaths(flags.out, reportPaths('benchmark-diff'));
   if (flags.json) sayJson(data);
   else say(blocksText(blocks));
   const report = {

@@ -1,6 +1,7 @@
 /** Runs `mqlab capacity`. It loads only the modules that the flags need. */
 
 import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
+import { checkReportPaths } from '@mqlab/reports/generated-files.ts';
 import { en } from '@mqlab/reports/language/bilingual.ts';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import type { QuestionFlags } from './input/question.ts';
@@ -18,6 +19,8 @@ const MORE = en`Use --explain for the topics and formulas, or --out DIR for a re
 export async function runCapacity(flags: CapacityFlags, args: readonly string[]): Promise<void> {
   if (flags.loadTest) return (await import('./load-test/command.ts')).loadTest(flags, args);
   const language = oneOf('--lang', flags.lang ?? 'en', languages);
+  const report = flags.out === undefined ? undefined : await import('./output/report.ts');
+  if (report) checkReportPaths(flags.out!, report.REPORT_PATHS);
   const { answerOf, jsonOf } = await import('./answer.ts');
   const answer = await answerOf(flags);
   if (flags.json) console.log(JSON.stringify(jsonOf(answer)));
@@ -34,5 +37,5 @@ export async function runCapacity(flags: CapacityFlags, args: readonly string[])
       process.stdout.write(`\n${planText({ ...answer, sections }, answer.question.constants, { columns, color })}`);
     } else console.log(MORE[language]);
   }
-  if (flags.out !== undefined) (await import('./output/report.ts')).writeCapacityReport(flags.out, answer, args);
+  report?.writeCapacityReport(flags.out!, answer, args);
 }

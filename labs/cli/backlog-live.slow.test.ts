@@ -124,6 +124,6 @@ test('--input gives the keys, and --out does not overwrite a file of the user', 
   expect(hottestKey).toMatchObject({ key: 'a', share: 0.75 });
   writeFileSync(join(directory, 'backlog-plan.md'), 'my notes');
   await expect(backlog(`${as('monitor')} --out ${directory}`, '--group', GROUP)).rejects.toMatchObject({
-    name: 'ExistingFileError',
+    name: 'OutputError',
   });
 });

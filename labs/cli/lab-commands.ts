@@ -25,7 +25,7 @@ export const labCommands: CommandSet = {
     'LabFileError',
     'InputError',
     'ReplayTokenError',
-    'ExistingFileError',
+    'OutputError',
     'CheckSetupError',
     'RunDataError',
   ],

@@ -36,7 +36,7 @@ export function mutationsCommand(): Command {
       if (unknown !== undefined) throw new UsageError(`Unknown mutation "${unknown}". Allowed: ${known.join(', ')}`);
       const mutations = await Promise.all((ids.length > 0 ? ids : known).map(loadMutation));
       const writeJson = outputFile(join(flags.out, 'mutations.json'), 'mutations-json');
-      const writeTable = outputFile(join(flags.out, 'mutations.md'), 'mutations-markdown');
+      const writeTable = outputFile(join(flags.out, 'mutations.md'));
       const progress = new Progress();
       let done = 0;
       const results = await runMutations(mutations, {

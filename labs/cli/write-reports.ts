@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { ReportWriter } from '@mqlab/bench/cli/report-writer.ts';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import type { RunData } from '@mqlab/reports/run-data.ts';
 
@@ -17,7 +18,7 @@ type Options = {
   readonly onProblem?: (problem: string) => void;
 };
 
-/** Fails before a long run if its report would overwrite a user's file. `reports` holds the names of labs. */
+/** Fails before a long run if its report cannot be written. `reports` holds the names of labs or benchmarks. */
 export async function checkReportDirectory(out: string, reports: readonly string[]): Promise<void> {
   const { checkReportPaths } = await import('@mqlab/reports/generated-files.ts');
   const { evidenceFile, reportFile } = await import('@mqlab/reports/markdown-blocks.ts');
@@ -27,6 +28,11 @@ export async function checkReportDirectory(out: string, reports: readonly string
   ]);
   checkReportPaths(out, ['index.html', 'index.md', 'claims.md', 'terms.md', 'study-guide.md', ...ofReports]);
 }
+
+export const openReport: ReportWriter = async (out, report) => {
+  await checkReportDirectory(out, [report]);
+  return (run) => writeReports(out, { runs: [run] });
+};
 
 /** Returns the paths written, relative to `out`. */
 export async function writeReports(out: string, { onProblem, ...options }: Options = {}): Promise<string[]> {

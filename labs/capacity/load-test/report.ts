@@ -157,7 +157,7 @@ export function loadTestReport(result: LoadTestResult, answer: Answer, args: rea
   ]);
 }
 
-/** @throws ExistingFileError if a file of the user's is in the way. That must be known before the test runs. */
+/** @throws OutputError if a file of the user's is in the way. That must be known before the test runs. */
 export function checkLoadTestReport(directory: string): void {
   const own = [`${REPORT}.md`, DATA, TIMELINE, ...CHARTS.map((name) => chartPath(REPORT, name))];
   checkReportPaths(directory, [...own, ...REPORT_PATHS]);

@@ -287,7 +287,7 @@ export function capacityReport(answer: Answer, args?: readonly string[]): Map<st
   ]);
 }
 
-/** @throws ExistingFileError if a file of the user's is in the way. */
+/** @throws OutputError if a file of the user's is in the way. */
 export function writeCapacityReport(directory: string, answer: Answer, args?: readonly string[]): void {
   writeReportFiles(directory, capacityReport(answer, args));
   note(`Wrote ${join(directory, `${REPORT}.md`)}`);

@@ -1,10 +1,8 @@
-/**
- * Formats rows as CSV. A cell that a spreadsheet would evaluate as a formula gets a leading apostrophe, which prevents
- * CSV injection through names from the cluster.
- */
+/** Formats the rows of a table as CSV. */
+import { csvField } from '@mqlab/reports/escape.ts';
+
 export type Cell = string | number | null;
 
-const FORMULA = /^[=+\-@\t\r\n＝＋－＠]/;
 /** Makes spreadsheets read the file as UTF-8. */
 const BYTE_ORDER_MARK = '\ufeff';
 
@@ -13,8 +11,5 @@ export function csvOf(titles: readonly string[], rows: readonly (readonly Cell[]
 }
 
 function cellText(cell: Cell): string {
-  if (cell === null) return '';
-  if (typeof cell === 'number') return String(cell);
-  const text = FORMULA.test(cell) ? `'${cell}` : cell;
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  return typeof cell === 'number' ? String(cell) : csvField(cell ?? '');
 }
