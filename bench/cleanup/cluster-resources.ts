@@ -5,16 +5,24 @@
  * - Names start with `prefix`, which is unique to this object.
  * - A name is recorded before the request that creates it is sent, because the response can be lost.
  * - Only recorded names are deleted. A topic that already existed is never recorded.
+ * - No topic is created before `prepare` has found that it can be deleted.
+ * - The record is also on disk. After SIGKILL or a failed cleanup, the next run on the cluster deletes the names.
  */
+
 import { randomBytes } from 'node:crypto';
 import { commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
+import { note } from '@mqlab/core/cli/kit/output.ts';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { visible } from '@mqlab/core/cli/kit/visible.ts';
 import { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { CreateTopics } from '@mqlab/core/protocol/messages/19-create-topics.ts';
 import { type RegisteredCleanup, registerCleanup } from './cleanups.ts';
-import { abortTransaction, deleteGroup, deleteTopics, listedTopics } from './remove-resources.ts';
+import { Journal } from './journal.ts';
+import { proveDeletion } from './may-delete.ts';
+import { removeAll } from './remove-resources.ts';
 import { shellWord } from './shell-word.ts';
 import { TOPIC_PREFIX_DEFAULT } from './topic-prefix.ts';
 
@@ -33,6 +41,7 @@ export interface TopicToCreate {
   readonly name: string;
   readonly partitions: number;
   readonly replicationFactor: number;
+  /** Default: `EXPIRY`. */
   readonly configs?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -40,12 +49,12 @@ interface CreationResponse {
   readonly topics: readonly { readonly name: string; readonly errorCode: number }[];
 }
 
+/** Topic settings with which the brokers delete the data, if mqlab is killed and never runs again. */
+export const EXPIRY = { 'retention.ms': String(24 * 3_600_000), 'cleanup.policy': 'delete' };
+
 const RUN_ID_BYTES = 6;
 const CALL_MS_MAX = 30_000;
 const REQUEST_MS_MAX = 15_000;
-const TOPICS_PER_REQUEST = 100;
-/** A request that was in flight can create a topic again after it was deleted. */
-const ROUNDS_MAX = 3;
 const NAMES_SHOWN_MAX = 20;
 
 export function connectTo(access: ClusterAccess): AdminCalls {
@@ -62,11 +71,11 @@ export class ClusterResources {
   /** The user's prefix, followed by a random id. */
   readonly prefix: string;
   readonly #access: ClusterAccess;
-  readonly #topics = new Set<string>();
-  readonly #groups = new Set<string>();
-  readonly #transactionalIds = new Set<string>();
+  readonly #journal = new Journal();
   readonly #creating = new Set<Promise<unknown>>();
   readonly #cleanup: RegisteredCleanup;
+  #prepared: Promise<void> | undefined;
+  #mayCreate = false;
   #isRemoving = false;
 
   constructor(access: ClusterAccess) {
@@ -75,13 +84,64 @@ export class ClusterResources {
     this.#cleanup = registerCleanup({ run: () => this.#remove(), leftovers: () => this.#leftovers() });
   }
 
+  /**
+   * Deletes what killed runs have left on the cluster, and starts the journal. Call it before any client of the run.
+   *
+   * @param createsTopics False for a run that has only groups.
+   * @throws UsageError if the run could not delete its topics.
+   */
+  prepare(createsTopics = true): Promise<void> {
+    this.#prepared ??= (async () => {
+      const calls = connectTo(this.#access);
+      try {
+        const { clusterId, brokers } = await calls.retrying('describe cluster', () => calls.describeCluster());
+        this.#journal.clusterId = clusterId || this.#access.bootstrap;
+        for (const journal of Journal.abandonedOn(this.#journal.clusterId)) await removeAbandoned(calls, journal);
+        if (createsTopics) await this.#proveDeletion(calls, Math.min(brokers.length, 3));
+        this.#mayCreate = createsTopics;
+      } finally {
+        calls.close();
+      }
+    })();
+    return this.#prepared;
+  }
+
+  async #proveDeletion(calls: AdminCalls, replicationFactor: number): Promise<void> {
+    const name = `${this.prefix}delete-test`;
+    try {
+      await proveDeletion(calls, name, () => this.#create([{ name, partitions: 1, replicationFactor }]));
+      this.#journal.set('topic', name, false);
+    } catch (error) {
+      const { bootstrap, topicPrefix = TOPIC_PREFIX_DEFAULT } = this.#access;
+      throw new UsageError(
+        `Refusing to write to ${bootstrap}, because mqlab may be unable to delete its topics. ` +
+          `It needs delete.topic.enable=true, and the ACLs Create, Write, Read and Delete on topics that start with ${topicPrefix}\n` +
+          (error as Error).message,
+      );
+    }
+  }
+
   /** @throws If a topic already exists. That topic is left alone. */
   async createTopics(topics: readonly TopicToCreate[]): Promise<void> {
+    await this.prepare();
+    this.checkCreation(topics.map(({ name }) => name));
+    await this.#create(topics);
+  }
+
+  /** @throws Unless the run may create these topics now. */
+  checkCreation(names: readonly string[]): void {
+    if (this.#isRemoving) throw new Error('Cannot create topics: the run is being cleaned up');
+    if (!this.#mayCreate) throw new Error('Cannot create topics before it is known that they can be deleted');
+    const other = names.find((name) => !name.startsWith(this.prefix));
+    if (other !== undefined) throw new Error(`Cannot create topic ${other}: it lacks the prefix ${this.prefix}`);
+  }
+
+  async #create(topics: readonly TopicToCreate[]): Promise<void> {
     const calls = connectTo(this.#access);
     const missing = new Map(topics.map((topic) => [topic.name, topic]));
     const create = async (): Promise<void> => {
       const request = {
-        topics: [...missing.values()].map(({ name, partitions, replicationFactor, configs = {} }) => ({
+        topics: [...missing.values()].map(({ name, partitions, replicationFactor, configs = EXPIRY }) => ({
           name,
           numPartitions: partitions,
           replicationFactor,
@@ -98,18 +158,17 @@ export class ClusterResources {
     await calls.retrying('create topics', create).finally(() => calls.close());
   }
 
-  /** Records the topics of a CreateTopics request that `send` sends. */
+  /** Records the topics of a CreateTopics request that `send` sends. Call `checkCreation` first. */
   async trackCreation<Response extends CreationResponse>(
     names: readonly string[],
     send: () => Promise<Response>,
   ): Promise<Response> {
     if (this.#isRemoving) throw new Error('Cannot create topics: the run is being cleaned up');
-    const added = new Set(names.filter((name) => !this.#topics.has(name)));
-    for (const name of added) this.#topics.add(name);
+    const added = new Set(names.filter((name) => this.#journal.set('topic', name, true)));
     const creating = send().then((response) => {
       for (const { name, errorCode } of response.topics) {
         const mayBeCreated = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT;
-        if (!mayBeCreated && added.has(name)) this.#topics.delete(name);
+        if (!mayBeCreated && added.has(name)) this.#journal.set('topic', name, false);
       }
       return response;
     });
@@ -118,11 +177,11 @@ export class ClusterResources {
   }
 
   trackGroup(groupId: string): void {
-    this.#groups.add(groupId);
+    this.#journal.set('group', groupId, true);
   }
 
   trackTransactionalId(transactionalId: string): void {
-    this.#transactionalIds.add(transactionalId);
+    this.#journal.set('transactional id', transactionalId, true);
   }
 
   /** Aborts open transactions, then deletes the groups and the topics. Stop the clients first. */
@@ -130,8 +189,9 @@ export class ClusterResources {
     return this.#cleanup.run();
   }
 
-  /** Leaves everything on the cluster. The caller is responsible for it. */
+  /** Leaves everything on the cluster. Only for one that mqlab has started, and deletes. Call it first. */
   keep(): void {
+    [this.#prepared, this.#mayCreate] = [Promise.resolve(), true];
     this.#cleanup.cancel();
   }
 
@@ -139,45 +199,14 @@ export class ClusterResources {
     this.#isRemoving = true;
     await Promise.allSettled(this.#creating);
     const calls = connectTo(this.#access);
-    const errors: Error[] = [];
-    const removeEach = (names: Set<string>, remove: (calls: AdminCalls, name: string) => Promise<void>) =>
-      Promise.all(
-        [...names].map((name) =>
-          remove(calls, name).then(
-            () => names.delete(name),
-            (error: Error) => errors.push(error),
-          ),
-        ),
-      );
     try {
-      if (this.#leftovers() === null) return;
-      // If the cluster is unreachable, fail after one timeout instead of one per step.
-      await calls.retrying('describe cluster', () => calls.describeCluster());
-      // An open transaction can hold offsets of a group, so transactions go first.
-      await removeEach(this.#transactionalIds, abortTransaction);
-      await removeEach(this.#groups, deleteGroup);
-      await this.#removeTopics(calls);
+      await removeAll(calls, this.#journal);
+      this.#journal.close();
     } catch (error) {
-      errors.push(error as Error);
+      throw new Error(`Cleanup failed on ${this.#access.bootstrap}: ${(error as Error).message}`, { cause: error });
     } finally {
       calls.close();
     }
-    const [first] = errors;
-    if (first !== undefined) {
-      throw new Error(`Cleanup failed on ${this.#access.bootstrap}: ${first.message}`, { cause: first });
-    }
-  }
-
-  async #removeTopics(calls: AdminCalls): Promise<void> {
-    const all = [...this.#topics];
-    for (let round = 0; round < ROUNDS_MAX && this.#topics.size > 0; round++) {
-      const names = [...this.#topics];
-      for (let at = 0; at < names.length; at += TOPICS_PER_REQUEST) {
-        await deleteTopics(calls, names.slice(at, at + TOPICS_PER_REQUEST), (name) => this.#topics.delete(name));
-      }
-      for (const name of await listedTopics(calls, all)) this.#topics.add(name);
-    }
-    if (this.#topics.size > 0) throw new Error('the brokers still list topics that were deleted');
   }
 
   #leftovers(): string | null {
@@ -185,16 +214,20 @@ export class ClusterResources {
     const config = commandConfig === undefined ? '' : ` --command-config ${shellWord(commandConfig)}`;
     const mqlab = (command: string): string =>
       `  npx mqlab ${command} --bootstrap-server ${shellWord(bootstrap)}${config}`;
-    const topics = [...this.#topics];
+    const topics = this.#journal.namesOf('topic');
     const more = topics.length > NAMES_SHOWN_MAX ? ` and ${topics.length - NAMES_SHOWN_MAX} more` : '';
     const literal = (name: string): string => name.replaceAll('.', '\\.');
     const pattern = more === '' ? topics.map(literal).join('|') : `${literal(this.prefix)}.*`;
     const lines = [
-      ...[...this.#transactionalIds].flatMap((id) => [
-        `Transactional id ${id} may have an open transaction. It aborts on timeout, or with:`,
-        `${mqlab('transactions')} forceTerminateTransaction --transactionalId ${shellWord(id)}`,
-      ]),
-      ...[...this.#groups].flatMap((id) => [`Group ${id}:`, `${mqlab('groups')} --delete --group ${shellWord(id)}`]),
+      ...this.#journal
+        .namesOf('transactional id')
+        .flatMap((id) => [
+          `Transactional id ${id} may have an open transaction. It aborts on timeout, or with:`,
+          `${mqlab('transactions')} forceTerminateTransaction --transactionalId ${shellWord(id)}`,
+        ]),
+      ...this.#journal
+        .namesOf('group')
+        .flatMap((id) => [`Group ${id}:`, `${mqlab('groups')} --delete --group ${shellWord(id)}`]),
       ...(topics.length === 0
         ? []
         : [
@@ -204,4 +237,12 @@ export class ClusterResources {
     ];
     return lines.length === 0 ? null : [`These may be left on ${bootstrap}.`, ...lines].join('\n');
   }
+}
+
+/** A failure does not stop this run, whose credentials may be for another prefix. */
+async function removeAbandoned(calls: AdminCalls, journal: Journal): Promise<void> {
+  const [first = 'its transactions'] = [...journal.namesOf('topic'), ...journal.namesOf('group')];
+  if (!journal.isEmpty) note(`mqlab: deleting what an earlier run has left on the cluster, such as ${visible(first)}`);
+  await removeAll(calls, journal, true).catch(({ message }: Error) => note(`mqlab: that failed: ${visible(message)}`));
+  journal.close();
 }

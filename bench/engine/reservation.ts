@@ -1,5 +1,5 @@
 /** The topics and the write limit of one run on a cluster. Use it inside `withCleanup`, which deletes the topics. */
-import { type ClusterAccess, ClusterResources, connectTo } from '../cleanup/cluster-resources.ts';
+import { type ClusterAccess, ClusterResources, connectTo, EXPIRY } from '../cleanup/cluster-resources.ts';
 import { type Bound, type ClusterSpace, limitOf, withEarlierDisks } from '../write-limit/limit.ts';
 import { WriteGuard } from '../write-limit/write-guard.ts';
 import { CLIENT_ID, type CreatedTopic, type Settings, type TestTopic } from './generator.ts';
@@ -18,8 +18,6 @@ export interface ReservationOptions {
 const PARTITIONS_PER_REQUEST = 2000;
 /** Kafka's default `max.message.bytes`, rounded down. */
 const MESSAGE_BYTES = 1_000_000;
-/** If mqlab is killed, the brokers still delete the data. */
-const EXPIRY = { 'retention.ms': String(24 * 3_600_000), 'cleanup.policy': 'delete' };
 
 function configsOf({ recordBytes, batchBytes, settings }: TestTopic): Settings {
   const messageBytes = 2 * Math.max(recordBytes, batchBytes);

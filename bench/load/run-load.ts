@@ -58,7 +58,7 @@ export interface RunLoadOptions {
   readonly workload: Workload;
   readonly payload: Payload;
   readonly server: ServerUnderLoad;
-  /** Uses this topic name and keeps the topic. The caller deletes it. */
+  /** Uses this topic name, which has the prefix of `resources`, and keeps the topic. */
   readonly keepTopic?: string;
   /** With `keepTopic`: records the topic, so that the caller or an interrupt can remove it. */
   readonly resources?: ClusterResources;
@@ -79,7 +79,6 @@ export async function runLoad(options: RunLoadOptions): Promise<LoadResult> {
     return await (server.pids === undefined ? runGuarded : runOnTopic)(options, name);
   } finally {
     if (keepTopic === undefined) await resources.remove();
-    else if (options.resources === undefined) resources.keep();
   }
 }
 

@@ -44,6 +44,7 @@ export async function consumePerf(options: ConsumePerfOptions): Promise<ConsumeP
   });
   const groupId = `${resources.prefix}group`;
   try {
+    await resources.prepare(false);
     const joining = (): void => resources.trackGroup(groupId);
     return await consumeInGroup({ ...options, settings: { ...settings, 'group.id': groupId } }, joining);
   } finally {

@@ -105,7 +105,7 @@ function lookUp(
   }
   const failure = failures.get(name) ?? ErrorCode.NONE;
   const errorCode = failure === ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : failure;
-  return missing(errorCode, name, ZERO_UUID);
+  return { ...missing(errorCode, name, ZERO_UUID), topicAuthorizedOperations: operations };
 }
 
 function missing(errorCode: number, name: string | null, topicId: string): TopicAnswer {

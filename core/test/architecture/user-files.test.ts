@@ -16,7 +16,7 @@ const ALLOWED = {
     core/ports/real/own-user.ts`,
   'what mqlab and its servers have written': `
     bench/compare/tools/ bench/goals/parts/failover.ts bench/load/page-cache.ts bench/peers/ bench/toolchains/
-    core/cli/broker/daemon.ts
+    bench/cleanup/journal.ts core/cli/broker/daemon.ts
     core/local-cluster/cluster-layout.ts core/local-cluster/cluster-security.ts core/ports/real/file-lock.ts
     core/ports/real/files.ts core/ports/real/scratch-directory.ts core/registry/journal.ts labs/catalog/ labs/check/harness/
     labs/check/service/stores/existing/own-entries.ts labs/cli/check-seal.ts labs/kit/targets/local-disk.ts

@@ -72,6 +72,7 @@ export async function openExternalTarget(settings: TargetSettings): Promise<Targ
   const ports = realPorts();
   const failure = new RunFailure();
   const resources = new ClusterResources({ bootstrap, commandConfig, topicPrefix });
+  if (settings.withoutBroker !== true) await resources.prepare();
   const translator = namespaceTranslator(resources, failure.fail);
   const proxies = await ExternalProxies.open({ ports, clusterPorts, translator }, brokers);
   const nodes = brokers.map(({ id, address }, at): ExternalNode => {

@@ -57,9 +57,13 @@ test.each(['classic', 'consumer'])(
 
 test('creating a topic that the user already has fails with TOPIC_ALREADY_EXISTS, and cleanup does not delete it', async () => {
   const resources = new ClusterResources({ bootstrap: cluster.bootstrap });
-  const topics = ['orders', `${resources.prefix}new`].map((name) => ({ name, partitions: 1, replicationFactor: 1 }));
+  const names = ['taken', 'new'].map((name) => resources.prefix + name);
+  const topics = names.map((name) => ({ name, partitions: 1, replicationFactor: 1 }));
+  await cluster.admin.createTopics(topics.slice(0, 1));
   await expect(resources.createTopics(topics)).rejects.toThrow('TOPIC_ALREADY_EXISTS');
   await resources.remove();
+  // It fails if the topic is gone.
+  await cluster.admin.deleteTopics(names.slice(0, 1));
 });
 
 test("an error in a lab's background code fails the run", async () => {

@@ -45,12 +45,8 @@ function trackCreation(
   { topics, validateOnly }: RequestOf<typeof CreateTopics>,
   response: () => Promise<Message>,
 ): void {
-  let isTracked = false;
-  const created = resources.trackCreation(validateOnly ? [] : topics.map(({ name }) => name), () => {
-    isTracked = true;
-    return response() as Promise<ResponseOf<typeof CreateTopics>>;
-  });
+  const names = validateOnly ? [] : topics.map(({ name }) => name);
+  resources.checkCreation(names);
   // Without a response the topics stay recorded, and the client loses its connection.
-  created.catch(() => {});
-  if (!isTracked) throw new Error('Cannot create topics: the run is being cleaned up');
+  resources.trackCreation(names, () => response() as Promise<ResponseOf<typeof CreateTopics>>).catch(() => {});
 }

@@ -81,6 +81,7 @@ export class Cluster {
   /** Creates the topics, and the coordinator's topic, so that the service does not back off on its first attempt. */
   async prepare(topics: ReadonlyMap<string, number>, declared: readonly TopicOptions[] = []): Promise<void> {
     try {
+      await this.#resources?.prepare();
       const counts = declared.map(({ name, partitions = 1 }) => [name, partitions] as const);
       await this.#create(new Map([...counts, ...topics]), declared);
       await this.admin.calls.atCoordinator('group', this.nameOf('mqlab-check'), async () => {});
@@ -144,6 +145,7 @@ export class Cluster {
   /** Has no effect on a group with members. */
   async setOffsets(group: string, places: readonly Place[]): Promise<void> {
     const named = places.map((each) => ({ ...each, topic: this.nameOf(each.topic) }));
+    this.#resources?.trackGroup(this.nameOf(group));
     await this.admin.alterConsumerGroupOffsets(this.nameOf(group), named).catch(() => {});
   }
 
