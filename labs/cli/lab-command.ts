@@ -87,6 +87,7 @@ export function labCommand(): Command {
     .option('--start-broker <command>', 'Shell command that starts broker {id}')
     .option('--pause-broker <command>', 'Shell command that pauses broker {id}. Requires --resume-broker')
     .option('--resume-broker <command>', 'Shell command that resumes broker {id}')
+    .option('--allow-outage', 'Kill and pause brokers even if other topics or the controller quorum go offline')
     .option('--redis <url>', 'Redis server for the labs that use one (default: an embedded substitute)')
     .option('--postgres <url>', 'PostgreSQL server for the labs that use a database (default: embedded SQLite)')
     .optionsGroup('Output:')

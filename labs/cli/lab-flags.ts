@@ -19,6 +19,7 @@ export interface RunFlags {
   readonly startBroker?: string;
   readonly pauseBroker?: string;
   readonly resumeBroker?: string;
+  readonly allowOutage?: boolean;
   readonly client?: string[];
   readonly profile: string;
   readonly seed?: string;
@@ -50,6 +51,7 @@ export const RUN_RULES: FlagRules = {
   '--brief': { not: ['--json', '--verbose', '--replay'] },
   '--command-config': { with: ['--bootstrap-server'] },
   '--topic-prefix': { with: ['--bootstrap-server'] },
+  '--allow-outage': { with: ['--bootstrap-server'] },
   '--history': { with: ['--replay'] },
   '--key': { with: ['--input'] },
   '--encoding': { with: ['--input'] },
@@ -95,7 +97,8 @@ function nodeCommandsOf(flags: RunFlags): NodeCommands | undefined {
   if (flags.bootstrapServer === undefined) {
     throw new UsageError('--kill-broker and --pause-broker require --bootstrap-server HOST:PORT');
   }
-  return { kill, start, pause, resume };
+  if (flags.allowOutage) note('mqlab: with --allow-outage, any topic and the controller quorum can go offline.');
+  return { kill, start, pause, resume, allowsOutage: flags.allowOutage };
 }
 
 /** A user's lab chooses its client itself, and has its own store. */

@@ -5,7 +5,6 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { startUserCluster, type UserCluster } from '../kit/test/user-cluster.ts';
 
@@ -109,19 +108,6 @@ test('perf consume deletes its temporary group', SLOW, async () => {
   const flags = ['--bootstrap-server', cluster.bootstrap, '--topic', 'orders', '--num-records', '1'];
   expect((await start('perf', 'consume', ...flags).ended).code).toBe(0);
 });
-
-test(
-  'if topic deletion is disabled, mqlab lab run exits with 1 and prints the command that deletes the leftover topic',
-  SLOW,
-  async () => {
-    const kafka = await startBroker({ settings: { 'delete.topic.enable': 'false' } });
-    const flags = ['--bootstrap-server', kafka.bootstrapServers, '--out', join(tempDir, 'out')];
-    const { code, output } = await start('lab', 'run', 'capacity', ...flags).ended.finally(() => kafka.stop());
-    expect(code).toBe(1);
-    expect(output).toContain('TOPIC_DELETION_DISABLED');
-    expect(output).toMatch(/npx mqlab topics --bootstrap-server \S+ --delete --topic mqlab-[0-9a-f]{12}-load\n/);
-  },
-);
 
 test(
   'mqlab lab run exits with 3 and names the missing --kill-broker flag if no scenario can run on the external cluster',

@@ -14,6 +14,8 @@ export interface NodeCommands {
   readonly start?: string;
   readonly pause?: string;
   readonly resume?: string;
+  /** `--allow-outage`: the commands run without a check that the cluster can lose the broker. */
+  readonly allowsOutage?: boolean;
 }
 
 export interface Environment {

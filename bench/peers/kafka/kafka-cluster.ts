@@ -113,6 +113,7 @@ function printCommands(dir: string): void {
     `--start-broker ${posixWord(`${self('start')} {id}`)}`,
     `--pause-broker ${posixWord(signal('STOP'))}`,
     `--resume-broker ${posixWord(signal('CONT'))}`,
+    '--allow-outage',
   ];
   for (const id of nodesIn(dir)) console.log(`node ${id}: pid ${pidOf(dir, id) ?? '(exited)'}`);
   console.log(`\nnpx mqlab lab run acks \\\n  ${flags.join(' \\\n  ')}\n\n${self('down')}`);

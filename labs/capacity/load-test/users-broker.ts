@@ -64,7 +64,7 @@ export function usersBroker(ports: Ports, broker: BrokerMetadata, commands: Brok
     return new Error(`the command of ${flag} failed`);
   };
   const kill = async (): Promise<void> => {
-    await nodes.kill(node).catch((error) => Promise.reject(failure('--kill-broker', error)));
+    await nodes.kill(node).catch((error) => Promise.reject(nodes.refusal ?? failure('--kill-broker', error)));
     const deadline = performance.now() + EFFECT_SECONDS_MAX * 1000;
     for (let misses = 0; misses < MISSES_MIN; await sleep(POLL_MS)) {
       misses = (await nodes.view.isLive(id)) ? 0 : misses + 1;

@@ -85,6 +85,8 @@ const REAL_LATE_MS = 60_000;
 /** Measurements that finish sooner only assembled earlier results, which do not depend on the machine's load. */
 const TIMED_MS_MIN = 500;
 
+const OUTAGE_LIMIT = 'With --allow-outage, mqlab did not check whether other topics stayed available.';
+
 /** Concurrent searches for a violation in one lab. Shrinking uses only one worker. */
 const VIOLATION_LANES = 2;
 
@@ -348,10 +350,11 @@ export class LabRunner {
 
   /** The run data for the lab's report. */
   async result(): Promise<LabRun> {
+    const unguarded = this.#options.nodeCommands?.allowsOutage ? [OUTAGE_LIMIT] : [];
     const taken: LabFigures = {
       ...this.#taken,
       verdicts: [...this.#notMeasured.values(), this.#taken.verdicts ?? []].flat(),
-      limits: [...(this.#taken.limits ?? []), ...this.#steps.repeated],
+      limits: [...(this.#taken.limits ?? []), ...this.#steps.repeated, ...unguarded],
     };
     const results = [...this.#done.entries()]
       .filter(([at]) => !this.#jobs[at]!.isScout)

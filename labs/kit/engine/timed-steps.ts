@@ -7,11 +7,13 @@
  * - The machine is measured only while no lab runs, so that mqlab's own load excuses nothing.
  * - A step that was skipped or repeated is reported with its first result.
  */
+
 import { messageOf } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { clientTitle } from '../drivers/versions.ts';
 import type { FigureVerdict, Lab, LabFigures } from '../lab.ts';
 import { isTimeout } from '../machine-load.ts';
 import { busyReason, measurementOf } from '../measured-claim.ts';
+import { FaultRefused } from '../targets/run-failure.ts';
 import type { Job } from './jobs.ts';
 import type { ScenarioResult } from './run-scenario.ts';
 
@@ -80,6 +82,7 @@ async function attempt<Result>(step: TimedStep<Result>): Promise<Attempt> {
     const result = await step.run();
     return { symptom: step.symptomOf?.(result) ?? null, count: () => step.accept(result) };
   } catch (error) {
+    if (error instanceof FaultRefused) return { symptom: null, count: () => step.skip(error.message) };
     return {
       symptom: step.isExternal ? null : messageOf(error),
       isInexcusable: !isTimeout(error),

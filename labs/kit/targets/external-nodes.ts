@@ -2,19 +2,31 @@
  * The brokers of an external cluster, controlled through the user's commands.
  *
  * Invariants:
+ * - Before each kill and pause, `kill-safety.ts` finds that the cluster can lose the broker, with those that are down.
  * - A broker counts as killed or paused from before its command starts, because an interrupted command may have worked.
  * - The commands for one broker run one at a time.
  * - After `close` no broker is killed or paused.
  */
+
+import { objectionTo, readReplication } from '@mqlab/bench/capacity/load-test/phases/kill-safety.ts';
+import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { visible } from '@mqlab/core/cli/kit/visible.ts';
+import { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
+import { addressText } from '@mqlab/core/ports/address.ts';
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { ClusterView } from './cluster-view.ts';
 import { type CommandOptions, nodeCommandText, runNodeCommand } from './node-command.ts';
+import { FaultRefused } from './run-failure.ts';
 import type { NodeCommands, TargetNode } from './target.ts';
 
 const LIVE_MS_MAX = 60_000;
 const POLL_MS = 50;
+const READ_MS_MAX = 15_000;
+const REREAD_MS = 500;
+/** How long replicas may take to rejoin the ISR after their broker is back. */
+const CATCH_UP_MS_MAX = 60_000;
 
 export interface ExternalNode extends TargetNode {
   readonly address: Address;
@@ -27,17 +39,29 @@ export interface ExternalNode extends TargetNode {
 /** The start command succeeded, but the broker is not back yet. */
 export class NotJoinedError extends Error {}
 
+export interface NodeOptions extends CommandOptions {
+  /** The topics with this prefix are the run's own, and may go offline. */
+  readonly ownPrefix?: string;
+}
+
 export class ExternalNodes {
   readonly all: readonly ExternalNode[];
   /** Connects to the brokers directly, so topic names need the run's prefix. */
   readonly view: ClusterView;
+  /** The first kill or pause that was refused. A run that has one says nothing about its faults. */
+  refusal: FaultRefused | null = null;
+  readonly #ports: Ports;
   readonly #clock: Clock;
   readonly #commands: NodeCommands;
-  readonly #options: CommandOptions;
+  readonly #options: NodeOptions;
   readonly #lastCommand = new Map<number, Promise<unknown>>();
+  /** Decisions are made one at a time, so that each counts the earlier ones. */
+  #lastDecision: Promise<unknown> = Promise.resolve();
+  readonly #hit = new Set<number>();
   #isClosed = false;
 
-  constructor(ports: Ports, all: readonly ExternalNode[], commands: NodeCommands, options: CommandOptions = {}) {
+  constructor(ports: Ports, all: readonly ExternalNode[], commands: NodeCommands, options: NodeOptions = {}) {
+    this.#ports = ports;
     this.#options = options;
     this.all = all;
     this.#clock = ports.clock;
@@ -49,20 +73,25 @@ export class ExternalNodes {
     );
   }
 
+  /** @throws FaultRefused */
   kill(node: ExternalNode): Promise<void> {
-    return this.#inTurn(node, async () => {
-      if (this.#isClosed || node.isDown) return;
-      node.isDown = true;
-      await runNodeCommand(this.#commands.kill!, node.id, this.#options);
-    });
+    return this.#takeDown(node, 'kill', 'isDown');
   }
 
+  /** @throws FaultRefused */
   pause(node: ExternalNode): Promise<void> {
-    return this.#inTurn(node, async () => {
-      if (this.#isClosed || node.isDown) return;
-      node.isPaused = true;
-      await runNodeCommand(this.#commands.pause!, node.id, this.#options);
-    });
+    return this.#takeDown(node, 'pause', 'isPaused');
+  }
+
+  /** Waits for the commands that have been requested. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#lastCommand.values());
+  }
+
+  /** Waits until the cluster could lose the restored brokers again, so that the next run's faults fire on time. */
+  async whenCaughtUp(): Promise<void> {
+    const [id] = this.#hit;
+    if (id !== undefined) await this.#objectionTo(id, () => STOPPED.aborted);
   }
 
   start(node: ExternalNode): Promise<void> {
@@ -107,6 +136,60 @@ export class ExternalNodes {
       ...(isDown ? [`Broker ${id} may still be down. To start it:\n  ${nodeCommandText(start!, id)}`] : []),
     ]);
     return lines.length === 0 ? null : lines.join('\n');
+  }
+
+  #takeDown(node: ExternalNode, action: 'kill' | 'pause', state: 'isDown' | 'isPaused'): Promise<void> {
+    const decide = async (): Promise<boolean> => {
+      if (this.#isClosed || node.isDown) return false;
+      const objection = node.isPaused ? null : await this.#objectionTo(node.id, () => this.#isClosed);
+      if (this.#isClosed) return false;
+      if (objection !== null) {
+        this.refusal ??= new FaultRefused(`Refusing to ${action} broker ${node.id}, because ${visible(objection)}`);
+        throw this.refusal;
+      }
+      node[state] = true;
+      this.#hit.add(node.id);
+      return true;
+    };
+    return this.#inTurn(node, async () => {
+      const decision = this.#lastDecision.then(decide);
+      this.#lastDecision = decision.catch(() => {});
+      if (await decision) await runNodeCommand(this.#commands[action]!, node.id, this.#options);
+    });
+  }
+
+  /** Waits for restored brokers to catch up. It never waits while one is down, or two faults would no longer overlap. */
+  async #objectionTo(id: number, isOver: () => boolean): Promise<string | null> {
+    if (this.#commands.allowsOutage === true) return null;
+    const down = this.all.filter((node) => node.isDown || node.isPaused).map((node) => node.id);
+    // One more reading, because the brokers can disagree for a moment about a topic that was just created or deleted.
+    const waitMs = down.length > 0 ? 0 : this.#hit.size > 0 ? CATCH_UP_MS_MAX : REREAD_MS;
+    const deadline = this.#clock.monotonic() + waitMs;
+    let objection: string | null = 'the run was interrupted';
+    while (!isOver()) {
+      objection = await this.#readObjection(id, down);
+      if (objection === null || this.#clock.monotonic() >= deadline) break;
+      await sleep(this.#clock, REREAD_MS);
+    }
+    return objection;
+  }
+
+  async #readObjection(id: number, down: readonly number[]): Promise<string | null> {
+    const { ownPrefix } = this.#options;
+    const calls = new AdminCalls(this.#ports, {
+      'bootstrap.servers': this.all.flatMap((node) => (down.includes(node.id) ? [] : addressText(node.address))).join(),
+      'default.api.timeout.ms': READ_MS_MAX,
+      'request.timeout.ms': READ_MS_MAX / 3,
+    });
+    try {
+      const all = await readReplication(calls, down);
+      const partitions = all.partitions.filter(({ topic }) => ownPrefix === undefined || !topic.startsWith(ownPrefix));
+      return objectionTo(id, { ...all, partitions }, down);
+    } catch (error) {
+      return `it cannot read the state of the cluster (${messageOf(error)})`;
+    } finally {
+      calls.close();
+    }
   }
 
   #inTurn({ id }: ExternalNode, command: () => Promise<void>): Promise<void> {

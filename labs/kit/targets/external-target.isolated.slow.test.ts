@@ -45,6 +45,7 @@ test("killBroker() and startBroker() run the user's shell commands with the node
     start: echoCommand('start'),
     pause: echoCommand('pause'),
     resume: echoCommand('resume'),
+    allowsOutage: true,
   };
   const target = await openExternalTarget({ seed: 1, bootstrap, nodeCommands });
   expect(target.nodes.map((node) => node.id)).toEqual([5]);
@@ -101,7 +102,7 @@ test('node faults are unavailable without commands, and a failing command is rep
   expect(plain.can('kill-broker')).toBe(false);
   await expect(plain.killBroker(5)).rejects.toThrow('Target external does not support kill-broker');
   await plain.close();
-  const nodeCommands = { kill: 'echo no such node {id} >&2; exit 3', start: 'true' };
+  const nodeCommands = { kill: 'echo no such node {id} >&2; exit 3', start: 'true', allowsOutage: true };
   const failing = await openExternalTarget({ seed: 1, bootstrap, nodeCommands });
   await expect(failing.killBroker(5)).rejects.toThrow(/exit code 3\nno such node 5/);
   await failing.close();

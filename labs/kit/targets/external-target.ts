@@ -83,7 +83,7 @@ export async function openExternalTarget(settings: TargetSettings): Promise<Targ
   return new ExternalTarget(ports, settings, {
     bootstrap: nodes.map(({ proxyAddress }) => addressText(proxyAddress)).join(','),
     version,
-    nodes: new ExternalNodes(clusterPorts, nodes, settings.nodeCommands ?? {}),
+    nodes: new ExternalNodes(clusterPorts, nodes, settings.nodeCommands ?? {}, { ownPrefix: resources.prefix }),
     proxies,
     resources,
     failure,
@@ -140,8 +140,12 @@ class ExternalTarget implements Target {
     return this.#abilities.includes(ability);
   }
 
+  /** @throws FaultRefused, also if the body has not waited for the fault. */
   run<T>(body: () => Promise<T>, msMax = RUN_MS_MAX): Promise<T> {
-    return this.#failure.run(body, msMax);
+    return this.#failure.run(body, msMax).finally(async () => {
+      await this.#brokers.settled();
+      if (this.#brokers.refusal !== null) throw this.#brokers.refusal;
+    });
   }
 
   app(name: string): AppProcess {
@@ -190,7 +194,7 @@ class ExternalTarget implements Target {
 
   async killBroker(id?: number): Promise<void> {
     if (!this.can('kill-broker')) throw new UnsupportedByTarget('external', 'kill-broker');
-    await this.#brokers.kill(findNode(this.nodes, id));
+    await this.#brokers.kill(findNode(this.nodes, id)).catch(this.#failure.stop);
   }
 
   async stopBroker(): Promise<void> {
@@ -208,7 +212,7 @@ class ExternalTarget implements Target {
 
   async pauseBroker(id?: number): Promise<void> {
     if (!this.can('pause-broker')) throw new UnsupportedByTarget('external', 'pause-broker');
-    await this.#brokers.pause(findNode(this.nodes, id));
+    await this.#brokers.pause(findNode(this.nodes, id)).catch(this.#failure.stop);
   }
 
   resumeBroker(id?: number): Promise<void> {
@@ -276,6 +280,7 @@ class ExternalTarget implements Target {
     await Promise.all(this.#lives.map((app) => app.guard.close()));
     for (const { link } of this.#lives) link.kill();
     await this.#disconnect.run().finally(() => this.#resources.remove());
+    await this.#brokers.whenCaughtUp();
   }
 
   #keyOf(id: number | undefined): number | null {

@@ -1,3 +1,8 @@
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
+/** A fault was not injected, because it could harm the other users of the cluster. */
+export class FaultRefused extends UsageError {}
+
 /** Ends a run on real processes when it times out or when its background code throws. */
 export class RunFailure {
   readonly #failed = Promise.withResolvers<never>();
@@ -7,6 +12,13 @@ export class RunFailure {
   readonly fail = (error: unknown): void => {
     if (this.#hasRun) this.#failed.reject(error);
     else void Promise.reject(error);
+  };
+
+  /** For an error of a fault. Scenarios inject faults in the background, where nothing would receive it. */
+  readonly stop = (error: unknown): Promise<never> => {
+    if (!this.#hasRun) return Promise.reject(error);
+    this.fail(error);
+    return new Promise(() => {});
   };
 
   run<T>(body: () => Promise<T>, msMax: number): Promise<T> {

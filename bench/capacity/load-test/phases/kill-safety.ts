@@ -1,5 +1,5 @@
 /**
- * Decides whether a broker can be killed without making a partition or the controller quorum unavailable.
+ * Decides whether a broker can be killed or paused without making a partition or the controller quorum unavailable.
  *
  * Invariant: a read that is denied, unsupported, late or incomplete is an objection to every broker.
  */
@@ -56,7 +56,8 @@ async function votersOf(calls: AdminCalls): Promise<Replication['voters']> {
   }
 }
 
-export async function readReplication(calls: AdminCalls): Promise<Replication> {
+/** @param down The brokers that mqlab has killed or paused. The others may still list them. */
+export async function readReplication(calls: AdminCalls, down: readonly number[] = []): Promise<Replication> {
   let unread: string | undefined;
   const read = <T>(what: string, reading: Promise<T>): Promise<T | null> =>
     reading.catch(({ message }: Error) => {
@@ -64,7 +65,7 @@ export async function readReplication(calls: AdminCalls): Promise<Replication> {
       return null;
     });
   const cluster = await calls.retrying('describe cluster', () => calls.describeCluster());
-  const ids = cluster.brokers.map(({ nodeId }) => nodeId);
+  const ids = cluster.brokers.map(({ nodeId }) => nodeId).filter((id) => !down.includes(id));
   const voters = await read('the controller quorum', votersOf(calls));
   const logs = await read('which partitions the brokers store', readLogs(calls, ids));
   const { brokers, topics } = await calls.retrying('describe topics', () => fetchMetadata(calls, null));
@@ -82,20 +83,33 @@ export async function readReplication(calls: AdminCalls): Promise<Replication> {
   return { brokers, partitions, voters, unread };
 }
 
-/** Returns why the broker must not be killed, as a clause, or null if it may be. */
-export function objectionTo(id: number, { brokers, partitions, voters, unread }: Replication): string | null {
+/**
+ * Returns why the broker must not be killed, as a clause, or null if it may be.
+ *
+ * @param down As for `readReplication`.
+ */
+export function objectionTo(id: number, replication: Replication, down: readonly number[] = []): string | null {
+  const { brokers, partitions, voters, unread } = replication;
   if (unread !== undefined || voters === null) return unread ?? 'the controller quorum is unreadable';
   const live = new Set(brokers.map(({ nodeId }) => nodeId));
   if (!live.has(id)) return `broker ${id} is already down`;
-  const weak = partitions.find(({ replicas, isr }) => replicas.some((each) => !isr.includes(each) || !live.has(each)));
+  const isUp = (broker: number): boolean => !down.includes(broker);
+  const weak = partitions.find(({ replicas, isr }) =>
+    replicas.filter(isUp).some((each) => !isr.includes(each) || !live.has(each)),
+  );
   if (weak !== undefined) return `topic ${weak.topic} is already under-replicated`;
+  const lost = down.length === 0 ? `broker ${id}` : `brokers ${down.join(', ')} and ${id}`;
   for (const { topic, isr, minIsr } of partitions) {
     if (!isr.includes(id)) continue;
-    if (isr.length === 1) return `topic ${topic} would go offline without broker ${id}`;
+    const left = isr.filter(isUp).length - 1;
+    if (left === 0) return `topic ${topic} would go offline without ${lost}`;
     if (minIsr === null) return `${MIN_ISR} of topic ${topic} is unreadable. ${ACLS}`;
-    if (isr.length <= minIsr) return `topic ${topic} would fall below ${MIN_ISR}=${minIsr} without broker ${id}`;
+    if (left < minIsr) return `topic ${topic} would fall below ${MIN_ISR}=${minIsr} without ${lost}`;
   }
-  if (voters.length > 0 && voters.filter((each) => each.isLive && each.id !== id).length <= voters.length / 2)
-    return `the controller quorum would have no majority without broker ${id}`;
+  if (
+    voters.length > 0 &&
+    voters.filter((each) => each.isLive && isUp(each.id) && each.id !== id).length <= voters.length / 2
+  )
+    return `the controller quorum would have no majority without ${lost}`;
   return null;
 }
