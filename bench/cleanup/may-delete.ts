@@ -1,4 +1,5 @@
 /** Finds out whether topics can be deleted, before any is written to. */
+import { DescribeCluster } from '@mqlab/core/protocol/messages/60-describe-cluster.ts';
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { AclOperation } from '@mqlab/core/protocol/acl-codes.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
@@ -7,7 +8,7 @@ import { deleteTopics } from './remove-resources.ts';
 
 /**
  * @param name A topic that does not exist. ACLs treat it like the run's topics, because it has their random prefix.
- * @param create Creates that topic. It is called only if the broker does not report the authorized operations.
+ * @param create Creates that topic. It is called only if the authorized operations leave it open.
  * @throws ClientError if the cluster refuses.
  */
 export async function proveDeletion(calls: AdminCalls, name: string, create: () => Promise<void>): Promise<void> {
@@ -16,9 +17,19 @@ export async function proveDeletion(calls: AdminCalls, name: string, create: () 
   const request = { topics: [{ name }], allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true };
   const describe = () => calls.at(calls.connections.any(), Metadata, request, { versionMin: 4 });
   const operations = (await calls.retrying('describe topics', describe)).topics[0]?.topicAuthorizedOperations ?? 0;
-  if ((operations & (1 << AclOperation.DELETE)) !== 0) return;
-  if ((operations & (1 << AclOperation.DESCRIBE)) !== 0)
+  if (has(operations, 'DELETE')) return;
+  if (has(operations, 'DESCRIBE') && !(await mayHaveAllOnCluster(calls)))
     calls.check(ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'delete topics', 'these credentials lack the Delete ACL');
   await create();
   await deleteTopics(calls, [name], () => {});
+}
+
+function has(operations: number, operation: keyof typeof AclOperation): boolean {
+  return (operations & (1 << AclOperation[operation])) !== 0;
+}
+
+/** All on the cluster permits deleting any topic. Brokers do not report it, but clients rarely get ClusterAction alone. */
+async function mayHaveAllOnCluster(calls: AdminCalls): Promise<boolean> {
+  const response = await calls.atAny(DescribeCluster, { includeClusterAuthorizedOperations: true }).catch(() => null);
+  return has(response?.clusterAuthorizedOperations ?? 0, 'CLUSTER_ACTION');
 }
