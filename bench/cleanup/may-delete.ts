@@ -1,9 +1,10 @@
 /** Finds out whether topics can be deleted, before any is written to. */
-import { DescribeCluster } from '@mqlab/core/protocol/messages/60-describe-cluster.ts';
+
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { AclOperation } from '@mqlab/core/protocol/acl-codes.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { Metadata } from '@mqlab/core/protocol/messages/03-metadata.ts';
+import { DescribeCluster } from '@mqlab/core/protocol/messages/60-describe-cluster.ts';
 import { deleteTopics } from './remove-resources.ts';
 
 /**

@@ -17,8 +17,8 @@ const CREATE_TOPICS: Readonly<Record<string, readonly string[]>> = {
   'bench run': ['--yes --rate 100KB/s --duration 1s'],
   'bench scale': ['--quick'],
   capacity: ['--measure', '--ingress 10KB/s --replicas 1 --load-test --yes'],
-  check: ['--topic orders --sink-topic results -- node -e 0'],
-  'lab run': ['partition-growth --runs 1 --client kafkajs', 'capacity', 'backlog --sweep factor=1,2'],
+  check: ['--topic orders -- node -e 0'],
+  'lab run': ['rebalance --runs 1', 'capacity', 'backlog --sweep factor=1,2 --set records=300 --set handler-time=10ms'],
 };
 /** A command stands for its subcommands. */
 const EXEMPT = {

@@ -83,7 +83,10 @@ export function labCommand(): Command {
     .option('--bootstrap-server <host:port>', 'Run against an existing Kafka cluster (target external)')
     .option('--command-config <file>', 'Properties file with client settings: security.protocol, sasl.*, ssl.*')
     .option('--topic-prefix <prefix>', TOPIC_PREFIX_HELP)
-    .option('--kill-broker <command>', 'Shell command that kills broker {id}. Requires --start-broker')
+    .option(
+      '--kill-broker <command>',
+      'Shell command that kills broker {id}, if the cluster can lose it. Requires --start-broker',
+    )
     .option('--start-broker <command>', 'Shell command that starts broker {id}')
     .option('--pause-broker <command>', 'Shell command that pauses broker {id}. Requires --resume-broker')
     .option('--resume-broker <command>', 'Shell command that resumes broker {id}')

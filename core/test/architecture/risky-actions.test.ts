@@ -22,11 +22,15 @@ const RULES: readonly Rule[] = [
     title: "only ExternalNodes, which checks the cluster first, runs the user's commands on brokers",
     bypasses: (code) =>
       /\brunNodeCommand\b/.test(code) ||
-      (/\b(?:killBroker|pauseBroker|nodeCommands|NodeCommands|nodeCommandText)\b(?!\()/.test(code) && RUNS_PROGRAMS.test(code)),
+      (/\b(?:killBroker|pauseBroker|nodeCommands|NodeCommands|nodeCommandText)\b(?!\()/.test(code) &&
+        RUNS_PROGRAMS.test(code)),
     allowed: {
       'the mechanism': 'labs/kit/targets/external-nodes.ts labs/kit/targets/node-command.ts',
     },
-    flagged: ['await runNodeCommand(flags.killBroker, 1);', "import { execSync } from 'node:child_process'; execSync(flags.killBroker);"],
+    flagged: [
+      'await runNodeCommand(flags.killBroker, 1);',
+      "import { execSync } from 'node:child_process'; execSync(flags.killBroker);",
+    ],
     accepted: ['await nodes.kill(node);', "option('--kill-broker', 'Shell command that kills broker {id}')"],
   },
   {
@@ -83,9 +87,7 @@ const RULES: readonly Rule[] = [
   },
   {
     title: 'every child process is passed to killOnExit',
-    bypasses: (code) =>
-      RUNS_PROGRAMS.test(code) &&
-      count(code, STARTS_PROCESS) > count(code, /\bkillOnExit\(/g),
+    bypasses: (code) => RUNS_PROGRAMS.test(code) && count(code, STARTS_PROCESS) > count(code, /\bkillOnExit\(/g),
     allowed: {
       'the mechanism': 'bench/kill-on-exit.ts',
       'exits when its pipe to the parent closes': `

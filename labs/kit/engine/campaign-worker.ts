@@ -2,8 +2,10 @@
  * The worker thread of a campaign. It runs plans by number, a given plan, or a lab's `simulate` step. Labs are loaded
  * once.
  */
+
 import { flushCompileCache } from 'node:module';
 import { isMainThread } from 'node:worker_threads';
+import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, withRecords } from '../environment.ts';
 import type { Lab, Profile, Scenario } from '../lab.ts';
@@ -100,6 +102,8 @@ export async function runBatch({ task, from, until }: CampaignBatch): Promise<Ru
     try {
       run = await runPlan(scenario, plan, { ...settings, seed: planSeed });
     } catch (error) {
+      // A refusal is about the cluster, and not about the plan.
+      if (error instanceof UsageError) throw error;
       const where = `${lab.name}/${scenario.id} on ${target}, plan ${index} of seed ${seed}`;
       throw new Error(`${where}: ${(error as Error).message}\nplan ${JSON.stringify(plan)}`, { cause: error });
     }

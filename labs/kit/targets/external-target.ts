@@ -5,7 +5,8 @@
  * - A lab sees only the addresses of proxies that add a namespace (`namespace.ts`). It starts with no topics and no
  *   groups, as on the other targets, and cannot reach those of the user.
  * - Closing the target, or interrupting the process, restores the brokers and removes what the lab created.
- * - Brokers are killed and paused only through the user's commands. Links between brokers are never touched.
+ * - Brokers are killed and paused only through the user's commands, and only if the cluster can lose them. Links
+ *   between brokers are never touched.
  *
  * Link faults apply in the application's own proxy (`external-proxies.ts`), so they work with every client.
  */
