@@ -1,5 +1,6 @@
 /** Opens and judges a lab file, for the command and for the package's `runLabFile`. It does not load the catalog. */
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { thisRelease } from '@mqlab/bench/release.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { RunLabOptions } from '../kit/engine/lab-runner.ts';
@@ -64,7 +65,7 @@ export async function openFile(
       parameters,
       clients: clientsText(run) || undefined,
     } as const;
-    const token = historyHash === undefined ? replayToken(replay) : tokenOfRun(replay, historyHash);
+    const token = historyHash === undefined ? replayToken({ ...replay, release: thisRelease() }) : tokenOfRun(replay, historyHash);
     return command(` --replay ${token}${target === 'external' ? clusterFlags(options) : ''}`);
   };
   const withReplay = (result: SideResult): Result => ({

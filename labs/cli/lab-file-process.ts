@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { expected, mapOf, object, oneOf, text } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
+import { RUNS_MAX } from '../kit/engine/search.ts';
 import { TARGET_KINDS } from '../kit/targets/target.ts';
 import { checked } from '../kit/user-lab/file/lab-error.ts';
 import { shown } from '../kit/user-lab/file/program.ts';
@@ -18,7 +19,7 @@ const value = v.union([v.string(), v.number(), v.boolean()], expected('a string,
 const OPTIONS = object({
   parameters: v.optional(mapOf(v.pipe(value, v.transform(String)))),
   seed: v.optional(integer(0, 0xffff_ffff)),
-  runs: v.optional(integer(1, Number.MAX_SAFE_INTEGER)),
+  runs: v.optional(integer(1, RUNS_MAX)),
   target: v.optional(oneOf(...TARGET_KINDS)),
   bootstrapServer: v.optional(text),
   threads: v.optional(integer(1, THREADS_MAX)),

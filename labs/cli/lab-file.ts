@@ -1,5 +1,6 @@
 /** `mqlab lab run FILE`: runs a user's own lab or a starter, or replays one of its runs. */
 import { basename, join, relative } from 'node:path';
+import { thisRelease } from '@mqlab/bench/release.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -24,7 +25,7 @@ import { USER_LAB_WORDS } from '../kit/user-lab/output/words.ts';
 import { planShape } from '../kit/user-lab/plan.ts';
 import { lackedFaults, replaySide } from '../kit/user-lab/repeat.ts';
 import { isNamedStarter } from '../kit/user-lab/starters.ts';
-import type { Trial } from '../kit/user-lab/trial.ts';
+import { runTrial, type Trial } from '../kit/user-lab/trial.ts';
 import { jsonOf, judgeFile, type Opened, openFile, summaryOf } from './judge-file.ts';
 import { languageOf, type RunFlags } from './lab-flags.ts';
 import { announceCluster, optionsOf } from './lab-options.ts';
@@ -70,7 +71,9 @@ export async function replayFile([file]: readonly string[], flags: RunFlags): Pr
   const language = languageOf(flags);
   const words = USER_LAB_WORDS[language];
   const options = await optionsOf(flags);
-  const { lab, scenario, plan, target, seed, parameters, input, history, clients } = parseReplayToken(flags.replay!);
+  const token = parseReplayToken(flags.replay!);
+  const { lab, scenario, target, seed, parameters, input, history, clients, release } = token;
+  const { version: _, ...plan } = Object(token.plan);
   if (!v.is(planShape, plan)) throw new ReplayTokenError(`it belongs to lab ${lab}, not ${file}`);
   const opened = await openFile(file!, options, parameters);
   const { setup } = opened;
@@ -87,6 +90,12 @@ export async function replayFile([file]: readonly string[], flags: RunFlags): Pr
     throw new UsageError(
       `The token is from target ${target}, so it ${target === 'external' ? 'requires' : 'cannot use'} --bootstrap-server`,
     );
+  // Another release may number its fault points differently, so only the hash can tell that the run is the same.
+  if (release !== thisRelease()) {
+    const run = history === undefined ? undefined : await runTrial(setup, side, plan, { target: 'sim', seed });
+    if (!run?.historyHash.startsWith(history!))
+      throw new UsageError(words.otherRelease(opened.command(setFlags(valueTexts(opened.lab, opened.parameters)))));
+  }
   const writeHistory = flags.history === undefined ? undefined : outputFile(flags.history, 'history');
   announceCluster(options, language);
   const onError = (steps: Trial['history']): void =>

@@ -5,6 +5,7 @@ import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { CLIENT_NAMES } from '../kit/drivers/driver.ts';
 import type { RunLabOptions } from '../kit/engine/lab-runner.ts';
+import { RUNS_MAX } from '../kit/engine/search.ts';
 import { TARGET_KINDS } from '../kit/targets/target.ts';
 import { environmentOf, type RunFlags } from './lab-flags.ts';
 import { LAB_WORDS } from './lab-words.ts';
@@ -24,7 +25,7 @@ export async function optionsOf(flags: RunFlags): Promise<RunLabOptions> {
     targets,
     clients: flags.client?.map((each) => oneOf('--client', each, CLIENT_NAMES)) ?? (isShort ? ['mqlab'] : undefined),
     seed: flags.seed === undefined ? undefined : wholeNumber('--seed', flags.seed, 0, 0xffff_ffff),
-    runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1),
+    runs: flags.runs === undefined ? undefined : wholeNumber('--runs', flags.runs, 1, RUNS_MAX),
     ...(await environmentOf(flags)),
   };
 }

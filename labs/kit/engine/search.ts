@@ -9,6 +9,8 @@ import type { RunOutcome } from '../verdict.ts';
 import { smallerPlans } from './smaller-plans.ts';
 
 export const SEED_DEFAULT = 20_260_101;
+/** The most that a user can ask for. A search keeps a summary of each run in memory. */
+export const RUNS_MAX = 100_000;
 export const SHRINK_RUNS_MAX = 600;
 
 /** The seed of plan number `index`: 32 bits, well mixed. */

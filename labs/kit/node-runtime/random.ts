@@ -20,7 +20,6 @@ export function randomFunctions(random: () => number, later: (callback: () => vo
     };
   const randomBytes = withCallback((size: number) => fill(Buffer.alloc(size)));
   return {
-    // Tokens depend on the 30 numbers that it draws.
     randomUUID: (): string =>
       'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(random() * 16).toString(16)),
     getRandomValues: (view: ArrayBufferView) => fill(view),

@@ -16,11 +16,6 @@ export const SHORT_MS = 100;
 export type UserPlan = TypeOf<typeof planShape>;
 export type PlannedFault = UserPlan['faults'][number];
 export const planShape = object({
-  /**
-   * Absent in the tokens of release 0.6.0. A store request then survives a crash of its sender, and a commit without
-   * arguments covers only the partitions that have returned a record.
-   */
-  version: v.optional(v.literal(2)),
   /** The run sends this many of the lab's records, from the first. */
   records: integer(1, 1_000_000),
   /** Of those, it sends only the ones with these numbers, counted from 1. They keep their ids and their times. */
@@ -44,7 +39,7 @@ export interface SeededPlan {
 }
 
 export function planWithoutFaults({ records }: Setup): UserPlan {
-  return { version: 2, records: records.length, pollRecords: WHOLE_POLL, faults: [] };
+  return { records: records.length, pollRecords: WHOLE_POLL, faults: [] };
 }
 
 export function recordsOf({ records }: Setup, plan: UserPlan): Setup['records'] {

@@ -124,7 +124,7 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
     const made = await runPlan(
       {
         checks: checksOf({ setup, application, records, end: () => end }),
-        ...clusterOf(application, plan),
+        ...clusterOf(application),
         // The settings of a lab can allow what the invariants of a cluster forbid.
         invariants: [],
         msMax: settings.target === 'sim' ? SIMULATED_MS_MAX : REAL_MS_MAX,

@@ -15,7 +15,7 @@ const starter = (name: string, values: ParameterValues = {}): Setup =>
 const own = (parts: Parts): Setup => setupOf(new Program(written({ 'lab.mjs': labText(parts) })), {});
 
 function run(setup: Setup, faults: PlannedFault[], watchesCluster = true): Promise<Trial> {
-  const plan = { version: 2 as const, records: 1, pollRecords: 1, faults };
+  const plan = { records: 1, pollRecords: 1, faults };
   return runTrial(setup, setup.sides[0]!, plan, { target: 'sim', seed: 1, isHasty: true, watchesCluster });
 }
 
@@ -54,7 +54,6 @@ test('a replica that was down during a write loses it in an unclean election', a
   const setup = starter('acks', { acks: 'all', 'min.insync.replicas': 2, 'unclean.leader.election.enable': 'true' });
   const { plan, seed }: SeededPlan = {
     plan: {
-      version: 2,
       records: 2,
       pollRecords: 1,
       faults: [

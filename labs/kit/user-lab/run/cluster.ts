@@ -3,12 +3,11 @@ import { QUICK_TRANSACTIONS } from '../../application/group-settings.ts';
 import type { ClusterWishes } from '../../targets/target.ts';
 import type { Application } from '../file/application.ts';
 import { settingsOf } from '../file/settings.ts';
-import type { UserPlan } from '../plan.ts';
 
-/** The controller writes no empty records, which are a third of the cost of an idle second. */
-const QUIET = { 'metadata.max.idle.interval.ms': '0' };
 const ANY_SIZE = {
   ...QUICK_TRANSACTIONS,
+  // The controller writes no empty records, which are a third of the cost of an idle second.
+  'metadata.max.idle.interval.ms': '0',
   // As in Kafka, a new group waits for more members. Otherwise the second member would always cause a rebalance.
   'group.initial.rebalance.delay.ms': '500',
   // As on a user's cluster, where a lab cannot create topics that way.
@@ -32,11 +31,9 @@ function replicated(brokers: number): Record<string, string> {
 /** Several brokers have a dedicated controller, as in production. No fault hits it. */
 export function clusterOf(
   { brokers, settings }: Application,
-  { version }: UserPlan,
 ): Pick<ClusterWishes, 'brokers' | 'controllers' | 'broker'> {
   const broker = {
     ...ANY_SIZE,
-    ...(version && QUIET),
     ...(brokers > 1 && replicated(brokers)),
     ...settingsOf('broker', settings),
   };

@@ -53,8 +53,6 @@ export class GroupMember implements Reader {
   readonly #client: () => ClientDriver;
   /** By assigned partition: the ids that it has returned since its assignment, by offset. */
   readonly #polled = new Map<number, Map<number, string>>();
-  /** The next offset of each assigned partition that has returned a record. */
-  readonly #positions = new Map<number, CommitOffset>();
   #settings: Settings = {};
   #listeners: Pick<LabConsumerConfig, 'onAssigned' | 'onRevoked'> = {};
   #driver: ConsumerDriver | undefined;
@@ -72,9 +70,7 @@ export class GroupMember implements Reader {
       commit: (...given) => this.#commit(given),
       seek: (record) => {
         const [driver, at] = [this.driver, process.argument(POSITION, record, 'seek: record')];
-        if (!this.#owns(at)) return;
-        this.#positions.set(at.partition, at);
-        void driver.seek(at);
+        if (this.#owns(at)) void driver.seek(at);
       },
       pause: (partitions) => this.#driver?.pause(this.#owned('pause', partitions)),
       resume: (partitions) => this.#driver?.resume(this.#owned('resume', partitions)),
@@ -96,7 +92,7 @@ export class GroupMember implements Reader {
     const process = this.#process;
     const records = given.flat().map((record) => process.argument(POSITION, record, `${call}: record`));
     if (given.length > 0) return nextOffsets(records.sort((a, b) => a.offset - b.offset));
-    return process.run.plan.version === undefined ? [...this.#positions.values()] : this.positions();
+    return this.positions();
   }
 
   async positions(): Promise<CommitOffset[]> {
@@ -176,10 +172,7 @@ export class GroupMember implements Reader {
       await new Promise(() => process.onUncaught(error));
     }
     process.polledAtMs = polledAtMs;
-    for (const { partition } of type === 'revoke' ? partitions : []) {
-      this.#polled.delete(partition);
-      this.#positions.delete(partition);
-    }
+    for (const { partition } of type === 'revoke' ? partitions : []) this.#polled.delete(partition);
   }
 
   async #poll(timeoutMs: number): Promise<LabRecord[]> {
@@ -198,7 +191,6 @@ export class GroupMember implements Reader {
       });
     });
     for (const { partition, offset, value } of records) this.#polled.get(partition)?.set(offset, value);
-    for (const at of nextOffsets(records)) this.#positions.set(at.partition, at);
     return records.map(fromKafka);
   }
 

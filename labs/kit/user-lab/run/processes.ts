@@ -136,17 +136,17 @@ export class Processes {
     const last = this.#exits.get(name);
     const count = last?.progress === progress ? last.count + 1 : 1;
     this.#exits.set(name, { count, progress });
-    if (count <= CRASH_LOOP.after || this.#run.plan.version === undefined) return undefined;
+    if (count <= CRASH_LOOP.after) return undefined;
     return Math.min(RESTART_MS * 2 ** (count - CRASH_LOOP.after), CRASH_LOOP.msMax);
   }
 
   /** The tap costs CPU time, so a client has it only if a fault can use its points. */
   #clientOf(process: UserProcess): ClientDriver {
     const { app } = process.life;
-    const { setup, client, plan } = this.#run;
+    const { setup, client } = this.#run;
     const hasTap = process.usesAutoCommit || setup.faults.some((fault) => FAULT_KINDS[fault].isOnWire);
     const listener: TapListener = { onFrame: (frame) => this.faults.onFrame(process, frame, false) };
     const driver = app.client(client, hasTap ? tapped(app.ports.network, () => listener) : undefined);
-    return plan.version === undefined ? driver : converting(driver);
+    return converting(driver);
   }
 }

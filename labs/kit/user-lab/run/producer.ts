@@ -147,8 +147,7 @@ export class Sender {
       return { sent: sendRecorded(sender, run.recorder, life.name, record, life.transaction ?? undefined) };
     };
     return process.call(async () => {
-      // In the tokens of release 0.6.0, concurrent sends reach their points together.
-      const handedOver = handOver(run.plan.version === undefined ? undefined : this.#handedOver);
+      const handedOver = handOver(this.#handedOver);
       this.#handedOver = handedOver.catch(() => {});
       const answer = await (await handedOver).sent;
       if (answer.outcome !== 'ok') throw this.#errorOf(answer);
@@ -166,10 +165,10 @@ export class Sender {
 
   /** A record that was not written gets a timeout, or an error that says so. The application must handle both. */
   #failing(transaction: Transaction | undefined): Pick<ProducerDriver, 'send'> {
-    const { run, random } = this.#process;
+    const { random } = this.#process;
     if (transaction !== undefined) transaction.hasFailed = true;
     const certain = transaction === undefined ? 'NOT_ENOUGH_REPLICAS' : ABORTABLE;
-    const error = run.plan.version !== undefined && random.integer(2) === 0 ? certain : SEND_ERROR;
+    const error = random.integer(2) === 0 ? certain : SEND_ERROR;
     return { send: async () => ({ outcome: 'fail', error }) };
   }
 

@@ -65,8 +65,7 @@ interface Parts extends Shared {
 
 export async function runUserPlan(run: Run): Promise<RunEnd> {
   const { application, target, recorder, activity, client } = run;
-  const plain = target.app(application.hasProducer ? 'admin' : 'p1').client(client);
-  const driver = run.plan.version === undefined ? plain : converting(plain);
+  const driver = converting(target.app(application.hasProducer ? 'admin' : 'p1').client(client));
   const admin = await driver.admin();
   let transactions = 0;
   const shared: Shared = {
@@ -75,7 +74,7 @@ export async function runUserPlan(run: Run): Promise<RunEnd> {
     source: new Source(),
     transactionalIds: new Set(),
     nextTransaction: () => `t${++transactions}`,
-    onOpened: () => void (run.plan.version && recorder.reach(HAS_SEND)),
+    onOpened: () => recorder.reach(HAS_SEND),
     onArrived({ topic, value }) {
       const { deadLetters, output } = application.topics.find(({ name }) => name === topic) ?? {};
       if (deadLetters || output) activity.handle(value, topic);
@@ -119,7 +118,7 @@ async function untilDone(parts: Parts): Promise<Pick<RunEnd, 'points' | 'isCutOf
     if (recorder.overflowed)
       throw new LabFileError(`${shown(setup.program.path)}: the application makes too many calls to record`);
     // A producer that holds records has not accepted them yet, so its work has only seemed done.
-    if (plan.version !== undefined && progress !== parts.source.accepted.size) points = undefined;
+    if (progress !== parts.source.accepted.size) points = undefined;
     progress = parts.source.accepted.size;
     if (!faults.isCalm) continue;
     if (processes.useAutoCommit) await noteAutoCommits(parts, autoCommits).catch(unlessOfCluster);
@@ -148,7 +147,7 @@ function lagWatch(parts: Parts): () => Promise<boolean> {
     if (known?.operations === operations) return known.isLagging;
     const isLagging = await hasLag(parts).catch(unlessOfCluster);
     const isManual = transactionalIds.size === 0 && !processes.useAutoCommit && !run.recorder.inFlight();
-    if (run.plan.version !== undefined && isManual && isLagging !== undefined) known = { operations, isLagging };
+    if (isManual && isLagging !== undefined) known = { operations, isLagging };
     return isLagging ?? true;
   };
 }
@@ -188,8 +187,7 @@ async function finish(parts: Parts, isCutOff: boolean): Promise<Pick<RunEnd, 'is
   // An application may keep its offsets elsewhere, so lag alone is a stall only if the lab says so.
   const mustCommit = setup.checks.includes('no-stall');
   const isUnhandled = !supply.areAcceptedHandled;
-  const looks = run.plan.version === undefined ? isUnhandled || mustCommit : isCutOff;
-  const lags = looks ? await lagsOf(run, admin, consumers) : [];
+  const lags = isCutOff ? await lagsOf(run, admin, consumers) : [];
   // A record that its consumer has skipped is not waiting for anything. It is lost.
   const isStuck = (lag: Lag): boolean =>
     readerOf(lag)
@@ -197,7 +195,7 @@ async function finish(parts: Parts, isCutOff: boolean): Promise<Pick<RunEnd, 'is
       .some((id) => mustCommit || !activity.handled.has(id)) ?? true;
   for (const { topic, partition, offset, end } of isUnhandled || mustCommit ? lags.filter(isStuck) : [])
     stalls.push(`The committed offset of ${topic}-${partition} stays at ${offset} of ${end}.`);
-  if (stalls.length > 0 && lags.length > 0 && run.plan.version !== undefined) {
+  if (stalls.length > 0 && lags.length > 0) {
     const open = supply.accepted.find((id) => !activity.handled.has(id) && !parts.topics.deleted.has(id));
     stalls[0] += open === undefined ? ' Every record was applied.' : ` ${open} was never applied.`;
   }
@@ -245,12 +243,10 @@ async function readResults({ run, data, transactionalIds, supply }: Parts, drive
   const committedOnly = application.settings['isolation.level'] !== 'read_uncommitted';
   // The story of a loss needs the logs too.
   const readsAll =
-    run.plan.version === undefined ||
     !supply.areAcceptedHandled ||
     setup.checks.some((check) => typeof check === 'function');
   const names = topics.flatMap(({ name, output, deadLetters }) => (readsAll || output || deadLetters ? name : []));
-  const wrap = run.plan.version && converting;
-  const options = { client, wrap, ...(transactionalIds.size > 0 && { committedOnly, mayEndInMarkers: true }) };
+  const options = { client, wrap: converting, ...(transactionalIds.size > 0 && { committedOnly, mayEndInMarkers: true }) };
   if (names.length > 0) await finalRead(target, recorder, names, options);
   // The log decides, because a process can crash before it gets the acknowledgement.
   for (const { data: read } of [...recorder.operations]) {

@@ -109,7 +109,7 @@ function request<Result>(
     if (process.fire('store-error') !== undefined) throw new RequestError('the store timed out', process);
   };
   const failIfLost = (): void => {
-    if (run.plan.version !== undefined && !life.isCurrent) throw new Error(LOST);
+    if (!life.isCurrent) throw new Error(LOST);
   };
   const site = process.siteOf(text.split(' ', 1)[0]!);
   const perform = async (): Promise<Result> => {
@@ -117,7 +117,7 @@ function request<Result>(
     const delayMs = process.fire('slow-store') ?? process.fire('rebalance');
     if (delayMs !== undefined) {
       // The delay is either on the way or in the store, which executes the request whatever happens to its sender.
-      const isOnItsWay = run.plan.version !== undefined && process.random.integer(2) === 0;
+      const isOnItsWay = process.random.integer(2) === 0;
       await sleep(clock, delayMs);
       if (isOnItsWay) failIfLost();
     }

@@ -2,8 +2,7 @@
  * How a lab's records are stored in Kafka.
  *
  * The checkers identify a record by its value. Inside mqlab, that is therefore the id, and the rest is in headers. In a
- * topic, the value is the JSON of the whole record, which any client can parse. The tokens of release 0.6.0 store the
- * first form.
+ * topic, the value is the JSON of the whole record, which any client can parse.
  */
 import { overrideConsumer } from '../../application/recorded-clients.ts';
 import type { ClientDriver, OutgoingRecord, PolledRecord } from '../../drivers/driver.ts';
