@@ -65,7 +65,8 @@ export async function openFile(
       parameters,
       clients: clientsText(run) || undefined,
     } as const;
-    const token = historyHash === undefined ? replayToken({ ...replay, release: thisRelease() }) : tokenOfRun(replay, historyHash);
+    const token =
+      historyHash === undefined ? replayToken({ ...replay, release: thisRelease() }) : tokenOfRun(replay, historyHash);
     return command(` --replay ${token}${target === 'external' ? clusterFlags(options) : ''}`);
   };
   const withReplay = (result: SideResult): Result => ({
@@ -75,7 +76,7 @@ export async function openFile(
   return {
     lab,
     parameters,
-    input: input?.slice(0, setup.records.length),
+    input,
     inputName,
     setup,
     command,

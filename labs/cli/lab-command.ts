@@ -62,7 +62,10 @@ export function labCommand(): Command {
       'quick',
     )
     .option('--seed <n>', 'Seed for generating plans, from 0 to 4294967295 (default: 20260101)')
-    .option('--runs <n>', 'Number of random plans per scenario, at most 100000 (default: set by the scenario and profile)')
+    .option(
+      '--runs <n>',
+      'Number of random plans per scenario, at most 100000 (default: set by the scenario and profile)',
+    )
     .option(
       '--target <targets...>',
       'Where to run: sim (simulator), local (real processes), external (default: sim and local)',

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { parseReplayToken, replayToken } from '../kit/engine/replay-token.ts';
 import { labText } from '../kit/user-lab/test/lab-files.ts';
 import { directory, jsonLines, lab } from './test/lab.ts';
 
@@ -38,6 +39,32 @@ test.each([
   writeFileSync(join(directory, 'own.mjs'), labText(parts));
   const ran = await lab('run own.mjs --target sim --runs 1 --out out');
   expect([ran.code, ran.output + ran.errors]).toEqual([code, expect.stringContaining(text)]);
+});
+
+test("another release's token replays only if it gives the same run, or else names the search", async () => {
+  writeFileSync(join(directory, 'old.mjs'), labText({ each: '' }));
+  const [{ replay, historyHash }] = jsonLines((await lab('run old.mjs --target sim --runs 1 --json --out out')).output);
+  const token = { ...parseReplayToken(replay.split(' ').at(-1)), release: '0.6.0+a6f2e6e1' };
+  const replayed = (changes: object) => lab(`run old.mjs --json --replay ${replayToken({ ...token, ...changes })}`);
+  expect(jsonLines((await replayed({})).output)).toMatchObject([{ historyHash }]);
+  for (const history of ['0'.repeat(12), undefined])
+    expect(await replayed({ history })).toMatchObject({
+      code: 2,
+      output: '',
+      errors: expect.stringMatching(/find the failure again:\s+.*lab run old.mjs$/m),
+    });
+});
+
+test("a catalog lab's token that gives another run is not replayed either", async () => {
+  const [{ replay }] = jsonLines((await lab('run poison --target sim --runs 1 --json --out out')).output);
+  const token = { ...parseReplayToken(replay.split(' ').at(-1)), release: '0.6.0+a6f2e6e1', history: '0'.repeat(12) };
+  const { code, output, errors } = await lab(`run poison --replay ${replayToken(token)}`);
+  expect([code, output, errors]).toEqual([2, '', expect.stringMatching(/failure again:\s+.*lab run poison$/m)]);
+});
+
+test('a --runs whose results would not fit in memory is rejected', async () => {
+  const { code, errors } = await lab('run dedup --runs 1000000000');
+  expect([code, errors]).toEqual([2, expect.stringContaining('from 1 to 100000')]);
 });
 
 test('a diff shows programs of one line, and a replay that passes says how to test a fix', async () => {

@@ -1,12 +1,13 @@
 /** `mqlab lab run NAME --replay TOKEN`. Each function returns the exit code. */
 import { called } from '@mqlab/core/cli/kit/called.ts';
-import { note, say } from '@mqlab/core/cli/kit/output.ts';
+import { say } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { environmentOf, labNamesOf, languageOf, type RunFlags } from './lab-flags.ts';
 import { outputFile } from './output-file.ts';
 
 /** The playground is not a lab, but a session that a user played in the page is replayed under this name. */
 export const PLAYGROUND = 'playground';
+const SEARCH = { en: 'To find the failure again:', zh: '要重新找到这个问题，请运行：' };
 
 function historyWriter({ history }: RunFlags): (text: string) => void {
   return history === undefined ? () => {} : outputFile(history, 'history');
@@ -46,9 +47,17 @@ export async function replayLab(names: readonly string[], flags: RunFlags): Prom
   const writeHistory = historyWriter(flags);
   const replayed = await runReplay(name, flags.replay as string, await environmentOf(flags));
   const { rows, historyText, otherHistory } = replayed;
+  if (otherHistory !== undefined) {
+    const { parseReplayToken } = await import('../kit/engine/replay-token.ts');
+    const { inputFlags, setFlags } = await import('../kit/engine/rows.ts');
+    const { valueTexts } = await import('../kit/parameters/values.ts');
+    const { loadLab } = await import('../kit/registry.ts');
+    const set = setFlags(valueTexts(await loadLab(name), parseReplayToken(flags.replay!).parameters ?? {}));
+    const search = called(`lab run ${name}${set}${inputFlags({ ...flags, file: flags.input })}`);
+    throw new UsageError(`${otherHistoryText(otherHistory.release)[language]}\n${SEARCH[language]}\n  ${search}`);
+  }
   writeHistory(historyText);
-  if (otherHistory !== undefined) note(otherHistoryText(otherHistory.release)[language]);
-  if (flags.json) for (const row of rows) console.log(verdictLine({ ...row, otherHistory }));
+  if (flags.json) for (const row of rows) console.log(verdictLine(row));
   else say(replayText(replayed, language));
   return exitCodeOf(rows);
 }

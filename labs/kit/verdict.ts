@@ -204,14 +204,12 @@ export interface VerdictLine {
   readonly seed: string;
   readonly replay: string;
   readonly historyHash: string;
-  /** Only for a replay that differs from the original. */
-  readonly otherHistory?: OtherHistory;
   /** Only for a claim that is judged from measurements. */
   readonly measurement?: Measurement;
 }
 
-export function verdictLine(row: VerdictRow & Pick<VerdictLine, 'otherHistory'>): string {
-  const { lab, claim, target, client, variant, expected, verdict, runs, seed, replay, historyHash, otherHistory } = row;
+export function verdictLine(row: VerdictRow): string {
+  const { lab, claim, target, client, variant, expected, verdict, runs, seed, replay, historyHash } = row;
   const line: VerdictLine = {
     lab,
     claim,
@@ -224,7 +222,6 @@ export function verdictLine(row: VerdictRow & Pick<VerdictLine, 'otherHistory'>)
     seed,
     replay,
     historyHash,
-    otherHistory,
     measurement: row.measurement,
   };
   return JSON.stringify(line);

@@ -49,6 +49,8 @@ export interface OutgoingRecord {
   readonly partition?: number;
   readonly key: string | null;
   readonly value: string;
+  /** mqlab client only: sends null in place of `value`. */
+  readonly isTombstone?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -64,7 +66,8 @@ export interface ProducerDriver {
   /** Sends one record and never rejects. To pipeline sends, do not await them. */
   send(record: OutgoingRecord): Promise<SendAnswer>;
   flush(): Promise<void>;
-  close(): Promise<void>;
+  /** @param timeoutMs mqlab client only: the records that are still unsent then fail. */
+  close(timeoutMs?: number): Promise<void>;
 }
 
 export interface TransactionalSettings extends FurtherSettings {
@@ -93,7 +96,7 @@ export interface TransactionalDriver {
   abort(): Promise<Answer>;
   /** mqlab client only. */
   flush?(): Promise<void>;
-  close(): Promise<void>;
+  close(timeoutMs?: number): Promise<void>;
 }
 
 export type OffsetReset = 'earliest' | 'latest' | 'none';

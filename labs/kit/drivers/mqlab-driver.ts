@@ -78,19 +78,19 @@ function openProducer(ports: Ports, bootstrap: string, settings: ProducerSetting
   return {
     send: (record) => sendOne(producer, record),
     flush: () => producer.flush(),
-    close: () => producer.close(),
+    close: (timeoutMs) => producer.close({ timeoutMs }),
   };
 }
 
 async function sendOne(
   producer: Producer<string, string>,
-  { topic, partition, key, value, headers }: OutgoingRecord,
+  { topic, partition, key, value, isTombstone, headers }: OutgoingRecord,
 ): Promise<SendAnswer> {
   try {
     const to = await producer.send({
       topic,
       key,
-      value,
+      value: isTombstone ? null : value,
       ...(partition === undefined ? {} : { partition }),
       ...(headers === undefined
         ? {}
@@ -140,7 +140,7 @@ async function openTransactional(
     commit: () => answered(() => producer.commitTransaction()),
     abort: () => answered(() => producer.abortTransaction()),
     flush: () => producer.flush(),
-    close: () => producer.close(),
+    close: (timeoutMs) => producer.close({ timeoutMs }),
   };
 }
 

@@ -1,6 +1,5 @@
 import { thisRelease } from '@mqlab/bench/release.ts';
 import { expect, test } from 'vitest';
-import { verdictLine } from '../verdict.ts';
 import { parseReplayToken, replayToken, tokenOfRun } from './replay-token.ts';
 import { runReplay } from './run-replay.ts';
 
@@ -57,12 +56,11 @@ test('a replay token stores the release and the history hash, and a replay repor
   expect((await runReplay(lab, token)).otherHistory).toBeUndefined();
 
   const other = { release: '0.2.0+0123abc', history: '0123456789ab' };
-  const { rows, otherHistory } = await runReplay(lab, replayToken({ ...replay, ...other }));
+  const { otherHistory } = await runReplay(lab, replayToken({ ...replay, ...other }));
   expect(otherHistory).toMatchObject(other);
   expect(otherHistory!.text).toContain(
     `Release 0.2.0+0123abc created this token. This release, ${thisRelease()}, produces a different history`,
   );
-  expect(JSON.parse(verdictLine({ ...rows[0]!, otherHistory }))).toMatchObject({ lab, otherHistory: other });
 });
 
 test('a replay token for real processes stores the release but no history hash, because the run is not deterministic', () => {

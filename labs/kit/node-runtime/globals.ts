@@ -21,7 +21,12 @@ export const GLOBAL_NAMES = [
 export type Globals = Readonly<Record<string, unknown>>;
 
 /** The globals that have to do with time. */
-export function timeGlobals({ module: timers }: Timers, now: () => number): Globals {
+export function timeGlobals(
+  { module: timers }: Timers,
+  now: () => number,
+  uptimeMs: () => number,
+  timeOrigin: number,
+): Globals {
   const timeout = (ms: number): AbortSignal => {
     const controller = new AbortController();
     const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
@@ -42,8 +47,7 @@ export function timeGlobals({ module: timers }: Timers, now: () => number): Glob
           target.prototype === Date.prototype ? Date : target,
         ),
     }),
-    // Tokens depend on this origin.
-    performance: { now, timeOrigin: 0, mark() {}, measure() {}, markResourceTiming() {} },
+    performance: { now: uptimeMs, timeOrigin, mark() {}, measure() {}, markResourceTiming() {} },
     AbortSignal: new Proxy(AbortSignal, {
       get: (_, name) => (name === 'timeout' ? timeout : Reflect.get(AbortSignal, name)),
     }),

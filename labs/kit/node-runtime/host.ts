@@ -6,6 +6,8 @@ export interface Host {
   /** Its host name. */
   readonly name: string;
   readonly clock: Clock;
+  /** The clock of everything but the Kafka clients, if it can skip ahead of `clock`. */
+  readonly applicationClock?: Clock;
   readonly connect: Network['connect'];
   /** A float from 0 to 1. All other random values are made of these. */
   readonly random: () => number;
@@ -17,8 +19,6 @@ export interface Host {
   readonly exit: () => never;
   /** The program has used something that is not simulated. It must not be able to catch that. */
   readonly refuse: Refuse;
-  /** The application has read the time. A Kafka client's reads are not reported. */
-  readonly onTime: () => void;
   /** The application has a timer, which is `loose` if it repeats or has no ref. The result is called at its end. */
   readonly onTimer: (ms: number, isLoose: boolean) => () => void;
 }

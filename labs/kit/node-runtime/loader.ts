@@ -8,7 +8,7 @@ import { isBuiltin } from 'node:module';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { notSimulated } from './host.ts';
-import type { Package, SourceFile, Sources } from './sources.ts';
+import type { SourceFile, Sources } from './sources.ts';
 
 interface Module {
   exports: unknown;
@@ -29,8 +29,6 @@ export interface LoaderParts {
 }
 
 export class Loader {
-  /** The Kafka clients that it has loaded. */
-  readonly clients = new Set<Package>();
   readonly #sources: Sources;
   readonly #parts: LoaderParts;
   readonly #modules = new Map<SourceFile, Module>();
@@ -130,7 +128,6 @@ export class Loader {
     const require = this.#requireOf(file);
     const module = { id: path, filename: path, exports: {}, loaded: false, paths: [], children: [], require };
     if (isEsModule) Object.defineProperty(module.exports, '__esModule', { value: true });
-    if (file.package?.isClient) this.clients.add(file.package);
     const imported = (name: string): unknown => this.#require(file, name, true);
     this.#modules.set(file, module);
     this.#loading.push(file);

@@ -12,11 +12,20 @@ import { Loader, type LoaderParts } from './loader.ts';
 import { consoleOf, copyOfEnvironment, outputOf, processOf } from './process.ts';
 import { randomFunctions } from './random.ts';
 import type { Socket } from './socket.ts';
-import type { SourceFile, Sources } from './sources.ts';
+import type { Package, SourceFile, Sources } from './sources.ts';
 import { Timers } from './timers.ts';
 
-/** What differs between the application and a Kafka client. */
+/** Node.js needs time to start, and some packages read an uptime of zero as "never". */
+const STARTUP_MS = 25;
+
+/** Stands for Node's own code, whose timers are those of idle sockets. */
+const SOCKETS = { package: { name: 'net', version: '', directory: '', node: undefined } };
+
+/** The timers and clocks of one package, or of the user's own files. */
 interface Scope {
+  /** For a Kafka client, how far the application's clock was ahead when it connected. */
+  aheadMs?: number;
+  readClockAtMs: number;
   readonly timers: Timers;
   readonly globals: Globals;
   readonly values: readonly unknown[];
@@ -24,6 +33,8 @@ interface Scope {
 
 export class Runtime {
   readonly loader: Loader;
+  /** The packages that have opened a connection. What they still have to do shows on the wire, and not in timers. */
+  readonly clients = new Set<Package>();
   /** The events of the global `process`. */
   readonly events = new EventEmitter();
   /** Counts the steps of the user's code, and the writes to sockets. */
@@ -37,12 +48,15 @@ export class Runtime {
   readonly #output;
   readonly #env = lazily(copyOfEnvironment);
   readonly #startedMs: number;
+  readonly #timeOrigin: number;
   readonly #application: Scope;
-  #client: Scope | undefined;
+  readonly #packages = new Map<Package, Scope>();
 
   constructor(sources: Sources, host: Host, parts: Pick<LoaderParts, 'hooksOf' | 'provided'>) {
     this.#host = host;
-    this.#startedMs = host.clock.monotonic();
+    const { applicationClock: clock = host.clock } = host;
+    this.#startedMs = clock.monotonic() - STARTUP_MS;
+    this.#timeOrigin = clock.now() - STARTUP_MS;
     this.#output = lazily(() => outputOf(host));
     this.loader = new Loader(sources, {
       ...parts,
@@ -54,15 +68,22 @@ export class Runtime {
     const later = (callback: () => void): void => void this.#application.timers.module.setImmediate(callback);
     const crypto = { ...randomFunctions(host.random, later), subtle: refusedAll('crypto.subtle', refuse) };
     this.#shared = { ...sharedGlobals(host, refuse), crypto, console: consoleOf(this.#output) };
-    this.#application = this.#newScope(false);
+    this.#application = this.#newScope();
+    const ofSockets = lazily(() => this.#becomeClient(this.#scopeOf(SOCKETS)));
+    const connect: Host['connect'] = (address, timeoutMs) => {
+      const owner = [...sources.framesOf(new Error())].find(([file]) => file.package)?.[0].package;
+      if (owner !== undefined && this.clients.size < this.clients.add(owner).size)
+        this.#becomeClient(this.#scopeOf({ package: owner }));
+      return host.connect(address, timeoutMs);
+    };
     this.#builtinParts = {
       ...{ host, refuse, later, crypto, storages: this.#storages },
       isLoading: () => this.loader.isLoading,
       createRequire: (from) => this.loader.createRequire(from),
       sockets: {
-        host,
+        host: { ...host, connect },
         open: this.#sockets,
-        setTimeout: (callback, ms) => this.#clientScope.timers.module.setTimeout(callback, ms),
+        setTimeout: (callback, ms) => ofSockets().timers.module.setTimeout(callback, ms),
         onWrite: () => this.progress++,
       },
     };
@@ -70,44 +91,61 @@ export class Runtime {
 
   /** A socket, or a timer of the application, would keep Node.js from exiting. */
   get isBusy(): boolean {
-    return this.#sockets.size > 0 || this.#application.timers.isWaiting;
+    return this.#sockets.size > 0 || this.#scopes.some(({ timers }) => timers.isWaiting);
+  }
+
+  /** When the application last read the time, on the host's clock. A Kafka client's reads do not count. */
+  get readClockAtMs(): number {
+    return Math.max(...this.#scopes.flatMap((scope) => (scope.aheadMs === undefined ? scope.readClockAtMs : [])));
   }
 
   end(): void {
-    this.#application.timers.end();
-    this.#client?.timers.end();
+    for (const { timers } of this.#scopes) timers.end();
     for (const socket of this.#sockets) socket.kill();
     for (const storage of this.#storages) storage.disable();
   }
 
-  #scopeOf(file: SourceFile): Scope {
-    return file.package?.isClient ? this.#clientScope : this.#application;
+  get #scopes(): Scope[] {
+    return [this.#application, ...this.#packages.values()];
   }
 
-  get #clientScope(): Scope {
-    return (this.#client ??= this.#newScope(true));
+  #scopeOf({ package: owner }: Pick<SourceFile, 'package'>): Scope {
+    if (owner === undefined) return this.#application;
+    if (!this.#packages.has(owner))
+      this.#packages.set(owner, this.#newScope(this.#application.globals.globalThis as object));
+    return this.#packages.get(owner)!;
   }
 
-  #newScope(isClient: boolean): Scope {
+  /** From now on, its clocks do not skip, because its requests in flight would seem to time out. */
+  #becomeClient(scope: Scope): Scope {
+    const { clock, applicationClock = clock } = this.#host;
+    scope.aheadMs = Math.round(applicationClock.monotonic() - clock.monotonic());
+    scope.timers.becomeClient();
+    return scope;
+  }
+
+  /** @param everything The `globalThis` that it shares. */
+  #newScope(everything?: object): Scope {
     const host = this.#host;
-    const watched = (read: () => number) => (): number => {
-      if (!isClient && !this.loader.isLoadingPackage) host.onTime();
-      return read();
+    const { clock, applicationClock = clock } = host;
+    const read = (which: 'now' | 'monotonic'): number => {
+      if (scope.aheadMs !== undefined) return clock[which]() + scope.aheadMs;
+      if (!this.loader.isLoadingPackage) scope.readClockAtMs = clock.monotonic();
+      return applicationClock[which]();
     };
+    const uptimeMs = (): number => read('monotonic') - this.#startedMs;
     const timers = new Timers(host, {
-      isClient,
       progress: () => this.progress,
       bind: (callback) => (this.#storages.size === 0 ? callback : AsyncResource.bind(callback)),
     });
     const process = processOf(host, {
-      ...{ events: this.events, output: this.#output, env: this.#env },
-      uptimeMs: watched(() => host.clock.monotonic() - this.#startedMs),
+      ...{ events: this.events, output: this.#output, env: this.#env, uptimeMs },
       builtin: (name) => this.#builtin(name.replace(/^node:/, ''), scope),
     });
-    const now = watched(() => host.clock.now());
-    const everything = isClient ? (this.#application.globals.globalThis as object) : undefined;
-    const globals = completed({ ...this.#shared, ...timeGlobals(timers, now), process }, everything);
-    const scope: Scope = { timers, globals, values: GLOBAL_NAMES.map((name) => globals[name]) };
+    const ofTime = timeGlobals(timers, () => read('now'), uptimeMs, this.#timeOrigin);
+    const globals = completed({ ...this.#shared, ...ofTime, process }, everything);
+    const values = GLOBAL_NAMES.map((name) => globals[name]);
+    const scope: Scope = { timers, globals, values, readClockAtMs: Number.NEGATIVE_INFINITY };
     return scope;
   }
 

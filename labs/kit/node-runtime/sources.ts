@@ -24,8 +24,6 @@ export interface Package {
   readonly name: string;
   readonly version: string;
   readonly directory: string;
-  /** Its name or a keyword says Kafka. What such a package still has to do shows on the wire, and not in its timers. */
-  readonly isClient: boolean;
   /** The range of Node.js versions that it supports. */
   readonly node: string | undefined;
 }
@@ -127,15 +125,9 @@ export class Sources {
   #packageIn(directory: string): Package | undefined {
     if (!this.#packages.has(directory)) {
       const path = join(directory, 'package.json');
-      const { name, version = '', keywords, engines } = existsSync(path) ? JSON.parse(textOf(path)) : ({} as never);
+      const { name, version = '', engines } = existsSync(path) ? JSON.parse(textOf(path)) : ({} as never);
       const isTop = dirname(directory) === directory || directory.endsWith('node_modules');
-      const own = name && {
-        name,
-        version,
-        directory,
-        isClient: /kafka/i.test(`${name} ${keywords}`),
-        node: engines?.node,
-      };
+      const own = name && { name, version, directory, node: engines?.node };
       this.#packages.set(directory, own || (isTop ? undefined : this.#packageIn(dirname(directory))));
     }
     return this.#packages.get(directory);
@@ -144,7 +136,7 @@ export class Sources {
 
 /** A directory in `node_modules` need not have a `package.json`. */
 function unnamed(name: string, path: string): Package {
-  return { name, version: '', directory: dirname(path), isClient: false, node: undefined };
+  return { name, version: '', directory: dirname(path), node: undefined };
 }
 
 function textOf(path: string): string {

@@ -17,8 +17,6 @@ const IMMEDIATES_MAX = 100;
 type Callback = (...given: unknown[]) => void;
 
 export interface TimerSettings {
-  /** The timers of a Kafka client are not work of the application, and its idle loops back off. */
-  readonly isClient: boolean;
   /** Grows whenever the program does something that can matter. */
   readonly progress: () => number;
   /** Keeps the context of an `AsyncLocalStorage`. */
@@ -88,6 +86,8 @@ export class Timers {
   readonly #settings: TimerSettings;
   /** Each with its id, if the program has used that. */
   readonly #pending = new Map<Timeout, number | undefined>();
+  /** The timers of a Kafka client are not work of the application, and its idle loops back off. */
+  #isClient = false;
   #ids = 0;
   #firing: { readonly timeout: Timeout; readonly progress: number } | undefined;
   #immediates = { count: 0, atMs: 0 };
@@ -117,9 +117,14 @@ export class Timers {
   /** The module `node:timers/promises`. */
   readonly promises = promisesOf(() => this.module);
 
-  /** A timer would keep Node.js from exiting. */
+  /** A timer of the application would keep Node.js from exiting. */
   get isWaiting(): boolean {
-    return [...this.#pending.keys()].some((timeout) => timeout.hasRef());
+    return !this.#isClient && [...this.#pending.keys()].some((timeout) => timeout.hasRef());
+  }
+
+  becomeClient(): void {
+    this.#isClient = true;
+    for (const timeout of [...this.#pending.keys()]) this.start(timeout);
   }
 
   end(): void {
@@ -127,7 +132,8 @@ export class Timers {
   }
 
   start(timeout: Timeout): void {
-    const { clock, enter } = this.#host;
+    const { enter, applicationClock } = this.#host;
+    const clock = (this.#isClient ? undefined : applicationClock) ?? this.#host.clock;
     const id = this.#pending.get(timeout);
     this.stop(timeout);
     // The program can clear it between the moment when it is due and the end of a pause.
@@ -136,7 +142,7 @@ export class Timers {
     timeout.timer = timer;
     this.#pending.set(timeout, id);
     // Later, because `unref` follows the call that creates a timer.
-    if (!this.#settings.isClient) queueMicrotask(() => this.report(timeout));
+    if (!this.#isClient) queueMicrotask(() => this.report(timeout));
   }
 
   stop(timeout: Timeout): void {
@@ -149,7 +155,7 @@ export class Timers {
   /** Tells the host whether the application waits for this timer. */
   report(timeout: Timeout): void {
     timeout.release?.();
-    const isWaited = !this.#settings.isClient && timeout.timer !== undefined;
+    const isWaited = !this.#isClient && timeout.timer !== undefined;
     timeout.release = isWaited ? this.#host.onTimer(timeout.ms, timeout.repeats || !timeout.hasRef()) : undefined;
   }
 
@@ -161,7 +167,7 @@ export class Timers {
 
   #create(callback: Callback, given: unknown[], ms: number, repeats: boolean): Timeout {
     if (typeof callback !== 'function') throw new TypeError('The "callback" argument must be of type function');
-    const { isClient, progress, bind } = this.#settings;
+    const { progress, bind } = this.#settings;
     const timeout: Timeout = new Timeout(
       this,
       bind(() => callback.apply(timeout, given)),
@@ -170,7 +176,7 @@ export class Timers {
     );
     const firing = this.#firing;
     if (ms === 0) timeout.delayMs = this.#isSpinning() ? 1 : 0;
-    else if (isClient && ms === 1 && !repeats && firing?.timeout.ms === 1 && firing.progress === progress())
+    else if (this.#isClient && ms === 1 && !repeats && firing?.timeout.ms === 1 && firing.progress === progress())
       timeout.delayMs = Math.min(firing.timeout.delayMs * IDLE_LOOP.factor, IDLE_LOOP.msMax);
     return timeout.refresh();
   }

@@ -10,11 +10,14 @@ import { type Check, oneCheck, only } from '../checkers/check.ts';
 import { commitOrder } from '../checkers/commit-order.ts';
 import { effectCount } from '../checkers/effect-count.ts';
 import type { CheckerName, CheckResult, Finding } from '../checkers/finding.ts';
+import { placeText } from '../checkers/index-history.ts';
 import { keyOrder } from '../checkers/key-order.ts';
 import type { History, Operation, OperationData } from '../history/history.ts';
 import type { LabCheckName, LabDefinition, LabOutcome } from './define-lab.ts';
-import type { Application } from './file/application.ts';
+import type { Application, Topic } from './file/application.ts';
 import { outsideRun, type Setup } from './file/definition.ts';
+import type { UserPlan } from './plan.ts';
+import { withAutoCommits } from './run/commits.ts';
 import { NOTES, type RunEnd } from './run/run.ts';
 import { SOURCE } from './run/source.ts';
 import { decoded, fromKafka } from './run/wire.ts';
@@ -27,9 +30,15 @@ export const FINDING_OF: Readonly<Record<LabCheckName, CheckerName>> = {
   'no-stall': 'LIVENESS',
 };
 
+/** Stands for `store.apply` among the places. No topic can have this name. */
+export const STORE = '(store)';
+/** Begins the story of a finding that is about one place. The place follows. */
+export const IN_PLACE = 'place: ';
+
 export interface Judged {
   readonly setup: Setup;
   readonly application: Application;
+  readonly plan: UserPlan;
   /** Those of the plan. */
   readonly records: Setup['records'];
   /** Known when the checks are applied. */
@@ -39,16 +48,25 @@ export interface Judged {
 /** In the order of the file, because shrinking keeps the first violation. */
 export function checksOf(judged: Judged): Check[] {
   const effects = effectCount({ topics: [SOURCE] });
-  const noStall = stallCheck(judged);
+  const stalls = stallCheck(judged);
+  const noStall = judged.setup.checks.includes('no-stall') ? both(stalls, strayCheck('LIVENESS')) : stalls;
   const named = {
-    'no-loss': whenDrained(atPlaces(only(effects, 'EFFECT-LOSS'), judged, (places) => [places.flat()])),
-    'no-duplicates': atPlaces(only(effects, 'EFFECT-DUPLICATE'), judged, (places) => places),
+    'no-loss': whenDrained(
+      both(
+        atPlaces(only(effects, 'EFFECT-LOSS'), judged, (places) => [places.flat()]),
+        partialLoss(judged),
+      ),
+    ),
+    'no-duplicates': both(
+      atPlaces(only(effects, 'EFFECT-DUPLICATE'), judged, (places, deadLetters) => [...places, ...deadLetters]),
+      unmarkedDuplicate(judged),
+    ),
     // A consumer can read the partitions of an output in any order.
     'key-order': atPlaces(keyOrder, judged, ([store, ...outputs]) => [
       store!,
       ...outputs.flatMap((reads) => [reads, reads.toReversed()]),
     ]),
-    'no-rewind': perIncarnation(only(commitOrder(), 'COMMIT-MONOTONIC')),
+    'no-rewind': both(excusingRewinds(only(commitOrder(), 'COMMIT-MONOTONIC')), strayCheck('COMMIT-MONOTONIC')),
     'no-stall': noStall,
   };
   const listed = judged.setup.checks.map((check, at) =>
@@ -71,40 +89,131 @@ function whenDrained({ names, apply }: Check): Check {
   return { names, apply: (history) => (notesOf(history, NOTES.stall).length === 0 ? apply(history) : []) };
 }
 
-/** The offsets of a recreated topic begin again. */
-function perIncarnation({ names, apply }: Check): Check {
+function both(first: Check, second: Check): Check {
+  return { names: first.names, apply: (history) => [...first.apply(history), ...second.apply(history)] };
+}
+
+function strayCheck(name: CheckerName): Check {
+  return oneCheck(name, ({ history }, findings) => {
+    for (const text of notesOf(history, NOTES.stray)) findings.add({ operations: [] }, () => text);
+  });
+}
+
+type Lab = Pick<Judged, 'setup' | 'application'>;
+
+/** The topics that may be outputs, and that nothing reads. What is wrong in one of them leaves the verdict open. */
+function unchecked({ setup, application }: Lab, { operations }: History): string[] {
+  if (setup.checks.some((check) => typeof check === 'function')) return [];
+  const isRead = (name: string): boolean =>
+    operations.some(({ data }) => data.type === 'poll' && data.records.some(({ topic }) => topic === name));
+  return application.topics.flatMap(({ name, isUnmarked }) => (isUnmarked && !isRead(name) ? name : []));
+}
+
+function unmarkedDuplicate(lab: Lab): Check {
+  return oneCheck('EFFECT-DUPLICATE', ({ history }, findings) => {
+    for (const topic of unchecked(lab, history)) {
+      const reads = history.operations.flatMap(({ data }) => (data.type === 'final-read' ? data.records : []));
+      const ids = reads.flatMap((record) => (record.topic === topic ? record.value : []));
+      if (new Set(ids).size < ids.length) findings.add({ operations: [], certain: false }, () => IN_PLACE + topic);
+    }
+  });
+}
+
+/** The places that each record has reached, unless it is a dead letter. */
+function placesByRecord(lab: Lab, history: History): Map<string, Set<string>> {
+  const { operations } = history;
+  const outputs = [
+    ...lab.application.topics.flatMap(({ name, output }) => (output ? name : [])),
+    ...unchecked(lab, history),
+  ];
+  const found = new Map<string, Set<string>>();
+  const add = (id: string, place: string): void => void found.set(id, (found.get(id) ?? new Set<string>()).add(place));
+  for (const { data, phase } of operations) {
+    if (data.type === 'effect' && phase === 'ok') add(data.value, STORE);
+    if (data.type === 'final-read' && outputs.includes(data.topic))
+      for (const { value } of data.records) add(value, data.topic);
+  }
+  for (const { data } of operations) if (data.type === 'dead-letter') found.delete(data.value);
+  return found;
+}
+
+/** The places that every record of this run has reached. There are several after a dual write or a fan-out. */
+export function placesOfAll(lab: Lab, history: History): string[] {
+  const [first = [], ...others] = placesByRecord(lab, history).values();
+  return [...first].filter((place) => others.every((places) => places.has(place)));
+}
+
+/** A record that has reached only some of the plan's places. One that went somewhere else took a fallback. */
+function partialLoss(judged: Judged): Check {
+  const { end } = judged;
+  const { places: usual = [] } = judged.plan;
+  return oneCheck('EFFECT-LOSS', ({ history }, findings) => {
+    const found = usual.length === 0 ? undefined : placesByRecord(judged, history);
+    const open = unchecked(judged, history);
+    for (const id of found === undefined ? [] : end().accepted) {
+      const places = [...(found!.get(id) ?? usual)];
+      const absent = usual.filter((place) => !places.includes(place));
+      const missing = absent.find((place) => !open.includes(place)) ?? absent[0];
+      if (missing !== undefined && places.every((place) => usual.includes(place)) && !end().deleted.includes(id))
+        findings.add({ operations: [], values: [id], certain: !open.includes(missing) }, () => IN_PLACE + missing);
+    }
+  });
+}
+
+/**
+ * Gives a commit another group if it may move the offset back. The offsets of a recreated topic begin again, and a
+ * client can commit the target of a seek before it reads from there.
+ */
+function excusingRewinds({ names, apply }: Check): Check {
   const renamed = ({ operations, overflowed }: History): History => {
+    const latest = new Map<string, Operation>();
+    const ofSeeks = new Set<number | undefined>();
+    for (const operation of operations) {
+      const { data, process } = operation;
+      if (data.type === 'assign')
+        for (const key of latest.keys()) if (key.startsWith(`${process} `)) latest.delete(key);
+      if (data.type === 'commit') latest.set(`${process} ${placeText(data)}`, operation);
+      const commit = data.type === 'seek' ? latest.get(`${process} ${placeText(data)}`) : undefined;
+      if (commit !== undefined) ofSeeks.add(commit.invoked ?? commit.index);
+    }
     const suffixes = new Map<string, number>();
     const rename = (operation: Operation): Operation => {
-      const { data, index } = operation;
+      const { data, index, invoked = index } = operation;
       if (data.type === 'fault' && data.kind === 'recreate-topic') suffixes.set(data.role!, index);
-      if (data.type !== 'commit' || !suffixes.has(data.topic)) return operation;
-      return { ...operation, data: { ...data, group: `${data.group} ${suffixes.get(data.topic)}` } };
+      if (data.type !== 'commit') return operation;
+      const suffix = ofSeeks.has(invoked) ? invoked : suffixes.get(data.topic);
+      return suffix === undefined ? operation : { ...operation, data: { ...data, group: `${data.group} ${suffix}` } };
     };
     return { operations: operations.map(rename), overflowed };
   };
-  return { names, apply: (history) => apply(renamed(history)) };
+  return { names, apply: (history) => apply(renamed(withAutoCommits(history))) };
 }
 
 function notesOf({ operations }: History, name: string): string[] {
   return operations.flatMap(({ process, data }) => (process === name && data.type === 'store' ? data.text : []));
 }
 
-/** @param select Gets the store's effects, then the final reads of each output. Returns what to judge together. */
+/**
+ * @param select Gets the store's effects followed by the final reads of each output, and those of each dead-letter
+ *   topic that nothing consumes. Returns what to judge together.
+ */
 function atPlaces(
   check: Check,
   judged: Judged,
-  select: (places: readonly Operation[][]) => readonly (readonly Operation[])[],
+  select: (places: readonly Operation[][], deadLetters: readonly Operation[][]) => readonly (readonly Operation[])[],
 ): Check {
-  const outputs = judged.application.topics.filter(({ output }) => output);
+  const { topics } = judged.application;
+  const outputs = topics.filter(({ output }) => output);
+  const dead = topics.filter(({ deadLetters, consumers }) => deadLetters && consumers === 0);
   return {
     names: check.names,
     apply: ({ operations }) => {
       const ofStore = operations.filter(({ data }) => data.type === 'effect' || data.type === 'dead-letter');
-      const ofOutputs = outputs.map(({ name }) =>
-        operations.filter(({ data }) => data.type === 'final-read' && data.topic === name),
+      const readsOf = ({ name }: Topic): Operation[] =>
+        operations.filter(({ data }) => data.type === 'final-read' && data.topic === name);
+      return select([ofStore, ...outputs.map(readsOf)], dead.map(readsOf)).flatMap((place) =>
+        judgePlace(check, judged, place),
       );
-      return select([ofStore, ...ofOutputs]).flatMap((place) => judgePlace(check, judged, place));
     },
   };
 }

@@ -10,6 +10,7 @@ export type LabHeaders = Readonly<Record<string, Json>>;
 /** A record that the source offers to the producer. Without a producer, mqlab sends it to the first topic. */
 export interface LabInput {
   readonly key?: string | null;
+  /** `null` makes it a tombstone: its value in Kafka is null, and its id is in the header `id`. */
   readonly value?: Json;
   readonly headers?: LabHeaders;
   /** How long after the previous record it is sent. Default: 0. */
@@ -84,7 +85,7 @@ export interface LabConsumer {
   pause(partitions?: readonly LabPartition[]): void;
   resume(partitions?: readonly LabPartition[]): void;
   /** Commits if `enable.auto.commit` is set, and leaves the group. The process restarts when its function returns. */
-  close(): Promise<void>;
+  close(timeoutMs?: number): Promise<void>;
 }
 
 /** Where a producer's records come from, such as requests or an outbox table. */
@@ -108,8 +109,8 @@ export interface LabProducer {
   send(topic: string, message: LabMessage, options?: { readonly partition?: number }): Promise<void>;
   /** Resolves when every earlier send has succeeded or failed. */
   flush(): Promise<void>;
-  /** Flushes and disconnects. The process restarts when its function returns. */
-  close(): Promise<void>;
+  /** Flushes and disconnects. Sends that are open after `timeoutMs` fail. The process restarts when it returns. */
+  close(timeoutMs?: number): Promise<void>;
   /** Requires `transactional.id`. Fences the previous producer with that id, and aborts its open transaction. */
   initTransactions(): Promise<void>;
   beginTransaction(): Promise<void>;
@@ -172,9 +173,9 @@ export interface LabTopic {
   readonly partitions?: number;
   /** The number of processes in its consumer group. Default: 1, or 0 for dead letters and outputs. */
   readonly consumers?: number;
-  /** A record that reaches this topic does not count as lost. */
+  /** A record that reaches this topic does not count as lost. A second copy is a duplicate. */
   readonly deadLetters?: boolean;
-  /** The checks count each copy of a record in this topic like an effect. Default: true if there is no consumer. */
+  /** The checks count each copy of a record here like an effect. Default: true in a lab without consumers. */
   readonly output?: boolean;
   /** The replication factor. Default: the number of brokers, and at most 3. */
   readonly replicas?: number;
@@ -255,7 +256,7 @@ export interface LabDefinition<Declared extends LabParameters = LabParameters, V
   readonly faults?: Given<Values, readonly LabFault[]>;
   /** The most faults in one run, from 1 to 3. Default: 3. */
   readonly maxFaults?: Given<Values, number>;
-  /** The duration of a long pause, downtime, slow call or resend delay. Default: 10,000. */
+  /** The duration of a long pause, downtime, slow call or resend delay. Default: 10,000, or more for a pause. */
   readonly faultMs?: Given<Values, number>;
   /** A run ends when the application has done nothing for this long. Default: 20,000, or ten minutes if in doubt. */
   readonly idleMs?: Given<Values, number>;

@@ -27,6 +27,8 @@ export const planShape = object({
   timing: v.optional(count),
   /** Replaces `idleMs`, for an application that waits longer than that. */
   waitMs: v.optional(within(0, DURATION_MS_MAX)),
+  /** Every record reaches each of these without faults, so it must with them. See `placesOfAll`. */
+  places: v.optional(v.array(string)),
   faults: v.array(
     object({ kind: oneOf(...FAULTS), on: v.optional(string), point: count, ms: within(0, DURATION_MS_MAX) }),
   ),

@@ -26,14 +26,13 @@ import { recordsOf, type SeededPlan, type UserPlan } from './plan.ts';
 import { Activity } from './run/activity.ts';
 import { clusterOf } from './run/cluster.ts';
 import { type ClusterEvent, watchCluster } from './run/cluster-watch.ts';
+import { IdleTime } from './run/idle-time.ts';
 import { requestErrorIn } from './run/process.ts';
-import { type RunEnd, runUserPlan } from './run/run.ts';
+import { type RunEnd, runUserPlan, WAIT_MS_MAX } from './run/run.ts';
 import { Uncaught } from './run/uncaught.ts';
 
 export const REAL_MS_MAX = 600_000;
 const SIMULATED_MS_MAX = 86_400_000;
-/** How long a run waits for an application whose verdict is in doubt. It covers Kafka's longest default timeout twice. */
-const WAIT_MS_MAX = 600_000;
 /** Enough to reach the user's frame through a package. */
 const STACK_FRAMES = 30;
 /** The asynchronous resources that the simulator orders, or that synchronous calls also create. */
@@ -123,7 +122,7 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
   try {
     const made = await runPlan(
       {
-        checks: checksOf({ setup, application, records, end: () => end }),
+        checks: checksOf({ setup, application, plan, records, end: () => end }),
         ...clusterOf(application),
         // The settings of a lab can allow what the invariants of a cluster forbid.
         invariants: [],
@@ -145,6 +144,7 @@ async function runOnce(setup: Setup, side: Side, plan: UserPlan, settings: Trial
               application,
               plan,
               activity,
+              time: new IdleTime(context.target.clock, activity),
               uncaught,
               fail,
               log: settings.log,

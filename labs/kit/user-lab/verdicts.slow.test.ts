@@ -216,7 +216,9 @@ test.each([
   ],
   [
     'a consumer whose topic grows while its broker is down for minutes',
-    { lab: "faults: ['kill-broker', 'add-partitions'], faultMs: 90_000, checks: ['no-loss']" },
+    {
+      lab: "records: [{}, { delayMs: 2000 }], faults: ['kill-broker', 'add-partitions'], faultMs: 90_000, checks: ['no-loss']",
+    },
   ],
   ['a consumer with a periodic timer', { start: '(async () => { for (;;) await clock.sleep(1000); })();' }],
   [
@@ -232,7 +234,7 @@ test.each([
   [
     'a dead-lettered record',
     {
-      lab: "topics: { orders: {}, dlq: { deadLetters: true } }, faults: ['crash']",
+      lab: "topics: { orders: {}, dlq: { deadLetters: true } }, faults: ['crash'], checks: ['no-loss']",
       each: "await producer.send('dlq', record);",
     },
   ],
@@ -266,6 +268,7 @@ test('a mark in the same transaction as the effect survives every fault of a pro
 
 test.each([
   ['send-error', { lab: "faults: ['send-error']" }],
+  ['add-partitions', { lab: "faults: ['add-partitions']" }],
   ['effect', { lab: "checks: ['no-duplicates']", each: '' }],
   ['commit', { lab: "checks: ['no-rewind']", batch: 'for (const record of records) await store.apply(record);' }],
   ['same-key', { lab: "checks: ['key-order']" }],
@@ -283,7 +286,7 @@ test('a failure shrinks to one record and one short fault', async () => {
 });
 
 test('a program that still waits at the limit is inconclusive', async () => {
-  const { verdict, shown } = await searched({ start: WINDOW, batch: windowed(7_200_000) });
+  const { verdict, shown } = await searched({ start: WINDOW, batch: windowed(30 * 86_400_000) });
   expect([verdict, shown.outcome.uncertain]).toEqual(['inconclusive', ['LIVENESS']]);
 });
 

@@ -31,7 +31,6 @@ export async function outputOf(files: Files, host: Partial<Surroundings> = {}): 
     exit: () => {
       throw new Error('exit');
     },
-    onTime: () => {},
     onTimer: () => () => {},
     ...host,
   }).load();

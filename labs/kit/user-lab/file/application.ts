@@ -38,6 +38,8 @@ export interface Topic {
   readonly consumers: number;
   readonly deadLetters: boolean;
   readonly output: boolean;
+  /** It has no consumers, and the file does not say whether it is an output. */
+  readonly isUnmarked: boolean;
   /** Undefined for a single broker, so that a user's cluster applies its own default. */
   readonly replicas: number | undefined;
   readonly settings: Settings;
@@ -79,7 +81,8 @@ export function applicationOf(definition: LabDefinition, side: Side, shared: Clu
     // Kafka's default. The brokers have another, for their internal topics.
     const first = brokers === 1 ? {} : { 'min.insync.replicas': '1' };
     const merged = settingsOf('topic', Object.assign(first, ...layers));
-    return { name, partitions, consumers, deadLetters, output, replicas, settings: merged };
+    const isUnmarked = consumers === 0 && !deadLetters && !output && given.output === undefined;
+    return { name, partitions, consumers, deadLetters, output, isUnmarked, replicas, settings: merged };
   });
   const application = { side, hasProducer: producer !== undefined, brokers, topics, settings };
   const problem = problemOf(application, consumer !== undefined);

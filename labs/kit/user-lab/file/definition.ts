@@ -18,7 +18,10 @@ import { Instance, type Program, shown } from './program.ts';
 import { CONTENT, callable, DURATION_MS_MAX, flag, IDLE_MS_MIN, integer, listOf, within } from './shapes.ts';
 
 const RECORDS_MAX = 1000;
+/** The runs with faults get at least this many records of a long `--input`. */
+const SEARCHED_RECORDS_MIN = 50;
 const FAULTS_MAX = 3;
+const FAULT_MS = 10_000;
 const ITEMS_MAX = 1000;
 const CHECKS: readonly LabCheckName[] = ['no-loss', 'no-duplicates', 'key-order', 'no-rewind', 'no-stall'];
 
@@ -46,7 +49,7 @@ const WORKLOAD = object({
   records: listOf(record, 1, RECORDS_MAX, 'records'),
   faults: v.optional(listOf(oneOf(...FAULTS), 0, ITEMS_MAX, 'faults'), []),
   maxFaults: v.optional(integer(1, FAULTS_MAX), FAULTS_MAX),
-  faultMs: v.optional(within(0, DURATION_MS_MAX), 10_000),
+  faultMs: v.optional(within(0, DURATION_MS_MAX)),
   idleMs: v.optional(within(IDLE_MS_MIN, DURATION_MS_MAX), 20_000),
   expect: v.optional(object({ bug: v.optional(expectation, 'fail'), fix: v.optional(expectation, 'pass') }), {}),
 });
@@ -69,16 +72,24 @@ const DEFINITION = object({
 export interface Encoded {
   readonly id: string;
   readonly key: string | null;
-  readonly value: string;
+  /** `null` is a tombstone. A record without a value is not. */
+  readonly value?: string;
   readonly headers?: string;
+  /** The other properties of a message that a program has sent. */
+  readonly fields?: string;
   readonly once?: boolean;
 }
 
 /** A lab with one set of parameters. */
-export interface Setup extends Pick<v.InferOutput<typeof WORKLOAD>, 'faults' | 'maxFaults' | 'faultMs' | 'idleMs'> {
+export interface Setup extends Pick<v.InferOutput<typeof WORKLOAD>, 'faults' | 'maxFaults' | 'idleMs'> {
   readonly program: Program;
+  readonly faultMs: number;
+  /** The file sets `faultMs`. */
+  readonly hasFaultMs: boolean;
   readonly values: Readonly<Record<string, unknown>>;
   readonly records: readonly (Encoded & { readonly delayMs: number })[];
+  /** With more records than this, only the runs without faults need all. */
+  readonly searchedRecords: number;
   readonly checks: readonly LabCheck[];
   /** The applications that the file has. */
   readonly sides: readonly Side[];
@@ -104,7 +115,7 @@ export function outsideRun(program: Program): Instance {
     random: () => random.float(),
     connect: refuse('connect, and only to the "brokers" of its context. To run a whole service, use "mqlab check"'),
     exit: refuse('call process.exit'),
-    ...{ log: nothing, enter: nothing, onTime: nothing, onTimer: () => nothing },
+    ...{ log: nothing, enter: nothing, onTimer: () => nothing },
   });
   return instance;
 }
@@ -135,7 +146,7 @@ export function definitionOf(
   });
 }
 
-/** @param input The user's `--input`, which replaces the keys and values of the lab's records. */
+/** @param input The user's `--input`. It replaces the lab's records, which lend it their delays and headers. */
 export function setupOf(program: Program, given: ParameterValues, input?: readonly InputRecord[]): Setup {
   const instance = outsideRun(program);
   const definition = definitionOf(program, instance);
@@ -158,15 +169,21 @@ export function setupOf(program: Program, given: ParameterValues, input?: readon
     const impossible = workload.faults.find((fault) => !possible.includes(fault));
     if (impossible !== undefined)
       throw new Error(`lab.faults: ${impossible} needs "brokers: 2" or more. One broker allows ${possible.join(', ')}`);
+    const own = workload.records;
     return {
       ...workload,
       ...expectationsOf(workload.expect, definition.checks),
       program,
       values,
       faults: [...new Set(workload.faults)],
-      records: workload.records
-        .slice(0, input?.length)
-        .map((each, at) => ({ ...each, ...input?.[at], id: `r${at + 1}` })),
+      faultMs: workload.faultMs ?? FAULT_MS,
+      hasFaultMs: workload.faultMs !== undefined,
+      records: (input ?? own).map((each, at) => ({
+        ...(own[at] ?? { ...own[at % own.length]!, delayMs: 0 }),
+        ...each,
+        id: `r${at + 1}`,
+      })),
+      searchedRecords: Math.max(own.length, SEARCHED_RECORDS_MIN),
       checks: definition.checks,
       sides,
       applications: Object.fromEntries(applications.map((each) => [each.side, each])),

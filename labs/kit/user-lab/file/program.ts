@@ -11,7 +11,7 @@ import { fence } from '../../node-runtime/fence.ts';
 import type { Host } from '../../node-runtime/host.ts';
 import { Runtime } from '../../node-runtime/runtime.ts';
 import { isOfStream } from '../../node-runtime/socket.ts';
-import { type Factory, factoryOf, Sources } from '../../node-runtime/sources.ts';
+import { type Factory, factoryOf, type Package, Sources } from '../../node-runtime/sources.ts';
 import { defineLab } from '../define-lab.ts';
 import { isStarterPath } from '../starters.ts';
 import { type Compiled, compile, type Hooks, hasDecorators } from './compile.ts';
@@ -50,12 +50,6 @@ export class Program {
     for (const [{ path }, line] of this.sources.framesOf(error))
       if (this.#files.has(path)) return `${shown(path)}:${this.#files.get(path)!.lineOf?.(line) ?? line}`;
     return undefined;
-  }
-
-  /** Whether a Kafka client or its socket has created the error. */
-  isOfClient(error: unknown): boolean {
-    const [[file] = []] = this.sources.framesOf(error);
-    return isOfStream(error) || file?.package?.isClient === true;
   }
 
   #compile(path: string): Factory {
@@ -143,6 +137,12 @@ export class Instance {
       unfence();
     }
     throw this.#failure;
+  }
+
+  /** Whether a Kafka client or its socket has created the error. */
+  isOfClient(error: unknown): boolean {
+    const [[file] = []] = this.#program.sources.framesOf(error);
+    return isOfStream(error) || this.runtime.clients.has(file?.package as Package);
   }
 
   /** An exception of the user's code, with its file and line. */

@@ -15,6 +15,7 @@ export const integer = (min: number, max: number) =>
     v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max)),
     expected(`an integer from ${min} to ${max}`),
   );
+export const CLOSE_TIMEOUT = v.optional(within(0, DURATION_MS_MAX));
 export const callable = v.function(expected('a function'));
 export const flag = v.boolean(expected('true or false'));
 
@@ -47,10 +48,10 @@ export const jsonText = v.pipe(
   }),
 );
 
-/** The key, the value and the headers of a record. The last two become JSON text. */
+/** The key, the value and the headers of a record. The last two become JSON text, unless they are omitted. */
 export const CONTENT = {
   key: v.optional(v.nullable(shortText), null),
-  value: jsonText,
+  value: v.optional(v.pipe(v.unknown(), jsonText)),
   headers: v.optional(
     v.pipe(
       mapOf(v.unknown()),

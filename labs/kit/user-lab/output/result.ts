@@ -5,7 +5,7 @@ import type { Finding } from '../../checkers/finding.ts';
 import { placeText } from '../../checkers/index-history.ts';
 import type { TargetKind } from '../../targets/target.ts';
 import { EXIT_AS_EXPECTED, EXIT_DIFFERS, EXIT_INCONCLUSIVE } from '../../verdict.ts';
-import { FINDING_OF } from '../checks.ts';
+import { FINDING_OF, IN_PLACE, STORE } from '../checks.ts';
 import { SIDES, type Side } from '../file/application.ts';
 import type { Setup } from '../file/definition.ts';
 import { recordsOf } from '../plan.ts';
@@ -46,6 +46,10 @@ export function exitCodeOf({ setup, results, skipped, needsReal }: UserLabResult
 
 function findingText(setup: Setup, side: Side, { name, values, places, story }: Finding, words: Words): string {
   if (name === 'LIVENESS') return words.stalled(story);
+  if (name === 'EFFECT-LOSS' && story.startsWith(IN_PLACE)) {
+    const place = story.slice(IN_PLACE.length);
+    return place === STORE ? words.findings[name]!(values) : words.findingsOfOutput[name]!(values, place);
+  }
   const outputs = setup.applications[side]!.topics.flatMap((topic) => (topic.output ? topic.name : []));
   const isOfOutput = name === 'EFFECT-LOSS' ? outputs.length > 0 : places.length > 0;
   const where = name === 'EFFECT-LOSS' ? outputs.join(', ') : places.map(placeText).join(', ');
@@ -59,7 +63,10 @@ export function detailOf(setup: Setup, result: SideResult, language: Language): 
   const finding = findingOf(result.shown);
   if (finding !== undefined) return findingText(setup, result.side, finding, words);
   if (verdictOf(result) === 'pass') return words.held(result.runs);
-  const [open] = result.shown.results.flatMap(({ findings }) => findings).filter(({ name }) => name === 'LIVENESS');
+  const doubts = result.shown.results.flatMap(({ findings }) => findings);
+  const unmarked = doubts.find(({ story }) => story.startsWith(IN_PLACE));
+  if (unmarked !== undefined) return words.unmarked(unmarked.story.slice(IN_PLACE.length));
+  const open = doubts.find(({ name }) => name === 'LIVENESS');
   if (open !== undefined) return words.stillWaits(durationText(waitMsMaxOf(setup)), open.story);
   return result.missed.map((goal) => words.missed[goal] ?? words.notFired(goal)).join(' ') || words.unjudged;
 }
@@ -125,6 +132,9 @@ export function closingLines(result: UserLabResult, language: Language): string[
     ...(setup.faults.length === 0 && results.some(({ runs }) => runs > 1) ? [words.noFaults] : []),
     ...results.flatMap(({ side, singles }) =>
       singles && singles.tried < singles.of ? words.sampled(side, singles.tried, singles.of) : [],
+    ),
+    ...results.flatMap(({ side, searchedRecords: count = setup.records.length }) =>
+      count < setup.records.length ? words.searchedRecords(side, count, setup.records.length) : [],
     ),
     ...[...lacked].flatMap(([target, faults]) => (faults.length === 0 ? [] : words.lacks[target](faults.join(', ')))),
     ...skipped.map(({ side, reason, ms, names }) =>

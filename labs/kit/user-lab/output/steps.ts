@@ -7,6 +7,7 @@ import { partitionName, type SendData, type TopicPartition } from '../../history
 import { FAULT_KINDS } from '../fault-kinds.ts';
 import type { ClusterEvent } from '../run/cluster-watch.ts';
 import { NOTES } from '../run/run.ts';
+import { SKIP } from '../run/skipper.ts';
 import { SOURCE } from '../run/source.ts';
 import type { Trial } from '../trial.ts';
 import type { Step } from './relevance.ts';
@@ -119,7 +120,7 @@ function callContents(trial: Told, calls: readonly CompleteCall[], words: Words,
   };
 
   const ofNote = (text: string, { process }: CompleteCall): Content | undefined => {
-    if (process === NOTES.store || process === NOTES.stall) return undefined;
+    if ([NOTES.store, NOTES.stall, NOTES.stray, SKIP].includes(process)) return undefined;
     if (process === NOTES.autoCommit) return autoCommit(text.split(' ')[1]!);
     const places = text.startsWith('close, which commits') ? text.split(' ').slice(3) : [];
     for (const place of places) committed.add(place);

@@ -4,6 +4,7 @@ import type { Finding, Place } from '../../checkers/finding.ts';
 import { placeText } from '../../checkers/index-history.ts';
 import type { Trial } from '../trial.ts';
 import { relevantSteps, type Step } from './relevance.ts';
+import { skippedIn } from './skipped-time.ts';
 import { stepsOf, type Told, targetOf } from './steps.ts';
 import { USER_LAB_WORDS } from './words.ts';
 
@@ -70,5 +71,8 @@ function withStarts(steps: readonly Step[], { history }: Told, language: Languag
       { ...step, text: name + end },
     ];
   });
-  return all.sort((a, b) => a.position - b.position);
+  const skippedMs = skippedIn(history);
+  return all
+    .sort((a, b) => a.position - b.position)
+    .map((step) => ({ ...step, time: step.time + skippedMs(step.position) }));
 }

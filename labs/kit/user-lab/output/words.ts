@@ -74,15 +74,23 @@ const en = {
   } as Readonly<Record<string, (ids: readonly string[], where: string) => string>>,
   stillWaits: (limit: string, detail: string) =>
     `The application still waits after ${limit} without progress. ${detail} Set idleMs above its longest wait. If it would wait for ever, add 'no-stall' to the checks.`,
+  unmarked: (topic: string) =>
+    `A record is missing or duplicated in ${topic}, which no check covers. Set "output" of that topic to true or false.`,
   stalled: (detail: string) => `The application stalls. ${detail}`,
   held: (runs: number) => `No violation in ${runs} ${runs === 1 ? 'run' : 'runs'}.`,
   sampled: (side: string, tried: number, of: number) =>
     `The search of ${side} tried ${tried} of the ${of} ways to place one fault. For all, use fewer records or raise --runs.`,
+  searchedRecords: (side: string, count: number, of: number) =>
+    `${side} ran without faults on all ${of} records, and with faults on the first ${count}, which reach the same calls.`,
   missed: {
+    'lagging-followers': 'The fault lagging-followers never took effect. It needs a topic with two or more replicas.',
+    'disconnect-broker': 'The fault disconnect-broker never took effect. It needs a topic with two or more replicas.',
+    'add-partitions':
+      'The fault add-partitions never took effect: no record was sent after it. Give a record a delayMs.',
     effect: 'The application never calls store.apply, and writes to no topic with "output: true".',
     accept: 'The producer never calls source.accept, so no record can be lost.',
     send: "The lab has a producer's settings, but no program uses the producer of its context. A client that you import has its own options.",
-    commit: 'The application never calls consumer.commit, so no-rewind cannot fail.',
+    commit: 'The application never commits a partition that it has polled, so no-rewind cannot fail.',
     'same-key': 'No two records have the same key, so key-order cannot fail.',
     failure: "The simulator's failure did not recur. It may depend on timing, or on the number of brokers.",
   } as Readonly<Record<string, string>>,
@@ -98,7 +106,7 @@ const en = {
   times: (times: string) => `Time from the first poll to the last effect, simulated without faults: ${times}.`,
   settings: (side: string, settings: string) => `${side} has ${settings}.`,
   waited: (side: string, limit: string) =>
-    `In the failing run of ${side}, a process was still watching the clock after ${limit}. If it waits longer than that, raise idleMs.`,
+    `In the failing run of ${side}, a process still had a timer or watched the clock. The run waited ${limit}, and then skipped ahead to its timers.`,
   offeredAgain: "After a crash, the source offers a record again. For a caller that gives up, add 'once: true' to it.",
   noFaults: 'The lab lists no faults, so only the timing and the size of polls varied.',
   lacks: {
@@ -214,14 +222,20 @@ const zh: Words = {
   },
   stillWaits: (limit, detail) =>
     `应用 ${limit} 没有进展，但仍在等待。${detail} 请把 idleMs 设得比它最长的等待还大。如果它会一直等下去，请在 checks 里加上 'no-stall'。`,
+  unmarked: (topic) => `${topic} 里有消息缺失或重复，但没有检查覆盖它。请把该主题的 "output" 设为 true 或 false。`,
   stalled: (detail) => `消费停滞。${detail}`,
   held: (runs) => `运行 ${runs} 次，未发现问题。`,
   sampled: (side, tried, of) => `${side} 的 ${of} 个单故障计划只试了 ${tried} 个。可以减少消息条数，或调大 --runs。`,
+  searchedRecords: (side, count, of) =>
+    `${side} 不带故障运行了全部 ${of} 条消息，带故障运行了前 ${count} 条，两者经过的调用相同。`,
   missed: {
+    'lagging-followers': '故障 lagging-followers 从未生效，它需要至少有两个副本的主题。',
+    'disconnect-broker': '故障 disconnect-broker 从未生效，它需要至少有两个副本的主题。',
+    'add-partitions': '故障 add-partitions 从未生效，因为它之后没有再发送消息。请给某条消息设置 delayMs。',
     effect: '应用从未调用 store.apply，也没有写入标有 "output: true" 的主题。',
     accept: '生产者从未调用 source.accept，不可能判定丢消息。',
     send: '实验设置了生产者参数，但没有程序使用上下文里的 producer。自己导入的客户端要用它自己的选项来配置。',
-    commit: '应用从未调用 consumer.commit，no-rewind 不可能失败。',
+    commit: '应用从未提交它 poll 过的分区，no-rewind 不可能失败。',
     'same-key': '没有 key 相同的消息，key-order 不可能失败。',
     failure: '模拟器里的故障没有复现，它可能依赖时序或 broker 的数量。',
   },
@@ -236,7 +250,7 @@ const zh: Words = {
   times: (times) => `没有故障时，从第一次 poll 到处理完的模拟时间：${times}。`,
   settings: (side, settings) => `${side} 的参数：${settings}。`,
   waited: (side, limit) =>
-    `${side} 出错的那次运行中，${limit} 后仍有进程在按时间等待。如果它要等得更久，请调大 idleMs。`,
+    `${side} 出错的那次运行中，仍有进程在按时间等待。运行等待了 ${limit}，随后快进到了它的定时器。`,
   offeredAgain: "宕机后，source 会重新提供未接受的消息。如果调用方不会重试，请给消息加上 'once: true'。",
   noFaults: '实验没有列出故障，所以只改变了时序和每次 poll 的条数。',
   lacks: {
@@ -262,7 +276,8 @@ const zh: Words = {
     other: (side) => `不符合预期：${side} 违反了 "expect" 没有列出的检查。`,
   },
   changed: '本次运行与生成令牌的那次不同，实验文件已经变了。',
-  otherRelease: (command) => `这个令牌由另一个版本的 mqlab 生成，当前版本无法重放同一次运行。要重新找到这个问题，请运行：\n  ${command}`,
+  otherRelease: (command) =>
+    `这个令牌由另一个版本的 mqlab 生成，当前版本无法重放同一次运行。要重新找到这个问题，请运行：\n  ${command}`,
   otherClient: (then, now) => `生成令牌时用的是 ${then}，本次运行用的是 ${now}。`,
   clients: (names) => `客户端：${names}。`,
   otherFile: (file) => `这个令牌是为 ${file} 生成的。`,

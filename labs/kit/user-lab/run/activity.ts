@@ -18,11 +18,16 @@ export class Activity {
   /** The longest silence that was followed by progress. */
   waitedMs = 0;
   hasHadFault = false;
+  /** How often something new has happened. */
+  advances = 0;
+  /** The longest session timeout of a consumer. */
+  sessionMs = 0;
   readonly #clock: Clock;
   readonly #callsMax: number;
   readonly #lateChanges = new Map<string, number>();
   #calls = 0;
   #activeUntilMs = 0;
+  #asleepUntilMs = 0;
   #silenceMs = 0;
   #recoveryMs = 0;
 
@@ -33,19 +38,31 @@ export class Activity {
 
   /** How long the application has done nothing. It is negative while a sleep or a fault lasts. */
   get idleMs(): number {
+    return Math.min(this.quietMs, this.#clock.monotonic() - this.#asleepUntilMs);
+  }
+
+  /** The same, where a sleep or a timer counts only at its start. */
+  get quietMs(): number {
     return this.#clock.monotonic() - this.#activeUntilMs;
   }
 
   /** Something new has happened, and lasts for `ms`. */
   advance(ms = 0): void {
+    this.advances++;
     this.#calls = 0;
-    this.call(ms);
+    this.call();
+    this.#activeUntilMs = Math.max(this.#activeUntilMs, this.#clock.monotonic() + ms);
     this.#progress();
   }
 
   /** A client has a timeout of `ms`, and may need that long to notice a fault. */
   allow(ms: number): void {
     this.#recoveryMs = Math.max(this.#recoveryMs, ms);
+  }
+
+  /** A consumer joins its group with this session timeout. */
+  join(sessionMs: number): void {
+    this.sessionMs = Math.max(this.sessionMs, sessionMs);
   }
 
   /** A fault has begun, and lasts for `ms`. */
@@ -68,10 +85,12 @@ export class Activity {
     if (count <= LATE_CHANGES_MAX) this.#progress();
   }
 
+  /** @param ms The length of a sleep or a timer. */
   call(ms = 0): void {
     this.#silenceMs = Math.max(this.#silenceMs, this.idleMs);
-    if (this.#calls++ < this.#callsMax)
-      this.#activeUntilMs = Math.max(this.#activeUntilMs, this.#clock.monotonic() + ms);
+    if (this.#calls++ >= this.#callsMax) return;
+    this.#activeUntilMs = Math.max(this.#activeUntilMs, this.#clock.monotonic());
+    this.#asleepUntilMs = Math.max(this.#asleepUntilMs, this.#clock.monotonic() + ms);
   }
 
   #progress(): void {

@@ -3,6 +3,7 @@ import type { ClientDriver } from '../../drivers/driver.ts';
 import type { LabClock, LabDefinition } from '../define-lab.ts';
 import { programsOf } from '../file/application.ts';
 import { DURATION_MS_MAX, within } from '../file/shapes.ts';
+import { strictly } from './arguments.ts';
 import { GroupMember } from './consumer.ts';
 import type { UserProcess } from './process.ts';
 import { Sender, type Sending } from './producer.ts';
@@ -38,9 +39,9 @@ export function runApplication(
   const context = {
     name: life.name,
     brokers: life.app.bootstrap.split(','),
-    producer: new Sender(process, shared, client, consumer).forUser,
-    store: storeOf(process, shared.data),
-    clock: clockOf(process, pause),
+    producer: strictly(process, new Sender(process, shared, client, consumer).forUser),
+    store: strictly(process, storeOf(process, shared.data)),
+    clock: strictly(process, clockOf(process, pause)),
     parameters: run.setup.values,
     crash: () => new Promise<never>(() => process.crash()),
   };
@@ -49,19 +50,18 @@ export function runApplication(
   let isSignaled = false;
   const main = async (): Promise<void> => {
     const programs = programsOf(instance.load() as LabDefinition, side);
-    if (consumer === undefined) await programs.producer!({ ...context, source: shared.source.of(process) });
-    else await programs.consumer!({ ...context, consumer: consumer.forUser });
+    if (consumer === undefined)
+      await programs.producer!({ ...context, source: strictly(process, shared.source.of(process), { poll: 0 }) });
+    else await programs.consumer!({ ...context, consumer: strictly(process, consumer.forUser) });
     hasReturned = true;
     if (life.isStopping && !isSignaled) return;
     if (process.isClosed && !life.isStopping) return context.crash();
-    // A client or a timer continues the work.
-    if (
-      life.isStopping ||
-      runtime.isBusy ||
-      process.polledAtMs === null ||
-      (!process.hasPolled && runtime.loader.clients.size > 0)
-    )
-      return new Promise(() => {});
+    // A client or a timer continues the work. A client that nothing awaits may be about to connect.
+    const continues = (): boolean =>
+      life.isStopping || runtime.isBusy || process.polledAtMs === null || (!process.hasPolled && !!process.traffic);
+    for (let isFirst = true; !continues() && !process.hasPolled && (isFirst || process.calls > 0); isFirst = false)
+      await life.sleep(LOOK_MS);
+    if (continues()) return new Promise(() => {});
     const polled = consumer === undefined ? 'source' : 'consumer';
     instance.refuse(`${side} returned. It must poll in a loop: while (${polled}.running) { … }`);
   };
@@ -80,12 +80,11 @@ export function runApplication(
     exit.resolve();
   };
   life.onStop = () => {
-    const isPolling = process.hasPolled || runtime.loader.clients.size === 0;
     isSignaled = runtime.events.listenerCount('SIGTERM') > 0 || (hasReturned && process.handlesShutdown);
     process.handlesShutdown ||= isSignaled;
     // The request can come from a call of the process itself.
     if (isSignaled) void process.call(() => life.sleep(0)).then(terminate);
-    else if (!process.handlesShutdown && (hasReturned || !isPolling || process.traffic !== undefined)) exit.resolve();
+    else if (!process.handlesShutdown && (hasReturned || process.traffic !== undefined)) exit.resolve();
   };
   run.uncaught.within(life.name, () => void main().then(exit.resolve, (error) => process.onUncaught(error)));
   return { consumer, done: Promise.race([process.crashed.promise, exit.promise.then(() => consumer?.leave())]) };
@@ -97,13 +96,13 @@ function clockOf(process: UserProcess, pause: Host['pause']): LabClock {
     // A loop of empty sleeps would stop simulated time.
     const waitMs = Math.max(1, process.argument(SLEEP, ms, `${call}: ms`));
     const site = process.siteOf(call);
-    process.waitFor(waitMs);
     return process.call(async () => {
       if (call === 'block') {
         run.recorder.note(life.name, { type: 'store', text: `block ${waitMs} ms` });
         pause(waitMs);
       }
-      await life.sleep(waitMs);
+      await new Promise<void>((resolve) => process.clock.setTimer(waitMs, () => process.enter(resolve)));
+      process.waitedAtMs = run.target.clock.monotonic();
       process.approach('after sleep', site);
       await life.step();
     }, waitMs);

@@ -29,9 +29,10 @@ function replicated(brokers: number): Record<string, string> {
 }
 
 /** Several brokers have a dedicated controller, as in production. No fault hits it. */
-export function clusterOf(
-  { brokers, settings }: Application,
-): Pick<ClusterWishes, 'brokers' | 'controllers' | 'broker'> {
+export function clusterOf({
+  brokers,
+  settings,
+}: Application): Pick<ClusterWishes, 'brokers' | 'controllers' | 'broker'> {
   const broker = {
     ...ANY_SIZE,
     ...(brokers > 1 && replicated(brokers)),

@@ -10,7 +10,7 @@ import type { ClientDriver, CommitOffset, ConsumerDriver, PolledRecord } from '.
 import { withGetter } from '../../with-getter.ts';
 import type { LabConsumer, LabConsumerConfig, LabPartition, LabRecord } from '../define-lab.ts';
 import { type Settings, settingsOf, settingsShape } from '../file/settings.ts';
-import { callable, integer, within } from '../file/shapes.ts';
+import { CLOSE_TIMEOUT, callable, integer, within } from '../file/shapes.ts';
 import { RequestError, type UserProcess } from './process.ts';
 import { fromKafka } from './wire.ts';
 
@@ -65,16 +65,17 @@ export class GroupMember implements Reader {
     this.#configure(settingsOf('consumer', process.run.application.settings));
     this.forUser = withGetter('running', () => process.running, {
       topic,
-      configure: (config) => this.#configure(config),
+      configure: (config) => this.#calling('configure').#configure(config),
       poll: (timeoutMs = POLL_MS) => this.#poll(timeoutMs),
-      commit: (...given) => this.#commit(given),
+      commit: (...given) => this.#calling('commit').#commit(given),
       seek: (record) => {
         const [driver, at] = [this.driver, process.argument(POSITION, record, 'seek: record')];
         if (this.#owns(at)) void driver.seek(at);
       },
-      pause: (partitions) => this.#driver?.pause(this.#owned('pause', partitions)),
-      resume: (partitions) => this.#driver?.resume(this.#owned('resume', partitions)),
-      close: () => this.#close(),
+      pause: (partitions) => this.#calling('pause').#driver?.pause(this.#owned('pause', partitions)),
+      resume: (partitions) => this.#calling('resume').#driver?.resume(this.#owned('resume', partitions)),
+      close: (timeoutMs) =>
+        this.#calling('close').#close(process.argument(CLOSE_TIMEOUT, timeoutMs, 'close: timeoutMs')),
     } satisfies Omit<LabConsumer, 'running'>);
   }
 
@@ -90,6 +91,7 @@ export class GroupMember implements Reader {
   /** The offsets that `commit` stores for its arguments. An undefined one is a mistake, such as `[].at(-1)`. */
   offsetsOf(call: string, given: readonly unknown[]): CommitOffset[] | Promise<CommitOffset[]> {
     const process = this.#process;
+    if (given.length === 0) this.#calling('commit');
     const records = given.flat().map((record) => process.argument(POSITION, record, `${call}: record`));
     if (given.length > 0) return nextOffsets(records.sort((a, b) => a.offset - b.offset));
     return this.positions();
@@ -110,8 +112,13 @@ export class GroupMember implements Reader {
   }
 
   /** Closes the client, as at the end of a graceful shutdown. */
-  async leave(): Promise<void> {
-    await this.#driver?.close();
+  async leave(timeoutMs?: number): Promise<void> {
+    await (this.#driver?.native as Consumer | undefined)?.close({ timeoutMs });
+  }
+
+  #calling(name: string): this {
+    if (this.#driver === undefined) this.#process.idleCall ??= { name, place: this.#process.instance.place };
+    return this;
   }
 
   #configure(config: unknown): void {
@@ -131,12 +138,14 @@ export class GroupMember implements Reader {
     const { life, run } = process;
     const { 'max.poll.records': pollRecords = Number.POSITIVE_INFINITY, ...config } = this.#settings;
     const { group } = this;
+    const sessionMs = Number(config['session.timeout.ms'] ?? SESSION_MS);
+    run.activity.join(sessionMs);
     const driver = await this.#client()
       .consumer({
         group,
         topics: [this.topic],
         sessionTimeoutMs: SESSION_MS,
-        heartbeatIntervalMs: Math.min(HEARTBEAT_MS, Math.ceil(Number(config['session.timeout.ms'] ?? SESSION_MS) / 3)),
+        heartbeatIntervalMs: Math.min(HEARTBEAT_MS, Math.ceil(sessionMs / 3)),
         autoCommit: false,
         offsetReset: 'earliest',
         maxPollRecords: Math.min(run.plan.pollRecords, Number(pollRecords)),
@@ -212,7 +221,7 @@ export class GroupMember implements Reader {
     });
   }
 
-  #close(): Promise<void> {
+  #close(timeoutMs: number | undefined): Promise<void> {
     const process = this.#process;
     const { life, run } = process;
     const site = process.siteOf('close');
@@ -225,7 +234,7 @@ export class GroupMember implements Reader {
         type: 'store',
         text: `close${commits && `, which commits${commits}`}`,
       });
-      await this.leave();
+      await this.leave(timeoutMs);
       await life.goOn();
       run.recorder.ok(call);
       this.#isClosed = true;

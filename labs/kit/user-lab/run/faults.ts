@@ -158,7 +158,8 @@ export class Faults {
   }
 
   #tookEffect({ kind, ms }: PlannedFault): void {
-    this.#run.recorder.reach(kind);
+    // More partitions matter only to a later record, which `run.ts` looks for.
+    if (kind !== 'add-partitions') this.#run.recorder.reach(kind);
     this.#run.activity.recover(kind === 'hung-connection' ? UNANSWERED_MS : ms);
   }
 
@@ -234,7 +235,9 @@ export class Faults {
 
   /** It hits the broker of the latest request, or else the leader of the process's partition. */
   async #hitBroker({ partition: at }: UserProcess, fault: PlannedFault, broker: number | undefined): Promise<void> {
-    const { target } = this.#run;
+    const { target, application } = this.#run;
+    const { replicas } = application.topics.find(({ name }) => name === at.topic) ?? {};
+    if (FAULT_KINDS[fault.kind].needsFollowers && replicas === 1) return;
     this.#active++;
     const id = broker ?? (await leaderOf(target, at.topic, at.partition));
     if (id === null || this.#isOver || !(await this.#brokers.isUp(id))) return void this.#active--;

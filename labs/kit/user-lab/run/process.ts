@@ -1,4 +1,5 @@
 /** One incarnation of a process that runs the user's code. */
+import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Address, Network } from '@mqlab/core/ports/network.ts';
 import { ProcessEnded } from '@mqlab/core/ports/sim/process.ts';
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
@@ -15,10 +16,11 @@ import { checked, LabFileError } from '../file/lab-error.ts';
 import { errorText, Instance } from '../file/program.ts';
 import type { UserPlan } from '../plan.ts';
 import type { Activity } from './activity.ts';
+import type { IdleTime } from './idle-time.ts';
 import type { Uncaught } from './uncaught.ts';
 
 const CALLS_IN_FLIGHT_MAX = 10_000;
-/** A run does not wait for a longer timer, such as that of a daily job. */
+/** A run skips ahead to a longer timer, once the work is done. */
 const TIMER_MS_MAX = 600_000;
 const CAUSES_MAX = 8;
 const ERROR_CHARACTERS_MAX = 200;
@@ -30,6 +32,7 @@ export interface Run extends RunContext {
   readonly application: Application;
   readonly plan: UserPlan;
   readonly activity: Activity;
+  readonly time: IdleTime;
   readonly uncaught: Uncaught;
   /** Ends the run with an error. */
   readonly fail: (error: LabFileError) => void;
@@ -69,6 +72,8 @@ export class UserProcess {
   /** The topic of a consumer. Undefined for a producer. */
   readonly topic: string | undefined;
   readonly instance: Instance;
+  /** The application's clock, which can skip ahead. */
+  readonly clock: Clock;
   /** For latencies. It is separate from `Math.random`, so that the user's use of that changes no latency. */
   readonly random: SimRandom;
   /** The faults that wait for the next suitable call, with their durations. */
@@ -81,10 +86,8 @@ export class UserProcess {
   calls = 0;
   /** When the last `poll` returned, or null during one. */
   polledAtMs: number | null;
-  /** Its poll loop may start work when some time has passed, so it never counts as finished. */
-  readsClock = false;
-  /** When it last read the clock, or when its latest sleep ends. */
-  waitsUntilMs = Number.NEGATIVE_INFINITY;
+  /** When its latest timer or sleep ended. */
+  waitedAtMs = Number.NEGATIVE_INFINITY;
   usesAutoCommit = false;
   /** The user's code has closed its consumer or producer, and may return. */
   isClosed = false;
@@ -97,6 +100,8 @@ export class UserProcess {
   /** Set at its first connection, if it has a client of its own. */
   traffic: ClientTraffic | undefined;
   hasPolled = false;
+  /** A call of the context's consumer that had no effect, because that had not polled. */
+  idleCall: { readonly name: string; readonly place: string } | undefined;
   /** It looks at `running`, or listens to SIGTERM. */
   handlesShutdown = false;
   /** The records that it has got from the source, and not accepted. */
@@ -106,6 +111,7 @@ export class UserProcess {
   readonly #held: (() => void)[] = [];
   /** Its longest repeating timer, which may be what polls. */
   #intervalMs = 0;
+  #readClockAtMs = Number.NEGATIVE_INFINITY;
   #hasExited = false;
   #lastThrown: unknown;
 
@@ -120,15 +126,20 @@ export class UserProcess {
     this.random = new SimRandom(run.seed, `latency ${timing} ${number}`);
     this.polledAtMs = run.target.clock.monotonic();
     const random = new SimRandom(run.seed, `user ${timing} ${number}`);
+    this.clock = run.time.clockOf(life);
     this.instance = new Instance(run.setup.program, {
       name: life.name,
       clock: life.app.ports.clock,
-      connect: (address, timeoutMs) => (this.traffic ??= supervision.traffic()).connect(address, timeoutMs),
+      applicationClock: this.clock,
+      connect: (address, timeoutMs) => {
+        // It does not poll, so it would never learn of the shutdown request.
+        if (life.isStopping && !this.handlesShutdown) this.exit.resolve();
+        return (this.traffic ??= supervision.traffic()).connect(address, timeoutMs);
+      },
       random: () => random.float(),
       log: (text) => void (life.isCurrent && run.log?.(`${life.name}: ${text}`)),
       enter: (action) => this.enter(action),
       exit: () => this.#exit(),
-      onTime: this.now,
       onTimer: (ms, isLoose) => this.#onTimer(ms, isLoose),
       onFailure: run.fail,
       onThrown: (error) => this.#onThrown(error),
@@ -138,10 +149,23 @@ export class UserProcess {
   }
 
   readonly now = (): number => {
-    this.readsClock = true;
-    this.waitFor(0);
-    return this.run.target.clock.now();
+    this.#readClockAtMs = this.run.target.clock.monotonic();
+    return this.clock.now();
   };
+
+  get readClockAtMs(): number {
+    return Math.max(this.#readClockAtMs, this.instance.runtime.readClockAtMs);
+  }
+
+  /** Its code may be waiting for a deadline. */
+  get isWatchingClock(): boolean {
+    return this.#isRecent(this.readClockAtMs);
+  }
+
+  /** It may start work when some time has passed. */
+  get isWaiting(): boolean {
+    return this.isWatchingClock || this.#isRecent(this.waitedAtMs) || this.run.time.hasTimer(this.life);
+  }
 
   /** Since when it has not polled. Null during a poll, and if its own client does the polling. */
   get busySinceMs(): number | null {
@@ -151,17 +175,15 @@ export class UserProcess {
   /** It only waits for records. */
   get isQuiet(): boolean {
     const isClientQuiet = this.traffic === undefined || (this.traffic.isQuiet && this.unaccepted.size === 0);
-    return this.calls === 0 && this.busySinceMs === null && !this.readsClock && isClientQuiet;
+    // A loop that has read the clock, or a timer that repeats, may start work when some time has passed.
+    const isTimed = this.#intervalMs > 0 || this.readClockAtMs > Number.NEGATIVE_INFINITY;
+    return this.calls === 0 && this.busySinceMs === null && !isTimed && isClientQuiet;
   }
 
   /** Runs a callback of the user's code. */
   enter(action: () => void): void {
     if (this.#held.length === 0 && !this.#supervision.isPaused()) this.#attempt(action);
     else if (this.#held.push(action) === 1) void this.#release();
-  }
-
-  waitFor(ms: number): void {
-    this.waitsUntilMs = Math.max(this.waitsUntilMs, this.run.target.clock.monotonic() + ms);
   }
 
   get running(): boolean {
@@ -216,7 +238,7 @@ export class UserProcess {
         return this.onUncaught(own, true);
       }
     }
-    const isOfClient = causesOf(error).some((each) => run.setup.program.isOfClient(each));
+    const isOfClient = causesOf(error).some((each) => instance.isOfClient(each));
     if (requestErrorIn(error) !== undefined || (isOfClient && run.activity.hasHadFault)) {
       this.#onThrown(error);
       this.crash();
@@ -262,6 +284,10 @@ export class UserProcess {
     return ms;
   }
 
+  #isRecent(atMs: number): boolean {
+    return this.run.target.clock.monotonic() - atMs < this.run.setup.idleMs / 2;
+  }
+
   #attempt(action: () => void): void {
     if (!this.life.isCurrent || this.#hasExited) return;
     try {
@@ -290,22 +316,20 @@ export class UserProcess {
 
   /** A timer is like `clock.sleep`. One that repeats or has no ref is like a loop that watches the clock. */
   #onTimer(ms: number, isLoose: boolean): () => void {
-    this.readsClock ||= isLoose;
-    if (isLoose) this.#intervalMs = Math.max(this.#intervalMs, ms);
-    if (isLoose || ms > Math.max(TIMER_MS_MAX, this.run.setup.idleMs)) {
-      this.waitFor(ms);
-      return () => {};
-    }
+    if (isLoose) this.#intervalMs = Math.max(this.#intervalMs, ms, 1);
+    if (isLoose || ms > Math.max(TIMER_MS_MAX, this.run.setup.idleMs)) return () => {};
     this.calls++;
-    this.waitFor(ms);
     this.run.activity.call(ms);
-    return () => void this.calls--;
+    return () => {
+      this.calls--;
+      this.waitedAtMs = this.run.target.clock.monotonic();
+    };
   }
 
   /** No record and no fault can cause these. */
   #isMistake(error: unknown): boolean {
     const isMisspelled = error instanceof TypeError && /is not a (function|constructor)/.test(error.message);
-    return (error instanceof ReferenceError || isMisspelled) && !this.run.setup.program.isOfClient(error);
+    return (error instanceof ReferenceError || isMisspelled) && !this.instance.isOfClient(error);
   }
 
   /** A client catches the exceptions of its handlers. The story shows them, and a misspelled name is still an error. */

@@ -7,10 +7,13 @@ import { type Life, Members } from '../../application/members.ts';
 import type { ClientDriver } from '../../drivers/driver.ts';
 import { type TapListener, tapped } from '../../faults/wire-tap.ts';
 import { FAULT_KINDS } from '../fault-kinds.ts';
+import { LabFileError } from '../file/lab-error.ts';
+import { WHOLE_POLL } from '../plan.ts';
 import { runApplication, type Shared } from './application.ts';
 import { Traffic } from './client/traffic.ts';
 import type { GroupMember, Reader } from './consumer.ts';
 import { Faults } from './faults.ts';
+import { fetchGatherer } from './fetches.ts';
 import { type Run, UserProcess } from './process.ts';
 import { converting } from './wire.ts';
 
@@ -119,8 +122,17 @@ export class Processes {
 
   /** The versions of the Kafka clients that have connected, by name. */
   get clients(): Record<string, string> {
-    const loaded = [...this.#traffic.values()].flatMap(({ clients }) => [...clients]);
+    const loaded = [...this.#processes.values()].flatMap(({ instance }) => [...instance.runtime.clients]);
     return Object.fromEntries(loaded.map(({ name, version }) => [name, version]));
+  }
+
+  /** @throws LabFileError if a process reads with its own client, and expects the context's consumer to act for that. */
+  refuseIdleCalls(): void {
+    for (const [life, { idleCall, hasPolled }] of this.#processes)
+      if (idleCall !== undefined && !hasPolled && this.#traffic.get(life)?.reads.readers.length)
+        throw new LabFileError(
+          `${idleCall.place}: consumer.${idleCall.name} applies only to mqlab's consumer, which never polls. Use the method of your own client`,
+        );
   }
 
   get useAutoCommit(): boolean {
@@ -140,13 +152,21 @@ export class Processes {
     return Math.min(RESTART_MS * 2 ** (count - CRASH_LOOP.after), CRASH_LOOP.msMax);
   }
 
-  /** The tap costs CPU time, so a client has it only if a fault can use its points. */
+  /** The tap costs CPU time, so a client has it only if a fault can use its points, or a poll can mix leaders. */
   #clientOf(process: UserProcess): ClientDriver {
     const { app } = process.life;
-    const { setup, client } = this.#run;
+    const { setup, client, plan, application } = this.#run;
+    const { partitions = 1 } = application.topics.find(({ name }) => name === process.topic) ?? {};
+    const mixes = application.brokers > 1 && partitions > 1 && plan.pollRecords === WHOLE_POLL;
     const hasTap = process.usesAutoCommit || setup.faults.some((fault) => FAULT_KINDS[fault].isOnWire);
-    const listener: TapListener = { onFrame: (frame) => this.faults.onFrame(process, frame, false) };
-    const driver = app.client(client, hasTap ? tapped(app.ports.network, () => listener) : undefined);
+    const gathered = fetchGatherer(app.ports.clock);
+    const listener: TapListener = {
+      onFrame: (frame) => {
+        const verdict = hasTap ? this.faults.onFrame(process, frame, false) : 'pass';
+        return mixes && verdict === 'pass' ? gathered(frame) : verdict;
+      },
+    };
+    const driver = app.client(client, hasTap || mixes ? tapped(app.ports.network, () => listener) : undefined);
     return converting(driver);
   }
 }

@@ -18,7 +18,7 @@ import type {
 import type { LabProducer } from '../define-lab.ts';
 import type { CallKind } from '../fault-kinds.ts';
 import { type Settings, settingsOf, settingsShape } from '../file/settings.ts';
-import { CONTENT, integer, shortText } from '../file/shapes.ts';
+import { CLOSE_TIMEOUT, CONTENT, integer, jsonText, shortText } from '../file/shapes.ts';
 import type { GroupMember } from './consumer.ts';
 import { RequestError, type UserProcess } from './process.ts';
 import type { Topics } from './topics.ts';
@@ -77,7 +77,7 @@ export class Sender {
       },
       send: (topic, message, options = {}) => this.#send(this.#recordOf(topic, message, options)),
       flush: () => this.#flush('flush'),
-      close: () => this.#flush('close'),
+      close: (timeoutMs) => this.#flush('close', process.argument(CLOSE_TIMEOUT, timeoutMs, 'close: timeoutMs')),
       initTransactions: () => this.#init(),
       beginTransaction: () => {
         const begun = this.#transact('beginTransaction', 'transaction', (linked) => linked.begin());
@@ -109,8 +109,17 @@ export class Sender {
     if (found === undefined) process.argument(oneOf(...topics.map(({ name }) => name)), topic, 'send: topic');
     const shape = object({ partition: v.optional(integer(0, this.#sending.topics.partitionsOf(found!) - 1)) });
     const place = process.argument(shape, options, 'send: options');
-    const { headers, ...content } = process.argument(MESSAGE, message, 'send: message');
-    return { ...toKafka(topic, headers === '{}' ? content : { ...content, headers }), ...place };
+    const content = process.argument(MESSAGE, message, 'send: message');
+    // A polled record has its old place, which is not sent.
+    const { id, key, value, headers, topic: _, partition, offset, ...others } = message as Record<string, unknown>;
+    if (partition !== undefined && offset === undefined && place.partition === undefined)
+      process.instance.refuse('send: message.partition is ignored. Pass { partition } as the third argument');
+    if (content.headers === '{}') content.headers = undefined;
+    // The program gets null for a value that the lab omits, which does not make its copy a tombstone.
+    const own = process.run.setup.records[Number(content.id.slice(1)) - 1];
+    if (content.value === 'null' && own !== undefined && own.value === undefined) content.value = undefined;
+    const fields = process.argument(jsonText, JSON.parse(JSON.stringify(others)), 'send: message');
+    return { ...toKafka(topic, { ...content, ...(fields !== '{}' && { fields }) }), ...place };
   }
 
   #open<Driver extends ProducerDriver | TransactionalDriver>(open: (client: ClientDriver) => Promise<Driver>) {
@@ -176,7 +185,7 @@ export class Sender {
     return new RequestError(error, this.#process, /^[A-Z_]+$/.test(error) ? error : undefined);
   }
 
-  #flush(call: 'flush' | 'close'): Promise<void> {
+  #flush(call: 'flush' | 'close', timeoutMs?: number): Promise<void> {
     const process = this.#process;
     const { life, run } = process;
     const site = process.siteOf(call);
@@ -186,7 +195,7 @@ export class Sender {
     return process.call(async () => {
       await before;
       const recorded = run.recorder.invoke(life.name, { type: 'store', text: call });
-      await (await this.#opened)?.[call]?.();
+      await (await this.#opened)?.[call]?.(timeoutMs);
       // The handlers of the sends run first, as Java's callbacks do.
       await life.sleep(1);
       run.recorder.ok(recorded);

@@ -7,30 +7,35 @@ import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead, healAll } from '../../application/finish-run.ts';
 import { whenInSync } from '../../application/send-flights.ts';
 import type { AdminDriver, ClientDriver } from '../../drivers/driver.ts';
-import type { Point } from '../fault-kinds.ts';
+import type { History } from '../../history/history.ts';
+import { FAULT_KINDS, type Point } from '../fault-kinds.ts';
 import { LabFileError } from '../file/lab-error.ts';
 import { shown } from '../file/program.ts';
 import type { Shared } from './application.ts';
+import { AUTO_COMMIT, commitBeyondEnd, commitsOf, withAutoCommits } from './commits.ts';
 import type { Faults } from './faults.ts';
 import { groupsOf, type Lag, lagsOf, readersOf } from './lag.ts';
 import type { Run } from './process.ts';
 import { Processes } from './processes.ts';
+import { Skipper } from './skipper.ts';
 import { Source } from './source.ts';
 import { StoreData } from './store.ts';
 import { Supply } from './supply.ts';
 import { Topics } from './topics.ts';
 import { converting } from './wire.ts';
 
-/** The names under which the history has the final store, the stalls, and the commits that no call has made. */
-export const NOTES = { store: 'final-store', stall: 'stall', autoCommit: 'auto' } as const;
+/** The names in the history of the final store, the stalls, a commit beyond the log end, and the automatic commits. */
+export const NOTES = { store: 'final-store', stall: 'stall', stray: 'stray', autoCommit: AUTO_COMMIT } as const;
 /** The goal of every run: a lab whose application does nothing proves nothing. */
 export const HAS_EFFECT = 'effect';
-/** The goal of `no-rewind`, which sees only the application's own commits. */
+/** The goal of `no-rewind`, which needs a commit of records that were polled. */
 export const HAS_COMMIT = 'commit';
 /** The goal of a producer. A record that it does not accept cannot be lost. */
 export const HAS_ACCEPT = 'accept';
 /** The goal of a producer's settings. */
 export const HAS_SEND = 'send';
+/** How long a run waits for an application whose verdict is in doubt. It covers Kafka's longest default timeout twice. */
+export const WAIT_MS_MAX = 600_000;
 const LOOK_MS = 250;
 /** A wait beyond `idleMs` ends after this many operations, because a retry loop costs more than a timer. */
 const WAIT_OPERATIONS_MAX = 20_000;
@@ -52,6 +57,8 @@ export interface RunEnd {
   readonly isWaiting: boolean;
   /** The longest silence that was followed by progress. */
   readonly waitedMs: number;
+  /** The longest session timeout of a consumer. */
+  readonly sessionMs: number;
   /** The versions of the Kafka clients that the lab imports, by name. */
   readonly clients: Readonly<Record<string, string>>;
 }
@@ -68,9 +75,10 @@ export async function runUserPlan(run: Run): Promise<RunEnd> {
   const driver = converting(target.app(application.hasProducer ? 'admin' : 'p1').client(client));
   const admin = await driver.admin();
   let transactions = 0;
+  const seesStore = run.setup.checks.some((check) => typeof check === 'function');
   const shared: Shared = {
     topics: new Topics(run, admin),
-    data: new StoreData(target.clock, (key) => activity.change(`key ${key}`)),
+    data: new StoreData(run, (key) => seesStore && activity.change(`key ${key}`)),
     source: new Source(),
     transactionalIds: new Set(),
     nextTransaction: () => `t${++transactions}`,
@@ -95,8 +103,8 @@ export async function runUserPlan(run: Run): Promise<RunEnd> {
   await readResults(parts, driver);
   const { fired } = processes.faults;
   const [accepted, deleted] = [supply.accepted, [...shared.topics.deleted]];
-  const [{ waitedMs }, { clients }] = [activity, processes];
-  return { points, fired, accepted, deleted, isCutOff, hasUnread, isWaiting, waitedMs, clients };
+  const [{ waitedMs, sessionMs }, { clients }] = [activity, processes];
+  return { points, fired, accepted, deleted, isCutOff, hasUnread, isWaiting, waitedMs, sessionMs, clients };
 }
 
 /** Done means that two looks in a row find nothing left to do. */
@@ -109,11 +117,23 @@ async function untilDone(parts: Parts): Promise<Pick<RunEnd, 'points' | 'isCutOf
   let [points, quietAt]: (number | undefined)[] = [];
   const isLagging = lagWatch(parts);
   let [idleFrom, progress] = [0, 0];
-  const waits = (): boolean => {
-    if (activity.idleMs <= setup.idleMs) idleFrom = recorder.operations.length;
-    return activity.idleMs <= waitMs && recorder.operations.length - idleFrom < WAIT_OPERATIONS_MAX;
+  const waits = (idleMs: number): boolean => {
+    if (idleMs <= setup.idleMs) idleFrom = recorder.operations.length;
+    return idleMs <= waitMs && recorder.operations.length - idleFrom < WAIT_OPERATIONS_MAX;
   };
-  while (waits() || !faults.isCalm) {
+  const skipper = new Skipper(run);
+  /** Kafka's own timeouts must not be skipped. They do not matter once the work is done, or after a long wait. */
+  const continues = async (): Promise<boolean> => {
+    const isWaiting = waits(activity.idleMs);
+    if (skipper.isWaking || !faults.isCalm || (isWaiting && activity.quietMs <= setup.idleMs)) return true;
+    const { running } = processes;
+    if (!running.some((process) => process.isWaiting)) return isWaiting;
+    const arePolling = running.every(({ hasPolled, busySinceMs }) => hasPolled && busySinceMs === null);
+    if (supply.isHandled && (arePolling || (points !== undefined && !(await isLagging()))))
+      return skipper.next(running, true) || waits(activity.quietMs);
+    return isWaiting || (waitMs >= WAIT_MS_MAX && skipper.next(running, false));
+  };
+  while (await continues()) {
     await sleep(target.clock, LOOK_MS);
     if (recorder.overflowed)
       throw new LabFileError(`${shown(setup.program.path)}: the application makes too many calls to record`);
@@ -126,8 +146,8 @@ async function untilDone(parts: Parts): Promise<Pick<RunEnd, 'points' | 'isCutOf
     const operations = recorder.operations.length;
     if ((points === undefined || processes.isQuiet) && (await isLagging())) continue;
     points ??= faults.points.length;
-    if (processes.isQuiet && quietAt === recorder.operations.length)
-      return { points: [...faults.points], isCutOff: false };
+    const isOver = processes.isQuiet && quietAt === recorder.operations.length && !skipper.isWaking;
+    if (isOver && !skipper.next(processes.running, true)) return { points: [...faults.points], isCutOff: false };
     quietAt = processes.isQuiet ? operations : undefined;
   }
   return { points: faults.points.slice(0, points), isCutOff: true };
@@ -165,7 +185,7 @@ async function noteAutoCommits({ run, admin, processes }: Parts, known: Set<stri
   for (const [topic, group] of groupsOf(run, processes.consumers)) {
     for (const { partition, offset } of await admin.committed(group, topic)) {
       const text = `commit ${topic}-${partition}@${offset}`;
-      if (!known.has(text) && offset > 0) run.recorder.note(NOTES.autoCommit, { type: 'store', text });
+      if (!known.has(text) && offset > 0) run.recorder.note(NOTES.autoCommit, { type: 'store', text, value: group });
       known.add(text);
     }
   }
@@ -176,10 +196,11 @@ async function finish(parts: Parts, isCutOff: boolean): Promise<Pick<RunEnd, 'is
   const { run, admin, supply, processes, source } = parts;
   const { setup, application, target, recorder, activity } = run;
   const { consumers, running } = processes;
-  const isWaiting = running.some(({ waitsUntilMs }) => target.clock.monotonic() - waitsUntilMs < setup.idleMs / 2);
+  const isWaiting = running.some((process) => process.isWaiting);
   const isSourceDrained = source.isDrained;
   const stalls = stuckProcesses(run, processes);
   const readerOf = await readersOf(consumers);
+  processes.refuseIdleCalls();
   processes.members.end();
   processes.faults.stop();
   await healAll(target, recorder);
@@ -205,22 +226,32 @@ async function finish(parts: Parts, isCutOff: boolean): Promise<Pick<RunEnd, 'is
   if (kept !== undefined && stalls.length === 0) stalls.push(`${kept} is still in the store.`);
   const [open] = supply.unaccepted;
   if (open !== undefined && (mustCommit || !isSourceDrained)) stalls.push(`The producer never accepts ${open}.`);
+  const stray = await strayCommit(parts);
+  if (stray !== undefined) recorder.note(NOTES.stray, { type: 'store', text: stray });
   for (const text of stalls) recorder.note(NOTES.stall, { type: 'store', text });
   if (stalls.length === 0) recorder.note('kit', { type: 'drained' });
   return { isWaiting, hasUnread: !isSourceDrained || lags.some((lag) => readerOf(lag) === undefined) };
 }
 
+/** A fault that can shorten a log explains such a commit. */
+async function strayCommit({ run, admin, processes }: Parts): Promise<string | undefined> {
+  const isChecked = run.setup.checks.some((check) => check === 'no-rewind' || check === 'no-stall');
+  const isExcused = processes.faults.fired.some(({ kind }) => kind === 'recreate-topic' || FAULT_KINDS[kind].needs);
+  return isChecked && !isExcused ? commitBeyondEnd(run.recorder, admin) : undefined;
+}
+
 /**
  * One sentence for each process that still makes calls, but no longer polls.
  *
- * @throws LabFileError if one waits for something that is not a call of its context.
+ * @throws LabFileError if one waits for something that is neither a call of its context nor a timer.
  */
-function stuckProcesses({ setup, target }: Run, { running }: Processes): string[] {
+function stuckProcesses({ setup, target, time }: Run, { running }: Processes): string[] {
   return running
     .filter(({ busySinceMs }) => busySinceMs !== null && target.clock.monotonic() - busySinceMs > setup.idleMs / 2)
     .map(({ calls, instance, life, traffic }) => {
       if (traffic !== undefined) return `${life.name} no longer polls. It still waits at line ${instance.line}.`;
       if (calls > 0) return `${life.name} no longer polls. It hangs in a loop at ${instance.place}.`;
+      if (time.hasTimer(life)) return `${life.name} no longer polls. It waits for a timer.`;
       throw new LabFileError(
         `${instance.place}: the application hangs. It awaits a promise that never settles, and no call of its consumer, producer, store or clock is in flight`,
       );
@@ -242,11 +273,15 @@ async function readResults({ run, data, transactionalIds, supply }: Parts, drive
   for (const transactionalId of transactionalIds) await (await driver.transactional({ transactionalId })).close();
   const committedOnly = application.settings['isolation.level'] !== 'read_uncommitted';
   // The story of a loss needs the logs too.
-  const readsAll =
-    !supply.areAcceptedHandled ||
-    setup.checks.some((check) => typeof check === 'function');
-  const names = topics.flatMap(({ name, output, deadLetters }) => (readsAll || output || deadLetters ? name : []));
-  const options = { client, wrap: converting, ...(transactionalIds.size > 0 && { committedOnly, mayEndInMarkers: true }) };
+  const readsAll = !supply.areAcceptedHandled || setup.checks.some((check) => typeof check === 'function');
+  const names = topics.flatMap(({ name, output, deadLetters, isUnmarked }) =>
+    readsAll || output || deadLetters || isUnmarked ? name : [],
+  );
+  const options = {
+    client,
+    wrap: converting,
+    ...(transactionalIds.size > 0 && { committedOnly, mayEndInMarkers: true }),
+  };
   if (names.length > 0) await finalRead(target, recorder, names, options);
   // The log decides, because a process can crash before it gets the acknowledgement.
   for (const { data: read } of [...recorder.operations]) {
@@ -255,8 +290,17 @@ async function readResults({ run, data, transactionalIds, supply }: Parts, drive
     for (const { value } of deadLetters ? read.records : []) recorder.note('kit', { type: 'dead-letter', value });
     for (const { value } of output ? read.records : []) activity.handled.add(value);
   }
-  if (recorder.operations.some(({ data: { type } }) => type === 'commit')) recorder.reach(HAS_COMMIT);
+  if (writesAfterGrowth(recorder)) recorder.reach('add-partitions');
+  if (commitsOf(withAutoCommits(recorder)).some(({ polledTo }) => polledTo > 0)) recorder.reach(HAS_COMMIT);
   const countsEffects = setup.checks.some((check) => typeof check === 'string' && check !== 'no-stall');
   if (activity.handled.size > 0 || !countsEffects) recorder.reach(HAS_EFFECT);
   if (application.hasProducer && supply.accepted.length > 0) recorder.reach(HAS_ACCEPT);
+}
+
+function writesAfterGrowth({ operations }: History): boolean {
+  const grown = new Set<string | undefined>();
+  return operations.some(({ data, phase }) => {
+    if (data.type === 'fault' && data.kind === 'add-partitions') grown.add(data.role);
+    return data.type === 'send' && phase === 'ok' && grown.has(data.topic);
+  });
 }

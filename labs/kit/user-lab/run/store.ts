@@ -5,13 +5,14 @@
  * Invariants: each call is one `storeCall`, with a fault point before and after it. A crash loses a request that has
  * not arrived. A transaction changes nothing before its commit.
  */
-import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
+import { sleep } from '@mqlab/core/ports/clock.ts';
 import { object } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
 import { type StoreEffect, storeCall } from '../../application/store-call.ts';
 import type { LabStore, LabTransaction } from '../define-lab.ts';
 import { callable, jsonText, shortText, within } from '../file/shapes.ts';
-import { RequestError, type UserProcess } from './process.ts';
+import { strictly } from './arguments.ts';
+import { RequestError, type Run, type UserProcess } from './process.ts';
 
 /** One-way latencies. They differ by more than the error of real timers, so that a race ends the same on all targets. */
 const LATENCIES_MS = [1, 1, 5, 12];
@@ -24,7 +25,10 @@ const LOST = 'the process ended before the request arrived';
 
 interface Entry {
   readonly json: string;
+  /** On the applications' clock. */
   readonly expiresAtMs: number;
+  /** How far that clock was ahead when the key was written. */
+  readonly skippedMs: number;
 }
 
 /** Undefined stands for a key that does not exist. */
@@ -35,17 +39,17 @@ interface Keys {
 
 export class StoreData implements Keys {
   readonly #entries = new Map<string, Entry | undefined>();
-  readonly #clock: Clock;
+  readonly #run: Run;
   readonly #onChange: (key: string) => void;
 
-  constructor(clock: Clock, onChange: (key: string) => void) {
-    this.#clock = clock;
+  constructor(run: Run, onChange: (key: string) => void) {
+    this.#run = run;
     this.#onChange = onChange;
   }
 
   read(key: string): Entry | undefined {
     const entry = this.#entries.get(key);
-    return entry !== undefined && entry.expiresAtMs > this.#clock.monotonic() ? entry : undefined;
+    return this.#isAlive(entry, this.#run.time.skippedMs) ? entry : undefined;
   }
 
   write(key: string, entry: Entry | undefined): void {
@@ -53,9 +57,14 @@ export class StoreData implements Keys {
     this.#entries.set(key, entry);
   }
 
+  /** The final state. It keeps the keys that have expired only because the run skipped ahead. */
   toJSON(): Record<string, unknown> {
-    const keys = [...this.#entries.keys()].filter((key) => this.read(key) !== undefined);
-    return Object.fromEntries(keys.map((key) => [key, JSON.parse(this.#entries.get(key)!.json)]));
+    const alive = [...this.#entries].filter(([, entry]) => this.#isAlive(entry, entry?.skippedMs));
+    return Object.fromEntries(alive.map(([key, entry]) => [key, JSON.parse(entry!.json)]));
+  }
+
+  #isAlive(entry: Entry | undefined, skippedMs = 0): boolean {
+    return entry !== undefined && entry.expiresAtMs > this.#run.target.clock.monotonic() + skippedMs;
   }
 }
 
@@ -141,7 +150,7 @@ function request<Result>(
 }
 
 function operationsOf(process: UserProcess, keys: StoreData | Transaction): LabTransaction {
-  const { target } = process.run;
+  const { target, time } = process.run;
   const ask = <Result>(text: string, execute: () => Result): Promise<Result> => {
     if (keys instanceof StoreData) return request(process, text, execute);
     if (!keys.isOpen) process.instance.refuse('the transaction has ended. Is an await missing?');
@@ -165,7 +174,8 @@ function operationsOf(process: UserProcess, keys: StoreData | Transaction): LabT
       const text = `set ${process.argument(shortText, key, 'set: key')} = ${briefly(json)}${ifAbsent ? ' ifAbsent' : ''}`;
       const isSet = await ask(text, () => {
         if (ifAbsent && keys.read(key) !== undefined) return false;
-        keys.write(key, { json, expiresAtMs: target.clock.monotonic() + ttlMs });
+        const { skippedMs } = time;
+        keys.write(key, { json, expiresAtMs: target.clock.monotonic() + skippedMs + ttlMs, skippedMs });
         return ifAbsent || undefined;
       });
       return isSet ?? true;
@@ -181,7 +191,7 @@ export function storeOf(process: UserProcess, data: StoreData): LabStore {
       process.argument(callable, body, 'transaction: body');
       for (;;) {
         const transaction = new Transaction(data);
-        const result = await body(operationsOf(process, transaction));
+        const result = await body(strictly(process, operationsOf(process, transaction)));
         transaction.isOpen = false;
         if (transaction.calls > 0)
           process.instance.refuse('a transaction ended before its calls did. Is an await missing?');

@@ -2,7 +2,8 @@
  * How a lab's records are stored in Kafka.
  *
  * The checkers identify a record by its value. Inside mqlab, that is therefore the id, and the rest is in headers. In a
- * topic, the value is the JSON of the whole record, which any client can parse.
+ * topic, the value is the JSON of the whole record, which any client can parse. A tombstone has a null value, and its
+ * id in a header.
  */
 import { overrideConsumer } from '../../application/recorded-clients.ts';
 import type { ClientDriver, OutgoingRecord, PolledRecord } from '../../drivers/driver.ts';
@@ -13,33 +14,36 @@ const ID = /^r[1-9]\d*$/;
 /** From the most exact: a string of JSON, or a word. */
 const IDS_IN_TEXT = [/(?<=")r[1-9]\d*(?=")/g, /(?<![A-Za-z\d])r[1-9]\d*(?![A-Za-z\d])/g];
 
-export function toKafka(topic: string, { id, key, value, headers }: Encoded): OutgoingRecord {
-  return { topic, key, value: id, headers: headers === undefined ? { value } : { value, headers } };
+/** Without the parts that are undefined. */
+const partsOf = (parts: Pick<Encoded, 'value' | 'headers' | 'fields'>): Record<string, string> =>
+  Object.fromEntries(Object.entries(parts).filter(([, text]) => text !== undefined));
+
+export function toKafka(topic: string, { id, key, value, headers, fields }: Encoded): OutgoingRecord {
+  return { topic, key, value: id, headers: partsOf({ value, headers, fields }) };
 }
 
 /** Empty headers are not enumerable, so that they appear neither in JSON nor in a comparison. */
-export function decoded({ id, key, value, headers = '{}' }: Encoded): LabReceived {
+export function decoded({ id, key, value = 'null', headers = '{}', fields }: Encoded): LabReceived {
   const property = { value: JSON.parse(headers), enumerable: headers !== '{}', writable: true };
-  return Object.defineProperty({ id, key, value: JSON.parse(value) }, 'headers', property) as LabReceived;
+  const message = { id, key, value: JSON.parse(value), ...(fields && JSON.parse(fields)) };
+  return Object.defineProperty(message, 'headers', property) as LabReceived;
 }
 
 export function fromKafka({ topic, partition, offset, key, value: id, headers }: PolledRecord): LabRecord {
-  return Object.assign(decoded({ id, key, value: headers!.value!, headers: headers!.headers }), {
-    topic,
-    partition,
-    offset,
-  });
+  return Object.assign(decoded({ id, key, ...headers }), { topic, partition, offset });
 }
 
 function stored({ value: id, headers: parts, ...record }: OutgoingRecord): OutgoingRecord {
-  const { value, headers } = parts!;
-  const json = `{"id":${JSON.stringify(id)},"key":${JSON.stringify(record.key)},"value":${value}`;
-  if (headers === undefined) return { ...record, value: `${json}}` };
-  const texts = Object.entries(JSON.parse(headers)).map(([name, each]) => [
+  const { value, headers, fields } = parts!;
+  const texts = Object.entries(JSON.parse(headers ?? '{}')).map(([name, each]) => [
     name,
     typeof each === 'string' ? each : JSON.stringify(each),
   ]);
-  return { ...record, value: `${json},"headers":${headers}}`, headers: Object.fromEntries(texts) };
+  const own = Object.fromEntries(texts);
+  if (value === 'null') return { ...record, value: '', isTombstone: true, headers: { ...own, id } };
+  const json = `{"id":${JSON.stringify(id)},"key":${JSON.stringify(record.key)},"value":${value ?? null}`;
+  const rest = [headers && `,"headers":${headers}`, fields && `,${fields.slice(1, -1)}`].join('');
+  return { ...record, value: `${json}${rest}}`, ...(headers && { headers: own }) };
 }
 
 type Content = Pick<PolledRecord, 'key' | 'value' | 'headers'>;
@@ -57,6 +61,7 @@ export function idIn({ key, value, headers = {} }: Content, json = jsonIn(value)
   const stated = [json?.id, headers.id].find((id) => typeof id === 'string' && ID.test(id));
   if (stated !== undefined) return stated;
   // mqlab's producer accepts any id.
+  if (headers.id !== undefined && (value === '' || value === 'null')) return headers.id;
   if (typeof json?.id === 'string' && 'key' in json && 'value' in json) return json.id;
   const text = [value, ...Object.values(headers), key].join(' ');
   const [found = []] = IDS_IN_TEXT.map((form) => [...new Set(text.match(form))]).filter(({ length }) => length > 0);
@@ -67,9 +72,13 @@ export function idIn({ key, value, headers = {} }: Content, json = jsonIn(value)
 export function identified(record: PolledRecord): PolledRecord {
   const json = jsonIn(record.value);
   const id = idIn(record, json);
-  const { value, headers = record.headers } = json?.id === id && 'value' in json ? json : { value: json };
-  const parts = { value: JSON.stringify(value), ...(headers && { headers: JSON.stringify(headers) }) };
-  return { ...record, value: id, headers: parts };
+  const { id: _, ...ofTombstone } = record.headers ?? {};
+  const isWhole = json?.id === id && 'value' in json;
+  const given = isWhole ? json : record.value === '' ? { value: null, headers: ofTombstone } : { value: json };
+  const { id: __, key, value, headers = record.headers, ...fields } = given as Partial<LabReceived>;
+  const others = Object.keys(fields).length === 0 ? undefined : fields;
+  const [text, ofHeaders, ofFields] = [value, headers, others].map((each) => JSON.stringify(each));
+  return { ...record, value: id, headers: partsOf({ value: text, headers: ofHeaders, fields: ofFields }) };
 }
 
 /** The same client, which converts each record that it sends or polls. */

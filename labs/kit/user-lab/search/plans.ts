@@ -19,16 +19,24 @@ const NEW_CODE_WEIGHT = 8;
 const REPEAT_WEIGHT = 0.05;
 /** How much less likely it is at a request that writes nothing. */
 const ROUTINE_WEIGHT = 0.1;
+/** How long a standby needs to get the partitions of an expired member, and to start its work. */
+const TAKEOVER_MS = 4000;
 
 export interface PlanSpace {
   readonly faults: readonly LabFault[];
   readonly maxFaults: number;
   readonly faultMs: number;
+  readonly hasFaultMs?: boolean;
   readonly seed: number;
   /** The user's `--runs`. */
   readonly runs: number;
   /** The runs without faults. */
-  readonly baselines: readonly Pick<Trial, 'plan' | 'points'>[];
+  readonly baselines: readonly Pick<Trial, 'plan' | 'points' | 'sessionMs'>[];
+}
+
+/** By default, a long pause outlasts the session timeout of any client. Otherwise no standby could take over. */
+function longMsOf({ faultMs, hasFaultMs, baselines }: PlanSpace, kind: LabFault): number {
+  return kind === 'pause' && !hasFaultMs ? Math.max(faultMs, baselines[0]!.sessionMs + TAKEOVER_MS) : faultMs;
 }
 
 function withFault(plan: UserPlan, kind: LabFault, { on, point }: Pick<Point, 'on' | 'point'>, ms: number): UserPlan {
@@ -65,7 +73,7 @@ function novelty(): (key: string) => number {
 
 /** @returns The plans, and how many there would be without a limit. */
 export function singleFaultPlans(space: PlanSpace): { readonly plans: Omit<TrialTask, 'side'>[]; readonly of: number } {
-  const { faults, faultMs, seed, runs, baselines } = space;
+  const { faults, seed, runs, baselines } = space;
   const share = Math.max(1, runs, Math.ceil((4 * runs) / faults.length));
   let of = 0;
   const plans = faults.flatMap((kind) => {
@@ -79,7 +87,7 @@ export function singleFaultPlans(space: PlanSpace): { readonly plans: Omit<Trial
     const weigh = ({ point }: (typeof places)[number]): number =>
       weightOf(point.site) * (point.isRoutine ? ROUTINE_WEIGHT : 1);
     return drawn(places, share, random, weigh).map(({ plan, point }) => ({
-      plan: withFault(plan, kind, point, faultMs),
+      plan: withFault(plan, kind, point, longMsOf(space, kind)),
       seed: random.integer(2 ** 32),
       // A fault can start a timer, such as that of a delayed retry.
       learnsWait: sites.size < sites.add(point.site).size,
@@ -93,7 +101,7 @@ export function singleFaultPlans(space: PlanSpace): { readonly plans: Omit<Trial
  * the same kind as the other two, like the failures of a retry loop.
  */
 export function furtherFaultPlans(space: PlanSpace, earlier: readonly TrialSummary[]): SeededPlan[] {
-  const { faults, faultMs, seed, runs, baselines } = space;
+  const { faults, seed, runs, baselines } = space;
   const usual = new Set(baselines.flatMap(({ points }) => points.map(({ site }) => site)));
   const share = Math.ceil(Math.sqrt(runs) * Math.max(1, 20 / faults.length ** 2));
   const groups = Map.groupBy(earlier, ({ plan }) => plan.faults.map(({ kind }) => kind).join());
@@ -120,7 +128,7 @@ export function furtherFaultPlans(space: PlanSpace, earlier: readonly TrialSumma
         drawn(same, plan.faults.length === 1 ? Math.ceil(count / 4) : 0, random, () => 1),
       );
       return [...new Set([...chosen, ...more])].map(({ run, point }) => ({
-        plan: withFault(run.plan, kind, point, faultMs),
+        plan: withFault(run.plan, kind, point, longMsOf(space, kind)),
         seed: run.seed,
       }));
     });
@@ -128,10 +136,8 @@ export function furtherFaultPlans(space: PlanSpace, earlier: readonly TrialSumma
 }
 
 /** Several faults, short ones, and smaller polls. A further fault mostly follows soon, while the first has its effect. */
-export function randomPlan(
-  { faults, maxFaults, faultMs, seed: ofSearch, baselines }: PlanSpace,
-  number: number,
-): SeededPlan {
+export function randomPlan(space: PlanSpace, number: number): SeededPlan {
+  const { faults, maxFaults, seed: ofSearch, baselines } = space;
   const seed = seedOf(ofSearch, number);
   const random = new SimRandom(seed, 'plan');
   const pick = <Item>(items: readonly Item[]): Item => items[random.integer(items.length)]!;
@@ -145,7 +151,8 @@ export function randomPlan(
     const { on } = fitting.length === 0 ? { on: undefined } : pick(fitting);
     const count = points.filter((point) => point.on === on).length;
     const point = on === 'start' ? 0 : Math.floor(share * count);
-    const ms = pick([Math.min(SHORT_MS, faultMs), faultMs, faultMs]);
+    const longMs = longMsOf(space, kind);
+    const ms = pick([Math.min(SHORT_MS, longMs), longMs, longMs]);
     if (canAdd(plan, kind) && (fitting.length > 0 || !FAULT_KINDS[kind].isOnWire))
       plan = withFault(plan, kind, { on, point }, ms);
     share += (random.float() * pick([4, 16, points.length])) / points.length;

@@ -4,6 +4,7 @@
  * Invariant: the result depends only on the file, the parameters and the seed, and not on the number of threads.
  */
 import type { CheckerName } from '../../checkers/finding.ts';
+import { placesOfAll } from '../checks.ts';
 import type { LabFault } from '../define-lab.ts';
 import { faultsOfCluster } from '../fault-kinds.ts';
 import type { Side } from '../file/application.ts';
@@ -51,13 +52,18 @@ export async function searchSide(setup: Setup, side: Side, settings: SearchSetti
     const shown = await search.runTwice(plan, { watchesCluster: true });
     return { ...result, found: { plan: failed.plan, seed: failed.seed }, shown };
   }
-  const withFaults = runs.slice(search.baselines.length);
+  const withFaults = runs.slice(search.calmRuns);
   const fired = withFaults.filter(hasFired);
   const example =
     runs.find(({ outcome }) => outcome.status === 'unknown') ??
     (settings.first === undefined ? (fired.find(({ ms }) => ms < EXAMPLE_MS_MAX) ?? fired[0]) : withFaults[0]) ??
     runs[0]!;
-  return { ...result, singles: search.singles, shown: await search.whole(example) };
+  return {
+    ...result,
+    singles: search.singles,
+    searchedRecords: search.baselines[0]!.plan.records,
+    shown: await search.whole(example),
+  };
 }
 
 export interface Survey extends Pick<SideResult, 'drainMs'> {
@@ -87,7 +93,7 @@ export async function surveySide(
     const status = outcome.status === 'unknown' || outcome.uncertain.length > 0 ? 'unknown' : 'valid';
     return { goals, outcome: { ...outcome, status, violations: [] } } as const;
   });
-  const isConclusive = !found.has('LIVENESS') && judged(setup, side, cleared, search.faults).verdict === 'holds';
+  const isConclusive = !found.has('LIVENESS') && judged(setup, side, cleared, search.listed).verdict === 'holds';
   return { drainMs: drainMsOf(search.baselines[0]!), failures, isConclusive };
 }
 
@@ -102,10 +108,15 @@ function unlessOfFile(error: Error): undefined {
 }
 
 class Search {
+  /** A pass needs each of these to take effect. */
+  readonly listed: readonly LabFault[];
+  /** Those that the cluster allows. */
   readonly faults: readonly LabFault[];
   readonly baselines: Trial[] = [];
   readonly runs: TrialSummary[] = [];
   singles: SideResult['singles'];
+  /** How many runs came before the first plan with a fault. */
+  calmRuns = 0;
   readonly #setup: Setup;
   readonly #side: Side;
   readonly #settings: SearchSettings;
@@ -118,11 +129,12 @@ class Search {
     this.#runner = settings.runner ?? inThisThread(setup);
     // The other side of the lab can have more brokers.
     const possible = faultsOfCluster(setup.applications[side]!.brokers);
-    this.faults = (settings.faults ?? setup.faults).filter((fault) => possible.includes(fault));
+    this.listed = settings.faults ?? setup.faults;
+    this.faults = this.listed.filter((fault) => possible.includes(fault));
   }
 
   result(): Omit<SideResult, 'shown'> {
-    return { ...judged(this.#setup, this.#side, this.runs, this.faults), target: 'sim' };
+    return { ...judged(this.#setup, this.#side, this.runs, this.listed), target: 'sim' };
   }
 
   /** Runs plans until `isEnough` is true for one. */
@@ -131,30 +143,43 @@ class Search {
     const setup = this.#setup;
     let unjudged = 0;
     const isLast = (run: TrialSummary): boolean => {
-      this.runs.push(run);
+      this.runs.push({ ...run, opened: [] });
       return isEnough(run) || (run.outcome.status === 'unknown' && ++unjudged === UNJUDGED_MAX);
     };
     onProgress?.(0, 0);
-    const plan = planWithoutFaults(setup);
+    let plan = planWithoutFaults(setup);
+    if (plan.records > setup.searchedRecords) {
+      const all = await this.whole({ plan, seed });
+      if (isLast(summaryOf(all)) || all.outcome.status === 'unknown') return void this.baselines.push(all);
+      plan = await this.#reachingSitesOf(all);
+    }
     // Requests mostly arrive one at a time, and a producer then has several batches in flight.
     const isPaced = setup.applications[this.#side]!.hasProducer && plan.records > 1;
     for (const each of isPaced ? [{ ...plan, pollRecords: 1 }, plan] : [plan]) {
       const baseline = await this.runTwice({ plan: each, seed }, { learnsWait: true });
-      this.baselines.push(baseline);
+      const places = placesOfAll({ setup, application: setup.applications[this.#side]! }, baseline.history);
+      this.baselines.push(places.length > 1 ? { ...baseline, plan: { ...baseline.plan, places } } : baseline);
       if (isLast(summaryOf(baseline)) || baseline.outcome.status === 'unknown') return;
     }
+    this.calmRuns = this.runs.length;
     let planned = this.runs.length + runs;
-    const stage = async (plans: readonly Omit<TrialTask, 'side'>[]): Promise<TrialSummary[] | undefined> => {
-      const before = this.runs.length;
-      planned = Math.max(planned, before + plans.length);
+    /** @param isExtended A later stage adds faults to these plans, and needs their points. */
+    const stage = async (
+      plans: readonly Omit<TrialTask, 'side'>[],
+      isExtended = true,
+    ): Promise<TrialSummary[] | undefined> => {
+      const made: TrialSummary[] = [];
+      planned = Math.max(planned, this.runs.length + plans.length);
       for (const [task, run] of inOrder(
         this.#runner,
         plans.map((each) => ({ ...this.#taskOf(each), learnsWait: each.learnsWait })),
       )) {
         onProgress?.(this.runs.length, planned);
-        if (isLast(await this.#located(task, run))) return undefined;
+        const summary = await this.#located(task, run);
+        if (isLast(summary)) return undefined;
+        if (isExtended) made.push(summary);
       }
-      return this.runs.slice(before);
+      return made;
     };
     const space: PlanSpace = { ...setup, faults: this.faults, seed, runs, baselines: this.baselines };
     const { plans, of } = singleFaultPlans(space);
@@ -167,7 +192,10 @@ class Search {
     const triples = pairs && (await stage(furtherFaultPlans(space, pairs)));
     if (triples === undefined) return;
     const count = Math.max(runs - pairs!.length - triples.length, Math.min(runs, 100), Math.ceil(runs / 4));
-    await stage(Array.from({ length: count }, (_, number) => randomPlan(space, number)));
+    await stage(
+      Array.from({ length: count }, (_, number) => randomPlan(space, number)),
+      false,
+    );
   }
 
   /** The smallest plan that still has this violation. Candidates skip the long wait, unless that misleads. */
@@ -200,11 +228,23 @@ class Search {
     return made;
   }
 
+  /** A prefix of a long input that reaches every call of the application that the whole input does. */
+  async #reachingSitesOf({ plan, seed, points }: Trial): Promise<UserPlan> {
+    for (let records = this.#setup.searchedRecords; records < plan.records; records *= 2) {
+      const run = await this.#runner.whole(this.#taskOf({ plan: { ...plan, records }, seed })).catch(unlessOfFile);
+      const sites = new Set(run?.points.map(({ site }) => site));
+      // The application may rely on a later record.
+      if (run?.outcome.status === 'valid' && points.every(({ on, site }) => on || sites.has(site))) return run.plan;
+    }
+    return plan;
+  }
+
   /** The plan of another application, with its first fault at the same kind of call. Undefined if it cannot run here. */
   async #adapted({ plan: given, seed, points = [] }: FirstPlan): Promise<SeededPlan | undefined> {
     if (!given.faults.every(({ kind }) => this.faults.includes(kind))) return undefined;
-    const { waitMs } = this.baselines[0]!.plan;
-    const plan = { ...given, ...(waitMs && { waitMs }) };
+    const { waitMs, places } = this.baselines[0]!.plan;
+    const { places: _, ...rest } = given;
+    const plan = { ...rest, ...(waitMs && { waitMs }), ...(places && { places }) };
     const task = this.#taskOf({ plan: { ...plan, faults: [] }, seed });
     const calm = await this.#runner.whole(task).catch(unlessOfFile);
     // The application may rely on a record that shrinking has removed.

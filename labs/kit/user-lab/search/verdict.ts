@@ -4,6 +4,7 @@ import { type CountedRun, coverageOf, decide, type RunVerdict } from '../../verd
 import type { Side } from '../file/application.ts';
 import type { Setup } from '../file/definition.ts';
 import { SETTINGS } from '../file/settings.ts';
+import { skippedIn } from '../output/skipped-time.ts';
 import type { SeededPlan } from '../plan.ts';
 import { HAS_ACCEPT, HAS_COMMIT, HAS_EFFECT, HAS_SEND } from '../run/run.ts';
 import type { Trial } from '../trial.ts';
@@ -26,6 +27,8 @@ export interface SideResult {
   readonly found?: SeededPlan;
   /** Simulator only, without a failure: how many of the plans with one fault have run. */
   readonly singles?: { readonly tried: number; readonly of: number };
+  /** Simulator only, without a failure: how many records the runs with faults had. */
+  readonly searchedRecords?: number;
   /** Simulator only: the time from the first poll to the last effect, without faults. */
   readonly drainMs?: number;
 }
@@ -68,5 +71,5 @@ export function drainMsOf({ history }: Trial): number | undefined {
   if (!history.operations.some(({ data }) => data.type === 'drained')) return undefined;
   const first = history.operations.find(({ data }) => data.type === 'poll');
   const last = history.operations.findLast(({ data }) => data.type === 'effect');
-  return first && last && last.time - first.time;
+  return first && last && last.time + skippedIn(history)(last.index) - first.time;
 }

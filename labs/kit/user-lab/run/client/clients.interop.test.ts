@@ -9,7 +9,7 @@ import { repeatSide } from '../../repeat.ts';
 import { randomPlan } from '../../search/plans.ts';
 import { searchSide } from '../../search/search.ts';
 import { starterPath } from '../../starters.ts';
-import { writtenWithPackages } from '../../test/lab-files.ts';
+import { written, writtenWithPackages } from '../../test/lab-files.ts';
 import { runTrial } from '../../trial.ts';
 
 const SIM = { target: 'sim', seed: 1 } as const;
@@ -21,17 +21,19 @@ interface Parts {
   readonly client?: string;
   readonly start?: string;
   readonly each?: string;
+  /** Options of `run`. */
+  readonly run?: string;
 }
 
 /** Line 4 has the client, 5 `start` and 7 the handler. */
-const consumerLab = ({ lab = '', client = '', start = '', each = 'await store.apply(record)' }: Parts) =>
+const consumerLab = ({ lab = '', client = '', start = '', run = '', each = 'await store.apply(record)' }: Parts) =>
   setupIn(`import { Kafka } from 'kafkajs';
 export default { records: [{ key: 'a', value: 1 }], checks: ['no-loss'], ...{ ${lab} },
-  async fix({ brokers, store, name }) {
+  async fix({ brokers, store, name, consumer: given }) {
     const kafka = new Kafka({ brokers, ${client} }), consumer = kafka.consumer({ groupId: 'g', sessionTimeout: 6000 });
     await consumer.connect(); ${start}
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
-    await consumer.run({ eachMessage: async ({ message, partition }) => { const record = JSON.parse(message.value); ${each} } });
+    await consumer.run({ ${run} eachMessage: async ({ message, partition }) => { const record = JSON.parse(message.value); ${each} } });
   },
 };`);
 
@@ -95,6 +97,7 @@ test.each<[string, Parts, string]>([
     'the client uses the topic order,',
   ],
   ['a record without an id', { start: `${SEND}({ topic: 'orders', messages: [{ value: 'x' }] });` }, 'has no id'],
+  ["a commit by mqlab's consumer", { each: 'await given.commit();' }, "consumer.commit applies only to mqlab's"],
   ["a setting of mqlab's consumer", { lab: "settings: { 'group.id': 'x' }" }, "group.id applies only to mqlab's"],
 ])('%s is an error, and not a verdict', async (_, parts, message) => {
   await expect(searched(parts)).rejects.toMatchObject({
@@ -128,6 +131,52 @@ test.each<[string, Parts, string]>([
   ],
 ])('a run does not miss %s', async (_, parts, finding) => {
   expect((await searched(parts, 40)).shown.outcome.violations).toEqual([finding]);
+});
+
+const THREE = "records: [1, 2, 3].map((value) => ({ key: 'a', value })), checks: ['no-rewind']";
+const commit = (offset: string): string =>
+  `await consumer.commitOffsets([{ topic: 'orders', partition, offset: String(${offset}) }]);`;
+const once = (action: string): string =>
+  `if (message.offset === '2' && !globalThis.done) { globalThis.done = true; ${action} }`;
+const [APPLY, SEEK] = ['await store.apply(record);', "consumer.seek({ topic: 'orders', partition, offset: '0' });"];
+const COMMIT = commit('+message.offset + 1');
+const MANUALLY = 'autoCommit: false,';
+const TOMBSTONE = "records: [{ key: 'a', value: null }]";
+
+test.each<[string, string, Parts]>([
+  ['a seek before an older commit', 'holds', { lab: THREE, run: MANUALLY, each: APPLY + COMMIT + once(SEEK) }],
+  ['a seek that kafkajs commits', 'holds', { lab: THREE, run: 'autoCommitThreshold: 1,', each: APPLY + once(SEEK) }],
+  ['an older commit alone', 'violated', { lab: THREE, run: MANUALLY, each: APPLY + COMMIT + once(commit('1')) }],
+  [
+    'a commit beyond the log end',
+    'violated',
+    { lab: "checks: ['no-stall']", run: MANUALLY, each: APPLY + commit('9') },
+  ],
+  ['a handler that skips a tombstone', 'violated', { lab: TOMBSTONE, each: `if (message.value !== null) ${APPLY}` }],
+  ['one that applies it', 'holds', { lab: TOMBSTONE, each: 'await store.apply({ id: String(message.headers.id) });' }],
+  ['a record without a value is JSON', 'holds', { lab: "records: [{ key: 'a' }]" }],
+  [
+    'a timer of an hour',
+    'violated',
+    { lab: "checks: ['no-duplicates']", each: `${APPLY} setTimeout(() => store.apply(record), 3_600_000);` },
+  ],
+])('with kafkajs, %s: %s', async (_, verdict, parts) => {
+  expect((await searched(parts, 1)).verdict).toBe(verdict);
+});
+
+test('a client is the package that connects, whatever its name', async () => {
+  const path = written({
+    'app/lab.mjs': `import { start } from 'wire';
+      export default { records: [{}], checks: ['no-loss'], async fix({ brokers, consumer, store }) {
+        start(...brokers[0].split(':'));
+        while (consumer.running) { await Promise.all((await consumer.poll()).map(store.apply)); await consumer.commit(); }
+      } };`,
+    'app/node_modules/wire/package.json': '{ "name": "wire", "version": "1.0.0" }',
+    'app/node_modules/wire/index.js':
+      "exports.start = (host, port) => { setInterval(Date.now, 100); require('net').connect(port, host); };",
+  });
+  const { shown } = await searchSide(setupOf(new Program(path), {}), 'fix', { seed: 1, runs: 1 });
+  expect([shown.outcome.status, shown.clients]).toEqual(['valid', { wire: '1.0.0' }]);
 });
 
 test('the commits of a client whose subscription is not valid count for its group', async () => {
@@ -221,7 +270,7 @@ test.each([
   ],
 ])('a kafkajs transaction that commits its offsets %s', async (_, commit, verdict) => {
   const setup = setupIn(`import { Kafka } from 'kafkajs';
-export default { records: [{ key: 'a', value: 1 }], checks: ['no-loss', 'no-duplicates'], faults: ['crash'],
+export default { records: [{ key: 'a', value: 1 }], checks: ['no-loss', 'no-duplicates', 'no-rewind'], faults: ['crash'],
   topics: { orders: {}, out: { output: true } },
   async fix({ brokers }) {
     const kafka = new Kafka({ brokers }), consumer = kafka.consumer({ groupId: 'g', sessionTimeout: 6000 });

@@ -3,6 +3,7 @@ import { decodeAssignment } from '@mqlab/core/client/consumer/consumer-protocol.
 import { parseSubscription } from '@mqlab/core/groups/consumer-protocol.ts';
 import { batchesIn, type RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import { placeText } from '../../../checkers/index-history.ts';
+import type { CommitOffset } from '../../../drivers/driver.ts';
 import { type PollData, partitionName, type TopicPartition } from '../../../history/history.ts';
 import { SETTINGS } from '../../file/settings.ts';
 import type { Reader } from '../consumer.ts';
@@ -19,6 +20,8 @@ interface Lane extends TopicPartition {
   position: number | undefined;
   /** The offset after the records that it has got. */
   fetchedTo: number;
+  /** The highest committed offset that it has known since its assignment or its last seek. */
+  committed: number;
   /** The ids that it has got, by offset. */
   readonly ids: Map<number, string>;
 }
@@ -39,6 +42,14 @@ export class Reads {
     ConsumerGroupHeartbeat: (request) => this.#onHeartbeat(request),
     Fetch: (request) => this.#onFetch(request),
     OffsetCommit: (request) => this.#onCommit(request),
+    OffsetFetch: () => {
+      const end = this.#notes.call('OffsetFetch');
+      return (response, error) => {
+        end(response, error);
+        for (const { topics } of error === undefined ? (response.groups?.length ? response.groups : [response]) : [])
+          for (const at of this.#notes.partitionsIn(topics)) this.onCommitted({ ...at, offset: at.committedOffset });
+      };
+    },
   };
   readonly #process: UserProcess;
   readonly #notes: Notes;
@@ -55,10 +66,14 @@ export class Reads {
     return this.#uncommitted.size === 0;
   }
 
+  onCommitted(at: CommitOffset): void {
+    this.#laneOf(at).committed = Math.max(this.#laneOf(at).committed, at.offset);
+  }
+
   #laneOf({ topic, partition }: TopicPartition): Lane {
     const name = partitionName(topic, partition);
     if (!this.#lanes.has(name))
-      this.#lanes.set(name, { topic, partition, position: undefined, fetchedTo: 0, ids: new Map() });
+      this.#lanes.set(name, { topic, partition, position: undefined, fetchedTo: 0, committed: 0, ids: new Map() });
     return this.#lanes.get(name)!;
   }
 
@@ -86,12 +101,14 @@ export class Reads {
   #onJoin({ groupId, protocols, sessionTimeoutMs, rebalanceTimeoutMs }: Body): Ending {
     const topics = protocols.flatMap(({ metadata }: Body) => parseSubscription(metadata)?.topics ?? []);
     this.#subscribe(groupId, topics);
+    this.#process.run.activity.join(sessionTimeoutMs);
     this.#process.run.activity.allow(Math.max(sessionTimeoutMs + HEARTBEAT_MS, rebalanceTimeoutMs));
     return this.#notes.call(`JoinGroup ${groupId}`, ({ generationId }) => `generation ${generationId}`);
   }
 
   #onHeartbeat({ groupId, subscribedTopicNames }: Body): Ending {
     this.#subscribe(groupId, subscribedTopicNames ?? []);
+    this.#process.run.activity.join(SESSION_MS);
     this.#process.run.activity.allow(SESSION_MS + HEARTBEAT_MS);
     return (response) => {
       const assigned = response?.assignment?.topicPartitions.flatMap((entry: Body) =>
@@ -109,7 +126,7 @@ export class Reads {
       group,
       partitions.map(({ topic }) => topic),
     );
-    for (const lane of this.#lanes.values()) lane.position = undefined;
+    for (const lane of this.#lanes.values()) Object.assign(lane, { position: undefined, committed: 0 });
     this.#uncommitted.clear();
     if (partitions.length > 0) run.recorder.note(life.name, { type: 'assign', group, generation, partitions });
   }
@@ -118,8 +135,16 @@ export class Reads {
     const { run, life } = this.#process;
     for (const at of this.#notes.partitionsIn(topics)) {
       const [lane, offset] = [this.#laneOf(at), at.fetchOffset];
-      // It starts, skips or rewinds.
-      if (lane.position === undefined || offset < lane.position || offset > Math.max(lane.position, lane.fetchedTo))
+      // Only a seek makes a client read what is committed.
+      if (offset < lane.committed) {
+        run.recorder.note(life.name, { type: 'seek', topic: lane.topic, partition: lane.partition, offset });
+        lane.committed = offset;
+      } else if (
+        lane.position === undefined ||
+        offset < lane.position ||
+        offset > Math.max(lane.position, lane.fetchedTo)
+      )
+        // It starts, skips or rewinds.
         this.#notes.note(`Fetch from ${placeText({ ...lane, offset })}`);
       lane.position = offset;
       this.#uncommitted.delete(lane);
@@ -167,6 +192,7 @@ export class Reads {
         const error = result === undefined ? closed : errorNameOf(result.errorCode);
         this.#uncommitted[error === CLOSED ? 'add' : 'delete'](this.#laneOf(at));
         notes.end(call, error);
+        if (error === undefined) this.onCommitted(at);
       }
     };
   }

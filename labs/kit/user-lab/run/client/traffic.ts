@@ -11,7 +11,6 @@ import { apiOf } from '@mqlab/core/protocol/messages/all.ts';
 import { type AnyApi, decodeResponse } from '@mqlab/core/rpc/request-codec.ts';
 import { requestIn, type TapListener, type TappedFrame, tapped } from '../../../faults/wire-tap.ts';
 import { notSimulated } from '../../../node-runtime/host.ts';
-import type { Package } from '../../../node-runtime/sources.ts';
 import { UNANSWERED_MS } from '../activity.ts';
 import type { Faults } from '../faults.ts';
 import type { ClientTraffic, UserProcess } from '../process.ts';
@@ -33,8 +32,6 @@ interface Pending {
 
 export class Traffic implements ClientTraffic {
   readonly reads: Reads;
-  /** The packages that have connected. */
-  readonly clients = new Set<Package>();
   readonly #process: UserProcess;
   readonly #network: Network;
   readonly #faults: Faults;
@@ -56,8 +53,8 @@ export class Traffic implements ClientTraffic {
     this.#topics = sending.topics;
     this.#brokers = new Set(app.bootstrap.split(','));
     this.#notes = new Notes(process);
-    this.#writes = new Writes(process, this.#notes, sending);
     this.reads = new Reads(process, this.#notes);
+    this.#writes = new Writes(process, this.#notes, sending, this.reads);
     this.#followers = {
       ...this.#writes.followers,
       ...this.reads.followers,
@@ -79,10 +76,6 @@ export class Traffic implements ClientTraffic {
     if (!this.#brokers.has(text))
       instance.refuse(`${notSimulated(`A connection to ${text}`)}. For a Kafka client, use "brokers" of the context`);
     run.activity.allow(UNANSWERED_MS);
-    // A file can import clients that this process does not use.
-    if (this.clients.size < instance.runtime.loader.clients.size)
-      for (const [file] of run.setup.program.sources.framesOf(new Error()))
-        if (file.package?.isClient) this.clients.add(file.package);
     // Some clients give up on an unknown topic, which would not be the lab's mistake.
     const waitMs = this.#topics.knownAtMs - run.target.clock.monotonic();
     const connect = (): Promise<Connection> => this.#network.connect(address, timeoutMs);

@@ -1,15 +1,17 @@
 /** Follows the Produce requests and the transactions of a user's client. Each attempt to send a record is one step. */
 import { batchesIn, type RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
 import { placeText } from '../../../checkers/index-history.ts';
-import type { SendData } from '../../../history/history.ts';
+import type { CommitData, SendData } from '../../../history/history.ts';
 import type { UserProcess } from '../process.ts';
 import type { Sending } from '../producer.ts';
 import { type Body, type Ending, errorNameOf, type Follower, type Notes, recordsIn } from './notes.ts';
+import type { Reads } from './reads.ts';
 
 interface Transaction {
   readonly name: string;
   /** The acknowledged records, which count as handled at the commit. */
   readonly sends: SendData[];
+  readonly commits: CommitData[];
 }
 
 const producerText = ({ producerId, producerEpoch }: Pick<RecordBatch, 'producerId' | 'producerEpoch'>): string =>
@@ -26,21 +28,36 @@ export class Writes {
         end(response, error);
       };
     },
-    TxnOffsetCommit: ({ transactionalId, topics }) => {
-      const places = this.#notes.partitionsIn(topics).map((at) => placeText({ ...at, offset: at.committedOffset }));
-      return this.#notes.call(`TxnOffsetCommit ${this.#transactionOf(transactionalId).name} ${places.join(' ')}`);
+    TxnOffsetCommit: ({ transactionalId, groupId: group, topics }) => {
+      const transaction = this.#transactionOf(transactionalId);
+      const commits = this.#notes.partitionsIn(topics).map(
+        ({ topic, partition, committedOffset: offset }): CommitData => ({
+          type: 'commit',
+          group,
+          topic,
+          partition,
+          offset,
+        }),
+      );
+      const end = this.#notes.call(`TxnOffsetCommit ${transaction.name} ${commits.map(placeText).join(' ')}`);
+      return (response, error) => {
+        if (error === undefined) transaction.commits.push(...commits);
+        end(response, error);
+      };
     },
     EndTxn: (request) => this.#onEnd(request),
   };
   readonly #process: UserProcess;
   readonly #notes: Notes;
   readonly #sending: Sending;
+  readonly #reads: Reads;
   /** By transactional id. */
   readonly #open = new Map<string, Transaction>();
   /** The topics and ids whose last attempt has failed. The client may be waiting to try again. */
   readonly #failed = new Set<string>();
 
-  constructor(process: UserProcess, notes: Notes, sending: Sending) {
+  constructor(process: UserProcess, notes: Notes, sending: Sending, reads: Reads) {
+    this.#reads = reads;
     this.#process = process;
     this.#notes = notes;
     this.#sending = sending;
@@ -51,7 +68,7 @@ export class Writes {
   }
 
   #transactionOf(id: string): Transaction {
-    if (!this.#open.has(id)) this.#open.set(id, { name: this.#sending.nextTransaction(), sends: [] });
+    if (!this.#open.has(id)) this.#open.set(id, { name: this.#sending.nextTransaction(), sends: [], commits: [] });
     return this.#open.get(id)!;
   }
 
@@ -100,6 +117,10 @@ export class Writes {
       if (error !== undefined) return;
       if (this.#open.get(transactionalId) === transaction) this.#open.delete(transactionalId);
       for (const send of committed ? transaction.sends : []) this.#sending.onArrived(send);
+      for (const commit of committed ? transaction.commits.splice(0) : []) {
+        this.#process.run.recorder.note(this.#process.life.name, commit);
+        this.#reads.onCommitted(commit);
+      }
     };
   }
 }

@@ -1,0 +1,64 @@
+/** Compares the commits of a run with what was there to commit. It needs only the history, so any client is the same. */
+import { placeText } from '../../checkers/index-history.ts';
+import type { AdminDriver } from '../../drivers/driver.ts';
+import {
+  type CommitData,
+  type History,
+  type Operation,
+  partitionName,
+  type TopicPartition,
+} from '../../history/history.ts';
+
+/** The name in the history of the commits that mqlab's consumer makes without a call. Their `value` is the group. */
+export const AUTO_COMMIT = 'auto';
+
+const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition);
+
+interface Commit extends CommitData {
+  readonly process: string;
+  /** The offset after the last record that its process has got from the partition. Zero if it has got none. */
+  readonly polledTo: number;
+}
+
+/** Turns the notes of automatic commits into commits. A note comes late, so only one that advances the offset counts. */
+export function withAutoCommits({ operations, overflowed }: History): History {
+  const [highest, readers] = [new Map<string, number>(), new Map<string, string>()];
+  const converted = operations.map((operation): Operation => {
+    const { data, process } = operation;
+    for (const at of data.type === 'poll' ? data.records : []) readers.set(nameOf(at), process);
+    if (data.type === 'commit') highest.set(nameOf(data), Math.max(highest.get(nameOf(data)) ?? 0, data.offset));
+    if (data.type !== 'store' || process !== AUTO_COMMIT) return operation;
+    const [, topic, partition, offset] = /^commit (.*)-(\d+)@(\d+)$/.exec(data.text)!;
+    const at = { topic: topic!, partition: Number(partition), offset: Number(offset) };
+    if (at.offset <= (highest.get(nameOf(at)) ?? 0)) return operation;
+    highest.set(nameOf(at), at.offset);
+    return {
+      ...operation,
+      process: readers.get(nameOf(at)) ?? process,
+      data: { type: 'commit', group: data.value!, ...at },
+    };
+  });
+  return { operations: converted, overflowed };
+}
+
+export function commitsOf({ operations }: History): Commit[] {
+  const ends = new Map<string, number>();
+  return operations.flatMap(({ process, data, phase }) => {
+    const keyOf = (at: TopicPartition): string => `${process} ${nameOf(at)}`;
+    for (const record of data.type === 'poll' ? data.records : [])
+      ends.set(keyOf(record), Math.max(ends.get(keyOf(record)) ?? 0, record.offset + 1));
+    return data.type === 'commit' && phase === 'ok' ? { ...data, process, polledTo: ends.get(keyOf(data)) ?? 0 } : [];
+  });
+}
+
+/** Describes the first commit beyond the end of its log. Kafka accepts it, and the group skips the next records. */
+export async function commitBeyondEnd(history: History, admin: AdminDriver): Promise<string | undefined> {
+  const logs = new Map<string, Awaited<ReturnType<AdminDriver['offsets']>>>();
+  for (const commit of commitsOf(history).filter(({ offset, polledTo }) => offset > polledTo)) {
+    const { topic, partition, offset, process } = commit;
+    if (!logs.has(topic)) logs.set(topic, await admin.offsets(topic));
+    const { end = 0 } = logs.get(topic)!.find((log) => log.partition === partition) ?? {};
+    if (offset > end) return `${process} committed ${placeText(commit)}, but the log end offset is ${end}.`;
+  }
+  return undefined;
+}

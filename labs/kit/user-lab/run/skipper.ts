@@ -1,0 +1,49 @@
+/** Keeps a run from ending while a timer or a deadline of its applications has not had its turn. */
+import { POLL_FIRST_MS } from './idle-time.ts';
+import type { Run, UserProcess } from './process.ts';
+
+/** The name under which the history has each skip. Its text is the number of milliseconds. */
+export const SKIP = 'skip';
+/** How often a repeating timer fires after the last progress. With records left, it may be that of a retry loop. */
+const ROUNDS = { done: 12, unfinished: 100 } as const;
+/** A loop that watches the clock has an unknown deadline. These skips add up to almost four days. */
+const DEADLINES_MS = [1, 4, 16, 64, 256, 1024, 4096].map((minutes) => minutes * 60_000);
+/** How long the work of a timer gets to begin. */
+const WAKE_MS = 2 * POLL_FIRST_MS;
+
+export class Skipper {
+  readonly #run: Run;
+  #skippedAtMs = Number.NEGATIVE_INFINITY;
+  #deadlines = { tried: 0, advances: 0 };
+  #watchers: readonly UserProcess[] = [];
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** The applications may not have noticed the latest skip yet. */
+  get isWaking(): boolean {
+    const { target, setup } = this.#run;
+    const sinceMs = target.clock.monotonic() - this.#skippedAtMs;
+    const isUnaware = this.#watchers.some(({ readClockAtMs }) => readClockAtMs < this.#skippedAtMs);
+    return sinceMs < (isUnaware ? setup.idleMs / 2 : WAKE_MS);
+  }
+
+  /** @returns False if nothing is left to wait for. */
+  next(running: readonly UserProcess[], isDone: boolean): boolean {
+    const { time, activity, target, recorder } = this.#run;
+    const rounds = ROUNDS[isDone ? 'done' : 'unfinished'];
+    if (this.#deadlines.advances !== activity.advances) this.#deadlines = { tried: 0, advances: activity.advances };
+    this.#watchers = running.filter(({ isWatchingClock }) => isWatchingClock);
+    const timerMs = time.untilNextMs(rounds);
+    const deadlineMs = this.#watchers.length > 0 ? DEADLINES_MS[this.#deadlines.tried] : undefined;
+    if (timerMs === undefined && deadlineMs === undefined) return false;
+    const ms = Math.min(timerMs ?? deadlineMs!, deadlineMs ?? timerMs!);
+    if (ms === deadlineMs) this.#deadlines.tried++;
+    this.#skippedAtMs = target.clock.monotonic();
+    if (ms === 0) return true;
+    time.skip(ms, rounds);
+    recorder.note(SKIP, { type: 'store', text: String(ms) });
+    return true;
+  }
+}
