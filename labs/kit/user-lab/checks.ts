@@ -10,14 +10,13 @@ import { type Check, oneCheck, only } from '../checkers/check.ts';
 import { commitOrder } from '../checkers/commit-order.ts';
 import { effectCount } from '../checkers/effect-count.ts';
 import type { CheckerName, CheckResult, Finding } from '../checkers/finding.ts';
-import { placeText } from '../checkers/index-history.ts';
 import { keyOrder } from '../checkers/key-order.ts';
 import type { History, Operation, OperationData } from '../history/history.ts';
 import type { LabCheckName, LabDefinition, LabOutcome } from './define-lab.ts';
 import type { Application, Topic } from './file/application.ts';
 import { outsideRun, type Setup } from './file/definition.ts';
 import type { UserPlan } from './plan.ts';
-import { withAutoCommits } from './run/commits.ts';
+import { commitsOfSeeks, withAutoCommits } from './run/commits.ts';
 import { NOTES, type RunEnd } from './run/run.ts';
 import { SOURCE } from './run/source.ts';
 import { decoded, fromKafka } from './run/wire.ts';
@@ -161,21 +160,11 @@ function partialLoss(judged: Judged): Check {
 }
 
 /**
- * Gives a commit another group if it may move the offset back. The offsets of a recreated topic begin again, and a
- * client can commit the target of a seek before it reads from there.
+ * Gives a commit another group if it may move the offset back. The offsets of a recreated topic begin again.
  */
 function excusingRewinds({ names, apply }: Check): Check {
   const renamed = ({ operations, overflowed }: History): History => {
-    const latest = new Map<string, Operation>();
-    const ofSeeks = new Set<number | undefined>();
-    for (const operation of operations) {
-      const { data, process } = operation;
-      if (data.type === 'assign')
-        for (const key of latest.keys()) if (key.startsWith(`${process} `)) latest.delete(key);
-      if (data.type === 'commit') latest.set(`${process} ${placeText(data)}`, operation);
-      const commit = data.type === 'seek' ? latest.get(`${process} ${placeText(data)}`) : undefined;
-      if (commit !== undefined) ofSeeks.add(commit.invoked ?? commit.index);
-    }
+    const ofSeeks = commitsOfSeeks(operations);
     const suffixes = new Map<string, number>();
     const rename = (operation: Operation): Operation => {
       const { data, index, invoked = index } = operation;

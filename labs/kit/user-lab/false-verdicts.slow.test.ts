@@ -50,6 +50,11 @@ describe('the whole program runs', () => {
       'holds',
       { start: `(async () => { for (;;) await clock.sleep(${HOUR}); })();` },
     ],
+    [
+      'an interval that counts 30 minutes in ticks',
+      'EFFECT-DUPLICATE',
+      { each: `${APPLY} let ticks = 0; setInterval(() => ++ticks === 30 && store.apply(record), ${MINUTE});` },
+    ],
     ['a deadline of two hours that the poll loop watches', 'EFFECT-DUPLICATE', deadline(2 * HOUR, APPLY)],
     ['work that waits for such a deadline', 'holds', deadline(2 * HOUR, '')],
     [
@@ -203,8 +208,8 @@ describe('the simulator is as harsh as Kafka and Node.js', () => {
     ['performance.now() with its origin', 'holds', versioned('performance.timeOrigin + performance.now()')],
     [
       'a consumer that expects one partition per poll, with several leaders',
-      'EFFECT-LOSS',
-      { lab: SPREAD, each: `if (record.partition === records[0].partition) ${APPLY}` },
+      'EFFECT-DUPLICATE',
+      { lab: SPREAD, each: `${APPLY} if (record.partition !== records[0].partition) ${APPLY}` },
     ],
     [
       'a tombstone keeps its id and its headers through another topic',

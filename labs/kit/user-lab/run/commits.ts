@@ -51,6 +51,29 @@ export function commitsOf({ operations }: History): Commit[] {
   });
 }
 
+/**
+ * A client can commit the target of a seek before it reads from there. If a fault hits right after such a commit, the
+ * seek may never show, and the run without that fault decides.
+ *
+ * @returns The positions at which those commits began.
+ */
+export function commitsOfSeeks(operations: readonly Operation[]): Set<number> {
+  const [found, highest] = [new Set<number>(), new Map<string, number>()];
+  /** The commits that go back, until their process continues. */
+  let open: { readonly process: string; readonly at: CommitData; readonly index: number }[] = [];
+  for (const { data, process, index, invoked } of operations) {
+    const isItsSeek = (each: (typeof open)[number]): boolean =>
+      data.type === 'seek' && each.process === process && placeText(each.at) === placeText(data);
+    for (const each of open) if (data.type === 'fault' || isItsSeek(each)) found.add(each.index);
+    if (data.type === 'assign') open = open.filter((each) => each.process !== process);
+    if (data.type !== 'commit' || invoked !== undefined) continue;
+    open = open.filter((each) => each.process !== process || nameOf(each.at) !== nameOf(data));
+    if (data.offset < (highest.get(nameOf(data)) ?? 0)) open.push({ process, at: data, index });
+    else highest.set(nameOf(data), data.offset);
+  }
+  return found;
+}
+
 /** Describes the first commit beyond the end of its log. Kafka accepts it, and the group skips the next records. */
 export async function commitBeyondEnd(history: History, admin: AdminDriver): Promise<string | undefined> {
   const logs = new Map<string, Awaited<ReturnType<AdminDriver['offsets']>>>();

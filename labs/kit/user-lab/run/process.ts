@@ -317,11 +317,11 @@ export class UserProcess {
   /** A timer is like `clock.sleep`. One that repeats or has no ref is like a loop that watches the clock. */
   #onTimer(ms: number, isLoose: boolean): () => void {
     if (isLoose) this.#intervalMs = Math.max(this.#intervalMs, ms, 1);
-    if (isLoose || ms > Math.max(TIMER_MS_MAX, this.run.setup.idleMs)) return () => {};
-    this.calls++;
-    this.run.activity.call(ms);
+    const isCall = !isLoose && ms <= Math.max(TIMER_MS_MAX, this.run.setup.idleMs);
+    this.calls += Number(isCall);
+    if (isCall) this.run.activity.call(ms);
     return () => {
-      this.calls--;
+      this.calls -= Number(isCall);
       this.waitedAtMs = this.run.target.clock.monotonic();
     };
   }

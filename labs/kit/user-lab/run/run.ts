@@ -122,6 +122,7 @@ async function untilDone(parts: Parts): Promise<Pick<RunEnd, 'points' | 'isCutOf
     return idleMs <= waitMs && recorder.operations.length - idleFrom < WAIT_OPERATIONS_MAX;
   };
   const skipper = new Skipper(run);
+  let hasWaitedLong = false;
   /** Kafka's own timeouts must not be skipped. They do not matter once the work is done, or after a long wait. */
   const continues = async (): Promise<boolean> => {
     const isWaiting = waits(activity.idleMs);
@@ -131,7 +132,12 @@ async function untilDone(parts: Parts): Promise<Pick<RunEnd, 'points' | 'isCutOf
     const arePolling = running.every(({ hasPolled, busySinceMs }) => hasPolled && busySinceMs === null);
     if (supply.isHandled && (arePolling || (points !== undefined && !(await isLagging()))))
       return skipper.next(running, true) || waits(activity.quietMs);
-    return isWaiting || (waitMs >= WAIT_MS_MAX && skipper.next(running, false));
+    hasWaitedLong ||= !isWaiting && waitMs >= WAIT_MS_MAX;
+    if (!hasWaitedLong) return isWaiting;
+    // A consumer that waits between two polls must meet its `max.poll.interval.ms` every time.
+    if (running.some(({ busySinceMs }) => busySinceMs !== null && target.clock.monotonic() - busySinceMs > LOOK_MS))
+      return isWaiting || skipper.nextAfter(WAIT_MS_MAX, running);
+    return skipper.next(running, false) || isWaiting;
   };
   while (await continues()) {
     await sleep(target.clock, LOOK_MS);

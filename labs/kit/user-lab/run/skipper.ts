@@ -9,7 +9,7 @@ const ROUNDS = { done: 12, unfinished: 100 } as const;
 /** A loop that watches the clock has an unknown deadline. These skips add up to almost four days. */
 const DEADLINES_MS = [1, 4, 16, 64, 256, 1024, 4096].map((minutes) => minutes * 60_000);
 /** How long the work of a timer gets to begin. */
-const WAKE_MS = 2 * POLL_FIRST_MS;
+const WAKE_MS = POLL_FIRST_MS + 250;
 
 export class Skipper {
   readonly #run: Run;
@@ -29,15 +29,26 @@ export class Skipper {
     return sinceMs < (isUnaware ? setup.idleMs / 2 : WAKE_MS);
   }
 
+  /** Like `next`, but `ms` really pass between two skips, so it allows only the rounds of finished work. */
+  nextAfter(ms: number, running: readonly UserProcess[]): boolean {
+    const { time, target } = this.#run;
+    const isEarly = target.clock.monotonic() - this.#skippedAtMs < ms;
+    return isEarly ? time.untilNextMs(ROUNDS.done) !== undefined : this.next(running, true);
+  }
+
   /** @returns False if nothing is left to wait for. */
   next(running: readonly UserProcess[], isDone: boolean): boolean {
-    const { time, activity, target, recorder } = this.#run;
-    const rounds = ROUNDS[isDone ? 'done' : 'unfinished'];
+    const { time, activity, target, recorder, setup, plan } = this.#run;
+    // A longer wait is filled with more rounds, for a program that counts the ticks of its timer.
+    const more = ((plan.waitMs ?? setup.idleMs) - setup.idleMs) / WAKE_MS;
+    const rounds = isDone ? ROUNDS.done + more : ROUNDS.unfinished;
     if (this.#deadlines.advances !== activity.advances) this.#deadlines = { tried: 0, advances: activity.advances };
     this.#watchers = running.filter(({ isWatchingClock }) => isWatchingClock);
     const timerMs = time.untilNextMs(rounds);
     const deadlineMs = this.#watchers.length > 0 ? DEADLINES_MS[this.#deadlines.tried] : undefined;
-    if (timerMs === undefined && deadlineMs === undefined) return false;
+    // A Kafka client may need seconds to act on what the last timer did.
+    if (timerMs === undefined && deadlineMs === undefined)
+      return target.clock.monotonic() - this.#skippedAtMs < setup.idleMs / 2;
     const ms = Math.min(timerMs ?? deadlineMs!, deadlineMs ?? timerMs!);
     if (ms === deadlineMs) this.#deadlines.tried++;
     this.#skippedAtMs = target.clock.monotonic();

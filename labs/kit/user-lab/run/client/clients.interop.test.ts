@@ -146,6 +146,11 @@ const TOMBSTONE = "records: [{ key: 'a', value: null }]";
 test.each<[string, string, Parts]>([
   ['a seek before an older commit', 'holds', { lab: THREE, run: MANUALLY, each: APPLY + COMMIT + once(SEEK) }],
   ['a seek that kafkajs commits', 'holds', { lab: THREE, run: 'autoCommitThreshold: 1,', each: APPLY + once(SEEK) }],
+  [
+    'a crash before the Fetch of such a seek',
+    'holds',
+    { lab: `${THREE}, faults: ['crash'], maxFaults: 1`, run: 'autoCommitThreshold: 1,', each: APPLY + once(SEEK) },
+  ],
   ['an older commit alone', 'violated', { lab: THREE, run: MANUALLY, each: APPLY + COMMIT + once(commit('1')) }],
   [
     'a commit beyond the log end',
@@ -161,7 +166,7 @@ test.each<[string, string, Parts]>([
     { lab: "checks: ['no-duplicates']", each: `${APPLY} setTimeout(() => store.apply(record), 3_600_000);` },
   ],
 ])('with kafkajs, %s: %s', async (_, verdict, parts) => {
-  expect((await searched(parts, 1)).verdict).toBe(verdict);
+  expect((await searched(parts, parts.lab!.includes('faults') ? 10 : 1)).verdict).toBe(verdict);
 });
 
 test('a client is the package that connects, whatever its name', async () => {
