@@ -160,7 +160,7 @@ function partialLoss(judged: Judged): Check {
 }
 
 /**
- * Gives a commit another group if it may move the offset back. The offsets of a recreated topic begin again.
+ * The commit of a seek counts as that seek. The offsets of a recreated topic begin again, as in another group.
  */
 function excusingRewinds({ names, apply }: Check): Check {
   const renamed = ({ operations, overflowed }: History): History => {
@@ -170,7 +170,9 @@ function excusingRewinds({ names, apply }: Check): Check {
       const { data, index, invoked = index } = operation;
       if (data.type === 'fault' && data.kind === 'recreate-topic') suffixes.set(data.role!, index);
       if (data.type !== 'commit') return operation;
-      const suffix = ofSeeks.has(invoked) ? invoked : suffixes.get(data.topic);
+      if (ofSeeks.has(invoked))
+        return { ...operation, phase: 'ok', invoked: undefined, data: { ...data, type: 'seek' } };
+      const suffix = suffixes.get(data.topic);
       return suffix === undefined ? operation : { ...operation, data: { ...data, group: `${data.group} ${suffix}` } };
     };
     return { operations: operations.map(rename), overflowed };

@@ -20,7 +20,7 @@ interface Commit extends CommitData {
   readonly polledTo: number;
 }
 
-/** Turns the notes of automatic commits into commits. A note comes late, so only one that advances the offset counts. */
+/** Adds the automatic commits. mqlab sees them late, so only one that advances the offset counts. */
 export function withAutoCommits({ operations, overflowed }: History): History {
   const [highest, readers] = [new Map<string, number>(), new Map<string, string>()];
   const converted = operations.map((operation): Operation => {
