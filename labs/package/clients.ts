@@ -22,6 +22,16 @@ function withPorts<Config, Options>(given: Arguments<Config, Options>): [ClientP
   return (isPorts ? given : [realPorts(), ...given]) as [ClientPorts, Config, Options?];
 }
 
+/** Reports an error that no call can return, as the Java client logs it. A repeated one is reported once. */
+function warn(what: string): (error: unknown) => void {
+  let last = '';
+  return (error) => {
+    const message = `${what}: ${error instanceof Error ? error.message : String(error)}`;
+    if (message !== last) process.emitWarning(message, 'MqlabWarning');
+    last = message;
+  };
+}
+
 /**
  * Sends records to a Kafka cluster. It is idempotent with `acks=all` by default, like the Java producer.
  *
@@ -44,7 +54,8 @@ export class Producer<K = unknown, V = unknown> extends ProducerOnPorts<K, V> {
   /** Runs the client on other ports, such as those of the simulator. */
   constructor(ports: ClientPorts, config: ProducerConfigInput, options?: ProducerOptions<K, V>);
   constructor(...given: Arguments<ProducerConfigInput, ProducerOptions<K, V>>) {
-    super(...withPorts(given));
+    const [ports, config, options] = withPorts(given);
+    super(ports, config, { onCallbackError: warn('A delivery callback threw'), ...options });
   }
 }
 
@@ -71,7 +82,8 @@ export class Consumer<K = Buffer, V = Buffer> extends ConsumerOnPorts<K, V> {
   /** Runs the client on other ports, such as those of the simulator. */
   constructor(ports: ClientPorts, config: ConsumerConfigInput, options?: ConsumerOptions<K, V>);
   constructor(...given: Arguments<ConsumerConfigInput, ConsumerOptions<K, V>>) {
-    super(...withPorts(given));
+    const [ports, config, options] = withPorts(given);
+    super(ports, config, { onCommitError: warn('An auto commit failed'), ...options });
   }
 }
 

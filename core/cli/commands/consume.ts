@@ -114,7 +114,9 @@ async function run(options: Options): Promise<void> {
   const place = placeOf(options);
   const { Consumer: ConsumerClass } = await import('../../client/consumer/consumer.ts');
   const { realPorts } = await import('../../ports/real/ports.ts');
-  const consumer = new ConsumerClass(realPorts(), settings);
+  const consumer = new ConsumerClass(realPorts(), settings, {
+    onCommitError: ({ message }) => note(`auto commit failed: ${message}`),
+  });
   const topics = groupId === null ? new FollowedTopics(consumer, adminSettings, matching ?? topic!) : null;
   let count = 0;
   let stopped = false;

@@ -33,7 +33,7 @@ export interface ProducerOptions<K, V> {
   readonly partitioner?: Partitioner;
   /** Called in order for every record. */
   readonly interceptors?: readonly ProducerInterceptor[];
-  /** Receives exceptions from delivery callbacks. The producer continues. Default: ignore them. */
+  /** Receives exceptions from delivery callbacks. The producer continues. The `mqlab` package emits a warning by default. */
   readonly onCallbackError?: (error: unknown) => void;
   /** Caps the `transaction.version` that the producer uses, for comparing the two transaction protocols. */
   readonly transactionVersionMax?: number;
