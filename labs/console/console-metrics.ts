@@ -1,11 +1,17 @@
 /**
  * Exports the monitor's data to Prometheus. The names and labels are those of `kafka_exporter` (danielqsj) and
  * `kafka-lag-exporter` (seglo), so that their dashboards work. Other metrics start with `mqlab_`.
+ *
+ * Invariant: what the last poll could not read has no sample, and neither has a total that includes it.
  */
+import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Metric, MetricLabels } from '@mqlab/core/broker/telemetry/prometheus-text.ts';
+import { totalOf } from '@mqlab/core/client/admin/lag.ts';
 import type { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
+import type { PartitionProgress } from '../kit/monitor/group-progress.ts';
+import { liveBrokers } from '../kit/monitor/warnings.ts';
 
-type Values = [MetricLabels, number][];
+type Values = [MetricLabels, number | null][];
 
 export function consoleMetrics(monitor: ClusterMonitor): Metric[] {
   return [...clusterMetrics(monitor), ...groupMetrics(monitor)];
@@ -13,19 +19,22 @@ export function consoleMetrics(monitor: ClusterMonitor): Metric[] {
 
 function clusterMetrics(monitor: ClusterMonitor): Metric[] {
   const { facts } = monitor;
-  const brokers = (facts.cluster?.brokers ?? []).filter(({ isFenced }) => !isFenced);
+  const brokers = liveBrokers(facts);
   const cluster_name = facts.cluster?.clusterId ?? '';
   const [counts, leaders, replicas, inSync, under, preferred]: Values[] = [[], [], [], [], [], []];
   const [ends, starts, latest, earliest]: Values[] = [[], [], [], []];
-  for (const { name: topic, partitions } of facts.topics.values()) {
+  for (const { name: topic, partitions } of facts.isStale ? [] : facts.topics.values()) {
     counts!.push([{ topic }, partitions.length]);
     for (const { index, leader, replicas: all, isr } of partitions) {
       const labels = { topic, partition: index };
-      leaders!.push([labels, leader]);
+      // Without a quorum, the metadata still names brokers that are dead.
+      const live = isr.filter((id) => !facts.unreachable.has(id));
+      const current = facts.unreachable.has(leader) ? null : leader;
+      leaders!.push([labels, current]);
       replicas!.push([labels, all.length]);
-      inSync!.push([labels, isr.length]);
-      under!.push([labels, Number(isr.length < all.length)]);
-      preferred!.push([labels, Number(leader === all[0])]);
+      inSync!.push([labels, live.length]);
+      under!.push([labels, Number(live.length < all.length)]);
+      preferred!.push([labels, Number(current === all[0])]);
       const [start, end] = [facts.starts.get(`${topic}-${index}`), facts.ends.get(`${topic}-${index}`)];
       if (end !== undefined) {
         ends!.push([labels, end]);
@@ -40,7 +49,15 @@ function clusterMetrics(monitor: ClusterMonitor): Metric[] {
   const ofPartitions = (name: string, help: string, values: Values | undefined) =>
     gauge(`kafka_topic_partition_${name}`, help, values ?? []);
   return [
-    gauge('kafka_brokers', 'The number of brokers that are not fenced.', [[{}, brokers.length]]),
+    gauge('kafka_brokers', 'The number of brokers that respond and are not fenced.', [
+      [{}, facts.at === 0 && !facts.isStale ? null : brokers.length],
+    ]),
+    gauge('mqlab_console_up', '1 if the last poll reached the cluster.', [
+      [{}, Number(facts.at > 0 && !facts.isStale)],
+    ]),
+    gauge('mqlab_console_data_age_seconds', 'The time since a poll last reached the cluster.', [
+      [{}, facts.at === 0 ? null : (monitor.now() - facts.at) / 1000],
+    ]),
     gauge(
       'kafka_broker_info',
       'The id and address of a broker.',
@@ -68,6 +85,7 @@ function groupMetrics(monitor: ClusterMonitor): Metric[] {
   const { facts } = monitor;
   const cluster_name = facts.cluster?.clusterId ?? '';
   const [offsets, offsetSums, lags, lagSums, members, drains]: Values[] = [[], [], [], [], [], []];
+  const [unknown, uncommitted, lagAges]: Values[] = [[], [], []];
   const [offsetsOfMembers, lagsOfMembers, ages, maxLags, maxAges, sums, topicSums]: Values[] = [
     [],
     [],
@@ -79,10 +97,9 @@ function groupMetrics(monitor: ClusterMonitor): Metric[] {
   ];
   for (const { group, partitions, lag, drainSeconds } of monitor.groups()) {
     const memberOf = new Map(facts.groups.get(group)!.members.map((member) => [member.memberId, member]));
-    members!.push([{ consumergroup: group }, memberOf.size]);
+    members!.push([{ consumergroup: group }, facts.staleGroups.has(group) ? null : memberOf.size]);
     const whole = { cluster_name, group };
     for (const each of partitions) {
-      if (each.position === null || each.lag === null) continue;
       const place = { topic: each.topic, partition: each.partition };
       const member = memberOf.get(each.owner ?? '');
       const labels = {
@@ -96,20 +113,27 @@ function groupMetrics(monitor: ClusterMonitor): Metric[] {
       lags!.push([{ consumergroup: group, ...place }, each.lag]);
       offsetsOfMembers!.push([labels, each.position]);
       lagsOfMembers!.push([labels, each.lag]);
-      ages!.push([labels, (each.ageMs ?? 0) / 1000]);
+      ages!.push([labels, timeLagOf(each)]);
     }
     for (const [topic, own] of Map.groupBy(partitions, (each) => each.topic)) {
-      const sum = own.reduce((all, each) => all + (each.lag ?? 0), 0);
-      offsetSums!.push([{ consumergroup: group, topic }, own.reduce((all, each) => all + (each.position ?? 0), 0)]);
+      const sum = totalOf(own.map((each) => each.lag));
+      offsetSums!.push([
+        { consumergroup: group, topic },
+        totalOf(own.map((each) => (each.commit === 'none' ? 0 : each.position))),
+      ]);
       lagSums!.push([{ consumergroup: group, topic }, sum]);
       topicSums!.push([{ ...whole, topic }, sum]);
     }
-    const most = (numbers: readonly (number | null)[]): number =>
-      numbers.reduce<number>((max, each) => Math.max(max, each ?? 0), 0);
+    const most = (numbers: readonly (number | null)[]): number | null =>
+      totalOf(numbers) === null ? null : largest(numbers, (each) => each!);
     maxLags!.push([whole, most(partitions.map((each) => each.lag))]);
-    maxAges!.push([whole, most(partitions.map(({ ageMs }) => ageMs)) / 1000]);
+    maxAges!.push([whole, most(partitions.map(timeLagOf))]);
     sums!.push([whole, lag]);
-    if (drainSeconds !== null) drains!.push([whole, drainSeconds]);
+    drains!.push([whole, drainSeconds]);
+    unknown!.push([whole, Number(lag === null)]);
+    uncommitted!.push([whole, lag === null ? null : partitions.filter((each) => each.isUpperBound).length]);
+    const last = monitor.lastLags.get(group);
+    lagAges!.push([whole, last === undefined ? null : (monitor.now() - last.at) / 1000]);
   }
   const ofGroups = (name: string, help: string, values: Values | undefined) =>
     gauge(`kafka_consumergroup_${name}`, help, values ?? []);
@@ -121,11 +145,7 @@ function groupMetrics(monitor: ClusterMonitor): Metric[] {
     ofGroups('members', 'The number of members of a group.', members),
     ofGroups('group_offset', 'The committed offset of a group.', offsetsOfMembers),
     ofGroups('group_lag', 'The lag of a group in a partition, in records.', lagsOfMembers),
-    ofGroups(
-      'group_lag_seconds',
-      'The age of the oldest unconsumed record, limited to the period that the console has observed.',
-      ages,
-    ),
+    ofGroups('group_lag_seconds', 'The age of the oldest unconsumed record.', ages),
     ofGroups('group_max_lag', 'The highest lag of a group in any partition.', maxLags),
     ofGroups('group_max_lag_seconds', 'The highest time lag of a group in any partition.', maxAges),
     ofGroups('group_sum_lag', 'The total lag of a group.', sums),
@@ -135,9 +155,33 @@ function groupMetrics(monitor: ClusterMonitor): Metric[] {
       'The estimated time until the lag is zero, at the current rates.',
       drains ?? [],
     ),
+    gauge(
+      'mqlab_consumergroup_lag_unknown',
+      '1 if the total lag of a group is unknown, and so has no sample.',
+      unknown ?? [],
+    ),
+    gauge(
+      'mqlab_consumergroup_lag_age_seconds',
+      'The time since the total lag of a group was last known.',
+      lagAges ?? [],
+    ),
+    gauge(
+      'mqlab_consumergroup_uncommitted_partitions',
+      'The partitions without a valid commit, whose records all count as lag.',
+      uncommitted ?? [],
+    ),
   ];
 }
 
-function gauge(name: string, help: string, values: Metric['values']): Metric {
-  return { name, type: 'gauge', help, values };
+function timeLagOf({ lag, ageMs, isOlder }: PartitionProgress): number | null {
+  return lag === 0 ? 0 : ageMs === null || isOlder ? null : ageMs / 1000;
+}
+
+function gauge(name: string, help: string, values: Values): Metric {
+  return {
+    name,
+    type: 'gauge',
+    help,
+    values: values.filter((each): each is [MetricLabels, number] => each[1] !== null),
+  };
 }

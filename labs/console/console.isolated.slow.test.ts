@@ -124,6 +124,25 @@ describe('messages', () => {
     await expect(get('/api/records?topic=orders&ofset=1')).rejects.toThrow('Unknown parameter ofset; allowed: topic');
   });
 
+  test.each([
+    ['北京', [0, 1, 2]],
+    ['\\u5317', [1, 2]],
+    ['say "hi"/😀', [3]],
+    ['CAFÉ', [4]],
+  ])('a search for %s finds it whether or not JSON has escaped it', async (text, offsets) => {
+    if (!(await admin.listTopics()).includes('escaped')) {
+      await admin.createTopics([{ name: 'escaped', partitions: 1 }]);
+      const python = '{"city":"\\u5317\\u4EAC"}';
+      const others = ['"say \\"hi\\"\\/\\ud83d\\ude00"', 'cafe\u0301'];
+      for (const value of ['{"city":"北京"}', python, JSON.stringify({ body: python }), ...others])
+        await producer.send({ topic: 'escaped', value: Buffer.from(value) });
+    }
+    const { records } = await get<RecordPage>(
+      `/api/records?topic=escaped&from=oldest&text=${encodeURIComponent(text)}`,
+    );
+    expect(records.map(({ offset }) => offset)).toEqual(offsets);
+  });
+
   test('browsing messages creates no consumer group', async () => {
     expect(await admin.listGroups()).toEqual([]);
   });
@@ -234,6 +253,8 @@ describe('changes', () => {
         'change.partitions: expected a non-negative integer, got -1',
       ],
       [{ kind: 'alter-topic', topic: 'orders', settings: { 'retention.sm': '1' } }, 'retention.sm'],
+      [{ kind: 'alter-topic', topic: 'orders', settings: { 'retenton.ms': null } }, 'Did you mean retention.ms?'],
+      [{ kind: 'create-topic', topic: 'a', settings: { 'retention.sm': '1' } }, 'retention.sm'],
     ];
     for (const [input, message] of refusals) expect((await post('/api/plan', input)).json.error).toContain(message);
   });

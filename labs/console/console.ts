@@ -6,7 +6,7 @@ import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { hasCredentials } from '@mqlab/core/client/client-security.ts';
 import { isLoopback } from '@mqlab/core/ports/loopback.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
+import { ClusterMonitor, MONITOR_SETTINGS } from '../kit/monitor/cluster-monitor.ts';
 import { Changes } from './changes/changes.ts';
 import { ChangeError } from './changes/plans.ts';
 import { recordSender } from './changes/send-record.ts';
@@ -48,6 +48,7 @@ export interface RunningConsole {
   close(): Promise<void>;
 }
 
+/** What the page displays of a field. It saves the whole value. */
 const RECORD_BYTES_MAX = 1 << 20;
 
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
@@ -56,8 +57,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const token = options.token ?? (isOpen ? null : randomBytes(24).toString('hex'));
   const ports = realPorts();
   const admin = new Admin(ports, { 'client.id': 'mqlab-console', ...clients.admin });
-  // The monitor polls again soon, so it does not retry.
-  const watcher = new Admin(ports, { 'client.id': 'mqlab-console', ...clients.admin, retries: '0' });
+  const watcher = new Admin(ports, { 'client.id': 'mqlab-console', ...clients.admin, ...MONITOR_SETTINGS });
   const watch = new ClusterMonitor(watcher, { intervalMs, now });
   const study = isLoopback(host) ? new Study(options.reports) : null;
   const sender = recordSender(ports, clients.producer);
@@ -127,11 +127,12 @@ function routesOf({ admin, watch, changes, study, reading, servers, now }: Parts
       return inTurn(async () => ({ body: await findRecords(admin, readingOf(query), asked) }));
     },
     '/api/record': async (url) => {
-      const query = new Query(url, ['topic', 'partition', 'offset']);
+      const query = new Query(url, ['topic', 'partition', 'offset', 'whole']);
       const [partition, offset] = [query.whole('partition', null), query.whole('offset', null)];
       if (partition === null || offset === null) throw new QueryError('partition and offset are required');
       const place = { topic: query.text('topic'), partition, offset };
-      const read = () => readRecord(admin, readingOf(query), place, RECORD_BYTES_MAX);
+      const bytesMax = query.optional('whole') === null ? RECORD_BYTES_MAX : Infinity;
+      const read = () => readRecord(admin, readingOf(query), place, bytesMax);
       return inTurn(async () => found(await read(), `record at offset ${offset}`));
     },
     '/api/changes': () => ({ body: changes?.notes ?? [] }),

@@ -1,18 +1,20 @@
 /** Converts the monitor's data to the responses of the console's API. */
 
 import type { Admin, ConfigEntry } from '@mqlab/core/client/admin/admin.ts';
+import { totalOf } from '@mqlab/core/client/admin/lag.ts';
 import { isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
-import { type GroupProgress, sumOf } from '../kit/monitor/group-progress.ts';
+import type { Facts } from '../kit/monitor/facts.ts';
 import { speedOf, worstOf } from '../kit/monitor/pace.ts';
 import { type DiskOutlook, offlineBrokers, type PartitionState, stateOf } from '../kit/monitor/warnings.ts';
 import type {
   BrokerView,
   GroupRow,
   GroupView,
+  LagView,
   OverviewView,
   PartitionRow,
   SettingView,
@@ -26,17 +28,20 @@ const HANGING_MAX = 50;
 /** The values of `ConfigSource` in DescribeConfigs for a default and for a topic override. */
 const DEFAULT = 5;
 const OF_TOPIC = 1;
-const STATES: readonly PartitionState[] = ['no-leader', 'under-min-isr', 'behind', 'good'];
+const STATES: readonly PartitionState[] = ['no-leader', 'unknown', 'under-min-isr', 'behind', 'good'];
 
 export function overviewOf(
   monitor: ClusterMonitor,
 ): Omit<OverviewView, 'servers' | 'allowsChanges' | 'hasStudy' | 'now'> {
   const { facts } = monitor;
   const disks = monitor.disks();
-  const speeds = [...facts.topics.keys()].map((name) => speedOf(monitor.written.read(name), facts.at));
-  const known = speeds.filter((each) => each !== null);
+  // A new topic has no rate for a few seconds, which should not hide that of the others.
+  const speeds = [...facts.topics.keys()].flatMap((name) =>
+    hasEnds(facts, name) ? (speedOf(monitor.written.read(name), facts.at) ?? []) : null,
+  );
   return {
     at: facts.at,
+    isStale: facts.isStale,
     clusterId: facts.cluster?.clusterId ?? null,
     activeController: facts.quorum?.leaderId ?? null,
     roundMs: Math.round(monitor.roundMs),
@@ -46,8 +51,17 @@ export function overviewOf(
     topics: facts.topics.size,
     partitions: [...facts.topics.values()].reduce((sum, { partitions }) => sum + partitions.length, 0),
     groups: facts.groups.size,
-    producedPerSecond: known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0),
+    producedPerSecond: totalOf(speeds),
   };
+}
+
+const hasEnds = ({ topics, ends }: Facts, name: string): boolean =>
+  topics.get(name)!.partitions.every(({ index }) => ends.has(partitionKey(name, index)));
+
+const secondsSince = ({ now }: ClusterMonitor, at: number): number => (now() - at) / 1000;
+
+function lagViewOf(parts: readonly LagView[]): LagView {
+  return { lag: totalOf(parts.map(({ lag }) => lag)), isUpperBound: parts.some((each) => each.isUpperBound) };
 }
 
 function brokersOf({ facts }: ClusterMonitor, disks: readonly DiskOutlook[]): BrokerView[] {
@@ -76,7 +90,8 @@ function brokersOf({ facts }: ClusterMonitor, disks: readonly DiskOutlook[]): Br
       id,
       address: broker === undefined || broker.host === '' ? null : addressText(broker),
       rack: broker?.rack ?? null,
-      state: broker === undefined ? 'gone' : broker.isFenced ? 'fenced' : 'up',
+      state:
+        broker === undefined ? 'gone' : broker.isFenced ? 'fenced' : facts.unreachable.has(id) ? 'unreachable' : 'up',
       isActiveController: facts.quorum?.leaderId === id,
       ...countOf(id),
       dirs: dirs.map(({ path, error, replicas, usableBytes, totalBytes }) => ({
@@ -108,7 +123,7 @@ function readersOf(monitor: ClusterMonitor): Readers {
   const readers = new Map<string, TopicRow['groups'][number][]>();
   for (const { group, partitions } of monitor.groups()) {
     for (const [topic, own] of Map.groupBy(partitions, (each) => each.topic)) {
-      const row = { group, lag: sumOf(own.map(({ lag }) => lag)) ?? 0, trend: worstOf(own).trend };
+      const row = { group, ...lagViewOf(own), trend: worstOf(own).trend };
       if (readers.has(topic)) readers.get(topic)!.push(row);
       else readers.set(topic, [row]);
     }
@@ -122,11 +137,12 @@ export function topicRows(monitor: ClusterMonitor): TopicRow[] {
 }
 
 function topicRow(
-  { facts, written }: ClusterMonitor,
+  monitor: ClusterMonitor,
   name: string,
   sizes: ReturnType<typeof sizesOf>,
   readers: Readers,
 ): TopicRow {
+  const { facts, written } = monitor;
   const groups = readers.get(name) ?? [];
   const topic = facts.topics.get(name)!;
   const { partitions, isInternal } = topic;
@@ -142,11 +158,12 @@ function topicRow(
     partitions: partitions.length,
     replicas: Math.max(0, ...partitions.map(({ replicas }) => replicas.length)),
     state: STATES.find((state) => states.includes(state)) ?? 'good',
-    bytes: sumOf(bytes),
-    records: sumOf(records),
-    perSecond: speedOf(written.read(name), facts.at),
-    groups: groups.toSorted((a, b) => b.lag - a.lag),
-    lag: groups.reduce((sum, { lag }) => sum + lag, 0),
+    bytes: totalOf(bytes),
+    records: totalOf(records),
+    perSecond: hasEnds(facts, name) ? speedOf(written.read(name), facts.at) : null,
+    groups: groups.toSorted((a, b) => (b.lag ?? Number.MAX_VALUE) - (a.lag ?? Number.MAX_VALUE)),
+    ...(groups.length === 0 && !facts.isStale ? { lag: 0 } : lagViewOf(groups)),
+    ...(facts.isStale && { staleSeconds: secondsSince(monitor, facts.at) }),
   };
 }
 
@@ -199,16 +216,22 @@ export function groupRows(monitor: ClusterMonitor): GroupRow[] {
 
 function groupRow(monitor: ClusterMonitor, group: string): GroupRow {
   const { type, state, members } = monitor.facts.groups.get(group)!;
-  const { lag, trend, drainSeconds, growth, consumed, idleMs, partitions } = monitor.progress(group);
+  const { lag, knownLag, isUpperBound, trend, drainSeconds, growth, consumed, idleMs, partitions } =
+    monitor.progress(group);
+  const [readAt, last] = [monitor.facts.staleGroups.get(group), monitor.lastLags.get(group)];
   const { values } = monitor.lags.read(group);
   const every = Math.max(1, Math.ceil(values.length / CURVE_POINTS));
   return {
     group,
     type,
     state,
-    members: members.length,
+    members: readAt === 0 ? null : members.length,
+    ...(readAt ? { staleSeconds: secondsSince(monitor, readAt) } : {}),
     topics: [...new Set(partitions.map(({ topic }) => topic))],
     lag,
+    knownLag,
+    isUpperBound,
+    ...(lag === null && last && { lastLag: { lag: last.lag, ageSeconds: secondsSince(monitor, last.at) } }),
     trend,
     drainSeconds,
     growth,
@@ -249,7 +272,8 @@ export function groupView(monitor: ClusterMonitor, group: string): GroupView | n
 
 /** The open transactions that block `read_committed` consumers, with their state at the coordinator. */
 export async function transactionViews(monitor: ClusterMonitor, admin: Admin): Promise<TransactionView[]> {
-  const { waiting, at } = monitor.facts;
+  const { waiting, at, isStale, problems } = monitor.facts;
+  if (isStale) throw new Error(problems[0]);
   if (waiting.length === 0) return [];
   // Kafka before 3.0 cannot list transactions. The blocked partitions are still shown.
   const listed = await admin.listTransactions().catch((error: unknown) => {
@@ -279,9 +303,3 @@ export async function transactionViews(monitor: ClusterMonitor, admin: Admin): P
     }),
   );
 }
-
-/** @deprecated Use `monitor.disks()`. */
-export const disksOf = (monitor: ClusterMonitor): DiskOutlook[] => monitor.disks();
-
-/** @deprecated Use `monitor.groups()`. */
-export const groupsOf = (monitor: ClusterMonitor): GroupProgress[] => monitor.groups();

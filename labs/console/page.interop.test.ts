@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
@@ -74,6 +75,9 @@ describe.skipIf(chromiumPath === undefined)('the console in a browser', () => {
     await page.getByRole('button', { name: 'Create topic' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Topic').fill('new');
+    await dialog.getByLabel('Settings').fill('retention.ms: 60000');
+    await dialog.getByRole('button', { name: 'Preview' }).click();
+    await dialog.getByText('retention.ms: 60000: expected NAME=VALUE').waitFor();
     await dialog.getByLabel('Settings').fill('retention.ms=60000');
     await dialog.getByRole('button', { name: 'Preview' }).click();
     await dialog.getByRole('cell', { name: '60000' }).waitFor();
@@ -82,6 +86,23 @@ describe.skipIf(chromiumPath === undefined)('the console in a browser', () => {
     await dialog.getByText('Done.').waitFor();
     await dialog.getByRole('button', { name: 'Close' }).click();
     await page.getByRole('link', { name: 'new' }).waitFor();
+  });
+
+  test('"Save" downloads all of a value that is larger than the page displays', async () => {
+    const servers = { 'bootstrap.servers': kafka.bootstrapServers };
+    const admin = new Admin(realPorts(), servers);
+    const producer = new Producer(realPorts(), { ...servers, 'max.request.size': 4_000_000 });
+    const value = Buffer.alloc(3_000_000, 'Größe ');
+    await admin.createTopics([{ name: 'large', configs: { 'max.message.bytes': '4000000' } }]);
+    await producer.send({ topic: 'large', value });
+    await Promise.all([producer.close(), admin.close()]);
+    await open('messages=large');
+    await page.locator('.record').click();
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('button', { name: 'Save' }).click(),
+    ]);
+    expect(readFileSync(await download.path()).equals(value)).toBe(true);
   });
 
   test('a list of 5,000 topics renders fewer than 80 rows, and can be scrolled and filtered', async () => {

@@ -1,4 +1,5 @@
 /** The response types of the console's API. They are plain data without markup. */
+import type { CommitState } from '@mqlab/core/client/admin/lag.ts';
 import type { Trend } from '../kit/monitor/pace.ts';
 import type { PartitionState, Warning } from '../kit/monitor/warnings.ts';
 
@@ -17,8 +18,8 @@ export interface BrokerView {
   readonly id: number;
   readonly address: string | null;
   readonly rack: string | null;
-  /** `fenced`: registered but fenced. `gone`: not registered, but assigned replicas. */
-  readonly state: 'up' | 'fenced' | 'gone';
+  /** `unreachable`: not fenced, but it does not respond. `gone`: not registered, but assigned replicas. */
+  readonly state: 'up' | 'unreachable' | 'fenced' | 'gone';
   readonly isActiveController: boolean;
   readonly leads: number;
   readonly replicas: number;
@@ -30,6 +31,8 @@ export interface OverviewView {
   /** The time of the last successful poll, or 0 if there was none. */
   readonly at: number;
   readonly now: number;
+  /** The last poll failed, so the topics and brokers are as old as `at`. */
+  readonly isStale: boolean;
   readonly servers: string;
   readonly clusterId: string | null;
   /** Null if unknown. */
@@ -46,7 +49,14 @@ export interface OverviewView {
   readonly producedPerSecond: number | null;
 }
 
-export interface TopicRow {
+export interface LagView {
+  /** Null if it is unknown in any partition. */
+  readonly lag: number | null;
+  /** It includes all records of a partition without a valid commit. */
+  readonly isUpperBound?: boolean;
+}
+
+export interface TopicRow extends LagView {
   readonly name: string;
   readonly isInternal: boolean;
   readonly partitions: number;
@@ -57,8 +67,9 @@ export interface TopicRow {
   /** End offset minus start offset, which is an upper bound on the number of records. */
   readonly records: number | null;
   readonly perSecond: number | null;
-  readonly groups: readonly { readonly group: string; readonly lag: number; readonly trend: Trend }[];
-  readonly lag: number;
+  readonly groups: readonly (LagView & { readonly group: string; readonly trend: Trend })[];
+  /** The age of the metadata, if the last poll failed. */
+  readonly staleSeconds?: number;
 }
 
 export interface PartitionRow {
@@ -90,13 +101,19 @@ export interface TopicView extends TopicRow {
   readonly settings: readonly SettingView[] | null;
 }
 
-export interface GroupRow {
+export interface GroupRow extends LagView {
   readonly group: string;
   readonly type: string;
   readonly state: string;
-  readonly members: number;
+  /** Null if the group could never be read. */
+  readonly members: number | null;
+  /** The age of the state and the members, if the last poll could not read the group. */
+  readonly staleSeconds?: number;
   readonly topics: readonly string[];
-  readonly lag: number;
+  /** A lower bound, also if `lag` is null. */
+  readonly knownLag: number;
+  /** Set while `lag` is null, if it was known before. */
+  readonly lastLag?: { readonly lag: number; readonly ageSeconds: number };
   readonly trend: Trend;
   readonly drainSeconds: number | null;
   readonly growth: number | null;
@@ -106,12 +123,12 @@ export interface GroupRow {
   readonly curve: readonly number[];
 }
 
-export interface GroupPartitionRow {
+export interface GroupPartitionRow extends LagView {
   readonly topic: string;
   readonly partition: number;
   readonly position: number | null;
+  readonly commit: CommitState | 'unknown';
   readonly end: number | null;
-  readonly lag: number | null;
   readonly trend: Trend;
   readonly drainSeconds: number | null;
   readonly consumed: number | null;

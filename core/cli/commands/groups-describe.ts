@@ -1,4 +1,12 @@
 import type { Admin, CommittedOffset, GroupDescription } from '../../client/admin/admin.ts';
+import {
+  commitStateOf,
+  type GroupOffsets,
+  isUpperBound,
+  lagOf,
+  partitionsOf,
+  positionOf,
+} from '../../client/admin/lag.ts';
 import { countRecords, newRecordCount, type RecordCount, recordsAtMost } from '../../client/admin/record-counts.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
@@ -115,28 +123,61 @@ async function positions(
     groups
       .filter(({ type, state }) => state !== 'Dead' && (type === 'Share') === isShare)
       .map(({ groupId }) => groupId);
-  const [committed, starts] = await Promise.all([
+  const [committed, shared] = await Promise.all([
     admin.listConsumerGroupOffsetsEach(idsOf(false), limit),
     admin.listShareGroupOffsetsEach(idsOf(true), limit),
   ]);
   const found: Position[] = [];
   for (const group of groups) {
     const { groupId } = group;
-    const own = committed.get(groupId) ?? starts.get(groupId) ?? new Map();
+    const own = committed.get(groupId) ?? shared.get(groupId) ?? new Map();
     if (own instanceof ClientError) failures.push(own.message);
     else if (group.type === 'Share') found.push(...sharePositions(groupId, own.values(), failures));
     else found.push(...consumerPositions(group, own as ReadonlyMap<string, CommittedOffset>));
   }
-  const ends = await endsOf(admin, found, limit);
-  const counts = await countLags(admin, found, ends, limit);
+  const described = await admin.describeTopicsEach([...new Set(found.map(({ topic }) => topic))], limit);
+  const topics = new Map(
+    [...described].flatMap(([name, each]) => (each instanceof ClientError ? [] : [[name, each] as const])),
+  );
+  // Kafka's tool has no row for a partition that is neither committed nor assigned.
+  const unlisted = [...Map.groupBy(found, ({ groupId }) => groupId)].flatMap(([groupId, own]) =>
+    [...partitionsOf(undefined, own, topics).values()]
+      .slice(own.length)
+      .map((place) => ({ ...place, groupId, offset: null })),
+  );
+  const all = [...found, ...unlisted];
+  const [starts, ends] = await Promise.all([
+    offsetsOf(admin, all, 'earliest', limit),
+    offsetsOf(admin, all, 'latest', limit),
+  ]);
+  const offsets = (each: (typeof all)[number]): GroupOffsets => ({
+    committed: each.offset,
+    start: starts.get(keyOf(each)) ?? null,
+    end: ends.get(keyOf(each)) ?? null,
+  });
+  const counts = await countLags(admin, found, offsets, limit);
+  noteSome(all.flatMap((each) => commitNote(`group ${each.groupId}, ${keyOf(each)}`, offsets(each))));
   return found.map((each) => {
-    const end = ends.get(keyOf(each)) ?? null;
-    const count = counts.get(countKey(each));
-    const lag = each.lag ?? (count === undefined ? null : recordsAtMost(count));
+    const [own, count] = [offsets(each), counts.get(countKey(each))];
+    const lag = isUpperBound(commitStateOf(own)) ? null : lagOf(own, each.lag ?? (count && recordsAtMost(count)));
     const { groupId, topic, partition, offset, leaderEpoch, owner } = each;
-    const where: Cell[] = [groupId, topic, partition, ...(options.verbose ? [leaderEpoch] : []), offset, end, lag];
+    const where: Cell[] = [groupId, topic, partition, ...(options.verbose ? [leaderEpoch] : []), offset, own.end, lag];
     return [...where, owner?.memberId ?? null, owner?.host ?? null, owner?.clientId ?? null];
   });
+}
+
+/** Says what the table cannot show about a partition without a valid commit. */
+function commitNote(name: string, offsets: GroupOffsets): string[] {
+  const [state, lag] = [commitStateOf(offsets), lagOf(offsets)];
+  if (state === 'valid' || (state === 'none' && !lag)) return [];
+  if (state === 'deleted') return [`${name}: the log starts at ${offsets.start}, and LAG excludes the deleted offsets`];
+  const cause = state === 'none' ? 'no committed offset' : 'the committed offset is beyond the log end offset';
+  return [`${name}: ${cause}${lag === null ? '' : `, so the lag is up to ${lag}`}`];
+}
+
+function noteSome(messages: readonly string[]): void {
+  for (const message of messages.slice(0, NOTES_MAX)) note(message);
+  if (messages.length > NOTES_MAX) note(`… and ${messages.length - NOTES_MAX} more`);
 }
 
 const countKey = (position: Position): string => `${keyOf(position)}@${position.offset}`;
@@ -145,14 +186,14 @@ const countKey = (position: Position): string => `${keyOf(position)}@${position.
 async function countLags(
   admin: Admin,
   positions: readonly Position[],
-  ends: ReadonlyMap<string, number>,
+  offsetsAt: (position: Position) => GroupOffsets,
   limit: { readonly timeoutMs?: number },
 ): Promise<ReadonlyMap<string, RecordCount>> {
   const counts = new Map<string, RecordCount>();
   for (const each of positions) {
-    const end = ends.get(keyOf(each));
-    if (each.lag === null && each.offset !== null && end !== undefined)
-      counts.set(countKey(each), newRecordCount(each, each.offset, end));
+    const offsets = offsetsAt(each);
+    if (each.lag === null && offsets.end !== null && !isUpperBound(commitStateOf(offsets)))
+      counts.set(countKey(each), newRecordCount(each, positionOf(offsets)!, offsets.end));
   }
   const total = (): number => [...counts.values()].reduce((sum, count) => sum + recordsAtMost(count), 0);
   const offsets = total();
@@ -164,8 +205,7 @@ async function countLags(
 /** Returns the partitions with a committed offset, and those that are assigned but have none. */
 function consumerPositions(group: GroupDescription, committed: ReadonlyMap<string, CommittedOffset>): Position[] {
   const owners = new Map(group.members.flatMap((member) => member.partitions.map((each) => [keyOf(each), member])));
-  const places = new Map<string, TopicPartition>([...committed].map(([key, each]) => [key, each]));
-  for (const { partitions } of group.members) for (const each of partitions) places.set(keyOf(each), each);
+  const places = partitionsOf(group, committed.values(), new Map());
   return [...places.values()].sort(comparePartitions).map(({ topic, partition }) => {
     const known = committed.get(`${topic}-${partition}`);
     const epoch = known?.leaderEpoch ?? -1;
@@ -200,23 +240,23 @@ function sharePositions(
   return found.sort(comparePartitions);
 }
 
-/** Returns the log end offsets that are available. */
-async function endsOf(
+/** Returns the log start offsets or the log end offsets that are available. */
+async function offsetsOf(
   admin: Admin,
   places: readonly TopicPartition[],
+  at: 'earliest' | 'latest',
   limit: { readonly timeoutMs?: number },
 ): Promise<ReadonlyMap<string, number>> {
   const unique = new Map(places.map(({ topic, partition }) => [keyOf({ topic, partition }), { topic, partition }]));
-  const queries = [...unique.values()].map((place) => ({ ...place, at: 'latest' as const }));
+  const queries = [...unique.values()].map((place) => ({ ...place, at }));
   const found = await admin.listOffsetsEach(queries, { timeoutMs: ENDS_MS_MAX, ...limit });
-  const ends = new Map<string, number>();
+  const offsets = new Map<string, number>();
   const unknown: string[] = [];
   for (const [key, each] of found) {
-    if (!(each instanceof ClientError)) ends.set(key, each.offset);
+    if (!(each instanceof ClientError)) offsets.set(key, each.offset);
     // A deleted topic is not worth a warning.
     else if (each.kind !== 'UNKNOWN_TOPIC_OR_PARTITION') unknown.push(each.message);
   }
-  for (const message of unknown.slice(0, NOTES_MAX)) note(message);
-  if (unknown.length > NOTES_MAX) note(`… and ${unknown.length - NOTES_MAX} more`);
-  return ends;
+  if (at === 'latest') noteSome(unknown);
+  return offsets;
 }

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Admin } from '../../client/admin/admin.ts';
+import { realPorts } from '../../ports/real/ports.ts';
 import { type RunHere, runHere } from '../test/run-program.ts';
 
 /** `produce`, `consume` and `dump-log` preserve record bytes, and never drop a line silently. */
@@ -155,6 +157,21 @@ test('mqlab groups --delete with conflicting flags deletes nothing, and an expor
   expect((await on('groups', '--describe', '--group', 'g1', '--json')).stdout).toContain(
     '"currentOffset":0,"logEndOffset":3,"lag":3',
   );
+});
+
+test('mqlab groups --describe shows no lag of 0 for a commit beyond the end, and names a partition without a commit', async () => {
+  await on('topics', '--create', '--topic', 'gaps', '--partitions', '3');
+  for (const partition of ['0', '1', '2']) await produce('gaps', 'line\n'.repeat(10), '--partition', partition);
+  const admin = new Admin(realPorts(), { 'bootstrap.servers': server });
+  await admin.alterConsumerGroupOffsets(
+    'g3',
+    [1, 500].map((offset, partition) => ({ topic: 'gaps', partition, offset })),
+  );
+  await admin.deleteRecords([{ topic: 'gaps', partition: 0, beforeOffset: 4 }]).finally(() => admin.close());
+  const { stdout, stderr } = await on('groups', '--describe', '--group', 'g3', '--json');
+  expect(stdout.match(/(?<="lag":)\w+/g)).toEqual(['6', 'null']);
+  expect(stderr).toContain('gaps-1: the committed offset is beyond the log end offset, so the lag is up to 10');
+  expect(stderr).toContain('gaps-2: no committed offset, so the lag is up to 10');
 });
 
 test("mqlab produce accepts Kafka's RoundRobinPartitioner and LineMessageReader by their class names", async () => {

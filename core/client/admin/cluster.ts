@@ -4,6 +4,7 @@ import { UpdateFeatures } from '../../protocol/messages/57-update-features.ts';
 import { UnregisterBroker } from '../../protocol/messages/64-unregister-broker.ts';
 import { AddRaftVoter } from '../../protocol/messages/80-add-raft-voter.ts';
 import { RemoveRaftVoter } from '../../protocol/messages/81-remove-raft-voter.ts';
+import type { Link } from '../../rpc/link.ts';
 import { SOFTWARE_VERSION } from '../../rpc/software-version.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 
@@ -33,10 +34,17 @@ export interface QuorumDescription {
 
 const METADATA_TOPIC = '__cluster_metadata';
 
-export function describeQuorum(calls: AdminCalls, options: CallOptions): Promise<QuorumDescription> {
+/** @param link Default: that of any broker. */
+export function describeQuorum(
+  calls: AdminCalls,
+  options: CallOptions,
+  link: Link | null = null,
+): Promise<QuorumDescription> {
   const ask = async (): Promise<QuorumDescription> => {
     const topics = [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }];
-    const response = await calls.atAny(DescribeQuorum, { topics });
+    const response = await (link
+      ? calls.at(link, DescribeQuorum, { topics })
+      : calls.atAny(DescribeQuorum, { topics }));
     calls.check(response.errorCode, 'quorum', response.errorMessage);
     const partition = response.topics[0]!.partitions[0]!;
     calls.check(partition.errorCode, 'quorum', partition.errorMessage);

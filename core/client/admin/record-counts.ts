@@ -28,6 +28,7 @@ export interface RecordCount extends TopicPartition {
   records: number;
   /** The offset of the first of them. Null while there is none. */
   firstRecordOffset: number | null;
+  firstRecordTimestamp?: number;
   /** `nextOffset` is the last stable offset: everything after it waits for an open transaction. */
   isAtOpenTransaction: boolean;
   bytes: number;
@@ -152,7 +153,7 @@ function opened(count: RecordCount, data: PartitionData): { bytes: Buffer; fetch
 /** Returns the error if the batches cannot be decoded. */
 function advance(count: RecordCount, data: PartitionData): ClientError | null {
   const { bytes, fetched } = opened(count, data);
-  let { records, firstRecordOffset } = count;
+  let { records, firstRecordOffset, firstRecordTimestamp } = count;
   try {
     const batches: BatchView[] = [];
     fetched.takeBatches(batches, Number.POSITIVE_INFINITY);
@@ -160,6 +161,7 @@ function advance(count: RecordCount, data: PartitionData): ClientError | null {
       while (batch.next() && batch.offset < count.endOffset) {
         records++;
         firstRecordOffset ??= batch.offset;
+        firstRecordTimestamp ??= batch.timestamp;
       }
     }
   } catch (error) {
@@ -171,6 +173,7 @@ function advance(count: RecordCount, data: PartitionData): ClientError | null {
   Object.assign(count, {
     records,
     firstRecordOffset,
+    firstRecordTimestamp,
     nextOffset,
     isAtOpenTransaction,
     bytes: count.bytes + bytes.length,

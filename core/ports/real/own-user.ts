@@ -76,7 +76,7 @@ async function fromProc(): Promise<OwnSockets> {
   return ownSocketsIn((await Promise.all(tables)).join(''), process.geteuid!());
 }
 
-/** Reads the format of /proc/net/tcp. A closed socket has no inode, and is listed under uid 0 whoever owned it. */
+/** Reads the format of /proc/net/tcp. A closed socket has no inode, and is listed under uid 0, not its owner. */
 export function ownSocketsIn(table: string, uid: number): OwnSockets {
   const rows = columnsOf(table.replaceAll(' 0000000000000000FFFF0000', ' '));
   const own = new Set(rows.flatMap((row) => (row[7] === String(uid) && row[9] !== '0' ? `${row[1]} ${row[2]}` : [])));

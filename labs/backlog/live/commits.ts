@@ -5,7 +5,8 @@
  * in turn, so only their sum shows its rate. Partitions are identified by their index in `Sample.places`.
  */
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
-import { hasMoved, isBehind, type Poll, type Sample } from './sample.ts';
+import { advanceOf } from '@mqlab/core/client/admin/lag.ts';
+import { hasMoved, isBehind, offsetsAt, type Sample } from './sample.ts';
 
 /** The time between two commits. */
 export interface Interval {
@@ -54,7 +55,8 @@ export function commitsOf(
     for (const at of moved) {
       const { topic } = places[at]!;
       moves.set(at, (moves.get(at) ?? 0) + 1);
-      records.set(topic, (records.get(topic) ?? 0) + advanceOf(before, poll, at) * density(at));
+      const advance = advanceOf(offsetsAt(before, at), offsetsAt(poll, at)) ?? Number.NaN;
+      records.set(topic, (records.get(topic) ?? 0) + advance * density(at));
     }
     const now = (before.seconds + poll.seconds) / 2;
     // A partition that never moves again may be stuck, and then it gives the member no work.
@@ -86,10 +88,4 @@ export function commitsOf(
       bounds.slice(1).every((poll, n) => hasMoved(bounds[n]!, poll, at) && isBehind(bounds[n]!, poll, at)),
     ),
   };
-}
-
-/** NaN if the offset may have been reset: it is the first commit, it moved back, or it left a deleted range. */
-function advanceOf(before: Poll, { committed, starts }: Poll, at: number): number {
-  const [from, to] = [before.committed[at]!, committed[at]!];
-  return to < from || (from < starts[at]! && to >= starts[at]!) ? Number.NaN : to - from;
 }

@@ -13,7 +13,7 @@ import { type Curve, increaseOf, listOf } from '../history/curve.ts';
 import { delayOf } from '../history/delay.ts';
 import type { History } from '../history/findings.ts';
 import { type Note, noteOn } from '../situation.ts';
-import { hasMoved, isBehind, positionOf, type Sample, spanOf } from './sample.ts';
+import { hasMoved, isBehind, lagAt, positionAt, type Sample, spanOf } from './sample.ts';
 import { type Source, TIMEOUT_MS } from './sample-offsets.ts';
 
 export interface LogHistory {
@@ -46,10 +46,10 @@ interface Log {
 export async function readLogHistory(source: Source, sample: Sample): Promise<LogHistory> {
   const { clock } = source;
   const last = sample.polls.at(-1)!;
-  const lagAt = (at: number): number => last.ends[at]! - positionOf(last, at);
+  const lastLag = (at: number): number => lagAt(last, at);
   const filled = [...sample.places.keys()].filter((at) => last.ends[at]! > last.starts[at]! && spanOf(sample) > 0);
   const topics = [...Map.groupBy(filled, (at) => sample.places[at]!.topic)].sort(
-    ([, a], [, b]) => sum(b, lagAt) - sum(a, lagAt),
+    ([, a], [, b]) => sum(b, lastLag) - sum(a, lastLag),
   );
   const skipped = topics.splice(TOPICS_MAX).map(([topic]) => topic);
   const ofEvents: string[] = [];
@@ -60,7 +60,7 @@ export async function readLogHistory(source: Source, sample: Sample): Promise<Lo
   for (const [topic, all] of topics) {
     const deadline = clock.monotonic() + (2 * TIMEOUT_MS) / topics.length;
     const log = { sample, lookUp, isLate: (): boolean => clock.monotonic() > deadline };
-    const own = all.toSorted((a, b) => lagAt(b) - lagAt(a)).slice(0, PARTITIONS_MAX / topics.length);
+    const own = all.toSorted((a, b) => lastLag(b) - lastLag(a)).slice(0, PARTITIONS_MAX / topics.length);
     try {
       const oldest = await lookUp(own, () => -Infinity);
       if (await hasEventTimes(log, own)) {
@@ -149,8 +149,8 @@ async function arrivalCurve(log: Log, own: readonly number[], seconds: number): 
 /** The time that the lag alone takes at the sample's rate. */
 function horizonOf(sample: Sample, own: readonly number[]): number {
   const [first, last] = [sample.polls[0]!, sample.polls.at(-1)!];
-  const consumed = sum(own, (at) => positionOf(last, at) - positionOf(first, at));
-  const lag = sum(own, (at) => last.ends[at]! - positionOf(last, at));
+  const consumed = sum(own, (at) => positionAt(last, at) - positionAt(first, at));
+  const lag = sum(own, (at) => lagAt(last, at));
   return consumed > 0 ? spanOf(sample) * Math.max(1, lag / consumed) : DAY_SECONDS;
 }
 

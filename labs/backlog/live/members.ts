@@ -4,7 +4,17 @@ import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { type Note, noteOn, type Stall } from '../situation.ts';
 import { type Commits, commitsOf } from './commits.ts';
-import { hasMoved, isBehind, type Poll, positionOf, type Sample, spanOf } from './sample.ts';
+import {
+  commitAt,
+  deletedAt,
+  hasMoved,
+  isBehind,
+  lagAt,
+  type Poll,
+  positionAt,
+  type Sample,
+  spanOf,
+} from './sample.ts';
 import type { Records } from './sample-records.ts';
 import { type Speed, type Speeds, speedsOf } from './speeds.ts';
 import { COMMIT_SECONDS, mayBeDone, POLL_RECORDS, silenceLimit, stallOf, type Wait, waitOf } from './stalls.ts';
@@ -80,7 +90,7 @@ export function membersOf(
     // A fast handler of one topic says nothing about another topic.
     otherSilenceLimit: silenceLimit([], givenRate ?? (sample.topics.size === 1 ? leastRate : 0)),
     committedTopics: new Set(sample.places.flatMap(({ topic }, at) => (last.committed[at]! >= 0 ? topic : []))),
-    offsetLag: sum([...sample.places.keys()], (at) => last.ends[at]! - positionOf(last, at)),
+    offsetLag: sum([...sample.places.keys()], (at) => lagAt(last, at)),
   };
   if (givenRate !== null && speeds.typicalRate > 0) notes.push({ kind: 'given-rate', value: speeds.typicalRate });
   return {
@@ -120,7 +130,7 @@ function partitionOf(group: Group, at: number, commits: Commits | null): Omit<Pa
   const wait = waitOf(sample, at, records.firstOffsets.get(at));
   const idle = { at, wait, produceRate: produceRateBetween(group, first, last, at), lag: 0, stall: null };
   if (wait.seconds === null) return idle;
-  const offsets = last.ends[at]! - positionOf(last, at);
+  const offsets = lagAt(last, at);
   const lag = Math.max(1, offsets * records.density('unread', at));
   const stillSeconds = sample.abandoned.get(at);
   if (stillSeconds !== undefined) return { ...idle, lag, stall: 'member-left', wait: { ...wait, stillSeconds } };
@@ -228,12 +238,11 @@ function partitionNotes(group: Group, partitions: readonly PartitionState[], com
   const old = partitions.filter(({ wait }) => wait.stillSeconds === span);
   const idle = partitions.filter(({ lag }) => lag === 0);
   const lacksCommit = ({ at }: PartitionState): boolean => Number.isNaN(last.committed[at]) && isBehind(last, last, at);
-  const lostRecords = ({ at }: PartitionState): boolean =>
-    sample.polls.some(({ starts, committed }) => starts[at]! > committed[at]! + 1);
+  const lostRecords = ({ at }: PartitionState): boolean => sample.polls.some((poll) => deletedAt(poll, at) > 0);
   const notes = [
     ...noteOn('no-commit', old.filter((each) => each.lag === 0 && lacksCommit(each)).map(nameOf)),
     ...noteOn('below-log-start', idle.filter(lostRecords).map(nameOf)),
-    ...noteOn('beyond-log-end', idle.filter(({ at }) => last.committed[at]! > last.ends[at]! + 1).map(nameOf)),
+    ...noteOn('beyond-log-end', partitions.filter(({ at }) => commitAt(last, at) === 'beyond-end').map(nameOf)),
     ...noteOn('log-reset', partitions.filter(({ at }) => last.ends[at]! < first.ends[at]!).map(nameOf)),
     ...noteOn('uncommitted', old.filter(({ at, lag }) => lag > 0 && Number.isNaN(last.committed[at])).map(nameOf)),
     ...noteOn('ignored', old.filter(({ lag }) => lag === 0).map(nameOf)),
@@ -244,7 +253,7 @@ function partitionNotes(group: Group, partitions: readonly PartitionState[], com
   notes.push(
     ...noteOn(
       'waiting',
-      still.map((each) => `${nameOf(each)}@${positionOf(last, each.at)}`),
+      still.map((each) => `${nameOf(each)}@${positionAt(last, each.at)}`),
     ),
   );
   const topics = givenRate === null ? behind.map(({ at }) => sample.places[at]!.topic) : [];
@@ -257,7 +266,7 @@ function partitionNotes(group: Group, partitions: readonly PartitionState[], com
   if (commits.steady.length > 1) {
     const steady = new Set(commits.steady);
     const recordsOf = (at: number): number =>
-      (positionOf(last, at) - positionOf(first, at)) * records.density('consumed', at);
+      (positionAt(last, at) - positionAt(first, at)) * records.density('consumed', at);
     const value = largest(behind, ({ at, lag, produceRate, consumeRate }) =>
       steady.has(at) ? drainSeconds(lag, (consumeRate * recordsOf(at)) / commits.records, produceRate) : 0,
     );

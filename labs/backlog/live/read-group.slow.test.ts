@@ -214,6 +214,15 @@ test('a group without members gets remedies once the time per record is given, w
     });
   }));
 
+test('a commit beyond the log end offset counts the whole log as lag, as in the console', () =>
+  withGroup(orders(1), async (group) => {
+    await group.produce('orders', 100);
+    await group.admin.alterConsumerGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset: 5000 }]);
+    const forecast = await group.forecast({ sampleSeconds: 1 });
+    expect(forecast).toMatchObject({ status: 'no-members', sampled: { offsetLag: 100 } });
+    expect(noteKinds(forecast)).toContain('beyond-log-end');
+  }));
+
 describe.each([
   ['retention.ms', '60000'],
   ['retention.bytes', '450000'],

@@ -20,7 +20,7 @@ import {
 } from '../situation.ts';
 import { type LogHistory, readLogHistory } from './log-history.ts';
 import { type MemberState, membersOf, type PartitionState } from './members.ts';
-import { isBehind, type Poll, positionOf, type Sample, spanOf } from './sample.ts';
+import { commitAt, deletedAt, isBehind, lagAt, type Poll, positionAt, type Sample, spanOf } from './sample.ts';
 import { type Source, sampleOffsets, type Watch } from './sample-offsets.ts';
 import { type Records, sampleRecords } from './sample-records.ts';
 import { COMMIT_SECONDS, mayBeDone, RARE_COMMIT_SECONDS } from './stalls.ts';
@@ -92,7 +92,7 @@ function situationOfSample(
   const stalls = states.flatMap(({ at, member, stall, wait }): Stall[] =>
     stall === null
       ? []
-      : [{ ...places[at]!, offset: positionOf(last, at), member, seconds: wait.stillSeconds, cause: stall }],
+      : [{ ...places[at]!, offset: positionAt(last, at), member, seconds: wait.stillSeconds, cause: stall }],
   );
   const isOverridden = given.retentionSeconds !== null || given.retentionBytes !== null;
   const consumers = Math.max(sample.members, members.filter(({ name }) => name !== null).length);
@@ -113,11 +113,8 @@ function situationOfSample(
       seconds: spanOf(sample),
       endedAtMs,
       fetchedBytes: records.bytes,
-      offsetLag: sum(states, ({ at }) => Math.max(0, last.ends[at]! - positionOf(last, at))),
-      // A single offset is most likely the marker after the last transaction.
-      deletedOffsets: sum(states, ({ at }) =>
-        last.starts[at]! > last.committed[at]! + 1 ? last.starts[at]! - last.committed[at]! : 0,
-      ),
+      offsetLag: sum(states, ({ at }) => lagAt(last, at)),
+      deletedOffsets: sum(states, ({ at }) => deletedAt(last, at)),
       freeDiskBytes: storage.freeDiskBytes,
       stalls,
       doubt: doubtOf(sample, members),
@@ -127,9 +124,10 @@ function situationOfSample(
   };
 }
 
-function committedOf({ committed, starts, ends }: Poll, at: number): Partition['committed'] {
-  if (starts[at] === ends[at]) return undefined;
-  return Number.isNaN(committed[at]) ? 'none' : committed[at]! < starts[at]! ? 'deleted' : 'valid';
+function committedOf(poll: Poll, at: number): Partition['committed'] {
+  if (poll.starts[at] === poll.ends[at]) return undefined;
+  const state = commitAt(poll, at);
+  return state === 'beyond-end' ? 'none' : state;
 }
 
 function topicsOf(sample: Sample, records: Records, storage: Storage, given: Given): Map<string, Topic> {

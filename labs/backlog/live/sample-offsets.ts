@@ -5,6 +5,7 @@
  */
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { Admin, GroupDescription } from '@mqlab/core/client/admin/admin.ts';
+import { partitionsOf } from '@mqlab/core/client/admin/lag.ts';
 import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
@@ -86,9 +87,10 @@ export async function sampleOffsets({ admin, clock }: Source, watch: Watch): Pro
         end = Math.min(now + ms, began + (mayExtend ? EXTENDED_MS : 2 * ms));
       }
     }
+    const starts = await offsets('earliest');
     const committed = await commits();
     const at = (clock.monotonic() - began) / 1000;
-    polls.push({ seconds: at, committed, ends: await offsets('latest'), starts: await offsets('earliest') });
+    polls.push({ seconds: at, committed, ends: await offsets('latest'), starts });
     departures.observe(description, polls.at(-1)!);
     if (now >= end && mayExtend && lacksCommits({ polls, places, owners: ownersOf(description, keys) }))
       end = Math.min(end + ms / 2, began + EXTENDED_MS);
@@ -142,7 +144,7 @@ async function topicsOf(
       `${groupId} is a share group, and only a consumer group has a forecast. mqlab console shows its lag`,
     );
   const committed = await admin.listConsumerGroupOffsets(groupId);
-  const places = [...committed.values(), ...members.flatMap(({ partitions }) => partitions)];
+  const places = [...partitionsOf({ members }, committed.values(), new Map()).values()];
   const names = [...new Set(places.map(({ topic }) => topic))].sort();
   if (names.length === 0 && state === 'Dead') {
     const known = (await admin.listGroups().catch(() => [])).map((each) => each.groupId);

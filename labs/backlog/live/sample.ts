@@ -1,4 +1,5 @@
 /** The offsets of a group over time. A partition is identified by `at`, its index in `Sample.places`. */
+import { type CommitState, commitStateOf, type GroupOffsets, lagOf, positionOf } from '@mqlab/core/client/admin/lag.ts';
 import type { TopicPartition } from '@mqlab/core/client/consumer/topic-partition.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
 
@@ -29,9 +30,18 @@ export interface Sample {
   readonly endedAtMs: number;
 }
 
-/** Where the group would continue. Without a valid commit, that is assumed to be the log start offset. */
-export function positionOf({ committed, starts }: Poll, at: number): number {
-  return Math.max(committed[at]! || 0, starts[at]!);
+export function offsetsAt({ committed, starts, ends }: Poll, at: number): GroupOffsets {
+  return { committed: Number.isNaN(committed[at]) ? null : committed[at]!, start: starts[at]!, end: ends[at]! };
+}
+
+/** A poll has every offset of the log, so these are never unknown. */
+export const positionAt = (poll: Poll, at: number): number => positionOf(offsetsAt(poll, at))!;
+export const lagAt = (poll: Poll, at: number): number => lagOf(offsetsAt(poll, at))!;
+export const commitAt = (poll: Poll, at: number): CommitState => commitStateOf(offsetsAt(poll, at));
+
+/** The offsets that retention deleted before the group read them. A single one is most likely a transaction marker. */
+export function deletedAt({ starts, committed }: Poll, at: number): number {
+  return starts[at]! > committed[at]! + 1 ? starts[at]! - committed[at]! : 0;
 }
 
 export const spanOf = ({ polls }: Pick<Sample, 'polls'>): number => polls.at(-1)!.seconds - polls[0]!.seconds;
@@ -40,4 +50,4 @@ export const hasMoved = (from: Poll, to: Poll, at: number): boolean => !Object.i
 
 /** Whether records that existed `then` are still uncommitted. One offset may be a transaction marker. */
 export const isBehind = (then: Poll, now: Poll, at: number): boolean =>
-  (now.committed[at]! || now.starts[at]!) + 1 < then.ends[at]!;
+  (commitAt(now, at) === 'deleted' ? now.committed[at]! : positionAt(now, at)) + 1 < then.ends[at]!;

@@ -1,5 +1,6 @@
 /** Estimates how fast each member processes each topic, from the intervals in which it had records waiting. */
 import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { withoutSeek } from '@mqlab/core/client/admin/lag.ts';
 import { type Commits, type Interval, recordsIn } from './commits.ts';
 
 export interface Speed {
@@ -24,7 +25,6 @@ export interface Speeds {
 const POLLS_MIN = 4;
 const INTERVALS_MIN = 3;
 const FIT_ROUNDS = 50;
-const SEEK_RATIO = 10;
 /** An automatic commit may or may not include the latest poll, so one interval can be off by half. */
 const SINGLE_INTERVAL_ERROR = 0.5;
 
@@ -43,14 +43,6 @@ function fittedRate(intervals: readonly Interval[], rateOf: (interval: Interval)
     [time, weights, weighted] = [time + interval.seconds, weights + weight, weighted + weight * rateOf(interval)];
   }
   return weighted / weights;
-}
-
-/** One commit that covers far more records than all the others together is a seek, not work. */
-function withoutSeek(intervals: readonly Interval[]): readonly Interval[] {
-  const all = sum(intervals, recordsIn);
-  return intervals.length <= INTERVALS_MIN
-    ? intervals
-    : intervals.filter((each) => recordsIn(each) <= SEEK_RATIO * (all - recordsIn(each)));
 }
 
 /**
@@ -80,7 +72,12 @@ function weightsOf(intervals: readonly Interval[], pollSeconds: number): Map<str
 
 export function speedsOf(members: readonly Commits[], pollSeconds: number): Speeds {
   const busy = members
-    .map(({ intervals }) => withoutSeek(intervals.filter(({ isBusy }) => isBusy)))
+    .map(({ intervals }) =>
+      withoutSeek(
+        intervals.filter(({ isBusy }) => isBusy),
+        recordsIn,
+      ),
+    )
     .map((own) => (secondsIn(own) >= POLLS_MIN * pollSeconds && sum(own, recordsIn) > 0 ? own : []));
   const all = busy.flat();
   const weights = weightsOf(all, pollSeconds);

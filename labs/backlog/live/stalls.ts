@@ -7,7 +7,7 @@
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Stall } from '../situation.ts';
 import type { Commits } from './commits.ts';
-import { hasMoved, type Poll, positionOf, type Sample } from './sample.ts';
+import { hasMoved, lagAt, type Poll, positionAt, type Sample } from './sample.ts';
 
 /** A little more than the default `auto.commit.interval.ms`. */
 export const COMMIT_SECONDS = 6;
@@ -31,7 +31,7 @@ export interface Wait {
 /** @param firstOffset Of the first unread record. If it is unknown, the next offset may be a transaction marker. */
 export function waitOf({ polls, stable }: Sample, at: number, firstOffset: number | undefined): Wait {
   const last = polls.at(-1)!;
-  const position = positionOf(last, at);
+  const position = positionAt(last, at);
   const first = firstOffset ?? position + 1;
   const arrived = polls.find(({ ends }) => ends[at]! > first);
   if (arrived === undefined) return { seconds: null, stillSeconds: 0, isAtOpenTransaction: false };
@@ -57,7 +57,7 @@ export function silenceLimit(busy: readonly Commits[], rate: number): number {
 
 /** An idle partition also keeps its lag if the client started at its end, or commits offsets without adding one. */
 export function mayBeDone(last: Poll, at: number, produceRate: number): boolean {
-  return produceRate === 0 && (Number.isNaN(last.committed[at]) || last.ends[at]! - positionOf(last, at) === 1);
+  return produceRate === 0 && (Number.isNaN(last.committed[at]) || lagAt(last, at) === 1);
 }
 
 /** Null if nothing suggests a stall. */

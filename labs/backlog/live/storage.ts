@@ -3,7 +3,7 @@ import type { Point, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { maxBy, sum, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
-import { positionOf, type Sample } from './sample.ts';
+import { positionAt, type Sample } from './sample.ts';
 import { type Source, TIMEOUT_MS } from './sample-offsets.ts';
 
 type Cleanup = Pick<Topic, 'retention' | 'compaction' | 'isTiered'>;
@@ -117,7 +117,7 @@ async function readAges(
 ): Promise<Storage['written']> {
   const last = polls.at(-1)!;
   const logs = places
-    .map((place, at) => ({ place, at, from: positionOf(last, at), end: last.ends[at]!, points: [] as Point[] }))
+    .map((place, at) => ({ place, at, from: positionAt(last, at), end: last.ends[at]!, points: [] as Point[] }))
     .filter(({ from, end }) => from < end);
   const rounds = Math.min(ROUNDS.max, Math.max(ROUNDS.min, LOOKUPS_MAX / logs.length));
   const deadline = clock.monotonic() + TIMEOUT_MS;

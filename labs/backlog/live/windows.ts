@@ -6,7 +6,7 @@
  */
 import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { evenFraction } from '../even-sequence.ts';
-import { positionOf, type Sample } from './sample.ts';
+import { positionAt, type Sample } from './sample.ts';
 
 export const WINDOW_RECORDS_MAX = 400;
 const WINDOW_OFFSETS_MIN = 100;
@@ -37,14 +37,14 @@ export function windowsOf({ places, polls }: Sample): Window[] {
         return { range, at, from: start, until: until(at), weight: until(at) - start };
       })
       .filter(({ weight }) => weight > 0);
-  const [position, end] = [(at: number) => positionOf(last, at), (at: number) => last.ends[at]!];
+  const [position, end] = [(at: number) => positionAt(last, at), (at: number) => last.ends[at]!];
   return [
     ...whole('stalled', position, end)
-      .filter(({ at, from }) => positionOf(middle, at) === from)
+      .filter(({ at, from }) => positionAt(middle, at) === from)
       .sort((a, b) => a.weight - b.weight)
       .slice(0, WINDOWS.stalled),
     ...spread(
-      whole('consumed', (at) => positionOf(first, at), position),
+      whole('consumed', (at) => positionAt(first, at), position),
       WINDOWS.consumed,
     ),
     ...spread(whole('unread', position, end), WINDOWS.unread),

@@ -8,7 +8,7 @@ import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { Table } from '@mqlab/reports/run-data.ts';
 import { ClusterMonitor } from '../../kit/monitor/cluster-monitor.ts';
 import type { Trend } from '../../kit/monitor/pace.ts';
-import type { WarningKind } from '../../kit/monitor/warnings.ts';
+import { liveBrokers, type WarningKind } from '../../kit/monitor/warnings.ts';
 
 const POLL_MS = 500;
 
@@ -43,15 +43,16 @@ export function watchFromOutside(
     while (!isStopped) {
       await sleep(clock, POLL_MS);
       await monitor.round();
-      const { groups, ends, cluster, topics } = monitor.facts;
+      const { groups, ends, topics } = monitor.facts;
       const description = groups.get(group);
       if (description === undefined || !ends.get(`${topic}-0`)) continue;
-      startMs ??= clock.monotonic();
       const { lag, trend, idleMs } = monitor.progress(group);
+      startMs ??= clock.monotonic();
+      if (lag === null) continue;
       const partitions = [...topics.values()].flatMap((each) => each.partitions);
       samples.push({
         ms: clock.monotonic() - startMs,
-        brokersUp: cluster!.brokers.filter(({ isFenced }) => !isFenced).length,
+        brokersUp: liveBrokers(monitor.facts).length,
         replicasBehind: partitions.reduce((sum, { replicas, isr }) => sum + replicas.length - isr.length, 0),
         state: description.state,
         members: description.members.length,

@@ -5,6 +5,7 @@
 import { timeOf } from '@mqlab/core/cli/values/datetime.ts';
 import type { Admin, ConfigChange } from '@mqlab/core/client/admin/admin.ts';
 import { planReset, type ResetTarget, resetGroup } from '@mqlab/core/client/admin/group-reset.ts';
+import { nearestName } from '@mqlab/core/config/config-definition.ts';
 import { count, mapOf, object, schemaProblems, string, type TypeOf, variant } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
 
@@ -129,6 +130,12 @@ async function alterTopic(admin: Admin, { kind, topic, settings }: Input<'alter-
   const before = new Map(
     (await admin.describeConfigs([resource])).get(`topic:${topic}`)?.map((each) => [each.name, each.value]),
   );
+  // A broker accepts the deletion of any name.
+  const unknown = changes.find(({ name, operation }) => operation === 'delete' && !before.has(name))?.name;
+  if (unknown !== undefined) {
+    const nearest = nearestName(unknown, [...before.keys()]);
+    throw new ChangeError(`Unknown topic setting ${unknown}${nearest === null ? '' : `. Did you mean ${nearest}?`}`);
+  }
   return {
     kind,
     subject: topic,

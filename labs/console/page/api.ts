@@ -59,9 +59,3 @@ export function usePoll<T>(
   }, [key]);
   return state.key === key ? state : {};
 }
-
-/** @deprecated Use `request`. */
-export const ask = request;
-
-/** @deprecated Use `ApiError`. */
-export const AnswerError = ApiError;

@@ -42,16 +42,18 @@ function fieldsOf(kind: Kind, { columns, settingsHint, resetTo, search }: Words)
 }
 
 /** Converts the text of a field for the request. An empty field is omitted, except for the value of a record. */
-function parseField(kind: Kind, { name, type }: Field, text: string): unknown {
+function parseField(kind: Kind, words: Words, { name, type }: Field, text: string): unknown {
   if (text === '' && name !== 'value') return undefined;
   if (type === 'number') return Number(text);
   if (name !== 'settings') return text;
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const pairs = lines.map((line) => {
     const [key = '', ...value] = line.split('=');
+    if (value.length === 0 && (kind === 'create-topic' || !/^[\w.]+$/.test(key.trim())))
+      throw new Error(words.notASetting(line.trim()));
     return [key.trim(), value.length === 0 ? null : value.join('=').trim()];
   });
-  return Object.fromEntries(pairs.filter(([, value]) => value !== null || kind !== 'create-topic'));
+  return Object.fromEntries(pairs);
 }
 
 /** Renders nothing unless the console was started with `--allow-changes`. */
@@ -82,7 +84,7 @@ function ChangeDialog({ kind, subject, onClose }: Props & { onClose: () => void 
     if (plan !== undefined)
       return setResult(await request<ChangeNote>('/api/confirm', { id: plan.id, typed: form.get('typed') }));
     const target = kind === 'reset-offsets' || kind === 'delete-group' ? { group: subject } : { topic: subject };
-    const values = fields.map((field) => [field.name, parseField(kind, field, form.get(field.name) as string)]);
+    const values = fields.map((field) => [field.name, parseField(kind, words, field, form.get(field.name) as string)]);
     setPlan(await request<ChangeView>('/api/plan', { kind, ...target, ...Object.fromEntries(values) }));
   };
   const submit = (event: Event): void => {

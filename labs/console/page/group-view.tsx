@@ -6,6 +6,8 @@ import { ChangeButton } from './change-dialog.tsx';
 import { countText, durationText, speedText } from './numbers.ts';
 import {
   LagChart,
+  lagColumn,
+  lagText,
   linkColumn,
   OverviewContext,
   outlookText,
@@ -23,15 +25,17 @@ export function GroupPage({ name, data: group }: PageProps<GroupView>) {
   const rate = (perSecond: number): string => speedText(perSecond, words);
   const age = ({ ageSeconds, isOlder }: GroupPartitionRow): string =>
     isOlder ? words.olderThan(durationText(ageSeconds, words)) : durationText(ageSeconds, words);
+  const committed = ({ commit, position }: GroupPartitionRow): string =>
+    [position === null ? '' : countText(position), words.commits[commit]].join(' ').trim();
   const partitions: Column<GroupPartitionRow>[] = [
     linkColumn(words, 'topic', (row) => row.topic),
     { title: titles.partition, value: (row) => row.partition },
-    { title: titles.lag, value: (row) => row.lag, format: countText },
+    lagColumn(words),
     trendColumn(words),
     { title: titles.timeLag, value: (row) => row.ageSeconds, render: age, isWide: true },
     { title: titles.consumeRate, value: (row) => row.consumed, format: rate, isWide: true },
     { title: titles.produceRate, value: (row) => row.produced, format: rate, isWide: true },
-    { title: titles.committed, value: (row) => row.position, format: countText, isWide: true },
+    { title: titles.committed, value: (row) => row.position, render: committed, isWide: true },
     { title: titles.end, value: (row) => row.end, format: countText, isWide: true },
     { title: titles.member, value: (row) => row.owner, render: (row) => row.owner ?? words.unassigned, isWide: true },
   ];
@@ -48,12 +52,16 @@ export function GroupPage({ name, data: group }: PageProps<GroupView>) {
       <p class="note">{[group?.type, group?.state, group?.assignor].filter(Boolean).join(' · ')}</p>
       {group && (
         <p class="figure">
-          <strong>{words.lag(countText(group.lag))}</strong>{' '}
-          <span class={TREND_TONES[group.trend]}>{outlookText(group, words)}</span>
+          <strong>
+            {group.lag === null ? words.labeled(titles.lag, lagText(group, words)) : words.lag(lagText(group, words))}
+          </strong>{' '}
+          {group.trend !== 'unknown' && <span class={TREND_TONES[group.trend]}>{outlookText(group, words)}</span>}
         </p>
       )}
+      {group?.staleSeconds !== undefined && <p class="bad">{words.stale(durationText(group.staleSeconds, words))}</p>}
+      {group?.isUpperBound && <p class="note">{words.upperBound}</p>}
       {missed > 0 && <p class="bad">{words.missed(countText(missed))}</p>}
-      {overview && group && group.lag > 0 && group.type.toLowerCase() !== 'share' && (
+      {overview && group && (group.lag ?? 0) > 0 && group.type.toLowerCase() !== 'share' && (
         <p class="note">
           {words.backlogCommand}{' '}
           <code class="command">{`mqlab backlog --bootstrap-server ${shellWord(overview.servers)} --group ${shellWord(name)}`}</code>

@@ -1,7 +1,7 @@
 /** All groups with their lag and its trend. */
 import type { GroupRow } from '../views.ts';
-import { countText, speedText } from './numbers.ts';
-import { linkColumn, type PageProps, Sparkline, trendColumn } from './parts.tsx';
+import { speedText } from './numbers.ts';
+import { lagColumn, linkColumn, type PageProps, Sparkline, trendColumn } from './parts.tsx';
 import { type Column, Table } from './table.tsx';
 import { useWords } from './words.ts';
 
@@ -10,7 +10,7 @@ export function GroupsPage({ data }: PageProps<GroupRow[]>) {
   const titles = words.columns;
   const columns: Column<GroupRow>[] = [
     linkColumn(words, 'group', (row) => row.group),
-    { title: titles.lag, value: (row) => row.lag, format: countText },
+    lagColumn(words),
     {
       title: titles.recentLag,
       value: (row) => row.growth,

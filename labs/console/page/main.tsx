@@ -52,10 +52,11 @@ function toggleTheme(): void {
 }
 
 /** Says why the data may be out of date. Returns an empty string if it is current. */
-function staleNotice({ at, now, roundMs, problems: [problem = ''] }: OverviewView, words: Words): string {
-  const ageSeconds = (now - at - roundMs) / 1000;
+function staleNotice({ at, now, roundMs, isStale, problems: [problem = ''] }: OverviewView, words: Words): string {
+  const ageSeconds = (now - at) / 1000;
   if (at === 0) return problem;
-  return ageSeconds > STALE_SECONDS ? `${words.stale(durationText(ageSeconds, words))} ${problem}` : '';
+  const isOld = isStale || ageSeconds - roundMs / 1000 > STALE_SECONDS;
+  return isOld ? `${words.stale(durationText(ageSeconds, words))} ${problem}` : '';
 }
 
 function App() {

@@ -2,7 +2,7 @@
 import { createContext } from 'preact';
 import type { Trend } from '../../kit/monitor/pace.ts';
 import type { PartitionState } from '../../kit/monitor/warnings.ts';
-import type { OverviewView } from '../views.ts';
+import type { GroupRow, LagView, OverviewView } from '../views.ts';
 import { countText, durationText, speedText } from './numbers.ts';
 import type { Column } from './table.tsx';
 import type { Words } from './words.ts';
@@ -32,8 +32,9 @@ export const TREND_TONES: Readonly<Record<Trend, string>> = {
   stuck: 'bad',
   unread: 'open',
   early: 'open',
+  unknown: 'half',
 };
-const STATE_TONES = { good: 'good', behind: 'half', 'under-min-isr': 'bad', 'no-leader': 'bad' };
+const STATE_TONES = { good: 'good', unknown: 'half', behind: 'half', 'under-min-isr': 'bad', 'no-leader': 'bad' };
 
 export interface Outlook {
   readonly trend: Trend;
@@ -54,6 +55,19 @@ export function outlookText({ trend, drainSeconds, growth, idleSeconds }: Outloo
 
 export function linkColumn<Row>(words: Words, view: 'topic' | 'group', name: (row: Row) => string): Column<Row> {
   return { title: words.columns[view], value: name, render: (row) => <Link view={view} name={name(row)} /> };
+}
+
+/** An unknown lag comes with what is known about it. */
+export function lagText(row: LagView & Partial<Pick<GroupRow, 'knownLag' | 'lastLag'>>, words: Words): string {
+  const { lag, isUpperBound, knownLag, lastLag } = row;
+  if (lag !== null) return isUpperBound ? words.atMost(countText(lag)) : countText(lag);
+  if (knownLag) return words.atLeast(countText(knownLag));
+  if (lastLag === undefined) return words.trends.unknown;
+  return words.lastKnown(countText(lastLag.lag), durationText(lastLag.ageSeconds, words));
+}
+
+export function lagColumn(words: Words): Column<LagView> {
+  return { title: words.columns.lag, value: (row) => row.lag, render: (row) => lagText(row, words) };
 }
 
 export function trendColumn(words: Words): Column<Outlook> {

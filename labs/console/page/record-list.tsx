@@ -31,9 +31,10 @@ function preview(bytes: BytesView | null): string {
 function RecordBody({ initial }: { initial: RecordView }) {
   const words = useWords();
   const [{ topic, partition, offset, key, value, headers }, setRecord] = useState(initial);
-  const fetchWhole = () => request<RecordView>(pathOf('/api/record', { topic, partition, offset }));
+  const [error, setError] = useState<Error>();
+  const load = (whole: 1 | null) => request<RecordView>(pathOf('/api/record', { topic, partition, offset, whole }));
   const save = async (): Promise<void> => {
-    const whole = value?.isCut ? (await fetchWhole()).value : value;
+    const whole = value?.isCut ? (await load(1)).value : value;
     if (whole !== null) saveFile(`${topic}-${partition}-${offset}`, new Blob([bytesOf(whole)]));
   };
   return (
@@ -43,16 +44,17 @@ function RecordBody({ initial }: { initial: RecordView }) {
       {headers.map((header, index) => (
         <Field key={index} {...header} />
       ))}
-      {value?.isCut && (
-        <button type="button" onClick={() => fetchWhole().then(setRecord)}>
+      {[key, value, ...headers.map((header) => header.value)].some((each) => each?.isCut) && (
+        <button type="button" onClick={() => load(null).then(setRecord, setError)}>
           {words.showAll}
         </button>
       )}
       {value !== null && (
-        <button type="button" onClick={save}>
+        <button type="button" onClick={() => save().catch(setError)}>
           {words.save}
         </button>
       )}
+      {error && <p class="bad">{error.message}</p>}
     </div>
   );
 }

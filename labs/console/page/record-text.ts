@@ -43,6 +43,3 @@ export function hexDump(bytes: Uint8Array): string {
   }
   return lines.join('\n');
 }
-
-/** @deprecated Use `prettyJson`. */
-export const laidOut = prettyJson;

@@ -7,7 +7,15 @@ import type { OverviewView, PartitionRow, TopicRow, TopicView } from '../views.t
 import { pathOf, request, usePoll } from './api.ts';
 import { ChangeButton } from './change-dialog.tsx';
 import { countText, sizeText, speedText } from './numbers.ts';
-import { addressOf, linkColumn, OverviewContext, type PageProps, stateColumn, trendColumn } from './parts.tsx';
+import {
+  addressOf,
+  lagColumn,
+  linkColumn,
+  OverviewContext,
+  type PageProps,
+  stateColumn,
+  trendColumn,
+} from './parts.tsx';
 import { type Column, Table } from './table.tsx';
 import { useWords } from './words.ts';
 
@@ -33,7 +41,7 @@ export function TopicPage({ name, data: topic }: PageProps<TopicView>) {
   ];
   const groups: Column<TopicRow['groups'][number]>[] = [
     linkColumn(words, 'group', (row) => row.group),
-    { title: titles.lag, value: (row) => row.lag, format: countText },
+    lagColumn(words),
     trendColumn(words),
   ];
   const summary = topic && [

@@ -2,20 +2,20 @@
 import type { TopicRow } from '../views.ts';
 import { ChangeButton } from './change-dialog.tsx';
 import { countText, sizeText, speedText } from './numbers.ts';
-import { Link, linkColumn, type PageProps, stateColumn } from './parts.tsx';
+import { Link, lagText, linkColumn, type PageProps, stateColumn } from './parts.tsx';
 import { type Column, Table } from './table.tsx';
-import { useWords } from './words.ts';
+import { useWords, type Words } from './words.ts';
 
 const GROUPS_SHOWN = 2;
 
-function groupsCell({ groups }: TopicRow) {
+function groupsCell({ groups }: TopicRow, words: Words) {
   return (
-    <span title={groups.map(({ group, lag }) => `${group} ${lag}`).join('\n')}>
+    <span title={groups.map((row) => `${row.group} ${lagText(row, words)}`).join('\n')}>
       {groups
         .slice(0, GROUPS_SHOWN)
-        .map(({ group, lag }) => [
-          <Link key={group} view="group" name={group} />,
-          lag > 0 ? ` ${countText(lag)} ` : ' ',
+        .map((row) => [
+          <Link key={row.group} view="group" name={row.group} />,
+          row.lag === 0 ? ' ' : ` ${lagText(row, words)} `,
         ])}
       {groups.length > GROUPS_SHOWN && `+${groups.length - GROUPS_SHOWN}`}
     </span>
@@ -33,12 +33,12 @@ export function TopicsPage({ data }: PageProps<TopicRow[]>) {
     {
       title: titles.lag,
       value: (row) => row.lag,
-      render: (row) => countText(row.groups.length === 0 ? null : row.lag),
+      render: (row) => (row.groups.length === 0 ? countText(null) : lagText(row, words)),
     },
     {
       title: titles.groups,
       value: (row) => row.groups.map(({ group }) => group).join(' '),
-      render: groupsCell,
+      render: (row) => groupsCell(row, words),
       isWide: true,
     },
     { title: titles.produceRate, value: (row) => row.perSecond, format: (rate) => speedText(rate, words) },

@@ -48,6 +48,7 @@ const FIRST_DATA_MS = 20_000;
 const BYTES_SHOWN = 2_000;
 /** A backward search reads one offset per partition first, then ranges that grow by this factor. */
 const STEP_GROWTH = 4;
+const ESCAPE_DEPTH_MAX = 3;
 
 type FoundRecords = Omit<RecordPage, 'skipped'>;
 
@@ -169,14 +170,27 @@ function byTime(a: RecordView, b: RecordView): number {
   return a.timestamp - b.timestamp || a.partition - b.partition;
 }
 
+/** Replaces JSON's escapes, such as `\u5317` and `\"`, wherever they are. A payload may only contain JSON. */
+function unescaped(text: string): string {
+  return text.replace(/\\(?:u[\da-fA-F]{4}|["\\/bfnrt])/g, (each) => JSON.parse(`"${each}"`));
+}
+
+/** Finds text as it is stored and as JSON means it, also in JSON within a JSON string. */
+function contains(text: string, wanted: string, depth = 0): boolean {
+  if (text.toLowerCase().normalize().includes(wanted)) return true;
+  return depth < ESCAPE_DEPTH_MAX && text.includes('\\') && contains(unescaped(text), wanted, depth + 1);
+}
+
 function filterOf({ key, text }: RecordQuery): (record: BatchView) => boolean {
   const wantedKey = key === null ? null : Buffer.from(key);
-  const wanted = text?.toLowerCase() ?? null;
-  const has = (bytes: Buffer | null): boolean => bytes?.toString('utf8').toLowerCase().includes(wanted!) ?? false;
+  const wanted = text?.toLowerCase().normalize() ?? null;
+  const has = (field: Buffer | string | null): boolean => field !== null && contains(field.toString(), wanted!);
+  const isKey = (bytes: Buffer | null): boolean =>
+    bytes !== null && (bytes.equals(wantedKey!) || (bytes.includes('\\') && unescaped(bytes.toString()) === key));
   return (record) => {
-    if (wantedKey !== null && record.key?.equals(wantedKey) !== true) return false;
+    if (key !== null && !isKey(record.key)) return false;
     if (wanted === null || has(record.value) || has(record.key)) return true;
-    return record.headers().some(({ key: name, value }) => name.toLowerCase().includes(wanted) || has(value));
+    return record.headers().some(({ key: name, value }) => has(name) || has(value));
   };
 }
 

@@ -2,23 +2,26 @@
  * Polls a Kafka cluster and keeps a bounded history of its offsets.
  *
  * Polls never overlap. To limit the load on the cluster, the pause after a poll is ten times its duration, up to
- * `REST_MS_MAX`. If a request fails, its previous result is kept and the rest of the poll continues.
+ * `REST_MS_MAX`. If a request fails, the rest of the poll continues, and the offsets that it should have read are
+ * unknown. Only the description of a group is kept, with its age.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Admin, GroupListing } from '@mqlab/core/client/admin/admin.ts';
+import type { Admin, GroupDescription, GroupListing } from '@mqlab/core/client/admin/admin.ts';
 import type { GroupType } from '@mqlab/core/client/admin/groups.ts';
+import { advanceOf, partitionsOf, totalOf } from '@mqlab/core/client/admin/lag.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { Backlogs } from './backlogs.ts';
 import { ClusterReader } from './cluster-reader.ts';
-import { EMPTY_FACTS, type Facts, type OpenTransaction } from './facts.ts';
+import { EMPTY_FACTS, type Facts, type OpenTransaction, offsetsIn } from './facts.ts';
 import { type GroupProgress, positionName, progressOf } from './group-progress.ts';
 import { History } from './history.ts';
-import { type DiskOutlook, type Warning, warningsOf } from './warnings.ts';
+import { type DiskOutlook, liveBrokers, type Warning, warningsOf } from './warnings.ts';
 
 /** `OFFSETS` and `LAGS` have one sample per poll. `DAY` has one sample per minute. */
 const OFFSETS = { slots: 120, seriesMax: 20_000 };
 const LAGS = { slots: 600, seriesMax: 5_000 };
 const DAY = { slots: 24 * 60, seriesMax: 2_000 };
+const OFFSETS_TOPIC = '__consumer_offsets';
 const MINUTE_MS = 60_000;
 const SLOW_MS = 15_000;
 const SHARE_OF_TIME = 10;
@@ -26,6 +29,9 @@ const REST_MS_MAX = 10_000;
 const PROBLEMS_MAX = 20;
 /** A disk must be observed for this long before its growth is estimated. */
 const DISK_MS_MIN = 5 * 60_000;
+
+/** For the monitor's admin client. It polls again soon, so it neither retries nor waits long. */
+export const MONITOR_SETTINGS = { retries: '0', 'request.timeout.ms': '5000' } as const;
 
 export const diskName = (broker: number, path: string): string => `disk ${broker} ${path}`;
 
@@ -39,9 +45,11 @@ export class ClusterMonitor {
   readonly lags = new History(LAGS);
   readonly written = new History({ slots: OFFSETS.slots, seriesMax: LAGS.seriesMax });
   readonly day = new History(DAY);
+  /** The last lag of each group that was known in all its partitions. */
+  readonly lastLags = new Map<string, { readonly lag: number; readonly at: number }>();
   readonly #reader: ClusterReader;
   readonly #backlogs = new Backlogs((counts) => this.#reader.countRecords(counts, this.facts.topics));
-  readonly #now: () => number;
+  readonly now: () => number;
   readonly #progress = new Map<string, GroupProgress>();
   #problems = new Set<string>();
   #listed: readonly GroupListing[] = [];
@@ -54,7 +62,7 @@ export class ClusterMonitor {
     { intervalMs, now = Date.now }: { readonly intervalMs: number; readonly now?: () => number },
   ) {
     this.intervalMs = intervalMs;
-    this.#now = now;
+    this.now = now;
     this.#reader = new ClusterReader(admin, (problem) => this.#note(problem));
   }
 
@@ -104,66 +112,99 @@ export class ClusterMonitor {
   async round(): Promise<void> {
     const began = performance.now();
     this.#problems = new Set();
-    const isSlow = this.#now() - this.#slowAt >= SLOW_MS;
+    const isSlow = this.now() - this.#slowAt >= SLOW_MS;
     try {
-      const reader = this.#reader;
-      // Brokers without KRaft have no quorum.
-      const quorum = reader.quorum().catch(() => null);
-      const [cluster, topics] = await Promise.all([reader.cluster(), reader.topics()]);
-      // Publish leaders and offline brokers now, because the next requests may wait for unresponsive brokers.
-      this.facts = { ...this.facts, cluster, topics, quorum: await quorum };
-      const before = this.facts;
-      const [ends, { groups, isWhole }] = await Promise.all([reader.offsets(topics, 'latest'), reader.groups()]);
-      // Keep the groups of an offline coordinator. Another broker takes them over soon.
-      if (!isWhole)
-        groups.push(...this.#listed.filter(({ groupId }) => groups.every((each) => each.groupId !== groupId)));
-      this.#listed = groups;
-      const [members, positions] = await Promise.all([
-        reader.members(groups.map(({ groupId }) => groupId)),
-        reader.positions(groups),
-      ]);
-      for (const { groupId, type, state } of groups) {
-        const described = members.get(groupId);
-        // The client cannot describe some group types, such as streams groups. Use the state from the listing.
-        if (described?.state === 'Dead' && state !== 'Dead' && state !== '')
-          members.set(groupId, { ...described, state, type: type as GroupType });
-        keep(members, before.groups, groupId);
-        keep(positions, before.positions, groupId);
-      }
-      for (const { name, partitions } of topics.values())
-        for (const { index } of partitions) keep(ends, before.ends, partitionKey(name, index));
-      const at = this.#now();
-      const counted = await this.#backlogs.update({ at, positions, starts: before.starts, ends }, before.positions);
-      this.facts = { ...this.facts, at, ends, groups: members, positions: counted };
-      this.#remember();
+      await this.#poll(isSlow);
       if (isSlow) await this.#slowRound();
+      const quorum = await this.#reader.quorum(liveBrokers(this.facts)[0]?.nodeId);
+      this.facts = { ...this.facts, ...quorum };
     } catch (error) {
       this.#note(messageOf(error));
+      const { at, cluster, groups, staleGroups } = this.facts;
+      this.facts = {
+        ...this.facts,
+        isStale: true,
+        unreachable: new Set(cluster?.brokers.map(({ nodeId }) => nodeId)),
+        starts: new Map(),
+        ends: new Map(),
+        staleGroups: new Map([...groups.keys()].map((group) => [group, staleGroups.get(group) ?? at])),
+        quorum: null,
+        lacksController: false,
+      };
     }
     this.#progress.clear();
     this.facts = { ...this.facts, problems: [...this.#problems] };
     this.roundMs = performance.now() - began;
   }
 
+  async #poll(isSlow: boolean): Promise<void> {
+    const [reader, before] = [this.#reader, this.facts];
+    const metadata = () => Promise.all([reader.cluster(), reader.topics()]);
+    // The first attempt may go to a broker that has just failed.
+    const [cluster, topics] = await metadata().catch(metadata);
+    const [starts, { groups, isWhole, unreachable }] = await Promise.all([
+      reader.offsets(topics, 'earliest'),
+      reader.groups(),
+    ]);
+    // Publish leaders and offline brokers now, because the next requests may wait for unresponsive brokers.
+    this.facts = { ...before, cluster, topics, unreachable };
+    // Keep the groups of an offline coordinator. Without another replica, no broker lists them.
+    const isOffline = topics.get(OFFSETS_TOPIC)?.partitions.some(({ leader }) => leader < 0) ?? false;
+    const listed = new Set(groups.map(({ groupId }) => groupId));
+    if (!isWhole || isOffline) groups.push(...this.#listed.filter(({ groupId }) => !listed.has(groupId)));
+    this.#listed = groups;
+    const [members, positions] = await Promise.all([
+      reader.members(groups.map(({ groupId }) => groupId)),
+      reader.positions(groups),
+    ]);
+    const ends = await reader.offsets(topics, 'latest', unreachable);
+    const staleGroups = new Map<string, number>();
+    for (const listing of groups) {
+      const { groupId, type, state } = listing;
+      const described = members.get(groupId);
+      // The client cannot describe some group types, such as streams groups. Use the state from the listing.
+      if (described?.state === 'Dead' && state !== 'Dead' && state !== '')
+        members.set(groupId, { ...described, state, type: type as GroupType });
+      if (described !== undefined && positions.has(groupId)) continue;
+      staleGroups.set(groupId, before.staleGroups.get(groupId) ?? (before.groups.has(groupId) ? before.at : 0));
+      members.set(groupId, before.groups.get(groupId) ?? undescribed(listing));
+      positions.set(groupId, before.positions.get(groupId) ?? new Map());
+    }
+    const now = {
+      ...this.facts,
+      at: this.now(),
+      isStale: false,
+      starts,
+      ends,
+      groups: members,
+      positions,
+      staleGroups,
+    };
+    // The sampled end offsets cannot date a record that is older than all of them.
+    const isOld = (key: string, offset: number): boolean =>
+      isSlow && offset < (this.offsets.ends.read(key).values[0] ?? 0);
+    this.facts = { ...now, positions: await this.#backlogs.update(now, before.positions, isOld) };
+    this.#remember(before);
+  }
+
   /** Fetches data that rarely changes or is expensive to compute. */
   async #slowRound(): Promise<void> {
-    this.#slowAt = this.#now();
-    const { topics, cluster, ends } = this.facts;
-    const brokers = cluster!.brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId);
-    const [starts, stable, logDirs, minInSync] = await Promise.all([
-      this.#or(this.#reader.offsets(topics, 'earliest'), this.facts.starts),
-      this.#or(this.#reader.offsets(topics, 'stable'), ends),
+    this.#slowAt = this.now();
+    const { topics, ends, unreachable } = this.facts;
+    const brokers = liveBrokers(this.facts).map(({ nodeId }) => nodeId);
+    const [stable, logDirs, minInSync] = await Promise.all([
+      this.#or(this.#reader.offsets(topics, 'stable', unreachable), ends),
       this.#or(this.#reader.logDirs(brokers), this.facts.logDirs),
       this.#or(this.#reader.minInSync([...topics.keys()]), this.facts.minInSync),
     ]);
-    this.facts = { ...this.facts, starts, logDirs, minInSync, waiting: this.#waitingAt(stable) };
-    if (this.#now() - this.#minuteAt < MINUTE_MS) return;
-    this.#minuteAt = this.#now();
-    this.day.begin(this.#now());
+    this.facts = { ...this.facts, logDirs, minInSync, waiting: this.#waitingAt(stable) };
+    if (this.now() - this.#minuteAt < MINUTE_MS) return;
+    this.#minuteAt = this.now();
+    this.day.begin(this.now());
     for (const [broker, dirs] of logDirs)
       for (const { path, usableBytes } of dirs)
         if (usableBytes >= 0) this.day.note(diskName(broker, path), usableBytes);
-    for (const group of this.facts.groups.keys()) this.day.note(group, this.progress(group).lag);
+    for (const { group, lag } of this.groups()) if (lag !== null) this.day.note(group, lag);
   }
 
   #waitingAt(stable: ReadonlyMap<string, number>): OpenTransaction[] {
@@ -176,35 +217,40 @@ export class ClusterMonitor {
         const logEndOffset = this.facts.ends.get(key);
         if (lastStableOffset === undefined || logEndOffset === undefined || lastStableOffset >= logEndOffset) continue;
         const last = before.get(key);
-        const sinceMs = last?.lastStableOffset === lastStableOffset ? last.sinceMs : this.#now();
+        const sinceMs = last?.lastStableOffset === lastStableOffset ? last.sinceMs : this.now();
         waiting.push({ topic: name, partition: index, lastStableOffset, logEndOffset, sinceMs });
       }
     return waiting;
   }
 
-  #remember(): void {
-    const { at, ends, positions, groups, topics } = this.facts;
+  #remember(before: Facts): void {
+    const { facts, offsets } = this;
+    const { at, ends, positions, groups, topics, staleGroups } = facts;
+    const isNew = (topic: string): boolean => before.topics.get(topic)?.topicId !== topics.get(topic)?.topicId;
     this.#progress.clear();
-    const read = new Set<string>();
-    this.offsets.positions.begin(at);
-    for (const [group, own] of positions)
-      for (const [key, { offset }] of own) {
-        read.add(key);
-        this.offsets.positions.note(positionName(group, key), offset);
+    for (const history of [offsets.positions, offsets.ends, this.written, this.lags]) history.begin(at);
+    const read = new Map<string, string>();
+    for (const [group, description] of groups) {
+      // The rate of former members says nothing about the next, and an empty group's offsets can be reset.
+      const hasEmptied = description.members.length === 0 && (before.groups.get(group)?.members.length ?? 0) > 0;
+      for (const [key, { topic }] of partitionsOf(description, positions.get(group)!.values(), topics)) {
+        read.set(key, topic);
+        const [name, now] = [positionName(group, key), offsetsIn(facts, group, key)];
+        if (hasEmptied || isNew(topic) || advanceOf(offsetsIn(before, group, key), now) === null)
+          offsets.positions.forget(name);
+        if (!staleGroups.has(group)) offsets.positions.note(name, now.committed ?? 0);
       }
-    this.offsets.ends.begin(at);
-    for (const key of read) if (ends.has(key)) this.offsets.ends.note(key, ends.get(key)!);
-    this.written.begin(at);
-    for (const { name, partitions } of topics.values())
-      this.written.note(
-        name,
-        partitions.reduce((sum, { index }) => sum + (ends.get(`${name}-${index}`) ?? 0), 0),
-      );
-    this.lags.begin(at);
-    for (const group of groups.keys()) {
-      const { lag, partitions } = this.progress(group);
-      // The lag is unknown before the first commit.
-      if (partitions.some((each) => each.lag !== null)) this.lags.note(group, lag);
+    }
+    for (const [key, topic] of read) noteEnd(offsets.ends, key, ends.get(key), isNew(topic));
+    for (const { name, partitions } of topics.values()) {
+      const written = totalOf(partitions.map(({ index }) => ends.get(partitionKey(name, index)) ?? null));
+      noteEnd(this.written, name, written, isNew(name));
+    }
+    for (const group of this.lastLags.keys()) if (!groups.has(group)) this.lastLags.delete(group);
+    for (const { group, lag } of this.groups()) {
+      if (lag === null) continue;
+      this.lags.note(group, lag);
+      this.lastLags.set(group, { lag, at });
     }
   }
 
@@ -220,15 +266,18 @@ export class ClusterMonitor {
   }
 }
 
-/** Keeps the previous value if the current poll has none. */
-function keep<T>(now: Map<string, T>, before: ReadonlyMap<string, T>, name: string): void {
-  const last = before.get(name);
-  if (last !== undefined && !now.has(name)) now.set(name, last);
+/** Notes an offset that never decreases while its log exists. */
+function noteEnd(history: History, name: string, end: number | null | undefined, isNewLog: boolean): void {
+  if (isNewLog || (end ?? Infinity) < (history.last(name) ?? 0)) history.forget(name);
+  if (end !== null && end !== undefined) history.note(name, end);
+}
+
+/** Stands in for a group that is listed, but could never be described. */
+function undescribed({ groupId, type, state, protocolType }: GroupListing): GroupDescription {
+  const unknown = { assignor: '', coordinator: -1, members: [], epoch: null, targetEpoch: null };
+  return { groupId, type: type as GroupType, state, protocolType, ...unknown };
 }
 
 function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
-
-/** @deprecated Use `ClusterMonitor`. */
-export const ClusterWatch = ClusterMonitor;

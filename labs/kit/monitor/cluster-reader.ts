@@ -10,15 +10,15 @@ import type {
   GroupDescription,
   GroupListing,
   LogDirDescription,
-  QuorumDescription,
 } from '@mqlab/core/client/admin/admin.ts';
+import { describeQuorum } from '@mqlab/core/client/admin/cluster.ts';
 import { type ItemResults, isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { countRecords, type RecordCount } from '@mqlab/core/client/admin/record-counts.ts';
 import { askMetadata, topicsIn } from '@mqlab/core/client/admin/topics.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
-import type { Position } from './facts.ts';
+import type { Facts, Position } from './facts.ts';
 
 /** Limits how long an unresponsive broker delays the results of the others. */
 const TIMEOUT_MS = 5_000;
@@ -54,11 +54,15 @@ export class ClusterReader {
     return this.#good(topicsIn(calls, await calls.retrying('metadata', ask, TIMEOUT_MS)));
   }
 
-  /** Lists the offsets of every partition that has a leader. `stable` is the last stable offset. */
-  async offsets(topics: Topics, at: 'earliest' | 'latest' | 'stable'): Promise<Map<string, number>> {
+  /** Lists the offsets of every partition whose leader is not among `unreachable`. `stable` is the last stable offset. */
+  async offsets(
+    topics: Topics,
+    at: 'earliest' | 'latest' | 'stable',
+    unreachable?: ReadonlySet<number>,
+  ): Promise<Map<string, number>> {
     const queries = [...topics.values()].flatMap(({ name, partitions }) =>
       partitions
-        .filter(({ leader }) => leader >= 0)
+        .filter(({ leader }) => leader >= 0 && !unreachable?.has(leader))
         .map(({ index }) => ({ topic: name, partition: index, at: at === 'stable' ? 'latest' : at }) as const),
     );
     const found = await this.#admin.listOffsetsEach(queries, {
@@ -71,11 +75,13 @@ export class ClusterReader {
     return offsets;
   }
 
-  /** `isWhole` is true if every broker responded. */
-  async groups(): Promise<{ readonly groups: GroupListing[]; readonly isWhole: boolean }> {
+  /** `isWhole` is true if every broker has listed its groups. An `unreachable` broker has not even sent an error. */
+  async groups(): Promise<{ groups: GroupListing[]; isWhole: boolean; unreachable: Set<number> }> {
     const byBroker = await this.#admin.listGroupsEach({ timeoutMs: TIMEOUT_MS });
     const good = this.#good(byBroker);
-    return { groups: [...good.values()].flat(), isWhole: good.size === byBroker.size };
+    const silent = [...byBroker].filter(([, result]) => result instanceof ClientError && result.code < 0);
+    const unreachable = new Set(silent.map(([id]) => Number(id)));
+    return { groups: [...good.values()].flat(), isWhole: good.size === byBroker.size, unreachable };
   }
 
   async members(groupIds: readonly string[]): Promise<Map<string, GroupDescription>> {
@@ -92,7 +98,10 @@ export class ClusterReader {
     ]);
     const positions = new Map<string, ReadonlyMap<string, Position>>(this.#good(committed));
     for (const [group, parts] of this.#good(starts)) {
-      const begun = [...this.#good(parts).values()].filter(({ startOffset }) => startOffset >= 0);
+      const good = this.#good(parts);
+      // A partition that is left out would look like one that the group has not started.
+      if (good.size < parts.size) continue;
+      const begun = [...good.values()].filter(({ startOffset }) => startOffset >= 0);
       positions.set(
         group,
         new Map(
@@ -127,8 +136,19 @@ export class ClusterReader {
     );
   }
 
-  quorum(): Promise<QuorumDescription> {
-    return this.#admin.describeQuorum({ timeoutMs: TIMEOUT_MS });
+  /** Without a controller, this request blocks its connection until it times out. So it has a separate one. */
+  async quorum(broker = -1): Promise<Pick<Facts, 'quorum' | 'lacksController'>> {
+    const { calls } = this.#admin;
+    try {
+      const quorum = await describeQuorum(calls, { timeoutMs: TIMEOUT_MS }, calls.connections.link(broker, 'quorum'));
+      return quorum.leaderId < 0 ? { quorum: null, lacksController: true } : { quorum, lacksController: false };
+    } catch (error) {
+      // Brokers without KRaft have no quorum, and the request needs a permission. Neither error is retriable.
+      return {
+        quorum: null,
+        lacksController: error instanceof ClientError && (error.retriable || error.kind === 'TIMEOUT'),
+      };
+    }
   }
 
   /** Returns the successful results. Reports one problem per kind of error. */

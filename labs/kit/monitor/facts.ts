@@ -5,6 +5,7 @@ import type {
   LogDirDescription,
   QuorumDescription,
 } from '@mqlab/core/client/admin/admin.ts';
+import type { GroupOffsets } from '@mqlab/core/client/admin/lag.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
 
 /** The committed offset of a group in a partition, or the start offset of a share group. */
@@ -23,6 +24,8 @@ export interface Backlog {
   readonly records: number | null;
   /** There are no committed records between the position and this offset. */
   readonly firstOffset: number;
+  /** Of the oldest unconsumed record, when it was last fetched. */
+  readonly firstTimestamp: number | undefined;
   /** All of it is behind an open transaction, where a read_committed consumer cannot read it. */
   readonly isBlocked: boolean;
   /** Since when readable records have been waiting without a break. Null if none are. */
@@ -42,14 +45,20 @@ export interface OpenTransaction {
 export interface Facts {
   /** The time of the last successful poll, or 0 if there was none. */
   readonly at: number;
+  /** The last poll failed as a whole, so `cluster` and `topics` are as old as `at`. */
+  readonly isStale: boolean;
   readonly cluster: ClusterDescription | null;
+  /** The brokers that did not respond to the last poll. Without a quorum, the cluster does not fence them. */
+  readonly unreachable: ReadonlySet<number>;
   readonly topics: ReadonlyMap<string, TopicMetadata>;
-  /** By `topic-partition`. */
+  /** By `topic-partition`. They have only the offsets that the last poll has read. */
   readonly ends: ReadonlyMap<string, number>;
   readonly starts: ReadonlyMap<string, number>;
   readonly groups: ReadonlyMap<string, GroupDescription>;
   /** By group, then by `topic-partition`. */
   readonly positions: ReadonlyMap<string, ReadonlyMap<string, Position>>;
+  /** The groups that the last poll could not read, with the time of what is kept of them, or 0 if there is nothing. */
+  readonly staleGroups: ReadonlyMap<string, number>;
   /** By broker. */
   readonly logDirs: ReadonlyMap<number, readonly LogDirDescription[]>;
   /** By topic. */
@@ -57,24 +66,37 @@ export interface Facts {
   readonly waiting: readonly OpenTransaction[];
   /** The controller quorum, or null if it is unknown. */
   readonly quorum: QuorumDescription | null;
+  /** The cluster has a quorum that the user may describe, but no controller responds. */
+  readonly lacksController: boolean;
   /** The error messages of the last poll. */
   readonly problems: readonly string[];
 }
 
 export const EMPTY_FACTS: Facts = {
   at: 0,
+  isStale: false,
   cluster: null,
+  unreachable: new Set(),
   topics: new Map(),
   ends: new Map(),
   starts: new Map(),
   groups: new Map(),
   positions: new Map(),
+  staleGroups: new Map(),
   logDirs: new Map(),
   minInSync: new Map(),
   waiting: [],
   quorum: null,
+  lacksController: false,
   problems: [],
 };
 
-/** @deprecated Use `EMPTY_FACTS`. */
-export const NOTHING_KNOWN = EMPTY_FACTS;
+/** @param key `topic-partition` */
+export function offsetsIn(
+  facts: Pick<Facts, 'positions' | 'starts' | 'ends'>,
+  group: string,
+  key: string,
+): GroupOffsets {
+  const committed = facts.positions.get(group)?.get(key)?.offset ?? null;
+  return { committed, start: facts.starts.get(key) ?? null, end: facts.ends.get(key) ?? null };
+}

@@ -1,17 +1,29 @@
 /** Computes the lag, owner, rates and trend of a group and of each of its partitions. */
+import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { GroupDescription } from '@mqlab/core/client/admin/admin.ts';
-import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
-import type { Facts, Position } from './facts.ts';
+import {
+  type CommitState,
+  commitStateOf,
+  isUpperBound,
+  lagOf,
+  partitionsOf,
+  totalOf,
+} from '@mqlab/core/client/admin/lag.ts';
+import { comparePartitions, keyOf, partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { type Facts, offsetsIn } from './facts.ts';
 import type { History, Series } from './history.ts';
 import { isStalled, lagAgeOf, type Outlook, outlookOf, type Pace, paceOf, sumSeries, worstOf } from './pace.ts';
 
 export interface PartitionProgress extends Outlook {
   readonly topic: string;
   readonly partition: number;
-  /** Null before the first commit. */
+  /** The committed offset. `commit` says why it is null. */
   readonly position: number | null;
+  readonly commit: CommitState | 'unknown';
   readonly end: number | null;
   readonly lag: number | null;
+  /** The partition has no valid commit, so all its records count as lag. */
+  readonly isUpperBound: boolean;
   /** The member id. */
   readonly owner: string | null;
   readonly consumed: number | null;
@@ -25,7 +37,11 @@ export interface PartitionProgress extends Outlook {
 
 export interface GroupProgress extends Outlook {
   readonly group: string;
-  readonly lag: number;
+  /** Null if that of any partition is unknown. */
+  readonly lag: number | null;
+  /** The lag of the partitions where it is known and has a commit. */
+  readonly knownLag: number;
+  readonly isUpperBound: boolean;
   readonly consumed: number | null;
   readonly produced: number | null;
   readonly idleMs: number;
@@ -39,107 +55,117 @@ export interface Offsets {
   readonly ends: History;
 }
 
-/** The outlook before the first commit. */
-const UNKNOWN: Outlook = { trend: 'early', drainSeconds: null, growth: null };
+const UNKNOWN: Outlook = { trend: 'unknown', drainSeconds: null, growth: null };
 
 export const positionName = (group: string, key: string): string => `${group}/${key}`;
 
 export function progressOf(group: string, facts: Facts, offsets: Offsets): GroupProgress {
-  const { at, groups, positions } = facts;
-  const description = groups.get(group);
+  const description = facts.groups.get(group);
   const owners = ownersOf(description);
-  const places = new Map<string, Pick<Position, 'topic' | 'partition'>>(positions.get(group));
-  for (const member of description?.members ?? [])
-    for (const place of member.partitions) {
-      const key = partitionKey(place.topic, place.partition);
-      if (!places.has(key)) places.set(key, place);
-    }
-  const hasMembers = owners.size > 0;
-  const byOwner = new Map<string, Waiting & { positions: Series[]; ends: Series[] }>();
-  const partitions: PartitionProgress[] = [];
-  for (const [key, { topic, partition }] of places) {
-    const known = positions.get(group)?.get(key);
-    const position = known?.offset ?? null;
-    const end = facts.ends.get(key) ?? null;
-    const start = facts.starts.get(key) ?? 0;
-    const counted = position === null || end === null ? null : Math.max(0, end - Math.max(position, start));
-    const backlog = known?.backlog;
-    const lag = known?.lag ?? (counted === null ? null : Math.min(counted, backlog?.records ?? counted));
-    const firstOffset = backlog?.firstOffset ?? position;
-    // Records behind an open transaction are not readable, so they do not indicate a stall.
-    const readable = backlog?.isBlocked === true ? 0 : (lag ?? 0);
-    const waitedMs = backlog === undefined ? Number.POSITIVE_INFINITY : at - (backlog.waitingSinceMs ?? at);
-    const ends = offsets.ends.read(key);
-    const read = offsets.positions.read(positionName(group, key));
-    const pace = paceOf(read, ends, at);
-    const owner = owners.get(key) ?? null;
-    const age = firstOffset === null || lag === 0 ? null : lagAgeOf(firstOffset, ends, at);
-    partitions.push({
-      topic,
-      partition,
-      position,
-      end,
-      lag,
-      owner,
-      ...(lag === null ? UNKNOWN : backlogOutlook({ lag, readable, waitedMs }, pace, owner !== null)),
-      consumed: pace.consumed === null ? null : isStalled(pace) ? 0 : pace.consumed,
-      produced: pace.produced,
-      idleMs: pace.idleMs,
-      ageMs: age?.ms ?? null,
-      isOlder: age?.isMore ?? false,
-      missed: firstOffset === null ? 0 : missedOf(start - firstOffset, facts),
-    });
-    if (lag === null) continue;
-    const own = byOwner.get(owner ?? '') ?? { lag: 0, readable: 0, waitedMs: 0, positions: [], ends: [] };
-    byOwner.set(owner ?? '', own);
-    own.lag += lag;
-    own.readable += readable;
-    own.waitedMs = Math.max(own.waitedMs, waitedMs);
-    own.positions.push(read);
-    own.ends.push(ends);
-  }
-  const readers = [...byOwner].map(([owner, { positions: read, ends, ...waiting }]) => {
-    const pace = paceOf(sumSeries(read), sumSeries(ends), at);
-    return { lag: waiting.lag, pace, ...backlogOutlook(waiting, pace, owner !== '' || hasMembers) };
+  const places = partitionsOf(description, facts.positions.get(group)?.values() ?? [], facts.topics);
+  const states = [...places]
+    .sort(([, a], [, b]) => comparePartitions(a, b))
+    .map(([key, place]) => stateOf(group, { ...place, owner: owners.get(key) ?? null }, facts, offsets));
+  const partitions = states.map(({ progress }) => progress);
+  const known = states.filter(({ progress }) => progress.lag !== null);
+  const readers = [...Map.groupBy(known, ({ progress }) => progress.owner)].map(([owner, own]) => {
+    const pace = paceOf(sumSeries(own.map(({ read }) => read)), sumSeries(own.map(({ ends }) => ends)), facts.at);
+    const waiting = own.map((each) => each.waiting);
+    return {
+      lag: sum(waiting, ({ lag }) => lag),
+      pace,
+      ...backlogOutlook(waiting, pace, owner !== null || owners.size > 0),
+    };
   });
-  const outlook = readers.length === 0 && partitions.length > 0 ? UNKNOWN : worstOf(readers);
+  const lag = totalOf(partitions.map((each) => each.lag));
+  const rateOf = (of: (pace: Pace) => number | null): number | null =>
+    lag === null ? null : totalOf(readers.map(({ pace }) => of(pace)));
   return {
     group,
-    ...outlook,
-    lag: sumOf(readers.map(({ lag }) => lag)) ?? 0,
-    consumed: sumOf(readers.map(({ pace }) => (isStalled(pace) ? 0 : pace.consumed))),
-    produced: sumOf(readers.map(({ pace }) => pace.produced)),
-    idleMs: Math.max(0, ...readers.filter(({ lag }) => lag > 0).map(({ pace }) => pace.idleMs)),
-    missed: partitions.reduce((sum, { missed }) => sum + missed, 0),
-    partitions: partitions.sort((a, b) =>
-      a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-    ),
+    ...worstOf(lag === null ? [...readers, UNKNOWN] : readers),
+    ...(lag === null && { growth: null }),
+    lag,
+    knownLag: sum(partitions, (each) => (each.isUpperBound ? 0 : (each.lag ?? 0))),
+    isUpperBound: partitions.some((each) => each.isUpperBound),
+    consumed: rateOf(consumedAt),
+    produced: rateOf(({ produced }) => produced),
+    idleMs: largest(readers, ({ lag, pace }) => (lag > 0 ? pace.idleMs : 0)),
+    missed: sum(partitions, ({ missed }) => missed),
+    partitions,
   };
 }
 
+function stateOf(
+  group: string,
+  place: Pick<PartitionProgress, 'topic' | 'partition' | 'owner'>,
+  facts: Facts,
+  offsets: Offsets,
+): { progress: PartitionProgress; waiting: Waiting; read: Series; ends: Series } {
+  const [key, { at }] = [keyOf(place), facts];
+  const own = offsetsIn(facts, group, key);
+  const commit = facts.staleGroups.has(group) ? 'unknown' : commitStateOf(own);
+  const isAssumed = commit !== 'unknown' && isUpperBound(commit);
+  const backlog = isAssumed ? undefined : facts.positions.get(group)?.get(key)?.backlog;
+  const lag = commit === 'unknown' ? null : lagOf(own, backlog?.records);
+  const firstOffset = backlog?.firstOffset ?? (isAssumed ? own.start : own.committed);
+  const [ends, read] = [offsets.ends.read(key), offsets.positions.read(positionName(group, key))];
+  const pace = paceOf(read, ends, at);
+  const age = !lag || firstOffset === null ? null : lagAgeOf(Math.max(firstOffset, own.start ?? 0), ends, at);
+  // A record without a timestamp has -1.
+  const stampedMs = age?.isMore && (backlog?.firstTimestamp ?? -1) >= 0 ? at - backlog!.firstTimestamp! : -1;
+  const waiting = {
+    lag: lag ?? 0,
+    // Records behind an open transaction are not readable, so they do not indicate a stall.
+    readable: backlog?.isBlocked === true ? 0 : (lag ?? 0),
+    waitedMs: backlog === undefined ? (age?.ms ?? 0) : at - (backlog.waitingSinceMs ?? at),
+    mayBeDone: commit === 'none' && ends.values[0] === own.end,
+  };
+  const progress: PartitionProgress = {
+    ...place,
+    position: commit === 'unknown' ? null : own.committed,
+    commit,
+    end: own.end,
+    lag,
+    isUpperBound: isAssumed && lag !== 0,
+    ...(lag === null ? UNKNOWN : backlogOutlook([waiting], pace, place.owner !== null)),
+    consumed: commit === 'unknown' ? null : consumedAt(pace),
+    produced: own.end === null ? null : pace.produced,
+    idleMs: pace.idleMs,
+    ageMs: age === null ? null : Math.max(age.ms, stampedMs),
+    isOlder: age?.isMore === true && stampedMs < age.ms,
+    missed: commit === 'deleted' ? missedOf(own.start! - firstOffset!, facts) : 0,
+  };
+  return { progress, waiting, read, ends };
+}
+
+const consumedAt = (pace: Pace): number | null => (isStalled(pace) ? 0 : pace.consumed);
+
 interface Waiting {
-  lag: number;
+  readonly lag: number;
   /** The part of the lag that is not behind an open transaction. */
-  readable: number;
+  readonly readable: number;
   /** How long that part has been waiting. */
-  waitedMs: number;
+  readonly waitedMs: number;
+  /** A client that started at the end of an idle partition may never commit there. */
+  readonly mayBeDone: boolean;
 }
 
 /** A group that had nothing to read had no reason to commit, so that time does not count as a stall. */
-function backlogOutlook({ lag, readable, waitedMs }: Waiting, pace: Pace, isRead: boolean): Outlook {
-  if (lag > 0 && readable === 0) return { trend: 'steady', drainSeconds: null, growth: 0 };
-  return outlookOf(lag, { ...pace, idleMs: Math.min(pace.idleMs, waitedMs) }, isRead);
+function backlogOutlook(waiting: readonly Waiting[], pace: Pace, isRead: boolean): Outlook {
+  const lag = sum(waiting, (each) => each.lag);
+  const readable = waiting.filter((each) => each.readable > 0);
+  if (lag > 0 && readable.length === 0) return { trend: 'steady', drainSeconds: null, growth: 0 };
+  const idleMs = Math.min(
+    pace.idleMs,
+    largest(readable, ({ waitedMs }) => waitedMs),
+  );
+  const outlook = outlookOf(lag, { ...pace, idleMs }, isRead);
+  return outlook.trend === 'stuck' && readable.every(({ mayBeDone }) => mayBeDone) ? UNKNOWN : outlook;
 }
 
 /** On a cluster that uses transactions, a single deleted offset is most likely the marker after the last record. */
 function missedOf(deletedOffsets: number, { topics }: Facts): number {
   return deletedOffsets === 1 && topics.has('__transaction_state') ? 0 : Math.max(0, deletedOffsets);
-}
-
-/** Sums the known values. Returns null if there are none. */
-export function sumOf(numbers: readonly (number | null)[]): number | null {
-  const known = numbers.filter((each) => each !== null);
-  return known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0);
 }
 
 /** The owner of each partition. In a share group, this is the first member that has it assigned. */

@@ -64,6 +64,17 @@ export class History {
     kept.values[(this.#moments - 1) % this.slots] = value;
   }
 
+  /** Removes the values of a series, because the next ones do not continue them. */
+  forget(name: string): void {
+    this.#series.delete(name);
+  }
+
+  /** The latest value. */
+  last(name: string): number | undefined {
+    const kept = this.#series.get(name);
+    return kept?.values[(kept.lastMoment - 1) % this.slots];
+  }
+
   /** Returns the values since the time `from`, oldest first. */
   read(name: string, from = 0): Series {
     const kept = this.#series.get(name);

@@ -5,6 +5,8 @@
  * records that are processed but not yet committed would make a steady consumer look erratic.
  */
 import { drainSeconds } from '@mqlab/bench/capacity/drain/drain.ts';
+import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { withoutSeek } from '@mqlab/core/client/admin/lag.ts';
 import type { Series } from './history.ts';
 
 export interface Pace {
@@ -19,9 +21,9 @@ export interface Pace {
 
 /**
  * `none`: no lag. `steady`: constant lag. `stuck`: members but no commits. `unread`: no members. `early`: too few
- * samples.
+ * samples. `unknown`: an offset could not be read, or the consumer may have started at the end.
  */
-export type Trend = 'none' | 'steady' | 'draining' | 'growing' | 'stuck' | 'unread' | 'early';
+export type Trend = 'none' | 'steady' | 'draining' | 'growing' | 'stuck' | 'unread' | 'early' | 'unknown';
 
 export interface Outlook {
   readonly trend: Trend;
@@ -56,9 +58,12 @@ function consumedOf({ times, values }: Series, steps: readonly number[], idleMs:
   // Use the commits in the window, and at least three.
   const from = times[last]! - WINDOW_MS;
   const recent = steps.findIndex((at) => times[at]! >= from);
-  const first = steps[Math.max(0, Math.min(recent, steps.length - 3))]!;
-  const ms = times[last]! - times[first]!;
-  return ms < WATCHED_MS_MIN ? null : ((values[last]! - values[first]!) / ms) * 1000;
+  const used = steps.slice(Math.max(0, Math.min(recent, steps.length - 3)));
+  const between = (series: readonly number[], nth: number): number => series[used[nth + 1]!]! - series[used[nth]!]!;
+  const commits = used.slice(1).map((_, nth) => ({ ms: between(times, nth), records: between(values, nth) }));
+  const work = withoutSeek(commits, ({ records }) => records);
+  const ms = sum(work, (each) => each.ms);
+  return ms < WATCHED_MS_MIN ? null : (sum(work, ({ records }) => records) / ms) * 1000;
 }
 
 /** The rate of an offset that advances continuously, such as the end offset. */
@@ -111,11 +116,11 @@ export function outlookOf(lag: number, pace: Pace, isRead: boolean): Outlook {
   return { trend: 'draining', drainSeconds: drainSeconds(left, consumed, produced), growth };
 }
 
-const WORST: readonly Trend[] = ['stuck', 'unread', 'growing', 'early', 'draining', 'steady', 'none'];
+const WORST: readonly Trend[] = ['stuck', 'unread', 'growing', 'unknown', 'early', 'draining', 'steady', 'none'];
 
 /** Combines the outlooks of several consumers. The lag is drained when the slowest one has finished. */
 export function worstOf(outlooks: readonly Outlook[]): Outlook {
-  const trend = WORST.find((each) => outlooks.some((one) => one.trend === each)) ?? 'none';
+  const trend = WORST.find((each) => outlooks.some((one) => one.trend === each)) ?? 'unknown';
   const drains = outlooks.map((each) => each.drainSeconds ?? 0);
   const growths = outlooks.flatMap(({ growth }) => (growth === null ? [] : [growth]));
   return {
@@ -143,6 +148,3 @@ export function lagAgeOf(
   const share = (position - before) / (then - before);
   return { ms: now - (times[after - 1]! + share * (times[after]! - times[after - 1]!)), isMore: false };
 }
-
-/** @deprecated Use `sumSeries`. */
-export const together = sumSeries;

@@ -1,7 +1,8 @@
 /**
  * Derives the warnings of a cluster, most severe first. Each kind appears once, with the affected resources and the
- * question of the study guide that explains it. Missing data never causes a warning.
+ * question of the study guide that explains it.
  */
+import type { ClusterDescription } from '@mqlab/core/client/admin/admin.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
 import type { Facts } from './facts.ts';
 import type { GroupProgress } from './group-progress.ts';
@@ -10,12 +11,14 @@ export type WarningKind =
   | 'no-leader'
   | 'under-min-isr'
   | 'broker-gone'
+  | 'no-controller'
   | 'dir-offline'
   | 'disk-fills'
   | 'stuck'
   | 'growing'
   | 'missed'
   | 'hanging'
+  | 'lag-unknown'
   | 'behind'
   | 'unread';
 
@@ -51,11 +54,13 @@ export const KINDS: Readonly<Record<WarningKind, { readonly isBad: boolean; read
   'no-leader': { isBad: true, question: 'machine-dies' },
   'under-min-isr': { isBad: true, question: 'machine-dies' },
   'broker-gone': { isBad: true, question: 'machine-dies' },
+  'no-controller': { isBad: true, question: 'kraft' },
   'dir-offline': { isBad: true, question: 'lost' },
   'disk-fills': { isBad: true, question: 'piled-up' },
   missed: { isBad: true, question: 'lost' },
   stuck: { isBad: true, question: 'piled-up' },
   hanging: { isBad: true, question: 'exactly-once' },
+  'lag-unknown': { isBad: false, question: 'monitoring' },
   growing: { isBad: false, question: 'piled-up' },
   behind: { isBad: false, question: 'machine-dies' },
   unread: { isBad: false, question: 'piled-up' },
@@ -78,6 +83,7 @@ export function warningsOf(
   const found: Record<WarningKind, WarningSubject[]> = {
     ...partitionWarnings(facts),
     'broker-gone': offlineBrokers(facts),
+    'no-controller': facts.lacksController ? [{ name: 'KRaft', view: 'broker', id: '' }] : [],
     'dir-offline': [...facts.logDirs].flatMap(([broker, dirs]) =>
       dirs
         .filter(({ error }) => error !== null)
@@ -107,6 +113,10 @@ export function warningsOf(
     missed: groups
       .filter(({ missed }) => missed > 0)
       .map(({ group, missed }) => ({ name: group, view: 'group', id: group, amount: missed })),
+    // A group without partitions, such as that of Kafka Connect's workers, may consume nothing.
+    'lag-unknown': groups
+      .filter(({ group, lag, partitions }) => lag === null && (partitions.length > 0 || facts.staleGroups.has(group)))
+      .map(({ group }) => ({ name: group, view: 'group', id: group })),
     stuck: groupsThat(groups, 'stuck'),
     growing: groupsThat(groups, 'growing'),
     unread: groupsThat(groups, 'unread'),
@@ -124,11 +134,11 @@ export function warningsOf(
 function groupsThat(groups: readonly GroupProgress[], trend: GroupProgress['trend']): WarningSubject[] {
   return groups
     .filter((each) => each.trend === trend)
-    .map(({ group, lag, idleMs, growth }) => ({
+    .map(({ group, lag, knownLag, idleMs, growth }) => ({
       name: group,
       view: 'group',
       id: group,
-      amount: lag,
+      amount: lag ?? knownLag,
       seconds: idleMs / 1000,
       perSecond: growth,
     }));
@@ -142,30 +152,39 @@ function partitionWarnings(facts: Facts): Record<'no-leader' | 'under-min-isr' |
   for (const topic of facts.topics.values())
     for (const partition of topic.partitions) {
       const state = stateOf(facts, topic, partition);
-      if (state !== 'good')
+      if (state !== 'good' && state !== 'unknown')
         found[state].push({ name: `${topic.name}-${partition.index}`, view: 'topic', id: topic.name });
     }
   return found;
 }
 
-export type PartitionState = 'good' | 'behind' | 'under-min-isr' | 'no-leader';
+/** `unknown`: the leader that the metadata names does not respond. */
+export type PartitionState = 'good' | 'unknown' | 'behind' | 'under-min-isr' | 'no-leader';
 
 /** The state of a partition. As in Kafka, `min.insync.replicas` is capped at the replication factor. */
 export function stateOf(
-  { minInSync }: Facts,
+  { minInSync, unreachable }: Facts,
   { name }: TopicMetadata,
   { leader, isr, replicas }: TopicMetadata['partitions'][number],
 ): PartitionState {
   if (leader < 0) return 'no-leader';
-  if (isr.length < Math.min(minInSync.get(name) ?? 1, replicas.length)) return 'under-min-isr';
-  return isr.length < replicas.length ? 'behind' : 'good';
+  if (unreachable.has(leader)) return 'unknown';
+  // Without a quorum, the ISR cannot shrink.
+  const inSync = isr.filter((id) => !unreachable.has(id)).length;
+  if (inSync < Math.min(minInSync.get(name) ?? 1, replicas.length)) return 'under-min-isr';
+  return inSync < replicas.length ? 'behind' : 'good';
 }
 
-/** Brokers that are fenced, or that have replicas assigned but are not registered. */
-export function offlineBrokers({ cluster, topics }: Facts): WarningSubject[] {
+export function liveBrokers({ cluster, unreachable }: Facts): ClusterDescription['brokers'] {
+  return cluster?.brokers.filter(({ nodeId, isFenced }) => !isFenced && !unreachable.has(nodeId)) ?? [];
+}
+
+/** Brokers that are fenced or do not respond, or that have replicas assigned but are not registered. */
+export function offlineBrokers(facts: Facts): WarningSubject[] {
+  const { cluster, topics } = facts;
   if (cluster === null) return [];
-  const live = new Set(cluster.brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId));
-  const gone = new Map(cluster.brokers.filter(({ isFenced }) => isFenced).map(({ nodeId }) => [nodeId, 0]));
+  const live = new Set(liveBrokers(facts).map(({ nodeId }) => nodeId));
+  const gone = new Map(cluster.brokers.filter(({ nodeId }) => !live.has(nodeId)).map(({ nodeId }) => [nodeId, 0]));
   for (const { partitions } of topics.values())
     for (const { replicas } of partitions)
       for (const id of replicas) if (!live.has(id)) gone.set(id, (gone.get(id) ?? 0) + 1);
@@ -176,6 +195,3 @@ export function offlineBrokers({ cluster, topics }: Facts): WarningSubject[] {
     amount: replicas,
   }));
 }
-
-/** @deprecated Use `offlineBrokers`. */
-export const goneBrokers = offlineBrokers;
