@@ -95,8 +95,8 @@ export class ClusterResources {
       const calls = connectTo(this.#access);
       try {
         const { clusterId, brokers } = await calls.retrying('describe cluster', () => calls.describeCluster());
-        this.#journal.clusterId = clusterId || this.#access.bootstrap;
-        for (const journal of Journal.abandonedOn(this.#journal.clusterId)) await removeAbandoned(calls, journal);
+        this.#journal.serverId = clusterId || this.#access.bootstrap;
+        for (const journal of Journal.abandonedOn(this.#journal.serverId)) await removeAbandoned(calls, journal);
         if (createsTopics) await this.#proveDeletion(calls, Math.min(brokers.length, 3));
         this.#mayCreate = createsTopics;
       } finally {

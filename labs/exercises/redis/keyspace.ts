@@ -4,8 +4,10 @@
  * Invariant: no other key is written or deleted. A Lua script can compute any key, so only the server can enforce that.
  * The service therefore runs as a temporary ACL user, and a server that cannot create one is rejected.
  */
+
 import { randomBytes } from 'node:crypto';
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { Journal } from '@mqlab/bench/cleanup/journal.ts';
 import type { Redis } from 'ioredis';
 import { RedisClient } from '../../check/service/stores/redis/client.ts';
 import { openGateway } from './gateway.ts';
@@ -46,10 +48,10 @@ export async function openKeyspace(url: string): Promise<Keyspace> {
     await client.connect();
     await work(client).finally(() => client.redis.disconnect());
   };
-  const remove = async (client: RedisClient): Promise<void> => {
+  const remove = async (client: RedisClient, name = user): Promise<void> => {
     // This also closes the user's connections, so no key appears after the scan.
-    await client.redis.call('ACL', 'DELUSER', user);
-    for await (const keys of client.scan(`${prefix}*`))
+    await client.redis.call('ACL', 'DELUSER', name);
+    for await (const keys of client.scan(`${name}:*`))
       if (keys.length > 0) await client.redis.unlink(keys.map((key) => Buffer.from(key, 'latin1')));
   };
 
@@ -58,6 +60,9 @@ export async function openKeyspace(url: string): Promise<Keyspace> {
     // The user does not exist yet. This shows that it can be deleted later.
     await redis.call('ACL', 'DELUSER', user);
   });
+  const address = `redis://${hostname}:${server.port}/${database}`;
+  const journal = await Journal.open(address, 'user', (name) => asOwner((client) => remove(client, name)));
+  journal.set('user', user, true);
   const gateway = await openGateway(account);
   const own = new RedisClient(account);
   const cleanup = registerCleanup({
@@ -66,6 +71,8 @@ export async function openKeyspace(url: string): Promise<Keyspace> {
       gateway.close();
       own.redis.disconnect();
       await asOwner(remove);
+      journal.set('user', user, false);
+      journal.close();
     },
     leftovers: () => `On Redis at ${hostname}:${server.port}, run ACL DELUSER ${user}, and delete the keys ${prefix}*.`,
   });

@@ -7,7 +7,9 @@
  * - Each application process has one connection. Breaking it rolls back the open transaction.
  * - The isolation level comes from the server and the URL. Serialization failures and deadlocks are retried.
  */
+
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { Journal } from '@mqlab/bench/cleanup/journal.ts';
 import pg from 'pg';
 import { type DatabaseServer, type DatabaseSession, untilKept } from './store.ts';
 
@@ -18,9 +20,10 @@ export async function openPostgres(
   schemaName: string,
   tables: readonly string[],
 ): Promise<DatabaseServer> {
-  const drop = `DROP SCHEMA IF EXISTS "${schemaName}" CASCADE`;
+  const dropOf = (name: string): string => `DROP SCHEMA IF EXISTS "${name}" CASCADE`;
+  const drop = (name: string) => connected(url, name, (admin) => admin.query(dropOf(name)));
+  const journal = await Journal.open(url, 'schema', drop);
   const sessions = new Set<pg.Client>();
-  let isCreated = false;
   let isClosed = false;
   const cleanup = registerCleanup({
     run: async () => {
@@ -28,14 +31,17 @@ export async function openPostgres(
       await creating.catch(() => {});
       // Their open transactions hold locks on the tables.
       for (const client of sessions) breakOff(client);
-      if (isCreated) await connected(url, schemaName, (admin) => admin.query(drop));
+      if (journal.isEmpty) return;
+      await drop(schemaName);
+      journal.set('schema', schemaName, false);
+      journal.close();
     },
-    leftovers: () => `The schema ${schemaName} may be left in PostgreSQL. To drop it:\n  ${drop};`,
+    leftovers: () => `The schema ${schemaName} may be left in PostgreSQL. To drop it:\n  ${dropOf(schemaName)};`,
   });
   const creating = connected(url, schemaName, async (admin) => {
     const { rows } = await admin.query('SHOW server_version');
     await admin.query(`CREATE SCHEMA "${schemaName}"`);
-    isCreated = true;
+    journal.set('schema', schemaName, true);
     for (const statement of tables) await admin.query(statement);
     return String((rows[0] as { server_version: string }).server_version).split(' ')[0];
   });

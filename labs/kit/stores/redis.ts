@@ -6,7 +6,9 @@
  * - Only keys that the run wrote are deleted, at the end or after an interrupt.
  * - One connection per application process, without retries. If it breaks, the request's outcome is unknown.
  */
+
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { Journal } from '@mqlab/bench/cleanup/journal.ts';
 import { posixWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { Redis } from 'ioredis';
 import type { KeyValueServer, KeyValueSession } from './store.ts';
@@ -45,6 +47,7 @@ async function connected<T>(url: string, use: (client: Redis) => Promise<T>): Pr
 }
 
 export async function openRedis(url: string, prefix: string): Promise<KeyValueServer> {
+  const journal = await Journal.open(url, 'key prefix', (left) => connected(url, (admin) => deletePrefix(admin, left)));
   // Claims the prefix atomically, without scanning the user's keys.
   const marker = `${prefix}mqlab-run`;
   const written = new Set<string>();
@@ -58,6 +61,8 @@ export async function openRedis(url: string, prefix: string): Promise<KeyValueSe
       // QUIT returns after the connection's earlier writes.
       await Promise.allSettled([...clients].map((client) => client.quit().finally(() => client.disconnect())));
       if (written.size > 0) await connected(url, (admin) => deleteKeys(admin, [...written]));
+      journal.set('key prefix', prefix, false);
+      journal.close();
     },
     leftovers: () =>
       `Keys that start with ${prefix} may be left in Redis. To delete them, with the URL of --redis:\n` +
@@ -67,6 +72,7 @@ export async function openRedis(url: string, prefix: string): Promise<KeyValueSe
     const info = await admin.info('server');
     if ((await admin.set(marker, '', 'NX')) === null) throw new Error(`The Redis key prefix ${prefix} is in use`);
     written.add(marker);
+    journal.set('key prefix', prefix, true);
     return /redis_version:(\S+)/.exec(info)?.[1] ?? '';
   };
   const version = await connected(url, claim)
@@ -93,6 +99,12 @@ export async function openRedis(url: string, prefix: string): Promise<KeyValueSe
 
 async function deleteKeys(admin: Redis, keys: readonly string[]): Promise<void> {
   for (let at = 0; at < keys.length; at += KEYS_PER_REQUEST) await admin.del(keys.slice(at, at + KEYS_PER_REQUEST));
+}
+
+/** For a killed run. Saving each of its keys to disk would distort the measurements. */
+async function deletePrefix(admin: Redis, prefix: string): Promise<void> {
+  const match = `${prefix.replace(/\W/g, '\\$&')}*`;
+  for await (const keys of admin.scanStream({ match, count: KEYS_PER_REQUEST })) await deleteKeys(admin, keys);
 }
 
 /** `toWrite` records a key for cleanup and returns its full name. */

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import pg from 'pg';
@@ -82,3 +83,25 @@ test.skipIf(noPostgres !== null)(
     await user.end();
   },
 );
+
+test.skipIf((noRedis ?? noPostgres) !== null)("the next run deletes a killed run's keys and schema", async () => {
+  const urls = { redis: await newRedisUrl(), postgres: (await (postgres ??= startPostgres())).url };
+  const [redis, sql] = [new Redis(urls.redis), new pg.Client({ connectionString: urls.postgres })];
+  await Promise.all([redis.set('mqlab_theirs:a', '1'), sql.connect()]);
+  const names = async (): Promise<string[]> => {
+    const { rows } = await sql.query("SELECT nspname FROM pg_namespace WHERE nspname ~ '^mqlab_[0-9a-f]{32}$'");
+    return [...(await redis.keys('*')), ...rows.map(({ nspname }) => nspname)];
+  };
+  const run = (end: string) => {
+    const program = `import { openStores } from ${JSON.stringify(new URL('open-stores.ts', import.meta.url))};
+      const { database, redis } = await openStores('local', null, [], ${JSON.stringify(urls)});
+      await (await redis.connect()).set('a', '1'); ${end}`;
+    expect(spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' }).stderr).toBe('');
+  };
+  run("process.kill(process.pid, 'SIGKILL');");
+  expect(await names()).toHaveLength(4);
+  run('await database.close(); await redis.close();');
+  expect(await names()).toEqual(['mqlab_theirs:a']);
+  redis.disconnect();
+  await sql.end();
+});
