@@ -57,7 +57,7 @@ function measurementText(row: VerdictRow, title: string, language: Language): st
   const words = LAB_WORDS[language];
   const { claim, measurement } = row;
   const { outcome, expected, detail } = measurement!;
-  if (isSkippedScenario(row)) return words.skippedScenario(title);
+  if (isSkippedScenario(row)) return row.target === 'external' ? `${title}: ${detail}` : words.skippedScenario(title);
   if (outcome === 'skipped') return words.skippedClaim(claim, title, detail);
   const text = words.measured(claim, title, measurement!);
   return outcome === 'as expected' ? text : `${text} ${words.differs(expected, detail)}`;

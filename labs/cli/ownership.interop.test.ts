@@ -70,11 +70,25 @@ test.runIf(hasSignals)('on SIGINT, mqlab lab run restarts the external broker th
     `--${word}-broker`,
     `echo ${word} {id} >> '${log}'; sleep 0.5`,
   ]);
-  const { child, ended } = start('lab', 'run', 'reorder', '--runs', '1', ...flags, ...external);
+  const { child, ended } = start('lab', 'run', 'reorder', '--runs', '1', '--allow-outage', ...flags, ...external);
   await until(() => existsSync(log));
   child.kill('SIGINT');
   expect((await ended).code).toBe(130);
   expect(readFileSync(log, 'utf8')).toMatch(/^(kill (\d)\nstart \2\n)+$/);
+});
+
+test('a scenario whose kill is refused is inconclusive, and the output says why', SLOW, async () => {
+  const log = join(tempDir, 'refused');
+  const flags = ['--kill-broker', `echo {id} >> '${log}'`, '--start-broker', 'true {id}'];
+  await cluster.admin.createTopics([{ name: 'payments', assignments: [[1], [2], [3]] }]);
+  const { code, output } = await start('lab', 'run', 'reorder', '--runs', '1', ...flags, ...external).ended;
+  await cluster.admin.deleteTopics(['payments']);
+  await until(async () => !(await cluster.admin.listTopics()).includes('payments'));
+  expect(output.replace(/\s+/g, ' ')).toMatch(
+    /INCONCLUSIVE.* Refusing to kill broker \d, because topic \S+ would go offline/,
+  );
+  expect(output).not.toContain('No violation found');
+  expect([code, existsSync(log)]).toEqual([3, false]);
 });
 
 const measure = (...flags: string[]) =>

@@ -6,7 +6,6 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { startCluster, type TestCluster } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { runLab } from '../engine/run-lab.ts';
 import { openExternalTarget } from './external-target.ts';
 
 let cluster: TestCluster;
@@ -80,18 +79,4 @@ test('a run fails if its fault is refused, even if the scenario does not wait fo
   await createUsersTopic({ assignments: [[1]] });
   const run = target.run(async () => void target.killBroker(1));
   await expect(run).rejects.toThrow(/Refusing to kill broker 1, because topic payments-\d+ would go offline/);
-});
-
-test('a scenario whose kill is refused is inconclusive, and says why', async () => {
-  const { settings, ran } = recordedCommands();
-  await createUsersTopic({ assignments: [[1], [2], [3]] });
-  const { data } = await runLab('reorder', { ...settings, profile: 'quick', runs: 1, workers: 1 });
-  const external = data.verdicts.filter(({ target }) => target === 'external');
-  expect(external.length).toBeGreaterThan(0);
-  for (const row of external) {
-    expect(row.verdict).toBe('inconclusive');
-    expect(row.expected).not.toBe('inconclusive');
-    expect(JSON.stringify(row)).toContain('Refusing to kill broker');
-  }
-  expect(ran()).toBe('');
 });
