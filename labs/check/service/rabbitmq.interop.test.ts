@@ -64,7 +64,7 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
   () => {
     let server: SharedRabbitmq;
     beforeAll(async () => {
-      server = await startSharedRabbitmq(15);
+      server = await startSharedRabbitmq(16);
     }, 400_000);
     afterAll(() => server.stop());
 
@@ -185,6 +185,19 @@ describe.skipIf(missing !== null && skipped('mqlab check on RabbitMQ', missing))
       const env = { URL: '{http}', AMQP_URL: `amqp://billing:unknown@localhost:${port}/production` };
       const { verdict, faults } = await check(server.nextUrl(), '', { port, env, faults: 'lost-ack,connection-close' });
       expect([verdict, faults.tried]).toEqual(['pass', 2]);
+    });
+
+    test.skipIf(process.getuid?.() !== 0)('the proxy does not lend the login to another user', async (context) => {
+      const seen = join(directoryFor(context), 'seen');
+      const probe = `const socket = net.connect(new URL(process.env.AMQP_URL).port, '127.0.0.1');
+        socket.write('AMQP\\0\\0\\x09\\x01');
+        socket.on('error', () => {}).on('data', () => process.exit(console.log('served')));
+        socket.on('close', () => console.log('closed'));`;
+      const service = `const as = (uid) => child_process.execFileSync(process.execPath, ['-e', 'process.setuid(' + uid + ');' + ${JSON.stringify(probe)}]);
+        fs.writeFileSync(${JSON.stringify(seen)}, as(0) + '' + as(65534));`;
+      const command = [process.execPath, '-e', service];
+      await expect(check(server.nextUrl(), '', { command, isolate: false })).rejects.toThrow();
+      expect(readFileSync(seen, 'utf8')).toBe('served\nclosed\n');
     });
 
     test('a wrong password and a missing virtual host are named, without the password', async () => {
