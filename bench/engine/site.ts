@@ -1,9 +1,9 @@
 /** Where a load runs, as it is known before anything is started or written: the user's cluster, or this machine. */
 import { statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { createInterface } from 'node:readline/promises';
 import { bootstrapServers } from '@mqlab/core/cli/kit/client-options.ts';
 import { checkedCommandConfig, commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
+import { confirmed } from '@mqlab/core/cli/kit/confirm.ts';
 import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { counted } from '@mqlab/reports/format.ts';
@@ -36,12 +36,8 @@ export interface UsersSite {
 
 async function confirm(bootstrap: string): Promise<void> {
   if (!process.stdin.isTTY) throw new UsageError(`Add --yes to write to ${bootstrap}, as stdin is not a terminal`);
-  const reader = createInterface({ input: process.stdin, output: process.stderr });
-  // Ctrl-C and Ctrl-D close the prompt without an answer.
-  const closed = new Promise<string>((resolve) => reader.once('close', () => resolve('')));
-  const answer = await Promise.race([reader.question('Start the test? [y/N] ').catch(() => ''), closed]);
-  reader.close();
-  if (!/^y(es)?$/i.test(answer.trim())) throw new UsageError('The test was not confirmed. Nothing was written');
+  if (!(await confirmed('Start the test? [y/N] ')))
+    throw new UsageError('The test was not confirmed. Nothing was written');
 }
 
 /** Only reads from the cluster. */

@@ -13,9 +13,10 @@ import { announceIsolation } from '../check/service/isolation/availability.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { blockedWarnings, closingLines, withFootprint } from '../check/service/report/network.ts';
 import { commandName } from '../check/service/report/wording.ts';
-import { CheckSetupError } from '../check/service/result.ts';
+import { CheckSetupError, FoundStoreError } from '../check/service/result.ts';
 import { OffLimitsError } from '../check/service/rig/direct-connections.ts';
 import { Footprint } from '../check/service/rig/footprint.ts';
+import { checkReachable } from '../check/service/rig/real/sockets.ts';
 import { maskedError } from '../check/service/secrets/data.ts';
 import { extractSecrets } from '../check/service/secrets/extract.ts';
 import { secretTextsOf } from '../check/service/secrets/in-message.ts';
@@ -26,15 +27,16 @@ import { type Discovery, discover, merged } from '../check/service/setup/discove
 import { optionsOfJob } from '../check/service/setup/jobs.ts';
 import { settingsOf } from '../check/service/setup/settings.ts';
 import { parseDependency } from '../check/service/stores/address.ts';
+import type { FoundStore } from '../check/service/stores/existing/found-stores.ts';
 import { DEFAULT_CONFIG, existingConfig } from './check-file.ts';
-import { type CheckFlags, optionsOf } from './check-options.ts';
+import { askIfNotIsolated, type CheckFlags, optionsOf } from './check-options.ts';
 import { provideSchema } from './check-schema.ts';
 import { reportingOnSignal } from './check-signal.ts';
 
 const COMMENTS: Readonly<Record<string, string>> = {
   command: 'Starts the service in the foreground. mqlab restarts it whenever it exits.',
   broker: 'rabbitmq starts an installed server. With a URL, the check has its own queues on that server.',
-  isolate: "The service reaches only the check's proxies and stubs. auto continues where the system cannot isolate it.",
+  isolate: 'auto also starts the service where the system cannot isolate it, and false never isolates it.',
   allow: 'Further addresses that the isolated service may reach.',
   topic: 'The topic that mqlab writes to.',
   partitions: 'The number of partitions of that topic.',
@@ -54,9 +56,9 @@ const COMMENTS: Readonly<Record<string, string>> = {
   secretsFrom: 'The Compose service whose environment has the secrets that are not exported.',
   existingGroup: 'The service has auto.offset.reset=latest. Set this to true if that is intended.',
 };
-const furtherOptions = (hasQueues: boolean, isIsolated: boolean): string => `
+const furtherOptions = (hasQueues: boolean): string => `
 # Further options:
-${isIsolated ? '# allow: [auth.example.com:443]            # a real server that the service may reach' : '# isolate: auto                            # recommended: keeps the service from real servers'}
+# allow: [auth.example.com:443]            # a real server that the service may reach
 # seed: psql "$DATABASE_URL" -f seed.sql   # adds test data after the service's migrations
 # setup: psql "$DATABASE_URL" -c "insert into orders (id) values ('{id}')"   # runs before each message
 # expect: { payments: at-least-once }      # the guarantee of one effect
@@ -70,10 +72,13 @@ interface Findings extends Discovery, Partial<Pick<Capture, 'edits' | 'problem'>
   readonly composed: Composed | undefined;
 }
 
-export function runInit(words: readonly string[], flags: CheckFlags): Promise<void> {
+export async function runInit(words: readonly string[], flags: CheckFlags): Promise<void> {
   const { out, junit, json, verbose, ...options } = optionsOf(words, flags);
+  await askIfNotIsolated(options);
   const write = (footprint: Footprint): Promise<void> =>
-    withFootprint(footprint, () => writeConfig(options, flags.sampleFrom, flags, footprint));
+    withFootprint(footprint, () => writeConfig(options, flags.sampleFrom, flags, footprint)).finally(() =>
+      footprint.close(),
+    );
   return withCleanup(() => reportingOnSignal((footprint) => withMaskedErrors(options, () => write(footprint))));
 }
 
@@ -154,7 +159,7 @@ export async function writeConfig(
     .join('');
   writeFileSync(
     DEFAULT_CONFIG,
-    `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(!settings.brokerDefinition.capabilities.includes('groups'), options.isolate !== undefined)}`,
+    `${head}\n${configText({ ...content, ...(inFiles.length > 0 && origin) }, { ...COMMENTS, secrets: secrets.join('\n') })}${furtherOptions(!settings.brokerDefinition.capabilities.includes('groups'))}`,
     { flag: 'wx' },
   );
   for (const line of lines) say(`Found   ${line}`);
@@ -187,9 +192,13 @@ async function find(
   let composed: Composed | undefined;
   try {
     composed = await fromCompose(given, { files, service });
-    if (composed !== undefined) return await findWith(composed.options, composed, producer, footprint);
+    if (composed !== undefined) {
+      await footprint.admit(await runningStoresOf(composed, given));
+      return await findWith(composed.options, composed, producer, footprint);
+    }
   } catch (error) {
-    if ([SelectionError, CaptureError, OffLimitsError].some((each) => error instanceof each)) throw error;
+    if ([SelectionError, CaptureError, OffLimitsError, FoundStoreError].some((each) => error instanceof each))
+      throw error;
     if (!(error instanceof CheckSetupError) || files !== undefined || service !== undefined) throw error;
     const [problem] = error.message.split('\n');
     if (composed === undefined) for (const line of error.message.split('\n')) note(`mqlab: warning: ${line}`);
@@ -208,6 +217,19 @@ async function find(
     return { ...plain, found: [...plain.found, unused] };
   }
   return findWith(given, undefined, producer, footprint);
+}
+
+/** Those that the Compose file has added. `--init` also works before the containers are started. */
+async function runningStoresOf({ options, title }: Composed, given: ServiceCheck): Promise<FoundStore[]> {
+  const stores: FoundStore[] = [];
+  for (const [name, text] of Object.entries(options.dependencies ?? {})) {
+    if (Object.hasOwn({ ...given.dependencies, ...given.dependencyPorts }, name)) continue;
+    await checkReachable(parseDependency(name, text)).then(
+      () => stores.push({ name, text, origin: title, env: { ...process.env, ...options.env } }),
+      () => {},
+    );
+  }
+  return stores;
 }
 
 async function findWith(

@@ -1,10 +1,11 @@
-// `--isolate` from the command line. Loopback mocks stand for the user's servers.
-import { execFile } from 'node:child_process';
+// Isolation from the command line. Loopback mocks stand for the user's servers.
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { beforeEach, expect, type TestContext, test } from 'vitest';
 import { whyUnavailable } from '../check/service/isolation/availability.ts';
 import { BARE_ENV, directoryFor, directoryWith, SERVICE } from '../check/service/test/checks.ts';
@@ -16,6 +17,7 @@ const UNPRIVILEGED = ['unshare', '--map-user=1234', '--map-group=1234'];
 const REFUSING = ['unshare', '-r', 'sh', '-c', 'echo 0 >/proc/sys/user/max_net_namespaces && exec "$@"', 'sh'];
 const CHECK = ['--topic', 'orders', '--faults', 'duplicate', '--json'];
 const STUB = ['--effects-http', '--env', 'URL={http}'];
+const MAIN = join(import.meta.dirname, 'main.ts');
 const NODE = `"${process.execPath}"`;
 
 beforeEach(({ skip }) => {
@@ -24,7 +26,7 @@ beforeEach(({ skip }) => {
 });
 
 function check(cwd: string, words: string[], prefix: string[] = []) {
-  const [program, ...rest] = [...prefix, process.execPath, join(import.meta.dirname, 'main.ts'), 'check', ...words];
+  const [program, ...rest] = [...prefix, process.execPath, MAIN, 'check', ...words];
   const env = { ...BARE_ENV, PATH: process.env.PATH, XDG_CACHE_HOME: cwd, HOME: cwd };
   return new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) =>
     execFile(program!, rest, { cwd, env }, (error, stdout, stderr) =>
@@ -57,10 +59,10 @@ test.for([
   ['this user, with two jobs', [], ['--jobs', '2'], process.getuid?.()],
   ['an unprivileged user', UNPRIVILEGED, [], 1234],
 ] as const)(
-  'for %s, neither a service nor its child reaches a hard-coded address',
+  'by default and for %s, neither a service nor its child reaches a hard-coded address',
   async ([, prefix, flags, uid], context) => {
     const { cwd, command, mocks, connections } = await leakingService(context);
-    const { stdout, stderr } = await check(cwd, ['--isolate', ...flags, ...CHECK, ...STUB, ...command], [...prefix]);
+    const { stdout, stderr } = await check(cwd, [...flags, ...CHECK, ...STUB, ...command], [...prefix]);
     expect(JSON.parse(stdout || '{}'), stderr).toMatchObject({
       verdict: 'pass',
       network: { isIsolated: true, blocked: mocks.map(({ address }) => ({ address })) },
@@ -70,16 +72,34 @@ test.for([
   },
 );
 
-test('where namespaces are refused, --isolate starts nothing, and auto says so before it continues', async (context) => {
+test('where namespaces are refused, the default starts nothing, and auto says so before it continues', async (context) => {
   const { cwd, command, connections } = await leakingService(context);
-  const required = await check(cwd, ['--isolate', ...CHECK, ...STUB, ...command], REFUSING);
-  expect(required).toMatchObject({ code: 2, stderr: expect.stringMatching(/not available, because .*unshare/) });
+  const required = await check(cwd, [...CHECK, ...STUB, ...command], REFUSING);
+  expect(required).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/cannot isolate it, because .*unshare.*--isolate auto/s),
+  });
   expect(existsSync(join(cwd, 'uid'))).toBe(false);
   const { stdout, stderr } = await check(cwd, ['--isolate', 'auto', ...CHECK, ...STUB, ...command], REFUSING);
   expect(stderr).toMatch(/is not isolated.*starting the service/s);
   expect(JSON.parse(stdout).network).toEqual({ isIsolated: false, reason: expect.stringContaining('namespace') });
   expect(Math.min(...connections())).toBeGreaterThanOrEqual(2);
 });
+
+test.for([
+  ['y', true],
+  ['', false],
+] as const)(
+  'where namespaces are refused, the answer "%s" on a terminal starts the service: %s',
+  async (row, context) => {
+    const cwd = directoryFor(context);
+    const words = [process.execPath, MAIN, 'check', ...CHECK, ...STUB, '--', 'touch', 'started'];
+    const [program, ...rest] = [...REFUSING, 'script', '-qec', words.map(shellWord).join(' '), '/dev/null'];
+    const child = spawn(program!, rest, { cwd, env: { ...BARE_ENV, PATH: process.env.PATH, HOME: cwd } });
+    child.stdout.on('data', (bytes) => String(bytes).includes('[y/N]') && child.stdin.write(`${row[0]}\n`));
+    expect([(await once(child, 'close'))[0], existsSync(join(cwd, 'started'))]).toEqual([2, row[1]]);
+  },
+);
 
 test('a service that needs a blocked server gets its own error, and passes with the option in it', async (context) => {
   const address = await apiFor(context);
@@ -97,7 +117,7 @@ test('a service that needs a blocked server gets its own error, and passes with 
     'idempotent',
   ];
   const { code, stderr } = await check(cwd, words);
-  expect([code, stderr]).toEqual([2, expect.stringMatching(/--isolate blocked connections to .*ECONNREFUSED/s)]);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/Isolation blocked connections to .*ECONNREFUSED/s)]);
   const { stdout } = await check(cwd, [.../(--allow) (\S+\d)/.exec(stderr)!.slice(1), ...words]);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'pass',

@@ -2,7 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { confirmed } from '@mqlab/core/cli/kit/confirm.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { seekAgreement } from '../check/service/isolation/availability.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { expectTexts } from '../check/service/rig/expectations.ts';
 import { alternativeFor } from '../check/service/setup/option.ts';
@@ -70,6 +72,11 @@ export function optionsOf(words: readonly string[], flags: CheckFlags): ServiceC
   const isLine = words.length === 1 && /\s/.test(words[0]!) && !existsSync(words[0]!);
   const { services, ...rest } = options;
   return { ...rest, command: isLine ? words[0]! : words };
+}
+
+/** Without a terminal, only the option `isolate` can agree to a check without isolation. */
+export async function askIfNotIsolated(options: ServiceCheck): Promise<void> {
+  if (process.stdin.isTTY && process.stderr.isTTY) await seekAgreement(options, (text) => confirmed(`${text} [y/N] `));
 }
 
 /** The value of a flag that may be followed by `true` or `false`. */

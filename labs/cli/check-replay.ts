@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { attempt } from '../check/service/attempt.ts';
+import { allowedTexts } from '../check/service/isolation/allowed.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { checkTypes } from '../check/service/setup/option-types.ts';
 import { savedOptions } from './check-cache.ts';
@@ -19,17 +20,18 @@ export function withIsolationOfFiles(saved: ServiceCheck): ServiceCheck {
 /** For options that are given again. They are also the way to replay a token whose own options cannot be read. */
 export function withIsolationOfToken(given: ServiceCheck, token: string): ServiceCheck {
   const saved = attempt(() => savedOptions(token)) ?? {};
-  return safer(given, given.isolate ? { ...saved, allow: given.allow } : saved, 'the check of this token');
+  return safer(given, choosesIsolation(given) ? { ...saved, allow: given.allow } : saved, 'the check of this token');
 }
 
 function safer(options: ServiceCheck, { isolate, allow }: ServiceCheck, source: string): ServiceCheck {
-  if (!isolate) return options;
+  if (!choosesIsolation({ isolate, allow })) return options;
   checkTypes({ isolate, allow }, true);
-  if (!options.isolate) {
-    note(`mqlab: this replay is isolated, like ${source}. To turn that off, add --isolate false.`);
+  if (!choosesIsolation(options)) {
+    if (options.isolate === false)
+      note(`mqlab: this replay is isolated, like ${source}. To turn that off, add --isolate false.`);
     return { ...options, isolate, ...(allow && { allow }) };
   }
-  const [own, others] = [addressesIn(options.allow), addressesIn(allow)];
+  const [own, others] = [allowedTexts(options), allowedTexts({ allow })];
   const dropped = own.filter((each) => !others.includes(each));
   for (const each of dropped) note(`mqlab: ${source} does not allow ${each}. To reach it, add --allow ${each}.`);
   return {
@@ -39,6 +41,7 @@ function safer(options: ServiceCheck, { isolate, allow }: ServiceCheck, source: 
   };
 }
 
-function addressesIn(allow: ServiceCheck['allow'] = []): string[] {
-  return [allow].flat().flatMap((each) => each.split(',').map((address) => address.trim()));
+/** The default is no choice, so it does not override an `isolate: false` or an `allow` elsewhere. */
+function choosesIsolation({ isolate, allow }: ServiceCheck): boolean {
+  return isolate === undefined ? allow !== undefined : isolate !== false;
 }

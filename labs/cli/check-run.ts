@@ -15,14 +15,14 @@ import { hanging, summaryLines } from '../check/service/report/summary.ts';
 import { inUserWords } from '../check/service/report/user-words.ts';
 import { commandName } from '../check/service/report/wording.ts';
 import type { CheckSetupError, ServiceResult } from '../check/service/result.ts';
-import type { Footprint } from '../check/service/rig/footprint.ts';
+import type { Tuning } from '../check/service/rig/setup.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { sealedText } from '../check/service/saved/format.ts';
 import { givenOrDefault } from '../check/service/setup/option-table.ts';
 import { withOptionsKey } from '../check/service/setup/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { type JudgeFlags, judgeFile } from './check-judge.ts';
-import { type CheckFlags, type Output, optionsOf, switchOf } from './check-options.ts';
+import { askIfNotIsolated, type CheckFlags, type Output, optionsOf, switchOf } from './check-options.ts';
 import { reportingOnSignal } from './check-signal.ts';
 import { outputFile } from './output-file.ts';
 
@@ -42,6 +42,7 @@ export async function runCheck(words: readonly string[], flags: CheckFlags): Pro
   if (flags.example && words.length > 0) throw new UsageError('--example cannot be used with a command');
   if (flags.example) return withCleanup(() => runExample(flags));
   const { out, junit, json, verbose, ...options } = optionsOf(words, flags);
+  await askIfNotIsolated(options);
   const { verdict } = await withCleanup(() => check(options, { out, junit, json, verbose }, 'check'));
   process.exitCode = EXIT_CODES[verdict];
 }
@@ -56,7 +57,9 @@ async function runExample(flags: CheckFlags): Promise<void> {
     outage: EXAMPLE_OUTAGE_SECONDS,
     jobs,
     env: { PAYMENTS_URL: '{http}' },
-    ...(flags.isolate !== undefined && { isolate: switchOf(flags.isolate) as ServiceCheck['isolate'] }),
+    // The example calls only its stub, and reads none of the user's configuration.
+    isolate: switchOf(flags.isolate ?? 'auto') as ServiceCheck['isolate'],
+    cwd: fileURLToPath(new URL('.', program)),
     ...(flags.lang !== undefined && { lang: flags.lang }),
   });
   tell('The example consumes orders and calls a payment API. It does not wait for the call before it polls again.\n');
@@ -71,21 +74,25 @@ async function runExample(flags: CheckFlags): Promise<void> {
     'check-fixed',
   );
   tell('\nTo check your own service against a test database:');
-  tell(
-    `  ${commandName()} check --isolate auto --dependency DATABASE_URL=postgres://app@localhost/shop -- node billing.js`,
-  );
+  tell(`  ${commandName()} check --dependency DATABASE_URL=postgres://app@localhost/shop -- node billing.js`);
   process.exitCode = buggy.verdict === 'fail' ? EXIT_CODES[fixed.verdict] : EXIT_CODES.fail;
 }
 
-function check(options: ServiceCheck, output: Output, name: string): Promise<ServiceResult> {
-  return reportingOnSignal((footprint) => checkAndReport(options, output, name, footprint));
+function check(
+  options: ServiceCheck,
+  output: Output & Pick<CheckFlags, 'example'>,
+  name: string,
+): Promise<ServiceResult> {
+  return reportingOnSignal((footprint) =>
+    checkAndReport(options, output, name, { footprint, ownsStores: output.example }),
+  );
 }
 
 async function checkAndReport(
   options: ServiceCheck,
   output: Output,
   name: string,
-  footprint: Footprint,
+  tuning: Tuning,
 ): Promise<ServiceResult> {
   const { junit, json, verbose } = output;
   const out = givenOrDefault(output, 'out');
@@ -110,7 +117,7 @@ async function checkAndReport(
   };
   const collector = new HistoryCollector();
   let lateError: Error | undefined;
-  const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED, footprint })
+  const found = await checkAndCollect({ ...options, onProgress }, collector, { signal: STOPPED, ...tuning })
     .catch((error: CheckSetupError) => {
       lateError = error;
       return error.result ?? Promise.reject(error);

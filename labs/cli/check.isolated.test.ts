@@ -13,7 +13,7 @@ test.concurrent.for([
 ])('a kill after the HTTP call of the $service service gives the verdict $verdict', async (row, context) => {
   const cwd = directoryFor(context);
   const env = { ...process.env, XDG_CACHE_HOME: join(cwd, 'cache') };
-  const args = [MAIN, 'check', ...FLAGS, '--', process.execPath, SERVICE, row.service];
+  const args = [MAIN, 'check', '--isolate', 'auto', ...FLAGS, '--', process.execPath, SERVICE, row.service];
   const [code, stdout, stderr] = await new Promise<[unknown, string, string]>((resolve) =>
     execFile(process.execPath, args, { cwd, env }, (error, ...output) => resolve([error?.code ?? 0, ...output])),
   );

@@ -61,8 +61,8 @@ export function checkCommand(): Command {
     about: 'Run your own service under faults, and find the message that it loses or duplicates',
     examples: [
       'mqlab check --example',
-      'mqlab check --isolate auto --dependency DATABASE_URL=postgres://app@localhost/shop -- python ledger.py',
-      'mqlab check --init --isolate auto --capture "python send_order.py" -- python ledger.py',
+      'mqlab check --dependency DATABASE_URL=postgres://app@localhost/shop -- python ledger.py',
+      'mqlab check --init --capture "python send_order.py" -- python ledger.py',
       'mqlab check --broker rabbitmq --dependency DATABASE_URL=postgres://app@localhost/shop -- python ledger.py',
     ],
     flags: [

@@ -150,7 +150,7 @@ async function errorOfCheck(words: readonly string[]): Promise<Error | null> {
   program.commands[0]!.action(async (command: string[], flags: CheckFlags) => {
     if (flags.judge !== undefined) return void judgmentOf(flags.judge);
     const { out, junit, json, ...given } = optionsOf(command, flags);
-    const options = { ...given, cwd: directory };
+    const options = { ...given, cwd: directory, isolate: false };
     await (flags.init ? writeConfig(options, undefined, flags) : checkService(options));
   });
   return (await runIn(program, words)).error;

@@ -74,6 +74,7 @@ async function checkOn(
   addTicketFaults();
   const copies = databasesOf(jobs, stem).map((file) => new SqliteCopy(file));
   const options: ServiceCheck = {
+    isolate: 'auto',
     ...check,
     ...given,
     jobs,

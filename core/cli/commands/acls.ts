@@ -1,7 +1,7 @@
-import { createInterface } from 'node:readline/promises';
 import type { Command } from 'commander';
 import type { AclBinding, AclBindingFilter, Admin } from '../../client/admin/admin.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
+import { confirmed } from '../kit/confirm.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say } from '../kit/output.ts';
 import { sayRows } from '../kit/rows.ts';
@@ -137,12 +137,7 @@ async function rulesOf(admin: Admin, filters: readonly AclBindingFilter[]): Prom
 
 async function agrees(question: string): Promise<boolean> {
   if (!process.stdin.isTTY) throw new UsageError('--remove requires --force when stdin is not a terminal');
-  const reader = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return (await reader.question(question)).trim().toLowerCase() === 'y';
-  } finally {
-    reader.close();
-  }
+  return confirmed(question);
 }
 
 /** `done` is the verb of the heading, such as "Added". */

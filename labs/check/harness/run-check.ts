@@ -51,6 +51,7 @@ export async function runCheck(
     '--json',
     '--out',
     directory,
+    ...(flags.includes('--isolate') ? [] : ['--isolate', 'auto']),
     ...flags,
     ...(command.length > 0 ? ['--', ...command] : []),
   ];

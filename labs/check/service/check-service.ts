@@ -20,7 +20,8 @@ import { parseToken, tokenOf } from './setup/token.ts';
  *
  * @param options The command, how it gets its messages, and what it depends on.
  * @returns The verdict, with the story, cause and fix of each violation.
- * @throws CheckSetupError if an option is invalid, or if the service does not work without faults.
+ * @throws CheckSetupError if an option is invalid, if the service does not work without faults, or if
+ *   it cannot be isolated and `isolate` is not `auto` or `false`.
  * @example
  * const { verdict, violations } = await checkService({
  *   command: ['python', 'billing.py'],
@@ -52,7 +53,7 @@ export async function checkAndCollect(
   return withMaskedErrors(resolved, async () => {
     const only = typeof options?.replay === 'string' ? parseToken(options.replay).fault : undefined;
     announceIsolation(resolved);
-    const { jobs, found } = await withFootprint(footprint, () => discover(resolved, { footprint }));
+    const { jobs, found } = await withFootprint(footprint, () => discover(resolved, { footprint, ...tuning }));
     const tuned = jobs.map((each) => ({
       ...each,
       ...tuning,
@@ -64,5 +65,5 @@ export async function checkAndCollect(
       return rig;
     };
     return checkOnRigs(tuned, open, { only, found, collector, tokenFor: (fault) => tokenOf(options, fault) });
-  });
+  }).finally(() => footprint.close());
 }

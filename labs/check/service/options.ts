@@ -86,10 +86,10 @@ export interface ServiceCheck {
   readonly port?: number;
   /**
    * Runs the service in a network namespace, where it reaches only the check's proxies and stubs. That needs Linux.
-   * Where it is not available, `true` is an error, and `auto` continues without it. Default: false.
+   * Where it is not available, the check does not start, unless this is `auto`. `false` turns it off. Default: true.
    */
   readonly isolate?: boolean | 'auto';
-  /** With `isolate`: further addresses that the service may reach, each as `HOST:PORT`. They get no faults or guards. */
+  /** Further servers that the service may reach, without faults or guards: `HOST:PORT`, or a Unix socket's path. */
   readonly allow?: string | readonly string[];
 
   /** The topic that the service consumes. With `send`, the topic that it writes to. Default: its subscription. */

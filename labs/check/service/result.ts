@@ -163,11 +163,13 @@ export interface BlockedAddress {
 export interface NetworkResult {
   /** It ran in a network namespace with only the check's proxies and stubs, and the addresses in `allowed`. */
   readonly isIsolated: boolean;
-  /** Why `isolate: 'auto'` could not isolate it. */
+  /** Why the system could not isolate it. */
   readonly reason?: string;
   /** The names of those to whose servers the proxies led. */
   readonly dependencies?: readonly string[];
   readonly allowed?: readonly string[];
+  /** The Unix sockets of the machine's servers were blocked too. */
+  readonly hidesSockets?: boolean;
   /** Up to 100. Absent if mqlab could not observe the attempts. */
   readonly blocked?: readonly BlockedAddress[];
 }
@@ -359,3 +361,6 @@ export class CheckSetupError extends Error {
     this.name = 'CheckSetupError';
   }
 }
+
+/** A store that the user has not named may have data. */
+export class FoundStoreError extends CheckSetupError {}

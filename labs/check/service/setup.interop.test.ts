@@ -98,7 +98,8 @@ test('a replay token round-trips its fault, contains no command or environment v
 
 describe.concurrent('a service that does not work without faults', () => {
   test.for([
-    ['', { command: ['no-such-program'] }, /did not start: it could not be started/],
+    ['', { command: ['no-such-program'], isolate: false }, /did not start: it could not be started/],
+    ['', { command: ['no-such-program'] }, /did not start: it could not be started|Check the command after --/],
     ['', { command: 'echo no config >&2; exit 3' }, /exited with code 3 before it connected[\s\S]*\| no config/],
     ['', { expect: 'payments=at-least-once' }, /no such effect\. The effects are effects/],
     ['no-id', { effects: undefined }, /found no effect in a database, a topic or an HTTP call[\s\S]*--dependency/],

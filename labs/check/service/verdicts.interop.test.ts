@@ -34,7 +34,7 @@ describe.concurrent('checkService', () => {
     const seen = new Set<string>();
     server.keepAliveTimeout = 60_000;
     server.on('request', (request) => request.on('data', (id: Buffer) => seen.add(String(id))));
-    const more = { env: { URL: url }, dependencies: { API: url }, effects: () => seen };
+    const more = { env: { URL: url }, dependencies: { API: url }, effects: () => seen, isolate: false };
     const result = await checkService(optionsFor(context, '', { ...more, faults: 'duplicate,dependency-error' }));
     context
       .expect([result.verdict, result.reason])

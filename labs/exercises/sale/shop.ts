@@ -73,6 +73,8 @@ export async function withShops<T>(
     }
     // The engine requires an address for each job. It is the prefix that keeps them apart.
     return await check({
+      // The buyers race for the service's port, and a relay into a namespace would put them in a queue.
+      isolate: false,
       dependencies: { [REDIS]: `${keyspace.url}/{job}` },
       env: { REDIS_PREFIX: prefixOf('{job}') },
     });

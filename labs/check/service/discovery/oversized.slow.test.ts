@@ -19,7 +19,8 @@ function withOversized(context: TestContext, name: string, end: string | Uint8Ar
   return cwd;
 }
 
-const gate = (cwd: string, command: string): string => previewGate(settingsOf({ cwd, command }, false), {}).join('\n');
+const gate = (cwd: string, command: string): string =>
+  previewGate(settingsOf({ cwd, command, isolate: false }, false), {}).join('\n');
 
 test.for([
   ['.env', 'app'],

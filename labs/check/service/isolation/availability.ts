@@ -1,15 +1,22 @@
-/** Finds out how this machine can create a network namespace, or why it cannot. It tries once per process. */
+/**
+ * Finds out how this machine can create a network namespace, or why it cannot. It tries once per process.
+ *
+ * Invariant: a service runs without isolation only if the user has agreed, with the option `isolate` or on a terminal.
+ */
 import { spawnSync } from 'node:child_process';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { SETUP } from './routes.ts';
+import { TRIAL } from './unix-sockets.ts';
 
 export interface Recipe {
   /** Runs the command that follows in a new namespace. It needs `env`. */
   readonly create: readonly string[];
-  /** With a `--target`, runs a command in that process's namespace. */
-  readonly enter: readonly string[];
+  /** Runs the command that follows in the namespace of a process. */
+  enter(pid: number, cwd: string): string[];
   readonly env: NodeJS.ProcessEnv;
+  /** It has a mount namespace too. A container's security profile may forbid that. */
+  readonly hidesSockets: boolean;
 }
 
 type Choice = Pick<ServiceCheck, 'isolate'>;
@@ -20,33 +27,41 @@ const PACKAGES = { unshare: 'util-linux', nsenter: 'util-linux', ip: 'iproute2' 
 const AS_ROOT = { create: [], enter: [] };
 /** The service keeps its user id, from which clients derive a login and a home directory. */
 const AS_USER = { create: ['--map-current-user', '--keep-caps'], enter: ['--user', '--preserve-credentials'] };
+const RISK = 'Without isolation, it can reach any real server whose address is in its code or configuration.';
 
 let probed: Recipe | string | undefined;
+let hasAgreed = false;
 
-/** @throws CheckSetupError if isolation is required, and not available. */
-export function isIsolated(choice: Choice): boolean {
-  return recipeFor(choice) !== undefined;
+export function isIsolated({ isolate }: Choice): boolean {
+  return isolate !== false && recipeFor({ isolate: 'auto' }) !== undefined;
 }
 
 /** Undefined for a check without isolation. @throws CheckSetupError if it is required, and not available. */
 export function recipeFor({ isolate }: Choice): Recipe | undefined {
-  if (!isolate) return undefined;
+  if (isolate === false) return undefined;
   probed ??= probe();
   if (typeof probed !== 'string') return probed;
-  if (isolate === 'auto') return undefined;
+  if (isolate === 'auto' || (isolate === undefined && hasAgreed)) return undefined;
   throw new CheckSetupError(
-    `--isolate is not available, because ${probed}.\nThe service was not started. To continue without isolation on such a machine, use --isolate auto.`,
+    `The service was not started: mqlab cannot isolate it, because ${probed}.\n${RISK} To agree to that, add --isolate auto, or "isolate: auto" to mqlab.yaml.`,
   );
 }
 
-/** Why `auto` does not isolate the service here. */
-export function whyUnavailable(choice: Choice): string | undefined {
-  return choice.isolate === 'auto' && !isIsolated(choice) ? (probed as string) : undefined;
+/** Where the default is not available, lets the user agree to run without it, for the life of this process. */
+export async function seekAgreement({ isolate }: Choice, ask: (question: string) => Promise<boolean>): Promise<void> {
+  const reason = isolate === undefined ? whyUnavailable({ isolate }) : undefined;
+  if (reason !== undefined)
+    hasAgreed = await ask(`mqlab cannot isolate the service, because ${reason}.\n${RISK}\nStart the service?`);
+}
+
+/** Why the service is not isolated here, unless the user has turned that off. */
+export function whyUnavailable({ isolate }: Choice): string | undefined {
+  return isolate === false || isIsolated({}) ? undefined : (probed as string);
 }
 
 /** Call it before the service starts. @throws CheckSetupError if isolation is required, and not available. */
 export function announceIsolation(options: ServiceCheck): void {
-  if (isIsolated(options) || !options.isolate) return;
+  if (recipeFor(options) !== undefined || options.isolate !== 'auto') return;
   const notice = `The service is not isolated, and can reach any address, because ${whyUnavailable(options)}.`;
   options.onProgress?.({ tried: 0, total: 0, text: notice, notice });
 }
@@ -61,13 +76,22 @@ function probe(): Recipe | string {
     paths[name] = spawnSync('/bin/sh', ['-c', `command -v ${name}`], options).stdout?.trim();
     if (!paths[name]) return `the program ${name} is not installed. It is in the package ${source}`;
   }
+  const [unshare, nsenter] = [paths.unshare!, paths.nsenter!];
   let problem = '';
   for (const flags of process.getuid!() === 0 ? [AS_ROOT, AS_USER] : [AS_USER]) {
-    const create = [paths.unshare!, '--net', ...flags.create, ...SETUP];
-    const trial = [paths.nsenter!, '--net=/proc/self/ns/net', '/bin/sh', '-c', ':'];
-    const { status, stderr, error } = spawnSync(create[0]!, [...create.slice(1), ...trial], options);
-    if (status === 0) return { create, enter: [paths.nsenter!, '--net', ...flags.enter], env };
-    problem = error?.message ?? (stderr.trim().split('\n')[0] || `exit code ${status}`);
+    for (const hidesSockets of [true, false]) {
+      const mount = hidesSockets ? ['--mount', '--propagation=slave'] : [];
+      const create = [unshare, '--net', ...mount, ...flags.create, ...SETUP];
+      const trial = [nsenter, '--net=/proc/self/ns/net', '/bin/sh', '-c', hidesSockets ? TRIAL : ':'];
+      const { status, stderr, error } = spawnSync(unshare, [...create.slice(1), ...trial], options);
+      // Entering a mount namespace resets the working directory, which the second program restores.
+      const enter: Recipe['enter'] = (pid, cwd) => [
+        ...[nsenter, '--net', ...flags.enter, `--target=${pid}`],
+        ...(hidesSockets ? ['--mount', '--', unshare, `--wd=${cwd}`, '--'] : ['--']),
+      ];
+      if (status === 0) return { create, enter, env, hidesSockets };
+      problem = error?.message ?? (stderr.trim().split('\n')[0] || `exit code ${status}`);
+    }
   }
   return /map-current-user|keep-caps/.test(problem)
     ? 'it needs the program unshare from util-linux 2.35 or newer'

@@ -3,11 +3,12 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { hostname } from 'node:os';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
-import type { Address } from '@mqlab/core/ports/network.ts';
 import { beforeEach, expect, type TestContext, test } from 'vitest';
+import { directoryFor } from '../test/checks.ts';
 import { mockServer } from '../test/mock-server.ts';
 import { recipeFor, whyUnavailable } from './availability.ts';
 import { Isolation } from './isolation.ts';
@@ -17,8 +18,8 @@ beforeEach(({ skip }) => {
   skip(reason !== undefined, reason);
 });
 
-async function open(context: TestContext, allowed: Address[] = []) {
-  const isolation = await Isolation.open(recipeFor({ isolate: true })!, allowed);
+async function open(context: TestContext, allow: string[] = []) {
+  const isolation = await Isolation.open(recipeFor({ isolate: true })!, { allow });
   context.onTestFinished(async () => void (await isolation.close()));
   return isolation;
 }
@@ -34,7 +35,7 @@ async function greetings(isolation: Isolation, ...addresses: [string, number][])
 test("a process inside reaches the check's listeners and the allowed addresses, and the others are named", async (context) => {
   const [allowed, real] = [await mockServer(context), await mockServer(context)];
   allowed.server.on('connection', (socket) => socket.end('allowed'));
-  const isolation = await open(context, [{ host: 'localhost', port: allowed.port }]);
+  const isolation = await open(context, [`localhost:${allowed.port}`]);
   const [proxy, closed] = [
     await isolation.network.listen((each) => each.end('proxy')),
     await isolation.network.listen(() => {}),
@@ -65,7 +66,7 @@ test('an allowed host other than localhost is relayed on its port only', async (
   context.onTestFinished(() => void real.close());
   await once(real, 'listening');
   const { port } = real.address() as AddressInfo;
-  const isolation = await open(context, [{ host: '127.0.0.2', port }]);
+  const isolation = await open(context, [`127.0.0.2:${port}`]);
   expect(await greetings(isolation, ['127.0.0.2', port], ['127.0.0.2', 1])).toEqual(['allowed', 'ECONNREFUSED']);
   expect(await isolation.close()).toEqual([{ host: '127.0.0.2', port: 1 }]);
 });
@@ -93,7 +94,7 @@ test("the service's port can be published, and the attempts before it listens ar
 });
 
 test('a service on 0.0.0.0 answers for its own addresses, and a call to another host on that port is blocked', async (context) => {
-  const isolation = await open(context, [{ host: 'api.provider.test', port: 443 }]);
+  const isolation = await open(context, ['api.provider.test:443']);
   const port = isolation.assign((await freePorts(1))[0]!);
   const serve = `net.createServer((each) => each.end('service')).listen(${port}, '0.0.0.0', () => console.log())`;
   const [program, ...words] = isolation.enter([process.execPath, '-e', serve]);
@@ -114,4 +115,22 @@ test('no command starts after the process that holds the namespace has exited', 
   process.kill(isolation.pid, 'SIGKILL');
   await expect(isolation.network.listen(() => {})).rejects.toThrow('has exited');
   expect(() => isolation.enter('true')).toThrow('has exited');
+});
+
+test("a server's Unix socket is blocked and named unless it is allowed, and a command keeps its directory", async (context) => {
+  const cwd = directoryFor(context);
+  const [real, allowed] = [join(cwd, 'my db.sock'), join(cwd, 'allowed.sock')];
+  for (const path of [real, allowed]) {
+    const server = createServer((socket) => socket.end('real')).listen(path);
+    context.onTestFinished(() => void server.close());
+    await once(server, 'listening');
+  }
+  const isolation = await open(context, [allowed]);
+  const script = `const greeting = (path) => net.connect(path).toArray().then(String, () => '');
+    Promise.all(['my db.sock', 'allowed.sock'].map(greeting)).then((all) => console.log(JSON.stringify(all)))`;
+  const [program, ...words] = isolation.enter([process.execPath, '-e', script], cwd);
+  expect(JSON.parse((await promisify(execFile)(program!, words)).stdout)).toEqual(['', 'real']);
+  expect(await text(connect(real))).toBe('real');
+  await isolation.close();
+  expect(isolation.blockedSockets).toEqual([real]);
 });

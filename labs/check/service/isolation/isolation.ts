@@ -1,14 +1,18 @@
 /** What exists in the namespace of one rig: the check's listeners, the allowed addresses, and a way to the service. */
 import type { Socket as TcpSocket } from 'node:net';
+import { resolve } from 'node:path';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { listeningPorts } from '../discovery/connections.ts';
 import { HERE, type Listener, NETWORK, type Network, networkOn, type Site, type Socket, splice } from '../network.ts';
+import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
+import { allowedIn, allowedSockets } from './allowed.ts';
 import type { Recipe } from './availability.ts';
 import { Namespace } from './namespace.ts';
 import { OWN_ADDRESSES } from './routes.ts';
+import { reachableSockets } from './unix-sockets.ts';
 
 const CONNECTIONS_MAX = 1000;
 
@@ -19,6 +23,9 @@ export class Isolation {
   readonly inside: Network;
   /** The allowed addresses to which a connection was relayed. */
   readonly reached = new Set<string>();
+  readonly hidesSockets: boolean;
+  /** The hidden Unix sockets to which the service tried to connect. `close` sets it. */
+  blockedSockets: readonly string[] = [];
   readonly #namespace: Namespace;
   /** Those on loopback that mqlab has served. A refusal there is not due to the isolation. */
   readonly #served = new Set<number>();
@@ -28,21 +35,29 @@ export class Isolation {
   readonly #published = new Map<number, Promise<Listener | undefined>>();
   readonly #sockets = new Set<Socket>();
 
-  private constructor(namespace: Namespace) {
+  private constructor(namespace: Namespace, hidesSockets: boolean) {
     const site: Site = (server, address) => {
       if (isLoopbackHost(address.host)) this.#served.add(address.port);
       return namespace.listen(server, address);
     };
     this.#namespace = namespace;
+    this.hidesSockets = hidesSockets;
     this.network = networkOn(HERE, site);
     this.inside = networkOn(site);
   }
 
   /** @throws CheckSetupError */
-  static async open(recipe: Recipe, allowed: readonly Address[]): Promise<Isolation> {
-    const isolation = new Isolation(await Namespace.open(recipe));
+  static async open(recipe: Recipe, options: Pick<ServiceCheck, 'allow' | 'cwd'>): Promise<Isolation> {
+    const isolation = new Isolation(await Namespace.open(recipe), recipe.hidesSockets);
     try {
-      for (const address of allowed) await isolation.#allow(address);
+      for (const address of allowedIn(options)) await isolation.#allow(address);
+      const sockets = recipe.hidesSockets ? reachableSockets(allowedSockets(options), options.cwd ?? '.') : [];
+      if (sockets.length > 0)
+        await isolation.#namespace.call('hide', sockets).catch(({ message }: Error) => {
+          throw new CheckSetupError(
+            `Cannot hide a Unix socket from the service. --allow PATH leaves it open. ${message}`,
+          );
+        });
     } catch (error) {
       await isolation.close();
       throw error;
@@ -55,8 +70,8 @@ export class Isolation {
     return this.#namespace.pid;
   }
 
-  enter(command: string | readonly string[]): string[] {
-    return this.#namespace.enter(command);
+  enter(command: string | readonly string[], cwd = '/'): string[] {
+    return this.#namespace.enter(command, resolve(cwd));
   }
 
   /** The service gets this port to listen on. */
@@ -88,6 +103,7 @@ export class Isolation {
   /** Returns the addresses to which a connection was blocked, if mqlab could see them. */
   async close(): Promise<Address[] | undefined> {
     const refused = await this.#namespace.call('refused', null).catch(() => null);
+    this.blockedSockets = await this.#namespace.call('triedSockets', null).catch(() => []);
     await Promise.all([...this.#published.keys()].map((port) => this.#withdraw(port)));
     for (const relay of this.#relays.values()) relay.close();
     for (const socket of this.#sockets) socket.destroy();

@@ -12,6 +12,7 @@ import { splice } from '../network.ts';
 import { watchRefusals } from './refusals.ts';
 import { Resolver } from './resolver.ts';
 import { keepInside, OWN_ADDRESSES } from './routes.ts';
+import { hideSockets } from './unix-sockets.ts';
 
 export type Operations = typeof operations;
 
@@ -34,8 +35,11 @@ const started = resolver.start().then(async () => {
   for (const host of await operations.addressesOf(hostname())) await keepInside(host).then(() => own.add(host));
 });
 const refusals = watchRefusals(({ host, port }) => own.has(host) || own.has(`${host} ${port}`));
+const triedSockets = new Set<string>();
 
 const operations = {
+  hide: (paths: readonly string[]): Promise<void> => hideSockets(paths, (path) => triedSockets.add(path)),
+  triedSockets: async (_: null): Promise<string[]> => [...triedSockets],
   async listen({ host, port }: Address): Promise<Server> {
     const server = createServer();
     await once(server.listen(port, host), 'listening');

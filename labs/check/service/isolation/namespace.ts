@@ -61,10 +61,10 @@ export class Namespace {
   }
 
   /** The command line that runs a command inside, as the same process. @throws CheckSetupError */
-  enter(command: string | readonly string[]): string[] {
+  enter(command: string | readonly string[], cwd: string): string[] {
     if (!this.#keeper.connected) throw this.#lost();
     const words = typeof command === 'string' ? ['/bin/sh', '-c', command] : command;
-    return [...this.#recipe.enter, `--target=${this.pid}`, '--', ...words];
+    return [...this.#recipe.enter(this.pid, cwd), ...words];
   }
 
   /** A `Site`: the server accepts connections from inside, in this process. */
@@ -91,6 +91,6 @@ export class Namespace {
   }
 
   #lost(): CheckSetupError {
-    return new CheckSetupError(`--isolate: the process that holds the namespace has exited.\n${this.#stderr}`.trim());
+    return new CheckSetupError(`The process that isolates the service has exited.\n${this.#stderr}`.trim());
   }
 }

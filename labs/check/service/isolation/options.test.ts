@@ -3,7 +3,7 @@ import { allowedIn } from './allowed.ts';
 import { Resolver } from './resolver.ts';
 
 test('--allow accepts names, IPv6 addresses and lists', () => {
-  expect(allowedIn({ isolate: 'auto', allow: ['a.test:443, [::1]:8200', 'a.test:443'] })).toEqual([
+  expect(allowedIn({ allow: ['a.test:443, [::1]:8200', 'a.test:443', '/run/docker.sock'] })).toEqual([
     { host: 'a.test', port: 443 },
     { host: '::1', port: 8200 },
   ]);
@@ -20,11 +20,7 @@ test.for([
   '',
   'redis://:hunter2@a.test:1',
 ])('--allow rejects "%s", and quotes no password', (allow) => {
-  expect(() => allowedIn({ isolate: true, allow })).toThrow(/^(?!.*hunter2)--allow.*expected one HOST:PORT/);
-});
-
-test('--allow needs --isolate', () => {
-  expect(() => allowedIn({ allow: 'a.test:443' })).toThrow('needs --isolate');
+  expect(() => allowedIn({ allow })).toThrow(/^(?!.*hunter2)--allow.*expected one HOST:PORT/);
 });
 
 test('a host has one address, with or without a search domain', () => {

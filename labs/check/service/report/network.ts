@@ -13,11 +13,14 @@ const IF_UNNEEDED = `If the service does not need those connections, add --ignor
 
 export function networkLines({ network }: Reported): string[] {
   if (network === undefined) return [];
-  const { isIsolated, reason, dependencies = [], allowed = [] } = network;
+  const { isIsolated, reason, dependencies = [], allowed = [], hidesSockets } = network;
   const reach = ['mqlab', ...dependencies, ...allowed].join(', ');
-  if (isIsolated) return [`Isolated: the service could reach only ${reach}, files and Unix sockets.`];
+  if (isIsolated)
+    return [
+      `Isolated: the service could reach only ${reach}${hidesSockets ? ' and files' : ', files and Unix sockets'}.`,
+    ];
   if (reason !== undefined) return [`Not isolated, because ${reason}.`];
-  return ['Not isolated: the service could reach any address. On Linux, add --isolate.'];
+  return ['Not isolated: the service could reach any address.'];
 }
 
 export function blockedWarnings({ network }: Reported): Warning[] {
@@ -70,7 +73,7 @@ export function requireUnhindered({ violations, network }: ServiceResult): void 
 function blockedText(blocked: readonly BlockedAddress[]): string {
   const shown = blocked.slice(0, BLOCKED_SHOWN_MAX).map(({ address }) => address);
   const more = blocked.length > shown.length ? ` and ${blocked.length - shown.length} more` : '';
-  return `--isolate blocked connections to ${shown.join(', ')}${more}.`;
+  return `Isolation blocked connections to ${shown.join(', ')}${more}.`;
 }
 
 function fixesOf(blocked: readonly BlockedAddress[]): string[] {

@@ -1,7 +1,7 @@
 /**
  * Runs the user's shell commands beside the service.
  *
- * | Command | Reaches the dependencies | With `--isolate` |
+ * | Command | Reaches the dependencies | Namespace |
  * |---|---|---|
  * | `--seed`, `--reset`, `--setup`, `--effects` | Directly | Outside, and the service's ports are published to it |
  * | `--send` | Without faults | Inside, because it may be the producer under test |
@@ -123,7 +123,7 @@ export class Commands {
     const filled = script ?? fillCommand(command, addresses, id);
     const env = { ...environmentOf(settings, addresses, producer, machine.env), ...filled.env };
     const onStart = producer && ((child: Child): void => direct.addProducer(child));
-    const line = isolation && isInside ? isolation.enter(filled.command) : filled.command;
+    const line = isolation && isInside ? isolation.enter(filled.command, settings.cwd) : filled.command;
     if (isolation && !isInside) await isolation.publishPorts();
     const result = processes.run(line, env, timeoutMs, onStart);
     this.running++;

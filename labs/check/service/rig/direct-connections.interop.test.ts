@@ -14,7 +14,7 @@ beforeEach(({ skip }) => skip(platformLacks('proc') !== null, platformLacks('pro
 async function serviceWith(context: TestContext, dotenv: string) {
   const mock = await mockServer(context);
   const command = [process.execPath, '-r', './connect.cjs', SERVICE, 'http', 'idempotent'];
-  const options = optionsFor(context, 'http', { command, faults: 'duplicate,kill-after' });
+  const options = optionsFor(context, 'http', { command, isolate: false, faults: 'duplicate,kill-after' });
   writeFileSync(join(options.cwd!, 'connect.cjs'), `require('net').connect(${mock.port}, '127.0.0.1');`);
   writeFileSync(join(options.cwd!, '.env'), dotenv.replace('#', `${mock.port}`));
   return { ...mock, options };

@@ -169,18 +169,10 @@ export class ExistingData {
     const reachOf = SERVERS.find((each) => each.protocol.name === protocol)?.reachOf;
     if (baseline === undefined && reachOf === undefined) return undefined;
     const scope = baseline?.scopeOf(request) ?? {
-      alters: reachOf!(request, this.#conversation.messages).length > 0,
+      reach: reachOf!(request, this.#conversation.messages),
       existing: undefined,
     };
-    const hasTable = (table: string): boolean => baseline === undefined || this.#hadTable(dependency, table);
-    const isIsolated = this.#machine.isolation !== undefined;
-    return otherDatabaseRefusal({ dependency, request, hasTable, ...scope }, this.#settings, isIsolated);
-  }
-
-  #hadTable(dependency: string, table: string): boolean {
-    const isSame = ({ store, name }: Collection): boolean =>
-      store === dependency && unqualified(name) === unqualified(table);
-    return [...this.#before.values()].some(({ collections }) => collections.some(isSame));
+    return otherDatabaseRefusal({ dependency, request, ...scope }, this.#settings);
   }
 
   /** @param tables Those that a request names. One that names none may reach any. */

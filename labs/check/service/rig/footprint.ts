@@ -6,6 +6,7 @@ import type { BlockedAddress, NetworkResult, ServiceResult } from '../result.ts'
 import { type Masks, masked } from '../secrets/data.ts';
 import type { Dependency } from '../stores/address.ts';
 import { Changes } from '../stores/existing/changes.ts';
+import type { FoundStore, FoundStores } from '../stores/existing/found-stores.ts';
 
 /** What one rig has seen. */
 export interface Visit {
@@ -29,6 +30,19 @@ export class Footprint {
   #first: Visit | undefined;
   readonly #gaps = new Map<string, string>();
   readonly #blocked = new Map<string, BlockedAddress>();
+  #found: FoundStores | undefined;
+
+  /** Call it before the service starts, with the stores that the user has not named. @throws FoundStoreError */
+  async admit(stores: readonly FoundStore[]): Promise<void> {
+    if (stores.length === 0) return;
+    this.#found ??= new (await import('../stores/existing/found-stores.ts')).FoundStores();
+    await this.#found.admit(stores);
+  }
+
+  /** Call it when the last rig has closed. */
+  async close(): Promise<void> {
+    await this.#found?.close();
+  }
 
   /** `--init` may try a second configuration, in which a name stands for another store. */
   changesOf({

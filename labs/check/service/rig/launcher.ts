@@ -80,7 +80,7 @@ export async function launch(
     const env = { ...environmentOf(settings, addresses, service, machine.env), ...filled.env };
     const line = (await detours?.command(filled.command)) ?? filled.command;
     const variables = (await detours?.environment(env)) ?? env;
-    instance.child = processes.start(machine.isolation?.enter(line) ?? line, variables, service.cwd);
+    instance.child = processes.start(machine.isolation?.enter(line, service.cwd) ?? line, variables, service.cwd);
   } catch (error) {
     detours?.close();
     await proxies.close();

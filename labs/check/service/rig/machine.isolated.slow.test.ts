@@ -60,7 +60,7 @@ describe.for(Object.entries({ real, simulated }))('the %s machine', ([, { comman
   const withInstance = (program: Name, work: (instance: Instance, rig: Rig) => Promise<void>): Promise<void> =>
     run(async (_, open) => {
       const options = { command: commandOf(program), topic: 'orders', env: { WORD: 'hello' }, effectsStdout: 'tick' };
-      const rig = await open(settingsOf(options));
+      const rig = await open(settingsOf({ isolate: false, ...options }));
       try {
         const instance = await rig.startInstance();
         expect(await rig.until(() => instance.output.length > 0, WAIT_MS_MAX)).toBe(true);

@@ -322,7 +322,8 @@ export class Rig implements Surroundings {
 
   /** @throws CheckSetupError if the command fails. */
   async prepare(flag: string, step: string | (() => unknown) | undefined, id?: string): Promise<void> {
-    if (typeof step !== 'string') return void (await step?.());
+    if (step === undefined) return;
+    if (typeof step !== 'string') return void (await this.#callOutside(step));
     const result = await this.runCommand(step, undefined, COMMAND_MS_MAX, id);
     if (result.exitCode === 0) return;
 
@@ -394,6 +395,12 @@ export class Rig implements Surroundings {
     return this.#cleanup?.run() ?? this.#close();
   }
 
+  /** The user's function runs in this process, and may call the service's own port. */
+  async #callOutside<T>(action: () => T): Promise<Awaited<T>> {
+    await this.machine.isolation?.publishPorts();
+    return await action();
+  }
+
   async #open(): Promise<void> {
     const { settings, conversation, machine } = this;
     for (const { name, requiresTls } of settings.dependencies)
@@ -420,7 +427,7 @@ export class Rig implements Surroundings {
   async #openEffects(): Promise<void> {
     const { settings, conversation } = this;
     const { effects, effectsTopic, effectsHttp, stubs, services } = settings;
-    if (typeof effects === 'function') this.sources.push(functionEffects(effects));
+    if (typeof effects === 'function') this.sources.push(functionEffects(() => this.#callOutside(effects)));
     else if (effects !== undefined)
       this.sources.push(commandEffects(() => this.runCommand(effects), conversation.mask));
     if (effectsTopic !== undefined) this.sources.push(this.topicSource(effectsTopic));

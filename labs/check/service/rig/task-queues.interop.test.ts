@@ -133,9 +133,9 @@ describe.skipIf(whyNoRedis() !== null)('Redis', () => {
       const env = where === 'two variables' ? { REDIS_HOST: '127.0.0.1', REDIS_PORT: `${server.port}` } : undefined;
       const address = env ? '-h "$REDIS_HOST" -p "$REDIS_PORT"' : `-u ${where === '.env' ? '"$JOBS"' : server.url}`;
       const command = `redis-cli ${address} -a hunter2 brpop q:list 0`;
-      await expect(checkService({ cwd, command, env, topic: 'orders', effects: 'true' })).rejects.toThrow(
-        'as a task queue',
-      );
+      await expect(
+        checkService({ cwd, command, env, topic: 'orders', effects: 'true', isolate: false }),
+      ).rejects.toThrow('as a task queue');
       expect(await admin.llen('q:list')).toBe(2);
     },
   );

@@ -6,7 +6,7 @@
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { MAIL_STUB } from '../discovery/mail/servers.ts';
-import { allowedIn } from '../isolation/allowed.ts';
+import { allowedTexts } from '../isolation/allowed.ts';
 import { whyUnavailable } from '../isolation/availability.ts';
 import type { BlockedAddress } from '../result.ts';
 import type { Masks } from '../secrets/data.ts';
@@ -33,13 +33,14 @@ interface ClosedRig {
 }
 
 const HIDDEN =
-  'The system hides the connections of the service from mqlab. If it reached a server without a proxy, mqlab did not stop it. Add --isolate.';
+  'The system hides the connections of the service from mqlab. If it reached a server without a proxy, mqlab did not stop it.';
 const UNLISTED =
-  'mqlab could not list the connections that --isolate blocked. The verdict may be for a service that lacked one of its servers.';
+  'mqlab could not list the connections that isolation blocked. The verdict may be for a service that lacked one of its servers.';
 
 export function visitOf(rig: ClosedRig, blocked: readonly Address[] | undefined): Visit {
   const { settings, conversation, existingData, masks } = rig;
-  const isIsolated = rig.machine.isolation !== undefined;
+  const { isolation } = rig.machine;
+  const isIsolated = isolation !== undefined;
   const direct = new Map(rig.direct.addresses.flatMap((each) => directGapOf(each, settings)));
   if (isIsolated ? blocked === undefined : rig.direct.isHidden) direct.set('', isIsolated ? UNLISTED : HIDDEN);
   const hasProxy = (name: string): boolean => settings.dependencies.some((each) => each.name === name);
@@ -50,15 +51,20 @@ export function visitOf(rig: ClosedRig, blocked: readonly Address[] | undefined)
   const unusedGapOf = (name: string): string =>
     `No request reached the ${hasProxy(name) ? `proxy of ${name}` : 'mail stub'}. If the service used another address, mqlab did not see what it did there.`;
   const reason = whyUnavailable(settings);
+  const sockets = (isolation?.blockedSockets ?? []).map((address) => ({
+    address,
+    isIgnored: [BLOCKED_CONNECTIONS, address].some((each) => settings.ignore.includes(each)),
+  }));
   return {
     network: {
       isIsolated,
       ...(reason && { reason }),
       ...(isIsolated && {
         dependencies: settings.dependencies.map(({ name }) => name),
-        allowed: allowedIn(settings).map(addressText),
+        allowed: allowedTexts(settings),
+        hidesSockets: isolation.hidesSockets,
       }),
-      ...(blocked && { blocked: blocked.map((each) => blockedOf(each, settings)) }),
+      ...(blocked && { blocked: [...blocked.map((each) => blockedOf(each, settings)), ...sockets] }),
     },
     watched: existingData.watched.filter((name) => !unused.includes(name)),
     gaps: new Map([...existingData.namedGaps, ...direct]),

@@ -47,7 +47,7 @@ export function reportBypasses({ rig, profile }: Search): string | undefined {
       text: `${service} reaches ${what}, so no fault was injected there.`,
       fix:
         advice ??
-        `Replace a real API or mail server with the stub {http} or {smtp}, and add --isolate. For a test database, add --dependency NAME=${address.startsWith('/') ? 'HOST:PORT' : address}, where NAME is the variable from which the service reads that address.${hardCodedHint(address)} To accept it, add ${flags}`,
+        `Replace a real API or mail server with the stub {http} or {smtp}. For a test database, add --dependency NAME=${address.startsWith('/') ? 'HOST:PORT' : address}, where NAME is the variable from which the service reads that address.${hardCodedHint(address)} To accept it, add ${flags}`,
     });
     if (name === undefined ? NOT_DATABASES.includes(portOf(address)) : mayBypass(name, settings)) continue;
     if (advice === undefined) open.push(flags);

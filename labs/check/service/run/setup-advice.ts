@@ -24,7 +24,7 @@ export const LOGGED_ERRORS = 'logged-errors';
 const MESSAGE_CHARACTERS_SHOWN = 2000;
 
 const MISSING_CODE =
-  /No module named|Cannot find (module|package)|NoClassDefFound|main class|access jarfile|ImportError|(command|:) not found|can't open file|nsenter: failed to execute/i;
+  /No module named|Cannot find (module|package)|NoClassDefFound|main class|access jarfile|ImportError|(command|:) not found|can't open file|(nsenter|unshare): failed to execute/i;
 const PORT_TAKEN = /EADDRINUSE|(address|port \d+ \w+) already in use/i;
 const UNREACHABLE =
   /refused|ENOTFOUND|EAI_AGAIN|UnknownHost|no such host|not known|name resolution|(resolve|translate) host|link failure|(unable to|cannot|could ?n[o']t|can't|failed to) connect/i;

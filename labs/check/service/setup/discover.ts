@@ -1,17 +1,22 @@
 /**
  * Fills in the options that the user has left out, from the service's configuration and from one start of it.
  *
- * Invariant: the service does not start while its configuration names a database that is not on loopback, unless the
- * user has named the effects.
+ * Invariants:
+ * - The service does not start while its configuration names a database that is not on loopback, unless the user has
+ *   named the effects.
+ * - A server that the user has not named becomes a dependency only if it is an empty store. An HTTP API gets a stub.
  */
 
+import { resolve } from 'node:path';
 import { BROKERS } from '../brokers/list.ts';
+import { meaningOf } from '../discovery/addresses.ts';
 import { defaultVariables } from '../discovery/brokers/redirects.ts';
 import { readConfiguration } from '../discovery/configuration.ts';
 import { discoverDependencies, requireLoopback } from '../discovery/discover.ts';
 import { frameworkNamed, frameworkWith } from '../frameworks/list.ts';
 import { isIsolated } from '../isolation/availability.ts';
 import type { ServiceCheck } from '../options.ts';
+import { Footprint } from '../rig/footprint.ts';
 import { previewGate } from '../rig/real/gate.ts';
 import { checkReachable } from '../rig/real/sockets.ts';
 import { Rig } from '../rig/rig.ts';
@@ -19,6 +24,7 @@ import type { Settings, Step } from '../rig/setup.ts';
 import { explainStart } from '../run/explain-setup.ts';
 import { startServices } from '../run/start.ts';
 import { parseDependency } from '../stores/address.ts';
+import type { FoundStore } from '../stores/existing/found-stores.ts';
 import { FILE_STORE, SERVERS } from '../stores/list.ts';
 import { maskSecrets } from '../stores/masking.ts';
 import { stateOf } from './framework.ts';
@@ -47,7 +53,7 @@ export interface Discovery {
   readonly startsAtEnd: boolean;
 }
 
-interface Scope extends Pick<Settings, 'footprint'> {
+interface Scope extends Pick<Settings, 'footprint' | 'ownsStores'> {
   /** Looks for dependencies even if the effects or some dependencies are given. */
   readonly isComplete?: boolean;
   /** False if the caller finds the topic. */
@@ -56,7 +62,7 @@ interface Scope extends Pick<Settings, 'footprint'> {
 
 export async function discover(
   ofAll: ServiceCheck,
-  { isComplete = false, needsTopic = true, footprint }: Scope = {},
+  { isComplete = false, needsTopic = true, ownsStores, footprint = new Footprint() }: Scope = {},
 ): Promise<Discovery> {
   const options = optionsOfJob(ofAll, 1);
   const given = settingsOf(options, false);
@@ -73,9 +79,10 @@ export async function discover(
   const configured = given.services.flatMap(
     ({ command, cwd, env }) => readConfiguration({ command, cwd, env: { ...process.env, ...env } }).values,
   );
-  const { readerEnv, unnamed, ...discovered } = await fromConfiguration(options, given, isComplete, found);
+  const { readerEnv, unnamed, stores, ...discovered } = await fromConfiguration(options, given, isComplete, found);
   const known = merged(options, discovered);
   found.push(...previewGate(settingsOf(known, false)));
+  if (!ownsStores) await footprint.admit(stores);
   // A check finds its queue when it starts the service.
   const isTopicKnown =
     !needsTopic || (given.topic ?? given.send) !== undefined || !given.brokerDefinition.capabilities.includes('groups');
@@ -126,7 +133,7 @@ async function fromConfiguration(
   settings: Settings,
   isComplete: boolean,
   found: string[],
-): Promise<ServiceCheck & Required<Pick<Settings, 'readerEnv' | 'unnamed'>>> {
+): Promise<ServiceCheck & Required<Pick<Settings, 'readerEnv' | 'unnamed'>> & { stores: FoundStore[] }> {
   const named = options.dependencies ?? {};
   // With listed effects, the configuration only gives the logins, and shows which stores have no proxy.
   const isNeeded = settings.isAutomatic || isComplete;
@@ -136,6 +143,7 @@ async function fromConfiguration(
   const dependencies: Record<string, string> = {};
   const readerEnv: Record<string, string> = {};
   const sqlite: string[] = [];
+  const stores: FoundStore[] = [];
   const envs = new Map<string, Record<string, string>>();
   for (const { name: service, title, command, cwd, env: own } of settings.services) {
     const all = await discoverDependencies({
@@ -148,6 +156,17 @@ async function fromConfiguration(
     if (all === undefined) continue;
     const fresh = all.dependencies.filter(({ name }) => !Object.hasOwn(named, name));
     Object.assign(readerEnv, all.readerEnv);
+    const login = { ...all.readerEnv, ...process.env, ...own };
+    // The user has named what `--env` sets.
+    const namedFiles = [
+      ...settings.sqlite,
+      ...Object.entries(own).flatMap(([name, value]) => {
+        const meaning = meaningOf(name, value);
+        return meaning?.kind === 'file' ? resolve(cwd, meaning.path) : [];
+      }),
+    ].map((path) => resolve(settings.cwd, path));
+    for (const path of all.sqlite.filter((each) => !namedFiles.includes(each)))
+      stores.push({ name: path, text: path, isFile: true, env: {}, origin: "the service's configuration" });
     if (!isAdding) {
       unnamed.servers.push(...fresh.filter(isStore).map(({ name }) => name));
       unnamed.files.push(...all.sqlite);
@@ -155,9 +174,17 @@ async function fromConfiguration(
     if (!isNeeded) continue;
     requireLoopback(fresh);
     const renamed = new Map<string, string>();
+    const stubs: [string, string][] = [];
     for (const { name, text, origin } of isAdding ? fresh : []) {
       const dependency = parseDependency(name, text);
       const shown = `${name}=${maskSecrets(text, dependency.secrets)} in ${origin}`;
+      if (!isStore({ name, text })) {
+        stubs.push([name, text.replace(/^https?:\/\/[^/?#]*/i, '{http}').replace(/[?#].*/s, '')]);
+        found.push(
+          `${shown}. The service gets a stub in its place. To use that server, add --dependency ${name}=ADDRESS.`,
+        );
+        continue;
+      }
       if (Object.keys(named).length > 0 && isIsolated(options)) {
         found.push(
           `${shown} is not among your dependencies. If the service needs it, add --dependency ${name}=ADDRESS.`,
@@ -174,10 +201,9 @@ async function fromConfiguration(
       // Two services can read different addresses from variables of one name.
       const unique =
         (dependencies[name] ?? text) === text ? name : `${title.replaceAll('-', '_').toUpperCase()}_${name}`;
-      const ofApi = isStore({ name, text })
-        ? ''
-        : ` That server gets the requests. To use a stub, add --env ${name}={http}.`;
-      if (dependencies[unique] === undefined) found.push(`${shown}.${ofApi}`);
+      if (dependencies[unique] === undefined) found.push(`${shown}.`);
+      const variables = [name, ...Object.keys(all.env).filter((each) => all.env[each] === `{${name}.host}`)];
+      if (!variables.some((each) => Object.hasOwn(own, each))) stores.push({ name, text, origin, env: login });
       dependencies[unique] = text;
       renamed.set(name, unique);
     }
@@ -201,7 +227,7 @@ async function fromConfiguration(
     const aliases = [...renamed]
       .filter(([name, unique]) => name !== unique && !Object.values(all.env).includes(`{${name}.host}`))
       .map(([name, unique]) => [name, `{${unique}}`]);
-    envs.set(service, Object.fromEntries([...env, ...aliases]));
+    envs.set(service, Object.fromEntries([...env, ...aliases, ...stubs]));
     if (env.length > 0) found.push(`${service && `${service}: `}${env.map((pair) => pair.join('=')).join(', ')}.`);
     if (!isAdding) continue;
     sqlite.push(...all.sqlite);
@@ -214,6 +240,7 @@ async function fromConfiguration(
   return {
     readerEnv,
     unnamed,
+    stores,
     ...(Object.keys(dependencies).length > 0 && { dependencies }),
     ...(sqlite.length > 0 && { sqlite }),
     ...(Object.keys(env).length > 0 && { env }),

@@ -95,10 +95,10 @@ export const GROUPS = {
       'Also serves the broker on this port of localhost, for a hard-coded address.',
     ),
     isolate: flag(t.either(t.on, t.oneOf(['auto'])), '[auto|false]', { alsoWith: ['--example'] }).about(
-      "Lets the service reach only the check's proxies and stubs. That needs Linux, but not root. `auto` continues without isolation where it is not available.",
+      "By default, the service reaches only the check's proxies and stubs. That needs Linux, but not root. `auto` agrees to continue where isolation is not available, and `false` turns it off.",
     ),
     allow: flag(texts, '<host:port>', { isAdded: true }).about(
-      'With `isolate`: further addresses that the service may reach, without faults or guards.',
+      'Further addresses or Unix sockets that the service may reach, without faults or guards.',
     ),
   },
   Messages: {

@@ -64,6 +64,7 @@ export function optionsFor(scripts: Scripts, given: ServiceCheck = {}): ServiceC
     ...(given.send === undefined && { message: '{"id":"{id}","amount":5}' }),
     ...(given.send === undefined && given.broker === undefined && { topic: 'orders' }),
     dependencies: { DB: 'postgres://service@127.0.0.1:5432/shop_{job}' },
+    isolate: false,
     ...given,
     env: { DOWNSTREAM_URL: '{http}', ...(given.send !== undefined && { PORT: '{port}' }), ...given.env },
   };

@@ -13,7 +13,8 @@ import { CheckSetupError } from '../result.ts';
 import { measure } from './learn.ts';
 import { changedBetween, State } from './state.ts';
 import { LARGE_ROWS } from './store.ts';
-import { dataAfter, guarded, UNTOUCHED } from './test/guarded.ts';
+import { checksOn } from './test/found.ts';
+import { BLOCKED, dataAfter, guarded, UNTOUCHED } from './test/guarded.ts';
 import { learnFrom, newLens, uuidOf } from './test/lens.ts';
 import { Wire } from './wire.ts';
 
@@ -77,6 +78,17 @@ describeWith('PostgreSQL', whyNoPostgres(), () => {
     await db.query(`CREATE ROLE reader LOGIN PASSWORD '${PASSWORD}'`);
   });
   afterAll(() => db.end().finally(() => server.stop()));
+
+  test('a store that the user has not named is accepted only while checks have written all of its data', async () => {
+    await create('CREATE TABLE t (n int)');
+    const check = checksOn(server.url);
+    await check(() => db.query('INSERT INTO t VALUES (1)'));
+    await check();
+    await db.query('UPDATE t SET n = 2');
+    await expect(check()).rejects.toThrow('and it has data');
+    await create(`CREATE TABLE t AS SELECT generate_series(1, ${MANY}) AS n`);
+    await expect(check()).rejects.toThrow(/has data|may have data/);
+  });
 
   test('a duplicate is detected in inserted rows, an upsert, and a balance that a trigger updates', async () => {
     await create(`CREATE TABLE accounts (id int PRIMARY KEY, balance numeric, version int, updated_at timestamptz);
@@ -208,6 +220,17 @@ describeWith('MariaDB', whyNoMariadb(), () => {
   });
   afterAll(() => db.end().finally(() => server.stop()));
 
+  test('a store that the user has not named is accepted only while checks have written all of its data', async () => {
+    await create('CREATE TABLE t (n int)');
+    const check = checksOn(url());
+    await check(() => db.query('INSERT INTO t VALUES (1)'));
+    await check();
+    await db.query('UPDATE t SET n = 2');
+    await expect(check()).rejects.toThrow('and it has data');
+    await create(`CREATE TABLE t AS SELECT seq FROM seq_1_to_${MANY}`);
+    await expect(check()).rejects.toThrow(/has data|may have data/);
+  });
+
   test.for([1, MANY])(
     'a duplicate is detected in an upsert with a binary UUID key, an insert and a trigger, with %i existing rows',
     async (rows) => {
@@ -239,11 +262,11 @@ describeWith('MariaDB', whyNoMariadb(), () => {
   test.for([
     ['ALTER TABLE carts DROP n', 'changed 1 existing row'],
     ['RENAME TABLE carts TO old', 'deleted 1 existing row'],
-    ['DROP TABLE other.carts', /cannot tell.*database other/],
-    ['USE other; ALTER TABLE carts DROP n', /cannot tell.*database other/],
-    ['DROP DATABASE other', /cannot tell.*database other/],
+    ['DROP TABLE other.carts', BLOCKED],
+    ['USE other; ALTER TABLE carts DROP n', BLOCKED],
+    ['DROP DATABASE other', BLOCKED],
     ['CREATE EVENT purge_carts ON SCHEDULE EVERY 1 DAY DO DELETE FROM carts', /cannot tell.*scheduled/],
-    ['ALTER TABLE carts ADD other int; INSERT INTO other.carts VALUES (2, 2)', UNTOUCHED],
+    ['ALTER TABLE carts ADD other int; INSERT INTO other.carts VALUES (2, 2)', BLOCKED],
   ] as const)('existing data after %s', async ([sql, expected]) => {
     await create(`CREATE TABLE carts (id int PRIMARY KEY) SELECT 1 AS id, 1 AS n;
       CREATE DATABASE other; CREATE TABLE other.carts SELECT * FROM carts`);
@@ -329,6 +352,17 @@ describeWith('Redis', whyNoRedis(), () => {
     await db.call('ACL', 'SETUSER', 'narrow', 'on', `>${PASSWORD}`, '~a*', '+@read', '+@transaction');
   });
   afterAll(() => db.quit().finally(() => server.stop()));
+
+  test('a store that the user has not named is accepted only while checks have written all of its data', async () => {
+    await db.flushall();
+    const check = checksOn(server.url);
+    await check(() => db.set('a', 1));
+    await check();
+    await db.set('a', 2);
+    await expect(check()).rejects.toThrow('and it has data');
+    await db.multi().flushall().select(3).set('a', 1).select(0).exec();
+    await expect(check()).rejects.toThrow(/has data|may have data/);
+  });
 
   test.for([
     ['reader', 0],
@@ -473,6 +507,24 @@ describeWith('MongoDB', whyNoMongo(), () => {
   });
   afterAll(() => client.close().finally(() => server.stop()));
 
+  test('a store that the user has not named is accepted only while checks have written all of its data', async () => {
+    await client.db().createCollection('t');
+    const check = checksOn(url());
+    await check(() => client.db().collection('t').insertOne({ n: 1 }));
+    await check();
+    await client
+      .db()
+      .collection('t')
+      .updateOne({}, { $inc: { n: 1 } });
+    await expect(check()).rejects.toThrow('and it has data');
+    await client
+      .db()
+      .collection('t')
+      .insertMany(Array.from({ length: MANY }, () => ({})));
+    await expect(check()).rejects.toThrow(/has data|may have data/);
+    await client.db().dropCollection('t');
+  });
+
   test.for([1, MANY])(
     'a duplicate is detected in inserted documents, $inc and $push, with %i existing documents',
     async (count) => {
@@ -520,9 +572,9 @@ describeWith('MongoDB', whyNoMongo(), () => {
     ['a drop', 'lab', { drop: 'carts' }, 'deleted 1'],
     ['a rename', 'admin', { renameCollection: 'lab.carts', to: 'lab.old' }, 'deleted 1'],
     ['a plain index in another database', 'other', index('at'), UNTOUCHED],
-    ['a TTL index in another database', 'other', index('at', HOUR), /cannot tell.*database other/],
-    ['a rename in another database', 'admin', { renameCollection: 'other.carts', to: 'other.old' }, 'cannot tell'],
-    ['a drop of another database', 'other', { dropDatabase: 1 }, 'cannot tell'],
+    ['a TTL index in another database', 'other', index('at', HOUR), BLOCKED],
+    ['a rename in another database', 'admin', { renameCollection: 'other.carts', to: 'other.old' }, BLOCKED],
+    ['a drop of another database', 'other', { dropDatabase: 1 }, BLOCKED],
   ])('existing data after %s', async ([, database, command, expected]) => {
     for (const db of [client.db('lab'), client.db('other')]) {
       await db.dropDatabase();

@@ -210,7 +210,7 @@ export class State {
   }
 
   /** Adds all that the servers contain, as far as mqlab can read it. */
-  async survey({ collections }: Snapshot, census: Census): Promise<void> {
+  async survey({ collections }: Snapshot, census: Census, withOtherDatabases = true): Promise<void> {
     for (const { name, entries, unlisted, problem } of collections) {
       if (entries.length > 0) census.add(name);
       census.addEntries(entries);
@@ -219,7 +219,7 @@ export class State {
     for (const { store } of this.#sources) {
       try {
         await store.survey?.(census);
-        if ((await store.otherDatabases?.())?.length) census.isComplete = false;
+        if (withOtherDatabases && (await store.otherDatabases?.())?.length) census.isComplete = false;
       } catch {
         census.isComplete = false;
       }

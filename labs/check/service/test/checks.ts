@@ -37,6 +37,7 @@ export function optionsFor(context: TestContext, behaviors: string, more: Partia
   return {
     command: [process.execPath, SERVICE, ...names],
     cwd,
+    isolate: 'auto',
     topic: 'orders',
     stuckTimeout: 8,
     outage: 2,

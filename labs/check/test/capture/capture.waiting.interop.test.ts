@@ -38,7 +38,11 @@ function check(cwd: string, words: string[]) {
     HOME: cwd,
     BROKER_PASSWORD: encodeURIComponent(TEST_USER.password),
   };
-  return promisify(execFile)(process.execPath, [join(HERE, '../../../cli/main.ts'), 'check', ...words], { cwd, env })
+  return promisify(execFile)(
+    process.execPath,
+    [join(HERE, '../../../cli/main.ts'), 'check', '--isolate', 'false', ...words],
+    { cwd, env },
+  )
     .catch((error) => error)
     .then(({ code = 0, stdout, stderr }) => ({ code, output: stdout + stderr }));
 }

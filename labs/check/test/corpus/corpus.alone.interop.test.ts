@@ -22,7 +22,7 @@ const correct = ['spring-inbox', 'python-store-after-write', 'go-amqp-auto-ack-f
 );
 
 /** Every second check is isolated, which must not change its verdict. */
-const flagsOf = (index: number): string[] => (index % 2 === 0 ? ['--isolate', 'auto'] : []);
+const flagsOf = (index: number): string[] => (index % 2 === 0 ? [] : ['--isolate', 'false']);
 
 /** A job mostly waits for the service's timers, so several run at once. */
 const JOBS_MAX = 7;

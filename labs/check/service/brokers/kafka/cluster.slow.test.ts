@@ -12,6 +12,7 @@ test.for(['the embedded broker', '--bootstrap-server'])(
     context.onTestFinished(() => broker?.stop());
     const options = {
       command: 'app',
+      isolate: false,
       topic: 'orders',
       effectsTopic: 'invoices',
       bootstrapServer: broker?.bootstrapServers,

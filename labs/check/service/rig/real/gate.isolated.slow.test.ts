@@ -21,7 +21,7 @@ services:
 
 function settingsFor(context: TestContext, options: ServiceCheck, files: Texts = {}) {
   const cwd = directoryWith(context, { 'compose.yaml': COMPOSE, ...files });
-  return settingsOf({ ...(options.services ? {} : { command: ['app'] }), ...options, cwd }, false);
+  return settingsOf({ ...(options.services ? {} : { command: ['app'] }), isolate: false, ...options, cwd }, false);
 }
 
 async function envOf(context: TestContext, options: ServiceCheck, files: Texts, inherited: Texts = {}) {

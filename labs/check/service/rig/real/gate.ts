@@ -309,8 +309,8 @@ function refuse(problems: readonly Problem[], settings: Settings): void {
   if (problems.length === 0) return;
   const lines = [...new Set(problems.map(({ text }) => text))].slice(0, PROBLEMS_SHOWN);
   const risks = new Set(problems.map(({ risk = 'reach a real broker' }) => risk));
-  if (!settings.isolate && problems.every((each) => isContainable(each, settings)))
-    lines.push('If the service does not use that address, add --isolate, which blocks it.');
+  if (settings.isolate === false && problems.every((each) => isContainable(each, settings)))
+    lines.push('If the service does not use that address, remove --isolate false, so that isolation blocks it.');
   throw new CheckSetupError(
     [...lines, `The service was not started, because it could ${[...risks].join(' or ')}.`].join('\n'),
   );

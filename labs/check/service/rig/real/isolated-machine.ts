@@ -1,5 +1,4 @@
-/** The machine of a rig with `--isolate`. */
-import { allowedIn } from '../../isolation/allowed.ts';
+/** The machine of a rig whose service is isolated. */
 import { recipeFor } from '../../isolation/availability.ts';
 import { Isolation } from '../../isolation/isolation.ts';
 import type { Machine } from '../machine.ts';
@@ -10,7 +9,7 @@ import { serveFixedPorts } from './fixed-ports.ts';
 export async function isolated(machine: Machine, settings: Settings): Promise<Machine> {
   const recipe = recipeFor(settings);
   if (recipe === undefined) return machine;
-  const isolation = await Isolation.open(recipe, allowedIn(settings));
+  const isolation = await Isolation.open(recipe, settings);
   // A `--reset` with the same hard-coded address must not reach the user's own server on that port.
   const network = outsideCommandsOf(settings).length > 0 ? isolation.network : isolation.inside;
   return {

@@ -22,7 +22,7 @@ function optionsWith(files: Texts): ServiceCheck {
 }
 
 async function envOf(files: Texts, options: ServiceCheck = {}): Promise<Texts> {
-  return (await passGate(settingsOf({ ...optionsWith(files), ...options }), {})).services[0]!.env;
+  return (await passGate(settingsOf({ isolate: false, ...optionsWith(files), ...options }), {})).services[0]!.env;
 }
 
 test.for<[string, Texts]>([

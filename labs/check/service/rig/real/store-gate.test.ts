@@ -16,7 +16,11 @@ const PARTS = { DB_HOST: '{DATABASE_URL.host}', DB_PORT: '{DATABASE_URL.port}' }
 
 function pass(context: TestContext, files: Texts, { cwd = '.', ...options }: ServiceCheck = {}) {
   const given = { command: 'python app.py', topic: 'orders', dependencies: { DATABASE_URL: COPY }, ...options };
-  return passGate(settingsOf({ ...given, cwd: join(directoryWith(context, files), cwd) }), {}, async () => false);
+  return passGate(
+    settingsOf({ isolate: false, ...given, cwd: join(directoryWith(context, files), cwd) }),
+    {},
+    async () => false,
+  );
 }
 
 test.for<[Texts, ServiceCheck?]>([

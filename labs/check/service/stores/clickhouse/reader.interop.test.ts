@@ -10,7 +10,7 @@ import {
 } from '../../../../kit/test/clickhouse-server.ts';
 import { changedBetween, State } from '../state.ts';
 import type { Login } from '../store.ts';
-import { dataAfter } from '../test/guarded.ts';
+import { BLOCKED, dataAfter } from '../test/guarded.ts';
 import { learnFrom, newLens, uuidOf } from '../test/lens.ts';
 import { tap } from '../test/tap.ts';
 import { Wire } from '../wire.ts';
@@ -55,7 +55,7 @@ describe.skipIf(whyNoClickhouse() !== null)('the ClickHouse reader', () => {
     ['TRUNCATE TABLE carts', 'deleted 1'],
     ['RENAME TABLE carts TO old', 'deleted 1'],
     ['ALTER TABLE carts DROP COLUMN amount', 'changed 1'],
-    ['DROP TABLE other.carts', 'cannot tell'],
+    ['DROP TABLE other.carts', BLOCKED],
   ] as const)('existing data after %s', async ([sql, expected]) => {
     for (const name of ['lab.carts', 'other.carts'])
       await runOverHttp(server.httpUrl, table(name), `INSERT INTO ${name} VALUES ('ann', 1)`);

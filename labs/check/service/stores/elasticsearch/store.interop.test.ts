@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { bulkBody, searchRequest, startOpenSearch, whyNoOpenSearch } from '../../../../kit/test/opensearch-server.ts';
 import { followed } from '../test/followed.ts';
+import { checksOn } from '../test/found.ts';
 import { dataAfter, guarded, UNTOUCHED } from '../test/guarded.ts';
 
 let server: Awaited<ReturnType<typeof startOpenSearch>>;
@@ -20,6 +21,14 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => server?.stop());
 beforeEach(({ skip }) => skip(whyNoOpenSearch() !== null, whyNoOpenSearch() ?? ''));
+
+test('a server that the user has not named is accepted only while it has no document', async () => {
+  const check = checksOn(server.url);
+  await check();
+  await admin('PUT', '/found/_doc/1', {});
+  await expect(check()).rejects.toThrow(/has data|may have data/);
+  await admin('DELETE', '/found');
+});
 
 test('documents are read before a search shows them, and reading does not make them searchable', async () => {
   await admin('PUT', '/slow', { settings: { refresh_interval: -1 } });

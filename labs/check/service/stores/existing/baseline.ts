@@ -10,7 +10,7 @@ import type { ServerStore } from '../definition.ts';
 import type { Originals, Store } from '../store.ts';
 import { unqualified } from '../wire.ts';
 import { type Changes, mayHaveEntries, placeOf } from './changes.ts';
-import { ANY_DATABASE } from './reach.ts';
+import { ANY_DATABASE, type Reach } from './reach.ts';
 
 const NAMES_MAX = 100_000;
 
@@ -47,9 +47,8 @@ export class Baseline {
   }
 
   /** What a guard needs to know about a request to this server. */
-  scopeOf(request: Request): { alters: boolean; existing: readonly string[] | undefined } {
-    const alters = Boolean(this.#watched.server?.reachOf?.(request, this.#lens).length);
-    return { alters, existing: this.#otherDatabases };
+  scopeOf(request: Request): { reach: Reach[]; existing: readonly string[] | undefined } {
+    return { reach: this.#watched.server?.reachOf?.(request, this.#lens) ?? [], existing: this.#otherDatabases };
   }
 
   /** The server may have databases or tables that mqlab cannot see. */

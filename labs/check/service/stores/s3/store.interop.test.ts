@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { S3_LOGIN, s3Request, startS3, whyNoS3 } from '../../../../kit/test/s3-server.ts';
 import { directoryWith } from '../../test/checks.ts';
 import { followed } from '../test/followed.ts';
+import { checksOn } from '../test/found.ts';
 import { dataAfter, guarded, UNTOUCHED } from '../test/guarded.ts';
 import { textsIn } from './xml.ts';
 
@@ -13,6 +14,14 @@ beforeAll(async () => {
 });
 afterAll(() => server?.stop());
 beforeEach(({ skip }) => skip(whyNoS3() !== null, whyNoS3() ?? ''));
+
+test('a server that the user has not named is accepted only while it has no object', async () => {
+  const check = checksOn(server.url, S3_LOGIN);
+  await check();
+  await s3Request(server.url, 'PUT', '/lab/found', 'real');
+  await expect(check()).rejects.toThrow('and it has data');
+  await s3Request(server.url, 'DELETE', '/lab/found');
+});
 
 test('a signed request passes the proxy, and the reader follows an object until it is deleted', async () => {
   const { url, ids } = await followed(server.url);

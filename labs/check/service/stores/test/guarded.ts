@@ -21,7 +21,7 @@ export async function guarded(serverUrl: string, options: ServiceCheck = {}, con
   return { ...proxy, guards: proxy.conversation.guards, data, finish };
 }
 
-/** The `Data` lines of a check in which the service does this through the proxy. */
+/** The `Data` lines of a check in which the service does this through the proxy, or why the check stops. */
 export async function dataAfter(
   serverUrl: string,
   act: (url: string, id: string) => Promise<unknown>,
@@ -29,10 +29,12 @@ export async function dataAfter(
 ): Promise<string> {
   const { url, id, data, conversation, finish } = await guarded(serverUrl);
   if (api !== undefined) conversation.wire.apis.set('DB', api);
-  await act(url, id);
+  await act(url, id).catch((error) => conversation.guards.refusal ?? Promise.reject(error));
+  if (conversation.guards.refusal !== undefined) return conversation.guards.refusal;
   return dataLines({
     existingData: { changes: await finish(), stores: ['DB'], unguarded: data.gaps },
   }).join('\n');
 }
 
 export const UNTOUCHED = /^No existing data.*$/;
+export const BLOCKED = /tried to write to the database other .* did not forward/;
