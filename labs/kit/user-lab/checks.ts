@@ -65,7 +65,11 @@ export function checksOf(judged: Judged): Check[] {
       store!,
       ...outputs.flatMap((reads) => [reads, reads.toReversed()]),
     ]),
-    'no-rewind': both(excusingRewinds(only(commitOrder(), 'COMMIT-MONOTONIC')), strayCheck('COMMIT-MONOTONIC')),
+    'no-rewind': [
+      excusingRewinds(only(commitOrder(), 'COMMIT-MONOTONIC')),
+      strayCheck('COMMIT-MONOTONIC'),
+      ambiguousRewind,
+    ].reduce(both),
     'no-stall': noStall,
   };
   const listed = judged.setup.checks.map((check, at) =>
@@ -91,6 +95,11 @@ function whenDrained({ names, apply }: Check): Check {
 function both(first: Check, second: Check): Check {
   return { names: first.names, apply: (history) => [...first.apply(history), ...second.apply(history)] };
 }
+
+const ambiguousRewind = oneCheck('COMMIT-MONOTONIC', ({ history }, findings) => {
+  for (const [at, isAmbiguous] of commitsOfSeeks(history.operations))
+    if (isAmbiguous) findings.add({ operations: [at], certain: false }, () => '');
+});
 
 function strayCheck(name: CheckerName): Check {
   return oneCheck(name, ({ history }, findings) => {

@@ -1,4 +1,4 @@
-// The lab files, replay tokens and sweeps of release a6f2e6e1 still work.
+// The lab files and sweeps of release a6f2e6e1 still work, and its tokens never replay another run.
 // core/test/upgrade/README.md describes the fixtures.
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,14 +36,15 @@ test.each([...new Set(verdicts.map(({ lab }) => lab))])('the bug of %s is found,
   expect(missingFields(released, current)).toEqual([]);
 });
 
-test.each(simulated)('the token of $lab ($variant) replays with the same verdict and history', async (released) => {
-  expect(await run(released.replay)).toMatchObject([{ ...outcomeOf(released), historyHash: released.historyHash }]);
-});
-
-test('a token for real processes replays with the same verdict', async () => {
-  const released = verdicts.find(({ target }) => target === 'local')!;
-  expect(await run(released.replay)).toMatchObject([{ ...outcomeOf(released), target: 'local' }]);
-});
+test.each([...simulated, verdicts.find(({ target }) => target === 'local')!])(
+  'the token of $lab ($variant, $target) replays the same history, or gives the command of a new search',
+  async (released) => {
+    const { code, output, errors } = await lab(`${released.replay.replace('mqlab lab ', '')} --json`);
+    if (code === 2)
+      expect([output, errors]).toEqual(['', expect.stringMatching(`again:\\s+.*lab run ${released.lab}`)]);
+    else expect(jsonLines(output)).toMatchObject([{ ...outcomeOf(released), historyHash: released.historyHash }]);
+  },
+);
 
 test("the command in a sweep's report replaces its files, with the same results and columns", async () => {
   const textOf = (root: string, extension: string) =>

@@ -66,6 +66,7 @@ export function detailOf(setup: Setup, result: SideResult, language: Language): 
   const doubts = result.shown.results.flatMap(({ findings }) => findings);
   const unmarked = doubts.find(({ story }) => story.startsWith(IN_PLACE));
   if (unmarked !== undefined) return words.unmarked(unmarked.story.slice(IN_PLACE.length));
+  if (doubts.some(({ name }) => name === 'COMMIT-MONOTONIC')) return words.ambiguousRewind;
   const open = doubts.find(({ name }) => name === 'LIVENESS');
   if (open !== undefined) return words.stillWaits(durationText(waitMsMaxOf(setup)), open.story);
   return result.missed.map((goal) => words.missed[goal] ?? words.notFired(goal)).join(' ') || words.unjudged;

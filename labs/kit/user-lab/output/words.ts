@@ -76,6 +76,8 @@ const en = {
     `The application still waits after ${limit} without progress. ${detail} Set idleMs above its longest wait. If it would wait for ever, add 'no-stall' to the checks.`,
   unmarked: (topic: string) =>
     `A record is missing or duplicated in ${topic}, which no check covers. Set "output" of that topic to true or false.`,
+  ambiguousRewind:
+    'Your client committed an older offset right after a rebalance. Its requests do not show whether that was a seek or a stale commit.',
   stalled: (detail: string) => `The application stalls. ${detail}`,
   held: (runs: number) => `No violation in ${runs} ${runs === 1 ? 'run' : 'runs'}.`,
   sampled: (side: string, tried: number, of: number) =>
@@ -223,6 +225,7 @@ const zh: Words = {
   stillWaits: (limit, detail) =>
     `应用 ${limit} 没有进展，但仍在等待。${detail} 请把 idleMs 设得比它最长的等待还大。如果它会一直等下去，请在 checks 里加上 'no-stall'。`,
   unmarked: (topic) => `${topic} 里有消息缺失或重复，但没有检查覆盖它。请把该主题的 "output" 设为 true 或 false。`,
+  ambiguousRewind: '客户端在再均衡后立刻提交了较旧的 offset。从请求看不出这是 seek 还是过期的提交。',
   stalled: (detail) => `消费停滞。${detail}`,
   held: (runs) => `运行 ${runs} 次，未发现问题。`,
   sampled: (side, tried, of) => `${side} 的 ${of} 个单故障计划只试了 ${tried} 个。可以减少消息条数，或调大 --runs。`,

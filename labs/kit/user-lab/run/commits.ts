@@ -55,16 +55,23 @@ export function commitsOf({ operations }: History): Commit[] {
  * A client can commit the target of a seek before it reads from there. If a fault hits right after such a commit, the
  * seek may never show, and the run without that fault decides.
  *
- * @returns The positions at which those commits began.
+ * An imported client that commits before the first Fetch of its assignment reads from there with or without a seek.
+ *
+ * @returns The positions at which those commits began, each with whether it is of that ambiguous kind.
  */
-export function commitsOfSeeks(operations: readonly Operation[]): Set<number> {
-  const [found, highest] = [new Set<number>(), new Map<string, number>()];
+export function commitsOfSeeks(operations: readonly Operation[]): Map<number, boolean> {
+  const [found, highest] = [new Map<number, boolean>(), new Map<string, number>()];
   /** The commits that go back, until their process continues. */
   let open: { readonly process: string; readonly at: CommitData; readonly index: number }[] = [];
   for (const { data, process, index, invoked } of operations) {
     const isItsSeek = (each: (typeof open)[number]): boolean =>
       data.type === 'seek' && each.process === process && placeText(each.at) === placeText(data);
-    for (const each of open) if (data.type === 'fault' || isItsSeek(each)) found.add(each.index);
+    for (const each of open) {
+      const isItsStart =
+        each.process === process && data.type === 'store' && data.text === `Fetch from ${placeText(each.at)}`;
+      if (!found.has(each.index) && (data.type === 'fault' || isItsSeek(each) || isItsStart))
+        found.set(each.index, isItsStart);
+    }
     if (data.type === 'assign') open = open.filter((each) => each.process !== process);
     if (data.type !== 'commit' || invoked !== undefined) continue;
     open = open.filter((each) => each.process !== process || nameOf(each.at) !== nameOf(data));

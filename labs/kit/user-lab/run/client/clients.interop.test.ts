@@ -151,6 +151,17 @@ test.each<[string, string, Parts]>([
     'holds',
     { lab: `${THREE}, faults: ['crash'], maxFaults: 1`, run: 'autoCommitThreshold: 1,', each: APPLY + once(SEEK) },
   ],
+  [
+    'a seek that kafkajs commits right after a rebalance',
+    'inconclusive',
+    {
+      lab: `${THREE}, faults: ['crash'], maxFaults: 1`,
+      start:
+        "consumer.on(consumer.events.GROUP_JOIN, () => consumer.seek({ topic: 'orders', partition: 0, offset: '0' }));",
+      run: 'autoCommitThreshold: 1,',
+      each: APPLY,
+    },
+  ],
   ['an older commit alone', 'violated', { lab: THREE, run: MANUALLY, each: APPLY + COMMIT + once(commit('1')) }],
   [
     'a commit beyond the log end',
