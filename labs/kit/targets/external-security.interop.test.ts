@@ -106,9 +106,6 @@ test('with only the documented ACLs, a lab can add partitions, and cleanup abort
   await producer.close({ timeoutMs: 0 });
 });
 
-test('creating a topic under a prefix without ACLs fails with TOPIC_AUTHORIZATION_FAILED, and cleanup still succeeds', async () => {
-  const target = await open('other.');
-  const admin = await target.app('admin').client('mqlab').admin();
-  await expect(admin.createTopic('orders', 1)).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED');
-  await target.close();
+test('a run under a prefix without ACLs is refused with TOPIC_AUTHORIZATION_FAILED', async () => {
+  await expect(open('other.')).rejects.toThrow(/^Refusing to write.*TOPIC_AUTHORIZATION_FAILED/s);
 });
