@@ -65,6 +65,7 @@ export const BROKER_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'group.consumer.heartbeat.interval.ms', type: 'int', defaultValue: '5000', min: 1 },
   { name: 'group.consumer.min.heartbeat.interval.ms', type: 'int', defaultValue: '5000', min: 1 },
   { name: 'group.consumer.max.heartbeat.interval.ms', type: 'int', defaultValue: '15000', min: 1 },
+  { name: 'group.consumer.regex.refresh.interval.ms', type: 'int', defaultValue: '600000', min: 10000, isHidden: true },
   { name: 'group.consumer.max.size', type: 'int', defaultValue: '2147483647', min: 1 },
   { name: 'group.consumer.assignors', type: 'list', defaultValue: 'uniform,range', oneOf: ['uniform', 'range'] },
   { name: 'group.consumer.migration.policy', type: 'string', defaultValue: 'bidirectional', oneOf: ['disabled', 'upgrade', 'downgrade', 'bidirectional'] },

@@ -69,7 +69,6 @@ export const KNOWN_KAFKA_CONFIGS: readonly BrokerConfigDefinition[] = [
   { name: 'offsets.load.buffer.size', type: 'int', defaultValue: '5242880', min: 1 },
   { name: 'offsets.topic.compression.codec', type: 'int', defaultValue: '0' },
   { name: 'group.coordinator.cached.buffer.max.bytes', type: 'int', defaultValue: '1048588', min: 524288, isDynamic: true },
-  { name: 'group.consumer.regex.refresh.interval.ms', type: 'int', defaultValue: '600000', min: 10000, isHidden: true },
   { name: 'group.streams.session.timeout.ms', type: 'int', defaultValue: '45000', min: 1 },
   { name: 'group.streams.min.session.timeout.ms', type: 'int', defaultValue: '45000', min: 1 },
   { name: 'group.streams.max.session.timeout.ms', type: 'int', defaultValue: '60000', min: 1 },

@@ -72,7 +72,7 @@ export class ClassicGroup {
   readonly groupId: string;
   state: GroupState = 'Empty';
   previousState: GroupState = 'Empty';
-  /** When the group entered its state, in wall-clock ms. Offset retention is measured from it. */
+  /** When the group entered its state, in wall-clock ms, or −1 in old logs. Offset retention is measured from it. */
   stateTimestampMs: number;
   protocolType: string | null = null;
   protocolName: string | null = null;
@@ -141,12 +141,12 @@ export class ClassicGroup {
     if (this.isLeader(memberId)) this.leaderId = this.members.keys().next().value ?? null;
   }
 
-  /** Gives the member a new id; it keeps its assignment. */
+  /** Gives the member a new id. It keeps its assignment. As in Kafka, a SyncGroup that the old id owes stays due. */
   rename(member: Member, memberId: string): void {
     const old = member.memberId;
     this.members.delete(old);
-    this.pendingSync.delete(old);
     member.memberId = memberId;
+    member.isNew = false;
     this.members.set(memberId, member);
     if (member.groupInstanceId !== null) this.staticMembers.set(member.groupInstanceId, memberId);
     if (this.isLeader(old)) this.leaderId = memberId;
@@ -253,8 +253,8 @@ export class ClassicGroup {
   }
 
   /** Restores a stored group. Every member gets a full session timeout. */
-  static restore(groupId: string, stored: StoredGroup, now: number, wallNow: number): ClassicGroup {
-    const group = new ClassicGroup(groupId, stored.stateTimestampMs === -1 ? wallNow : stored.stateTimestampMs);
+  static restore(groupId: string, stored: StoredGroup, now: number): ClassicGroup {
+    const group = new ClassicGroup(groupId, stored.stateTimestampMs);
     group.protocolType = stored.protocolType === '' ? null : stored.protocolType;
     group.protocolName = stored.protocolName;
     group.generationId = stored.generationId;

@@ -192,8 +192,10 @@ function replaceStatic(
   member.awaitingJoin = null;
   member.awaitingSync = null;
   group.rename(member, event.newMemberId);
+  // The previous instance's session timeout applies until the first heartbeat or rebalance.
+  const { sessionTimeoutMs } = member;
+  member.sessionDeadline = now.mono + sessionTimeoutMs;
   updateMember(member, event, out);
-  member.sessionDeadline = now.mono + member.sessionTimeoutMs;
   switch (group.state) {
     case 'Stable':
       if (group.selectProtocol() !== group.protocolName) return rebalanceOrCompleteJoin(group, limits, now, out);
@@ -204,7 +206,7 @@ function replaceStatic(
           const after = effects();
           if (member.awaitingJoin !== event.reply) return after;
           member.awaitingJoin = null;
-          member.sessionDeadline = later.mono + member.sessionTimeoutMs;
+          member.sessionDeadline = later.mono + sessionTimeoutMs;
           const isLeader = group.isLeader(member.memberId);
           const answer: JoinResult =
             errorCode !== ErrorCode.NONE

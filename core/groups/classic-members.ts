@@ -111,11 +111,11 @@ export function classicMember(
 }
 
 /**
- * Whether the member must rejoin: there is a newer epoch, it must revoke partitions, or a pending partition was
+ * Whether the member must rejoin: there is a newer target, it must revoke partitions, or a pending partition was
  * released.
  */
 export function hasToRejoin(group: ConsumerGroup, member: ConsumerMember): boolean {
-  if (member.memberEpoch < group.groupEpoch || member.state === 'UnrevokedPartitions') return true;
+  if (member.memberEpoch < group.assignmentEpoch || member.state === 'UnrevokedPartitions') return true;
   if (member.state !== 'UnreleasedPartitions') return false;
   for (const [topicId, partition] of partitionsOf(group.targets.get(member.memberId) ?? NO_PARTITIONS)) {
     const isMine = member.assigned.get(topicId)?.has(partition) ?? false;

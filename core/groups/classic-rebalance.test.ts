@@ -88,7 +88,6 @@ class Driver {
           },
         },
         this.limits,
-        this.now,
       ),
     );
     return box;
@@ -303,4 +302,86 @@ test('a second JoinGroup from the same member completes its pending one with REB
   expect(first.result?.errorCode).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
   d.join(follower);
   expect(second.result?.errorCode).toBe(0);
+});
+
+test.each(['Stable', 'CompletingRebalance'])(
+  'the expiry of a pending member does not rebalance a group in %s',
+  (state) => {
+    const d = new Driver();
+    const [leader] = d.stable(null) as [string];
+    if (state === 'CompletingRebalance') d.join(leader);
+    d.join('', { requireKnownMemberId: true, sessionTimeoutMs: 6000 });
+    d.advance(6000);
+    expect([d.group.state, d.group.pendingMembers.size]).toEqual([state, 0]);
+  },
+);
+
+test('the expiry of the last pending member ends the initial rebalance delay', () => {
+  const d = new Driver();
+  d.join('', { requireKnownMemberId: true });
+  d.advance(9000);
+  const joined = d.join('');
+  d.advance(999);
+  expect(joined.result).toBeNull();
+  d.advance(1);
+  expect(joined.result?.generationId).toBe(1);
+});
+
+test('SyncGroup in a stable group does not renew the session', () => {
+  const d = new Driver();
+  const [leader] = d.stable(null) as [string];
+  d.advance(5000);
+  expect(d.sync(leader, 1).result?.errorCode).toBe(ErrorCode.NONE);
+  d.advance(5000);
+  expect(d.group.state).toBe('Empty');
+});
+
+/** A stable group whose static member `two` has just missed a rebalance with a timeout of 5 s. */
+function afterMissedRebalance() {
+  const d = new Driver();
+  const [leader, absent] = d.stable('one', 'two') as [string, string];
+  for (const member of d.group.members.values()) member.rebalanceTimeoutMs = 5000;
+  d.join(leader, { groupInstanceId: 'one', rebalanceTimeoutMs: 5000 });
+  d.advance(5000);
+  d.sync(leader, 2, {}, 'one');
+  d.commit();
+  return { d, absent };
+}
+
+test('a static member that misses a rebalance gets a new session, and is removed when its SyncGroup is overdue', () => {
+  const { d, absent } = afterMissedRebalance();
+  d.advance(4999);
+  expect([d.group.state, d.group.members.has(absent)]).toEqual(['Stable', true]);
+  d.advance(1);
+  expect([d.group.state, d.group.members.has(absent)]).toEqual(['PreparingRebalance', false]);
+});
+
+test('a static member that restarts after a missed rebalance stays, but the sync timeout rebalances the group', () => {
+  const { d } = afterMissedRebalance();
+  const back = d.join('', { groupInstanceId: 'two' });
+  d.commit();
+  d.sync(back.result!.memberId, 2, {}, 'two');
+  d.advance(5000);
+  expect([d.group.state, d.group.members.size]).toEqual(['PreparingRebalance', 2]);
+});
+
+test('a restarted static member has the session timeout of its predecessor until its first heartbeat', () => {
+  const d = new Driver();
+  d.stable('one');
+  d.join('', { groupInstanceId: 'one', sessionTimeoutMs: 30_000 });
+  d.commit();
+  expect(nextDeadline(d.group)).toBe(d.time + 10_000);
+});
+
+test('the parked join of a new member expires after five minutes, unless it replaced a static member', () => {
+  const d = new Driver();
+  const [leader] = d.stable(null) as [string];
+  d.join(leader, { sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 600_000 });
+  const dynamic = d.join('');
+  d.join('', { groupInstanceId: 'one' });
+  const replacement = d.join('', { groupInstanceId: 'one' });
+  d.advance(299_999);
+  expect(dynamic.result).toBeNull();
+  d.advance(1);
+  expect([dynamic.result?.errorCode, replacement.result]).toEqual([ErrorCode.UNKNOWN_MEMBER_ID, null]);
 });

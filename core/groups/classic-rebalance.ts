@@ -43,7 +43,7 @@ export function rebalanceOrCompleteJoin(group: ClassicGroup, limits: RebalanceLi
   return group.canRebalance() ? prepareRebalance(group, limits, now, out) : completeJoinIfAllJoined(group, now, out);
 }
 
-/** Makes all members rejoin. Used after a downgrade from the consumer protocol. */
+/** Makes all members rejoin. Used after a downgrade from the consumer protocol, and for a loaded oversized group. */
 export function startRebalance(group: ClassicGroup, limits: RebalanceLimits, now: Now): Effects {
   return prepareRebalance(group, limits, now, effects());
 }
@@ -106,8 +106,9 @@ function completeJoin(group: ClassicGroup, now: Now, out: Effects): Effects {
     member.awaitingJoin = null;
     member.isNew = false;
     group.pendingSync.add(member.memberId);
-    if (reply === null) continue;
+    // This includes static members that missed the rebalance.
     member.sessionDeadline = now.mono + member.sessionTimeoutMs;
+    if (reply === null) continue;
     const answer = joinResult(group, member, group.isLeader(member.memberId));
     out.replies.push(() => reply(answer));
   }
@@ -115,7 +116,7 @@ function completeJoin(group: ClassicGroup, now: Now, out: Effects): Effects {
   return out;
 }
 
-export function sync(group: ClassicGroup, event: SyncEvent, limits: RebalanceLimits, now: Now): Effects {
+export function sync(group: ClassicGroup, event: SyncEvent, limits: RebalanceLimits): Effects {
   const out = effects();
   const refuse = (errorCode: number): Effects => {
     out.replies.push(() => event.reply(failedSync(errorCode)));
@@ -137,7 +138,6 @@ export function sync(group: ClassicGroup, event: SyncEvent, limits: RebalanceLim
       return refuse(ErrorCode.REBALANCE_IN_PROGRESS);
     case 'Stable':
       group.pendingSync.delete(member.memberId);
-      member.sessionDeadline = now.mono + member.sessionTimeoutMs;
       out.replies.push(() => event.reply(syncAnswer(group, member)));
       return out;
     case 'CompletingRebalance': {
@@ -232,7 +232,7 @@ export function leave(
     if (invalid === ErrorCode.NONE) removeMember(group, memberId, out);
     return invalid;
   });
-  if (errorCodes.includes(ErrorCode.NONE)) afterRemoval(group, limits, now, out);
+  if (errorCodes.includes(ErrorCode.NONE) && group.state !== 'Empty') rebalanceOrCompleteJoin(group, limits, now, out);
   return { errorCodes, effects: out };
 }
 
@@ -243,11 +243,6 @@ function removeMember(group: ClassicGroup, memberId: string, out: Effects): void
   if (parkedJoin) out.replies.push(() => parkedJoin(failedJoin(ErrorCode.UNKNOWN_MEMBER_ID, '')));
   if (parkedSync) out.replies.push(() => parkedSync(failedSync(ErrorCode.UNKNOWN_MEMBER_ID)));
   group.remove(memberId);
-}
-
-function afterRemoval(group: ClassicGroup, limits: RebalanceLimits, now: Now, out: Effects): void {
-  if (group.state === 'Stable' || group.state === 'CompletingRebalance') prepareRebalance(group, limits, now, out);
-  else completeJoinIfAllJoined(group, now, out);
 }
 
 /** A member with a parked join or sync counts as alive, unless it joined without an id. */
@@ -270,10 +265,9 @@ export function nextDeadline(group: ClassicGroup): number | null {
 /** Handles all expired deadlines. A rebalance that this starts only sets later deadlines. */
 export function tick(group: ClassicGroup, limits: RebalanceLimits, now: Now): Effects {
   const out = effects();
+  const expiredIds = [...group.pendingMembers].filter(([, deadline]) => deadline <= now.mono);
+  for (const [memberId] of expiredIds) group.pendingMembers.delete(memberId);
   let removed = false;
-  for (const [memberId, deadline] of [...group.pendingMembers]) {
-    if (deadline <= now.mono) removed = group.pendingMembers.delete(memberId) || removed;
-  }
   for (const member of [...group.members.values()]) {
     if (isParked(member) || member.sessionDeadline > now.mono) continue;
     removeMember(group, member.memberId, out);
@@ -286,7 +280,13 @@ export function tick(group: ClassicGroup, limits: RebalanceLimits, now: Now): Ef
       removed = true;
     }
   }
-  if (removed) afterRemoval(group, limits, now, out);
+  if (group.state === 'PreparingRebalance') {
+    // Unlike a leave, an expiry also ends the initial delay.
+    if ((removed || expiredIds.length > 0) && group.hasAllMembersJoined()) completeJoin(group, now, out);
+  } else if (removed) {
+    // A pending member has no assignment, so its expiry is not a reason to rebalance.
+    prepareRebalance(group, limits, now, out);
+  }
   if (group.joinDeadline !== null && group.joinDeadline <= now.mono) {
     const initial = group.initialDelay;
     if (initial?.newMemberAdded && initial.remainingMs > 0) {

@@ -82,11 +82,19 @@ class Model {
       sessionTimeoutMs: 1,
       heartbeatIntervalMs: 1,
       assignmentIntervalMs: 10,
+      regexRefreshIntervalMs: 600_000,
       sizeMax: 10,
       migrationPolicy: 'disabled' as const,
       assignors: ['uniform'],
     };
-    return { limits, topics: this.topics, metadataVersion: 1, isMetadataStale: this.isStale, wallNowMs: this.now };
+    return {
+      limits,
+      topics: this.topics,
+      metadataVersion: 1,
+      topicCreatedAtMs: 0,
+      isMetadataStale: this.isStale,
+      wallNowMs: this.now,
+    };
   }
 
   private store(outcome: Extract<HeartbeatOutcome, { kind: 'accepted' }>): void {

@@ -11,7 +11,13 @@ import {
   joinAsClassic,
 } from './classic-members.ts';
 import type { LeavingMember, SyncEvent } from './classic-rebalance.ts';
-import { ConsumerGroup, JOIN_EPOCH, LEAVE_EPOCH, LEFT_FOR_A_WHILE_EPOCH } from './consumer-group.ts';
+import {
+  ConsumerGroup,
+  type ConsumerMember,
+  JOIN_EPOCH,
+  LEAVE_EPOCH,
+  LEFT_FOR_A_WHILE_EPOCH,
+} from './consumer-group.ts';
 import { type ConsumerGroupRecord, encodeConsumerGroupRecord } from './consumer-group-records.ts';
 import {
   type ConsumerGroupEnvironment,
@@ -43,14 +49,19 @@ export interface ConsumerGroupsParts {
   downgrade(group: ConsumerGroup, leaving: readonly string[]): Append | null;
 }
 
-interface Deadlines {
+type Deadlines = {
   /** The session deadline of each member. */
   readonly sessions: Map<string, number>;
-  /** Each member's revocation deadline, and the epoch in which the revocation started. */
-  readonly revocations: Map<string, { readonly at: number; readonly memberEpoch: number }>;
-  /** Each classic member's deadline to rejoin or sync. */
-  readonly classicSteps: Map<string, number>;
-}
+  /** Each member's deadline to revoke its partitions. */
+  readonly revocations: Map<string, number>;
+  /** Each classic member's deadlines to rejoin and to sync. */
+  readonly joins: Map<string, number>;
+  readonly syncs: Map<string, number>;
+};
+
+/** Whether the member uses the consumer protocol, and has not left temporarily. */
+const sendsHeartbeats = ({ classic, memberEpoch }: ConsumerMember): boolean =>
+  classic === null && memberEpoch !== LEFT_FOR_A_WHILE_EPOCH;
 
 /**
  * The consumer groups of one `__consumer_offsets` partition. It executes the decisions of `consumer-heartbeat.ts`, and
@@ -60,9 +71,11 @@ export class ConsumerGroups {
   private readonly parts: ConsumerGroupsParts;
   private readonly kept: GroupStore<ConsumerGroup, ConsumerGroupRecord>;
   private readonly deadlines = new Map<string, Deadlines>();
+  private topicCreatedAtMs: number;
 
   constructor(parts: ConsumerGroupsParts) {
     this.parts = parts;
+    this.topicCreatedAtMs = parts.clock.now();
     this.kept = new GroupStore({
       clock: parts.clock,
       append: (records) => parts.append(records),
@@ -92,16 +105,23 @@ export class ConsumerGroups {
     group.replay(record);
   }
 
-  /** Called after loading. Every member gets a full session timeout. */
+  /** Called after loading. Every member gets the group's full session timeout, even a classic one. */
   restored(): void {
-    for (const group of this.groups.values()) this.startDeadlines(group);
+    for (const group of this.groups.values()) {
+      const { sessionTimeoutMs } = this.parts.limitsOf(group.groupId);
+      for (const { memberId, state } of group.members.values()) {
+        if (state === 'UnrevokedPartitions') this.awaitStep(group, memberId, 'revocations');
+        this.heard(group, memberId, sessionTimeoutMs);
+      }
+    }
   }
 
   close(): void {
     this.kept.close();
   }
 
-  metadataChanged(): void {
+  metadataChanged(hasNewTopic: boolean): void {
+    if (hasNewTopic) this.topicCreatedAtMs = this.parts.clock.now();
     this.kept.metadataChanged();
   }
 
@@ -132,7 +152,14 @@ export class ConsumerGroups {
     const limits = limitsOf(groupId);
     const { metadataVersion } = this.kept;
     const isMetadataStale = this.kept.isMetadataStale(groupId);
-    return { limits, topics, metadataVersion, isMetadataStale, wallNowMs: clock.now() };
+    return {
+      limits,
+      topics,
+      metadataVersion,
+      isMetadataStale,
+      topicCreatedAtMs: this.topicCreatedAtMs,
+      wallNowMs: clock.now(),
+    };
   }
 
   private store(
@@ -141,7 +168,7 @@ export class ConsumerGroups {
     replaced: ReplacedGroup | null = null,
   ): Append {
     const append = this.kept.store(group, records, replaced);
-    if (append.refused === ErrorCode.NONE && records.length > 0) this.followRevocations(group);
+    if (append.refused === ErrorCode.NONE && records.length > 0) this.updateDeadlines(group, records);
     return append;
   }
 
@@ -170,48 +197,45 @@ export class ConsumerGroups {
   private deadlinesOf(groupId: string): Deadlines {
     let deadlines = this.deadlines.get(groupId);
     if (deadlines === undefined) {
-      deadlines = { sessions: new Map(), revocations: new Map(), classicSteps: new Map() };
+      deadlines = { sessions: new Map(), revocations: new Map(), joins: new Map(), syncs: new Map() };
       this.deadlines.set(groupId, deadlines);
     }
     return deadlines;
   }
 
-  private startDeadlines(group: ConsumerGroup): void {
-    this.deadlines.delete(group.groupId);
-    for (const memberId of group.members.keys()) this.heard(group, memberId);
-    this.followRevocations(group);
-    this.kept.arm(group.groupId);
-  }
-
-  private heard(group: ConsumerGroup, memberId: string): void {
+  private heard(group: ConsumerGroup, memberId: string, timeoutMs?: number): void {
     const { clock, limitsOf } = this.parts;
-    const { classic } = group.members.get(memberId) ?? {};
-    const sessionTimeoutMs = classic?.sessionTimeoutMs ?? limitsOf(group.groupId).sessionTimeoutMs;
-    this.deadlinesOf(group.groupId).sessions.set(memberId, clock.monotonic() + sessionTimeoutMs);
+    timeoutMs ??= group.members.get(memberId)?.classic?.sessionTimeoutMs ?? limitsOf(group.groupId).sessionTimeoutMs;
+    this.deadlinesOf(group.groupId).sessions.set(memberId, clock.monotonic() + timeoutMs);
     this.kept.arm(group.groupId);
   }
 
-  private followRevocations(group: ConsumerGroup): void {
+  /** Gives the member its rebalance timeout for a step. Telling it again to rejoin does not extend that deadline. */
+  private awaitStep(group: ConsumerGroup, memberId: string, step: 'revocations' | 'joins' | 'syncs'): void {
+    const deadlines = this.deadlinesOf(group.groupId)[step];
+    if (step === 'joins' && deadlines.has(memberId)) return;
+    const timeoutMs = Math.max(0, group.members.get(memberId)?.rebalanceTimeoutMs ?? 0);
+    deadlines.set(memberId, this.parts.clock.monotonic() + timeoutMs);
+  }
+
+  /** Every change to a member's assignment restarts or cancels its revocation deadline. */
+  private updateDeadlines(group: ConsumerGroup, records: readonly ConsumerGroupRecord[]): void {
     const deadlines = this.deadlinesOf(group.groupId);
-    for (const each of [deadlines.sessions, deadlines.revocations, deadlines.classicSteps]) {
-      for (const memberId of [...each.keys()]) if (!group.members.has(memberId)) each.delete(memberId);
-    }
-    const { revocations } = deadlines;
-    for (const { memberId, memberEpoch, state, rebalanceTimeoutMs, classic } of group.members.values()) {
-      const isRevoking = classic === null && state === 'UnrevokedPartitions' && memberEpoch !== LEFT_FOR_A_WHILE_EPOCH;
-      if (!isRevoking) revocations.delete(memberId);
-      else if (revocations.get(memberId)?.memberEpoch !== memberEpoch) {
-        const at = this.parts.clock.monotonic() + Math.max(0, rebalanceTimeoutMs);
-        revocations.set(memberId, { at, memberEpoch });
-      }
+    for (const record of records) {
+      if (record.type !== 'currentAssignment') continue;
+      const { memberId } = record;
+      const member = group.members.get(memberId);
+      if (member === undefined) for (const each of Object.values(deadlines)) each.delete(memberId);
+      else if (member.state === 'UnrevokedPartitions' && sendsHeartbeats(member)) {
+        this.awaitStep(group, memberId, 'revocations');
+      } else deadlines.revocations.delete(memberId);
     }
   }
 
   private nextDeadline(groupId: string): number {
-    const { sessions, revocations, classicSteps } = this.deadlinesOf(groupId);
     let next = Number.POSITIVE_INFINITY;
-    for (const at of [...sessions.values(), ...classicSteps.values()]) next = Math.min(next, at);
-    for (const { at } of revocations.values()) next = Math.min(next, at);
+    for (const each of Object.values(this.deadlinesOf(groupId)))
+      for (const at of each.values()) next = Math.min(next, at);
     return next;
   }
 
@@ -224,7 +248,7 @@ export class ConsumerGroups {
   adopt(groupId: string, records: readonly ConsumerGroupRecord[], replaced: ReplacedGroup): Append {
     const group = new ConsumerGroup(groupId);
     const append = this.store(group, records, replaced);
-    if (append.refused === ErrorCode.NONE) this.startDeadlines(group);
+    if (append.refused === ErrorCode.NONE) for (const memberId of group.members.keys()) this.heard(group, memberId);
     return append;
   }
 
@@ -237,18 +261,12 @@ export class ConsumerGroups {
     const append = this.store(group, outcome.records);
     if (append.refused === ErrorCode.NONE) {
       this.kept.hasLooked(groupId);
-      this.awaitStep(group, outcome.memberId, true);
+      this.deadlinesOf(groupId).joins.delete(outcome.memberId);
+      this.awaitStep(group, outcome.memberId, 'syncs');
       this.heard(group, outcome.memberId);
     }
     const errorCode = await append.answer;
     return errorCode === ErrorCode.NONE ? outcome : { kind: 'refused', errorCode, memberId: outcome.memberId };
-  }
-
-  private awaitStep(group: ConsumerGroup, memberId: string, isNewStep: boolean): void {
-    const { classicSteps } = this.deadlinesOf(group.groupId);
-    if (!isNewStep && classicSteps.has(memberId)) return;
-    const timeoutMs = Math.max(0, group.members.get(memberId)?.rebalanceTimeoutMs ?? 0);
-    classicSteps.set(memberId, this.parts.clock.monotonic() + timeoutMs);
   }
 
   async syncAsClassic(groupId: string, event: Omit<SyncEvent, 'reply' | 'assignments'>): Promise<SyncResult> {
@@ -261,12 +279,12 @@ export class ConsumerGroups {
       return failedSync(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     }
     // A member that is revoking partitions needs this assignment to learn which ones.
-    if (group.groupEpoch > member.memberEpoch && member.state !== 'UnrevokedPartitions') {
-      this.awaitStep(group, member.memberId, false);
+    if (group.assignmentEpoch > member.memberEpoch && member.state !== 'UnrevokedPartitions') {
+      this.awaitStep(group, member.memberId, 'joins');
       this.kept.arm(group.groupId);
       return failedSync(ErrorCode.REBALANCE_IN_PROGRESS);
     }
-    this.deadlinesOf(groupId).classicSteps.delete(member.memberId);
+    this.deadlinesOf(groupId).syncs.delete(member.memberId);
     this.heard(group, member.memberId);
     const assignment = classicAssignment(member, this.parts.topics);
     const stored = await this.store(group, []).answer;
@@ -283,13 +301,19 @@ export class ConsumerGroups {
     const { memberId, groupInstanceId, generationId } = speaker;
     const { errorCode, member } = classicMember(group, memberId, groupInstanceId, generationId);
     if (member === null) return errorCode;
-    const mayHaveChanged =
-      this.kept.isMetadataStale(groupId) &&
-      metadataHashOf(this.parts.topics, group.subscribedTopics()) !== group.metadataHash;
-    const isRebalancing = mayHaveChanged || hasToRejoin(group, member);
-    if (isRebalancing) this.awaitStep(group, memberId, false);
+    const isRebalancing = hasToRejoin(group, member) || this.isTargetStuck(group);
+    if (isRebalancing) this.awaitStep(group, memberId, 'joins');
     this.heard(group, memberId);
     return isRebalancing ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
+  }
+
+  /** Whether the target is outdated, and only a classic member's JoinGroup can cause a new one to be computed. */
+  private isTargetStuck(group: ConsumerGroup): boolean {
+    const isOutdated =
+      group.groupEpoch > group.assignmentEpoch ||
+      (this.kept.isMetadataStale(group.groupId) &&
+        metadataHashOf(this.parts.topics, group.subscribedTopics()) !== group.metadataHash);
+    return isOutdated && ![...group.members.values()].some(sendsHeartbeats);
   }
 
   /** Resolves with an error code per leaving member, once the change is committed. */
@@ -301,8 +325,8 @@ export class ConsumerGroups {
     const gone = new Set<string>();
     const memberErrorCodes = leaving.map(({ memberId, groupInstanceId }) => {
       const member = groupInstanceId === null ? group.members.get(memberId) : group.staticMember(groupInstanceId);
-      // Consumer protocol members leave with a heartbeat.
-      if (member === undefined || member.classic === null) return ErrorCode.UNKNOWN_MEMBER_ID;
+      // An administrator can remove a member of either protocol, without waiting for its session to expire.
+      if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
       if (memberId !== '' && member.memberId !== memberId) return ErrorCode.FENCED_INSTANCE_ID;
       gone.add(member.memberId);
       return ErrorCode.NONE;
@@ -315,10 +339,9 @@ export class ConsumerGroups {
   private tick(groupId: string): number {
     const group = this.groups.get(groupId)!;
     const now = this.parts.clock.monotonic();
-    const { sessions, revocations, classicSteps } = this.deadlinesOf(groupId);
-    const isDue = (at: number | undefined): boolean => at !== undefined && at <= now;
-    const late = [...group.members.keys()].filter(
-      (id) => isDue(sessions.get(id)) || isDue(revocations.get(id)?.at) || isDue(classicSteps.get(id)),
+    const deadlines = Object.values(this.deadlinesOf(groupId));
+    const late = [...group.members.keys()].filter((id) =>
+      deadlines.some((each) => each.has(id) && each.get(id)! <= now),
     );
     return late.length === 0 ? ErrorCode.NONE : this.remove(group, late).refused;
   }

@@ -42,6 +42,8 @@ export interface ConsumerGroupLimits {
   readonly heartbeatIntervalMs: number;
   /** group.consumer.assignment.interval.ms */
   readonly assignmentIntervalMs: number;
+  /** group.consumer.regex.refresh.interval.ms */
+  readonly regexRefreshIntervalMs: number;
   /** group.consumer.max.size */
   readonly sizeMax: number;
   /** group.consumer.migration.policy */
@@ -78,6 +80,8 @@ export interface ConsumerGroupEnvironment {
   readonly metadataVersion: number;
   /** The topic metadata may have changed since the group last checked it. */
   readonly isMetadataStale: boolean;
+  /** When a topic was last created, or else when the group was loaded, in wall-clock ms. */
+  readonly topicCreatedAtMs: number;
   readonly wallNowMs: number;
 }
 
@@ -216,11 +220,11 @@ export function progress(
     isNew ||
     metadata.subscribedTopicRegex !== before.subscribedTopicRegex ||
     !sameNames(metadata.subscribedTopicNames, before.subscribedTopicNames);
-  if (hasSubscriptionChanged || env.isMetadataStale) {
-    dropUnusedRegex(draft, before.subscribedTopicRegex);
-    const haveTopicsChanged = resolveRegexes(draft, env, maySee);
-    bumpEpochIfNeeded(draft, env, hasSubscriptionChanged || haveTopicsChanged);
-  }
+  if (hasSubscriptionChanged) dropUnusedRegex(draft, before.subscribedTopicRegex);
+  const haveTopicsChanged =
+    areRegexesDue(draft.group, metadata.subscribedTopicRegex, env) && resolveRegexes(draft, env, maySee);
+  const isForced = hasSubscriptionChanged || haveTopicsChanged;
+  if (isForced || env.isMetadataStale) bumpEpochIfNeeded(draft, env, isForced);
   const { assignmentTimestampMs, groupEpoch, assignmentEpoch } = draft.group;
   const isDue =
     assignmentTimestampMs === 0 ||
@@ -382,6 +386,18 @@ function dropUnusedRegex(draft: GroupDraft, regex: string): void {
   draft.emit({ type: 'regex', groupId: group.groupId, regex, value: null });
 }
 
+const REGEX_REFRESH_INTERVAL_MS_MIN = 10_000;
+
+/** A new pattern is resolved at once. The others are refreshed after a topic was created, and periodically. */
+function areRegexesDue({ regexes }: ConsumerGroup, regex: string, env: ConsumerGroupEnvironment): boolean {
+  if (regex !== '' && !regexes.has(regex)) return true;
+  const resolvedAtMs = regexes.values().next().value?.timestampMs;
+  if (resolvedAtMs === undefined) return false;
+  const waitMs =
+    env.topicCreatedAtMs >= resolvedAtMs ? REGEX_REFRESH_INTERVAL_MS_MIN : env.limits.regexRefreshIntervalMs;
+  return env.wallNowMs > resolvedAtMs + waitMs;
+}
+
 /**
  * Resolves the group's regular expressions, and returns true if a result changed. As in Kafka, the result is shared by
  * the group, and is filtered by the permissions of the member that sent this heartbeat.
@@ -399,8 +415,7 @@ function resolveRegexes(
     const found = new Set<string>();
     if (matcher !== null) for (const name of topics.names()) if (matcher.matches(name) && maySee(name)) found.add(name);
     const known = draft.group.regexes.get(regex);
-    if (known !== undefined && known.topics.size === found.size && found.isSubsetOf(known.topics)) continue;
-    hasChanged = true;
+    hasChanged ||= known?.topics.size !== found.size || !found.isSubsetOf(known.topics);
     const value = { topics: found, version: metadataVersion, timestampMs: wallNowMs };
     draft.emit({ type: 'regex', groupId: draft.group.groupId, regex, value });
   }

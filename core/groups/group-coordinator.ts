@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../ports/clock.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { Random } from '../ports/random.ts';
 import { ErrorCode, errorOf } from '../protocol/errors.ts';
 import { failedJoin, failedSync, type RebalanceLimits } from './classic-effects.ts';
@@ -94,8 +94,6 @@ export class GroupCoordinator {
   readonly offsets: OffsetCalls;
   readonly shares: ShareGroupCalls;
   private readonly shards: CoordinatorShards<GroupShard>;
-  private expiry: Timer | null = null;
-  private closed = false;
 
   constructor(options: {
     readonly clock: Clock;
@@ -118,18 +116,16 @@ export class GroupCoordinator {
     const metadataLengthMax = this.config.offsetMetadataLengthMax;
     this.offsets = new OffsetCalls({ clock: this.clock, topics: this.topics, metadataLengthMax, shardOf });
     this.shares = new ShareGroupCalls(shardOf);
-    this.armExpiry();
   }
 
   /** Called when this broker becomes leader of the partition. Loads its groups. Ignored for the same epoch. */
   elected(partition: number, leaderEpoch: number, openLog: () => CoordinatorLog): void {
     const { config, clock, topics, configOf, shareStates } = this;
-    const { consumer, share } = config;
     this.shards.elected(
       partition,
       leaderEpoch,
       openLog,
-      (log) => new GroupShard(log, { clock, classic: config, consumer, share, configOf, topics, shareStates }),
+      (log) => new GroupShard(log, { ...config, classic: config, clock, configOf, topics, shareStates }),
     );
   }
 
@@ -139,8 +135,6 @@ export class GroupCoordinator {
   }
 
   close(): void {
-    this.closed = true;
-    this.expiry?.cancel();
     this.shards.close();
   }
 
@@ -151,18 +145,6 @@ export class GroupCoordinator {
   /** Returns the shard, NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   private shardOf(groupId: string): GroupShard | number {
     return this.shards.find(this.partitionOf(groupId));
-  }
-
-  private armExpiry(): void {
-    this.expiry = this.clock.setTimer(this.config.offsetsRetentionCheckIntervalMs, () => {
-      void this.expireOffsets().then(() => {
-        if (!this.closed) this.armExpiry();
-      });
-    });
-  }
-
-  async expireOffsets(): Promise<void> {
-    for (const shard of this.shards.loaded()) await shard.expire(this.config.offsetsRetentionMs);
   }
 
   joinGroup(
@@ -223,7 +205,7 @@ export class GroupCoordinator {
       const assignments = new Map(
         request.assignments.map(({ memberId, assignment }) => [memberId, Buffer.from(assignment)]),
       );
-      shard.carryOut(group, sync(group, { ...request, assignments, reply }, this.config, shard.now()));
+      shard.carryOut(group, sync(group, { ...request, assignments, reply }, this.config));
     });
   }
 
@@ -236,7 +218,9 @@ export class GroupCoordinator {
     if (shard.consumers.groups.has(groupId)) return shard.consumers.heartbeatAsClassic(groupId, member);
     const group = shard.groups.get(groupId);
     if (group === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    return heartbeat(group, member.memberId, member.groupInstanceId, member.generationId, shard.now());
+    const errorCode = heartbeat(group, member.memberId, member.groupInstanceId, member.generationId, shard.now());
+    shard.renewed(group, member.memberId);
+    return errorCode;
   }
 
   /** A code for the whole request and, when that is NONE, one for each member. */
@@ -293,9 +277,9 @@ export class GroupCoordinator {
   }
 
   /** Called when topics are created, deleted or expanded. Groups refresh their metadata at the next heartbeat. */
-  metadataChanged(): void {
+  metadataChanged(hasNewTopic = true): void {
     for (const { consumers, shares } of this.shards.loaded()) {
-      consumers.metadataChanged();
+      consumers.metadataChanged(hasNewTopic);
       shares.metadataChanged();
     }
   }

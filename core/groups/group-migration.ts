@@ -18,7 +18,6 @@ export function upgraded(
   classic: ClassicGroup,
   empty: ConsumerGroup,
   topics: TopicsView,
-  wallNowMs: number,
 ): readonly ConsumerGroupRecord[] | null {
   if (classic.protocolType !== 'consumer') return null;
   const { groupId } = classic;
@@ -61,7 +60,8 @@ export function upgraded(
   }
   const metadataHash = metadataHashOf(topics, draft.group.subscribedTopics());
   draft.emit({ type: 'consumerGroup', groupId, value: { epoch, metadataHash } });
-  draft.emit({ type: 'targetEpoch', groupId, value: { epoch, timestampMs: wallNowMs } });
+  // Without a timestamp, the first assignment does not wait for the assignment interval.
+  draft.emit({ type: 'targetEpoch', groupId, value: { epoch, timestampMs: 0 } });
   return draft.records;
 }
 

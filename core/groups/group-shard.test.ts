@@ -25,7 +25,13 @@ const CONFIG: GroupCoordinatorConfig = {
   offsetMetadataLengthMax: 16,
   offsetsRetentionMs: 60_000,
   offsetsRetentionCheckIntervalMs: 10_000,
-  consumer: { ...TIMES, sizeMax: 9, migrationPolicy: 'bidirectional', assignors: ['uniform'] },
+  consumer: {
+    ...TIMES,
+    regexRefreshIntervalMs: 600_000,
+    sizeMax: 9,
+    migrationPolicy: 'bidirectional',
+    assignors: ['uniform'],
+  },
   share: { sizeMax: 9, initializeRetryMs: 30_000 },
 };
 const { NONE, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS } = ErrorCode;

@@ -31,6 +31,8 @@ export type GroupKind = 'classic' | 'consumer' | 'share';
 export interface GroupShardParts {
   readonly clock: Clock;
   readonly classic: RebalanceLimits;
+  readonly offsetsRetentionMs: number;
+  readonly offsetsRetentionCheckIntervalMs: number;
   readonly consumer: ConsumerGroupLimits;
   readonly share: ShareGroupLimits;
   readonly configOf: GroupConfigLookup;
@@ -75,6 +77,7 @@ export class GroupShard {
   private readonly limits: RebalanceLimits;
   private readonly parts: GroupShardParts;
   private readonly timers = new Map<string, { readonly at: number; readonly timer: Timer }>();
+  private expiry: Timer | null = null;
   private closed = false;
 
   constructor(log: CoordinatorLog, parts: GroupShardParts) {
@@ -140,7 +143,7 @@ export class GroupShard {
         case 'group':
           committers.delete(record.groupId);
           if (record.value === null) this.groups.delete(record.groupId);
-          else this.groups.set(record.groupId, ClassicGroup.restore(record.groupId, record.value, now.mono, now.wall));
+          else this.groups.set(record.groupId, ClassicGroup.restore(record.groupId, record.value, now.mono));
           break;
         case 'unknown':
           this.restoreOther(key, value, committers);
@@ -149,9 +152,14 @@ export class GroupShard {
     };
     this.log.readAll(visit, (producerId, isCommit) => this.endTransaction(producerId, isCommit));
     for (const groupId of [...this.groupIdsWithOffsets(), ...committers]) this.groupOfOffsets(groupId);
-    for (const group of this.groups.values()) this.arm(group);
+    for (const group of this.groups.values()) {
+      // If group.max.size was lowered, a rebalance lets the members commit before the last ones are rejected.
+      if (group.members.size > this.limits.sizeMax) this.carryOut(group, startRebalance(group, this.limits, now));
+      else this.arm(group);
+    }
     this.consumers.restored();
     this.shares.restored();
+    this.armExpiry();
   }
 
   private restoreOther(key: Buffer, value: Buffer | null, committers: Set<string>): void {
@@ -174,6 +182,7 @@ export class GroupShard {
   /** Cancels all timers, and fails parked requests with NOT_COORDINATOR. */
   close(): void {
     this.closed = true;
+    this.expiry?.cancel();
     this.consumers.close();
     this.shares.close();
     for (const { timer } of this.timers.values()) timer.cancel();
@@ -223,6 +232,12 @@ export class GroupShard {
       if (this.groups.get(group.groupId) === group) this.carryOut(group, tick(group, this.limits, this.now()));
     });
     this.timers.set(group.groupId, { at: deadline, timer });
+  }
+
+  /** Called after a session was renewed. The new deadline can be the earlier one, as for a member that is new. */
+  renewed(group: ClassicGroup, memberId: string): void {
+    const deadline = group.members.get(memberId)?.sessionDeadline ?? Number.POSITIVE_INFINITY;
+    if (deadline < (this.timers.get(group.groupId)?.at ?? 0)) this.arm(group);
   }
 
   /** Stores offsets, then makes them visible. */
@@ -350,7 +365,7 @@ export class GroupShard {
   isFreeForConsumers(groupId: string): boolean {
     if (this.shares.groups.has(groupId)) return false;
     const group = this.groups.get(groupId);
-    return group === undefined || (group.state === 'Empty' && group.pendingMembers.size === 0);
+    return group === undefined || group.state === 'Empty';
   }
 
   /**
@@ -379,7 +394,7 @@ export class GroupShard {
     const isAllowed = limits.migrationPolicy === 'upgrade' || limits.migrationPolicy === 'bidirectional';
     if (group === undefined || group.members.size === 0 || group.members.size >= limits.sizeMax || !isAllowed)
       return ErrorCode.GROUP_ID_NOT_FOUND;
-    const records = upgraded(group, new ConsumerGroup(groupId), topics, this.clock.now());
+    const records = upgraded(group, new ConsumerGroup(groupId), topics);
     if (records === null) return ErrorCode.GROUP_ID_NOT_FOUND;
     const taken = (): void => {
       for (const member of group.members.values()) {
@@ -410,7 +425,7 @@ export class GroupShard {
     const append = this.log.append([...this.consumers.recordsToRemove(consumers), groupRecord(groupId, stored)]);
     if (append.refused !== ErrorCode.NONE) return append;
     this.consumers.removed(groupId);
-    const group = ClassicGroup.restore(groupId, stored, now.mono, now.wall);
+    const group = ClassicGroup.restore(groupId, stored, now.mono);
     for (const member of group.members.values()) {
       member.protocols = consumers.members.get(member.memberId)!.classic!.protocols;
     }
@@ -430,8 +445,16 @@ export class GroupShard {
     if (isIdle && this.offsets.partitionsOf(groupId).length === 0) await this.deleteConsumerGroup(groupId);
   }
 
+  private armExpiry(): void {
+    if (this.closed) return;
+    const { offsetsRetentionMs, offsetsRetentionCheckIntervalMs } = this.parts;
+    this.expiry = this.clock.setTimer(offsetsRetentionCheckIntervalMs, () => {
+      void this.expire(offsetsRetentionMs).then(() => this.armExpiry());
+    });
+  }
+
   /** Removes offsets past their retention, and groups that have neither members nor offsets. */
-  async expire(retentionMs: number): Promise<void> {
+  private async expire(retentionMs: number): Promise<void> {
     const wallNow = this.clock.now();
     for (const groupId of [...this.consumers.groups.keys()]) {
       if (this.consumers.groups.has(groupId)) await this.expireConsumerGroup(groupId, wallNow, retentionMs);
@@ -441,12 +464,7 @@ export class GroupShard {
       const group = this.groups.get(groupId);
       const gone = [...this.offsets.expired(groupId, group, wallNow, retentionMs)];
       if ((await this.removeOffsets(groupId, gone)) !== ErrorCode.NONE) continue;
-      const idle =
-        group !== undefined &&
-        this.groups.get(groupId) === group &&
-        group.state === 'Empty' &&
-        group.members.size === 0 &&
-        group.pendingMembers.size === 0;
+      const idle = group?.state === 'Empty' && this.groups.get(groupId) === group;
       if (idle && this.offsets.partitionsOf(groupId).length === 0) await this.deleteGroup(groupId);
     }
   }

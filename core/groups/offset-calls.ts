@@ -76,6 +76,7 @@ export class OffsetCalls {
     const errorCode = validateCommit(group, member.memberId, member.groupInstanceId, member.generationId);
     const counts = group.state === 'Stable' || group.state === 'PreparingRebalance';
     if (errorCode === ErrorCode.NONE && counts) touch(group, member.memberId, shard.now());
+    shard.renewed(group, member.memberId);
     return errorCode;
   }
 

@@ -50,7 +50,13 @@ function open() {
         offsetMetadataLengthMax: 16,
         offsetsRetentionMs: 60_000,
         offsetsRetentionCheckIntervalMs: 10_000,
-        consumer: { ...TIMES, sizeMax: 9, migrationPolicy: 'disabled', assignors: ['uniform'] },
+        consumer: {
+          ...TIMES,
+          regexRefreshIntervalMs: 600_000,
+          sizeMax: 9,
+          migrationPolicy: 'disabled',
+          assignors: ['uniform'],
+        },
         share: { sizeMax: 9, initializeRetryMs: 30_000 },
       },
       topics: TOPICS,
@@ -109,7 +115,7 @@ test('a share heartbeat does not wait for state initialization, which is retried
   });
 });
 
-test('the first heartbeat after a crash restarts an interrupted share state initialization', async () => {
+test('after a crash, an interrupted share state initialization is retried after group.share.initialize.retry.interval.ms', async () => {
   const { stateStore, start, pause, run } = open();
   await run(async () => {
     const first = start();
@@ -117,7 +123,12 @@ test('the first heartbeat after a crash restarts an interrupted share state init
     await sendHeartbeat(first, 'm', 0, ['t']);
     first.close();
     const second = start();
-    expect(await sendHeartbeat(second, 'm', 2)).toMatchObject({ memberEpoch: 2 });
+    for (let waitedMs = 0; waitedMs < 30_000; waitedMs += 500) {
+      expect(await sendHeartbeat(second, 'm', 2)).toMatchObject({ memberEpoch: 2 });
+      expect(stateStore.calls.length).toBe(1);
+      await pause(500);
+    }
+    await sendHeartbeat(second, 'm', 2);
     expect(stateStore.calls.length).toBe(2);
     await pause(600);
     expect(await sendHeartbeat(second, 'm', 2)).toMatchObject({ memberEpoch: 3, assignment: [0, 1] });

@@ -31,9 +31,6 @@ export interface ShareGroupsParts {
   append(records: readonly CoordinatorRecord[]): Append;
 }
 
-/** The timestamp given to loaded state, so that interrupted initializations are retried immediately. */
-const LONG_AGO_MS = 0;
-
 /**
  * The share groups of one `__consumer_offsets` partition. It executes the decisions of `share-heartbeat.ts` and
  * `share-partition-states.ts`, and stores them through `group-store.ts`.
@@ -77,7 +74,7 @@ export class ShareGroups {
       if (value === null) return;
       this.groups.set(groupId, (group = new ShareGroup(groupId)));
     }
-    group.replay(record, LONG_AGO_MS);
+    group.replay(record, this.nowMs());
   }
 
   /** Called after loading. Every member gets a full session timeout. */

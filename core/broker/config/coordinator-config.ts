@@ -31,6 +31,7 @@ export function groupConfigOf(config: BrokerConfig, image: ClusterImage): GroupC
       sessionTimeoutMs: config.number('group.consumer.session.timeout.ms'),
       heartbeatIntervalMs: config.number('group.consumer.heartbeat.interval.ms'),
       assignmentIntervalMs: config.number('group.consumer.assignment.interval.ms'),
+      regexRefreshIntervalMs: config.number('group.consumer.regex.refresh.interval.ms'),
       sizeMax: config.number('group.consumer.max.size'),
       assignors: config.list('group.consumer.assignors'),
       migrationPolicy: config.text('group.consumer.migration.policy') as MigrationPolicy,

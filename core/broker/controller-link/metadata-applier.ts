@@ -80,7 +80,8 @@ export class MetadataApplier {
   }
 
   apply(): void {
-    this.groups.metadataChanged();
+    const isNew = ({ name, topicId }: TopicImage): boolean => this.applied.get(name)?.topic.topicId !== topicId;
+    this.groups.metadataChanged([...this.image.topics.values()].some(isNew));
     for (const [name, { topic }] of this.applied) {
       if (this.image.topics.get(name)?.topicId !== topic.topicId) this.drop(name, topic.topicId);
     }

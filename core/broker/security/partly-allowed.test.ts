@@ -104,13 +104,13 @@ test('a regex subscription matches only topics that the member may describe, and
   await withGuardedBroker({ 'group.consumer.assignment.interval.ms': '0' }, async (broker) => {
     await createTopics(broker, ['a1', 'a2', 'b1']);
     await broker.allow({ may: 'READ', on: 'GROUP' }, { may: 'READ', on: 'TOPIC', prefix: 'a' });
-    const sendHeartbeat = (from: RpcClient, memberId: string) =>
+    const sendHeartbeat = (from: RpcClient, memberId: string, subscribedTopicRegex = '[ab].*') =>
       from.send(ConsumerGroupHeartbeat, {
         groupId: 'g',
         memberId,
         memberEpoch: 0,
         rebalanceTimeoutMs: 5000,
-        subscribedTopicRegex: '[ab].*',
+        subscribedTopicRegex,
         topicPartitions: [],
       });
     await broker.client.send(FindCoordinator, { keyType: 0, coordinatorKeys: ['g'] });
@@ -120,7 +120,7 @@ test('a regex subscription matches only topics that the member may describe, and
     const own = await describe(broker.client);
     expect(own.members[0]!.assignment.topicPartitions.map(({ topicName }) => topicName).sort()).toEqual(['a1', 'a2']);
     expect(own.authorizedOperations).toBe((1 << 3) | (1 << 8));
-    await sendHeartbeat(broker.admin, 'two');
+    await sendHeartbeat(broker.admin, 'two', 'b.*');
     const all = await describe(broker.admin);
     expect(all.members.flatMap(({ targetAssignment }) => targetAssignment.topicPartitions)).toHaveLength(3);
     expect(await describe(broker.client)).toMatchObject({ errorCode: DENIED, members: [] });

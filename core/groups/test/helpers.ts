@@ -24,6 +24,7 @@ export const COORDINATOR_CONFIG: GroupCoordinatorConfig = {
     sessionTimeoutMs: 45_000,
     heartbeatIntervalMs: 5000,
     assignmentIntervalMs: 0,
+    regexRefreshIntervalMs: 600_000,
     sizeMax: 100,
     migrationPolicy: 'bidirectional',
     assignors: ['uniform', 'range'],
