@@ -165,7 +165,12 @@ test('messageSizeDistribution replaces messageSize with the upper end of each ra
 });
 
 test.each(['0', '10000000'])('producerRate %s searches for the highest load', (rate) => {
-  expect(requestOf({ out: '', workload: file('f.yaml', WORKLOAD.replace('5000', rate)) }).isSearch).toBe(true);
+  const flags = { out: '', workload: file('f.yaml', WORKLOAD.replace('5000', rate)) };
+  expect(requestOf(flags)).toMatchObject({ isSearch: true, seconds: 3 });
+  const timed = requestOf({ ...flags, duration: '5s' });
+  expect(timed).toMatchObject({ isSearch: true, seconds: 5 });
+  expect(timed.ignored.join()).toContain('--duration 5s is used as its --step-time');
+  expect(() => requestOf({ ...flags, duration: '5s', stepTime: '2s' })).toThrow('--step-time');
 });
 
 test('--payload-file is sent byte for byte, whatever its encoding', () => {

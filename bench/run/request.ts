@@ -149,18 +149,25 @@ export function requestOf(flags: RunFlags): Request {
   if (searches > 0 && searches < variants.length)
     throw new UsageError('--sweep rate: expected only fixed rates, without max');
   const [isSearch, isSweep] = [searches > 0, variants.length > 1];
-  if (isSearch && flags.duration !== undefined)
+  // A user who overrides a workload's duration may not know that its producerRate means a search.
+  const isStepDuration = isSearch && flags.duration !== undefined;
+  if (isStepDuration && (workload?.values.rate !== 'max' || flags.stepTime !== undefined))
     throw new UsageError('--duration requires a --rate. A search has --step-time');
   if (!isSearch && flags.stepTime !== undefined)
     throw new UsageError('--step-time is for a search. A fixed rate has --duration');
-  const seconds = isSearch
-    ? (secondsOf('--step-time', flags.stepTime, 1) ?? (generatorKind === 'local' ? SECONDS.step : SECONDS.trogdorStep))
-    : (secondsOf('--duration', flags.duration, 1) ?? workload?.seconds ?? (isSweep ? SECONDS.round : SECONDS.fixed));
+  const stepSeconds = generatorKind === 'local' ? SECONDS.step : SECONDS.trogdorStep;
+  const seconds =
+    secondsOf('--step-time', flags.stepTime, 1) ??
+    secondsOf('--duration', flags.duration, 1) ??
+    (isSearch ? stepSeconds : (workload?.seconds ?? (isSweep ? SECONDS.round : SECONDS.fixed)));
   const warmUp = secondsOf('--warm-up', flags.warmUp, 0) ?? workload?.warmUpSeconds;
-  const ignored = [
-    ...new Set(variants.flatMap((each) => each.ignored)),
-    ...(isSearch && workload?.seconds ? ['Ignored testDurationMinutes of --workload: a search has --step-time.'] : []),
-  ];
+  const ignored = [...new Set(variants.flatMap((each) => each.ignored))];
+  if (isStepDuration)
+    ignored.push(
+      `The producerRate of --workload means a search, so --duration ${flags.duration} is used as its --step-time.`,
+    );
+  else if (isSearch && workload?.seconds)
+    ignored.push('Ignored testDurationMinutes of --workload: a search has --step-time.');
   return {
     ...{ variants, isSearch, seconds, generatorKind, ignored, payloadOf: payloadSource(flags, workload) },
     p99Ms: flags.p99 === undefined ? P99_MS_DEFAULT : latencyMs('--p99', flags.p99),
