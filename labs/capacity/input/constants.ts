@@ -190,10 +190,10 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
 async function recordsOf({ input: file, encoding }: ConstantsFlags): Promise<string[]> {
   const { sharedInputWithNotes } = await import('../../kit/records-file/input.ts');
   const input = await sharedInputWithNotes({
-    ...(file === undefined ? {} : { file }),
+    ...(file === undefined ? {} : { file, isVerbatim: true }),
     ...(encoding === undefined ? {} : { encoding }),
   });
-  // The measurement does not use the key.
-  if (file !== undefined) for (const each of input.notes) if (!each.includes('--key')) note(each);
+  if (file !== undefined) for (const each of input.notes) note(each);
+  if (file !== undefined && encoding !== undefined) note(`${file}: the records are measured as UTF-8`);
   return input.records.map(({ value }) => value);
 }

@@ -141,3 +141,15 @@ test.each([
   await expect(sharedInput(options)).rejects.toThrow(new RegExp(`^${name} line 2: .* at most 1047552 bytes$`));
   await expect(readInput(options)).resolves.not.toEqual([]);
 });
+
+const SPELLED = ['{"b": 1.50, "2": "\\u00e9\\/", "c": 1e3}', '{"b":"é"}'];
+
+test.each<[name: string, content: string, values: string[]]>([
+  ['verbatim.ndjson', `${SPELLED.join('\r\n')}\r\n`, SPELLED],
+  ['verbatim.json', `[\n  ${SPELLED.join(',\n  ')}\n]`, SPELLED],
+  ['indented.json', '[\n  {\n    "a":1.0,\n    "b":2\n  }\n]', ['{"a":1.0,"b":2}']],
+  ['verbatim.csv', 'id,note\r\n1,"a, b"\r\n\r\n2,"x\ny"\r\n3,é', ['1,"a, b"', '2,"x\ny"', '3,é']],
+])('the verbatim records of %s are spelled as in the file', async (name, content, values) => {
+  const records = await readInput({ file: file(name, content), isVerbatim: true });
+  expect(records.map(({ value }) => value)).toEqual(values);
+});

@@ -19,7 +19,7 @@ export { RECORD_CHARACTERS_MAX } from './row.ts';
 
 export interface InputRecord {
   readonly key: string;
-  /** The record as one line of JSON. */
+  /** The record as one line of JSON, unless `isVerbatim` is set. */
   readonly value: string;
 }
 
@@ -30,6 +30,8 @@ export interface InputOptions {
   /** Required if the file is neither UTF-8 nor UTF-16. */
   readonly encoding?: string;
   readonly recordsMax?: number;
+  /** Reads each value as the file spells it, without a key. Converting it would change its size and compression. */
+  readonly isVerbatim?: boolean;
 }
 
 export interface Input {
@@ -62,7 +64,7 @@ export async function sharedInput(options: InputOptions = {}): Promise<readonly 
 }
 
 export function sharedInputWithNotes(options: InputOptions): Promise<Input> {
-  const name = JSON.stringify([options.file, options.key, options.encoding, options.recordsMax]);
+  const name = JSON.stringify([options.file, options.key, options.encoding, options.recordsMax, options.isVerbatim]);
   let input = read.get(name);
   if (input === undefined) read.set(name, (input = readInputWithNotes(options)));
   return input;
@@ -85,7 +87,9 @@ async function readInputWithNotes(options: InputOptions): Promise<Input> {
   let oversized: string | undefined;
   for await (const row of rowsOf(file, options.encoding, (text) => notes.push(text))) {
     key = fieldOf(row, key);
-    const record = { key: keyOf(name, row, key), value: row.text };
+    const record = options.isVerbatim
+      ? { key: '', value: row.source }
+      : { key: keyOf(name, row, key), value: row.text };
     characters += record.key.length + record.value.length;
     if (records.length === recordsMax || (characters > INPUT_CHARACTERS_MAX && records.length > 0)) {
       const limit = records.length === recordsMax ? '' : ` (${INPUT_CHARACTERS_MAX / 1024 / 1024} Mi characters)`;
@@ -99,8 +103,8 @@ async function readInputWithNotes(options: InputOptions): Promise<Input> {
     records.push(record);
   }
   if (records.length === 0) throw new InputError(`${name} line 1: no records`);
-  if (linesWithoutKey.length > 0) notes.push(withoutKeyNote(linesWithoutKey, key));
-  if (givenKey === undefined)
+  if (linesWithoutKey.length > 0 && !options.isVerbatim) notes.push(withoutKeyNote(linesWithoutKey, key));
+  if (givenKey === undefined && !options.isVerbatim)
     notes.push(`the key is the first field, "${shortened(key!)}"; use --key to choose another`);
   return { records, notes: notes.map((text) => `${name}: ${text}`), oversized };
 }

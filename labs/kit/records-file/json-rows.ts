@@ -22,7 +22,7 @@ export async function* jsonRows(name: string, text: AsyncIterable<string>): Asyn
       throw new InputError(`${name} line ${line}: not an object`);
     }
     const text = LONG_NUMBER.test(value) ? stringify(fields)! : JSON.stringify(fields);
-    yield { line, fields: fields as Record<string, unknown>, text };
+    yield { line, fields: fields as Record<string, unknown>, text, source: value.replaceAll(/[\r\n]\s*/g, '') };
   }
 }
 

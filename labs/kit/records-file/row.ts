@@ -4,6 +4,8 @@ export interface Row {
   readonly fields: Readonly<Record<string, unknown>>;
   /** All fields as one line of JSON. */
   readonly text: string;
+  /** The record as the file spells it, without the line breaks and indentation of a JSON document. */
+  readonly source: string;
 }
 
 export const RECORD_CHARACTERS_MAX = 1024 * 1024;

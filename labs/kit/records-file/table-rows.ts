@@ -15,6 +15,7 @@ const HEAD_CHARACTERS = 64 * 1024;
 
 interface ParsedRow {
   readonly record: readonly string[];
+  readonly raw: string;
   readonly info: { readonly lines: number };
 }
 
@@ -35,6 +36,7 @@ export async function* tableRows(
     delimiter,
     trim: isSpaced,
     info: true,
+    raw: true,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true,
     skip_empty_lines: true,
@@ -47,14 +49,14 @@ export async function* tableRows(
   let above = titles;
   let columns: Columns | null = null;
   try {
-    for await (const { record, info } of source.pipe(parser) as AsyncIterable<ParsedRow>) {
+    for await (const { record, info, raw } of source.pipe(parser) as AsyncIterable<ParsedRow>) {
       if (record.every((cell) => cell.trim() === '')) continue;
       const line = info.lines - record.join('').split('\n').length + 1;
       if (above-- > 0) note(`line ${line} is skipped as a title: "${record.join(' ').trim()}"`);
       else if (columns === null) columns = new Columns(name, line, record);
       else {
         const fields = columns.fieldsOf(line, record);
-        const row = { line, fields, text: JSON.stringify(fields) };
+        const row = { line, fields, text: JSON.stringify(fields), source: raw.replace(/^[\r\n]+|\r?\n$|\r$/g, '') };
         oddRows.add(row);
         yield row;
       }
