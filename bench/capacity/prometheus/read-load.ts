@@ -6,16 +6,14 @@
  */
 
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
-import { shellQuoted } from '../../cleanup/shell-word.ts';
 import type { BrokerShares } from '../model/balance/shares.ts';
 import { sum } from '../model/demand.ts';
 import { type TopicRates, withoutDeleted } from './deleted-topics.ts';
 import { findTargets } from './duplicates.ts';
-import { isClusterLabel, isReplicaLabel, selectedLabels } from './labels.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } from './meters.ts';
+import { checkOneCluster } from './one-cluster.ts';
 import type { Labels, Query } from './query.ts';
 import { type BrokerMetrics, type CpuReading, readCpu, withoutCpu } from './read-cpu.ts';
 import { readLayout } from './read-layout.ts';
@@ -57,8 +55,6 @@ interface Source {
 }
 
 const OFFSETS = 'kafka_topic_partition_current_offset';
-/** These too differ among the brokers of one cluster. Any other label may tell two clusters apart. */
-const BROKER_LABEL = /broker|zone|rack|version|revision|(^|_)az$/i;
 /** Recent topics are reported if the load with them exceeds the average by this factor. */
 const GROWTH_REPORTED = 1.1;
 
@@ -173,15 +169,8 @@ async function readRates(
 }
 
 /** @param growth The load of today's topics, each averaged over its own lifetime, relative to the period's average. */
-function warningsOf({ window, coverage, targets, brokers }: Source, seconds: number, growth: number): Bilingual[] {
+function warningsOf({ window, coverage, brokers }: Source, seconds: number, growth: number): Bilingual[] {
   const { scrapedSeconds, targetShare } = coverage;
-  const differing = [...new Set(targets.flatMap(Object.keys))].filter(
-    (name) =>
-      !isReplicaLabel(name) && !BROKER_LABEL.test(name) && targets.some((labels) => labels[name] !== targets[0]![name]),
-  );
-  const selectorOf = (labels: Labels): string =>
-    differing.map((name) => `${name}=${JSON.stringify(labels[name] ?? '')}`).join(',');
-  const sources = [...new Set(targets.map(selectorOf))].sort();
   const covered = Math.round((100 * scrapedSeconds) / seconds);
   const [scraped, excess] = [Math.round(targetShare * 100), Math.round(100 * (growth - 1))];
   return [
@@ -197,26 +186,7 @@ function warningsOf({ window, coverage, targets, brokers }: Source, seconds: num
     brokers?.bytesIn.isGauge === true &&
       en`${brokers.bytesIn.name} is not a counter, so it is read as bytes per second. Its smoothing may hide a peak.`
         .zh`${brokers.bytesIn.name}不是 counter，按每秒字节数读取。它经过平滑，可能掩盖峰值。`,
-    sources.length > 1 &&
-      en`The metrics mix ${sources.length} sources. If they are different clusters, choose one: --selector ${shellQuoted(sources[0]!)}.`
-        .zh`指标有${sources.length}个来源。如果是不同的集群，请选一个：--selector ${shellQuoted(sources[0]!)}。`,
   ].filter((each) => each !== false);
-}
-
-/** A region can be one of several that a single cluster spans, so a selector may choose several values. */
-function checkOneCluster({ targets }: Source, selector: string): void {
-  for (const name of new Set(targets.flatMap(Object.keys))) {
-    const values = [...new Set(targets.flatMap((labels) => labels[name] ?? []))]
-      .sort()
-      .map((each) => JSON.stringify(each));
-    if (values.length > 1 && isClusterLabel(name) && !selectedLabels(selector).has(name))
-      throw new UsageError(
-        visibleName(
-          `--prometheus: the metrics are of several clusters: ${name} is ${values.slice(0, 20).join(', ')}. ` +
-            `Choose one, as in --selector ${shellQuoted(`${name}=${values[0]}`)}`,
-        ),
-      );
-  }
 }
 
 async function findSource(reader: Reader, within: string): Promise<Source> {
@@ -242,8 +212,11 @@ export async function readLoad(query: Query, seconds: number, selector = ''): Pr
   const reader = new Reader(query, seconds, [selector.trim().replace(/^\{|\}$/g, '')]);
   const within = `in the last ${formatQuantity(seconds, 's')}${selector === '' ? '' : ` with ${selector}`}`;
   const source = await findSource(reader, within);
-  checkOneCluster(source, selector);
-  const { window, coverage, brokers } = source;
+  const { window, coverage, targets, brokers } = source;
+  const series =
+    brokers?.reader.series(...brokers.bytesIn.matchers, PER_TOPIC) ?? reader.series(named(OFFSETS), PER_TOPIC);
+  const origin = { series, targets, isPerBroker: brokers !== undefined, windowSeconds: window.seconds };
+  const mixed = await checkOneCluster(reader, origin, selector);
   const { partitions, replicas, groups, existing } = await readLayout(reader);
   const { all, clusterPeak } = await readRates(reader, source, existing);
   const growth = sum(all, (each) => (each.isDeleted ? 0 : each.lifetimeAverage)) / sum(all, (each) => each.average);
@@ -270,7 +243,7 @@ export async function readLoad(query: Query, seconds: number, selector = ''): Pr
     seconds: Math.min(seconds, coverage.scrapedSeconds),
     windowSeconds: window.seconds,
     shares: brokers === undefined ? [] : await readShares(brokers),
-    warnings: warningsOf(source, seconds, growth),
+    warnings: [...warningsOf(source, seconds, growth), ...mixed],
     ...(brokers === undefined
       ? withoutCpu(
           en`Prometheus has no BytesInPerSec from the JMX exporter`.zh`Prometheus 中没有 JMX exporter 的 BytesInPerSec`,

@@ -61,6 +61,17 @@ function changingTopics(): void {
   for (const name of ['a', 'b']) {
     counter(`${IN}{job="clusters",instance="${name}",env="${name}",topic="t"}`, () => 1e6, RECENT);
     counter(`${OFFSET}{job="tenants",tenant="${name}",topic="t",partition="0"}`, () => 100, RECENT);
+    counter(`${OFFSET}{job="topics",tenant="${name}",topic="${name}",partition="0"}`, () => 100, RECENT);
+    const from = name === 'a' ? 1e9 : 2e9;
+    counter(`${OFFSET}{job="mirrors",instance="${name}",topic="t",partition="0"}`, () => 100, { ...RECENT, from });
+    for (const id of [1, 2])
+      counter(`${IN}{job="twin-${name}",app="twins",instance="${name}${id}",topic="t"}`, () => 1e6, RECENT);
+    const isDown = name === 'a' ? outside(0, 720) : outside(720, MINUTES);
+    counter(`${IN}{job="renamed-${name}",app="renamed",instance="k",topic="t"}`, () => 1e6, { isDown });
+  }
+  for (const id of [1, 2, 3]) {
+    counter(`${IN}{job="ordinary",instance="i${id}",pod="p${id}",broker="${id}",topic="t${id}"}`, () => 1e6, RECENT);
+    counter(`${IN}{job="aliases",instance="i${id}",alias="k${id}",topic="t"}`, () => 1e6, RECENT);
   }
   counter(`${IN}{job="created",topic="old"}`, () => 1e6);
   counter(`${IN}{job="created",topic="new"}`, () => 4e6, { isDown: outside(1080, MINUTES) });
@@ -430,8 +441,27 @@ describe.skipIf(isMissing)('--prometheus', () => {
     );
   });
 
-  test('two clusters are rejected if a label names them, and named if any other label differs', async () => {
-    await expect(capacity(flagsOf('clusters'))).rejects.toThrow(`--selector 'env="a"'`);
+  test.each([
+    ['job="clusters"', 'env="a"'],
+    ['job="topics"', 'tenant="a"'],
+    ['job="mirrors"', 'instance="a"'],
+    ['app="twins"', 'job="twin-a"'],
+  ])('two clusters with %s require --selector %s', async (selector, choice) => {
+    await expect(readLoad(connect(url), 7200, selector)).rejects.toThrow(`--selector '${choice}'`);
+    await readLoad(connect(url), 7200, `${selector},${choice}`);
+  });
+
+  test.each([
+    ['job="ordinary"', 3e6],
+    ['job="aliases"', 3e6],
+    ['app="renamed"', 1e6],
+    ['app="twins",job=~".*"', 4e6],
+  ])('the series with %s are one cluster', async (selector, average) => {
+    const seconds = selector.includes('renamed') ? 86_400 : 7200;
+    expect(ratesOf(await readLoad(connect(url), seconds, selector)).average).toEqual(near(average));
+  });
+
+  test('copies of a series that differ by an unknown label produce a warning', async () => {
     expect((await planOf(flagsOf('tenants'))).limits.join()).toContain(`--selector 'tenant="a"'`);
   });
 

@@ -1,5 +1,5 @@
 /** Keeps the series of different clusters apart, by their labels and `--selector`. */
-import { isClusterLabel, isReplicaLabel, selectedLabels } from '@mqlab/bench/capacity/prometheus/labels.ts';
+import { clustersBy, isClusterLabel, selectedLabels } from '@mqlab/bench/capacity/prometheus/labels.ts';
 import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -94,12 +94,9 @@ export class Clusters {
     for (const [label, values] of this.#used) if (values.size > 1) throw severalClusters(label, [...values].sort());
     for (const [label, byValue] of this.#topics) {
       if (byValue.size < 2 || this.#selected.has(label)) continue;
-      // Copies of a cluster's series have the same topics, unless the subscription has changed.
-      const [most, ...others] = [...byValue.values()].sort((a, b) => b.size - a.size);
-      const isApart = others.some((topics) => [...topics].some((topic) => !most!.has(topic)));
-      const [values, isReplica] = [[...byValue.keys()].sort(), isReplicaLabel(label)];
-      if (isApart && !isReplica) throw severalClusters(label, values);
-      if (!isApart && isReplica) continue;
+      const [values, clusters] = [[...byValue.keys()].sort(), clustersBy(label, [...byValue.values()])];
+      if (clusters === 'several') throw severalClusters(label, values);
+      if (clusters === 'one') continue;
       remark(
         `Series whose ${visibleName(label)} is ${listed(values)} are read as one cluster (--selector).`,
         `${visibleName(label)} 为 ${listed(values)} 的序列按同一个集群读取（--selector）。`,
