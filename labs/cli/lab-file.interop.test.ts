@@ -47,7 +47,9 @@ test('with acks=1, three real brokers and three Apache Kafka brokers lose a reco
   const cluster = (action: string) => promisify(execFile)(process.execPath, [script, action, join(directory, 'kafka')]);
   onTestFinished(async () => void (await cluster('down')));
   const { stdout } = await cluster('up');
-  const flags = [...stdout.matchAll(/^ +(--\S+) '?(.*?)'?(?: \\)?$/gm)].flatMap(([, flag, value]) => [flag!, value!]);
+  const flags = [...stdout.matchAll(/^ +(--\S+)(?: '?(.*?)'?)?(?: \\)?$/gm)].flatMap((match) =>
+    match.slice(1).filter(Boolean),
+  );
 
   await lab('new acks.mjs --from acks');
   const ran = await lab('run acks.mjs --runs 10 --target local external --json --out out', ...flags);

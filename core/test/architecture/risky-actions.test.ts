@@ -101,10 +101,10 @@ const RULES: readonly Rule[] = [
         'core/cli/mqlab.js labs/check/harness/run-check.ts labs/package/first-run/child.js',
     },
     flagged: [
-      "import { spawn } from 'node:child_process'; spawn('java', args);",
+      "import { spawn } from 'node:child_process'; spawn(server, args);",
       "import { fork, spawn } from 'node:child_process'; killOnExit(spawn('a')); fork('b');",
     ],
-    accepted: ["import { spawn } from 'node:child_process'; killOnExit(spawn('java', args)); app.spawn(body);"],
+    accepted: ["import { spawn } from 'node:child_process'; killOnExit(spawn(server, args)); app.spawn(body);"],
   },
 ];
 

@@ -15,7 +15,8 @@ const ALLOWED = {
     'labs/course/workspace.ts labs/exercises/workspace.ts labs/exercises/toolchains.ts',
   "the learner's program": 'labs/course/stages/',
   'temporary directories': `
-    bench/capacity/validation/ bench/compare/tools/ bench/load/ bench/micro/ bench/peers/ bench/revision/ bench/scale/
+    bench/cleanup/journal.ts bench/capacity/validation/ bench/compare/tools/ bench/load/ bench/micro/
+    bench/peers/ bench/revision/ bench/scale/
     core/cli/broker/ labs/catalog/ labs/check/harness/ labs/check/service/rig/real/machine.ts
     labs/check/service/stores/sqlite/copy.ts labs/console/study.ts labs/kit/targets/`,
   "mqlab's caches": `
