@@ -24,7 +24,7 @@ const HTML = `<!doctype html>
 <title>mqlab console</title>
 <script src="/console.js" defer></script>
 </head>
-<body><noscript>The console requires JavaScript.</noscript></body>
+<body><noscript>The console requires JavaScript. Its metrics are at /metrics.</noscript></body>
 </html>
 `;
 

@@ -143,7 +143,7 @@ async function positions(
   const unlisted = [...Map.groupBy(found, ({ groupId }) => groupId)].flatMap(([groupId, own]) =>
     [...partitionsOf(undefined, own, topics).values()]
       .slice(own.length)
-      .map((place) => ({ ...place, groupId, offset: null })),
+      .map((place) => ({ ...place, groupId, offset: null, leaderEpoch: null, lag: null, owner: null })),
   );
   const all = [...found, ...unlisted];
   const [starts, ends] = await Promise.all([
@@ -157,7 +157,9 @@ async function positions(
   });
   const counts = await countLags(admin, found, offsets, limit);
   noteSome(all.flatMap((each) => commitNote(`group ${each.groupId}, ${keyOf(each)}`, offsets(each))));
-  return found.map((each) => {
+  // A program that reads the JSON does not see the notes.
+  const rows = options.json ? [...found, ...unlisted.filter((each) => lagOf(offsets(each)) !== 0)] : found;
+  return rows.map((each) => {
     const [own, count] = [offsets(each), counts.get(countKey(each))];
     const lag = isUpperBound(commitStateOf(own)) ? null : lagOf(own, each.lag ?? (count && recordsAtMost(count)));
     const { groupId, topic, partition, offset, leaderEpoch, owner } = each;

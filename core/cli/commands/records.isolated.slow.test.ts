@@ -169,7 +169,7 @@ test('mqlab groups --describe shows no lag of 0 for a commit beyond the end, and
   );
   await admin.deleteRecords([{ topic: 'gaps', partition: 0, beforeOffset: 4 }]).finally(() => admin.close());
   const { stdout, stderr } = await on('groups', '--describe', '--group', 'g3', '--json');
-  expect(stdout.match(/(?<="lag":)\w+/g)).toEqual(['6', 'null']);
+  expect(stdout.match(/(?<="lag":)\w+/g)).toEqual(['6', 'null', 'null']);
   expect(stderr).toContain('gaps-1: the committed offset is beyond the log end offset, so the lag is up to 10');
   expect(stderr).toContain('gaps-2: no committed offset, so the lag is up to 10');
 });

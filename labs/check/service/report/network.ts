@@ -79,6 +79,6 @@ function blockedText(blocked: readonly BlockedAddress[]): string {
 function fixesOf(blocked: readonly BlockedAddress[]): string[] {
   const shown = blocked.slice(0, BLOCKED_SHOWN_MAX);
   const flags = shown.flatMap(({ address, fix }) => (fix === undefined ? `--allow ${shellWord(address)}` : []));
-  const general = `Name a test database with --dependency NAME=ADDRESS, or stub an API with --env NAME={http}. To use the real server, add ${flags.join(' ')}.`;
+  const general = `Let the service read that address from a variable. Then name a test database with --dependency NAME=ADDRESS, or stub an API with --env NAME={http}. To use the real server, add ${flags.join(' ')}.`;
   return [...shown.flatMap(({ fix }) => fix ?? []), ...(flags.length > 0 ? [general] : [])];
 }

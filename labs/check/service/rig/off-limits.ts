@@ -49,5 +49,5 @@ export function proxyAdvice(dependency: string, address: string): string {
 export function hardCodedHint(address: string, name = 'NAME'): string {
   const { host, port } = addressIn(address);
   if (!isLocalHost(host)) return '';
-  return ` If the address is hard-coded, move the test database to another port, and add --dependency-port ${name}=${port}.`;
+  return ` If the address is hard-coded, move the test server to another port, and add --dependency-port ${name}=${port}.`;
 }

@@ -46,7 +46,8 @@ export class FoundStores {
     }
     if (problems.length === 0) return;
     const rule = 'The service was not started, because a check writes only to a store that you name or that is empty.';
-    throw new FoundStoreError([...problems, rule].join('\n'));
+    const advice = 'Before you name one with data, give --message a complete message for a test account.';
+    throw new FoundStoreError([...problems, rule, advice].join('\n'));
   }
 
   /** Call it when the service has stopped, so that the next check or a replay accepts what this one has written. */
