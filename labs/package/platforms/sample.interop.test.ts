@@ -89,7 +89,7 @@ describe('under Wine', () => {
     writeFileSync(join(app, 'package.json'), JSON.stringify({ scripts: { start: `node ${file}` } }));
     const flags = ['--topic', 'orders', '--message', '{"id":"{id}"}', '--env', 'PAYMENTS_URL={http}', '--jobs', '1'];
     const strict = ['--expect', 'POST /charges=exactly-once', '--faults', 'kill'];
-    const output = await outputOf(mqlab('check', ...flags, ...strict, '--', 'npm', 'start'), 1);
+    const output = await outputOf(mqlab('check', '--isolate', 'auto', ...flags, ...strict, '--', 'npm', 'start'), 1);
     // Wine's netstat shows no pids.
     expect(output).toContain('Neither lsof nor netstat');
     expect(output).toMatch(/^FAIL +npm start duplicated order-\d+/m);
