@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import type { FileLock } from '../files.ts';
 import { lockFile } from './file-lock.ts';
+import { platformHas } from './platform.ts';
 import { posix } from './posix.ts';
 
 /** A directory with this name lists leftovers on a server. It stays until `removeScratch`, or until it expires. */
@@ -131,7 +132,8 @@ function* adopt(names: readonly string[], isWanted: (name: string, stats: fs.Sta
 
 /** Without the addon, the lock on Linux is a pid file, which means nothing in another pid namespace. */
 function ownerFile(root: string): string {
-  const scope = posix()?.flock ? 'flock' : (fs.statSync('/proc/self/ns/pid', { throwIfNoEntry: false })?.ino ?? 0);
+  const namespace = platformHas('proc') ? fs.statSync('/proc/self/ns/pid', { throwIfNoEntry: false }) : undefined;
+  const scope = posix()?.flock ? 'flock' : (namespace?.ino ?? 0);
   return join(root, `owner-${scope}-${fs.lstatSync(root, { bigint: true, throwIfNoEntry: false })?.ino}`);
 }
 
