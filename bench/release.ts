@@ -15,8 +15,3 @@ export function thisRelease(): string {
   known ??= releaseName(readManifest());
   return known;
 }
-
-/** The commit of a release, or null if it has none or its sources were modified. */
-export function commitOf(release: string): string | null {
-  return /\+([0-9a-f]{7,40})$/.exec(release)?.[1] ?? null;
-}

@@ -1,10 +1,9 @@
 /** Opens and judges a lab file, for the command and for the package's `runLabFile`. It does not load the catalog. */
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
-import { thisRelease } from '@mqlab/bench/release.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { RunLabOptions } from '../kit/engine/lab-runner.ts';
-import { replayToken, tokenOfRun } from '../kit/engine/replay-token.ts';
+import { tokenOfRun } from '../kit/engine/replay-token.ts';
 import { clusterFlags, inputFlags } from '../kit/engine/rows.ts';
 import { SEED_DEFAULT } from '../kit/engine/search.ts';
 import { environmentOf } from '../kit/environment.ts';
@@ -65,8 +64,7 @@ export async function openFile(
       parameters,
       clients: clientsText(run) || undefined,
     } as const;
-    const token =
-      historyHash === undefined ? replayToken({ ...replay, release: thisRelease() }) : tokenOfRun(replay, historyHash);
+    const token = tokenOfRun(replay, historyHash);
     return command(` --replay ${token}${target === 'external' ? clusterFlags(options) : ''}`);
   };
   const withReplay = (result: SideResult): Result => ({

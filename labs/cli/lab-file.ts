@@ -1,6 +1,5 @@
 /** `mqlab lab run FILE`: runs a user's own lab or a starter, or replays one of its runs. */
 import { basename, join, relative } from 'node:path';
-import { thisRelease } from '@mqlab/bench/release.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
@@ -8,7 +7,8 @@ import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-fil
 import { listOwnReports } from '@mqlab/reports/own-reports.ts';
 import * as v from 'valibot';
 import { parseReplayToken, ReplayTokenError } from '../kit/engine/replay-token.ts';
-import { setFlags } from '../kit/engine/rows.ts';
+import { clusterFlags, setFlags } from '../kit/engine/rows.ts';
+import { requireSameRun } from '../kit/engine/token-release.ts';
 import { historyText } from '../kit/history/history-text.ts';
 import { valueTexts } from '../kit/parameters/values.ts';
 import { reportFiles, reportPaths } from '../kit/user-lab/output/report.ts';
@@ -72,30 +72,28 @@ export async function replayFile([file]: readonly string[], flags: RunFlags): Pr
   const words = USER_LAB_WORDS[language];
   const options = await optionsOf(flags);
   const token = parseReplayToken(flags.replay!);
-  const { lab, scenario, target, seed, parameters, input, history, clients, release } = token;
-  const { version: _, ...plan } = Object(token.plan);
-  if (!v.is(planShape, plan)) throw new ReplayTokenError(`it belongs to lab ${lab}, not ${file}`);
+  const { lab, scenario, target, seed, parameters, input, history, clients } = token;
+  if (scenario !== 'bug' && scenario !== 'fix') throw new ReplayTokenError(`it belongs to lab ${lab}, not ${file}`);
   const opened = await openFile(file!, options, parameters);
   const { setup } = opened;
   const side = setup.sides.find((each) => each === scenario);
   if (side === undefined) throw new ReplayTokenError(`it runs "${scenario}" of ${lab}, which ${file} does not have`);
+  if (input !== opened.inputName)
+    throw new UsageError('The token was created with different input records. Pass the same --input and --key');
+  const simulate = async () => runTrial(setup, side, v.parse(planShape, token.plan), { target: 'sim', seed });
+  const command = opened.command(setFlags(valueTexts(opened.lab, opened.parameters)) + clusterFlags(options));
+  await requireSameRun(token, simulate, { command, language });
+  const { plan } = token;
+  if (!v.is(planShape, plan)) throw new ReplayTokenError('its plan is invalid');
   const other = plan.faults.find(({ kind }) => !setup.faults.includes(kind));
   if (other !== undefined)
     throw new ReplayTokenError(`it has the fault ${other.kind} of ${lab}, which ${file} does not list`);
   const [lacking] = lackedFaults({ faults: plan.faults.map(({ kind }) => kind) }, { ...options, target });
   if (lacking !== undefined) throw new UsageError(words.lacks[target](lacking));
-  if (input !== opened.inputName)
-    throw new UsageError('The token was created with different input records. Pass the same --input and --key');
   if ((target === 'external') !== (options.bootstrap !== undefined))
     throw new UsageError(
       `The token is from target ${target}, so it ${target === 'external' ? 'requires' : 'cannot use'} --bootstrap-server`,
     );
-  // Another release may number its fault points differently, so only the hash can tell that the run is the same.
-  if (release !== thisRelease()) {
-    const run = history === undefined ? undefined : await runTrial(setup, side, plan, { target: 'sim', seed });
-    if (!run?.historyHash.startsWith(history!))
-      throw new UsageError(words.otherRelease(opened.command(setFlags(valueTexts(opened.lab, opened.parameters)))));
-  }
   const writeHistory = flags.history === undefined ? undefined : outputFile(flags.history, 'history');
   announceCluster(options, language);
   const onError = (steps: Trial['history']): void =>

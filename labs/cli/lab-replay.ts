@@ -7,7 +7,6 @@ import { outputFile } from './output-file.ts';
 
 /** The playground is not a lab, but a session that a user played in the page is replayed under this name. */
 export const PLAYGROUND = 'playground';
-const SEARCH = { en: 'To find the failure again:', zh: '要重新找到这个问题，请运行：' };
 
 function historyWriter({ history }: RunFlags): (text: string) => void {
   return history === undefined ? () => {} : outputFile(history, 'history');
@@ -38,24 +37,14 @@ export async function replayPlayground(names: readonly string[], flags: RunFlags
 export async function replayLab(names: readonly string[], flags: RunFlags): Promise<number> {
   const { runReplay } = await import('../kit/engine/run-replay.ts');
   const { exitCodeOf, verdictLine } = await import('../kit/verdict.ts');
-  const { otherHistoryText } = await import('../kit/engine/other-history.ts');
   const { replayText } = await import('./lab-replay-text.ts');
   const language = languageOf(flags);
   const [name] = await labNamesOf(names, flags);
   if (names.length !== 1 || name === undefined)
     throw new UsageError('--replay requires exactly one lab: mqlab lab run NAME --replay TOKEN');
   const writeHistory = historyWriter(flags);
-  const replayed = await runReplay(name, flags.replay as string, await environmentOf(flags));
-  const { rows, historyText, otherHistory } = replayed;
-  if (otherHistory !== undefined) {
-    const { parseReplayToken } = await import('../kit/engine/replay-token.ts');
-    const { inputFlags, setFlags } = await import('../kit/engine/rows.ts');
-    const { valueTexts } = await import('../kit/parameters/values.ts');
-    const { loadLab } = await import('../kit/registry.ts');
-    const set = setFlags(valueTexts(await loadLab(name), parseReplayToken(flags.replay!).parameters ?? {}));
-    const search = called(`lab run ${name}${set}${inputFlags({ ...flags, file: flags.input })}`);
-    throw new UsageError(`${otherHistoryText(otherHistory.release)[language]}\n${SEARCH[language]}\n  ${search}`);
-  }
+  const replayed = await runReplay(name, flags.replay as string, { ...(await environmentOf(flags)), language });
+  const { rows, historyText } = replayed;
   writeHistory(historyText);
   if (flags.json) for (const row of rows) console.log(verdictLine(row));
   else say(replayText(replayed, language));

@@ -6,7 +6,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { SEED_DEFAULT } from './engine/lab-runner.ts';
-import { replayToken } from './engine/replay-token.ts';
+import { tokenOfRun } from './engine/replay-token.ts';
 import { runReplay } from './engine/run-replay.ts';
 import { planOf, seedOf } from './engine/search.ts';
 import { SHRUNK_PLANS } from './engine/shrunk-plans.ts';
@@ -54,7 +54,7 @@ describe.each(labs)('the $name lab', (lab) => {
         client: 'mqlab',
         input: inputName,
       } as const;
-      const { run } = await runReplay(lab.name, replayToken({ ...where, seed, plan }));
+      const { run } = await runReplay(lab.name, tokenOfRun({ ...where, seed, plan }));
       expect(run.historyHash).toBe(planRun.historyHash);
       for (const fix of inSimulator(lab, 'after')) {
         if (fix.fixes !== id && fix.fixesAlso?.includes(id) !== true) continue;

@@ -181,16 +181,6 @@ export function concludeRows(
   return concludeClaim(applies ? (conclusion ?? measured) : measured, rows);
 }
 
-/** A replay that differs from the run that created its token. */
-export interface OtherHistory {
-  /** The release that created the token. */
-  readonly release: string;
-  /** A prefix of the original history hash. */
-  readonly history: string;
-  /** A message that explains the difference and how to get the original. */
-  readonly text: string;
-}
-
 /** One line of `lab run --json`: exactly these fields, in this order. */
 export interface VerdictLine {
   readonly lab: string;

@@ -86,6 +86,15 @@ test('replaying the token of a session that was run step by step gives the same 
   expect(lines.at(-1)).toBe(`history ${historyHash(stepped.history)}`);
 });
 
+// A token has no release and no hash. If one of these histories must change, change the format's name in token.ts.
+test.each([
+  ['play1.acks=1.0:send:amy:3.205:kill:1.1500', '4ad5888d7cc6'],
+  ['play1.0:send::3.205:kill:c1.100:start:c1.1500', '2139c6459967'],
+  ['play1.0:send::1.400:set:idempotence:off.50:lose-answer:producer.0:send::1.1000', '2c90b48e0ba3'],
+])('the released token %s gives the history of its release', async (token, hash) => {
+  expect(historyHash((await replay(token)).history).slice(0, 12)).toBe(hash);
+});
+
 test('an order is sent, stored, replicated, acknowledged, paid and committed, and a snapshot is plain data', async () => {
   const session = await replay('play1.0:send:zo_c3_ab:1.600');
   const snapshot = takeSnapshot(session);

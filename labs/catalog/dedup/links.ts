@@ -56,7 +56,7 @@ function effectsOf({ inHand, recordOf }: LinkSettings, { effect: id }: Purpose =
 /** Shortens a statement for timelines. */
 function statementText(sql: string, id: unknown): string {
   const words = /^(SELECT .* FROM|INSERT INTO|UPDATE|DELETE FROM) (\w+)/.exec(sql);
-  // Histories keep the table's earlier name, so that old replay tokens have the same hash.
+  // This name is part of the history hash, which the recorded stories and reports pin.
   const table = words?.[2] === 'payments' ? 'departures' : words?.[2];
   const verb = words === null ? sql : `${words[1]!.replace(/^SELECT .* FROM/, 'SELECT FROM')} ${table}`;
   return id === undefined ? verb : `${verb} ${id}`;

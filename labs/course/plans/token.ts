@@ -12,6 +12,9 @@ export function tokenOf(plan: Plan): string {
 /** @throws ReplayTokenError */
 export function planOfToken(token: string): Plan {
   const parsed = v.safeParse(PLAN, decodeToken(PREFIX, token));
-  if (!parsed.success) throw new ReplayTokenError('it has no plan that this release can run');
+  if (!parsed.success)
+    throw new ReplayTokenError(
+      'it has no plan that this release can run. To find the failure again, run the check without --replay',
+    );
   return parsed.output;
 }

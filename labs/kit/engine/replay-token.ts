@@ -2,7 +2,7 @@
  * A replay token encodes a whole run as `mq1.` + base64url(deflate(JSON)). Unknown fields are ignored.
  *
  * Invariant: in the simulator, a token reproduces its history byte for byte in the release that created it. It contains
- * the plan itself, so it survives changes to the search.
+ * the plan itself, so it survives changes to the search. `token-release.ts` decides whether another release replays it.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { thisRelease } from '@mqlab/bench/release.ts';
@@ -23,7 +23,7 @@ export interface Replay {
   readonly plan: unknown;
   /** Absent if none was set. */
   readonly parameters?: ParameterValues;
-  /** The release that created the token. Absent in older tokens. */
+  /** The release that created the token. The first release did not name itself. */
   readonly release?: string;
   /** A prefix of the history hash. Simulator runs only. */
   readonly history?: string;
@@ -52,8 +52,8 @@ export function encodeToken(prefix: string, content: object): string {
 }
 
 /** Creates the token of a run in this release. */
-export function tokenOfRun(run: Omit<Replay, 'release' | 'history'>, historyHash: string): string {
-  const history = run.target === 'sim' ? historyHash.slice(0, HISTORY_CHARACTERS) : undefined;
+export function tokenOfRun(run: Omit<Replay, 'release' | 'history'>, historyHash?: string): string {
+  const history = run.target === 'sim' ? historyHash?.slice(0, HISTORY_CHARACTERS) : undefined;
   return replayToken({ ...run, release: thisRelease(), history });
 }
 

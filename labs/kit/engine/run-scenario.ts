@@ -15,7 +15,7 @@ import type { TargetKind } from '../targets/target.ts';
 import { type Coverage, coverageOf, type Decision, decide, exampleOf } from '../verdict.ts';
 import { type CampaignPool, type CampaignResult, type CampaignTask, type RunSummary, runCampaign } from './campaign.ts';
 import { runOne } from './campaign-worker.ts';
-import { replayToken, tokenOfRun } from './replay-token.ts';
+import { tokenOfRun } from './replay-token.ts';
 import { certainFinding, type PlanRun } from './run-plan.ts';
 import { planOf, shrink } from './search.ts';
 import type { ShrunkPlan } from './shrunk-plans.ts';
@@ -160,7 +160,7 @@ function workOf(scenario: Scenario, settings: ScenarioSettings): Work {
       const { id, variant } = scenario;
       const { inputName: input, parameters } = settings;
       const replay = { lab: lab.name, scenario: id, variant, target, client, seed, input, plan, parameters };
-      return historyHash === undefined ? replayToken(replay) : tokenOfRun(replay, historyHash);
+      return tokenOfRun(replay, historyHash);
     },
   };
 }

@@ -15,7 +15,8 @@ export const SHORT_MS = 100;
 
 export type UserPlan = TypeOf<typeof planShape>;
 export type PlannedFault = UserPlan['faults'][number];
-export const planShape = object({
+/** Like the rest of a replay token, it may have unknown fields. */
+export const planShape = v.object({
   /** The run sends this many of the lab's records, from the first. */
   records: integer(1, 1_000_000),
   /** Of those, it sends only the ones with these numbers, counted from 1. They keep their ids and their times. */

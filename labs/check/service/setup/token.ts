@@ -67,7 +67,9 @@ export function parseToken(token: string): { readonly hash: string; readonly fau
     !POINT.test(point + service + watches) ||
     !isPlayable(kind, point, variant)
   ) {
-    throw new CheckSetupError(`--replay ${token}: expected the complete token that a failed check printed (mqc1.…)`);
+    throw new CheckSetupError(
+      `--replay ${token}: expected the complete token that a failed check printed (mqc1.…). If another release printed it, run the check without --replay to find the failure again.`,
+    );
   }
   return {
     hash,

@@ -45,6 +45,14 @@ test("a producer lab's bug is found and its fix holds, and the run replaces the 
   expect(missingFields(released, jsonLines(output))).toEqual([]);
 });
 
+test('the token of a producer lab replays the same history, or names its release and the search', async () => {
+  cpSync(at('labs-a9d78c53'), directory, { recursive: true });
+  const [{ replay, historyHash }] = read('labs-a9d78c53/verdicts.json');
+  const { code, output, errors } = await lab(`${replay.replace('mqlab lab ', '')} --json`);
+  if (code === 2) expect(errors).toMatch(/Release 0\.7\.0\S* printed .*again:\s+.*lab run p\.mjs/);
+  else expect(jsonLines(output)).toMatchObject([{ historyHash }]);
+});
+
 test('report build renders the run data of a producer lab, with its summary and all its verdicts', (context) => {
   const out = directoryFor(context);
   const text = gunzipSync(readFileSync(at('labs-a9d78c53/acks.json.gz'))).toString();

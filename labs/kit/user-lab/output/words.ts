@@ -135,8 +135,6 @@ const en = {
     other: (side: string) => `UNEXPECTED: ${side} violates a check that "expect" does not list.`,
   },
   changed: 'This run differs from the one that created the token. The file has changed.',
-  otherRelease: (command: string) =>
-    `Another release of mqlab created this token, and this one cannot replay the same run. To find the failure again:\n  ${command}`,
   otherClient: (then: string, now: string) => `The token was created with ${then}, and this run has ${now}.`,
   clients: (names: string) => `Client: ${names}.`,
   otherFile: (file: string) => `The token was created for ${file}.`,
@@ -279,8 +277,6 @@ const zh: Words = {
     other: (side) => `不符合预期：${side} 违反了 "expect" 没有列出的检查。`,
   },
   changed: '本次运行与生成令牌的那次不同，实验文件已经变了。',
-  otherRelease: (command) =>
-    `这个令牌由另一个版本的 mqlab 生成，当前版本无法重放同一次运行。要重新找到这个问题，请运行：\n  ${command}`,
   otherClient: (then, now) => `生成令牌时用的是 ${then}，本次运行用的是 ${now}。`,
   clients: (names) => `客户端：${names}。`,
   otherFile: (file) => `这个令牌是为 ${file} 生成的。`,
