@@ -1,7 +1,6 @@
 import { Producer } from '@mqlab/core';
-import { withCluster } from '@mqlab/core/broker/cluster-testing.ts';
-import { BROKER_ADDRESS, withBroker } from '@mqlab/core/broker/testing.ts';
 import { expect, test } from 'vitest';
+import { BROKER_ADDRESS, withBroker, withCluster } from '../../sim-cluster/broker-testing.ts';
 
 const broker = (seed: number): Promise<string> =>
   withBroker(
