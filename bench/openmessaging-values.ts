@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { sum } from './measure/statistics.ts';
 import type { OpenMessagingWorkload } from './openmessaging.ts';
 import { poolCount } from './payload.ts';

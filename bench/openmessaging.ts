@@ -1,5 +1,5 @@
 /** Recognizes and validates a workload file of the OpenMessaging Benchmark, for `bench run` and the planner. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { sum } from './measure/statistics.ts';
 
 export interface OpenMessagingWorkload {

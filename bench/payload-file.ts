@@ -1,8 +1,8 @@
 /** Reads the files that hold record values. Their bytes are never decoded. */
 import { unescaped } from '@mqlab/core/cli/kit/client-options.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { checkCount, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 /** For a heap of 256 MiB. */
 const PAYLOAD_RECORDS_MAX = 500_000;

@@ -1,4 +1,4 @@
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { parseAllDocuments } from 'yaml';
 
 /** Every value stays text, so that `1.50`, `007` and `no` are read by the field that has them. */

@@ -1,10 +1,6 @@
 /** Converts the texts that describe a topic into its load. They come from flags, a workload file or the page's form. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { DAY_SECONDS, PLAN_INPUTS } from './inputs.ts';
-import { COMPRESSIONS, type Compression } from './model/constants.ts';
-import { CENTURY_SECONDS } from './model/growth.ts';
-import { inDigits } from './model/numerals.ts';
-import type { TopicLoad } from './model/question.ts';
+
+import { inDigits } from '@mqlab/core/support/numerals.ts';
 import {
   durationSeconds,
   isUnlimited,
@@ -15,7 +11,12 @@ import {
   parseMessageRate,
   parseRate,
   YEAR_SECONDS,
-} from './model/units.ts';
+} from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { DAY_SECONDS, PLAN_INPUTS } from './inputs.ts';
+import { COMPRESSIONS, type Compression } from './model/constants.ts';
+import { CENTURY_SECONDS } from './model/growth.ts';
+import type { TopicLoad } from './model/question.ts';
 
 /** The ways to give the average load of one topic. */
 export const RATE_FIELDS = ['ingress', 'messagesPerSecond', 'messagesPerDay'] as const;

@@ -12,18 +12,18 @@
 import { randomBytes } from 'node:crypto';
 import { commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
 import { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { CreateTopics } from '@mqlab/core/protocol/messages/19-create-topics.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visible } from '@mqlab/core/support/visible.ts';
 import { type RegisteredCleanup, registerCleanup } from './cleanups.ts';
 import { Journal } from './journal.ts';
 import { proveDeletion } from './may-delete.ts';
 import { removeAll } from './remove-resources.ts';
-import { shellWord } from './shell-word.ts';
 import { TOPIC_PREFIX_DEFAULT } from './topic-prefix.ts';
 
 export interface ClusterAccess {

@@ -1,5 +1,5 @@
 /** The command line that a report shows. */
-import { shellWord } from './shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 
 /** Removes the user and password, and a query string, which may hold a token. */
 export function withoutCredentials(address: string): string {

@@ -1,5 +1,5 @@
 /** The `--topic-prefix` flag of labs and benchmarks. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 export const TOPIC_PREFIX_DEFAULT = 'mqlab-';
 export const TOPIC_PREFIX_HELP = `Prefix of the topics, groups and transactional ids (default: ${TOPIC_PREFIX_DEFAULT})`;

@@ -1,4 +1,4 @@
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 /** Resolves `--against` to a commit hash. */
 export async function commitOf(against: string): Promise<string> {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { cleanUpOnSignals } from '../cleanup/with-cleanup.ts';

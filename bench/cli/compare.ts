@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf, UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';

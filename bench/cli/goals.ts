@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { needSources } from '@mqlab/core/cli/kit/checkout.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { oneOf, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { warnIfBusy } from '../conditions.ts';

@@ -1,6 +1,6 @@
 import { needSources } from '@mqlab/core/cli/kit/checkout.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { Command } from 'commander';
 import { warnIfBusy } from '../conditions.ts';
 import { commitOf } from './against.ts';

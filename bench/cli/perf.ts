@@ -8,7 +8,7 @@ import {
 import { command, type Flag, flag, refused } from '@mqlab/core/cli/kit/flags.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import type { Command } from 'commander';
 import { withCleanup } from '../cleanup/with-cleanup.ts';
 import { readPayloadFile } from '../payload-file.ts';

@@ -1,5 +1,5 @@
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { Command } from 'commander';
 import { warnIfBusy } from '../conditions.ts';
 import type { Spread } from '../measure/statistics.ts';

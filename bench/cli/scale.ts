@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { useCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { checkedTopicPrefix, TOPIC_PREFIX_HELP } from '../cleanup/topic-prefix.ts';

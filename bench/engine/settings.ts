@@ -4,8 +4,6 @@
  * Invariant: a setting is applied, or a sentence names it as ignored. Such a sentence never has a secret's value.
  */
 import { readCommandConfig, resolveForCommand } from '@mqlab/core/cli/kit/command-config.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import {
   CLIENT_SETTINGS,
   type ProducerConfig,
@@ -17,6 +15,8 @@ import { isClientSecuritySetting } from '@mqlab/core/client/security-settings.ts
 import { ConfigError } from '@mqlab/core/client/settings.ts';
 import { TOPIC_CONFIGS } from '@mqlab/core/log/log-config.ts';
 import { isProviderSetting } from '@mqlab/core/security/config-providers.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import type { GeneratorKind } from './estimate.ts';
 import { CLIENT_ID, type Settings, type TopicSettings } from './generator.ts';
 import { TROGDOR_SETTINGS } from './trogdor/specs.ts';

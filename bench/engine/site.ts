@@ -5,7 +5,7 @@ import { bootstrapServers } from '@mqlab/core/cli/kit/client-options.ts';
 import { checkedCommandConfig, commandSecurity } from '@mqlab/core/cli/kit/command-ports.ts';
 import { confirmed } from '@mqlab/core/cli/kit/confirm.ts';
 import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { counted } from '@mqlab/reports/format.ts';
 import { connectTo } from '../cleanup/cluster-resources.ts';
 import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '../cleanup/topic-prefix.ts';

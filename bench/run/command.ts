@@ -1,8 +1,8 @@
 /** `mqlab bench run`. After Ctrl-C or an error, it still reports the finished steps. */
 import { join } from 'node:path';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visible } from '@mqlab/core/support/visible.ts';
 import { counted, formatInstant } from '@mqlab/reports/format.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { hasCleanups } from '../cleanup/cleanups.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { blocksText, hanging } from '@mqlab/core/cli/kit/blocks.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { commandLine } from '../cleanup/command-line.ts';

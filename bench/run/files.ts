@@ -1,9 +1,9 @@
 /** Reads `--workload` and `--driver`, which are files of the OpenMessaging Benchmark. */
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
 import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
-import { parseJavaProperties } from '@mqlab/core/security/java-properties.ts';
+import { parseJavaProperties } from '@mqlab/core/support/java-properties.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import type { GeneratorKind } from '../engine/estimate.ts';
 import { type Scope, type Sorted, sortSettings } from '../engine/settings.ts';
 import { isOpenMessaging, openMessagingWorkload } from '../openmessaging.ts';

@@ -1,5 +1,5 @@
 /** Says how much a benchmark will write and how long it will take, before it starts. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { counted } from '@mqlab/reports/format.ts';
 import { logBytesOfRuns, type Run, TROGDOR_STEP_SECONDS } from '../engine/estimate.ts';
 import { bytesPerSecondOf, recordsPerSecondOf } from '../engine/generator.ts';

@@ -1,7 +1,7 @@
 /** Shows a benchmark's progress on stderr. Every finished step or round gets a line, also in a pipe. */
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import { bytesPerSecondOf } from '../engine/generator.ts';
 import { resultText } from '../engine/judge.ts';
 import type { Round } from '../measure/rounds.ts';

@@ -1,9 +1,9 @@
 /** Reads what a benchmark is to run from its flags and files. It does not need the cluster. */
 import { assignmentsOf, sweptValues } from '@mqlab/core/cli/kit/assignments.ts';
 import { readCommandConfig } from '@mqlab/core/cli/kit/command-config.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { durationSeconds, isZero, latencyMs, parseCores, parseSize } from '@mqlab/core/support/units.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { P99_MS_DEFAULT } from '../capacity/model/question.ts';
-import { durationSeconds, isZero, latencyMs, parseCores, parseSize } from '../capacity/model/units.ts';
 import type { GeneratorKind } from '../engine/estimate.ts';
 import type { Settings } from '../engine/generator.ts';
 import { commandSettings, isSecret, obstacleOf, type Sorted, sortSettings } from '../engine/settings.ts';

@@ -1,5 +1,5 @@
 /** Reads the result of an earlier `mqlab bench run`, for `bench diff` and the planner. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import * as v from 'valibot';
 import { parseFile } from '../capacity/model/catalog.ts';
 import { CAUSES } from '../engine/judge.ts';

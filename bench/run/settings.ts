@@ -1,7 +1,8 @@
 /** The names and values of `--set` and `--sweep`: the shape of the workload, and Kafka's settings. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
 import { nearestName } from '@mqlab/core/config/config-definition.ts';
-import { type Limits, namesMessages, numberWithin, parseMessageRate, parseRate } from '../capacity/model/units.ts';
+import { type Limits, namesMessages, numberWithin, parseMessageRate, parseRate } from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { isSecret, namesIn, SCOPES, type Scope } from '../engine/settings.ts';
 
 export const SHAPE = {

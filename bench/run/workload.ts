@@ -1,8 +1,9 @@
 /** Turns the values of a variant into topics and clients on a cluster. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
 import { parseConfig } from '@mqlab/core/config/config-definition.ts';
 import { TOPIC_CONFIGS } from '@mqlab/core/log/log-config.ts';
 import { type CompressionType, compress } from '@mqlab/core/protocol/compression.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { counted, formatNumber } from '@mqlab/reports/format.ts';
 import type { Settings, TestTopic } from '../engine/generator.ts';
 import { byScope, checkedClients } from '../engine/settings.ts';

@@ -3,7 +3,7 @@
  *
  * Bytes are those on disk: encoded batches with their index entries, once for every replica.
  */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { size } from '../quantities.ts';
 
 /** A log directory that reports its free space. */

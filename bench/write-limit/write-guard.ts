@@ -5,8 +5,8 @@
  * that move, and brokers on different hosts that share a volume.
  */
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { registerCleanup } from '../cleanup/cleanups.ts';
 import { type Budget, budgetOf, closeBudget, reachedBound } from './budget.ts';
 import { readDirectories, readPlacement, readSpace } from './cluster-disks.ts';

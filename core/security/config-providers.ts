@@ -6,7 +6,7 @@
  * an error. A resolved value is not scanned for placeholders again, and no error contains one.
  */
 import { type Environment, requireEnvironment } from '../ports/environment.ts';
-import { parseJavaProperties } from './java-properties.ts';
+import { parseJavaProperties } from '../support/java-properties.ts';
 import { compileJavaRegex } from './java-regex.ts';
 import { isSecretSetting, isSecuritySetting, type SettingProblem } from './setting-support.ts';
 

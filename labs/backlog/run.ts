@@ -5,7 +5,7 @@ import { withSequence } from '@mqlab/bench/capacity/drain/keys.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf } from '@mqlab/core/support/usage-error.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { forecastOf } from './forecast.ts';
 import { additionsOf, type BacklogFlags, givenOf, goalOf, numbersOf, sampleSecondsOf } from './inputs.ts';

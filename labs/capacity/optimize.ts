@@ -9,7 +9,7 @@ import { designViolations, violationsOf } from '@mqlab/bench/capacity/providers/
 import { machinesText } from '@mqlab/bench/capacity/providers/order.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
 import { flagOf } from '@mqlab/bench/capacity/topic-fields.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Bilingual } from '@mqlab/reports/language/bilingual.ts';
 import { changeText } from './advice.ts';
 import { hardwareOf } from './input/hardware.ts';

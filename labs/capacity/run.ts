@@ -1,6 +1,6 @@
 /** Runs `mqlab capacity`. It loads only the modules that the flags need. */
 
-import { oneOf } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf } from '@mqlab/core/support/usage-error.ts';
 import { checkReportPaths } from '@mqlab/reports/generated-files.ts';
 import { en } from '@mqlab/reports/language/bilingual.ts';
 import { languages } from '@mqlab/reports/language/languages.ts';

@@ -13,7 +13,7 @@ import { headroomOf } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { firstUnmet } from '@mqlab/bench/capacity/model/topic-constraints.ts';
 import { violationsOf } from '@mqlab/bench/capacity/providers/limits.ts';
 import { flagOf } from '@mqlab/bench/capacity/topic-fields.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Load } from './input/load.ts';
 import type { QuestionFlags } from './input/question.ts';
 import { type Range, rangesOf } from './input/ranges.ts';

@@ -6,7 +6,7 @@ import { type Question, scaled } from '@mqlab/bench/capacity/model/question.ts';
 import { repartition } from '@mqlab/bench/capacity/model/repartition.ts';
 import { assessCluster, type ClusterPlan, sizeCluster, unmetOf } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { isTopicConstraint } from '@mqlab/bench/capacity/model/topic-constraints.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { QuestionFlags } from './input/question.ts';
 import { optimizedOf } from './optimize.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { outputFile } from './output-file.ts';

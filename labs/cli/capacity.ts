@@ -1,5 +1,5 @@
 import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Command } from 'commander';
 import { loadTestFlags } from '../capacity/load-test/flags.ts';
 import type { CapacityFlags } from '../capacity/run.ts';

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { attempt } from '../check/service/attempt.ts';
 import { cacheDirectory } from '../check/service/cache-directory.ts';
 import { isJsonObject } from '../check/service/codecs/json.ts';

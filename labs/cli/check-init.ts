@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import { type Capture, capture, withAnyMessage } from '../check/service/capture/capture.ts';
 import { CaptureError } from '../check/service/capture/producer.ts';
 import { SelectionError } from '../check/service/discovery/compose/selection.ts';

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { beforeEach, expect, type TestContext, test } from 'vitest';
 import { whyUnavailable } from '../check/service/isolation/availability.ts';
 import { BARE_ENV, directoryFor, directoryWith, SERVICE } from '../check/service/test/checks.ts';

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { confirmed } from '@mqlab/core/cli/kit/confirm.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { seekAgreement } from '../check/service/isolation/availability.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { expectTexts } from '../check/service/rig/expectations.ts';

@@ -2,7 +2,7 @@
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import { closingLines } from '../check/service/report/network.ts';
 import { Footprint } from '../check/service/rig/footprint.ts';
 

@@ -1,6 +1,6 @@
 /** The flags of `mqlab check`: those of the table of options, and its own. `check-run.ts` runs it. */
 import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Command } from 'commander';
 import { alternativesOf, type Option } from '../check/service/setup/option.ts';
 import { descriptionOf, flagOf, GROUPS, OPTIONS, type OptionKey } from '../check/service/setup/option-table.ts';

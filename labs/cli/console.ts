@@ -2,7 +2,7 @@ import { type ClientFlags, clientSettings, serverFlags } from '@mqlab/core/cli/k
 import { command, flag } from '@mqlab/core/cli/kit/flags.ts';
 import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Command } from 'commander';
 

@@ -1,10 +1,11 @@
 /** Runs `mqlab course check`. */
 import { join } from 'node:path';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { fields, paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
+import { visible } from '@mqlab/core/support/visible.ts';
 import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
 import { feedbackOf, summaryOf } from '../course/feedback/feedback.ts';
 import { costWords } from '../course/feedback/finding-words.ts';
@@ -17,7 +18,6 @@ import type { Plan } from '../course/plans/plan.ts';
 import { searchOf } from '../course/plans/stage-plans.ts';
 import { planOfToken, tokenOf } from '../course/plans/token.ts';
 import { type Course, NO_HINTS, openCourse, STAGES, saveCourse, stageFile } from '../course/workspace.ts';
-import { fields, paragraph } from '../exercises/layout.ts';
 import type { Lang } from '../exercises/text.ts';
 import { WORDS } from '../exercises/words.ts';
 import { courseCommandLine, launchOf } from './course-program.ts';

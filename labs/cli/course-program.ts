@@ -1,10 +1,10 @@
 /** The learner's program, as `mqlab course check` and `mqlab course serve` start it. */
 
 import { resolve } from 'node:path';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
 import { scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { COURSE_WORDS } from '../course/feedback/words.ts';
 import type { Launch } from '../course/host/program.ts';
 import { buildProgram } from '../course/toolchains.ts';

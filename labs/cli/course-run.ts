@@ -1,6 +1,7 @@
 /** Runs the subcommands of `mqlab course` that start no program. */
 import { join } from 'node:path';
-import { wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { fields, numbered, paragraph } from '@mqlab/core/cli/kit/layout.ts';
+import { wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
 import { COURSE_WORDS } from '../course/feedback/words.ts';
 import { nextHints } from '../course/hints/progress.ts';
@@ -15,7 +16,6 @@ import {
   writeSolution,
 } from '../course/workspace.ts';
 import { LANGUAGES } from '../exercises/catalog.ts';
-import { fields, numbered, paragraph } from '../exercises/layout.ts';
 import type { Lang } from '../exercises/text.ts';
 import { WORDS } from '../exercises/words.ts';
 import { courseCommandLine } from './course-program.ts';

@@ -2,17 +2,17 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
+import { fields, paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { note, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { EXERCISES, isOnRabbitmq, LANGUAGES } from '../exercises/catalog.ts';
 import { feedbackOf } from '../exercises/feedback.ts';
 import { grade } from '../exercises/grade.ts';
-import { fields, paragraph } from '../exercises/layout.ts';
 import { progressText } from '../exercises/observation.ts';
 import { OBSERVATION_WORDS } from '../exercises/observation-words.ts';
 import { lastGrades } from '../exercises/progress.ts';

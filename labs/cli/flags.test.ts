@@ -1,6 +1,6 @@
 import { type CommandShape, type Flag, pathOf, shapeOf } from '@mqlab/core/cli/kit/flags.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { everyCommand, quietProgram } from '@mqlab/core/cli/test/run-program.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { allCommands } from './all-commands.ts';

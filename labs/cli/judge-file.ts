@@ -1,6 +1,7 @@
 /** Opens and judges a lab file, for the command and for the package's `runLabFile`. It does not load the catalog. */
 import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { RunLabOptions } from '../kit/engine/lab-runner.ts';
 import { tokenOfRun } from '../kit/engine/replay-token.ts';

@@ -1,9 +1,10 @@
 /** What `mqlab lab run --brief` prints for a lab: its finding, and one line of numbers from each source. */
+
+import { padded, wrapped } from '@mqlab/core/support/wide-text.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { reportWords } from '@mqlab/reports/language/report-words.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
-import { padded, wrapped } from '../kit/wide-text.ts';
 import { type Section, sectionOf } from './lab-result.ts';
 import { resultOf } from './lab-summary.ts';
 import { LAB_WORDS } from './lab-words.ts';

@@ -3,7 +3,7 @@ import { TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
 import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
-import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
+import { wrap } from '@mqlab/core/support/wrap.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { NAMED_STARTERS, STARTERS } from '../kit/user-lab/starters.ts';

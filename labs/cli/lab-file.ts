@@ -2,7 +2,7 @@
 import { basename, join, relative } from 'node:path';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { listOwnReports } from '@mqlab/reports/own-reports.ts';
 import * as v from 'valibot';

@@ -5,7 +5,7 @@ import { assignmentsOf } from '@mqlab/core/cli/kit/assignments.ts';
 import { checkedCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
 import type { FlagRules } from '@mqlab/core/cli/kit/flags.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Environment, NodeCommands } from '../kit/environment.ts';
 import { isNamedStarter } from '../kit/user-lab/starters.ts';
 

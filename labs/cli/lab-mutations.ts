@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { needSources } from '@mqlab/core/cli/kit/checkout.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { withMark } from '@mqlab/reports/generated-files.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';

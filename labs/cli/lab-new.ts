@@ -1,11 +1,11 @@
 /** `mqlab lab new`: copies a starter. It never replaces a file. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { say } from '@mqlab/core/cli/kit/output.ts';
-import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
+import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
 import { LAB_FILE } from '../kit/any-lab.ts';
 import { STARTERS, starterPath } from '../kit/user-lab/starters.ts';
 

@@ -2,7 +2,7 @@
  * What `mqlab lab run --replay` prints. A plan and a history are raw English text, so Chinese narrates the steps
  * instead, as a lab's report does.
  */
-import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
+import { wrap } from '@mqlab/core/support/wrap.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { reportWords } from '@mqlab/reports/language/report-words.ts';
 import { narrateStory } from '@mqlab/reports/story/narrate.ts';

@@ -1,7 +1,7 @@
 /** `mqlab lab run NAME --replay TOKEN`. Each function returns the exit code. */
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { say } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { environmentOf, labNamesOf, languageOf, type RunFlags } from './lab-flags.ts';
 import { outputFile } from './output-file.ts';
 

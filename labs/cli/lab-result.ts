@@ -3,12 +3,13 @@
  *
  * Results are grouped by outcome. A scenario that ran with several clients and targets takes one line.
  */
+
+import { wrapped } from '@mqlab/core/support/wide-text.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import { isSkippedScenario, type LabRunData, type VerdictRow } from '@mqlab/reports/run-data.ts';
 import { anomalyText } from '@mqlab/reports/scenario-results.ts';
 import { translatedRun } from '@mqlab/reports/study/labels.ts';
-import { wrapped } from '../kit/wide-text.ts';
 import { LAB_WORDS } from './lab-words.ts';
 
 const COLUMNS = 80;

@@ -1,7 +1,8 @@
 /** `mqlab lab show`: a lab's parameters, and commands to try. */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { say, sayJson } from '@mqlab/core/cli/kit/output.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import { labLabels } from '@mqlab/reports/study/labels.ts';

@@ -1,13 +1,14 @@
 /** `mqlab lab run NAME --sweep`. After Ctrl-C or an error, it still reports the finished points. */
 import { join, relative } from 'node:path';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import { assignmentsOf } from '@mqlab/core/cli/kit/assignments.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { jsonLine, note, say } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { wrapped } from '@mqlab/core/support/wide-text.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { listOwnReports } from '@mqlab/reports/own-reports.ts';
@@ -20,7 +21,6 @@ import { sweepFiles, sweepPaths } from '../kit/sweep/sweep-files.ts';
 import { rowsOf, sweepText } from '../kit/sweep/sweep-text.ts';
 import { SWEEP_WORDS } from '../kit/sweep/words.ts';
 import { EXIT_AS_EXPECTED, EXIT_DIFFERS, EXIT_INCONCLUSIVE } from '../kit/verdict.ts';
-import { wrapped } from '../kit/wide-text.ts';
 import { labNamesOf, languageOf, type RunFlags } from './lab-flags.ts';
 import { announceCluster, optionsOf } from './lab-options.ts';
 import { LAB_WORDS } from './lab-words.ts';

@@ -1,8 +1,9 @@
 /** The choice of languages and the output that `mqlab exercise` and `mqlab course` share. */
+
+import { fields, paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { say } from '@mqlab/core/cli/kit/output.ts';
-import { oneOf, UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
 import { LANGUAGES } from '../exercises/catalog.ts';
-import { fields, paragraph } from '../exercises/layout.ts';
 import { LANGS, type Lang } from '../exercises/text.ts';
 import { WORDS } from '../exercises/words.ts';
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { onNpxEnd } from '@mqlab/core/cli/kit/npx-end.ts';
-import { oneOf, UsageError, wholeNumber } from '@mqlab/core/cli/kit/usage-error.ts';
+import { oneOf, UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { writeReports } from './write-reports.ts';

@@ -1,5 +1,5 @@
 /** What `mqlab lab run` prints about the scenarios that it did not run. */
-import { wrap } from '@mqlab/core/cli/kit/wrap.ts';
+import { wrap } from '@mqlab/core/support/wrap.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
 import type { SkippedScenario } from '../kit/engine/jobs.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { startBroker, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import type { Browser, Page } from 'playwright-core';

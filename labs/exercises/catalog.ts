@@ -8,7 +8,7 @@
  * - A consumer has one fault at its offset commit or acknowledgement, which shows that it sends any.
  */
 import { fileURLToPath } from 'node:url';
-import { systemShellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { systemShellWord } from '@mqlab/core/support/shell-word.ts';
 import type { FaultKind } from '../check/service/faults/list.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import type { ServiceResult, StoryLine } from '../check/service/result.ts';

@@ -8,9 +8,9 @@
  *
  * Lines and arrows are ASCII, because a Chinese terminal may draw box characters two columns wide.
  */
-import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
+import { visibleName, widthOf } from '@mqlab/core/support/visible.ts';
+import { wrapped } from '@mqlab/core/support/wide-text.ts';
 import type { StoryLine } from '../check/service/result.ts';
-import { wrapped } from '../kit/wide-text.ts';
 
 const NUMBER_WIDTH = 5;
 const LANE_WIDTH_MAX = 32;

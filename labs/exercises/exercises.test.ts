@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
+import { paragraph } from '@mqlab/core/cli/kit/layout.ts';
+import { widthOf } from '@mqlab/core/support/visible.ts';
 import { describe, expect, test } from 'vitest';
 import { resultWith } from '../check/service/report/test/results.ts';
 import type { ServiceResult } from '../check/service/result.ts';
@@ -9,7 +10,6 @@ import { SLOW_CALL_MS } from '../check/service/timing.ts';
 import { EXERCISES, LANGUAGES, WORST_CASE } from './catalog.ts';
 import { addTicketFaults } from './faults/list.ts';
 import { failureOf, gradeOfPasses } from './grade.ts';
-import { paragraph } from './layout.ts';
 import { PROJECTS, sourcesOf } from './projects.ts';
 import { ATTEMPTS } from './test/attempts.ts';
 import { LANGS, textOf } from './text.ts';

@@ -1,9 +1,10 @@
 /** Words a grade for the terminal. */
+
+import { numbered, paragraph, terminalWidth } from '@mqlab/core/cli/kit/layout.ts';
 import { lanesOf } from '../check/service/report/lanes.ts';
 import type { Exercise } from './catalog.ts';
 import { diagramLines } from './diagram.ts';
 import type { Grade } from './grade.ts';
-import { numbered, paragraph, terminalWidth } from './layout.ts';
 import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
 import { type Lang, textOf } from './text.ts';
 import { type Words, wordsOf } from './words.ts';

@@ -6,8 +6,8 @@
  */
 
 import { join } from 'node:path';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { ACK } from '../check/service/broker-terms.ts';
 import type { CheckProgress } from '../check/service/options.ts';
 import {

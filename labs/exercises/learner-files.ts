@@ -2,9 +2,9 @@
 
 import { existsSync, lstatSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
 import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Lang } from './text.ts';
 import { WORDS } from './words.ts';
 

@@ -1,5 +1,5 @@
 /** Estimates what a load test writes, and leaves out the steps that do not fit its limit. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type GeneratorKind, logBytesOfRuns, type Run } from '../../engine/estimate.ts';
 import type { TestTopic } from '../../engine/generator.ts';
 import { boundText, excessOf, type Need, sizeText } from '../../write-limit/limit.ts';

@@ -1,9 +1,17 @@
 /** The catalog of instance types and prices. A user's file adds to that of a provider. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
+import {
+  deviceCountOf,
+  parseCores,
+  parseLinkSpeed,
+  parseMemory,
+  parseRate,
+  parseSize,
+} from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import * as v from 'valibot';
 import { type Instance, PROVIDERS, type Provider } from '../providers/providers.ts';
 import type { Prices } from './question.ts';
-import { deviceCountOf, parseCores, parseLinkSpeed, parseMemory, parseRate, parseSize } from './units.ts';
 
 export type { Instance };
 

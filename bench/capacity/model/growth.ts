@@ -1,10 +1,10 @@
 /** The load at a later time: traffic that grows, and topics that keep their records forever. */
 
+import { YEAR_SECONDS } from '@mqlab/core/support/units.ts';
 import { type Distribution, firstOverloaded } from './balance/fullest.ts';
 import { type Question, scaled, type TopicLoad } from './question.ts';
 import { boundaryOf } from './search.ts';
 import { firstUnmet, type LimitName } from './topic-constraints.ts';
-import { YEAR_SECONDS } from './units.ts';
 
 export interface Exhaustion {
   /** From now. Zero if a constraint is already exceeded. */

@@ -1,4 +1,3 @@
-import { expect, test } from 'vitest';
 import {
   durationSeconds,
   isUnlimited,
@@ -10,7 +9,8 @@ import {
   parseMessageRate,
   parseRate,
   parseSize,
-} from './units.ts';
+} from '@mqlab/core/support/units.ts';
+import { expect, test } from 'vitest';
 
 const [DAY, MIB] = [86_400, 2 ** 20];
 

@@ -1,8 +1,9 @@
 /** Checks that the series that the planner adds up belong to one cluster. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
-import { shellQuoted } from '../../cleanup/shell-word.ts';
 import { clustersBy, isClusterLabel, isReplicaLabel, selectedLabels } from './labels.ts';
 import type { Labels } from './query.ts';
 import type { Reader } from './reader.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { afterEach, expect, test, vi } from 'vitest';
 import { connect, withWarnings } from './query.ts';
 

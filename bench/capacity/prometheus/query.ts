@@ -1,6 +1,6 @@
 /** Sends instant queries to a Prometheus server. It uses only `GET /api/v1/query`. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import * as v from 'valibot';
 import { withoutCredentials } from '../../cleanup/command-line.ts';
 

@@ -5,7 +5,7 @@
  * holds if topics are created or deleted in the period, or if a broker is scraped twice.
  */
 
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import type { BrokerShares } from '../model/balance/shares.ts';

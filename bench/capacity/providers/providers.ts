@@ -1,6 +1,7 @@
 /** The providers, read from one data file each. A file names the source and date of its values. */
+
+import { durationSeconds, parseRate, parseSize } from '@mqlab/core/support/units.ts';
 import type { Hardware, Prices } from '../model/question.ts';
-import { durationSeconds, parseRate, parseSize } from '../model/units.ts';
 import azure from './azure.json' with { type: 'json' };
 import ec2 from './ec2.json' with { type: 'json' };
 import gcp from './gcp.json' with { type: 'json' };

@@ -1,5 +1,5 @@
 /** A client for the REST API of a Trogdor coordinator. Every request has a timeout. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 /** The fields depend on `class`. The agent stops the task after `durationMs`. */
 export interface TaskSpec {

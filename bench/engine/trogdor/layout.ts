@@ -4,7 +4,7 @@
  * Invariants: the number of tasks per agent is bounded. Merging keeps the total of records and bytes per second, and
  * each group reads each partition of its topics exactly once.
  */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { CreatedTopic } from '../generator.ts';
 
 export interface ProducerSlot {

@@ -1,5 +1,5 @@
 /** Prepares the security settings for the Java clients on the agents, and keeps their secrets out of messages. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

@@ -7,8 +7,8 @@
  * Invariants: an id is recorded before the request that creates the task. Only recorded ids are stopped or destroyed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { posixWord } from '@mqlab/core/support/shell-word.ts';
 import { type RegisteredCleanup, registerCleanup } from '../../cleanup/cleanups.ts';
-import { posixWord } from '../../cleanup/shell-word.ts';
 import type { Coordinator, TaskSpec, TaskState } from './coordinator.ts';
 
 export type TaskStates = ReadonlyMap<string, TaskState>;

@@ -1,5 +1,5 @@
 /** Installs Trogdor, Apache Kafka's distributed load generator, and builds the commands that start it. */
-import { posixWord } from '../../cleanup/shell-word.ts';
+import { posixWord } from '@mqlab/core/support/shell-word.ts';
 import { findJars, installJars, type Jars } from '../maven.ts';
 
 const POM = new URL('pom.xml', import.meta.url);

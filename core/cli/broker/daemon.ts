@@ -12,9 +12,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LIFELINE } from '../../local-cluster/lifeline.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { readUserFile } from '../../ports/real/user-files.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { killCommand } from '../kit/kill-command.ts';
 import { note, say } from '../kit/output.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { DAEMON, JOINING } from './daemon-protocol.ts';
 
 const POLL_MS = 20;

@@ -3,10 +3,10 @@
  * and then `--set`, `--port`, `--data` and `--temporary`.
  */
 import { scratchDirectory } from '../../ports/real/scratch-directory.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import type { ContainerSetup } from '../from-env/container-setup.ts';
 import { checkSettingFiles } from '../kit/setting-files.ts';
 import { readProperties } from '../kit/text-file.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 
 export interface SettingFlags {
   readonly config?: string;

@@ -3,7 +3,7 @@ import { BrokerConfig } from '../../broker/config/broker-config.ts';
 import { hasPeers, ignoredZooKeeperOf, zooKeeperClusterError } from '../../broker/config/standalone.ts';
 import { realEnvironment } from '../../ports/real/environment.ts';
 import { realPorts } from '../../ports/real/ports.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { JOINING } from './daemon-protocol.ts';
 import type { LaunchPlan } from './launch-plan.ts';
 

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import type { AclBinding, AclBindingFilter, Admin } from '../../client/admin/admin.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { confirmed } from '../kit/confirm.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say } from '../kit/output.ts';
 import { sayRows } from '../kit/rows.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { entriesByPattern, patternsOf, principalOf, type RuleFlags } from '../values/acls.ts';
 
 /** `mqlab acls`: the counterpart of kafka-acls. */

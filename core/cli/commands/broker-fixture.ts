@@ -13,13 +13,13 @@ import { freePorts } from '../../local-cluster/free-ports.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
 import { realPorts } from '../../ports/real/ports.ts';
 import { startRegistry } from '../../registry/registry.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { ProcessHost } from '../../testing/process-host.ts';
 import { createStartTopics } from '../../testing/start-topics.ts';
 import { sayReady } from '../kit/fixture-flags.ts';
 import { onNpxEnd } from '../kit/npx-end.ts';
 import { note } from '../kit/output.ts';
 import { onOwnerGone } from '../kit/temporary.ts';
-import { UsageError } from '../kit/usage-error.ts';
 
 const ANY_PORT = /:0(?=\s*(?:,|$))/g;
 

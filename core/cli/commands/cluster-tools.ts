@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { sayRows } from '../kit/rows.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 
 /** The subcommands of `mqlab cluster` that act on a running cluster: the counterpart of kafka-cluster. */
 interface Flags extends ClientFlags {

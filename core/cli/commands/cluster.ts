@@ -18,6 +18,7 @@ import {
 import { freePorts } from '../../local-cluster/free-ports.ts';
 import { realEnvironment } from '../../ports/real/environment.ts';
 import { scratchDirectory } from '../../ports/real/scratch-directory.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { settingsOf as withTestDefaults } from '../../testing/test-options.ts';
 import { properties } from '../kit/client-options.ts';
 import {
@@ -31,7 +32,6 @@ import {
 } from '../kit/fixture-flags.ts';
 import { command, flag } from '../kit/flags.ts';
 import { readProperties } from '../kit/text-file.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { runCluster } from './cluster-run.ts';
 import { clusterTools } from './cluster-tools.ts';
 

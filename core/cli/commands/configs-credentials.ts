@@ -1,7 +1,7 @@
 import type { Admin, ConfigChange } from '../../client/admin/admin.ts';
 import type { ScramChange, ScramDescription } from '../../client/admin/credentials.ts';
 import { SCRAM, SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../security/scram.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { credentialParts } from '../values/listed-properties.ts';
 
 /**

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import type { Admin, ConfigChange, ConfigEntry, ConfigResource } from '../../client/admin/admin.ts';
 import type { QuotaEntity, QuotaEntityType, QuotaFilterPart } from '../../client/admin/quotas.ts';
+import { oneOf, UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { table } from '../kit/table.ts';
 import { readProperties } from '../kit/text-file.ts';
-import { oneOf, UsageError } from '../kit/usage-error.ts';
 import { listedProperties } from '../values/listed-properties.ts';
 import { credentialsOf, isCredential, scramChangeOf } from './configs-credentials.ts';
 

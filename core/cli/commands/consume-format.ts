@@ -1,8 +1,8 @@
 import type { ConsumerRecord } from '../../client/consumer/fetched-partition.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { DecoderName } from '../dump/decoders.ts';
 import { flagProperty, unescaped } from '../kit/client-options.ts';
 import { jsonLine } from '../kit/output.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { builtInClass, deserializerOf, type TextOf, utf8Of, visibleBytes } from '../values/record-text.ts';
 
 /**

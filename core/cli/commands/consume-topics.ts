@@ -2,8 +2,8 @@ import { Admin } from '../../client/admin/admin.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import { keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
 import { realPorts } from '../../ports/real/ports.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { note } from '../kit/output.ts';
-import { UsageError } from '../kit/usage-error.ts';
 
 /**
  * Assigns partitions to a consumer without a group: those of one topic or of all matching topics, including partitions

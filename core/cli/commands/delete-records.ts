@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { ClientError } from '../../client/client-error.ts';
 import { keyOf } from '../../client/consumer/topic-partition.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { numberIn, readPartitions } from '../values/partition-files.ts';
 
 /** `mqlab delete-records`: the counterpart of kafka-delete-records. */

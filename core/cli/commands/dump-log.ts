@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
+import { visibleName } from '../../support/visible.ts';
 import type { DecoderName, RecordDecoder } from '../dump/decoders.ts';
 import type { DumpedLine } from '../dump/log-file.ts';
 import { plain } from '../dump/plain.ts';
 import { jsonFlag } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { jsonLine, sayAll } from '../kit/output.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
-import { visibleName } from '../kit/visible.ts';
 import { decoderOf } from '../values/record-text.ts';
 
 /**

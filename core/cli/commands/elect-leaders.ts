@@ -2,10 +2,10 @@ import type { Command } from 'commander';
 import type { ElectionType } from '../../client/admin/admin.ts';
 import { ClientError } from '../../client/client-error.ts';
 import type { TopicPartition } from '../../client/consumer/topic-partition.ts';
+import { oneOf, UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
-import { oneOf, UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { readPartitions } from '../values/partition-files.ts';
 
 /** `mqlab elect-leaders`: the counterpart of kafka-leader-election. */

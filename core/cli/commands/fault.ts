@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { isOwnName } from '../../ports/loopback.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { command, type Flag, flag } from '../kit/flags.ts';
 import { sayJson } from '../kit/output.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 
 /**
  * `mqlab fault`: a client of the control API. Each subcommand sends one request and prints the response as JSON, with

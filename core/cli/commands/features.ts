@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { Admin, FeatureUpdate } from '../../client/admin/admin.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, type Flag, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { sayRows } from '../kit/rows.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import {
   dependenciesOf,
   featureLevel,

@@ -1,10 +1,10 @@
 import type { Admin } from '../../client/admin/admin.ts';
 import { planReset, type ResetTarget, resetGroup } from '../../client/admin/group-reset.ts';
 import { keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { note, say } from '../kit/output.ts';
 import { type Cell, sayRows } from '../kit/rows.ts';
 import { readText } from '../kit/text-file.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { durationOf, timeOf } from '../values/datetime.ts';
 
 /** `mqlab groups --reset-offsets`. */

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import type { LogDirDescription } from '../../client/admin/admin.ts';
 import { partValue } from '../../client/admin/parts.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag } from '../kit/flags.ts';
 import { sayJson } from '../kit/output.ts';
 import { type Cell, sayRows } from '../kit/rows.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { brokerIds } from '../values/partition-files.ts';
 
 /** `mqlab log-dirs`: the counterpart of kafka-log-dirs. `--json` prints the same object as that script. */

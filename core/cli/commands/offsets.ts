@@ -2,10 +2,10 @@ import type { Command } from 'commander';
 import type { Admin, OffsetSpec } from '../../client/admin/admin.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag } from '../kit/flags.ts';
 import { note, say, sayJson } from '../kit/output.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { type NameChoice, namesOf } from '../values/names.ts';
 
 /** `mqlab offsets`: the counterpart of kafka-get-offsets. Prints `topic:partition:offset` lines. */

@@ -2,9 +2,9 @@ import { accessSync, constants } from 'node:fs';
 import type { ProducerRecord, RecordHeader } from '../../client/producer/record.ts';
 import { FileLimitError, MIB } from '../../ports/real/file-limits.ts';
 import { chunksOfUserFile } from '../../ports/real/user-files.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { flagProperty, unescaped } from '../kit/client-options.ts';
 import { note } from '../kit/output.ts';
-import { UsageError } from '../kit/usage-error.ts';
 
 /** Splits the input into lines and parses each into a record. Follows Kafka's LineMessageReader, but works on bytes. */
 export const PROPERTIES = [

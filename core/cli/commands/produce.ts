@@ -2,12 +2,12 @@ import type { Command } from 'commander';
 import type { ClientError } from '../../client/client-error.ts';
 import type { Producer } from '../../client/producer/producer.ts';
 import type { ProducerRecord } from '../../client/producer/record.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type ClientFlags, clientSettings, properties, serverFlags } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { note } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
 import { warnIfUnreachable } from '../kit/unreachable.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { builtInClass } from '../values/record-text.ts';
 import { checkFile, lineParser, linesOf, PROPERTIES } from './produce-lines.ts';
 

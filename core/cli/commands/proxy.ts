@@ -4,12 +4,12 @@ import { ADMIN_SETTINGS, REQUEST_LOG_SIZE } from '../../faults/control/fault-hos
 import type { KafkaProxy } from '../../faults/proxy/kafka-proxy.ts';
 import { addressText } from '../../ports/address.ts';
 import { SHUTDOWN_SIGNALS } from '../../ports/real/platform.ts';
+import { wholeNumber } from '../../support/usage-error.ts';
 import { bootstrapServers, type ClientFlags, clientSettings, serverFlags } from '../kit/client-options.ts';
 import { controlPortFlag, controlPortOf, type FixtureFlags, sayReady } from '../kit/fixture-flags.ts';
 import { command, flag } from '../kit/flags.ts';
 import { onNpxEnd } from '../kit/npx-end.ts';
 import { note } from '../kit/output.ts';
-import { wholeNumber } from '../kit/usage-error.ts';
 
 /**
  * `mqlab proxy`: runs the fault proxy in the foreground. It prints one line to stdout, `ready HOST:PORT`, and logs to

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { NewRaftVoter } from '../../client/admin/admin.ts';
 import { addressText } from '../../ports/address.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { command, flag } from '../kit/flags.ts';
 import { say } from '../kit/output.ts';
 import { readProperties } from '../kit/text-file.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { directoryIdOf } from '../values/directory-id.ts';
 import { type QuorumFlags, quorumFlags, withQuorum } from './quorum-calls.ts';
 

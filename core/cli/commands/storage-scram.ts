@@ -7,7 +7,7 @@ import {
   saltedPasswordOf,
   scramCredential,
 } from '../../security/scram.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { credentialParts } from '../values/listed-properties.ts';
 
 /** Parses `--add-scram`, an initial user of a new cluster. Messages never include the password. */

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import type { Admin, NewTopic } from '../../client/admin/admin.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, properties, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, flag, refused } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 import { type NameChoice, namesOf } from '../values/names.ts';
 import { type DescribeFlags, describeTopics } from './topics-describe.ts';
 

@@ -7,11 +7,11 @@ import {
   type TransactionDescription,
 } from '../../client/admin/transactions.ts';
 import type { TopicPartition } from '../../client/consumer/topic-partition.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, type Flag, flag } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { table } from '../kit/table.ts';
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
 
 /** `mqlab transactions`: the counterpart of kafka-transactions. */
 interface Common extends ClientFlags {

@@ -11,7 +11,7 @@ import { jaasName, mechanismsOf } from '../../broker/config/security-settings.ts
 import { ConfigValues } from '../../broker/config/values.ts';
 import { jaasText } from '../../security/jaas.ts';
 import { moduleName } from '../../security/jaas-options.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { listenersWithSasl, requireSaslListener, supply } from './secure-listeners.ts';
 import type { Settings } from './variables.ts';
 

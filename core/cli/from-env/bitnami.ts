@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { controllerNamesOf } from '../../broker/config/quorum-config.ts';
 import { ConfigValues } from '../../broker/config/values.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { addUsers, type ScramUser } from './bitnami-users.ts';
 import { listenersWith, listenersWithSasl, listenersWithTls, supply } from './secure-listeners.ts';
 import { readSecret, type Settings, type Variables } from './variables.ts';

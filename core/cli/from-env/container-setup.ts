@@ -6,8 +6,8 @@
  * message contains a secret.
  */
 import type { NewTopic } from '../../client/admin/admin.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { checkSettingFiles } from '../kit/setting-files.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { Bitnami } from './bitnami.ts';
 import type { ScramUser } from './bitnami-users.ts';
 import { addJaasFile } from './jaas-file.ts';

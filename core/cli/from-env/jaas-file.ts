@@ -10,8 +10,8 @@ import { ConfigValues } from '../../broker/config/values.ts';
 import { type JaasConfig, jaasText, parseJaasFile } from '../../security/jaas.ts';
 import { moduleName } from '../../security/jaas-options.ts';
 import { isMechanism } from '../../security/login-settings.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { readText } from '../kit/text-file.ts';
-import { UsageError } from '../kit/usage-error.ts';
 import { listenersWithSasl, requireSaslListener } from './secure-listeners.ts';
 import type { Settings } from './variables.ts';
 

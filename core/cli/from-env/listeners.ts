@@ -15,7 +15,7 @@ import {
 } from '../../broker/config/quorum-config.ts';
 import { ConfigValues } from '../../broker/config/values.ts';
 import { addressText } from '../../ports/address.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { Settings } from './variables.ts';
 
 export interface PortChoice {

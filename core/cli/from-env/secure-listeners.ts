@@ -3,7 +3,7 @@ import { parseEndPoint } from '../../broker/config/listeners.ts';
 import { controllerNamesOf } from '../../broker/config/quorum-config.ts';
 import { hasSasl, hasTls, protocolOf, type SecurityProtocol } from '../../broker/config/security-settings.ts';
 import { ConfigValues } from '../../broker/config/values.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { Settings } from './variables.ts';
 
 /** The names of the matching listeners. A broker without a controller listener still connects to one. */

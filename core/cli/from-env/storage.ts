@@ -13,7 +13,7 @@ import { formatLogDir } from '../../local-cluster/cluster-layout.ts';
 import { readMetaProperties } from '../../log/log-directory.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { SCRAM, SCRAM_ITERATIONS_MIN, saltedPasswordOf, scramCredential } from '../../security/scram.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { formatQuorum, quorumFormatOf } from '../values/quorum-format.ts';
 import type { ContainerSetup } from './container-setup.ts';
 

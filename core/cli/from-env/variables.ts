@@ -5,7 +5,7 @@
  * variable that is left is a setting.
  */
 import { parseProtocolMap } from '../../broker/config/listeners.ts';
-import { parseJavaProperties } from '../../security/java-properties.ts';
+import { parseJavaProperties } from '../../support/java-properties.ts';
 import { readText } from '../kit/text-file.ts';
 
 export type Settings = Map<string, string>;

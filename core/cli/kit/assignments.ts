@@ -1,4 +1,4 @@
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 /** Splits each `NAME=VALUE`. The lab validates both. */
 export function assignmentsOf(flag: string, texts: readonly string[], example: string): Record<string, string> {

@@ -1,6 +1,6 @@
 /** Lays out a result for the terminal. */
-import { visibleName } from './visible.ts';
-import { wrap } from './wrap.ts';
+import { visibleName } from '../../support/visible.ts';
+import { wrap } from '../../support/wrap.ts';
 
 const WIDTH = 100;
 

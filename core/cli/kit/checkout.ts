@@ -1,4 +1,4 @@
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 /** The same program runs from source in a checkout, and compiled in the installed package. */
 const IS_CHECKOUT = import.meta.url.endsWith('.ts');

@@ -3,12 +3,12 @@ import { addressOf, CLIENT_SETTINGS, clientTypesWithSetting, withoutEffect } fro
 import { isClientSecuritySetting } from '../../client/security-settings.ts';
 import { nearestName } from '../../config/config-definition.ts';
 import { isProviderSetting } from '../../security/config-providers.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { readCommandConfig, resolveForCommand } from './command-config.ts';
 import { type Flag, flag } from './flags.ts';
 import { note } from './output.ts';
 import { checkSettingFiles } from './setting-files.ts';
 import { warnIfUnreachable } from './unreachable.ts';
-import { UsageError } from './usage-error.ts';
 
 /** The connection flags that all client commands share, and their conversion to client settings. */
 export interface ClientFlags {

@@ -5,8 +5,8 @@ import { ConfigError } from '../../client/settings.ts';
 import { realEnvironment } from '../../ports/real/environment.ts';
 import { type RealPorts, realPorts } from '../../ports/real/ports.ts';
 import { isProviderSetting } from '../../security/config-providers.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { readCommandConfig } from './command-config.ts';
-import { UsageError } from './usage-error.ts';
 
 /**
  * Lets labs and benchmarks connect to a secured cluster. The returned ports apply TLS and SASL, so callers need no

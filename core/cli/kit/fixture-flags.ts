@@ -1,7 +1,7 @@
 /** The flags with which tests in any language use `broker`, `cluster` and `proxy`. */
 import type { NewTopic } from '../../client/admin/admin.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type Flag, flag } from './flags.ts';
-import { UsageError, wholeNumber } from './usage-error.ts';
 
 export interface FixtureFlags {
   readonly controlPort?: string;

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { withVersion } from './version.ts';
 
 /**

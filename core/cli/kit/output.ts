@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { visible } from './visible.ts';
+import { visible } from '../../support/visible.ts';
 
 /**
  * All command output goes through this module. Writes respect backpressure, so long output needs little memory. A

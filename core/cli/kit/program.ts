@@ -1,8 +1,8 @@
 import { Command, CommanderError } from 'commander';
+import { visible } from '../../support/visible.ts';
 import { watchAddons } from './addon-notice.ts';
 import { endQuietly } from './output.ts';
 import { withVersion } from './version.ts';
-import { visible } from './visible.ts';
 
 /**
  * Runs the command line and maps errors to exit codes: 0 success, 1 failure or unexpected verdict, 2 usage error, 3

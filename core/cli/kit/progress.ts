@@ -1,4 +1,4 @@
-import { visibleName, widthOf } from './visible.ts';
+import { visibleName, widthOf } from '../../support/visible.ts';
 
 /**
  * Shows the progress of a long command on stderr: one updating line on a terminal, occasional plain lines in a pipe.

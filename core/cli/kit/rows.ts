@@ -1,6 +1,6 @@
+import { widthOf } from '../../support/visible.ts';
 import { say, sayJson } from './output.ts';
 import { table } from './table.ts';
-import { widthOf } from './visible.ts';
 
 export type Cell = string | number | null;
 

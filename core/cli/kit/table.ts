@@ -1,4 +1,4 @@
-import { visibleName, widthOf } from './visible.ts';
+import { visibleName, widthOf } from '../../support/visible.ts';
 
 /** Formats a text table. Numbers and quantities are right-aligned, and columns are separated by two spaces. */
 export function table(

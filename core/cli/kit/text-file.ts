@@ -1,9 +1,9 @@
 import { excessOfJson, type FileKind, FileLimitError } from '../../ports/real/file-limits.ts';
-import { decodeText, unicodeOf } from '../../ports/real/text-encoding.ts';
 import { readUserText } from '../../ports/real/user-files.ts';
-import { parseJavaProperties } from '../../security/java-properties.ts';
+import { parseJavaProperties } from '../../support/java-properties.ts';
+import { decodeText, unicodeOf } from '../../support/text-encoding.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { checkSettingFiles } from './setting-files.ts';
-import { UsageError } from './usage-error.ts';
 
 export { decodeText };
 

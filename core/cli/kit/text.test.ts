@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { visible, visibleName, widthOf } from '../../support/visible.ts';
 import { table } from './table.ts';
 import { readJson, readProperties } from './text-file.ts';
-import { visible, visibleName, widthOf } from './visible.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'mqlab-text-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,4 +1,4 @@
-import { UsageError, wholeNumber } from '../kit/usage-error.ts';
+import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 
 const LOOPBACK = '127.0.0.1';
 const PORT_MAX = 65_535;

@@ -7,7 +7,7 @@ import {
   type ResourceName,
   WILDCARD,
 } from '../../protocol/acl-codes.ts';
-import { oneOf, UsageError } from '../kit/usage-error.ts';
+import { oneOf, UsageError } from '../../support/usage-error.ts';
 
 /** Converts the flags of kafka-acls to ACL bindings and filters. */
 export interface RuleFlags {

@@ -1,4 +1,4 @@
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 /** Kafka reserves the first ids, which start with 15 zero bytes. */
 const FORM = /^(?!A{20})[\w-]{22}$/;

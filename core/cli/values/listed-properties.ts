@@ -1,4 +1,4 @@
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 /** Parses the `k1=v1,k2=[v2,v3],k3=` syntax of Kafka's tools. A value that contains commas is in brackets. */
 export function listedProperties(flag: string, text: string): [name: string, value: string][] {

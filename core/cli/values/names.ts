@@ -1,4 +1,4 @@
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 /**
  * Parses topic arguments: exact names, comma-separated lists, and regular expressions that match the whole name.

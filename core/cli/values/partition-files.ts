@@ -1,6 +1,6 @@
 import { keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { readJson } from '../kit/text-file.ts';
-import { UsageError } from '../kit/usage-error.ts';
 
 /** Reads the JSON files of Kafka's admin scripts: `{"version":1,"partitions":[{"topic":"t","partition":0,…}]}`. */
 export type FilePartition = TopicPartition & Readonly<Record<string, unknown>>;

@@ -11,7 +11,7 @@ import type { Ports } from '../../ports/ports.ts';
 import { realEnvironment } from '../../ports/real/environment.ts';
 import { hasNoQuorumFiles, writeInitialVoters } from '../../quorum/initial-voters.ts';
 import { dynamicVoter, type Voter, VoterSet } from '../../quorum/voters.ts';
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { directoryIdOf } from './directory-id.ts';
 
 /** The three ways in which `mqlab storage format` prepares a controller for a dynamic quorum (KIP-853). */

@@ -1,5 +1,5 @@
-import { UsageError } from '../kit/usage-error.ts';
-import { visible } from '../kit/visible.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { visible } from '../../support/visible.ts';
 
 /** Converts keys, values and headers to text. Deserializers have the class names of Kafka's. */
 export type TextOf = (bytes: Buffer) => Buffer | string;

@@ -1,4 +1,4 @@
-import { UsageError } from '../kit/usage-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 /**
  * The feature levels of Apache Kafka releases (KIP-584), as of Kafka 4.3: the metadata.version of each release, and the

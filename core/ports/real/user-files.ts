@@ -4,8 +4,8 @@
  * `core/test/architecture/user-files.test.ts` lists the modules that may open a file in another way.
  */
 import { closeSync, createReadStream, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { decodeText } from '../../support/text-encoding.ts';
 import { checkBytes, checkValues, type FileKind } from './file-limits.ts';
-import { decodeText } from './text-encoding.ts';
 
 export interface ReadFile {
   readonly path: string;

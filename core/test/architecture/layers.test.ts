@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { addressesOf, importsOf, isTest, ROOT, type SourceFile, sourceFiles, targetOf } from './source-files.ts';
 
-/** The modules of core, each with the modules that it may import. All may import `addons`. */
+/** The modules of core, each with the modules that it may import. All may import `support` and `addons`. */
 const MODULES: Readonly<Record<string, readonly string[]>> = {
+  support: [],
   addons: [],
   ports: [],
   protocol: [],
@@ -65,7 +66,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
 /** The same for the lowest modules within `broker/`. */
 const BROKER_MODULES: Readonly<Record<string, readonly string[]>> = { config: [], quotas: ['config'] };
 
-/** The workspaces that each workspace may import, start or read by URL. */
+/** The workspaces that each workspace may import, start or read by URL. All may import `core/support`. */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   core: ['core'],
   reports: ['reports'],
@@ -82,7 +83,7 @@ function violations(file: SourceFile): string[] {
   for (const target of [...imported, ...targetsOf(addressesOf(file))]) {
     const targetPack = target.split('/')[0]!;
     // Files outside the workspaces, such as the root manifest, are unrestricted.
-    if (targetPack in PACKAGES && !PACKAGES[pack]!.includes(targetPack)) {
+    if (targetPack in PACKAGES && !target.startsWith('core/support/') && !PACKAGES[pack]!.includes(targetPack)) {
       found.push(`${file.path} names ${target}: ${pack}/ may use ${PACKAGES[pack]!.join(', ')}`);
     }
   }
@@ -93,7 +94,7 @@ function violations(file: SourceFile): string[] {
       found.push(`${file.path} imports ${target}: a lab may not import another lab`);
     }
     const [targetPack, targetModule] = target.split('/') as [string, string];
-    if (pack !== 'core' || targetPack !== 'core' || module === targetModule || targetModule === 'addons') continue;
+    if (pack !== 'core' || targetPack !== 'core' || [module, 'support', 'addons'].includes(targetModule)) continue;
     const allowed = MODULES[module];
     if (allowed !== undefined && !allowed.includes(targetModule)) {
       found.push(`${file.path} imports ${target}: core/${module} may use ${allowed.join(', ') || 'nothing'}`);

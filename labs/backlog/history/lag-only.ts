@@ -5,7 +5,7 @@
  * constant placeholder rate, which does not change the drain time.
  */
 import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { POLL_RECORDS } from '../live/stalls.ts';
 import { about } from '../output/quantities.ts';
 import { curveOf, type Draft, type Track } from './tracks.ts';

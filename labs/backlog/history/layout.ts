@@ -1,5 +1,5 @@
 /** Combines saved readings with the user's flags: which partitions count, and who reads them. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Given, type Note, noteOn } from '../situation.ts';
 import { isIdle, omissionsOfReadings } from './coverage.ts';
 import type { Saved } from './findings.ts';

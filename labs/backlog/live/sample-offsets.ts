@@ -3,7 +3,7 @@
  *
  * Invariant: the polls of a sample have one assignment. A rebalance starts it again, up to a time limit.
  */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
 import type { Admin, GroupDescription } from '@mqlab/core/client/admin/admin.ts';
 import { partitionsOf } from '@mqlab/core/client/admin/lag.ts';
 import { partValue } from '@mqlab/core/client/admin/parts.ts';
@@ -11,6 +11,7 @@ import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { commitsOf, recordsIn } from './commits.ts';
 import { Departures } from './departures.ts';
 import { hasMoved, isBehind, type Poll, type Sample } from './sample.ts';

@@ -1,6 +1,7 @@
 /** The commands of an action, for Kafka's scripts. mqlab never runs them. */
-import { posixWord } from '@mqlab/bench/cleanup/shell-word.ts';
+
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
+import { posixWord } from '@mqlab/core/support/shell-word.ts';
 import type { Action, TopicChange } from '../remedy/actions.ts';
 import { isEmpty } from '../remedy/safeguards.ts';
 

@@ -1,7 +1,8 @@
 /** Lays out the answer for a terminal. */
+
+import { paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
-import { paragraph } from '../../exercises/layout.ts';
+import { visibleName, widthOf } from '@mqlab/core/support/visible.ts';
 import { type Fact, sentences } from './facts.ts';
 import { headline } from './headline.ts';
 import { repairFacts } from './history.ts';

@@ -17,7 +17,7 @@ import { acksOf } from '@mqlab/bench/engine/generator.ts';
 import { CAUSES, type Cause } from '@mqlab/bench/engine/judge.ts';
 import { isBenchmark, savedBenchmark } from '@mqlab/bench/run/saved.ts';
 import { shapeValue } from '@mqlab/bench/run/settings.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import * as v from 'valibot';

@@ -13,7 +13,7 @@ import { type ClientFlags, clientSettings, withAdmin } from '@mqlab/core/cli/kit
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en, inEnglish } from '@mqlab/reports/language/bilingual.ts';
 import * as v from 'valibot';
 import type { MeasuredBy } from '../measurement/measured-figures.ts';

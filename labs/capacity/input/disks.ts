@@ -1,8 +1,8 @@
 /** Reads a count of disks, as in `--disk-size 11x7TB`. A count in either disk flag applies to both. */
 
 import type { Hardware } from '@mqlab/bench/capacity/model/question.ts';
-import { deviceCountOf } from '@mqlab/bench/capacity/model/units.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
+import { deviceCountOf } from '@mqlab/core/support/units.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { rate, size } from '../text.ts';
 

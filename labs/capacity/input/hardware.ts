@@ -3,6 +3,9 @@
 import { type Catalog, catalogOf, DEFAULT_PROVIDER, parseCatalog } from '@mqlab/bench/capacity/model/catalog.ts';
 import type { SearchSpace } from '@mqlab/bench/capacity/model/optimize.ts';
 import type { Hardware, Prices } from '@mqlab/bench/capacity/model/question.ts';
+import { PROVIDERS, type Provider, providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
+import { withVolume } from '@mqlab/bench/capacity/providers/volume.ts';
+import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import {
   numberWithin,
   parseCores,
@@ -10,11 +13,8 @@ import {
   parseMemory,
   parseRate,
   parseSize,
-} from '@mqlab/bench/capacity/model/units.ts';
-import { PROVIDERS, type Provider, providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
-import { withVolume } from '@mqlab/bench/capacity/providers/volume.ts';
-import { readText } from '@mqlab/core/cli/kit/text-file.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+} from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Bilingual } from '@mqlab/reports/language/bilingual.ts';
 import { diskCountOf, withDisks } from './disks.ts';
 import { defined, parsed } from './inputs.ts';

@@ -5,6 +5,8 @@
  * Invariant: parsed values are within limits. Anything else throws a UsageError that names the flag and the allowed
  * values.
  */
+
+import { NUMBER_LIMITS, parseCompression } from '@mqlab/bench/capacity/topic-fields.ts';
 import {
   durationSeconds,
   isUnlimited,
@@ -12,8 +14,7 @@ import {
   type Limits,
   numberWithin,
   parseCores,
-} from '@mqlab/bench/capacity/model/units.ts';
-import { NUMBER_LIMITS, parseCompression } from '@mqlab/bench/capacity/topic-fields.ts';
+} from '@mqlab/core/support/units.ts';
 
 export { durationSeconds, numberWithin };
 

@@ -19,7 +19,7 @@ import { andOthers } from '@mqlab/bench/capacity/words.ts';
 import { withoutCredentials } from '@mqlab/bench/cleanup/command-line.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { duration } from '../text.ts';
 import { durationSeconds } from './inputs.ts';

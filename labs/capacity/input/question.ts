@@ -1,10 +1,10 @@
 /** The flags of `mqlab capacity`, and the parts of the model's input that they give directly. */
 import { type CapacityInputs, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import type { Policy, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
-import { isZero, latencyMs, parseRate } from '@mqlab/bench/capacity/model/units.ts';
 import type { TopicTexts } from '@mqlab/bench/capacity/topic-fields.ts';
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { isZero, latencyMs, parseRate } from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { ConstantsFlags } from './constants.ts';
 import type { HardwareFlags } from './hardware.ts';
 import {

@@ -1,7 +1,7 @@
 /** Checks `--region` against the prices of a plan. Each provider has built-in prices for one region only. */
 
 import type { Provider } from '@mqlab/bench/capacity/providers/providers.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { COST_NAMES } from '../text.ts';
 

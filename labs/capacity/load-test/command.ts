@@ -25,8 +25,8 @@ import { boundText, limitOf, plannedNeeds } from '@mqlab/bench/write-limit/limit
 import { announceUnguardedDisks } from '@mqlab/bench/write-limit/write-guard.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visible } from '@mqlab/core/support/visible.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { type Answer, answerOf } from '../answer.ts';
 import { hasRate, type QuestionFlags } from '../input/question.ts';

@@ -1,9 +1,9 @@
 /** Reads the phases of a load test from its flags, and announces them. */
 
 import { backlogBytesPerSecondOf, type PhasePlan } from '@mqlab/bench/capacity/load-test/phases/plan.ts';
-import { parseSize } from '@mqlab/bench/capacity/model/units.ts';
 import type { TestTopic } from '@mqlab/bench/engine/generator.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { parseSize } from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { size, sizeAtLeast, time } from '../text.ts';
 import type { LoadTestFlags } from './flags.ts';
 

@@ -1,9 +1,9 @@
 /** Reads the steps and the byte limit of a load test from its flags. */
 import type { Schedule } from '@mqlab/bench/capacity/load-test/steps.ts';
-import { durationSeconds, parseSize } from '@mqlab/bench/capacity/model/units.ts';
 import { TROGDOR_STEP_SECONDS } from '@mqlab/bench/engine/estimate.ts';
 import type { Bound } from '@mqlab/bench/write-limit/limit.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { durationSeconds, parseSize } from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type LoadTestFlags, STEP_TIME_DEFAULT, STEPS_DEFAULT } from './flags.ts';
 
 const STEPS_MAX = 50;

@@ -4,10 +4,10 @@ import { objectionTo, type Replication } from '@mqlab/bench/capacity/load-test/p
 import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
 import type { BrokerControl } from '@mqlab/bench/engine/local-cluster.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
 import type { BrokerMetadata } from '@mqlab/core/client/metadata.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visible } from '@mqlab/core/support/visible.ts';
 import { type ExternalNode, ExternalNodes, NotJoinedError } from '../../kit/targets/external-nodes.ts';
 import { nodeCommandText } from '../../kit/targets/node-command.ts';
 

@@ -6,11 +6,11 @@ import type { TopicConstraint } from '@mqlab/bench/capacity/model/topic-constrai
 import { alternativeFlags, machineParts } from '@mqlab/bench/capacity/providers/order.ts';
 import { count, limitText } from '@mqlab/bench/capacity/words.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
+import { padded, wrapped } from '@mqlab/core/support/wide-text.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { padded, wrapped } from '../../kit/wide-text.ts';
 import type { Answer } from '../result.ts';
 import { dollars, percent, quantity } from '../text.ts';
 import { failureText } from './caveats.ts';

@@ -8,7 +8,7 @@ import { groupOf } from '@mqlab/bench/capacity/model/recovery.ts';
 import type { PlanSection } from '@mqlab/bench/capacity/plan.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import type { Answer } from '../result.ts';
 import { rate, size, time } from '../text.ts';

@@ -1,5 +1,5 @@
 /** One point of a sweep: the same backlog, drained without a fan-out and with a fan-out by key. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import type { Experiment, PointContext, Readings } from '../../kit/experiment/experiment.ts';

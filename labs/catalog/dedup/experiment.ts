@@ -1,5 +1,5 @@
 /** What `--sweep` measures: the outcome of one redelivery, beside the model's prediction. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Experiment } from '../../kit/experiment/experiment.ts';
 import { withDefaults } from '../../kit/parameters/parameter.ts';
 import { irrelevantTo, predict } from './model.ts';

@@ -1,5 +1,5 @@
 /** What `--sweep` measures: the throughput and the order of per-key queues on one partition. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import type { Experiment } from '../../kit/experiment/experiment.ts';
 import { answer } from './answer.ts';

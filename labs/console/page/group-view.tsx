@@ -1,5 +1,5 @@
 /** One group: its lag over time, its partitions and its members. */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { useContext } from 'preact/hooks';
 import type { GroupPartitionRow, GroupView } from '../views.ts';
 import { ChangeButton } from './change-dialog.tsx';

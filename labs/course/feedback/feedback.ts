@@ -1,8 +1,9 @@
 /** A failure as data for `--json`, and as text for a terminal. */
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
+
+import { numbered, paragraph, terminalWidth } from '@mqlab/core/cli/kit/layout.ts';
+import { visible } from '@mqlab/core/support/visible.ts';
 import type { StoryLine } from '../../check/service/result.ts';
 import { diagramLines } from '../../exercises/diagram.ts';
-import { numbered, paragraph, terminalWidth } from '../../exercises/layout.ts';
 import type { Lang } from '../../exercises/text.ts';
 import type { Failure } from '../grade/run.ts';
 import { ProgramFailure } from '../host/failure.ts';

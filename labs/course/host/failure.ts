@@ -1,5 +1,5 @@
 /** The ways in which a learner's program can stop following the protocol, and their explanations. */
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import type { Lang } from '../../exercises/text.ts';
 
 const EXPECTED = {

@@ -5,7 +5,7 @@
  * decides only whether the program hangs. Its output is buffered within bounds.
  */
 import type { ChildProcess } from 'node:child_process';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Processes } from '../../check/service/rig/real/processes.ts';
 import { bareLoopCpuShare } from '../../kit/machine-load.ts';
 import { ProgramFailure } from './failure.ts';

@@ -9,9 +9,9 @@
  * Invariant: a directory that is rejected is not changed.
  */
 import { join } from 'node:path';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { AtomicFile, readText } from '@mqlab/core/log/checkpoint-files.ts';
 import { type FileLock, type Files, FilesError } from '@mqlab/core/ports/files.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 const MARKER = 'course-serve.json';
 

@@ -3,10 +3,11 @@
  *
  * Invariant: the program cannot delete anything, so the number or name of what was deleted is never reused.
  */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
 import type { TopicImage } from '@mqlab/core/controller/image.ts';
 import { AtomicFile, readText } from '@mqlab/core/log/checkpoint-files.ts';
 import type { Files } from '@mqlab/core/ports/files.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { MESSAGES, type Report } from './messages.ts';
 
 export interface MappedPartition {

@@ -4,11 +4,11 @@
  */
 import { Broker } from '@mqlab/core/broker/broker.ts';
 import { BrokerConfig } from '@mqlab/core/broker/config/broker-config.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { isInternalTopic } from '@mqlab/core/controller/topic-name.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import { type Address, NetworkError } from '@mqlab/core/ports/network.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { Disk } from '../host/disk.ts';
 import type { Launch } from '../host/program.ts';
 import { SINCE } from '../host/stages.ts';

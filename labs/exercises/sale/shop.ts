@@ -1,6 +1,6 @@
 /** Redis and the database of each job, as the check reads and stocks them. */
 import { dirname } from 'node:path';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { ServiceCheck } from '../../check/service/options.ts';
 import type { Rig } from '../../check/service/rig/rig.ts';
 import { SqliteCopy } from '../../check/service/stores/sqlite/copy.ts';

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildOnce, cachePath, type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { gradeEnv } from '../../package/test/installed.ts';
 import type { Exercise, Language } from '../catalog.ts';
 import { PROJECTS } from '../projects.ts';

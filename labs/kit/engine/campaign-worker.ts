@@ -5,7 +5,7 @@
 
 import { flushCompileCache } from 'node:module';
 import { isMainThread } from 'node:worker_threads';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, withRecords } from '../environment.ts';
 import type { Lab, Profile, Scenario } from '../lab.ts';

@@ -1,7 +1,7 @@
 /** Converts a lab's results to report data: one verdict row per claim and scenario, and the counterexamples. Pure. */
 
 import { createHash } from 'node:crypto';
-import { shellQuoted, shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted, shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { FixedRun, VerdictRow, Witness } from '@mqlab/reports/run-data.ts';
 import { clientTitle, clientVersion } from '../drivers/versions.ts';
 import type { Environment } from '../environment.ts';

@@ -3,14 +3,8 @@
  *
  * Invariant: `parseValue` reads what `valueText` writes, so a printed command repeats the run.
  */
-import {
-  durationSeconds,
-  isZero,
-  numberWithin,
-  parseMessageRate,
-  parseRate,
-} from '@mqlab/bench/capacity/model/units.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { durationSeconds, isZero, numberWithin, parseMessageRate, parseRate } from '@mqlab/core/support/units.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { LabParameters, Parameter, ParameterUnit, ParameterValue, ParameterValues } from './parameter.ts';
 
 interface UnitSyntax {

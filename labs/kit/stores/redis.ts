@@ -9,7 +9,7 @@
 
 import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
 import { Journal } from '@mqlab/bench/cleanup/journal.ts';
-import { posixWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { posixWord } from '@mqlab/core/support/shell-word.ts';
 import { Redis } from 'ioredis';
 import type { KeyValueServer, KeyValueSession } from './store.ts';
 

@@ -1,6 +1,6 @@
 /** The points of a sweep: every combination of the values of one or two parameters. Pure. */
 import { sweptValues } from '@mqlab/core/cli/kit/assignments.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Lab } from '../lab.ts';
 import type { Parameter, ParameterValue, ParameterValues } from '../parameters/parameter.ts';
 import { parameterOf, parseValue, valueText } from '../parameters/values.ts';

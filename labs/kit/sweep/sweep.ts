@@ -7,7 +7,7 @@
  */
 import os from 'node:os';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { Piscina } from 'piscina';
 import { loadAnyLab } from '../any-lab.ts';
 import { type Environment, environmentOf } from '../environment.ts';

@@ -10,12 +10,12 @@
 
 import { objectionTo, readReplication } from '@mqlab/bench/capacity/load-test/phases/kill-safety.ts';
 import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
-import { visible } from '@mqlab/core/cli/kit/visible.ts';
 import { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
+import { visible } from '@mqlab/core/support/visible.ts';
 import { ClusterView } from './cluster-view.ts';
 import { type CommandOptions, nodeCommandText, runNodeCommand } from './node-command.ts';
 import { FaultRefused } from './run-failure.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 /** A fault was not injected, because it could harm the other users of the cluster. */
 export class FaultRefused extends UsageError {}

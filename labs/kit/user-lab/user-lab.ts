@@ -1,7 +1,7 @@
 /** A user's lab file or a starter as a `Lab`, for `lab show` and `--sweep`. */
 import { basename, resolve } from 'node:path';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Lab } from '../lab.ts';
 import { type LabParameters, textIn } from '../parameters/parameter.ts';
 import { valueText } from '../parameters/values.ts';

@@ -1,5 +1,5 @@
 /** A slider and a text field for a declared parameter. The field accepts what `--set` accepts. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { LanguageContext } from '@mqlab/reports/cluster-view/language-context.ts';
 import type { JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';

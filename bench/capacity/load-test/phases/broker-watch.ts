@@ -1,8 +1,8 @@
 /** Polls the metadata of the surviving brokers. The killed broker's own may be stale. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { Metadata } from '@mqlab/core/protocol/messages/03-metadata.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { BrokerState, BrokerWatch } from './broker-loss.ts';
 import { objectionTo, readReplication } from './kill-safety.ts';
 

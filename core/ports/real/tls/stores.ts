@@ -1,9 +1,9 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { decodeText } from '../../../support/text-encoding.ts';
 import type { TlsSettings, TlsStore } from '../../tls.ts';
 import { FileLimitError } from '../file-limits.ts';
-import { decodeText } from '../text-encoding.ts';
 import { readUserFile, readUserText } from '../user-files.ts';
 import { isJks, readJks } from './jks.ts';
 import { der, pkcs12 } from './on-demand.ts';

@@ -1,9 +1,9 @@
 /** Keeps the series of different clusters apart, by their labels and `--selector`. */
 import { clustersBy, isClusterLabel, selectedLabels } from '@mqlab/bench/capacity/prometheus/labels.ts';
 import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import { listed, quoted, type Remark } from './messages.ts';
 
 interface Matcher {

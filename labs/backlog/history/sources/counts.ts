@@ -1,5 +1,5 @@
 /** Parses the values of one table. The other values decide whether `1,234` is a thousand or a fraction. */
-import { numberWithin } from '@mqlab/bench/capacity/model/units.ts';
+import { numberWithin } from '@mqlab/core/support/units.ts';
 import { errorAt, type Place, quoted, type Remark } from './messages.ts';
 import type { Values } from './sheet.ts';
 

@@ -2,8 +2,8 @@
 import { isClusterLabel } from '@mqlab/bench/capacity/prometheus/labels.ts';
 import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { named, type Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 import type { HistoryFlags } from '../readings.ts';
 import { equal, severalClusters } from './clusters.ts';
 import {

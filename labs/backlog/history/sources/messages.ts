@@ -1,6 +1,6 @@
 /** Quotes the user's text in errors and remarks. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
-import { visibleName } from '@mqlab/core/cli/kit/visible.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
 
 export interface Place {
   readonly file: string;

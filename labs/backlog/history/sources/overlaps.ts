@@ -1,5 +1,5 @@
 /** Chooses the series to keep, so that no record counts twice: no copies, and no total beside its parts. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { POLL_RECORDS } from '../../live/stalls.ts';
 import type { Series } from '../readings.ts';
 import { listed, quoted } from './messages.ts';

@@ -5,10 +5,10 @@
  */
 
 import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
-import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
 import { type Labels, type Query, type Sample, withWarnings } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
 import { withoutCredentials } from '@mqlab/bench/cleanup/command-line.ts';
+import { durationSeconds } from '@mqlab/core/support/units.ts';
 import { POLL_RECORDS } from '../../live/stalls.ts';
 import { isTemporary } from '../coverage.ts';
 import { type Expressions, findSource, type Source } from './exporters.ts';

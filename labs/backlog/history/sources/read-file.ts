@@ -1,6 +1,6 @@
 /** Streams one file of `--from` into the sheet. Its first lines decide which tool wrote it. */
 import { stripVTControlCharacters } from 'node:util';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { InputError } from '../../../kit/records-file/input-error.ts';
 import { decoded, textOf } from '../../../kit/records-file/text.ts';
 import { DescribeReader, guessLayout, hasOffsetsHeader } from './describe.ts';

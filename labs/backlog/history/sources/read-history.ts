@@ -1,5 +1,5 @@
 /** Reads the history that the flags name. Every source fills a sheet, which is then sorted by time and checked. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { HistoryFlags, Readings, Series } from '../readings.ts';
 import { omissionsOfSheet } from './gaps.ts';
 import { errorAt, quoted, where } from './messages.ts';

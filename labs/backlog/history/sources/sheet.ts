@@ -1,5 +1,5 @@
 /** Collects values in the order of the source: a row per reading, and a track per series. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { OmissionKind } from '../../omissions.ts';
 import type { HistoryFlags, Readings } from '../readings.ts';
 import { Clusters } from './clusters.ts';

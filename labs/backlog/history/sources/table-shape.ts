@@ -1,5 +1,5 @@
 /** Finds the delimiter, the header and the time column of a table from its first lines. */
-import { secondsPer } from '@mqlab/bench/capacity/model/units.ts';
+import { secondsPer } from '@mqlab/core/support/units.ts';
 import { parse } from 'csv-parse/sync';
 import { dialectOf } from '../../../kit/records-file/dialect.ts';
 import { isCount, isMissing, isQuantity } from './counts.ts';

@@ -1,5 +1,5 @@
 /** Gives each reading its time in seconds, from the written times or from `--interval`. */
-import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
+import { durationSeconds } from '@mqlab/core/support/units.ts';
 import { errorAt, type Remark, where } from './messages.ts';
 import type { Moment, Sheet } from './sheet.ts';
 import { DAY } from './stamps.ts';

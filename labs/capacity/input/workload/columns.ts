@@ -1,7 +1,7 @@
 /** Recognizes the fields of a topic by the names that spreadsheets and Kafka's settings give them. */
 
-import { secondsPer } from '@mqlab/bench/capacity/model/units.ts';
 import { TOPIC_FIELDS, type TopicField } from '@mqlab/bench/capacity/topic-fields.ts';
+import { secondsPer } from '@mqlab/core/support/units.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 
 export type Field = TopicField | 'name';

@@ -1,7 +1,7 @@
 /** Reads a workload in JSON or YAML: a list of topics or a map by name, at the top level or under `topics`. */
 
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { checkCount } from '@mqlab/core/ports/real/file-limits.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import JSON5 from 'json5';
 import {
   type Column,

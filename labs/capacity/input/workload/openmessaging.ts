@@ -3,8 +3,8 @@
 import type { Compression } from '@mqlab/bench/capacity/model/constants.ts';
 import type { OpenMessagingWorkload } from '@mqlab/bench/openmessaging.ts';
 import { workloadValues } from '@mqlab/bench/openmessaging-values.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
 import { compress } from '@mqlab/core/protocol/compression.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { ignoredFieldsNotes } from './columns.ts';
 import type { Rows } from './table.ts';
 

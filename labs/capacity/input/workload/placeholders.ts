@@ -2,8 +2,8 @@
 
 import { DEFAULT_BATCHING } from '@mqlab/bench/capacity/cpu/batching.ts';
 import { PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
-import { isUnlimited, namesMessages } from '@mqlab/bench/capacity/model/units.ts';
 import { flagOf, type TopicField, type TopicTexts } from '@mqlab/bench/capacity/topic-fields.ts';
+import { isUnlimited, namesMessages } from '@mqlab/core/support/units.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 
 export const PLACEHOLDER = /^(-+|–|—|n\/?a|n\.a\.|not applicable|不适用)$/i;

@@ -2,7 +2,7 @@
 
 import type { TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { namesText } from '@mqlab/bench/capacity/words.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { CsvError, parse } from 'csv-parse/sync';
 import { STATED_DELIMITER } from '../../../kit/records-file/dialect.ts';

@@ -7,7 +7,7 @@
 
 import { RATE_FIELDS, topicOf } from '@mqlab/bench/capacity/topic-fields.ts';
 import { namesText } from '@mqlab/bench/capacity/words.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { type Row, rowText } from './table.ts';
 

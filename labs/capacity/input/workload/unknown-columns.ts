@@ -1,6 +1,7 @@
 /** Decides whether an unknown column may be left out, and says what it could be called instead. */
-import { isUnlimited } from '@mqlab/bench/capacity/model/units.ts';
+
 import { flagOf, TOPIC_FIELDS } from '@mqlab/bench/capacity/topic-fields.ts';
+import { isUnlimited } from '@mqlab/core/support/units.ts';
 import { wordsOf } from './columns.ts';
 
 /** The words that suggest a field, with a valid name for it. The first match decides. */

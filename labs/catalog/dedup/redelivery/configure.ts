@@ -1,5 +1,5 @@
 /** The lab with parameters: the chosen redelivery, and the same fault against a fix if the strategy fails. */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Lab, LabFigures } from '../../../kit/lab.ts';
 import { type ParameterValues, withDefaults } from '../../../kit/parameters/parameter.ts';
 import type { Conclusion } from '../../../kit/verdict.ts';

@@ -1,6 +1,6 @@
 /** `--init --capture`: learns the message of a check from its producer. README.md has the steps. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { frameworkNamed, transportOf } from '../frameworks/list.ts';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';

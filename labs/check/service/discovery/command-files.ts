@@ -6,8 +6,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { MIB } from '@mqlab/core/ports/real/file-limits.ts';
-import { utf16Of } from '@mqlab/core/ports/real/text-encoding.ts';
 import { type OpenFile, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { utf16Of } from '@mqlab/core/support/text-encoding.ts';
 import { attempt } from '../attempt.ts';
 import { OversizedFileError, readTextIfAny } from './text-file.ts';
 

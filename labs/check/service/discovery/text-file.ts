@@ -1,8 +1,8 @@
 /** The reader of users' files, with the errors of a check. Line ends become `\n`. */
 import { readdirSync, statSync } from 'node:fs';
 import { type FileKind, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
-import { decodeText } from '@mqlab/core/ports/real/text-encoding.ts';
 import { readUserText, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { decodeText } from '@mqlab/core/support/text-encoding.ts';
 import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 

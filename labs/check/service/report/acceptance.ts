@@ -1,5 +1,5 @@
 /** What a result says about `accept`, and about the next step after a failure. */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { RANDOM } from '../faults/random/plan.ts';
 import { groupBy } from '../group-by.ts';
 import { hasEffects } from '../judge/accepted.ts';

@@ -1,6 +1,6 @@
 /** Builds the result from a finished search. It is masked as a whole. */
 
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { isToBroker } from '../broker-terms.ts';
 import { retiresGracefully } from '../faults/instances.ts';
 import { limitsOf, reachOf } from '../faults/limits.ts';

@@ -1,6 +1,6 @@
 /** Words the likely cause of a violation and its fix. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { causeIn } from '../brokers/list.ts';
 import { repeatedByFixOf } from '../brokers/repeats.ts';

@@ -1,6 +1,6 @@
 /** The fix for a mail. No server takes a mail back or ignores a second copy, so the user has to choose a guarantee. */
 
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { MAIL_STUB } from '../discovery/mail/servers.ts';
 import type { Cause } from '../judge/cause.ts';

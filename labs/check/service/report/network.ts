@@ -1,6 +1,6 @@
 /** What a result and an error say about the addresses that the service could reach. */
 
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { type BlockedAddress, CheckSetupError, type ServiceResult, type Warning } from '../result.ts';
 import type { Footprint } from '../rig/footprint.ts';
 import { BLOCKED_CONNECTIONS } from '../rig/visit.ts';

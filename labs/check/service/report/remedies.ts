@@ -1,6 +1,6 @@
 /** Words what makes each effect safe to repeat. To add a kind of effect, add a row here and a rule to `kindOf`. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { groupBy } from '../group-by.ts';
 import { type History, scenarioOf } from '../judge/history.ts';

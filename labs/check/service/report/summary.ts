@@ -4,8 +4,8 @@
  * Invariant: what limits the meaning of the verdict is always printed. The reports have what only `isVerbose` prints.
  */
 
-import { visibleName, widthOf } from '@mqlab/core/cli/kit/visible.ts';
-import { padded, wrapped } from '../../../kit/wide-text.ts';
+import { visibleName, widthOf } from '@mqlab/core/support/visible.ts';
+import { padded, wrapped } from '@mqlab/core/support/wide-text.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { channelOf } from '../plan/fault.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';

@@ -1,6 +1,6 @@
 /** The sentences that the terminal, the reports and the JUnit file share. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { definitionOf } from '../faults/list.ts';
 import { groupBy } from '../group-by.ts';

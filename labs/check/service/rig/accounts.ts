@@ -1,6 +1,6 @@
 /** What the service writes and mqlab does not judge, each with its reason. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { withoutColumns } from '../judge/columns.ts';
 import type { UnjudgedWrite } from '../result.ts';
 import { ONLY_UNDER_FAULTS } from '../stores/audit.ts';

@@ -1,6 +1,6 @@
 /** Observes how the service uses each topic that it writes, and marks the messages that are dead letters. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { isInternal, titleOf } from '../broker-terms.ts';
 import { deadLetterSign, hasDeadLetterName, isCopy } from '../judge/dead-letter-topics.ts';
 import { hasFailedCall } from '../judge/failed-calls.ts';

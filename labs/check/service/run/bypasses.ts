@@ -3,8 +3,8 @@
  * mqlab takes any unknown address for a database.
  */
 
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { portOf } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';

@@ -1,6 +1,6 @@
 /** Says why the run without faults did not work: what the service did, its first error, and what to change. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { titleOf } from '../broker-terms.ts';
 import type { Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';

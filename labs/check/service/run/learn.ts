@@ -5,7 +5,7 @@
  * Invariant: something that changed but is not judged is listed in `rig.accounts`.
  */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { CheckSetupError } from '../result.ts';

@@ -3,7 +3,7 @@
  * it, or its error handling, and a verdict would mean nothing.
  */
 
-import { shellQuoted, shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted, shellWord } from '@mqlab/core/support/shell-word.ts';
 import { destinationIn, isInternal, titleOf } from '../broker-terms.ts';
 import { canStopGracefully, restartUnaided } from '../faults/instances.ts';
 import { COMMIT_WAIT_MS, type Search, START_MS_MAX } from '../faults/profile.ts';

@@ -4,7 +4,7 @@
  * Invariant: advice follows from what the service printed or requested. A database error gets none about the broker.
  */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { DATABASE_PORTS } from '../discovery/addresses.ts';
 import { mentionsBroker } from '../discovery/brokers/known.ts';
 import { type CallEvent, destinationOf, isAnonymous, isRejected } from '../judge/failed-calls.ts';

@@ -1,6 +1,6 @@
 /** Reads the stores before their effects are known, and refuses those that another program writes to. */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import { isIgnored } from '../rig/expectations.ts';

@@ -5,7 +5,7 @@
  * did not stop early.
  */
 
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { groupBy } from '../group-by.ts';
 import { brokenBy, guaranteesOf } from '../judge/coverage.ts';

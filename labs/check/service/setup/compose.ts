@@ -5,8 +5,8 @@
  */
 
 import { relative, resolve } from 'node:path';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { isDatabaseName } from '../discovery/addresses.ts';
 import { problemOf } from '../discovery/compose/interpolate.ts';
 import { Network } from '../discovery/compose/network.ts';

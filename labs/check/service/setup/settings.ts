@@ -2,9 +2,9 @@
 
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { durationSeconds } from '@mqlab/bench/capacity/model/units.ts';
-import { shellQuoted } from '@mqlab/bench/cleanup/shell-word.ts';
 import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
+import { durationSeconds } from '@mqlab/core/support/units.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { selectionOf } from '../faults/selection.ts';
 import { FIXED_FORMATS, isFixedFormat } from '../id-formats.ts';

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { afterAll, describe, expect, type TestContext, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { skipped } from '../../../../core/test/foreign/harness.ts';

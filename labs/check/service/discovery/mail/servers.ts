@@ -1,6 +1,7 @@
 /** Tells a mail catcher from a server that may deliver, by its address alone. */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Dependency } from '../../stores/address.ts';
 import { isLocalHost } from '../brokers/known.ts';
 

@@ -4,7 +4,7 @@
  *
  * Invariants: no connection is opened, and no sentence contains a credential.
  */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { isLocalHost } from '../../discovery/brokers/known.ts';
 import type { Candidate } from '../../discovery/brokers/sources.ts';
 import { type MailMention, mailMentionsIn, mailPasswordsIn, STUB_PASSWORD } from '../../discovery/mail/mentions.ts';

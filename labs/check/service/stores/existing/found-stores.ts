@@ -4,7 +4,7 @@
  * Invariant: the service starts only if each is empty, or has only what checks on this machine have written there.
  * A store that mqlab cannot read completely is taken to have data.
  */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { FoundStoreError } from '../../result.ts';
 import { parseDependency } from '../address.ts';
 import type { Lens } from '../collection.ts';

@@ -1,5 +1,5 @@
 /** Measures and wraps text that may contain Chinese, for a terminal. */
-import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
+import { widthOf } from './visible.ts';
 
 /** A line may end after a word or a Chinese character, but not before punctuation. */
 const UNBREAKABLE = /[（“]*(?:\p{Script=Han}|[^\s\p{Script=Han}（“，。；：、？）]+|\S)[，。；：、？）”]*\s*/gu;

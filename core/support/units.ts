@@ -3,8 +3,9 @@
  *
  * Invariant: a text with two readings, such as `100Mb/s` or the time `1M`, is an error that names both.
  */
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+
 import { inDigits } from './numerals.ts';
+import { UsageError } from './usage-error.ts';
 
 const QUANTITY_MAX = 1e18;
 const DAY = 86_400;

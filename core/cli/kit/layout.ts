@@ -1,7 +1,7 @@
 /** Lays out English and Chinese text for a terminal. */
 
-import { widthOf } from '@mqlab/core/cli/kit/visible.ts';
-import { padded, wrapped } from '../kit/wide-text.ts';
+import { widthOf } from '../../support/visible.ts';
+import { padded, wrapped } from '../../support/wide-text.ts';
 
 const WIDTH_MAX = 100;
 
